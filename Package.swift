@@ -91,12 +91,13 @@ let labResources: [String] = {
 // Each layer imports only itself and the layers before it, which `LayerTests` enforces.
 
 let support = [
+  library("Sources/Support/Text", uses: [], settings: optimized),
   cLibrary("Sources/Support/CPlatform"),
   library("Sources/Support/Platform", uses: ["CPlatform", "SystemPackage"]),
 ]
 
 let simulator = [
-  library("Sources/Simulator/Engine", uses: [], settings: optimized + inlinable),
+  library("Sources/Simulator/Engine", uses: ["Text"], settings: optimized + inlinable),
   library("Sources/Simulator/Checkers", uses: ["Engine"]),
   library("Sources/Simulator/Sessions", uses: ["Checkers", "Engine", "Platform"]),
   library("Sources/Simulator/Conditions", uses: ["Checkers", "Engine", "Sessions"]),
@@ -137,9 +138,10 @@ let interface = [
       .linkedLibrary("ncurses", .when(platforms: [.macOS])),
     ]),
   library("Sources/Interface/Curses", uses: ["CTerminal", "Platform", "TUI"]),
+  library("Sources/Interface/Stage", uses: ["Engine", "Figures", "Lessons", "Sessions", "TUI"]),
   library(
     "Sources/Interface/Panels",
-    uses: ["Checkers", "Conditions", "Engine", "Figures", "Lessons", "Sessions", "TUI"]),
+    uses: ["Checkers", "Conditions", "Engine", "Figures", "Lessons", "Sessions", "Stage", "TUI"]),
   library(
     "Sources/Interface/Export", uses: ["Engine", "Lessons", "Platform", "Sessions", "TUI"],
     resources: ["site.css", "site.js", "search.js"].map { "Site/Resources/\($0)" }
@@ -148,11 +150,13 @@ let interface = [
     "Sources/Interface/App",
     uses: [
       "Checkers", "Conditions", "Engine", "Export", "Figures", "Labs", "Lessons", "Panels", "Platform",
-      "Sessions", "TUI",
+      "Sessions", "Stage", "TUI",
     ], settings: unoptimized),
   library(
     "Sources/Interface/Drills",
-    uses: ["Engine", "Figures", "Incidents", "Interviews", "Lessons", "OnlineShop", "Panels", "TUI"],
+    uses: [
+      "Engine", "Figures", "Incidents", "Interviews", "Lessons", "OnlineShop", "Panels", "Stage", "TUI",
+    ],
     settings: unoptimized),
   library(
     "Sources/Interface/Console", uses: ["ArgumentParser", "Engine", "Platform", "Sessions"],
@@ -164,7 +168,7 @@ let netsplit = executable(
   uses: [
     "App", "ArgumentParser", "CSupervisor", "Checkers", "Console", "Curses", "Drills", "Engine", "Export",
     "Incidents", "Interviews", "Labs", "Lessons", "Maelstrom", "ModelChecking", "NodeRunner", "Panels",
-    "Platform", "Sessions", "Systems", "TUI",
+    "Platform", "Sessions", "Stage", "Systems", "TUI",
   ])
 
 let testTargets = [
@@ -186,7 +190,7 @@ let testTargets = [
     "Tests/Programs/NodeRunnerTests",
     uses: [
       "App", "Checkers", "Engine", "Figures", "Labs", "Lessons", "Maelstrom", "NodeRunner", "Panels",
-      "Platform", "Sampling", "Sessions", "Systems", "TUI", "TestSupport", "netsplit",
+      "Platform", "Sampling", "Sessions", "Stage", "Systems", "TUI", "TestSupport", "netsplit",
     ]),
   tests(
     "Tests/Course/LessonsTests",
@@ -201,20 +205,20 @@ let testTargets = [
   tests(
     "Tests/Interface/ExportTests",
     uses: [
-      "App", "Engine", "Export", "Lessons", "Panels", "Platform", "Sampling", "Sessions", "Systems", "TUI",
-      "TestSupport", "netsplit",
+      "App", "Engine", "Export", "Lessons", "Panels", "Platform", "Sampling", "Sessions", "Stage", "Systems",
+      "TUI", "TestSupport", "netsplit",
     ]),
   tests(
     "Tests/Interface/AppTests",
     uses: [
       "App", "Checkers", "Conditions", "Engine", "Figures", "Lessons", "OnlineShop", "Panels", "Platform",
-      "Sampling", "Sessions", "Systems", "TUI", "TestSupport", "Workloads",
+      "Sampling", "Sessions", "Stage", "Systems", "TUI", "TestSupport", "Workloads",
     ]),
   tests(
     "Tests/Interface/DrillsTests",
     uses: [
       "App", "Drills", "Engine", "Incidents", "Interviews", "Lessons", "OnlineShop", "Panels", "Sampling",
-      "Systems", "TUI", "TestSupport",
+      "Stage", "Systems", "TUI", "TestSupport",
     ]),
   tests(
     "Tests/netsplit/EndToEndTests",
@@ -224,7 +228,7 @@ let testTargets = [
     "Tests/Benchmarks/netsplit-bench",
     uses: [
       "App", "ArgumentParser", "Checkers", "Console", "Curses", "Engine", "Lessons", "Maelstrom",
-      "ModelChecking", "NodeRunner", "Panels", "Platform", "Sessions", "Systems", "TUI", "Workloads",
+      "ModelChecking", "NodeRunner", "Panels", "Platform", "Sessions", "Stage", "Systems", "TUI", "Workloads",
     ]),
 ]
 

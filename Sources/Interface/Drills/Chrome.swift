@@ -1,5 +1,6 @@
 import Engine
 import Panels
+import Stage
 import TUI
 
 /// Text that may be too long for its area.

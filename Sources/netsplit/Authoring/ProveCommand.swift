@@ -5,6 +5,7 @@ import Interviews
 import Lessons
 import Panels
 import Sessions
+import Stage
 import Systems
 
 /// `netsplit prove`, which runs a lesson's simulations to verify what the lesson claims about them.

@@ -3,9 +3,9 @@ import ArgumentParser
 import Console
 import Engine
 import Lessons
-import Panels
 import Platform
 import Sessions
+import Stage
 
 /// `netsplit lessons`, which lists or searches the lessons, or prints a lesson's reference card.
 struct LessonsCommand: ParsableCommand {

@@ -2,9 +2,9 @@ import App
 import ArgumentParser
 import Console
 import Lessons
-import Panels
 import Platform
 import Sessions
+import Stage
 
 /// `netsplit recap`, which prints a lesson's recap as plain text.
 struct RecapCommand: ParsableCommand {

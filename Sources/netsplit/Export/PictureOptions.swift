@@ -2,6 +2,7 @@ import App
 import ArgumentParser
 import Engine
 import Panels
+import Stage
 import TUI
 
 /// The options of `netsplit export` for the formats that show the screen.

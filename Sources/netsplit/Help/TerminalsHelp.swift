@@ -1,6 +1,6 @@
 import App
 import Console
-import Panels
+import Stage
 import TUI
 
 /// `netsplit help terminals`: supported terminals and their features, and how to use plain mode.

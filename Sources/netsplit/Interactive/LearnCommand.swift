@@ -6,6 +6,7 @@ import Lessons
 import NodeRunner
 import Panels
 import Platform
+import Stage
 import Systems
 import TUI
 

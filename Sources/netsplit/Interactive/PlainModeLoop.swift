@@ -1,7 +1,7 @@
 import App
 import Console
-import Panels
 import Platform
+import Stage
 
 /// Runs a lesson, a drill or a review in plain mode, line by line on standard input and output.
 struct PlainModeLoop {

@@ -4,6 +4,7 @@ import Engine
 import Lessons
 import Panels
 import Platform
+import Stage
 import Systems
 import TUI
 

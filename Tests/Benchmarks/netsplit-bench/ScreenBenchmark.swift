@@ -7,6 +7,7 @@ import Lessons
 import Panels
 import Platform
 import Sessions
+import Stage
 import Systems
 import TUI
 

@@ -4,6 +4,7 @@ import Lessons
 import OnlineShop
 import Panels
 import Sampling
+import Stage
 import TUI
 import Testing
 

@@ -3,6 +3,7 @@ import Foundation
 import Lessons
 import Panels
 import Sampling
+import Stage
 import Systems
 import TUI
 import TestSupport

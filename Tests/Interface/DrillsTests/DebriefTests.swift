@@ -2,7 +2,7 @@ import Engine
 import Incidents
 import Lessons
 import OnlineShop
-import Panels
+import Stage
 import TUI
 import Testing
 

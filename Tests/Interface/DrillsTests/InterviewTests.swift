@@ -2,6 +2,7 @@ import Engine
 import Interviews
 import Lessons
 import Panels
+import Stage
 import TUI
 import Testing
 

@@ -1,6 +1,7 @@
 import Foundation
 import Lessons
 import Panels
+import Stage
 import Systems
 import TUI
 import Testing

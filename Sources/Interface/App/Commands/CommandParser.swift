@@ -1,5 +1,5 @@
 import Engine
-import Panels
+import Stage
 
 /// Parses command lines for one run. A line is either a `NamedCommand` or a command for the simulation.
 struct CommandParser {

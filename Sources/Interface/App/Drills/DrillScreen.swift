@@ -1,6 +1,7 @@
 import Lessons
 import Panels
 import Platform
+import Stage
 import TUI
 
 /// Which drill to open.

@@ -1,6 +1,7 @@
 import Engine
 import Export
 import Panels
+import Stage
 import TUI
 
 /// Turns a run into a film by drawing its screen at regular intervals.

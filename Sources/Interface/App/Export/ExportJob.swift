@@ -1,7 +1,7 @@
 import Engine
 import Export
-import Panels
 import Sessions
+import Stage
 import TUI
 
 /// What the learner asked to export from the run on the screen.

@@ -1,6 +1,7 @@
 import Engine
 import Lessons
 import Panels
+import Stage
 import TUI
 
 /// Which parts of the screen an export shows. None of them has the lesson's text or the footer's keys.

@@ -1,5 +1,6 @@
 import Engine
 import Panels
+import Stage
 import TUI
 
 /// Runs one slow job at a time in the background, so that no key press freezes the screen.

@@ -1,5 +1,6 @@
 import Lessons
 import Panels
+import Stage
 import TUI
 
 /// Draws a lesson's reference card, or a lab, over the whole screen.

@@ -1,7 +1,7 @@
 import Engine
 import Labs
 import Lessons
-import Panels
+import Stage
 import TUI
 
 /// The start screen: chapters with their lessons, labs, challenges, systems for free play, and recordings.

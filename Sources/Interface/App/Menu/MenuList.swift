@@ -1,4 +1,4 @@
-import Panels
+import Stage
 import TUI
 
 /// Draws the menu's list: the chapters with their progress, and the rows of those that are expanded.

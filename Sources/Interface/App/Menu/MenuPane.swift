@@ -1,4 +1,5 @@
 import Panels
+import Stage
 import TUI
 
 /// Draws the menu as a gallery: the list, beside the selected row's picture and summary.

@@ -1,8 +1,8 @@
 import Engine
 import Figures
 import Lessons
-import Panels
 import Sessions
+import Stage
 import TUI
 
 /// The live picture of the lesson or system that's selected in the menu.

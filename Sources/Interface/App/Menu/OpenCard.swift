@@ -1,5 +1,5 @@
 import Lessons
-import Panels
+import Stage
 import TUI
 
 /// A reference card that's open over the menu, and how far it's scrolled.

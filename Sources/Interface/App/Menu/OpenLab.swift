@@ -1,6 +1,6 @@
 import Labs
 import Lessons
-import Panels
+import Stage
 import TUI
 
 /// A lab that's open over the menu, showing its brief or its recap. It's only text: the learner runs their

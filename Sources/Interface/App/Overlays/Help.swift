@@ -2,6 +2,7 @@ import Engine
 import Lessons
 import Panels
 import Sessions
+import Stage
 import TUI
 
 /// The help dialog: the list of keys, the system model ("The machine"), or the searchable palette of all

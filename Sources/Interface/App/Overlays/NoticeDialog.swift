@@ -1,5 +1,6 @@
 import Figures
 import Panels
+import Stage
 import TUI
 
 /// Shows notices, such as what's wrong with the learner's program, until the learner has read them.

@@ -1,5 +1,6 @@
 import Engine
 import Panels
+import Stage
 import TUI
 
 /// Something that takes over the keyboard until it's closed.

@@ -1,5 +1,6 @@
 import Engine
 import Panels
+import Stage
 import TUI
 
 /// Lets the learner sort nodes and clients into two sides, and then partitions the network between them.

@@ -1,5 +1,6 @@
 import Engine
 import Panels
+import Stage
 import TUI
 
 /// A short list of commands to choose from.

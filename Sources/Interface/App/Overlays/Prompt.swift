@@ -3,6 +3,7 @@ import Engine
 import Lessons
 import Panels
 import Sessions
+import Stage
 import TUI
 
 /// The command line, with editing, history and completion.

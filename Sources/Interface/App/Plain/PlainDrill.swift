@@ -1,5 +1,6 @@
 import Lessons
 import Panels
+import Stage
 
 /// An incident or an interview in plain mode.
 package struct PlainDrill: PlainDialogue {

@@ -1,5 +1,5 @@
 import Lessons
-import Panels
+import Stage
 
 /// A lesson in plain mode, where output is only ever appended.
 ///

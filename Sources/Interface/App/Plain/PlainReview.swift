@@ -1,5 +1,5 @@
 import Lessons
-import Panels
+import Stage
 import TUI
 
 /// A review or a test in plain mode.

@@ -2,6 +2,7 @@ import Engine
 import Lessons
 import Panels
 import Sessions
+import Stage
 import TUI
 
 /// Describes the current state of a run, for the `status` and `events` commands of plain mode.

@@ -1,5 +1,6 @@
 import Lessons
 import Panels
+import Stage
 import TUI
 
 /// Chooses the few keys that matter right now, most useful first. It leaves out keys that would be refused,

@@ -1,6 +1,7 @@
 import Engine
 import Lessons
 import Panels
+import Stage
 
 /// What a lesson's screen shows, in enough detail to tell whether a command affected the text or the picture.
 struct LessonSnapshot {

@@ -3,6 +3,7 @@ import Figures
 import Lessons
 import Panels
 import Sessions
+import Stage
 import TUI
 
 /// The screen that shows a run. It ties the player to the selection, the panels and any overlay.

@@ -2,6 +2,7 @@ import Engine
 import Lessons
 import Panels
 import Sessions
+import Stage
 import TUI
 
 /// Routes input to an overlay, a panel or a command, and applies the intents (requested changes) that come

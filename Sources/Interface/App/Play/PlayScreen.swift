@@ -2,6 +2,7 @@ import Engine
 import Lessons
 import Panels
 import Sessions
+import Stage
 import TUI
 
 /// Draws a run: its panels or a comparison, the title, status and footer bars, and any overlay.

@@ -2,6 +2,7 @@ import Engine
 import Lessons
 import Panels
 import Sessions
+import Stage
 
 /// Two runs on the screen together, with one playhead for both.
 struct RunComparison: Sendable {

@@ -3,6 +3,7 @@ import Figures
 import Lessons
 import Panels
 import Sessions
+import Stage
 
 /// Builds the title bar for a run.
 struct RunTitle {

@@ -1,5 +1,5 @@
 import Engine
-import Panels
+import Stage
 
 /// The selected node, link or message, which is what keys act on.
 struct SelectionState: Sendable {

@@ -1,5 +1,6 @@
 import Lessons
 import Panels
+import Stage
 import TUI
 
 /// The screen for spaced review, a chapter's test and the final review. It asks questions from the lessons,

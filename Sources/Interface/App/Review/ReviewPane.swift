@@ -1,4 +1,5 @@
 import Panels
+import Stage
 import TUI
 
 /// Draws the review screen: a title, the page with any picture, a status line and the keys.

@@ -1,5 +1,5 @@
 import Engine
-import Panels
+import Stage
 import TUI
 
 /// A preference, from a command such as `:set theme light` or a line of the configuration file.

@@ -3,6 +3,7 @@ import Figures
 import Lessons
 import Panels
 import Sessions
+import Stage
 import TUI
 
 /// The program's top-level state. It routes input to the current screen, performs the screen's requests, and

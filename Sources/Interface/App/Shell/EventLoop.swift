@@ -1,4 +1,4 @@
-import Panels
+import Stage
 import TUI
 
 /// Connects an `App` to a terminal and the wall clock. When idle, it blocks until a key arrives.

@@ -1,4 +1,4 @@
-import Panels
+import Stage
 import TUI
 
 /// Caches the last frame, so that a playing run only redraws what moves.

@@ -1,4 +1,5 @@
 import Panels
+import Stage
 import TUI
 
 /// A panel as plain text for the clipboard: what's on the screen, without the border or any overlay.

@@ -1,6 +1,7 @@
 import Engine
 import Lessons
 import Panels
+import Stage
 import TUI
 
 /// The screen that currently fills the terminal.

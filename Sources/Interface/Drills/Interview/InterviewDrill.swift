@@ -2,6 +2,7 @@ import Engine
 import Interviews
 import Lessons
 import Panels
+import Stage
 import TUI
 
 /// One design interview, from the first question to the verdict.

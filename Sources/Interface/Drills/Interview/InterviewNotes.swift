@@ -1,7 +1,7 @@
 import Engine
 import Interviews
 import Lessons
-import Panels
+import Stage
 import TUI
 
 /// A paragraph of an interview, which the screen, plain mode and the written report each present.

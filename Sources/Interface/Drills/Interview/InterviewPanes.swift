@@ -1,6 +1,6 @@
 import Engine
 import Interviews
-import Panels
+import Stage
 import TUI
 
 /// Lists every choice in a design, scrolled to the selected one.

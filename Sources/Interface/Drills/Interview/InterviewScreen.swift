@@ -1,6 +1,6 @@
 import Engine
 import Interviews
-import Panels
+import Stage
 import TUI
 
 /// Lays out and draws an interview. A wide screen has the whiteboard beside the text, and a narrow one flips

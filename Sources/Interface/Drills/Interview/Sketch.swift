@@ -1,6 +1,6 @@
 import Engine
 import Interviews
-import Panels
+import Stage
 
 /// What a whiteboard shows of a design: the cards in each region, and which of them are connected.
 struct Sketch {

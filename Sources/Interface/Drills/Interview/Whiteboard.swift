@@ -1,4 +1,4 @@
-import Panels
+import Stage
 import TUI
 
 /// Draws a sketch as a stack of regions, in which requests flow from left to right. If there isn't room for

@@ -2,6 +2,7 @@ import Engine
 import Incidents
 import Lessons
 import Panels
+import Stage
 import TUI
 
 /// A learner at the console, from the page until the shift is over: their clock, their orders and their view.

@@ -2,6 +2,7 @@ import Engine
 import Incidents
 import Lessons
 import Panels
+import Stage
 import TUI
 
 /// One incident: the console, then the diagnosis and the postmortem, and then any number of practice runs.

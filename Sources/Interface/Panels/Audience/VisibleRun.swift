@@ -2,6 +2,7 @@ import Engine
 import Figures
 import Lessons
 import Sessions
+import Stage
 
 /// A run as its audience knows it. This is a panel's only way to the run, and the one place that decides what
 /// an audience is given.

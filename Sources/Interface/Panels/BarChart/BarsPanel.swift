@@ -1,5 +1,6 @@
 import Engine
 import Sessions
+import Stage
 import TUI
 
 extension PanelID { static let barChart = PanelID("bars") }

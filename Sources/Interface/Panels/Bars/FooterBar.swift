@@ -1,3 +1,4 @@
+import Stage
 import TUI
 
 /// The row of key caps at the bottom of the screen. Keys that don't fit are left out, starting at the end.

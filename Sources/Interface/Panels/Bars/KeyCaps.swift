@@ -1,4 +1,5 @@
 import Engine
+import Stage
 import TUI
 
 /// A row of keys, each drawn as a key cap with a label after it.

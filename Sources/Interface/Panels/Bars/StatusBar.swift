@@ -1,3 +1,4 @@
+import Stage
 import TUI
 
 /// The bar that describes what just happened. It grows to fit a long message.

@@ -1,4 +1,5 @@
 import Engine
+import Stage
 import TUI
 
 /// The top line of the screen: where you are, whether the run is playing, and the time.

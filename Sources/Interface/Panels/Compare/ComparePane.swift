@@ -1,6 +1,7 @@
 import Engine
 import Figures
 import Sessions
+import Stage
 import TUI
 
 /// Compares two runs at the same instant. It shows both cluster diagrams, a list of their differences, and

@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Stage
 import TUI
 
 extension PanelID { static let conditions = PanelID("conditions") }

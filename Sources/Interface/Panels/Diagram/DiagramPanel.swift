@@ -2,6 +2,7 @@ import Engine
 import Figures
 import Lessons
 import Sessions
+import Stage
 import TUI
 
 extension PanelID { package static let diagram = PanelID("diagram") }

@@ -1,4 +1,5 @@
 import Lessons
+import Stage
 import TUI
 
 /// An incident or an interview that's under way: a screen of its own, which also works as plain text.

@@ -1,5 +1,6 @@
 import Engine
 import Sessions
+import Stage
 import TUI
 
 /// Draws the most recent events, with the newest at the bottom.

@@ -1,6 +1,7 @@
 import Engine
 import Figures
 import Sessions
+import Stage
 
 /// An answer to "why?".
 package struct Explanation: Equatable, Sendable {

@@ -1,5 +1,6 @@
 import Engine
 import Sessions
+import Stage
 import TUI
 
 /// Draws the client history, with a bar for each operation from its invocation to its response.

@@ -1,6 +1,7 @@
 import Checkers
 import Engine
 import Lessons
+import Stage
 import TUI
 
 extension PanelID { package static let history = PanelID("history") }

@@ -1,5 +1,6 @@
 import Engine
 import Sessions
+import Stage
 import TUI
 
 /// Draws the details of the selected node, message or link as a scrollable list.

@@ -1,4 +1,5 @@
 import Engine
+import Stage
 import TUI
 
 extension PanelID { package static let inspector = PanelID("inspector") }

@@ -1,5 +1,6 @@
 import Engine
 import Sessions
+import Stage
 import TUI
 
 /// One entry in the inspector, such as a heading, a name and value, or a sentence. It may wrap.

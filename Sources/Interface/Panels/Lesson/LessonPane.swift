@@ -1,3 +1,4 @@
+import Stage
 import TUI
 
 /// Draws a lesson page: its heading, its prose and its task.

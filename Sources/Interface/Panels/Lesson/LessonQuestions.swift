@@ -1,4 +1,5 @@
 import Lessons
+import Stage
 import TUI
 
 /// The layout of a lesson's questions.

@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Stage
 import TUI
 
 /// Measures a lesson's pages without running it, to tell its author which ones are too long.

@@ -1,3 +1,4 @@
+import Stage
 import TUI
 
 /// The notes, which are the row or two that's left of a page while the learner watches the diagram.

@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Stage
 import TUI
 
 /// Lays out a lesson page as rows of text.

@@ -1,3 +1,4 @@
+import Stage
 import TUI
 
 /// The help dialog: a searchable list of keys or commands, or a summary of what nodes can and can't do.

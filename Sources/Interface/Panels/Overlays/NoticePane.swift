@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import Stage
 import TUI
 
 /// A dialog that shows notices in full, and scrolls if they don't fit.

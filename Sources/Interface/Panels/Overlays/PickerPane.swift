@@ -1,3 +1,4 @@
+import Stage
 import TUI
 
 /// A dialog in the middle of the screen with a short, numbered list to choose from.

@@ -1,4 +1,5 @@
 import Engine
+import Stage
 import TUI
 
 /// The progress dialog for slow work: a bar, a line of detail, and the key that stops it.

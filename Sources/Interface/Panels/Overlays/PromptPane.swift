@@ -1,3 +1,4 @@
+import Stage
 import TUI
 
 /// The command line, drawn at the bottom of its rect. Above it is either a list of completions, or an error

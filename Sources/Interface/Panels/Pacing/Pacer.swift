@@ -1,6 +1,7 @@
 import Engine
 import Figures
 import Sessions
+import Stage
 
 /// Plays a run at the automatic speed: slowly while there's something to follow, and quickly in between.
 ///

@@ -1,5 +1,6 @@
 import Engine
 import Sessions
+import Stage
 import TUI
 
 /// A change that a panel asks its owner to make.

@@ -1,3 +1,4 @@
+import Stage
 import TUI
 
 /// A part of the screen that shows one aspect of a run.

@@ -1,6 +1,7 @@
 import Checkers
 import Conditions
 import Engine
+import Stage
 import TUI
 
 /// An input event for a panel. If the panel's `handle` returns nil, the event gets the default behavior
@@ -48,16 +49,6 @@ package enum PanelEvent: Sendable {
       false
     }
   }
-}
-
-/// The direction of an arrow key.
-package enum Move: Hashable, Sendable {
-  case left, right, up, down
-
-  /// 1 for right and down, -1 for left and up.
-  package var step: Int { self == .right || self == .down ? 1 : -1 }
-
-  package var isVertical: Bool { self == .up || self == .down }
 }
 
 /// A mouse click, along with whatever the cluster diagram shows at that point.

@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Stage
 import TUI
 
 /// Everything that a panel may read: the run, the lesson and the state of the screen.

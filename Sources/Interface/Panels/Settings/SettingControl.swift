@@ -1,4 +1,5 @@
 import Engine
+import Stage
 import TUI
 
 /// One setting as a row with its name and a control.

@@ -1,6 +1,7 @@
 import Engine
 import Lessons
 import Sessions
+import Stage
 
 /// An exercise in which the learner picks two events, A and B, and says whether A happened before B, after B,
 /// or concurrently with it. If the lesson lists pairs of events, it does the picking, and each pair can be

@@ -1,6 +1,7 @@
 import Engine
 import Lessons
 import Sessions
+import Stage
 
 /// A snapshot that the learner has drawn across the diagram, together with the state it captures.
 struct DrawnSnapshot: Sendable {

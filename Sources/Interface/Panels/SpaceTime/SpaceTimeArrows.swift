@@ -1,6 +1,7 @@
 import Engine
 import Figures
 import Sessions
+import Stage
 import TUI
 
 /// Draws the messages of a space-time diagram, and collects the symbols and labels that go on them.

@@ -1,4 +1,5 @@
 import Engine
+import Stage
 import TUI
 
 /// Draws the time axis of a space-time diagram, below the lanes or to their left.

@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import Stage
 import TUI
 
 /// Places the message labels and timestamps of a space-time diagram.

@@ -1,6 +1,7 @@
 import Engine
 import Figures
 import Sessions
+import Stage
 import TUI
 
 /// Draws the run as a space-time diagram, with a lane for each node and client and an arrow for each message.

@@ -1,6 +1,7 @@
 import Engine
 import Lessons
 import Sessions
+import Stage
 import TUI
 
 extension PanelID { package static let spaceTime = PanelID("space-time") }

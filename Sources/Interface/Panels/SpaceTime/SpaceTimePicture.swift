@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import Stage
 import TUI
 
 /// Renders one frame of a space-time diagram, layer by layer from back to front.

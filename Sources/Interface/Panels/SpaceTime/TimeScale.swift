@@ -1,4 +1,5 @@
 import Engine
+import Stage
 import TUI
 
 /// Maps times and endpoints to screen coordinates in a space-time diagram. Each endpoint (a node or client)

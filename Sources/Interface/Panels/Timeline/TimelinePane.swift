@@ -1,5 +1,6 @@
 import Engine
 import Sessions
+import Stage
 import TUI
 
 /// The timeline of a whole run, in one row.

@@ -1,6 +1,7 @@
 import Engine
 import Lessons
 import Sessions
+import Stage
 import TUI
 
 /// The panels of a run and how they're arranged, including which one has focus and which view is open.

@@ -4,6 +4,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// How the screen is divided among panels.
 @Suite struct LayoutTests {

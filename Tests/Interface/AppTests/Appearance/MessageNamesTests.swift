@@ -9,6 +9,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// A message's sequence number on its link is never confused with the values in its payload.
 @Suite struct MessageNamesTests {

@@ -5,6 +5,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// States that differ in color must also differ in symbols, text or attributes.
 @Suite struct MonochromeTests {

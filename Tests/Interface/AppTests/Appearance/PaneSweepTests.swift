@@ -6,6 +6,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Invariants of the cluster's panes across many sizes, themes and systems.
 @Suite struct PaneSweepTests {

@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// How the screen adapts to the available space.
 @Suite struct ResponsiveLayoutTests {

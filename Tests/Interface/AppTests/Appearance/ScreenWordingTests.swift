@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// How values, times and status messages are worded on the screen.
 @Suite struct ScreenWordingTests {

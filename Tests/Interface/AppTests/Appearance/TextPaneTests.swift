@@ -4,6 +4,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// The panes that show text: the menu, lesson pages, help, the prompt and the bars.
 @Suite struct TextPaneTests {

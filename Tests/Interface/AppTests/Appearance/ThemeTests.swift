@@ -4,6 +4,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// The colors of epochs and nodes are legible and distinct, including for color-blind users.
 @Suite struct ThemeTests {

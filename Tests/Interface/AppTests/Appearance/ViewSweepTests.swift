@@ -6,6 +6,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Draws every view across the range of terminal sizes, including absurdly small ones.
 @Suite struct ViewSweepTests {

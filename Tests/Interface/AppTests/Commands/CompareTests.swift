@@ -9,6 +9,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Comparing two runs side by side.
 @Suite struct CompareTests {

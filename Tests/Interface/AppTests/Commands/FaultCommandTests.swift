@@ -6,6 +6,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Fault commands at the prompt: optional targets, completions and status messages.
 @Suite struct FaultCommandTests {

@@ -7,6 +7,7 @@ import Testing
 @testable import App
 @testable import Engine
 @testable import Panels
+@testable import Stage
 
 /// Presses random keys in states where lists are empty or about to shrink.
 ///

@@ -11,6 +11,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// The command table is consistent, and agrees with the README, the help and the lessons.
 @Suite struct KeyTableTests {

@@ -6,6 +6,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Clicking, dragging and scrolling, which mirror what the keys do.
 @Suite struct AppMouseTests {

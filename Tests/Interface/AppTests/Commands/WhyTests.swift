@@ -6,6 +6,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// The explanations that `y` gives and where Enter then jumps, plus filtering and searching events.
 @Suite struct WhyTests {

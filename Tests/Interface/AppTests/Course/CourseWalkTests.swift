@@ -6,6 +6,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Takes every lesson as a diligent learner and as a hasty one, and inspects each screen.
 ///

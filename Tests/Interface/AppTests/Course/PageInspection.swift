@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// The checks of a lesson's page. Each one passes if it doesn't apply to the page.
 struct PageInspection {

@@ -5,6 +5,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// The cluster diagram, drawn from hand-built scenes.
 @Suite struct DiagramTests {

@@ -6,6 +6,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Clusters with too many nodes to draw a card for each.
 @Suite struct LargeClusterTests {

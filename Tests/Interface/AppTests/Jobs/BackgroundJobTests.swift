@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// The app stays responsive no matter how much work a key starts.
 @Suite(.timeLimit(.minutes(5))) struct BackgroundJobTests {

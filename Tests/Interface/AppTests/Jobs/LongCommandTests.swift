@@ -8,6 +8,7 @@ import Workloads
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Long-running commands show their progress, and Esc stops them.
 @Suite struct LongCommandTests {

@@ -6,6 +6,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// The footer and the prompt show what input they're waiting for.
 @Suite struct AnswerKeysTests {

@@ -3,6 +3,7 @@ import Foundation
 import Panels
 import Sampling
 import Sessions
+import Stage
 import Systems
 import TestSupport
 import Testing

@@ -2,6 +2,7 @@ import Engine
 import Lessons
 import Panels
 import Sessions
+import Stage
 import Systems
 import TUI
 import TestSupport

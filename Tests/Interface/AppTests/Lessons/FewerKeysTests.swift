@@ -6,6 +6,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// What it takes to get through a page, and what keeps a learner from going too fast.
 @Suite struct FewerKeysTests {

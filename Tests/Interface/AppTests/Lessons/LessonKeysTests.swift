@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// The keys that the screen offers never strand the learner or act on the wrong target.
 @Suite struct LessonKeysTests {

@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// What a lesson page shows when it opens, and what its keys do before and after its run.
 @Suite struct LessonPagesTests {

@@ -10,6 +10,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Lessons in plain mode, which reads and prints lines instead of drawing a screen.
 @Suite struct PlainLessonTests {

@@ -6,6 +6,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// How a lesson shares a small window between its text and its picture.
 @Suite struct ReadingAndWatchingTests {

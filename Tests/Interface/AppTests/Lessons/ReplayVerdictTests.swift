@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// A replay's verdict appears only after the learner has watched the replay or skipped to its end.
 @Suite struct ReplayVerdictTests {

@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// The panels that draw a system's tables as bar charts.
 @Suite struct BarsPanelTests {

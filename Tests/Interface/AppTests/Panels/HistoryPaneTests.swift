@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// The history pane and its linearizability verdict.
 @Suite struct HistoryPaneTests {

@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// The panels that a lesson's `show` fence opens.
 @Suite struct LessonLayoutTests {

@@ -4,6 +4,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Index arithmetic for lists, including empty and very long ones.
 @Suite struct ListIndexTests {

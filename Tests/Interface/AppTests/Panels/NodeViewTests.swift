@@ -8,6 +8,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// In a node's view, two runs that the node can't distinguish must look identical, cell for cell.
 @Suite struct NodeViewTests {

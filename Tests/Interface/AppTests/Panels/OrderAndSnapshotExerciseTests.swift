@@ -6,6 +6,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Exercises in which the learner uses the keyboard to put operations in order or to draw a snapshot.
 @Suite struct OrderAndSnapshotExerciseTests {

@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// The history and events panels, and the overlays that cover them.
 @Suite struct PanelTests {

@@ -5,6 +5,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// The settings as sliders, toggles and choices beside the running picture.
 @Suite struct SettingsPanelTests {

@@ -8,6 +8,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// How the space-time diagram draws its symbols, labels, cursor and time scale.
 @Suite struct SpaceTimePictureTests {

@@ -10,6 +10,7 @@ import Workloads
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Timestamps, causality and event labeling in the space-time view.
 @Suite struct SpaceTimeTests {

@@ -9,6 +9,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// At the default speed, there's time to follow what matters and no waiting for it.
 @Suite struct PacingTests {

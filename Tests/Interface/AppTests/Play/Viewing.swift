@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// What somebody sees who watches a system's first experiment, frame by frame on a simulated wall clock.
 struct Viewing {

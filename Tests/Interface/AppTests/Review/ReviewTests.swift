@@ -6,6 +6,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Spaced review, on the screen and in plain mode.
 @Suite struct ReviewTests {

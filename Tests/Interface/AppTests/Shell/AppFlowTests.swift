@@ -10,6 +10,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Drives the whole app without a terminal, including with thousands of seeded random keys.
 @Suite struct AppFlowTests {

@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// The review and the summary that follow the final lesson.
 @Suite struct CourseEndTests {

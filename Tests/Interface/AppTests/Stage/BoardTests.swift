@@ -4,6 +4,7 @@ import TUI
 import Testing
 
 @testable import Panels
+@testable import Stage
 
 /// The primitives that every figure draws with.
 struct BoardTests {

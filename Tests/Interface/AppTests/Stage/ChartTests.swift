@@ -1,6 +1,7 @@
 import Testing
 
 @testable import Panels
+@testable import Stage
 
 /// The scale that the stage's charts share.
 @Suite struct ChartTests {

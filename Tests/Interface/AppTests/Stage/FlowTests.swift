@@ -5,6 +5,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 struct FlowTests {
   private static let systems = [

@@ -4,6 +4,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 @Suite struct GlideTests {
   /// Runs a command in a Raft cluster, and returns the frames until the nodes have come to rest.

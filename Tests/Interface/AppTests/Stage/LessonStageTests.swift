@@ -4,6 +4,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// How the stage behaves while a lesson's scripted run is under way.
 @Suite struct LessonStageTests {

@@ -6,6 +6,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 @Suite struct PlacementTests {
   private func world(_ system: String, _ commands: [String]) throws -> any World {

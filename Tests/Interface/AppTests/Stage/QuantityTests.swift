@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// How the stage and the timeline show numbers: their past, their size and their changes.
 @Suite struct QuantityTests {

@@ -6,6 +6,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// The diagram that draws one row for each replica.
 @Suite struct ReplicaRowsTests {

@@ -5,6 +5,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 @Suite struct RingAndMapTests {
   private static let systems = ["hash-placement", "dynamo", "token-ring", "cdn", "social-graph"]

@@ -6,6 +6,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 @Suite struct SequenceTests {
   private static let blockedTransfer = ["op ana transfer 100", "seek 30ms", "crash paris", "seek 2s"]

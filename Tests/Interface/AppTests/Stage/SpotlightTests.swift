@@ -10,6 +10,7 @@ import Testing
 @testable import App
 @testable import Lessons
 @testable import Panels
+@testable import Stage
 
 /// What the stage points at and grays out at a lesson's pause, and what it hides from a prediction.
 @Suite struct SpotlightTests {

@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Looks at the stage of every system, the way a reviewer would. `CourseWalkTests` does so for lessons.
 @Suite struct StageWalkTests {

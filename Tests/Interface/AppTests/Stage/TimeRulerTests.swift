@@ -6,6 +6,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// The time ruler, and the word flow that goes with it in a batch job.
 @Suite struct TimeRulerTests {

@@ -10,6 +10,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// A recording replays as it was played, and the program says so whenever it doesn't.
 @Suite struct RecordingIntegrityTests {

@@ -1,5 +1,6 @@
 import Foundation
 import Panels
+import Stage
 import Systems
 import TestSupport
 import Testing

@@ -6,6 +6,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 extension Play {
   /// Starts free play of a system with its default nodes and clients.

@@ -4,6 +4,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Compares screens with the golden files in `Tests/Fixtures/Golden/screens`.
 enum Golden {

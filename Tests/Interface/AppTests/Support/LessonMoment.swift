@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// A moment in one of a lesson's runs.
 struct LessonMoment: CustomTestStringConvertible, Sendable {

@@ -1,5 +1,6 @@
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Access to concrete panels for tests. The app itself only uses the `Panel` protocol.
 extension Play {

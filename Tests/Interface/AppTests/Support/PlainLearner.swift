@@ -5,6 +5,7 @@ import Sessions
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// A simulated learner who takes lessons in plain mode and knows every answer and solution.
 final class PlainLearner {

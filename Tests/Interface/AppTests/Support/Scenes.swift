@@ -4,6 +4,7 @@ import TUI
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Hand-built snapshots of a simulation, for drawing tests. All times are in milliseconds.
 enum Scenes {

@@ -4,6 +4,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 extension Play {
   /// Draws the screen, and returns it with the map of its stage. The map is nil if the stage isn't showing

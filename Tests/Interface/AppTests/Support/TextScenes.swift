@@ -6,6 +6,7 @@ import TestSupport
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Fixtures for the text panes: pages of a lesson, a menu with every kind of row, overlays and bars.
 enum TextScenes {

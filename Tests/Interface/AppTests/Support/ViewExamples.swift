@@ -9,6 +9,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// A full-screen example of every view, each reached with the commands and keys that a user would enter.
 enum ViewExamples {

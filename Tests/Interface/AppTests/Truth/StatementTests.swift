@@ -8,6 +8,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Breaks every system in every simple way, and checks what its diagram says against what really happened.
 @Suite struct StatementTests {

@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 @testable import Panels
+@testable import Stage
 
 /// Breaks every system in every simple way, and checks the stage's wires against the real network.
 @Suite struct WireTests {

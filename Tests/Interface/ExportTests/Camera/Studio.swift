@@ -2,6 +2,7 @@ import App
 import Foundation
 import Lessons
 import Panels
+import Stage
 import Systems
 import TUI
 import TestSupport

@@ -2,6 +2,7 @@ import Foundation
 import Labs
 import Lessons
 import Panels
+import Stage
 import Systems
 import TUI
 import Testing

@@ -3,6 +3,7 @@ import Lessons
 import Maelstrom
 import Panels
 import Sessions
+import Stage
 import Systems
 import TUI
 import Testing

@@ -8,6 +8,7 @@ import Testing
 @testable import App
 @testable import NodeRunner
 @testable import Panels
+@testable import Stage
 
 /// Plays real programs on the screen, the way `netsplit play WORKLOAD -- COMMAND` does.
 @Suite(.long, .serialized) struct ProgramStageTests {

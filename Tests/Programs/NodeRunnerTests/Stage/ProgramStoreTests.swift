@@ -6,6 +6,7 @@ import Testing
 
 @testable import NodeRunner
 @testable import Panels
+@testable import Stage
 
 /// What the stage and the history panel make of a lin-kv node's reports and replies.
 @Suite(.serialized) struct ProgramStoreTests {

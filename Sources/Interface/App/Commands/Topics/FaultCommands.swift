@@ -1,6 +1,6 @@
 import Engine
-import Panels
 import Sessions
+import Stage
 
 extension CommandTopic {
   /// Faults of nodes, links and messages. Their syntax is defined by the engine's `CommandText`.

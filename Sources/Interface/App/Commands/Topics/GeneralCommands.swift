@@ -1,6 +1,6 @@
 import Engine
 import Lessons
-import Panels
+import Stage
 
 extension CommandTopic {
   /// The prompt, the help, preferences, and quitting.

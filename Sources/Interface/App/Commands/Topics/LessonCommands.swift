@@ -1,7 +1,7 @@
 import Engine
 import Lessons
-import Panels
 import Sessions
+import Stage
 import TUI
 
 extension CommandTopic {

@@ -3,6 +3,7 @@ import Engine
 import Lessons
 import Panels
 import Sessions
+import Stage
 
 extension CommandTopic {
   /// Changing what's shown, searching, and asking why.

@@ -1,6 +1,7 @@
 import Incidents
 import OnlineShop
 import Panels
+import Stage
 import TUI
 
 /// What the operator is looking at, and what their keys mean.

@@ -2,7 +2,7 @@ import Engine
 import Figures
 import Incidents
 import OnlineShop
-import Panels
+import Stage
 import TUI
 
 /// Turns each part of the console into rows of text, so that all of them are drawn and scrolled alike.
@@ -181,7 +181,7 @@ struct ConsolePanes {
     var text = blank
     for trace in situation.dashboard.traces {
       text.addBlankRow()
-      let style = theme.style(trace.kind == .failed ? .bad : trace.kind == .slow ? .waiting : Panels.Role.good)
+      let style = theme.style(trace.kind == .failed ? .bad : trace.kind == .slow ? .waiting : Stage.Role.good)
       text.addRow([stamp(trace.start), Span(trace.kind.rawValue, style), Span(": \(trace.request)")])
       let total = max(1, trace.bars.map { ($0.offset + $0.duration).inMicroseconds }.max() ?? 1)
       let captionWidth = trace.bars.map { caption(of: $0).columns }.max() ?? 0

@@ -2,6 +2,7 @@ import Engine
 import Incidents
 import OnlineShop
 import Panels
+import Stage
 import TUI
 
 /// One frame of the console.
@@ -117,7 +118,7 @@ struct ConsoleScreen {
         size.width < 110
           ? " failed  " : " \(inflected("failed request", for: situation.dashboard.failedCount))  ", muted),
       Span(
-        situation.countdown + "  ", theme.style(situation.healthySeconds > 0 ? Panels.Role.good : .waiting)),
+        situation.countdown + "  ", theme.style(situation.healthySeconds > 0 ? Stage.Role.good : .waiting)),
       Span(state + "  "), Span(situation.dashboard.now.timeOfDay, Style(attributes: .bold)),
     ]
     let isWide = size.width >= 110

@@ -2,6 +2,7 @@ import Engine
 import Incidents
 import Lessons
 import Panels
+import Stage
 import TUI
 
 /// Everything that follows a shift: the learner's diagnosis, and then the postmortem.

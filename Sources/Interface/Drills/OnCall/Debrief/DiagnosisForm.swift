@@ -1,6 +1,7 @@
 import Incidents
 import Lessons
 import Panels
+import Stage
 import TUI
 
 /// The questions of a diagnosis, asked one at a time, with no feedback until they've all been answered.

@@ -1,7 +1,7 @@
 import Engine
 import Incidents
 import Lessons
-import Panels
+import Stage
 import TUI
 
 /// A postmortem in words, which the screen, plain mode and the report share.

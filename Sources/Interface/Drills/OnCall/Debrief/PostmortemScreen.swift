@@ -1,7 +1,7 @@
 import Engine
 import Figures
 import Incidents
-import Panels
+import Stage
 import TUI
 
 /// Lays out and draws a postmortem. A large screen keeps the diagram and the chart beside the pages of text,

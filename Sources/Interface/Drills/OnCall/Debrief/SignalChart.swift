@@ -1,6 +1,6 @@
 import Engine
 import Incidents
-import Panels
+import Stage
 import TUI
 
 /// Charts the alert's signal for the learner, the best known response and doing nothing, above a time axis

@@ -59,7 +59,7 @@ package struct Direction: Hashable, Sendable {
     self.to = to
   }
 
-  init(of message: MessageName) { self.init(message.from, message.to) }
+  package init(of message: MessageName) { self.init(message.from, message.to) }
 
   package var reversed: Direction { Direction(to, from) }
 

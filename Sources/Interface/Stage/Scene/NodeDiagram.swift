@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 /// The diagram that works for any system: a cluster whose cards list the nodes' fields.
-struct NodeDiagram {
+package struct NodeDiagram {
   let roster: Roster
   let nodes: [NodeView]
   var epochField: String?
@@ -17,7 +17,7 @@ struct NodeDiagram {
 
   private static let maxFields = 5
 
-  var diagram: Diagram {
+  package var diagram: Diagram {
     let shown = nodes.filter { !$0.isClient && !$0.isSpare }
     let names = fieldNames(of: shown)
     let hasBadges = shown.contains { $0.inspection?.badge.isEmpty == false }
@@ -88,7 +88,7 @@ struct NodeDiagram {
 
 extension NodeDiagram {
   /// Creates the diagram of a world, with the links that have carried its most recent messages.
-  init(_ world: any WorldView, fields: [String] = []) {
+  package init(_ world: any WorldView, fields: [String] = []) {
     let sends = (0..<world.traceCount).suffix(300).filter { world.traceKind($0) == .send }
     let links = sends.compactMap { world.traceEvent($0).message }.map { Cluster.Link($0.from, $0.to) }
     self.init(

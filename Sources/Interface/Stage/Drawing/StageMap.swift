@@ -144,7 +144,7 @@ package struct StageMap: Sendable {
   ///
   /// Left and Right visit every node, column by column, and wrap around. Up and Down pick the nearest node in
   /// that direction, or stay put.
-  func neighbor(of node: NodeID, toward move: Move) -> NodeID? {
+  package func neighbor(of node: NodeID, toward move: Move) -> NodeID? {
     // Doubling the coordinates keeps the centers whole.
     let centers = places.compactMapValues { $0.first.map { Point($0.x + $0.maxX, $0.y + $0.maxY) } }
     guard let origin = centers[node] else { return nil }

@@ -4,7 +4,7 @@ import TUI
 /// Keeps the stage's backdrop between frames, so that most frames only redraw the messages.
 package final class DiagramCache {
   /// The static part of the last frame, or nil if it didn't show a diagram.
-  var stage: Backdrop? { didSet { trafficRows = .all } }
+  package var stage: Backdrop? { didSet { trafficRows = .all } }
 
   /// The rows that messages were last drawn on, which have to be restored in the next frame.
   private var trafficRows = RowSet.all

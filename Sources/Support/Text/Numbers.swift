@@ -22,7 +22,8 @@ public func groupedText(_ count: Int) -> String {
   count < 1_000 ? String(count) : groupedText(count / 1_000) + "," + zeroPadded(count % 1_000, to: 3)
 }
 
-func zeroPadded(_ number: some BinaryInteger, to length: Int) -> String {
+/// Formats a number with enough leading zeros to have `length` digits.
+public func zeroPadded(_ number: some BinaryInteger, to length: Int) -> String {
   let digits = String(number)
   return String(repeating: "0", count: max(0, length - digits.utf8.count)) + digits
 }

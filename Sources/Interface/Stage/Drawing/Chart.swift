@@ -1,9 +1,9 @@
 import TUI
 
 /// The axis limits and bar symbols that the stage's charts share.
-enum Chart {
+package enum Chart {
   /// Returns the smallest number that's at least `value` and is 1, 2 or 5 times a power of ten.
-  static func ceiling(_ value: Int) -> Int {
+  package static func ceiling(_ value: Int) -> Int {
     var power = 1
     while power < Int.max / 1000 {
       for multiplier in [1, 2, 5] where power * multiplier >= value { return power * multiplier }

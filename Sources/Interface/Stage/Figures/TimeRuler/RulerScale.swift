@@ -77,7 +77,7 @@ struct RulerScale {
 
 extension ClosedRange<Instant> {
   /// Returns the times at which an axis has ticks `step` apart. None is negative.
-  func multiples(ofMicroseconds step: Int) -> [Instant] {
+  package func multiples(ofMicroseconds step: Int) -> [Instant] {
     let first = (Swift.max(0, lowerBound.microseconds) + Int64(step) - 1) / Int64(step) * Int64(step)
     return stride(from: first, through: upperBound.microseconds, by: step).map(Instant.init)
   }

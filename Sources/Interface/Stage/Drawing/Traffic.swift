@@ -6,7 +6,7 @@ import TUI
 ///
 /// A lone dot says nothing about where it's going. So a message on a link that isn't drawn gets an
 /// arrow of its own, or is left out if it's routine.
-struct Traffic {
+package struct Traffic {
   /// The most messages that get labels, not counting routine ones.
   private static let maxLabels = 6
 
@@ -21,11 +21,16 @@ struct Traffic {
 
   private static let trailLength = 6
 
-  let messages: [MessageView]
+  package let messages: [MessageView]
   let captions: MessageCaptions
 
+  package init(messages: [MessageView], captions: MessageCaptions) {
+    self.messages = messages
+    self.captions = captions
+  }
+
   /// Whether there are too many messages to tell them apart.
-  var isDense: Bool { messages.count > Self.maxDetailed }
+  package var isDense: Bool { messages.count > Self.maxDetailed }
 
   /// Draws the messages, and the streams of dots that stand for traffic at a rate.
   func draw(at time: Instant, on board: inout Board) {
@@ -113,7 +118,7 @@ struct Traffic {
   }
 
   /// Returns the system's caption for a message, amended with any fault that the message has met.
-  func caption(for message: MessageView) -> Caption {
+  package func caption(for message: MessageView) -> Caption {
     var caption = captions.caption(message) ?? Self.defaultCaption(for: message)
     if message.isCorrupt {
       return Caption("corrupted \(caption.shortText)", or: "corrupted", "!", state: .bad)

@@ -10,7 +10,7 @@ package struct StagePane: Pane {
   let options: StageOptions
 
   /// The headlines' past, or nil to draw them without it.
-  var history: HeadlineHistory?
+  package var history: HeadlineHistory?
 
   /// - Parameter scene: The same moment as `diagram`, for the same audience.
   package init(_ diagram: Diagram, scene: Scene, theme: Theme, options: StageOptions = StageOptions()) {
@@ -25,7 +25,7 @@ package struct StagePane: Pane {
   }
 
   /// Draws everything that doesn't move, so that several frames can share it.
-  func backdrop(in rect: Rect) -> Backdrop {
+  package func backdrop(in rect: Rect) -> Backdrop {
     var board = Board(Size(rect.width, rect.height), scene: scene, theme: theme, options: options)
     let inside = board.bounds.inset(left: 1, right: 1)
     let headlines = HeadlineBar(headlines: diagram.headlines, history: history)
@@ -76,8 +76,8 @@ package struct StagePane: Pane {
 }
 
 /// The part of a frame that doesn't move.
-struct Backdrop {
-  let board: Board
+package struct Backdrop {
+  package let board: Board
   let captions: MessageCaptions
 
   /// Where the board's top left corner is on the screen.
@@ -89,7 +89,7 @@ struct Backdrop {
   ///   - now: The time, if it has moved on since the backdrop was drawn.
   ///   - staleRows: The rows of `canvas` that don't already show the bare backdrop.
   @discardableResult
-  func draw(
+  package func draw(
     _ messages: [MessageView], at now: Instant? = nil, on canvas: inout Canvas,
     restoring staleRows: RowSet = .all
   ) -> RowSet {

@@ -9,10 +9,16 @@ package struct TextRows {
     package var fill: Style?
 
     /// Whether the terminal's cursor goes on this row.
-    package var isSelected = false
+    package var isSelected: Bool
+
+    package init(spans: [Span], fill: Style? = nil, isSelected: Bool = false) {
+      self.spans = spans
+      self.fill = fill
+      self.isSelected = isSelected
+    }
   }
 
-  let width: Int
+  package let width: Int
   private let theme: Theme
   package private(set) var rows: [Row]
 

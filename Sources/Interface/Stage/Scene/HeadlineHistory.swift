@@ -6,7 +6,7 @@ import Sessions
 ///
 /// The samples come from replaying the run, and not from the frames that happened to be drawn. So they depend
 /// only on the run and the playhead, however the learner got there.
-struct HeadlineHistory: Sendable {
+package struct HeadlineHistory: Sendable {
   /// The most intervals in a run. Beyond that, they double in length.
   private static let maxIntervals: Int64 = 96
 
@@ -27,11 +27,13 @@ struct HeadlineHistory: Sendable {
   /// The run as of the last sample.
   private var playback: Playback?
 
+  package init() {}
+
   private var nextSampleTime: Instant { Instant(microseconds: Int64(samples.count) * interval) }
 
   /// Returns whether there are samples left to take. The playhead's own instant may not be over yet, so it
   /// doesn't get one.
-  func isBehind(_ now: Instant) -> Bool { source != nil && nextSampleTime < now }
+  package func isBehind(_ now: Instant) -> Bool { source != nil && nextSampleTime < now }
 
   /// Returns the last sample at or before a time, or nil if it hasn't been taken yet.
   func headlines(at time: Instant) -> [Headline]? {
@@ -41,7 +43,7 @@ struct HeadlineHistory: Sendable {
   /// Takes some of the samples that are missing before the playhead.
   ///
   /// - Parameter end: The end of the timeline, which mustn't be before the playhead.
-  mutating func update(from session: Session, until end: Instant, topics: [String]) {
+  package mutating func update(from session: Session, until end: Instant, topics: [String]) {
     if source?.generation != session.generation || source?.topics != topics {
       keepSamples(sharedWith: session.run, topics: topics)
       source = (session.generation, session.run, topics)

@@ -7,13 +7,13 @@ import TUI
 /// A board records what's in each cell in `occupancy`, and where the nodes and links are in `map`. That gives
 /// every figure labels that avoid each other, moving messages, fault markers, selection and callouts without
 /// any code of its own. Draw lines first and text last, because text hides lines.
-struct Board {
+package struct Board {
   /// Where text goes relative to the point it's written at.
   enum Alignment { case left, center, right }
 
   private(set) var canvas: Canvas
   private(set) var occupancy: Occupancy
-  var map = StageMap()
+  package var map = StageMap()
 
   var scene: Scene
   let theme: Theme
@@ -414,10 +414,10 @@ package struct StageOptions: Equatable, Sendable {
   package var selection: Selection?
 
   /// Whether the learner didn't make the selection. If so, it's only marked, so that it outshines nothing.
-  var isSelectionDefault = false
+  package var isSelectionDefault = false
 
   /// False to leave the headlines' rows blank.
-  var showsHeadlines = true
+  package var showsHeadlines = true
 
   package var audience = Audience.everyone
 
@@ -451,7 +451,7 @@ extension Rect {
 }
 
 extension [Span] {
-  var columns: Int { reduce(0) { $0 + $1.text.columns } }
+  package var columns: Int { reduce(0) { $0 + $1.text.columns } }
   var text: String { map(\.text).joined() }
 }
 

@@ -2,7 +2,7 @@ import TUI
 
 extension Canvas {
   /// Shows every occurrence of `query` in reverse video, ignoring case.
-  mutating func highlight(_ query: String, in rect: Rect) {
+  package mutating func highlight(_ query: String, in rect: Rect) {
     let pattern = Array(query.lowercased().unicodeScalars)
     guard !pattern.isEmpty, pattern.count <= rect.width else { return }
     for y in rect.y..<rect.maxY {

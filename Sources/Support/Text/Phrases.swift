@@ -38,17 +38,6 @@ public func truncatedList(_ names: [String]) -> String {
   names.prefix(12).joined(separator: ", ") + (names.count > 12 ? ", ..." : "")
 }
 
-/// Formats a value compactly. Lists have no brackets, and durations use the most readable unit.
-public func abbreviated(_ value: Value) -> String {
-  switch value {
-  case .list(let items): items.isEmpty ? "-" : items.map(abbreviated).joined(separator: " ")
-  case .table(let rows): rows.isEmpty ? "-" : rows.map { abbreviated(.list($0)) }.joined(separator: ", ")
-  case .time(let time): abbreviated(time)
-  case .clock(let entries): "[" + entries.map(String.init).joined(separator: " ") + "]"
-  default: value.description
-  }
-}
-
 extension StringProtocol {
   /// The text with its first letter in uppercase.
   public var capitalizedFirst: String { prefix(1).uppercased() + dropFirst() }

@@ -20,10 +20,10 @@ package struct Spotlight: Equatable, Sendable {
   /// The callout's message, if it's in flight or was lost at this very moment.
   private(set) var message: MessageName?
 
-  init() {}
+  package init() {}
 
   /// A callout would put the truth on the stage, so a node's view doesn't get one.
-  init(on pause: Pause, in world: any WorldView) {
+  package init(on pause: Pause, in world: any WorldView) {
     isOn = true
     nodes = pause.subjects(in: world.roster)
     guard world.audience == .everyone, let callout = pause.callout else { return }

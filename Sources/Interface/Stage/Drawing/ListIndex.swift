@@ -36,7 +36,7 @@ extension Array where Element: Equatable {
 
 extension Array where Element: Hashable {
   /// Returns the elements in order, keeping only the first occurrence of each.
-  func uniqued() -> [Element] {
+  package func uniqued() -> [Element] {
     var seen: Set<Element> = []
     return filter { seen.insert($0).inserted }
   }

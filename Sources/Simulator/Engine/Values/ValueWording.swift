@@ -52,6 +52,17 @@ public func stopwatchText(_ instant: Instant) -> String {
   return (hours > 0 ? "\(hours):" : "") + "\(minutes):\(seconds).\(zeroPadded(milliseconds % 1_000, to: 3))"
 }
 
+/// Formats a value compactly. Lists have no brackets, and durations use the most readable unit.
+public func abbreviated(_ value: Value) -> String {
+  switch value {
+  case .list(let items): items.isEmpty ? "-" : items.map(abbreviated).joined(separator: " ")
+  case .table(let rows): rows.isEmpty ? "-" : rows.map { abbreviated(.list($0)) }.joined(separator: ", ")
+  case .time(let time): abbreviated(time)
+  case .clock(let entries): "[" + entries.map(String.init).joined(separator: " ") + "]"
+  default: value.description
+  }
+}
+
 extension Delay {
   /// A short form for labels, such as `200 ms`, `20±5 ms`, `10-30 ms` or `exp 10 ms`.
   package var abbreviated: String {

@@ -4,10 +4,10 @@ import Figures
 // A lesson hides a figure's captions when they'd answer a prediction or repeat a pause.
 
 /// Returns whether to hide a caption about one node or, if that's nil, about the whole figure.
-typealias CaptionFilter = (Caption, NodeID?) -> Bool
+package typealias CaptionFilter = (Caption, NodeID?) -> Bool
 
 extension Diagram {
-  func removingCaptions(where isHidden: CaptionFilter) -> Diagram {
+  package func removingCaptions(where isHidden: CaptionFilter) -> Diagram {
     var diagram = self
     for index in figures.indices {
       guard var figure = figures[index] as? any DrawableFigure else { continue }
@@ -18,9 +18,9 @@ extension Diagram {
   }
 
   /// The captions that are about a whole figure.
-  var captions: [Caption] { allCaptions { _, node in node == nil } }
+  package var captions: [Caption] { allCaptions { _, node in node == nil } }
 
-  func allCaptions(where isIncluded: CaptionFilter) -> [Caption] {
+  package func allCaptions(where isIncluded: CaptionFilter) -> [Caption] {
     var captions: [Caption] = []
     _ = removingCaptions { caption, node in
       if isIncluded(caption, node) { captions.append(caption) }

@@ -108,7 +108,7 @@ package protocol Pane {
 /// A piece of text in one style.
 package struct Span: Equatable {
   package var text: String
-  var style: Style
+  package var style: Style
 
   package init(_ text: String, _ style: Style = .plain) {
     self.text = text
