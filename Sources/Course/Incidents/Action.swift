@@ -29,7 +29,7 @@ package struct Action: Equatable, Sendable {
 }
 
 /// An action, and when it was started.
-package struct Move: Equatable, Sendable {
+package struct TimedAction: Equatable, Sendable {
   /// In seconds after the page.
   package let second: Int
   /// The action's id.

@@ -21,8 +21,8 @@ package struct Alert: Sendable {
   /// What a colleague suggests, in order. It's advice on how to look, and suits every cause.
   package let advice: [String]
   /// The options of the diagnosis, which cover every cause and some that never happen.
-  package let triggers: [Explanation]
-  package let sustainers: [Explanation]
+  package let triggers: [DiagnosisOption]
+  package let sustainers: [DiagnosisOption]
   /// The ids of the incidents that a seed picks from.
   package let causes: [String]
   /// The red herrings that a seed picks from.
@@ -30,7 +30,7 @@ package struct Alert: Sendable {
 }
 
 /// One option of a diagnosis.
-package struct Explanation: Equatable, Sendable {
+package struct DiagnosisOption: Equatable, Sendable {
   package let id: String
   package let text: String
 }
@@ -59,7 +59,7 @@ package struct Change: Equatable, Sendable {
 /// A way to respond to an incident, written by its author and checked by `prove`.
 package struct Response: Sendable {
   package let title: String
-  package let moves: [Move]
+  package let moves: [TimedAction]
   /// Why it works, or why it doesn't.
   package let explanation: String
 }

@@ -23,8 +23,8 @@ extension Alert {
     goal = try document.section("goal").text
     recovered = try document.section("goal").fence("recovered").condition(in: scenario)
     advice = try document.section("advice").items
-    triggers = try document.section("triggers").labeledItems().map { Explanation(id: $0, text: $1) }
-    sustainers = try document.section("sustainers").labeledItems().map { Explanation(id: $0, text: $1) }
+    triggers = try document.section("triggers").labeledItems().map { DiagnosisOption(id: $0, text: $1) }
+    sustainers = try document.section("sustainers").labeledItems().map { DiagnosisOption(id: $0, text: $1) }
     var pool: [Timeline] = []
     for fence in try document.section("changes").fences { pool.append(try Timeline(fence, in: scenario)) }
     innocentChanges = pool
@@ -109,13 +109,13 @@ extension Incident {
 
 extension Response {
   fileprivate init(_ section: ProseDocument.Section) throws(Diagnostic) {
-    var moves: [Move] = []
+    var moves: [TimedAction] = []
     for line in try section.fence("moves").filledLines {
       let (second, action) = try splitTime(from: line)
       guard second >= moves.last?.second ?? 0 else {
         throw Diagnostic(line: line.number, column: 1, "list the moves in order, from 0s (the page) on")
       }
-      moves.append(Move(second: second, action: action))
+      moves.append(TimedAction(second: second, action: action))
     }
     self.init(title: section.title, moves: moves, explanation: section.text)
   }

@@ -16,7 +16,7 @@ package struct IncidentProof: Sendable {
     case scaleUp = "scale everything up"
     case safeguards = "turn on every safeguard"
 
-    fileprivate func moves(among actions: [Action]) -> [Move] {
+    fileprivate func moves(among actions: [Action]) -> [TimedAction] {
       let ids: [String] =
         switch self {
         case .restart: actions.map(\.id).filter { $0.hasPrefix("restart ") }
@@ -32,7 +32,7 @@ package struct IncidentProof: Sendable {
           ]
         }
       let pause = self == .rollBack ? 6 : 2
-      return ids.enumerated().map { Move(second: 10 + pause * $0, action: $1) }
+      return ids.enumerated().map { TimedAction(second: 10 + pause * $0, action: $1) }
     }
   }
 
@@ -75,7 +75,7 @@ package struct IncidentProof: Sendable {
   package func findings() -> [Finding] {
     guard paged.phase == .open else { return prelude }
     let best = paged.incident.best.moves
-    let late = best.map { Move(second: $0.second + Self.lateness, action: $0.action) }
+    let late = best.map { TimedAction(second: $0.second + Self.lateness, action: $0.action) }
     return prelude + [
       check("doing nothing", [], restores: false), check("the best response", best, restores: true),
       check("the best response, \(Self.lateness) s late", late, restores: true),
@@ -87,11 +87,11 @@ package struct IncidentProof: Sendable {
   }
 
   /// Returns whether some moves restore service. Those that don't apply are skipped.
-  package func isSolved(by moves: [Move]) -> Bool {
+  package func isSolved(by moves: [TimedAction]) -> Bool {
     paged.phase == .open && play(moves).shift.phase != .escalated
   }
 
-  private func check(_ name: String, _ moves: [Move], restores: Bool) -> Finding {
+  private func check(_ name: String, _ moves: [TimedAction], restores: Bool) -> Finding {
     let (shift, refusals, samples) = play(moves)
     var parts = ["\(name): never restored"]
     if case .restored(let second) = shift.phase { parts = ["\(name): restored after \(second) s"] }
@@ -101,7 +101,7 @@ package struct IncidentProof: Sendable {
       text: (parts + refusals + shift.setbacks).joined(separator: "; "), samples: samples)
   }
 
-  private func play(_ moves: [Move]) -> (shift: Shift, refusals: [String], samples: [String]) {
+  private func play(_ moves: [TimedAction]) -> (shift: Shift, refusals: [String], samples: [String]) {
     var shift = paged
     var refusals: [String] = []
     var samples: [String] = []

@@ -31,21 +31,21 @@ package struct Shift: Sendable {
   package private(set) var actions: [(start: Instant, action: Action)] = []
   /// How many seconds in a row the service has been healthy.
   package private(set) var healthySeconds = 0
-  private var playback: Playback
+  private var driver: WorldDriver
   private var commands: [Timed<Command>] = []
 
   package init(_ incident: Incident) {
     self.incident = incident
-    playback = Playback(incident.scenario)
+    driver = WorldDriver(incident.scenario)
   }
 
-  package var now: Instant { playback.world.now }
+  package var now: Instant { driver.world.now }
   /// The true state of the service, which is only for judging and for the postmortem.
-  package var world: any World { playback.world }
+  package var world: any World { driver.world }
   package var isOver: Bool { phase != .quiet && phase != .open }
   /// The number of seconds since the page.
   package var second: Int { second(at: now) }
-  package var moves: [Move] { actions.map { Move(second: second(at: $0.start), action: $0.action.id) } }
+  package var moves: [TimedAction] { actions.map { TimedAction(second: second(at: $0.start), action: $0.action.id) } }
   /// The changes that have been made so far, newest first.
   package var recentChanges: [Change] { incident.changes.filter { $0.time <= now }.reversed() }
   /// The actions that have been started and haven't finished.
@@ -66,7 +66,7 @@ package struct Shift: Sendable {
 
   /// Simulates one more second. It can go on after the incident is over, which doesn't change the verdict.
   package mutating func advance() {
-    playback.run(commands, to: Position(now + .seconds(1)))
+    driver.run(commands, to: Position(now + .seconds(1)))
     switch phase {
     case .quiet:
       guard now >= incident.triggerTime, isFiring else { return }
@@ -87,7 +87,7 @@ package struct Shift: Sendable {
   package mutating func giveUp() { if phase == .open { phase = .escalated } }
 
   /// Returns the first move whose action is never on offer.
-  package func firstUnknown(of moves: [Move]) -> Move? {
+  package func firstUnknown(of moves: [TimedAction]) -> TimedAction? {
     let runbook = Runbook(world)
     return moves.first { !runbook.knows($0.action) }
   }

@@ -5,7 +5,7 @@ public struct MessageCaptions: Sendable {
   /// Returns a message's label, or nil to use its kind and first value. A muted caption marks a routine
   /// message, such as a heartbeat, which is drawn small and dim. Switch on `System.message(in:)` to tell
   /// messages apart.
-  public let caption: @Sendable (MessageView) -> Caption?
+  public let caption: @Sendable (MessageSnapshot) -> Caption?
 
   /// Whether the labels stay on during playback, for systems in which the messages are the story.
   public let areShownWhilePlaying: Bool
@@ -20,13 +20,13 @@ public struct MessageCaptions: Sendable {
   public static let unlabeled = MessageCaptions(routine: { _ in .unlabeled })
 
   public init(
-    areShownWhilePlaying: Bool = false, caption: @escaping @Sendable (MessageView) -> Caption? = { _ in nil }
+    areShownWhilePlaying: Bool = false, caption: @escaping @Sendable (MessageSnapshot) -> Caption? = { _ in nil }
   ) {
     self.caption = caption
     self.areShownWhilePlaying = areShownWhilePlaying
   }
 
-  private init(routine caption: @escaping @Sendable (MessageView) -> Caption?) {
+  private init(routine caption: @escaping @Sendable (MessageSnapshot) -> Caption?) {
     self.init(caption: caption)
     areAllRoutine = true
   }

@@ -1,6 +1,6 @@
 import Engine
 
-extension LinkView {
+extension LinkSnapshot {
   /// Whether no message can get through, because of a cut, a partition or total loss.
   public var isBlocked: Bool { isCut || isPartitioned || lossPPM >= 1_000_000 }
 }

@@ -14,7 +14,7 @@ public struct Transit: Sendable {
   public fileprivate(set) var ending: TraceEvent?
 
   /// The message, if it's still in the network. One that's queued at a busy receiver isn't.
-  public fileprivate(set) var inFlight: MessageView?
+  public fileprivate(set) var inFlight: MessageSnapshot?
 
   /// When the message was received or lost, or when it's due. Nil while it's held up.
   public var end: Instant? { ending?.time ?? inFlight?.due }

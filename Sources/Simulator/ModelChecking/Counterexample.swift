@@ -9,7 +9,7 @@ package struct Counterexample {
   /// The steps as a run of the real simulation, or nil if that didn't violate the guarantee too.
   package let run: Run?
 
-  init(_ guarantee: String, _ actions: [Action], in space: StateSpace) {
+  init(_ guarantee: String, _ actions: [SearchStep], in space: StateSpace) {
     let steps = space.commands(for: actions)
     self.guarantee = guarantee
     self.steps = steps
@@ -28,7 +28,7 @@ package struct Counterexample {
     var run = Run(
       name: "counterexample", scenario: scenario,
       branches: Branches(commands: commands, end: position(steps.count)))
-    let world = Playback(playing: run).world
+    let world = WorldDriver(playing: run).world
     let timerCount = (0..<world.traceCount).count { world.traceKind($0) == .timer }
     guard timerCount == commands.count(where: { $0.content.name == "fire" }), world.ignoredCommands.isEmpty,
       RunVerdict(of: world, requiresProgress: false).violations.contains(where: { $0.guarantee == guarantee })
@@ -40,10 +40,10 @@ package struct Counterexample {
 
 extension StateSpace {
   /// Returns the commands that make a simulation take these steps from the initial state.
-  func commands(for actions: [Action]) -> [[Command]] {
+  func commands(for actions: [SearchStep]) -> [[Command]] {
     var nodes = model.initialStates
     var network = MessageNames()
-    func take(_ input: Input, at node: Int) {
+    func take(_ input: NodeInput, at node: Int) {
       let transition = transition(from: nodes[node], on: input)
       nodes[node] = transition.target
       for message in transition.messages { network.send(message, route: model.routes[message]) }

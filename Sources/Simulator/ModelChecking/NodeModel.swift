@@ -2,7 +2,7 @@ import Checkers
 import Engine
 
 /// Something that happens to one node.
-enum Input: Hashable {
+enum NodeInput: Hashable {
   case start
   /// The number of a message in `NodeModel.routes`.
   case message(Int)
@@ -36,7 +36,7 @@ protocol NodeModel: AnyObject {
   /// The link and kind of each message.
   var routes: [MessageName] { get }
 
-  func transition(from state: Int, on input: Input) -> Transition
+  func transition(from state: Int, on input: NodeInput) -> Transition
   func monitors(_ monitors: Int, after step: Int) -> Int
   func violatedInvariant(nodes: ArraySlice<Int>, monitors: Int) -> String?
 }
@@ -86,7 +86,7 @@ final class SystemModel<S: Searchable>: NodeModel {
     _ = number(of: S.invariants.filter { problem.guarantees.contains($0.name) })
   }
 
-  func transition(from state: Int, on input: Input) -> Transition {
+  func transition(from state: Int, on input: NodeInput) -> Transition {
     let node = states.elements[state]
     let timers = node.timers ?? []
     let trigger: Step<N>.Trigger

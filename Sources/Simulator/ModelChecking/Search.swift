@@ -89,7 +89,7 @@ package struct Search {
   }
 
   /// Returns the steps that lead to a state. Only its parent is stored, so this looks for each step again.
-  private func path(to address: Int) -> [Action] {
+  private func path(to address: Int) -> [SearchStep] {
     guard address != 0 else { return [] }
     let (state, parentAddress, _) = states.member(at: address)
     let parent = states.member(at: parentAddress).elements

@@ -1,9 +1,9 @@
 import Engine
 
 /// One step of a run.
-struct Action {
+struct SearchStep {
   let node: Int
-  let input: Input
+  let input: NodeInput
   /// Whether a copy of the message stays in flight.
   var isDuplicate = false
 }
@@ -38,7 +38,7 @@ final class StateSpace {
   private let firstMessage: Int
   /// Nil unless linearizability is being checked.
   private var histories: HistoryModel?
-  private var transitions: [Edge<Input>: Transition] = [:]
+  private var transitions: [Edge<NodeInput>: Transition] = [:]
   private var monitorEdges: [Edge<Int>: Int] = [:]
   private var historyEdges: [Edge<HistoryModel.Event>: Int] = [:]
   /// The combinations of monitors and nodes whose invariants are known to hold.
@@ -65,7 +65,7 @@ final class StateSpace {
   var initialState: [Int] {
     var state = [problem.timers, problem.crashes, problem.wipes, problem.duplicates, 0, 0, 0, 0]
     state += model.initialStates
-    for node in 0..<problem.roster.count { apply(Action(node: node, input: .start), to: &state) }
+    for node in 0..<problem.roster.count { apply(SearchStep(node: node, input: .start), to: &state) }
     return state
   }
 
@@ -76,40 +76,40 @@ final class StateSpace {
   }
 
   /// Returns the steps that the bounds allow next.
-  func actions(in state: [Int]) -> [Action] {
-    var actions: [Action] = []
+  func actions(in state: [Int]) -> [SearchStep] {
+    var actions: [SearchStep] = []
     actions.reserveCapacity(32)
     let timers = model.timers
     let routes = model.routes
     func isUp(_ id: NodeID) -> Bool { timers[state[Field.firstNode + id.index]] != nil }
     for (index, request) in problem.requests.enumerated() where state[Field.requests] & 1 << index == 0 {
       if case .call(let id, _) = request, isUp(id) {
-        actions.append(Action(node: id.index, input: .request(index)))
+        actions.append(SearchStep(node: id.index, input: .request(index)))
       }
     }
     for index in firstMessage..<state.count where index == firstMessage || state[index] != state[index - 1] {
       let receiver = routes[state[index]].to
       guard isUp(receiver) else { continue }
-      actions.append(Action(node: receiver.index, input: .message(state[index])))
+      actions.append(SearchStep(node: receiver.index, input: .message(state[index])))
       if state[Field.duplicates] > 0 {
-        actions.append(Action(node: receiver.index, input: .message(state[index]), isDuplicate: true))
+        actions.append(SearchStep(node: receiver.index, input: .message(state[index]), isDuplicate: true))
       }
     }
     for node in 0..<firstMessage - Field.firstNode {
       guard let timerCount = timers[state[Field.firstNode + node]]?.count else {
-        actions.append(Action(node: node, input: .start))
+        actions.append(SearchStep(node: node, input: .start))
         continue
       }
       for timer in 0..<timerCount where state[Field.timers] > 0 {
-        actions.append(Action(node: node, input: .timer(timer)))
+        actions.append(SearchStep(node: node, input: .timer(timer)))
       }
-      if state[Field.crashes] > 0 { actions.append(Action(node: node, input: .crash(.plain))) }
-      if state[Field.wipes] > 0 { actions.append(Action(node: node, input: .crash(.wipe))) }
+      if state[Field.crashes] > 0 { actions.append(SearchStep(node: node, input: .crash(.plain))) }
+      if state[Field.wipes] > 0 { actions.append(SearchStep(node: node, input: .crash(.wipe))) }
     }
     return actions
   }
 
-  func transition(from nodeState: Int, on input: Input) -> Transition {
+  func transition(from nodeState: Int, on input: NodeInput) -> Transition {
     let edge = Edge(source: nodeState, label: input)
     if let known = transitions[edge] { return known }
     let transition = model.transition(from: nodeState, on: input)
@@ -122,7 +122,7 @@ final class StateSpace {
   /// - Returns: False if it only used up a message that its receiver ignored. Such a step can be skipped,
   ///   since whatever can happen after it could also happen without it.
   @discardableResult
-  func apply(_ action: Action, to state: inout [Int]) -> Bool {
+  func apply(_ action: SearchStep, to state: inout [Int]) -> Bool {
     let nodeState = state[Field.firstNode + action.node]
     let monitors = state[Field.monitors]
     let transition = transition(from: nodeState, on: action.input)

@@ -22,7 +22,7 @@ struct MaelstromArguments: ParsableArguments {
   var logsEvents: Bool { logStderr || logNetSend || logNetRecv }
 
   /// Returns whether the user asked to see an event.
-  func logs(_ event: TraceView) -> Bool {
+  func logs(_ event: TraceEntry) -> Bool {
     if case .note(let note) = event.content, case .log? = note.parts.first { return logStderr }
     return logNetSend && [.send, .reply].contains(event.kind)
       || logNetRecv && [.receive, .serve].contains(event.kind)

@@ -17,7 +17,7 @@ struct TestSettings {
   /// Where to save a failing run, or nil for the usual folder.
   var recordingFile: OutputFile?
   /// Picks the events to print after each run, if the plan keeps the trace.
-  var logs: (TraceView) -> Bool = { _ in false }
+  var logs: (TraceEntry) -> Bool = { _ in false }
   /// Whether to leave the report to the caller, and not save a failing run.
   var isQuiet = false
   /// Returns whether the program has changed, which ends the test without a report. It's called often.

@@ -36,7 +36,7 @@ struct ReplayCommand: ParsableCommand {
       try screen.run { $0.replay(lastRun, of: recording) }
       return
     }
-    let world = Playback(playing: lastRun).world
+    let world = WorldDriver(playing: lastRun).world
     let report = RunReport(world)
     if json { try printJSON(report) } else { report.print() }
     if let truncation = Truncation(of: lastRun, replayedAs: world) {

@@ -44,9 +44,9 @@ struct RunCommand: ParsableCommand {
     if let (chaos, plan) = try options.faultPlan(for: entry, until: until, settings: settings) {
       world = chaos.play(plan, seed: options.seed).world
     } else {
-      let playback = try play(entry, settings)
-      world = playback.world
-      unreachedCommands = playback.remainingScript
+      let driver = try play(entry, settings)
+      world = driver.world
+      unreachedCommands = driver.remainingScript
     }
     try files.trace?.writeOrFail(Self.lines(ofTrace: world).joined(separator: "\n") + "\n")
     try files.history?.writeOrFail(Self.lines(ofHistory: world).joined(separator: "\n") + "\n")
@@ -66,7 +66,7 @@ struct RunCommand: ParsableCommand {
   }
 
   /// Runs the system with the commands from `--script`, if there is one.
-  private func play(_ entry: SystemEntry, _ settings: [Command]) throws -> Playback {
+  private func play(_ entry: SystemEntry, _ settings: [Command]) throws -> WorldDriver {
     let commandText = CommandText(roster: entry.schema.roster(with: settings), schema: entry.schema)
     var script = try options.loadScript(commandText)
     if let until { script.until = try parseEnd(until) }
@@ -76,7 +76,7 @@ struct RunCommand: ParsableCommand {
     let end = Position(
       script.until?.instant ?? Self.defaultEnd, eventCount: script.until?.eventCount)
     let run = Run(name: "run", scenario: scenario, branches: Branches(end: end))
-    return Playback(untilStormOrEndOf: run)
+    return WorldDriver(untilStormOrEndOf: run)
   }
 
   private static func lines(ofTrace world: any World) -> [String] {
@@ -107,7 +107,7 @@ struct RunCommand: ParsableCommand {
   }
 }
 
-extension TraceView {
+extension TraceEntry {
   /// Formats the event as a line of the `--trace` file: time, nodes, kind, message and description.
   func text(in roster: Roster) -> String {
     let nodeNames = [node, peer].compactMap { $0.map(roster.name) }

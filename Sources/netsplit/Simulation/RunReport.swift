@@ -42,7 +42,7 @@ struct RunReport: Encodable {
     endMicroseconds = world.now.microseconds
     events = world.eventCount
     let kinds = (0..<world.traceCount).map(world.traceKind)
-    func count(_ kind: TraceView.Kind) -> Int { kinds.count { $0 == kind } }
+    func count(_ kind: TraceEntry.Kind) -> Int { kinds.count { $0 == kind } }
     sent = count(.send)
     received = count(.receive)
     lost = count(.lost)

@@ -34,7 +34,7 @@ enum OutputKind: String {
     guard text.utf8.last == UInt8(ascii: "\n") else { return false }
     switch self {
     case .trace:
-      return text.utf8.split(separator: UInt8(ascii: "\n")).allSatisfy { TraceView.isLine(Substring($0)) }
+      return text.utf8.split(separator: UInt8(ascii: "\n")).allSatisfy { TraceEntry.isLine(Substring($0)) }
     case .history:
       // A history from Jepsen parses too, but it doesn't print the same.
       guard let history = try? HistoryText.read(text) else { return false }

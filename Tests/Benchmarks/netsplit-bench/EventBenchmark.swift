@@ -11,13 +11,13 @@ struct EventBenchmark: ParsableCommand {
     commandName: "events", abstract: "Measure how many events per second the engine simulates.")
 
   @Argument(help: "W1 is ping-pong, W2 is gossip, W3 is timer churn, and W4 resembles Raft.")
-  var workload: Workload
+  var workload: BenchmarkWorkload
   @OptionGroup var runs: RunsOption
 
   func run() {
     var counts = ""
     let speeds = (0...runs.count).map { iteration in
-      var world = Playback(workload.scenario).world
+      var world = WorldDriver(workload.scenario).world
       let time = ContinuousClock().measure {
         _ = world.run(until: .distantFuture, maxEvents: workload.eventCount)
       }
@@ -32,9 +32,9 @@ struct EventBenchmark: ParsableCommand {
   }
 }
 
-extension Workload: ExpressibleByArgument {}
+extension BenchmarkWorkload: ExpressibleByArgument {}
 
-extension Workload {
+extension BenchmarkWorkload {
   var scenario: Scenario {
     let system = system
     return Scenario(

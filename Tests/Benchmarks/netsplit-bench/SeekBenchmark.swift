@@ -18,7 +18,7 @@ struct SeekBenchmark: ParsableCommand {
   }
 
   func run() throws {
-    let scenario = Workload.raftShaped.scenario
+    let scenario = BenchmarkWorkload.raftShaped.scenario
     // This first run also warms up the allocator, so that `costOfSnapshots` makes a fair comparison.
     var session = Session(scenario)
     let baselineMegabytes = peakResidentMegabytes()
@@ -63,8 +63,8 @@ struct SeekBenchmark: ParsableCommand {
           session.advance(by: length)
         }
         let timeWithoutSnapshots = ContinuousClock().measure {
-          var playback = Playback(scenario)
-          playback.run([], to: Position(.zero + length))
+          var driver = WorldDriver(scenario)
+          driver.run([], to: Position(.zero + length))
         }
         return seconds(timeWithSnapshots) / seconds(timeWithoutSnapshots) - 1
       }.dropFirst())

@@ -19,27 +19,27 @@ import Testing
 
   @Test(.long, arguments: [["admit 25"], ["drain web1", "drain web2", "drain web3"]])
   func `turning traffic away isn't a recovery`(actions: [String]) throws {
-    let moves = actions.enumerated().map { Move(second: 5 * $0, action: $1) }
+    let moves = actions.enumerated().map { TimedAction(second: 5 * $0, action: $1) }
     let proof = IncidentProof(try incidents.incident(id: "bad-config", seed: 1))
     #expect(!proof.isSolved(by: moves))
   }
 
   @Test(.long) func `the right fix doesn't count while requests are still being shed`() throws {
     let proof = IncidentProof(try incidents.incident(id: "bad-config", seed: 1))
-    #expect(!proof.isSolved(by: [Move(second: 0, action: "admit 75"), Move(second: 1, action: "rollback")]))
+    #expect(!proof.isSolved(by: [TimedAction(second: 0, action: "admit 75"), TimedAction(second: 1, action: "rollback")]))
   }
 
   @Test(.long) func `restarting servers in turn doesn't hide a memory leak`() throws {
     let variants = try (1...20).map { try incidents.incident(id: "bad-config", seed: $0) }
     let leak = try #require(variants.first { $0.chain.contains { $0.text.contains("memory") } })
-    let restarts = (0..<135).map { Move(second: 2 * $0, action: "restart web\($0 % 6 + 1)") }
-    let preparations = ["servers 6", "health check shallow"].map { Move(second: 0, action: $0) }
+    let restarts = (0..<135).map { TimedAction(second: 2 * $0, action: "restart web\($0 % 6 + 1)") }
+    let preparations = ["servers 6", "health check shallow"].map { TimedAction(second: 0, action: $0) }
     #expect(!IncidentProof(leak).isSolved(by: preparations + restarts))
   }
 
   @Test(.long, arguments: [("stale-server-list", "restart lb1"), ("deep-health-check", "fail open on")])
   func `a fix that the author didn't list is accepted`(id: String, action: String) throws {
     let proof = IncidentProof(try incidents.incident(id: id, seed: 1))
-    #expect(proof.isSolved(by: [Move(second: 30, action: action)]))
+    #expect(proof.isSolved(by: [TimedAction(second: 30, action: action)]))
   }
 }

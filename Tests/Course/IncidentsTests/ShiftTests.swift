@@ -14,7 +14,7 @@ import Testing
     for action in ["banana", "health check deep", "admit 50", "admit 25"] {
       #expect(throws: Shift.Refusal.self, "\(action)") { try shift.perform(action) }
     }
-    #expect(shift.moves == [Move(second: 0, action: "admit 50")])
+    #expect(shift.moves == [TimedAction(second: 0, action: "admit 50")])
 
     for _ in 0..<5 { shift.advance() }
     try shift.perform("admit 100")

@@ -78,7 +78,7 @@ extension Brief {
 /// - Parameters:
 ///   - part: A part that the designs may not have.
 ///   - steps: The number of changes to test for each reference design.
-private func cheapestDesign(for brief: Brief, without part: Part?, steps: Int) -> Report? {
+private func cheapestDesign(for brief: Brief, without part: Part?, steps: Int) -> DesignReport? {
   let round = brief.round
   let choices = round.choices
   var random = Random(seed: 0, stream: "search")

@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct JudgingTests {
   private func finding(_ id: String, _ design: Design, _ round: Round, seed: UInt64 = 0) throws
-    -> Report.Finding
+    -> DesignReport.Finding
   {
     try #require(design.test(round, seed: seed).findings.first { $0.id == id })
   }
@@ -102,7 +102,7 @@ import Testing
 
   @Test func itTakesTwoPassingDesignsToBeHired() throws {
     let ledger = try brief("payments-ledger")
-    func verdict(_ design: Report?, _ curveball: Report?) -> String {
+    func verdict(_ design: DesignReport?, _ curveball: DesignReport?) -> String {
       Rubric(
         brief: ledger, asked: ledger.questions.filter(\.isUseful).map(\.id),
         guesses: ledger.estimates.map { $0.value * 2 }, design: design, curveball: curveball,

@@ -128,8 +128,8 @@ private struct Sampler: Observer {
       name: "main", scenario: scenario,
       branches: Branches(
         commands: script.commands.filter { $0.position.instant <= .zero + end }, end: Position(.zero + end)))
-    let playback = Playback(playing: run, observer: Sampler(evaluators: evaluators, stride: stride))
-    return (try #require(playback.observer as? Sampler), playback.world)
+    let driver = WorldDriver(playing: run, observer: Sampler(evaluators: evaluators, stride: stride))
+    return (try #require(driver.observer as? Sampler), driver.world)
   }
 
   @Test(arguments: [21, 22, 23] as [UInt64])

@@ -34,24 +34,24 @@ import Testing
   private func expectedChanges(_ conditions: [CheckedCondition], _ session: Session) throws -> [[(
     Instant, Bool
   )]] {
-    var playback = Playback(session.scenario)
+    var driver = WorldDriver(session.scenario)
     var evaluators = conditions.map { Evaluator($0) }
     var previous: [Bool] = []
     var changes: [[(Instant, Bool)]] = conditions.map { _ in [] }
 
     func compare() {
       let current = evaluators.indices.map { index in
-        evaluators[index].observe(playback.world)
-        return evaluators[index].holds(in: playback.world)
+        evaluators[index].observe(driver.world)
+        return evaluators[index].holds(in: driver.world)
       }
       for index in current.indices where !previous.isEmpty && previous[index] != current[index] {
-        changes[index].append((playback.world.now, current[index]))
+        changes[index].append((driver.world.now, current[index]))
       }
       previous = current
     }
     compare()
     let commands = session.branches.commands
-    while playback.step(commands, limit: Position(session.now)) { compare() }
+    while driver.step(commands, limit: Position(session.now)) { compare() }
     return changes
   }
 
@@ -149,10 +149,10 @@ import Testing
     // Issued as the learner's commands, the script reproduces the digest. Played as a scripted run, it
     // reproduces the trace.
     let branches = Branches(commands: run.script.commands, end: end)
-    let manualPlayback = Playback(
+    let manualPlayback = WorldDriver(
       playing: Run(name: "mine", scenario: exportedLesson.scenario, branches: branches))
     #expect(manualPlayback.world.digest == session.world.digest, "\(source)")
-    let scriptedPlayback = Playback(
+    let scriptedPlayback = WorldDriver(
       playing: Run(name: "mine", scenario: exportedLesson.scenario(of: run), branches: Branches(end: end)))
     #expect(traceLines(scriptedPlayback.world) == traceLines(session.world), "\(source)")
   }

@@ -39,8 +39,8 @@ import Testing
     let goal = try #require(lesson.goal("g1"))
     var run = makeRun("found", lesson, script)
     run = Session.makeReplay(of: run, named: "found", with: try text.parse("set promote_after 700ms"))
-    let playback = Playback(playing: run, observer: GoalMonitor(goal))
-    #expect((playback.observer as? GoalMonitor)?.isReached == true)
+    let driver = WorldDriver(playing: run, observer: GoalMonitor(goal))
+    #expect((driver.observer as? GoalMonitor)?.isReached == true)
   }
 
   @Test func `a claim must name a setting, and its goal can't query other runs`() throws {

@@ -22,15 +22,15 @@ import Testing
         ConditionText.parse(text, at: SourceLocation(1, 1)), as: .bool,
         in: ConditionScope(schema, roster: roster))
     }
-    let playback = Playback(playing: run, observer: ConditionObserver(conditions))
-    let observer = try #require(playback.observer as? ConditionObserver)
+    let driver = WorldDriver(playing: run, observer: ConditionObserver(conditions))
+    let observer = try #require(driver.observer as? ConditionObserver)
     for (evaluator, condition) in zip(observer.evaluators, conditions) {
       // An evaluator that didn't observe the run must get the same result by scanning the whole history.
       #expect(
-        Evaluator(condition).value(in: playback.world) == evaluator.value(in: playback.world)
+        Evaluator(condition).value(in: driver.world) == evaluator.value(in: driver.world)
           || condition.text.contains("ever"))
     }
-    return observer.evaluators.map { $0.value(in: playback.world) }
+    return observer.evaluators.map { $0.value(in: driver.world) }
   }
 
   private let splitBrainScript = [

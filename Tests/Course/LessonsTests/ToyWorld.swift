@@ -107,19 +107,19 @@ extension ToyWorld {
   var isManualScheduling: Bool { false }
   var isWorkloadOn: Bool { true }
 
-  func node(_ id: NodeID) -> NodeView { preconditionFailure("a toy has only tables") }
+  func node(_ id: NodeID) -> NodeSnapshot { preconditionFailure("a toy has only tables") }
   func condition(of id: NodeID) -> NodeCondition { .up }
   func disk(of id: NodeID) -> [Field] { [] }
 
-  var inFlightMessages: [MessageView] { [] }
+  var inFlightMessages: [MessageSnapshot] { [] }
   var hasInFlightMessages: Bool { false }
-  func link(from: NodeID, to: NodeID) -> LinkView { preconditionFailure("a toy has no links") }
+  func link(from: NodeID, to: NodeID) -> LinkSnapshot { preconditionFailure("a toy has no links") }
   var hasDefaultLinks: Bool { true }
   var partitionSides: [[NodeID]] { [] }
 
   var traceCount: Int { 0 }
-  func traceView(_ index: Int) -> TraceView { preconditionFailure("a toy has no trace") }
-  func traceKind(_ index: Int) -> TraceView.Kind { traceView(index).kind }
+  func traceView(_ index: Int) -> TraceEntry { preconditionFailure("a toy has no trace") }
+  func traceKind(_ index: Int) -> TraceEntry.Kind { traceView(index).kind }
   func traceEvent(_ index: Int) -> TraceEvent { traceView(index).event }
   func losses(since oldest: Instant, inLast maxCount: Int) -> [Int] { [] }
   var landmarkCount: Int { 0 }

@@ -40,7 +40,7 @@ import Testing
   @Test func `the frames' weights cover a film's data`() {
     let film = film((0..<500).map { "term \($0 * 7919) ⣿ \($0)" })
     let estimate = film.frames.map(\.weight).reduce(0, +)
-    #expect((estimate / 2...estimate).contains(Player(film).element.utf8.count))
+    #expect((estimate / 2...estimate).contains(WebPlayer(film).element.utf8.count))
   }
 
   @Test func `an empty film plays as a blank screen`() {

@@ -102,8 +102,8 @@ import Testing
 
   @Test func `a prediction's answer appears only after its run, and is folded away`() throws {
     let html = try page(of: sampleLesson())
-    let player = try #require(html.firstRange(of: "<figure class=\"run\">"))
-    let before = html[..<player.lowerBound]
+    let controller = try #require(html.firstRange(of: "<figure class=\"run\">"))
+    let before = html[..<controller.lowerBound]
     #expect(before.contains("All but one."))
     #expect(!before.contains("Nobody resends") && !before.contains("right"))
     let result = try #require(pieces(of: html, after: "<details class=\"result\"", upTo: ">").first)

@@ -208,7 +208,7 @@ import Testing
     let run = try Run(
       name: "few", scenario: reader.finish(), branches: Branches(end: try Position(parsing: "20s")))
     let largerRun = Session.makeReplay(of: run, named: "many", with: .set(parameter: "members", to: .int(24)))
-    let world = Playback(playing: largerRun).world
+    let world = WorldDriver(playing: largerRun).world
     #expect(world.roster.nodes.count == 24)
     #expect(world.column("member", of: "rumors") == [.text("n7")])
     let lines = ScenarioText.print(largerRun.scenario)

@@ -58,7 +58,7 @@ private struct TimestampedEvent {
     mutating func collect(_ world: Simulation<Puppet>) {
       let records = (processedCount..<world.traceCount).map(world.traceView)
       processedCount = world.traceCount
-      let isTimeout = { (record: TraceView) in record.node == NodeID(3) && record.kind == .note }
+      let isTimeout = { (record: TraceEntry) in record.node == NodeID(3) && record.kind == .note }
       let clockEvents = records.filter {
         [.boot, .send, .receive, .timer, .serve].contains($0.kind) || isTimeout($0)
           || ($0.kind == .outcome && $0.text.contains("gives up"))

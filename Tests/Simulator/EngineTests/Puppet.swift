@@ -312,7 +312,7 @@ extension Simulation where S == Puppet {
 
   var commandText: CommandText { CommandText(roster: setup.roster) }
 
-  func records(_ kind: TraceView.Kind) -> [TraceView] {
+  func records(_ kind: TraceEntry.Kind) -> [TraceEntry] {
     (0..<traceCount).map(traceView).filter { $0.kind == kind }
   }
 

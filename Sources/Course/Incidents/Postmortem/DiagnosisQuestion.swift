@@ -6,7 +6,7 @@ package struct DiagnosisQuestion: Sendable {
   package let prompt: String
   /// What the answer is called, such as `Trigger`.
   package let label: String
-  package let options: [Explanation]
+  package let options: [DiagnosisOption]
   /// The id of the right option.
   package let truth: String
   /// The ids of every defensible option, including `truth`.
@@ -19,11 +19,11 @@ extension Incident {
   /// The order of the options depends only on the alert and the seed, so it says nothing about the answers.
   package var questions: [DiagnosisQuestion] {
     var random = Random(seed: seed, stream: "diagnosis")
-    func inSeededOrder(_ options: [Explanation]) -> [Explanation] {
+    func inSeededOrder(_ options: [DiagnosisOption]) -> [DiagnosisOption] {
       options.map { (rank: random.next(), option: $0) }.sorted { $0.rank < $1.rank }.map(\.option)
     }
     // Services are easier to find in the order that the console lists them in.
-    let services = scenario.roster.nodes.map { Explanation(id: $0, text: $0) }
+    let services = scenario.roster.nodes.map { DiagnosisOption(id: $0, text: $0) }
     return [
       DiagnosisQuestion(
         prompt: "Where did it start?", label: "Origin", options: services, truth: truth.origin,

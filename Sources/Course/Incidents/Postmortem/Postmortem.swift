@@ -20,7 +20,7 @@ package struct Postmortem: Sendable {
   private static let snapshotInterval = 5
 
   package let incident: Incident
-  package let moves: [Move]
+  package let moves: [TimedAction]
   /// How many seconds into the simulation the page came.
   package let pageOffset: Int
   /// How many seconds after the page every replay's failures and damage are counted.
@@ -93,7 +93,7 @@ package struct Postmortem: Sendable {
       switch plan {
       case .without(let omitted): moves.indices.filter { !omitted.contains($0) }.map { moves[$0] }
       case .best: incident.best.moves
-      case .nothing: [Move]()
+      case .nothing: [TimedAction]()
       }
     let sharedCount = zip(moves, planned).prefix { $0 == $1 }.count
     let differences = (moves.dropFirst(sharedCount) + planned.dropFirst(sharedCount)).map(\.second)
@@ -125,13 +125,13 @@ package struct Postmortem: Sendable {
   package func signal(of plan: Plan) -> [Value] { signals[resolved(plan)] ?? [] }
 
   /// Compares the learner's run with another. Returns nil until both have been replayed.
-  package func effect(comparedWith plan: Plan) -> Effect? {
+  package func effect(comparedWith plan: Plan) -> Improvement? {
     guard let yours = outcome(of: .yours), let other = outcome(of: plan) else { return nil }
-    return Effect(of: yours, comparedWith: other)
+    return Improvement(of: yours, comparedWith: other)
   }
 
   /// Returns what the moves with these indices did together, or nil if that isn't known.
-  package func effect(ofMoves indices: [Int]) -> Effect? { effect(comparedWith: omitting(indices)) }
+  package func effect(ofMoves indices: [Int]) -> Improvement? { effect(comparedWith: omitting(indices)) }
 
   package var judgedMoves: Range<Int> { moves.indices.suffix(Self.maxJudgedMoves) }
 
@@ -139,7 +139,7 @@ package struct Postmortem: Sendable {
   package var spareMoves: [Int] { judgedMoves.filter { effect(ofMoves: [$0])?.verdict == .noDifference } }
 
   /// What the spare moves did together, or nil if they could all have been left out at once.
-  package var jointEffect: Effect? {
+  package var jointEffect: Improvement? {
     effect(ofMoves: spareMoves).flatMap { $0.verdict == .noDifference ? nil : $0 }
   }
 
@@ -151,7 +151,7 @@ package struct Postmortem: Sendable {
   }
 
   /// Returns another move that made this one redundant, and what the two did together.
-  package func partner(ofMove index: Int) -> (move: Int, effect: Effect)? {
+  package func partner(ofMove index: Int) -> (move: Int, effect: Improvement)? {
     for pair in sparePairs where pair.contains(index) {
       guard let effect = effect(ofMoves: pair), effect.verdict != .noDifference else { continue }
       return (pair[0] == index ? pair[1] : pair[0], effect)

@@ -6,9 +6,9 @@ package struct Replay: Sendable {
   /// The alert's signal at the end of each second of the simulation.
   package private(set) var signal: [Value] = []
   /// A move that isn't possible when its time comes is skipped.
-  var moves: [Move]
+  var moves: [TimedAction]
 
-  init(_ incident: Incident, moves: [Move]) {
+  init(_ incident: Incident, moves: [TimedAction]) {
     shift = Shift(incident)
     self.moves = moves
   }

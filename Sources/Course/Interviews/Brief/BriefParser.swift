@@ -201,8 +201,8 @@ extension Round {
     return endpoint
   }
 
-  private func disruption(_ statement: inout Statement) throws(Diagnostic) -> Disruption {
-    let faults: [(name: String, fault: Disruption)] = [
+  private func disruption(_ statement: inout Statement) throws(Diagnostic) -> Mishap {
+    let faults: [(name: String, fault: Mishap)] = [
       ("web-crash", .webCrash), ("cache-crash", .cacheCrash), ("primary-crash", .primaryCrash),
       ("cache-flush", .cacheFlush), ("packet-loss", .packetLoss), ("partition", .partition),
       ("region-loss", .regionLoss),
@@ -313,7 +313,7 @@ extension Round {
     }
     var breaks: String?
     if section.id.hasPrefix("tempting-") {
-      let ids = requirements.map(\.id) + [Report.budgetID]
+      let ids = requirements.map(\.id) + [DesignReport.budgetID]
       breaks = ids.first { "breaks " + $0 == fence.arguments.joined(separator: " ") }
       guard breaks != nil else {
         throw Diagnostic(line: fence.line, column: 1, "expected `design breaks` and \(alternatives(ids))")

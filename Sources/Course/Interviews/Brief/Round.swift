@@ -8,7 +8,7 @@ package struct Round: Sendable {
   package var users: [Region: Double] = [:]
   package var datasets: [Dataset] = []
   package var endpoints: [Endpoint] = []
-  package var disruptions: [Disruption] = []
+  package var disruptions: [Mishap] = []
   package var requirements: [Requirement] = []
   /// In dollars a month.
   package var budget = 0
@@ -84,7 +84,7 @@ package struct Endpoint: Sendable {
 }
 
 /// Something that goes wrong during a test, without warning.
-package enum Disruption: Equatable, Sendable {
+package enum Mishap: Equatable, Sendable {
   case webCrash, cacheCrash, primaryCrash
   /// Every cache restarts empty.
   case cacheFlush

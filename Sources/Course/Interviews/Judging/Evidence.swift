@@ -34,10 +34,10 @@ struct Evidence {
   func isLost(_ visit: Visit) -> Bool { visit.answer == .written && applications[visit.query.id] == nil }
   func isDuplicated(_ visit: Visit) -> Bool { applications[visit.query.id, default: 0] > 1 }
 
-  func finding(_ requirement: Requirement) -> Report.Finding {
+  func finding(_ requirement: Requirement) -> DesignReport.Finding {
     let endpoint = blueprint.round.endpointIndex(requirement.endpoint) ?? 0
     let result = measure(requirement, endpoint: endpoint)
-    return Report.Finding(
+    return DesignReport.Finding(
       id: requirement.id, text: requirement.text, measured: result.text, passes: result.passes,
       reason: result.passes ? "" : result.reason ?? explain(requirement.kind, endpoint: endpoint, result))
   }
@@ -183,7 +183,7 @@ struct Evidence {
     return text
   }
 
-  private func outageCause(_ disruption: Disruption, _ endpoint: Int) -> String? {
+  private func outageCause(_ disruption: Mishap, _ endpoint: Int) -> String? {
     let region = disruption == .regionLoss ? blueprint.weakestRegion : blueprint.home
     let isRegional = disruption == .regionLoss || disruption == .partition
     guard isRegional || disruption == .primaryCrash else {
@@ -227,7 +227,7 @@ struct Evidence {
       + (waits ? ", and then wait for a majority of the copies." : ".")
   }
 
-  private func anomalyCause(_ kind: Requirement.Kind, endpoint: Int, during disruption: Disruption?) -> String
+  private func anomalyCause(_ kind: Requirement.Kind, endpoint: Int, during disruption: Mishap?) -> String
   {
     let route = blueprint.routes[endpoint]
     let dataset = blueprint.round.endpoints[endpoint].dataset

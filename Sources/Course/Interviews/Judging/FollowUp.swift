@@ -68,7 +68,7 @@ private struct Probe {
 
   /// Unless an experiment is at the peak, its traffic is so light that every request is simulated.
   private func experiment(
-    _ disruptions: [Disruption], onlookers: Region? = nil, atPeak: Bool = false,
+    _ disruptions: [Mishap], onlookers: Region? = nil, atPeak: Bool = false,
     conclude: @escaping Experiment.Conclusion
   ) -> Experiment {
     var round = round

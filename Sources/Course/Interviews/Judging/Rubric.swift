@@ -25,11 +25,11 @@ package struct Rubric: Sendable {
   ///   - curveball: The report on the test that counts in the curveball, if there was one.
   ///   - followUps: Whether each follow-up question was answered correctly.
   package init(
-    brief: Brief, asked: [String], guesses: [Double?], design: Report?, curveball: Report?, followUps: [Bool]
+    brief: Brief, asked: [String], guesses: [Double?], design: DesignReport?, curveball: DesignReport?, followUps: [Bool]
   ) {
     let useful = brief.questions.filter(\.isUseful)
     let close = zip(brief.estimates, guesses).count { estimate, guess in guess.map(estimate.accepts) == true }
-    func row(_ name: String, _ report: Report?, _ round: Round) -> Row {
+    func row(_ name: String, _ report: DesignReport?, _ round: Round) -> Row {
       Row(
         name: name, score: report?.findings.count(where: \.passes) ?? 0,
         maximum: round.requirements.count + 1,

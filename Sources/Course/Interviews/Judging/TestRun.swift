@@ -69,7 +69,7 @@ package struct TestRun: Sendable {
   package var isWarmingUp: Bool { now < Deployment.warmUp }
   /// The disruptions that have started so far.
   package var episodes: [Episode] { deployment.episodes.filter { $0.period.lowerBound <= now } }
-  package var currentDisruption: Disruption? { episodes.first { $0.period.contains(now) }?.disruption }
+  package var currentDisruption: Mishap? { episodes.first { $0.period.contains(now) }?.disruption }
   /// The number of real jobs that are waiting in the queue.
   package var backlog: Int { (deployment.queue.flatMap(machine)?.queue?.backlog ?? 0) * sampleRatio }
 
@@ -84,9 +84,9 @@ package struct TestRun: Sendable {
   }
 
   /// Runs the rest of the test, and judges it.
-  package mutating func finish() -> Report {
+  package mutating func finish() -> DesignReport {
     advance(by: end - now)
-    return Report(self)
+    return DesignReport(self)
   }
 
   /// The state of the design's parts, with their load over the last two seconds.
@@ -192,7 +192,7 @@ extension Deployment {
   }
 
   /// Returns the faults that start and end a disruption.
-  fileprivate func faults(for disruption: Disruption, _ random: inout Random) -> (
+  fileprivate func faults(for disruption: Mishap, _ random: inout Random) -> (
     start: [Fault], end: [Fault]
   ) {
     func crashOne(of nodes: [NodeID]) -> ([Fault], [Fault]) {

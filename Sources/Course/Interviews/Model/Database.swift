@@ -56,7 +56,7 @@ struct Database: Sendable {
     self.shard = shard
     self.deployment = deployment
     guard let saved else {
-      adopt(Topology(deployment))
+      adopt(ClusterMap(deployment))
       return
     }
     for write in saved.writes(in: 0..<saved.count) { apply(write) }
@@ -64,7 +64,7 @@ struct Database: Sendable {
     isRecovering = true
   }
 
-  mutating func adopt(_ topology: Topology) {
+  mutating func adopt(_ topology: ClusterMap) {
     isRecovering = false
     let isNowPrimary = topology.primaries[shard] == id
     guard topology.epochs[shard] > epoch || topology.epochs[shard] == epoch && isNowPrimary != isPrimary

@@ -2,7 +2,7 @@ import Engine
 
 /// When a disruption starts and ends.
 package struct Episode: Sendable {
-  package let disruption: Disruption
+  package let disruption: Mishap
   package let period: Range<Instant>
 }
 

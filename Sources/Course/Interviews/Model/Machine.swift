@@ -35,7 +35,7 @@ enum Answer: Equatable, Sendable {
 }
 
 /// Which machines are up and which copy of each shard is the primary, according to the monitor.
-struct Topology: Equatable, Sendable {
+struct ClusterMap: Equatable, Sendable {
   var isUp: [Bool]
   var primaries: [NodeID]
   /// How many times each shard has failed over.
@@ -72,7 +72,7 @@ struct Machine: Node {
     case append(epoch: Int, start: Int, [Write])
     case appended(epoch: Int, count: Int)
     case heartbeat(logEpoch: Int, logCount: Int, topologyVersion: Int)
-    case topology(Topology, version: Int)
+    case topology(ClusterMap, version: Int)
   }
 
   enum Timer: Hashable, NamedKinds { case tick, line, heartbeat }
@@ -90,7 +90,7 @@ struct Machine: Node {
   private let deployment: Deployment
 
   var disk: WriteLog? { database?.log }
-  var topology: Topology? { monitor?.topology }
+  var topology: ClusterMap? { monitor?.topology }
 
   init(_ id: NodeID, in deployment: Deployment, log: WriteLog?) {
     self.deployment = deployment

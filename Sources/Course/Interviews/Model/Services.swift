@@ -4,13 +4,13 @@ import Engine
 /// it never fails, and it's always on the larger side of a partition.
 struct HealthMonitor: Sendable {
   private let deployment: Deployment
-  private(set) var topology: Topology
+  private(set) var topology: ClusterMap
   private var version = 0
   private var reports: [(time: Instant, logEpoch: Int, logCount: Int)]
 
   init(_ deployment: Deployment) {
     self.deployment = deployment
-    topology = Topology(deployment)
+    topology = ClusterMap(deployment)
     reports = deployment.machines.map { _ in (.zero, 0, 0) }
   }
 
@@ -86,7 +86,7 @@ struct JobQueue: Sendable {
 
   init(_ deployment: Deployment) {
     self.deployment = deployment
-    primaries = Topology(deployment).primaries
+    primaries = ClusterMap(deployment).primaries
   }
 
   var backlog: Int { waiting.count }

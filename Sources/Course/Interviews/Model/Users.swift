@@ -36,10 +36,10 @@ struct Users: Sendable {
     region = deployment.region(of: id)
     share = deployment.round.share(of: region)
     arrivals = deployment.round.endpoints.map { _ in 0 }
-    adopt(Topology(deployment))
+    adopt(ClusterMap(deployment))
   }
 
-  mutating func adopt(_ topology: Topology) {
+  mutating func adopt(_ topology: ClusterMap) {
     servers = deployment.nearest(topology.preferred(deployment.nodes(.web)), to: region)
   }
 

@@ -24,10 +24,10 @@ struct WebServer: Sendable {
   init(in region: Region, _ deployment: Deployment) {
     self.region = region
     self.deployment = deployment
-    adopt(Topology(deployment))
+    adopt(ClusterMap(deployment))
   }
 
-  mutating func adopt(_ topology: Topology) {
+  mutating func adopt(_ topology: ClusterMap) {
     primaries = topology.primaries
     nearestCopies = deployment.shards.map { deployment.nearest(topology.preferred($0), to: region) }
     caches = deployment.nodes(.cache, in: region).filter { topology.isUp[$0.index] }

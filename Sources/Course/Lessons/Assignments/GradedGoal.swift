@@ -33,7 +33,7 @@ package struct GradedGoal: Sendable {
 
   func win(_ attempt: Attempt) -> Submission.Win {
     var run = attempt.run
-    run.digest = RunDigest(of: Playback(playing: run, maxEvents: LessonLimits.maxEvents).world)
+    run.digest = RunDigest(of: WorldDriver(playing: run, maxEvents: LessonLimits.maxEvents).world)
     let view = attempt.hasUsedNodeView ? run.scenario.roster.nodes.prefix(1).map { "node-view \($0)" } : []
     let lines = RecordingText.lines(of: run) + attempt.claims.map(\.text) + view
     return Submission.Win(lesson: lesson.header.id, goal: id, lines: lines)
@@ -90,28 +90,28 @@ package struct GradedGoal: Sendable {
     let run = attempt.run
     var state = LearnerState(commandNames: run.commands.map(\.content.name))
     if attempt.hasUsedNodeView { state.commandNames.append("node_view") }
-    var playback = Playback(
+    var driver = WorldDriver(
       run.scenario, observer: LessonObserver(goal: goal, watches: [], learnerState: state))
     // Count steps rather than events, because a workload whose senders are down takes steps without any.
     var stepCount = 0
-    while playback.step(run.commands, limit: run.end) {
+    while driver.step(run.commands, limit: run.end) {
       stepCount += 1
       guard stepCount <= LessonLimits.maxEvents else {
         throw Rejection(.damaged, "the run has more than \(LessonLimits.maxEvents) events")
       }
     }
     var claims = Claims()
-    for claim in attempt.claims.compactMap({ $0.checked(in: playback.world) }) {
+    for claim in attempt.claims.compactMap({ $0.checked(in: driver.world) }) {
       claims.record(claim)
       state.commandNames.append(claim.claim.commandName)
     }
     state.claims = claims.all
-    var observer = playback.observer as? LessonObserver
-    observer?.update(in: playback.world, learnerState: state, runs: BookmarkedRuns(runs: []))
+    var observer = driver.observer as? LessonObserver
+    observer?.update(in: driver.world, learnerState: state, runs: BookmarkedRuns(runs: []))
     guard observer?.isGoalReached == true else {
       throw Rejection(.invalidRun, "the run doesn't reach the goal")
     }
-    return playback.world
+    return driver.world
   }
 
   /// Checks that a run starts from the goal's scenario, apart from what the learner may choose.

@@ -63,7 +63,7 @@ struct ChallengeRules: ProblemCollector {
     }
   }
 
-  private mutating func checkPages(of step: Step) {
+  private mutating func checkPages(of step: LessonStep) {
     let pages = Page.pages(of: step)
     guard pages.count == 2, pages[0].activity != nil, pages[0].prose.contains(where: { $0.role == .body }),
       !pages[0].hints.isEmpty

@@ -78,7 +78,7 @@ package enum LessonFileError: Error, Equatable, Sendable {
   /// No lesson in the library has this id.
   case unknownLesson(String, known: [String])
   /// The lesson has no step with this id or number.
-  case unknownStep(String, known: [Step])
+  case unknownStep(String, known: [LessonStep])
 
   /// Returns an error on the line of a file's front matter that has `key`.
   package static func invalidField(_ key: String, at path: String, _ message: String) -> Self {

@@ -1,4 +1,4 @@
-extension Step {
+extension LessonStep {
   static let recapID = "recap"
 
   /// Whether this is a lesson's closing summary. It scrolls, and can have headings, lists and code blocks.
@@ -8,7 +8,7 @@ extension Step {
 extension ReferenceCard {
   /// Creates a card from the lesson's recap, or returns nil if it has none.
   package init?(recapOf lesson: Lesson) {
-    let paragraphs = lesson.step(Step.recapID).map(Page.pages)?.flatMap(\.prose) ?? []
+    let paragraphs = lesson.step(LessonStep.recapID).map(Page.pages)?.flatMap(\.prose) ?? []
     guard !paragraphs.isEmpty else { return nil }
     self.init(title: lesson.header.title, lines: Self.lines(of: paragraphs) { $0.markup() })
   }

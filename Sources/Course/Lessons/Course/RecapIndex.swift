@@ -40,7 +40,7 @@ package struct RecapIndex: Sendable {
   private static func recapParagraphs(in lines: [String]) -> [String] {
     var paragraphs = [""]
     var openFence: String?
-    for line in lines.drop(while: { !$0.hasPrefix("## \(Step.recapID) ") }).dropFirst() {
+    for line in lines.drop(while: { !$0.hasPrefix("## \(LessonStep.recapID) ") }).dropFirst() {
       if line.hasPrefix("```") {
         openFence = openFence == nil ? line : nil
       } else if let openFence {

@@ -7,16 +7,16 @@ package struct Lesson: Equatable, Sendable {
   package var header: LessonHeader
   package var scenario: Scenario
   /// The steps in file order.
-  package var steps: [Step]
+  package var steps: [LessonStep]
   /// Set if this is a challenge, which has a single step with one goal.
   package var challenge: Challenge?
 
-  package func step(_ id: String) -> Step? { steps.first { $0.id == id } }
+  package func step(_ id: String) -> LessonStep? { steps.first { $0.id == id } }
 
   /// Returns the step with the given id or 1-based number.
   ///
   /// - Throws: `LessonFileError.unknownStep`, which lists the valid steps.
-  package func step(named name: String) throws(LessonFileError) -> Step {
+  package func step(named name: String) throws(LessonFileError) -> LessonStep {
     if let step = step(name) { return step }
     guard let number = Int(name), number >= 1, number <= steps.count else {
       throw .unknownStep(name, known: steps)
@@ -62,7 +62,7 @@ package struct LessonHeader: Equatable, Sendable {
 }
 
 /// A `##` section of a lesson, shown as one or more pages.
-package struct Step: Equatable, Sendable {
+package struct LessonStep: Equatable, Sendable {
   /// A stable identifier. Saved progress refers to it, so it must never change.
   package var id: String
   package var title: String

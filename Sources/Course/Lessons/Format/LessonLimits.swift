@@ -41,7 +41,7 @@ package enum LessonLimits {
   ]
 }
 
-extension Step {
+extension LessonStep {
   /// Returns a diagnostic for each page with more than `LessonLimits.maxWordsPerPage` words.
   func pageLengthDiagnostics() -> [Diagnostic] {
     guard !isRecap else { return [] }

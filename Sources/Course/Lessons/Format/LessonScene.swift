@@ -46,7 +46,7 @@ extension Lesson {
   }
 
   /// Returns the step that plays, replays or starts a run.
-  func step(playing runName: String) -> Step? {
+  func step(playing runName: String) -> LessonStep? {
     steps.first { Page.pages(of: $0).contains { $0.runName == runName } }
   }
 
@@ -73,21 +73,21 @@ extension Lesson {
 extension Run {
   /// Returns the run, cut short if it has more events than the limit.
   func limited(toEvents maxEvents: Int) -> Run {
-    let playback = Playback(playing: self, maxEvents: maxEvents)
-    return playback.world.eventCount < maxEvents ? self : copy(upTo: playback.position, named: name)
+    let driver = WorldDriver(playing: self, maxEvents: maxEvents)
+    return driver.world.eventCount < maxEvents ? self : copy(upTo: driver.position, named: name)
   }
 
   /// Returns the position at which a watch first pauses this run, or nil if it never does.
   fileprivate func firstPosition(of watch: Watch) -> Position? {
     let observer = LessonObserver(
       goal: nil, watches: [watch], learnerState: learnerState(for: [watch.condition]))
-    var playback = Playback(scenario, observer: observer)
-    while (playback.observer as? LessonObserver)?.alert == nil {
-      guard playback.world.eventCount < LessonLimits.maxEvents, playback.step(commands, limit: end) else {
-        return (playback.observer as? LessonObserver)?.alert == nil ? nil : playback.position
+    var driver = WorldDriver(scenario, observer: observer)
+    while (driver.observer as? LessonObserver)?.alert == nil {
+      guard driver.world.eventCount < LessonLimits.maxEvents, driver.step(commands, limit: end) else {
+        return (driver.observer as? LessonObserver)?.alert == nil ? nil : driver.position
       }
     }
-    return playback.position
+    return driver.position
   }
 }
 
@@ -143,7 +143,7 @@ extension LessonReader {
   }
 
   /// Reports scenes that name a run or a pause that doesn't come before them, or that would never be seen.
-  mutating func checkScenes(_ steps: [Step]) {
+  mutating func checkScenes(_ steps: [LessonStep]) {
     // A fence that failed to parse might be the one that a scene refers to.
     guard problems.isEmpty else { return }
     var labelsByRun: [(run: String, labels: [String])] = []

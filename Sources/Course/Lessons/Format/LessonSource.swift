@@ -155,7 +155,7 @@ struct LessonSource {
     if steps.isEmpty, problems.isEmpty { report(1, 1, "a lesson needs at least one step: ## id · Title") }
   }
 
-  private var allowsRichText: Bool { isAllProse || steps.last?.id == Lessons.Step.recapID }
+  private var allowsRichText: Bool { isAllProse || steps.last?.id == LessonStep.recapID }
 
   /// Reports text that comes before the first step, at most once per file.
   private mutating func reportPreamble(_ line: Int, _ hasReportedPreamble: inout Bool) {

@@ -205,8 +205,8 @@ struct LessonReader: ProblemCollector {
 
   // MARK: Steps
 
-  mutating func readSteps() -> [Step] {
-    var steps: [Step] = []
+  mutating func readSteps() -> [LessonStep] {
+    var steps: [LessonStep] = []
     for (index, sourceStep) in source.steps.enumerated() {
       stepIndex = index
       var blocks: [Block] = []
@@ -222,7 +222,7 @@ struct LessonReader: ProblemCollector {
         }
       }
       steps.append(
-        Step(
+        LessonStep(
           id: sourceStep.id, title: sourceStep.title, line: sourceStep.line, blocks: blocks,
           sourceHash: sourceStep.hash))
     }
@@ -259,7 +259,7 @@ struct LessonReader: ProblemCollector {
 
   /// Reports goals that have no solution to show they're reachable. A goal that only queries other runs is
   /// exempt, because playing those runs reaches it.
-  mutating func checkGoalsHaveSolutions(_ steps: [Step]) {
+  mutating func checkGoalsHaveSolutions(_ steps: [LessonStep]) {
     for block in steps.flatMap(\.blocks) {
       guard case .goal(let goal) = block.content, !solvedGoalIDs.contains(goal.id) else {
         continue

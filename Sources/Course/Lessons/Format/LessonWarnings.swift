@@ -53,7 +53,7 @@ extension Lesson {
 
   private var missingRecapWarnings: [Diagnostic] {
     guard ReferenceCard(recapOf: self) == nil else { return [] }
-    let message = "this lesson has no recap; end it with a step ## \(Step.recapID) · Recap"
+    let message = "this lesson has no recap; end it with a step ## \(LessonStep.recapID) · Recap"
     return [Diagnostic(line: steps.last?.line ?? 1, column: 1, message)]
   }
 

@@ -15,7 +15,7 @@ package enum LessonEdit: Equatable, Sendable {
 
   /// Compares a recorded step with the current lesson. Returns nil if nothing that affects the step has
   /// changed.
-  package init?(since recorded: LessonStep, in lesson: Lesson) {
+  package init?(since recorded: StepReference, in lesson: Lesson) {
     guard let index = lesson.steps.firstIndex(where: { $0.id == recorded.step }) else {
       self = .stepRemoved
       return
@@ -52,13 +52,13 @@ package enum LessonEdit: Equatable, Sendable {
 
 extension Lesson {
   /// Returns the value that recordings use to identify a step.
-  func stepReference(at index: Int) -> LessonStep {
-    LessonStep(lesson: header.id, step: steps[index].id, fingerprint: fingerprint(ofStep: index))
+  func stepReference(at index: Int) -> StepReference {
+    StepReference(lesson: header.id, step: steps[index].id, fingerprint: fingerprint(ofStep: index))
   }
 
-  fileprivate func fingerprint(ofStep index: Int) -> LessonStep.Fingerprint {
+  fileprivate func fingerprint(ofStep index: Int) -> StepReference.Fingerprint {
     let runs = steps[...index].flatMap(Page.pages).flatMap(runSetup)
-    return LessonStep.Fingerprint(
+    return StepReference.Fingerprint(
       scenario: Digest(lines: ScenarioText.print(scenario)).value, runs: Digest(lines: runs).value,
       text: steps[index].sourceHash)
   }

@@ -107,10 +107,10 @@ extension Run {
   ) -> [Value] {
     // Replays are faster without an observer, and only conditions that depend on the run's history need one.
     let observer = conditions.contains(where: \.needsTrace) ? ConditionObserver(conditions) : nil
-    let playback = Playback(playing: self, maxEvents: maxEvents, observer: observer)
-    let evaluators = (playback.observer as? ConditionObserver)?.evaluators ?? conditions.map(Evaluator.init)
+    let driver = WorldDriver(playing: self, maxEvents: maxEvents, observer: observer)
+    let evaluators = (driver.observer as? ConditionObserver)?.evaluators ?? conditions.map(Evaluator.init)
     let state = learnerState(for: conditions)
-    return evaluators.map { $0.value(in: playback.world, learnerState: state, runs: runs) }
+    return evaluators.map { $0.value(in: driver.world, learnerState: state, runs: runs) }
   }
 
   /// Returns the learner state implied by the run's commands, or an empty state if no condition reads it.

@@ -8,12 +8,12 @@ extension LessonRun {
 
   package var stepIndex: Int { stepState.index }
   package var pageIndex: Int { stepState.pageIndex }
-  package var step: Step { lesson.steps[stepIndex] }
+  package var step: LessonStep { lesson.steps[stepIndex] }
   /// The pages of the current step.
   package var pages: [Page] { stepState.pages }
   package var page: Page { stepState.pages[stepState.pageIndex] }
   /// The current step, in the form that recordings use.
-  package var stepReference: LessonStep { lesson.stepReference(at: stepIndex) }
+  package var stepReference: StepReference { lesson.stepReference(at: stepIndex) }
   /// The panels and fields that the lesson shows in this step.
   package var layout: Layout { stepState.layout }
   var position: PagePosition { PagePosition(step: stepIndex, page: pageIndex) }

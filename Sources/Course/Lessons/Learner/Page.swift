@@ -120,7 +120,7 @@ package struct Page: Equatable, Sendable {
   }
 
   /// Splits a step into pages. Each task ends a page, and the result always has at least one page.
-  package static func pages(of step: Step) -> [Page] {
+  package static func pages(of step: LessonStep) -> [Page] {
     var pages: [Page] = []
     var page = Page()
 
@@ -158,7 +158,7 @@ package struct Page: Equatable, Sendable {
   }
 }
 
-extension Step {
+extension LessonStep {
   package var watches: [Watch] {
     blocks.compactMap { if case .watch(let watch) = $0.content { watch } else { nil } }
   }

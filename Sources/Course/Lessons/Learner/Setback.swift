@@ -64,10 +64,10 @@ extension LessonRun {
         branches: Branches(commands: earlierMoves, end: Position(setback.time)))
       let state = run.learnerState(
         for: goal.map { $0.parts.map(\.condition) + $0.failures.map(\.condition) } ?? [])
-      let playback = Playback(
+      let driver = WorldDriver(
         playing: run, observer: LessonObserver(goal: goal, watches: [], learnerState: state))
-      guard var observer = playback.observer as? LessonObserver else { return false }
-      observer.checkGoal(in: playback.world)
+      guard var observer = driver.observer as? LessonObserver else { return false }
+      observer.checkGoal(in: driver.world)
       return observer.setback == nil
     }
     return index.map { moves[$0] }

@@ -10,7 +10,7 @@ struct ChallengeAttempt {
   let scenario: Scenario
   /// The moves that the system accepted. None come after the win.
   private(set) var moves: [Timed<Command>] = []
-  private var playback: Playback
+  private var driver: WorldDriver
   private let checkInterval: Duration
   private let maxEvents: Int
 
@@ -19,25 +19,25 @@ struct ChallengeAttempt {
     self.scenario = scenario
     self.maxEvents = maxEvents
     checkInterval = max(.milliseconds(1), .microseconds(end.microseconds / Int64(Self.checkCount)))
-    playback = Playback(
+    driver = WorldDriver(
       scenario, observer: LessonObserver(goal: goal, watches: [], learnerState: LearnerState()))
   }
 
-  var world: any World { playback.world }
+  var world: any World { driver.world }
   var wonAt: Instant? { observer?.goalPosition?.instant }
   /// Whether the goal can no longer be reached.
   var isLost: Bool { observer?.setback != nil }
-  private var observer: LessonObserver? { playback.observer as? LessonObserver }
+  private var observer: LessonObserver? { driver.observer as? LessonObserver }
   private var isOver: Bool { wonAt != nil || isLost || world.eventCount >= maxEvents }
 
   /// Plays up to a position, unless the run is won, lost or out of events first.
   mutating func advance(to target: Position) {
     while !isOver {
       let stop = min(target, Position(world.now + checkInterval))
-      playback.run([], to: stop, maxEvents: maxEvents)
+      driver.run([], to: stop, maxEvents: maxEvents)
       if var observer {
         observer.checkGoal(in: world)
-        playback.observer = observer
+        driver.observer = observer
       }
       if stop == target { return }
     }
@@ -46,6 +46,6 @@ struct ChallengeAttempt {
   /// Plays up to a move's position and makes the move, unless the run is over or the system refuses it.
   mutating func make(_ move: Timed<Command>) {
     advance(to: move.position)
-    if !isOver, (try? playback.submit(move.content)) != nil { moves.append(move) }
+    if !isOver, (try? driver.submit(move.content)) != nil { moves.append(move) }
   }
 }

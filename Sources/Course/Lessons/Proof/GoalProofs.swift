@@ -25,8 +25,8 @@ extension Prover {
       }
       let result = playSolution(finalSolution, to: goal, line: line, subject: subject, activity: activity)
       if let result {
-        reportParts(of: goal, subject: subject, playback: result.playback)
-        finishRun(result.run, world: result.playback.world, shouldBookmark: startsNewRun)
+        reportParts(of: goal, subject: subject, driver: result.driver)
+        finishRun(result.run, world: result.driver.world, shouldBookmark: startsNewRun)
       }
     } else {
       proveFromOtherRuns(goal, subject: subject)
@@ -56,20 +56,20 @@ extension Prover {
     var unmetCount = goal.parts.count
     for (run, description) in startingPoints {
       let earlierRuns = RunsSoFar(playedRuns: playedRuns, count: stepStart.runCount)
-      guard let playback = playedRuns.play(run, makeObserver(goal, stepStart.learnerState)),
-        var observer = playback.observer as? ProofObserver
+      guard let driver = playedRuns.play(run, makeObserver(goal, stepStart.learnerState)),
+        var observer = driver.observer as? ProofObserver
       else { return false }
-      observer.refresh(playback.world, earlierRuns)
+      observer.refresh(driver.world, earlierRuns)
       if observer.reachedAt != nil {
         let values = goal.parts.indices.map {
-          observer.measurements(ofPart: $0, in: playback.world, runs: earlierRuns)
+          observer.measurements(ofPart: $0, in: driver.world, runs: earlierRuns)
         }
         let measurements = values.filter { !$0.isEmpty }.joined(separator: ", ")
         let suffix = measurements.isEmpty ? "" : ": \(measurements)"
         fail(subject, line: line, "is already reached \(description), before the learner acts\(suffix)")
         return false
       }
-      unmetCount = min(unmetCount, observer.lessonObserver.partResults(in: playback.world).count { !$0 })
+      unmetCount = min(unmetCount, observer.lessonObserver.partResults(in: driver.world).count { !$0 })
     }
     pass(subject, line: line, "starts out unmet: \(unmetCount) of \(goal.parts.count) parts do not hold")
     return true
@@ -100,7 +100,7 @@ extension Prover {
   /// Plays a solution to the end. Returns nil if the event budget runs out.
   private mutating func playSolution(
     _ solution: Solution, to goal: Goal, line: Int, subject: String, activity: Activity?
-  ) -> (run: Run, playback: Playback)? {
+  ) -> (run: Run, driver: WorldDriver)? {
     let (solutionScenario, commands) = solution.setup(in: lesson.scenario(of: goal))
     let actions = timeline(of: solution, commands: commands)
     let end = solution.end.instant
@@ -114,11 +114,11 @@ extension Prover {
     func makeRun(named name: String, until end: Position) -> Run {
       Run(name: name, scenario: scenario, branches: Branches(commands: acceptedCommands, end: end))
     }
-    var playback = Playback(scenario, observer: makeObserver(goal, learnerState))
-    refresh(&playback)
+    var driver = WorldDriver(scenario, observer: makeObserver(goal, learnerState))
+    refresh(&driver)
     let printer = CommandText(roster: scenario.roster)
     for action in actions {
-      guard playedRuns.advance(&playback, existingRun?.commands ?? [], to: action.position) else {
+      guard playedRuns.advance(&driver, existingRun?.commands ?? [], to: action.position) else {
         return nil
       }
       let commandName: String
@@ -126,17 +126,17 @@ extension Prover {
       case .view(let name): commandName = name
       case .claim(let claim):
         commandName = claim.commandName
-        submitClaim(claim, in: &playback, line: line, subject: subject, at: action.position)
+        submitClaim(claim, in: &driver, line: line, subject: subject, at: action.position)
       case .bookmark(let name):
         commandName = "bookmark"
-        playedRuns.add(makeRun(named: name, until: action.position), playback.world)
+        playedRuns.add(makeRun(named: name, until: action.position), driver.world)
       case .command(let command):
         commandName = command.name
         if case .set(let name, _) = command, activity?.permitsSetting(name) == false {
           fail(subject, line: line, "its solution changes \(name), which the step does not allow")
         }
         do {
-          try playback.submit(command)
+          try driver.submit(command)
           acceptedCommands.append(Timed(action.position, command))
         } catch {
           let text = printer.print(command)
@@ -147,12 +147,12 @@ extension Prover {
       if let activity, commandName != "bookmark", !activity.permits(commandName) {
         fail(subject, line: line, "its solution uses \(commandName), which the step does not allow")
       }
-      refresh(&playback, commandName: commandName)
+      refresh(&driver, commandName: commandName)
     }
-    guard playedRuns.advance(&playback, existingRun?.commands ?? [], to: Position(end)) else { return nil }
-    refresh(&playback)
-    recordFiredWatches(in: playback, context: "in the solution of \(subject)")
-    return (existingRun ?? makeRun(named: activity?.newRunName ?? "main", until: Position(end)), playback)
+    guard playedRuns.advance(&driver, existingRun?.commands ?? [], to: Position(end)) else { return nil }
+    refresh(&driver)
+    recordFiredWatches(in: driver, context: "in the solution of \(subject)")
+    return (existingRun ?? makeRun(named: activity?.newRunName ?? "main", until: Position(end)), driver)
   }
 
   /// Records a failure if a solution takes longer than the whole lesson is supposed to, or makes moves that
@@ -180,12 +180,12 @@ extension Prover {
       return
     }
     let end = solution.end.instant + (solution.end.instant - .zero)
-    var playback = Playback(
+    var driver = WorldDriver(
       lesson.scenario(of: goal),
       observer: LessonObserver(goal: goal, watches: [], learnerState: learnerState))
-    playback.run([], to: Position(end), maxEvents: LessonLimits.maxEvents)
-    guard var observer = playback.observer as? LessonObserver else { return }
-    observer.checkGoal(in: playback.world)
+    driver.run([], to: Position(end), maxEvents: LessonLimits.maxEvents)
+    guard var observer = driver.observer as? LessonObserver else { return }
+    observer.checkGoal(in: driver.world)
     if observer.isGoalReached {
       fail(subject, line: line, "is reached by doing nothing until \((end - .zero).text)")
     }
@@ -194,43 +194,43 @@ extension Prover {
   /// Submits one of a solution's claims about the run, and records a failure if the claim is wrong. Snapshots
   /// and notes aren't right or wrong in themselves, so only the goal's conditions check them.
   private mutating func submitClaim(
-    _ claim: Claim, in playback: inout Playback, line: Int, subject: String, at position: Position
+    _ claim: Claim, in driver: inout WorldDriver, line: Int, subject: String, at position: Position
   ) {
     let prefix = "at \(position.text) its solution says \(claim.text)"
-    guard let checkedClaim = claim.checked(in: playback.world) else {
+    guard let checkedClaim = claim.checked(in: driver.world) else {
       fail(subject, line: line, "\(prefix), but it refers to something that hasn't happened yet")
       return
     }
     if !checkedClaim.isCorrect {
       switch claim {
       case .label(let label):
-        let actualOrder = label.actualOrder(in: playback.world)?.rawValue ?? ""
+        let actualOrder = label.actualOrder(in: driver.world)?.rawValue ?? ""
         fail(subject, line: line, "\(prefix), but it is \(actualOrder)")
       case .order: fail(subject, line: line, "\(prefix), which is wrong")
       case .snapshot, .note: break
       }
     }
-    guard var observer = playback.observer as? ProofObserver else { return }
+    guard var observer = driver.observer as? ProofObserver else { return }
     observer.record(checkedClaim)
-    playback.observer = observer
+    driver.observer = observer
   }
 
   /// Rechecks the goal between events, after recording the command that was just used, if any.
-  private func refresh(_ playback: inout Playback, commandName: String? = nil) {
-    guard var observer = playback.observer as? ProofObserver else { return }
-    observer.refresh(playback.world, runs, commandName: commandName)
-    playback.observer = observer
+  private func refresh(_ driver: inout WorldDriver, commandName: String? = nil) {
+    guard var observer = driver.observer as? ProofObserver else { return }
+    observer.refresh(driver.world, runs, commandName: commandName)
+    driver.observer = observer
   }
 
   /// Adds a finding for each part of a goal, after its solution has been played.
-  private mutating func reportParts(of goal: Goal, subject: String, playback: Playback) {
-    guard let observer = playback.observer as? ProofObserver else { return }
+  private mutating func reportParts(of goal: Goal, subject: String, driver: WorldDriver) {
+    guard let observer = driver.observer as? ProofObserver else { return }
     if let setback = observer.lessonObserver.setback {
       let time = (setback.time - .zero).text
       fail(subject, line: goal.parts[0].line, "its solution loses at \(time): \(setback.reason)")
       return
     }
-    let world = playback.world
+    let world = driver.world
     let results = observer.lessonObserver.partResults(in: world)
     for (index, part) in goal.parts.enumerated() {
       let measurements = observer.measurements(ofPart: index, in: world, runs: runs)
@@ -254,13 +254,13 @@ extension Prover {
   /// soon as those runs have been played.
   private mutating func proveFromOtherRuns(_ goal: Goal, subject: String) {
     let emptyRun = Run(name: "main", scenario: lesson.scenario, branches: Branches(end: Position(.zero)))
-    guard let playback = playedRuns.play(current?.run ?? emptyRun, makeObserver(goal, learnerState)),
-      var observer = playback.observer as? ProofObserver
+    guard let driver = playedRuns.play(current?.run ?? emptyRun, makeObserver(goal, learnerState)),
+      var observer = driver.observer as? ProofObserver
     else { return }
-    observer.refresh(playback.world, runs)
-    let results = observer.lessonObserver.partResults(in: playback.world)
+    observer.refresh(driver.world, runs)
+    let results = observer.lessonObserver.partResults(in: driver.world)
     for (index, part) in goal.parts.enumerated() {
-      let measurements = observer.measurements(ofPart: index, in: playback.world, runs: runs)
+      let measurements = observer.measurements(ofPart: index, in: driver.world, runs: runs)
       let message =
         results[index] ? "holds in the runs of the lesson" : "does not hold in the runs of the lesson"
       let suffix = measurements.isEmpty ? "" : ": \(measurements)"

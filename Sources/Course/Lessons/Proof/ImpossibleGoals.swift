@@ -14,7 +14,7 @@ package struct ImpossibilityAssertion: Equatable, Sendable {
 
 /// A randomly generated script that reaches a goal. It either refutes an `impossible under:` line or reveals
 /// a solution that the author may not have intended.
-package struct Counterexample: Equatable, Sendable {
+package struct UnexpectedWin: Equatable, Sendable {
   /// The seed of the fault plan that produced the script.
   package let seed: UInt64
   /// The script's timed commands, shrunk to those that are needed.
@@ -61,7 +61,7 @@ extension Prover {
       let lines = ScriptText.print(Script(commands: solution.commands), commandText: printer)
       addFinding(
         line: assertion.line, subject: subject, label: nil, holds: false, message,
-        counterexample: Counterexample(seed: seed, lines: lines))
+        counterexample: UnexpectedWin(seed: seed, lines: lines))
       return
     }
     let count = "\(search.playedCount) of \(seeds.count)"
@@ -148,11 +148,11 @@ struct GoalSearch {
     guard !isExhausted else { return nil }
     let setupCommandCount = scenario.script.count { $0.position == .start }
     let observer = GoalObserver(goal, learnerState: learnerState, setupCommandCount: setupCommandCount)
-    var playback = Playback(scenario, observer: observer)
-    let didFinish = playback.run(commands, to: Position(end), maxEvents: eventsLeft)
-    eventsLeft -= playback.world.eventCount
+    var driver = WorldDriver(scenario, observer: observer)
+    let didFinish = driver.run(commands, to: Position(end), maxEvents: eventsLeft)
+    eventsLeft -= driver.world.eventCount
     if !didFinish { eventsLeft = 0 }
-    return (playback.observer as? GoalObserver)?.reachedAt
+    return (driver.observer as? GoalObserver)?.reachedAt
   }
 
   /// Removes commands that aren't needed to reach the goal, first in large chunks and then one at a time.

@@ -82,7 +82,7 @@ struct ParProof {
         let lines = ScriptText.print(script, commandText: CommandText(roster: attempt.scenario.roster))
         var result = finding(
           false, "is \(par), but this wins with \(counted(attempt.moves.moveCount, "move"))")
-        result.counterexample = Counterexample(seed: seed, lines: lines)
+        result.counterexample = UnexpectedWin(seed: seed, lines: lines)
         return result
       }
     }

@@ -19,17 +19,17 @@ final class PlayedRuns {
   var isExhausted: Bool { eventsLeft <= 0 }
 
   /// Plays a run from start to end. Returns nil if the event budget runs out.
-  func play(_ run: Run, _ observer: (any Observer)?) -> Playback? {
+  func play(_ run: Run, _ observer: (any Observer)?) -> WorldDriver? {
     guard !isExhausted else { return nil }
-    var playback = Playback(run.scenario, observer: observer)
-    return advance(&playback, run.commands, to: run.end) ? playback : nil
+    var driver = WorldDriver(run.scenario, observer: observer)
+    return advance(&driver, run.commands, to: run.end) ? driver : nil
   }
 
   /// Continues a playback up to a position. Returns false if the event budget runs out.
-  func advance(_ playback: inout Playback, _ commands: [Timed<Command>] = [], to end: Position) -> Bool {
-    let startCount = playback.world.eventCount
-    let didFinish = playback.run(commands, to: end, maxEvents: startCount + eventsLeft)
-    eventsLeft -= playback.world.eventCount - startCount
+  func advance(_ driver: inout WorldDriver, _ commands: [Timed<Command>] = [], to end: Position) -> Bool {
+    let startCount = driver.world.eventCount
+    let didFinish = driver.run(commands, to: end, maxEvents: startCount + eventsLeft)
+    eventsLeft -= driver.world.eventCount - startCount
     if !didFinish { eventsLeft = 0 }
     return didFinish
   }
@@ -45,10 +45,10 @@ final class PlayedRuns {
     var world = runs[index].world
     var evaluator = Evaluator(condition)
     if condition.needsTrace {
-      guard let playback = play(runs[index].run, ConditionObserver([condition])),
-        let observer = playback.observer as? ConditionObserver
+      guard let driver = play(runs[index].run, ConditionObserver([condition])),
+        let observer = driver.observer as? ConditionObserver
       else { return .none }
-      world = playback.world
+      world = driver.world
       evaluator = observer.evaluators[0]
     }
     let value = evaluator.value(in: world, runs: visibleRuns)

@@ -27,7 +27,7 @@ package enum Proof {
     /// A one-sentence description of the result.
     package let message: String
     /// A random script that reaches the goal, if the finding is about one.
-    package var counterexample: Counterexample?
+    package var counterexample: UnexpectedWin?
 
     /// The finding on one line, such as `goal g1, "label": message`.
     package var text: String {
@@ -98,7 +98,7 @@ struct Prover {
 
   mutating func addFinding(
     line: Int, subject: String, label: String? = nil, holds: Bool, _ message: String,
-    counterexample: Counterexample? = nil
+    counterexample: UnexpectedWin? = nil
   ) {
     findings.append(
       Proof.Finding(
@@ -130,7 +130,7 @@ struct Prover {
   }
 
   /// Checks one step. Returns false if the event budget runs out.
-  private mutating func proveStep(_ step: Step) -> Bool {
+  private mutating func proveStep(_ step: LessonStep) -> Bool {
     stepStart = StepStart(
       currentRun: current?.run, runCount: playedRuns.runs.count, learnerState: learnerState)
     watches = step.blocks.compactMap { block in
@@ -170,7 +170,7 @@ struct Prover {
   }
 
   /// Reports a callout whose target isn't on the stage.
-  private mutating func check(_ callout: Pause.Callout?, in world: any World, of step: Step, line: Int) {
+  private mutating func check(_ callout: Pause.Callout?, in world: any World, of step: LessonStep, line: Int) {
     guard let callout, let index = lesson.steps.firstIndex(where: { $0.id == step.id }),
       let problem = calloutJudge?(callout, world, lesson.layout(at: index).fields)
     else { return }
@@ -187,7 +187,7 @@ struct Prover {
   }
 
   /// Puts a scene on the screen, where the page's quiz can ask about it.
-  private mutating func show(_ scene: LessonScene, of step: Step, line: Int) {
+  private mutating func show(_ scene: LessonScene, of step: LessonStep, line: Int) {
     guard let run = lesson.run(of: scene) else {
       fail("scene", line: line, "its run has no solution, or never reaches that pause")
       return
@@ -210,7 +210,7 @@ struct Prover {
     }
     let run = Session.makeReplay(of: original, named: replay.name, with: replay.command)
     // Try the command on its own first. It could be invalid, for example by changing which nodes exist.
-    var world = Playback(run.scenario).world
+    var world = WorldDriver(run.scenario).world
     do {
       try world.apply(replay.command, by: .script)
     } catch {
@@ -225,15 +225,15 @@ struct Prover {
   /// - Parameter allowingRefusals: Whether commands may be refused without failing the check. In a replay,
   ///   the changed setting can make one of the original commands invalid.
   private mutating func play(_ run: Run, subject: String, line: Int, allowingRefusals: Bool = false) {
-    guard let playback = playedRuns.play(run, makeObserver()) else { return }
-    let world = playback.world
+    guard let driver = playedRuns.play(run, makeObserver()) else { return }
+    let world = driver.world
     if let refusal = Self.firstRefusal(in: world), !allowingRefusals {
       fail(subject, line: line, refusal)
     } else {
       let end = (world.now - .zero).text
       pass(subject, line: line, "plays to \(end), \(world.eventCount) events")
     }
-    recordFiredWatches(in: playback, context: "in \(subject)")
+    recordFiredWatches(in: driver, context: "in \(subject)")
     finishRun(run, world: world, shouldBookmark: true)
   }
 
@@ -250,8 +250,8 @@ struct Prover {
   }
 
   /// Records which watches fired. `context` names the run, as in "in run first".
-  mutating func recordFiredWatches(in playback: Playback, context: String) {
-    guard let observer = playback.observer as? ProofObserver else { return }
+  mutating func recordFiredWatches(in driver: WorldDriver, context: String) {
+    guard let observer = driver.observer as? ProofObserver else { return }
     for (index, world) in observer.firings.enumerated() where watches[index].firing == nil {
       watches[index].firing = world.map { (context, $0) }
     }
@@ -297,12 +297,12 @@ struct Prover {
     let part = Goal.Part(label: "", condition: pending.truth, line: pending.option.line)
     let emptyRun = Run(name: "main", scenario: lesson.scenario, branches: Branches(end: Position(.zero)))
     let initialObserver = ProofObserver(Goal(id: pending.subject, parts: [part]), scope: scope)
-    guard let playback = playedRuns.play(current?.run ?? emptyRun, initialObserver),
-      var observer = playback.observer as? ProofObserver
+    guard let driver = playedRuns.play(current?.run ?? emptyRun, initialObserver),
+      var observer = driver.observer as? ProofObserver
     else { return }
-    observer.refresh(playback.world, runs)
-    let holds = observer.lessonObserver.partResults(in: playback.world)[0]
-    let measurements = observer.measurements(ofPart: 0, in: playback.world, runs: runs)
+    observer.refresh(driver.world, runs)
+    let holds = observer.lessonObserver.partResults(in: driver.world)[0]
+    let measurements = observer.measurements(ofPart: 0, in: driver.world, runs: runs)
     let isCorrect = pending.option.isCorrect
     let verdict =
       switch (isCorrect, holds) {

@@ -29,7 +29,7 @@ extension Prover {
     let summary = "\(solutions.count) of \(search.playedCount) random runs reach it"
     addFinding(
       line: line, subject: subject, label: nil, holds: true, "\(summary), the shortest with \(length)",
-      counterexample: Counterexample(
+      counterexample: UnexpectedWin(
         seed: shortest.seed,
         lines: ScriptText.print(Script(commands: shortest.commands), commandText: printer)))
   }

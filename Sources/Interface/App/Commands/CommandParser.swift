@@ -23,7 +23,7 @@ struct CommandParser {
   private let startsClock: Bool
 
   /// - Parameter isTyped: Whether a person typed the line. If so, a request starts the clock.
-  init(_ play: Play, isTyped: Bool = false) {
+  init(_ play: PlayScreen, isTyped: Bool = false) {
     startsClock = isTyped && play.lesson?.isFollowingHint != true
     commandText = play.commandText
     selection = play.selection

@@ -18,19 +18,19 @@ package struct KeyBinding: Sendable {
 
   private(set) var traits: CommandTraits
   /// Returns the command to run right now; nil if there's nothing to act on.
-  let command: @Sendable (Play) -> (any UserCommand)?
+  let command: @Sendable (PlayScreen) -> (any UserCommand)?
   /// Returns the footer's label for the first key, or nil to leave the key out for now.
-  private(set) var label: (@Sendable (Play) -> String?)?
+  private(set) var label: (@Sendable (PlayScreen) -> String?)?
   /// Returns help text that's specific to a run, or nil to use `help`.
-  private(set) var tailoredHelp: @Sendable (Play) -> String? = { _ in nil }
+  private(set) var tailoredHelp: @Sendable (PlayScreen) -> String? = { _ in nil }
   /// Returns an example that's specific to a run, or nil to use `example`.
-  private(set) var tailoredExample: @Sendable (Play) -> String? = { _ in nil }
+  private(set) var tailoredExample: @Sendable (PlayScreen) -> String? = { _ in nil }
 
   /// The simulation command that the example names. It decides whether the binding is refused when `command`
   /// doesn't supply a name, such as when nothing is selected.
   private let simulationCommandName: String?
   /// Returns a reason to refuse the binding that doesn't come from the mode, such as an empty selection.
-  private var requirement: @Sendable (Play) -> Refusal? = { _ in nil }
+  private var requirement: @Sendable (PlayScreen) -> Refusal? = { _ in nil }
 
   /// Binds keys to a command that depends on the state of the run.
   ///
@@ -40,7 +40,7 @@ package struct KeyBinding: Sendable {
   ///   - traits: The traits that decide when the binding is refused. The default is the example's traits.
   init(
     _ keys: String, _ help: String, label: String? = nil, example: String, traits: CommandTraits? = nil,
-    command: @escaping @Sendable (Play) -> (any UserCommand)?
+    command: @escaping @Sendable (PlayScreen) -> (any UserCommand)?
   ) {
     let exampleCommand = try? CommandParser.parseNamed(example)
     let firstWord = String(example.prefix { $0 != " " })
@@ -73,10 +73,10 @@ package struct KeyBinding: Sendable {
   }
 
   /// Returns why the binding can't be used right now, or nil if it can.
-  func refusal(in play: Play) -> Refusal? {
+  func refusal(in play: PlayScreen) -> Refusal? {
     let command = command(play)
     let traits = traits.union(command?.traits.intersection(.changesRun) ?? [])
-    return play.player.refusal(
+    return play.controller.refusal(
       traits: traits, simulationCommandName: command?.simulationCommandName ?? simulationCommandName)
       ?? requirement(play)
   }
@@ -84,21 +84,21 @@ package struct KeyBinding: Sendable {
   // MARK: Modifiers
 
   /// Sets an additional reason to refuse the binding. It's only checked if the mode allows the command.
-  func refused(_ requirement: @escaping @Sendable (Play) -> Refusal?) -> KeyBinding {
+  func refused(_ requirement: @escaping @Sendable (PlayScreen) -> Refusal?) -> KeyBinding {
     modified { $0.requirement = requirement }
   }
 
   func adding(_ traits: CommandTraits) -> KeyBinding { modified { $0.traits.formUnion(traits) } }
 
-  func withLabel(_ label: @escaping @Sendable (Play) -> String?) -> KeyBinding {
+  func withLabel(_ label: @escaping @Sendable (PlayScreen) -> String?) -> KeyBinding {
     modified { $0.label = label }
   }
 
-  func withHelp(_ help: @escaping @Sendable (Play) -> String?) -> KeyBinding {
+  func withHelp(_ help: @escaping @Sendable (PlayScreen) -> String?) -> KeyBinding {
     modified { $0.tailoredHelp = help }
   }
 
-  func withExample(_ example: @escaping @Sendable (Play) -> String?) -> KeyBinding {
+  func withExample(_ example: @escaping @Sendable (PlayScreen) -> String?) -> KeyBinding {
     modified { $0.tailoredExample = example }
   }
 

@@ -22,10 +22,10 @@ protocol UserCommand: CommandDefinition {
   var simulationCommandName: String? { get }
 
   /// Returns the command line that does the same thing right now; nil if there is none.
-  func line(in play: Play) -> String?
+  func line(in play: PlayScreen) -> String?
 
   /// Does the command's work. Returns nil if there's nothing to report.
-  func run(in play: inout Play) -> CommandOutcome?
+  func run(in play: inout PlayScreen) -> CommandOutcome?
 }
 
 /// A command that can be typed at the prompt. Parsing its `text` gives the same command back.
@@ -74,17 +74,17 @@ extension UserCommand {
   var traits: CommandTraits { [] }
   var viewCommandName: ViewCommandName? { nil }
   var simulationCommandName: String? { nil }
-  func line(in play: Play) -> String? { nil }
+  func line(in play: PlayScreen) -> String? { nil }
 
   /// Returns what to call the command in a message about it.
-  func name(in play: Play) -> String { viewCommandName?.rawValue ?? line(in: play) ?? "That" }
+  func name(in play: PlayScreen) -> String { viewCommandName?.rawValue ?? line(in: play) ?? "That" }
 }
 
 extension NamedCommand {
   static func parse(rawLine line: String) throws(Diagnostic) -> Self? { nil }
   var viewCommandName: ViewCommandName? { ViewCommandName(rawValue: Self.name) }
   var text: String { arguments.isEmpty ? Self.name : "\(Self.name) \(arguments)" }
-  func line(in play: Play) -> String? { text }
+  func line(in play: PlayScreen) -> String? { text }
 
   /// Returns the words after the command's name, separated by single spaces; nil if there are none.
   static func freeText(in line: String) -> String? {

@@ -62,7 +62,7 @@ package struct Camera: Sendable {
     let take = makeTake(of: footage, during: range)
     progress?.start("Drawing the run")
     let rate: Pace.FrameRate = maxFrameCount == nil ? .smooth : .thrifty
-    var pace = speed.map { Pace(range, speed: $0) } ?? Pace(range, of: footage.play.player, rate: rate)
+    var pace = speed.map { Pace(range, speed: $0) } ?? Pace(range, of: footage.play.controller, rate: rate)
     pace.limit(toFrames: maxFrameCount ?? budget / averageWeight(of: take, at: pace))
     while true {
       switch try shoot(footage, take, at: pace, progress: progress) {
@@ -147,11 +147,11 @@ package struct Camera: Sendable {
     var play = footage.play
     play.size = size
     // A node doesn't know about faults and violations.
-    let isOmniscient = play.player.audience == .everyone
+    let isOmniscient = play.controller.audience == .everyone
     var highlights = isOmniscient ? Highlight.all(in: play.session.worldAtEnd, during: range) : []
     highlights += footage.extraHighlights.filter { range.contains($0.instant) }
     highlights.sort { $0.instant < $1.instant }
-    let captions = footage.pauses.map(\.message) + [footage.note ?? play.player.experiment?.prediction ?? ""]
+    let captions = footage.pauses.map(\.message) + [footage.note ?? play.controller.experiment?.prediction ?? ""]
     let rows = captions.map { StatusBar(text: $0, theme: theme).preferredRows(width: size.width) }
     var viewfinder = Viewfinder(
       size: size, theme: theme, framing: framing, captionRows: min(rows.max() ?? 1, Self.maxCaptionRows))
@@ -162,20 +162,20 @@ package struct Camera: Sendable {
 
 /// One pass through a run, with a playhead of its own.
 private struct Take {
-  var play: Play
+  var play: PlayScreen
   var viewfinder: Viewfinder
   let highlights: [Highlight]
   let note: String?
 
   mutating func move(to instant: Instant) {
-    play.player.session.seek(to: instant)
+    play.controller.session.seek(to: instant)
     repeat { play.refreshPanels() } while play.isLoadingPanels
   }
 
   func screen(at pause: Footage.Pause?, isMoving: Bool) -> Canvas {
     let now = play.session.now
     // An experiment may go on to suggest a key, which the viewer of an export can't press.
-    let prediction = play.player.experiment?.caption(at: play.session)?.split(separator: " Press ").first
+    let prediction = play.controller.experiment?.caption(at: play.session)?.split(separator: " Press ").first
     let caption =
       pause?.message ?? note ?? prediction.map(String.init) ?? highlights.last { $0.instant <= now }?.caption
       ?? ""

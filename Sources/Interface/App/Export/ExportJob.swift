@@ -30,7 +30,7 @@ struct ExportJob: FileJob {
   private let format: ExportFormat
   private let file: Result<OutputFile, TextFileError>
 
-  init(_ request: ExportRequest, of play: Play, theme: Theme, files: UserFiles) {
+  init(_ request: ExportRequest, of play: PlayScreen, theme: Theme, files: UserFiles) {
     // Plain mode's theme describes a terminal that can't draw, which says nothing about the export's viewer.
     let camera = Camera(fitting: play.size, theme: play.hasScreen ? theme : Theme())
     let name = play.lesson?.lesson.header.id ?? play.session.scenario.system.name

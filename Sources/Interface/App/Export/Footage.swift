@@ -11,7 +11,7 @@ package struct Footage: Sendable {
   struct Pause: Sendable {
     let message: String
     /// The screen at that moment, with the lesson's callout on the stage.
-    let play: Play
+    let play: PlayScreen
 
     var instant: Instant { play.session.now }
   }
@@ -21,7 +21,7 @@ package struct Footage: Sendable {
   /// Notes are untrusted and can be any length, but only a few lines of one fit on the screen.
   private static let maxNoteLength = 500
 
-  private(set) var play: Play
+  private(set) var play: PlayScreen
   private(set) var pauses: [Pause] = []
   /// The recording's note, which is shown below the stage.
   private(set) var note: String?
@@ -31,22 +31,22 @@ package struct Footage: Sendable {
   private(set) var concealedUntil: Instant?
 
   /// Takes a run as it's being viewed, with the same panels open and at the same speed.
-  init(_ play: Play) {
+  init(_ play: PlayScreen) {
     self.play = play
     self.play.overlay = nil
     // Filming moves through the run many times, and must not trigger a lesson's goals or pauses.
-    self.play.player.session.removeObserver()
+    self.play.controller.session.removeObserver()
   }
 
   /// Takes part of a lesson, with the panels that its page opens.
   package init(_ clip: Clip) {
-    var page = Play(clip.end.session, mode: .lesson(clip.end.lesson))
+    var page = PlayScreen(clip.end.session, mode: .lesson(clip.end.lesson))
     page.showPage()
     while page.isLoadingPanels { page.refreshPanels() }
     self.init(page)
     pauses = clip.pauses.map { moment in
       var paused = page
-      paused.player = Player(moment.session, mode: .lesson(moment.lesson))
+      paused.controller = RunController(moment.session, mode: .lesson(moment.lesson))
       repeat { paused.refreshPanels() } while paused.isLoadingPanels
       return Pause(message: moment.lesson.alert?.message ?? "", play: paused)
     }
@@ -56,11 +56,11 @@ package struct Footage: Sendable {
 
   /// Replays one of a recording's runs.
   package init(_ run: Run, of recording: Recording) {
-    self.init(Play(replaying: run, of: recording))
+    self.init(PlayScreen(replaying: run, of: recording))
     for case .note(let text) in recording.claims where run == recording.runs.last {
       note = String(text.unicodeScalars.prefix(Self.maxNoteLength))
     }
-    if let failure = play.player.testFailure, note != nil {
+    if let failure = play.controller.testFailure, note != nil {
       note = String(failure.text.unicodeScalars.prefix { $0 != "\n" }.prefix(Self.maxNoteLength))
     }
   }
@@ -75,18 +75,18 @@ package struct Footage: Sendable {
     playground system: SystemEntry, seed: UInt64 = 1, experiment number: Int? = nil,
     until end: Instant? = nil, progress: (any ProgressReporting)? = nil
   ) throws(ExportError) {
-    self.init(Play(playground: system, seed: seed))
+    self.init(PlayScreen(playground: system, seed: seed))
     if let number {
       let experiments = play.world.playground.experiments
       guard number > 0, let experiment = experiments[ifPresent: number - 1] else {
         throw .unknownExperiment(number, titles: experiments.map(\.title))
       }
-      guard !play.player.run(experiment).isFailure else { throw .failedExperiment(number, seed: seed) }
+      guard !play.controller.run(experiment).isFailure else { throw .failedExperiment(number, seed: seed) }
     }
     let watchingTime = play.world.playground.simulatedTime(in: Self.freePlayTime)
     let end = end ?? self.end + (play.session.scenario.workload.restartDelay ?? watchingTime)
     progress?.start("Simulating")
-    while play.player.session.advance(to: end, maxEvents: Player.maxEventsPerUpdate) == .inProgress {
+    while play.controller.session.advance(to: end, maxEvents: RunController.maxEventsPerUpdate) == .inProgress {
       let fraction = Double(play.session.now.microseconds) / Double(max(1, end.microseconds))
       if progress?.report(fraction) == false { throw .canceled }
     }
@@ -100,7 +100,7 @@ package struct Footage: Sendable {
 
   /// How a recording differs from its replay, or nil if it doesn't.
   package var mismatch: ReplayMismatch? {
-    if case .replay(let mismatch) = play.player.mode { mismatch } else { nil }
+    if case .replay(let mismatch) = play.controller.mode { mismatch } else { nil }
   }
 
   /// Opens a view, as `:view` does.

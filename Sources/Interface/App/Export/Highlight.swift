@@ -46,7 +46,7 @@ struct Highlight: Sendable {
     self.label = label.truncated(to: Self.maxLabelLength)
   }
 
-  private init?(_ record: TraceView, in roster: Roster) {
+  private init?(_ record: TraceEntry, in roster: Roster) {
     let text: String
     switch record.content {
     case .violation(let guarantee):

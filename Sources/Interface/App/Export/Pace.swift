@@ -37,15 +37,15 @@ struct Pace {
     self.init(range, timing: .constant(speed, isDemanded: true), rate: .smooth)
   }
 
-  /// Plays as `player` would, or faster if that's what it takes to keep the film short.
-  init(_ range: ClosedRange<Instant>, of player: Player, rate: FrameRate) {
-    if let speed = player.constantSpeed {
+  /// Plays as `controller` would, or faster if that's what it takes to keep the film short.
+  init(_ range: ClosedRange<Instant>, of controller: RunController, rate: FrameRate) {
+    if let speed = controller.constantSpeed {
       self.init(range, timing: .constant(speed, isDemanded: false), rate: rate)
       return
     }
-    var session = player.session
+    var session = controller.session
     session.seek(to: range.lowerBound)
-    var plan = player.plan
+    var plan = controller.plan
     plan.length = range.upperBound - range.lowerBound
     plan.end = range.upperBound
     var pacer = Pacer(session, plan: plan)

@@ -29,7 +29,7 @@ struct Viewfinder {
   /// - Parameters:
   ///   - spotlit: The screen at a lesson's pause, which takes the place of `play` on the stage.
   ///   - isMoving: False for a frame that stays up, which has time to label its messages.
-  func screen(of play: Play, spotlit: Play? = nil, caption: String, isMoving: Bool) -> Canvas {
+  func screen(of play: PlayScreen, spotlit: PlayScreen? = nil, caption: String, isMoving: Bool) -> Canvas {
     var canvas = Canvas(size)
     var stage = Rect(size)
     let context = context(of: play, isMoving: isMoving)
@@ -56,15 +56,15 @@ struct Viewfinder {
   }
 
   private func drawStage(
-    of play: Play, on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame
+    of play: PlayScreen, on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame
   ) {
     for (panel, rect) in play.workspace.layout(ofStage: rect, in: context).visiblePanels {
       play.workspace.draw(panel, on: &canvas, in: rect, context, frame)
     }
   }
 
-  private func titleBar(of play: Play, now: Instant) -> TitleBar {
-    var bar = RunTitle(player: play.player).bar(now: now, theme: theme)
+  private func titleBar(of play: PlayScreen, now: Instant) -> TitleBar {
+    var bar = RunTitle(controller: play.controller).bar(now: now, theme: theme)
     bar.step = nil
     bar.details = play.lesson == nil ? ["seed \(play.world.setup.seed)"] : []
     bar.speed = speed.flatMap { $0 == .realTime ? nil : "\($0.text)× speed" }
@@ -72,7 +72,7 @@ struct Viewfinder {
     return bar
   }
 
-  private func context(of play: Play, isMoving: Bool) -> ViewContext {
+  private func context(of play: PlayScreen, isMoving: Bool) -> ViewContext {
     var context = play.context
     context.isPlaying = isMoving
     // Panels mention their keys only while they have focus, or while the run can be changed.

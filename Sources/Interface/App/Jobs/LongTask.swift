@@ -6,13 +6,13 @@ import Sessions
 /// `App` runs each slice as a job. Canceling that job loses only one slice, so Esc keeps the work that's
 /// already done.
 protocol LongTask: Sendable {
-  func progress(in play: Play) -> LongTaskProgress
+  func progress(in play: PlayScreen) -> LongTaskProgress
 
   /// Does the next slice of work.
-  mutating func advance(in play: inout Play) -> LongTaskState
+  mutating func advance(in play: inout PlayScreen) -> LongTaskState
 
   /// Returns what to report if the learner stops the task now.
-  func outcomeIfStopped(in play: Play) -> CommandOutcome?
+  func outcomeIfStopped(in play: PlayScreen) -> CommandOutcome?
 }
 
 /// Whether a long task has more slices to do.
@@ -45,7 +45,7 @@ struct LongSeek: LongTask {
   let end: Instant
   let stopsAtAlerts: Bool
 
-  func progress(in play: Play) -> LongTaskProgress {
+  func progress(in play: PlayScreen) -> LongTaskProgress {
     let now = play.session.now
     return LongTaskProgress(
       title: "Going to \(stopwatchText(end))",
@@ -53,13 +53,13 @@ struct LongSeek: LongTask {
       detail: "\(stopwatchText(now)), \(play.world.eventCount) events")
   }
 
-  func advance(in play: inout Play) -> LongTaskState {
-    let maxEvents = min(Self.eventsPerSlice, play.player.eventBudget)
-    let outcome = play.player.simulate(to: end, maxEvents: maxEvents, stopsAtAlerts: stopsAtAlerts)
+  func advance(in play: inout PlayScreen) -> LongTaskState {
+    let maxEvents = min(Self.eventsPerSlice, play.controller.eventBudget)
+    let outcome = play.controller.simulate(to: end, maxEvents: maxEvents, stopsAtAlerts: stopsAtAlerts)
     return outcome.map { .finished($0) } ?? .unfinished
   }
 
-  func outcomeIfStopped(in play: Play) -> CommandOutcome? {
+  func outcomeIfStopped(in play: PlayScreen) -> CommandOutcome? {
     .message("Stopped at \(stopwatchText(play.session.now)).")
   }
 }

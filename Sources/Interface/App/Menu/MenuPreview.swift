@@ -17,8 +17,8 @@ struct MenuPreview: Sendable {
 
   private enum State {
     case waiting
-    case loading(Job<Play?>)
-    case ready(Play)
+    case loading(Job<PlayScreen?>)
+    case ready(PlayScreen)
     case failed
   }
 
@@ -40,7 +40,7 @@ struct MenuPreview: Sendable {
   var isAnimating: Bool {
     switch state {
     case .waiting, .loading: true
-    case .ready(let play): play.player.isPlaying
+    case .ready(let play): play.controller.isPlaying
     case .failed: false
     }
   }
@@ -53,32 +53,32 @@ struct MenuPreview: Sendable {
       state = .loading(Job { [subject] _ in Self.load(subject, from: library) })
     case .loading(let job):
       guard var loaded = job.takeOutput(within: .zero) else { return }
-      loaded?.player.isPlaying = isMotionSmooth
+      loaded?.controller.isPlaying = isMotionSmooth
       state = loaded.map(State.ready) ?? .failed
       age = .zero
     case .ready(var play):
       // Give up the other reference first, or every frame would copy the run.
       state = .waiting
-      _ = play.player.restartIfFinished()
-      if let span = play.player.simulatedTime(for: elapsed) {
-        _ = play.player.advance(by: span, maxEvents: Self.maxEventsPerFrame)
+      _ = play.controller.restartIfFinished()
+      if let span = play.controller.simulatedTime(for: elapsed) {
+        _ = play.controller.advance(by: span, maxEvents: Self.maxEventsPerFrame)
       }
-      if age >= Self.playTime { play.player.isPlaying = false }
+      if age >= Self.playTime { play.controller.isPlaying = false }
       state = .ready(play)
     case .waiting, .failed: break
     }
   }
 
-  private static func load(_ subject: Subject, from library: LessonLibrary) -> Play? {
+  private static func load(_ subject: Subject, from library: LessonLibrary) -> PlayScreen? {
     let scenario =
       switch subject {
       case .system(let name): library.systems[name].map { Scenario(playground: $0, seed: 1) }
       case .lesson(let id): (try? library.lesson(id)).map { addingWorkload(to: $0.scenario) }
       }
-    guard var play = scenario.map(Play.init(playground:)) else { return nil }
+    guard var play = scenario.map(PlayScreen.init(playground:)) else { return nil }
     play.selection = nil
     let span = play.world.playground.simulatedTime(in: headStart)
-    play.player.session.advance(by: span)
+    play.controller.session.advance(by: span)
     return play
   }
 
@@ -107,13 +107,13 @@ struct MenuPreview: Sendable {
 
 /// Draws a run's stage, or leaves its place empty while the run is loading.
 private struct PreviewPane: Pane {
-  let play: Play?
+  let play: PlayScreen?
   let theme: Theme
 
   func draw(on canvas: inout Canvas, in rect: Rect) {
     guard let play else { return }
     let cursor = canvas.cursor
-    PlayScreen(play, theme: theme).draw(.diagram, on: &canvas, in: rect)
+    PlayView(play, theme: theme).draw(.diagram, on: &canvas, in: rect)
     canvas.cursor = cursor
   }
 }

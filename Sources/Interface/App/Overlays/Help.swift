@@ -24,7 +24,7 @@ struct Help: Sendable {
     return listKeys + (page == .keys ? [("tab", "the machine")] : []) + [("esc", "close")]
   }
 
-  mutating func handle(_ key: Key, in play: Play) -> [OverlayIntent] {
+  mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {
     let entries = entries(in: play)
     switch key {
     case .escape: return [.close]
@@ -57,7 +57,7 @@ struct Help: Sendable {
 
   // MARK: Entries
 
-  private func entries(in play: Play) -> [KeyBinding] {
+  private func entries(in play: PlayScreen) -> [KeyBinding] {
     switch page {
     case .machine: []
     case .keys: matchingKeys(focus: play.workspace.focus) + matchingTerms(adding: play.ownTerms)
@@ -86,7 +86,7 @@ struct Help: Sendable {
   }
 
   /// Returns every binding, setting and node that matches the filter, best match first.
-  private func paletteEntries(in play: Play) -> [KeyBinding] {
+  private func paletteEntries(in play: PlayScreen) -> [KeyBinding] {
     let nodes = play.roster.names.map(SelectCommand.named).map { KeyBinding.keyless($0.text, $0) }
     let all = CommandTable.bindings + play.world.parameters.flatMap(Self.bindings) + nodes
     let matches = all.compactMap { binding -> (binding: KeyBinding, score: Int)? in
@@ -107,12 +107,12 @@ struct Help: Sendable {
 
   // MARK: Drawing
 
-  func pane(in play: Play, theme: Theme) -> HelpPane {
+  func pane(in play: PlayScreen, theme: Theme) -> HelpPane {
     HelpPane(rows(in: play), filter: filter, selectedIndex: selectedIndex, page: page, theme: theme)
   }
 
   /// Returns the rows to draw. In the unfiltered list of keys, the first row of each section has a heading.
-  func rows(in play: Play) -> [HelpPane.Row] {
+  func rows(in play: PlayScreen) -> [HelpPane.Row] {
     let hasHeadings = page == .keys && filter.isEmpty
     var previousHeading: String?
     return entries(in: play).map { binding in

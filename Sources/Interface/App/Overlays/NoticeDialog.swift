@@ -12,7 +12,7 @@ struct NoticeDialog: Sendable {
 
   init(_ notices: [Notice]) { self.notices = notices }
 
-  mutating func handle(_ key: Key, in play: Play) -> [OverlayIntent] {
+  mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {
     let area = Rect(x: 0, y: 0, width: play.size.width, height: play.layout[.status]?.maxY ?? 0)
     switch key {
     case .escape, .enter, .character("q"), .character("!"), .character(" "): return [.close]

@@ -33,7 +33,7 @@ indirect enum Overlay: Sendable {
     }
   }
 
-  func footer(in play: Play) -> [Footer.Item] {
+  func footer(in play: PlayScreen) -> [Footer.Item] {
     switch self {
     case .prompt(let prompt): prompt.footer
     case .picker: Picker.footer
@@ -44,7 +44,7 @@ indirect enum Overlay: Sendable {
     }
   }
 
-  mutating func handle(_ key: Key, in play: Play) -> [OverlayIntent] {
+  mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {
     switch self {
     case .prompt(var prompt):
       defer { self = .prompt(prompt) }
@@ -67,7 +67,7 @@ indirect enum Overlay: Sendable {
     }
   }
 
-  mutating func handle(_ mouse: Mouse, in play: Play) -> [OverlayIntent] {
+  mutating func handle(_ mouse: Mouse, in play: PlayScreen) -> [OverlayIntent] {
     switch (mouse.action, self) {
     case (.wheelUp, .picker), (.wheelUp, .help), (.wheelUp, .notices): return handle(.up, in: play)
     case (.wheelDown, .picker), (.wheelDown, .help), (.wheelDown, .notices): return handle(.down, in: play)
@@ -83,7 +83,7 @@ indirect enum Overlay: Sendable {
   /// Draws a dialog over the panels.
   ///
   /// - Parameter statusBottom: The first row below the status line.
-  func draw(on canvas: inout Canvas, above statusBottom: Int, in play: Play, theme: Theme) {
+  func draw(on canvas: inout Canvas, above statusBottom: Int, in play: PlayScreen, theme: Theme) {
     let screen = Rect(canvas.size)
     let aboveTimeline = Rect(x: 0, y: 0, width: screen.width, height: statusBottom)
     let timeline = Rect(x: 0, y: statusBottom, width: screen.width, height: screen.height - 1 - statusBottom)
@@ -117,7 +117,7 @@ indirect enum Overlay: Sendable {
   }
 }
 
-/// A change that an overlay asks `Play` to make.
+/// A change that an overlay asks `PlayScreen` to make.
 enum OverlayIntent {
   case close
   case show(CommandOutcome?)

@@ -29,12 +29,12 @@ struct PartitionEditor: Sendable {
     return [(numbers, "other side"), ("space", "selected"), ("enter", "partition"), ("esc", "cancel")]
   }
 
-  mutating func handle(_ key: Key, in play: Play) -> [OverlayIntent] {
+  mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {
     if let digit = key.digit, let number = numberEntry.number(appending: digit, in: roster) {
       return handleNumber(number, among: play.world.idsInUse)
     }
     if key.digit == nil { numberEntry = NodeNumberEntry() }
-    func select(_ move: Move) -> [OverlayIntent] {
+    func select(_ move: ArrowKey) -> [OverlayIntent] {
       play.selection?.node == nil ? [] : [.highlight(MoveCommand(move: move).destination(in: play))]
     }
     switch key {

@@ -43,7 +43,7 @@ struct Prompt: Sendable {
       : [("enter", "run"), ("tab", "complete"), ("up", "history"), ("esc", "cancel")]
   }
 
-  mutating func handle(_ key: Key, in play: Play) -> [OverlayIntent] {
+  mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {
     switch key {
     case .enter: return submit(to: CommandParser(play, isTyped: source != .solution))
     case .escape where source == .solution:
@@ -150,7 +150,7 @@ struct Prompt: Sendable {
   }
 
   /// Returns the possible completions of the last word, according to the parsers.
-  func completions(in play: Play) -> [String] {
+  func completions(in play: PlayScreen) -> [String] {
     // In `replay a as b with ...`, the text after `with` is a command itself.
     if text.hasPrefix("replay "), let separator = text.firstRange(of: " with ") {
       return Prompt(String(text[separator.upperBound...])).completions(in: play)
@@ -163,7 +163,7 @@ struct Prompt: Sendable {
       .filter { $0.hasPrefix(partialWord) && $0 != partialWord && seenWords.insert($0).inserted }
   }
 
-  private static func words(for continuation: Continuation, after prefix: String, in play: Play) -> [String] {
+  private static func words(for continuation: Continuation, after prefix: String, in play: PlayScreen) -> [String] {
     switch continuation {
     case .word(let word): [word]
     case .endpoint: play.roster.names
@@ -172,8 +172,8 @@ struct Prompt: Sendable {
       OrderChecker(play.world).operations.indices.map(OrderClaim.letter).filter { letter in
         !prefix.split(separator: " ").contains { $0 == letter }
       }
-    case .parameter: play.player.parameters.map(\.name)
-    case .run: play.player.runNames
+    case .parameter: play.controller.parameters.map(\.name)
+    case .run: play.controller.runNames
     case .goal: play.lesson?.goalIDs ?? []
     case .table: play.world.schema.tables.map(\.name)
     case .panel: play.workspace.tabOrder(in: play.context).map(\.rawValue)
@@ -182,7 +182,7 @@ struct Prompt: Sendable {
 
   /// Extends the last word to the candidates' common prefix. If that adds nothing, it uses the first
   /// candidate.
-  private mutating func complete(in play: Play) {
+  private mutating func complete(in play: PlayScreen) {
     let candidates = completions(in: play)
     guard let first = candidates.first else { return }
     let commonPrefix = candidates.reduce(first) { String(zip($0, $1).prefix { $0 == $1 }.map(\.0)) }
@@ -192,7 +192,7 @@ struct Prompt: Sendable {
 
   // MARK: Drawing
 
-  func pane(in play: Play, theme: Theme) -> PromptPane {
+  func pane(in play: PlayScreen, theme: Theme) -> PromptPane {
     let problem = error.map { PromptPane.Problem(at: $0.column - 1, $0.message) }
     var pane = PromptPane(text, cursor: cursor, problem: problem, theme: theme)
     if source == .pasted(line: text) {
@@ -216,10 +216,10 @@ struct Prompt: Sendable {
     return pane
   }
 
-  private func visibleCompletions(in play: Play) -> [PromptPane.Completion] {
+  private func visibleCompletions(in play: PlayScreen) -> [PromptPane.Completion] {
     // A node can't know which messages are in flight.
     let commandName = text.split(separator: " ").first ?? ""
-    if play.player.audience != .everyone, CommandParser.Target(commandName: commandName) == .message {
+    if play.controller.audience != .everyone, CommandParser.Target(commandName: commandName) == .message {
       return []
     }
     return completions(in: play).prefix(Self.maxVisibleCompletions).map { word in

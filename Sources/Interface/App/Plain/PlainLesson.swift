@@ -58,7 +58,7 @@ package struct PlainLesson: PlainDialogue {
   }
 
   /// Applies a change to the run, and returns the lines that it added to the transcript.
-  private mutating func update(_ change: (inout Transcript, inout Play) -> [Request]) -> [String] {
+  private mutating func update(_ change: (inout Transcript, inout PlayScreen) -> [Request]) -> [String] {
     var transcript = transcript
     var requests: [Request] = []
     var resumePoint: ResumePoint?

@@ -12,18 +12,18 @@ struct PlayUntilNotableEventCommand: UserCommand {
   /// The longest wait for a request that may never get a response.
   private static let maxWait = Duration.seconds(60)
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     // A scripted run stops only where its lesson says to.
-    let scriptEnd = play.player.isWatchingRun ? play.lesson?.runEnd : nil
+    let scriptEnd = play.controller.isWatchingRun ? play.lesson?.runEnd : nil
     let end = scriptEnd ?? play.session.now + (play.awaitedRequest == nil ? Self.maxSpan : Self.maxWait)
     let initialEpochChangeCount = play.visibleWorld.epochChangeCount
     let initialPartCount = satisfiedPartCount(in: play)
-    while play.player.isPlaying {
+    while play.controller.isPlaying {
       let start = play.session.now
       let eventCount = play.world.eventCount
       let traceCount = play.visibleWorld.traceCount
       play.advance(by: max(.zero, min(play.session.nextTime ?? end, end) - start))
-      guard play.player.isPlaying else { break }
+      guard play.controller.isPlaying else { break }
       let now = play.session.now
       if scriptEnd == nil {
         let world = play.visibleWorld
@@ -32,18 +32,18 @@ struct PlayUntilNotableEventCommand: UserCommand {
           || satisfiedPartCount(in: play) > initialPartCount
           || hasNotableEvent(in: world, since: traceCount)
         if shouldStop, play.awaitedRequest == nil {
-          return play.player.pause(with: .stoppedInPlainMode(at: world.now))
+          return play.controller.pause(with: .stoppedInPlainMode(at: world.now))
         }
         if now >= end {
-          return play.player.pause(with: .message("Nothing else of note up to \(stopwatchText(world.now))."))
+          return play.controller.pause(with: .message("Nothing else of note up to \(stopwatchText(world.now))."))
         }
       }
-      if now == start, play.world.eventCount == eventCount { play.player.isPlaying = false }
+      if now == start, play.world.eventCount == eventCount { play.controller.isPlaying = false }
     }
     return nil
   }
 
-  private func satisfiedPartCount(in play: Play) -> Int {
+  private func satisfiedPartCount(in play: PlayScreen) -> Int {
     play.lesson?.goalStatus(in: play.session).count { $0.holds } ?? 0
   }
 

@@ -10,11 +10,11 @@ struct StatusReport {
   /// How many events `events` lists.
   private static let eventLimit = 40
 
-  private let play: Play
+  private let play: PlayScreen
   private let world: any WorldView
   private var roster: Roster { play.roster }
 
-  init(_ play: Play) {
+  init(_ play: PlayScreen) {
     self.play = play
     world = play.visibleWorld
   }
@@ -62,7 +62,7 @@ struct StatusReport {
     }
   }
 
-  private func describe(_ node: NodeView) -> String {
+  private func describe(_ node: NodeSnapshot) -> String {
     // A running client has no fields to list.
     guard let client = roster.client(node.id), node.condition == .up else {
       return StatusSentence.describe(node)

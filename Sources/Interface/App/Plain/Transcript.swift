@@ -26,7 +26,7 @@ struct Transcript: Sendable {
   }
 
   /// Switches the run to plain mode, and introduces the lesson and its current page.
-  mutating func start(_ play: inout Play) {
+  mutating func start(_ play: inout PlayScreen) {
     play.hasScreen = false
     narrator.skip(to: play.visibleWorld)
     Self.cancelAutoplay(in: &play)
@@ -40,18 +40,18 @@ struct Transcript: Sendable {
   }
 
   /// Runs a line, and describes its outcome, the events that follow, and any change to the page.
-  mutating func handle(_ rawLine: String, in play: inout Play) -> [Request] {
+  mutating func handle(_ rawLine: String, in play: inout PlayScreen) -> [Request] {
     let line = Self.normalize(rawLine)
     guard !line.hasPrefix("#") else { return [] }
     play.clearOutcome()
     play.workspace.focus = Self.focus(for: line, in: play)
     let commandCount = play.session.branches.commands.count
     let requests = run(line, in: &play)
-    if line != "space", line != PlayCommand.name { Self.cancelAutoplay(in: &play) }
+    if line != "space", line != PlayPauseCommand.name { Self.cancelAutoplay(in: &play) }
     replaceOverlayWithText(in: &play)
-    if let comparison = play.player.mode.comparison {
+    if let comparison = play.controller.mode.comparison {
       output += comparison.paragraphs
-      play.player.mode.comparison = nil
+      play.controller.mode.comparison = nil
       play.clearOutcome()
     }
     if Self.needsScreen(line) { play.show(.message("That only affects the full-screen interface.")) }
@@ -59,7 +59,7 @@ struct Transcript: Sendable {
     // A command, or the start of a replay, is reported before the events that it causes.
     let didSubmit = play.session.branches.commands.count > commandCount
     let startedReplay =
-      play.player.isPlaying && play.session.now == .zero
+      play.controller.isPlaying && play.session.now == .zero
       && (play.lesson?.isReplayPage == true || play.lesson?.isShowingSolution(in: play.session) == true)
     // After a win or a pause, the status no longer describes the command, so the narrator has to.
     let echoesCommand =
@@ -74,7 +74,7 @@ struct Transcript: Sendable {
     let isStep = line == "." || line == StepCommand.name
     output += narrator.narrate(
       play.visibleWorld, collapsingRepeats: !isStep, omittingCommand: echoesCommand)
-    if play.player.isPlaying {
+    if play.controller.isPlaying {
       play.clearOutcome()
       play.perform(PlayUntilNotableEventCommand())
       output += narrator.narrate(
@@ -108,7 +108,7 @@ struct Transcript: Sendable {
   }
 
   /// Returns the panel that a line is meant for, since the learner has no way to move the focus.
-  private static func focus(for line: String, in play: Play) -> PanelID {
+  private static func focus(for line: String, in play: PlayScreen) -> PanelID {
     if play.lesson?.isQuestionOpen == true { return .lesson }
     return Int(line) != nil && play.workspace.actionPanel(in: play.context) == .deliveries
       ? .deliveries : .diagram
@@ -116,9 +116,9 @@ struct Transcript: Sendable {
 
   /// Pauses the run if its page starts it automatically. In plain mode, a run waits until the learner types
   /// `play`.
-  private static func cancelAutoplay(in play: inout Play) {
+  private static func cancelAutoplay(in play: inout PlayScreen) {
     if play.lesson?.page.activity?.startsPlaying == true, play.awaitedRequest == nil {
-      play.player.isPlaying = false
+      play.controller.isPlaying = false
     }
   }
 
@@ -128,7 +128,7 @@ struct Transcript: Sendable {
     return traits?.contains(.needsScreen) == true
   }
 
-  private mutating func run(_ line: String, in play: inout Play) -> [Request] {
+  private mutating func run(_ line: String, in play: inout PlayScreen) -> [Request] {
     if case .picker(let picker) = play.overlay {
       play.closeOverlay()
       if let number = Int(line), number > 0, number <= picker.rows.count {
@@ -156,7 +156,7 @@ struct Transcript: Sendable {
     return requests
   }
 
-  private mutating func run(_ command: PlainCommand, argument: String?, in play: inout Play) {
+  private mutating func run(_ command: PlainCommand, argument: String?, in play: inout PlayScreen) {
     switch (command, argument) {
     case (.help, _): output += PlainCommand.helpText(for: play.world)
     case (.page, _): output += page?.paragraphs() ?? []
@@ -182,7 +182,7 @@ struct Transcript: Sendable {
   }
 
   /// Presses a key. If the key opens an overlay, this explains how to give the same input as a line of text.
-  private mutating func press(_ key: Key, in play: inout Play) -> [Request] {
+  private mutating func press(_ key: Key, in play: inout PlayScreen) -> [Request] {
     let requests = play.update(key)
     switch play.overlay {
     case .picker(let picker): list(picker)
@@ -205,7 +205,7 @@ struct Transcript: Sendable {
 
   /// Replaces an overlay with text. Only a picker stays open, so that the next line can choose a row by
   /// number.
-  private mutating func replaceOverlayWithText(in play: inout Play) {
+  private mutating func replaceOverlayWithText(in play: inout PlayScreen) {
     switch (play.overlay, play.lastOutcome) {
     case (_, .goalBreakdown(let breakdown)):
       play.closeOverlay()
@@ -228,7 +228,7 @@ struct Transcript: Sendable {
   }
 
   /// Prints the page in full if it's new. Otherwise prints the last outcome and whatever has changed.
-  private mutating func describePage(in play: Play) {
+  private mutating func describePage(in play: PlayScreen) {
     guard let lesson = play.lesson else { return }
     let current = PageNarration(
       lesson, session: play.session, next: nextDescription(after: lesson, in: play),
@@ -251,17 +251,17 @@ struct Transcript: Sendable {
   }
 
   /// Returns plain mode's wording of the last outcome, or nil if the events or the page already cover it.
-  private func describeOutcome(in play: Play, pageHasChanged: Bool) -> String? {
+  private func describeOutcome(in play: PlayScreen, pageHasChanged: Bool) -> String? {
     switch play.lastOutcome {
     case nil: nil
-    case .describeCurrentEvent where narrator.endedWithLatestEvent && play.player.audience == .everyone: nil
+    case .describeCurrentEvent where narrator.endedWithLatestEvent && play.controller.audience == .everyone: nil
     case .describeCurrentEvent: "At \(timestampText(play.visibleWorld.now))s: \(play.status)"
     default: play.statusLine.repeatsPage && pageHasChanged ? nil : play.status
     }
   }
 
   /// Returns the title of what follows a lesson, and the command that opens it.
-  private func nextDescription(after lesson: LessonRun, in play: Play) -> String? {
+  private func nextDescription(after lesson: LessonRun, in play: PlayScreen) -> String? {
     if lesson.challenge != nil, case (.openLesson(let id, _), let title)? = play.nextLesson {
       return describeChallenge(id, title: title)
     }

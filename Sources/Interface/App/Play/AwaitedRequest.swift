@@ -42,7 +42,7 @@ struct AwaitedRequest: Sendable {
   }
 }
 
-extension Play {
+extension PlayScreen {
   /// Starts the clock for a request that was just sent, unless it's running already or time can't help.
   ///
   /// - Parameter earlierMessages: The messages that were in flight before the request.
@@ -52,22 +52,22 @@ extension Play {
       let messages = world.inFlightMessages.filter { !earlierMessages.contains($0.name) }
       request.arrival = messages.compactMap(\.due).max()
     }
-    guard !player.isPlaying || awaitedRequest != nil, !request.isOver(in: world), !player.isAtPlayEnd,
+    guard !controller.isPlaying || awaitedRequest != nil, !request.isOver(in: world), !controller.isAtPlayEnd,
       !world.isManualScheduling
     else { return }
     awaitedRequest = request
-    _ = player.play()
+    _ = controller.play()
   }
 
   /// Stops the clock again once the request is over. If the clock is already stopped, forgets the request.
   mutating func pauseIfRequestIsOver() {
-    guard let request = awaitedRequest, !player.isPlaying || request.isOver(in: world) else { return }
+    guard let request = awaitedRequest, !controller.isPlaying || request.isOver(in: world) else { return }
     awaitedRequest = nil
-    guard player.isPlaying else { return }
-    player.isPlaying = false
+    guard controller.isPlaying else { return }
+    controller.isPlaying = false
     if case .goalReached = lastOutcome { return }
     if hasScreen {
-      let result = player.audience == .everyone ? request.result(in: world) : nil
+      let result = controller.audience == .everyone ? request.result(in: world) : nil
       show(.message(result ?? "Paused.", hint: "Press Space to keep playing."))
     } else {
       show(.stoppedInPlainMode(at: visibleWorld.now))

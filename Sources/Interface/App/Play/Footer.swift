@@ -8,9 +8,9 @@ import TUI
 struct Footer {
   typealias Item = (key: String, label: String)
 
-  private let play: Play
+  private let play: PlayScreen
 
-  init(_ play: Play) { self.play = play }
+  init(_ play: PlayScreen) { self.play = play }
 
   func bar(theme: Theme) -> FooterBar {
     let (leading, pinned) = groups
@@ -25,7 +25,7 @@ struct Footer {
     if let items = play.overlay?.footer(in: play) { return (items.dropLast(), items.suffix(1)) }
     let panelItems = play.workspace.status(of: focus, in: play.context).footer
     let help = panelItems.map { Array($0.suffix(1)) } ?? items(for: Key.list("?"))
-    if play.player.mode.isComparing, panelItems == nil { return (comparisonItems, help) }
+    if play.controller.mode.isComparing, panelItems == nil { return (comparisonItems, help) }
     let pageItems = play.lesson == nil ? [] : play.workspace.pageKeys(in: play.context)
     // While the learner works on a goal, the keys that make moves matter more than the ways out.
     let isActing = play.lesson?.goal != nil && play.lesson?.taskState == .open && !play.workspace.isReading
@@ -61,7 +61,7 @@ struct Footer {
 
   private func runItems(with pageItems: [Item]) -> [Item] {
     let isWide = play.size.width >= 100
-    let canPlay = !play.player.hasNothingToPlay || play.lesson?.awaitsReplay == true
+    let canPlay = !play.controller.hasNothingToPlay || play.lesson?.awaitsReplay == true
     var result = pendingQuestionItems + panelItems + items(for: canPlay ? Key.list("space") : [])
     if case .message = play.selection, play.lesson != nil { result += items(for: Key.list("d u o")) }
     result += items(for: keysThatThePageNames) + pageItems
@@ -69,7 +69,7 @@ struct Footer {
     if canPlay { result += items(for: Key.list(isWide ? ", ." : ".")) }
     if play.lesson == nil { result += items(for: Key.list("! E")) }
     if case .message = play.selection { result += items(for: Key.list("d u o")) }
-    if play.player.audience != .everyone { result.append(("V", "show everything")) }
+    if play.controller.audience != .everyone { result.append(("V", "show everything")) }
     result += offscreenPanelItems
     if focus == .diagram, isWide { result.append(("left right", "select")) }
     result += items(for: Key.list(play.world.partitionSides.count > 1 ? "c P" : "c p"))

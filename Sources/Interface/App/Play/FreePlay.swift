@@ -13,7 +13,7 @@ extension Scenario {
   }
 }
 
-extension Play {
+extension PlayScreen {
   /// Opens a system for free play, already running under its background workload.
   package init(playground system: SystemEntry, seed: UInt64) {
     self.init(playground: Scenario(playground: system, seed: seed))
@@ -21,7 +21,7 @@ extension Play {
 
   init(playground scenario: Scenario) {
     self.init(Session(scenario))
-    player.isPlaying = true
+    controller.isPlaying = true
     if let first = world.playground.experiments.first {
       status = "Press E for experiments, such as \"\(first.title)\"."
     }
@@ -30,7 +30,7 @@ extension Play {
 }
 
 /// Experiments, and the restarts that keep a system busy after it has finished its work.
-extension Player {
+extension RunController {
   /// How long a run plays before an experiment, at the system's usual speed, so that there's state to break.
   private static let warmUpTime = Duration.seconds(5)
 
@@ -43,18 +43,18 @@ extension Player {
     let followsAnother = session.branches.commands.contains(where: isPartOfExperiment)
     let needsNewRun = startsAtZero || followsAnother
     for isNewRun in needsNewRun ? [true] : [false, true] {
-      var player = self
-      if isNewRun { player.startNewRun(seed: session.scenario.seed) }
+      var controller = self
+      if isNewRun { controller.startNewRun(seed: session.scenario.seed) }
       let warmUp = startsAtZero ? .zero : session.world.playground.simulatedTime(in: Self.warmUpTime)
-      if player.session.now < .zero + warmUp {
-        player.session.advance(by: .zero + warmUp - player.session.now)
+      if controller.session.now < .zero + warmUp {
+        controller.session.advance(by: .zero + warmUp - controller.session.now)
       }
-      guard var run = ExperimentRun(experiment, in: &player.session) else { continue }
+      guard var run = ExperimentRun(experiment, in: &controller.session) else { continue }
       if isNewRun || run.scenario != session.scenario {
         saveForUndo()
         run.replacedRun = true
       }
-      session = player.session
+      session = controller.session
       self.experiment = run
       isPlaying = true
       return .message(about: session, run.caption)

@@ -37,7 +37,7 @@ struct LessonSnapshot {
   fileprivate let verdictCount: Int
 
   /// Fails outside a lesson.
-  init?(_ play: Play) {
+  init?(_ play: PlayScreen) {
     guard let lesson = play.lesson else { return nil }
     text = Text(
       lessonID: lesson.lesson.header.id, stepIndex: lesson.stepIndex, pageIndex: lesson.pageIndex,
@@ -45,16 +45,16 @@ struct LessonSnapshot {
       pauseMessage: lesson.pauseMessage(in: play.session))
     picture = Picture(
       now: play.session.now, commandCount: play.session.branches.commands.count,
-      isPlaying: play.player.isPlaying, selection: play.selectionState.isDefault ? nil : play.selection,
-      stage: play.workspace.stage, audience: play.player.audience,
-      isEditingPartition: play.overlay?.partitionEditor != nil, isComparing: play.player.mode.isComparing)
+      isPlaying: play.controller.isPlaying, selection: play.selectionState.isDefault ? nil : play.selection,
+      stage: play.workspace.stage, audience: play.controller.audience,
+      isEditingPartition: play.overlay?.partitionEditor != nil, isComparing: play.controller.mode.isComparing)
     focus = play.workspace.focus
     verdictCount = lesson.scoredPredictions.count
   }
 }
 
 /// Flipping between reading and watching, on a screen that's too small for both.
-extension Play {
+extension PlayScreen {
   /// Whether the screen shows the diagram, or a view that has taken its place.
   var showsPicture: Bool {
     let layout = layout

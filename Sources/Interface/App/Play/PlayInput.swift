@@ -7,12 +7,12 @@ import TUI
 
 /// Routes input to an overlay, a panel or a command, and applies the intents (requested changes) that come
 /// back.
-extension Play {
+extension PlayScreen {
   // MARK: Keys and text
 
   mutating func update(_ key: Key) -> [Request] {
     if let request = Request(terminalKey: key) { return [request] }
-    player.mode.lesson?.record(idleTime: .zero)
+    controller.mode.lesson?.record(idleTime: .zero)
     defer { if key.digit == nil { selectionState.numberEntry = NodeNumberEntry() } }
     if var overlay {
       let intents = overlay.handle(key, in: self)
@@ -109,7 +109,7 @@ extension Play {
     }
     switch mouse.action {
     // A comparison covers the panels.
-    case .press where !player.mode.isComparing:
+    case .press where !controller.mode.isComparing:
       return click(Click(at: mouse.point, target: target, loss: loss), on: panel)
     case .wheelUp: scroll(.up, over: panel)
     case .wheelDown: scroll(.down, over: panel)
@@ -132,7 +132,7 @@ extension Play {
   }
 
   /// Scrolls the panel under the pointer, or steps through time if that panel doesn't scroll.
-  private mutating func scroll(_ move: Move, over panel: PanelID) {
+  private mutating func scroll(_ move: ArrowKey, over panel: PanelID) {
     if send(.scroll(move.step), to: panel) != nil { return }
     if panel.info?.traits.contains(.scrollable) == false {
       perform(StepCommand(isForward: move == .down))
@@ -172,7 +172,7 @@ extension Play {
     case .highlight(let target): selection = target
     case .explain(let explanation): show(inquiry.answer(with: explanation))
     case .setEventOfInterest(let index): inquiry = Inquiry(cause: .event(index), subject: index)
-    case .pause: player.isPlaying = false
+    case .pause: controller.isPlaying = false
     case .step(let isForward): perform(StepCommand(isForward: isForward))
     case .seek(let time): perform(SeekCommand(target: .time(min(time, session.end) - .zero)))
     case .jump(let index): perform(JumpCommand(destination: .event(index)))
@@ -180,10 +180,10 @@ extension Play {
     case .set(let parameter, let value): perform(SubmitCommand(.set(parameter: parameter, to: value)))
     case .deliver(let messages): perform(DeliverCommand(messages: messages))
     case .switchSide(let node): _ = apply(overlay?.partitionEditor?.switchSide(of: node) ?? [])
-    case .record(let claim): player.record(claim)
+    case .record(let claim): controller.record(claim)
     case .showText: showText()
-    case .pick(let option): player.mode.lesson?.selectOption(option)
-    case .rate(let confidence): player.mode.lesson?.setConfidence(confidence)
+    case .pick(let option): controller.mode.lesson?.selectOption(option)
+    case .rate(let confidence): controller.mode.lesson?.setConfidence(confidence)
     }
   }
 

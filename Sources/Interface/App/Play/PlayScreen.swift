@@ -1,64 +1,413 @@
 import Engine
+import Figures
 import Lessons
 import Panels
 import Sessions
 import Stage
 import TUI
 
-/// Draws a run: its panels or a comparison, the title, status and footer bars, and any overlay.
-struct PlayScreen {
-  private let play: Play
-  private let context: ViewContext
-  private let frame: PanelFrame
-  private var theme: Theme { frame.theme }
+/// The screen that shows a run. It ties the player to the selection, the panels and any overlay.
+///
+/// Keys, clicks and typed lines all become commands, and every command goes through `perform(_:)`.
+package struct PlayScreen: Sendable {
+  var controller: RunController
+  var selectionState: SelectionState
+  var workspace = Workspace()
+  var overlay: Overlay?
+  var search = PanelSearch()
+  /// The current chain of "why?" questions.
+  var inquiry = Inquiry()
+  var promptHistory = PromptHistory()
+  /// The request that the clock is running for, if the learner sent one while paused.
+  var awaitedRequest: AwaitedRequest?
 
-  init(_ play: Play, theme: Theme, cache: DiagramCache = DiagramCache()) {
-    cache.startFrame()
-    self.play = play
-    context = play.context
-    frame = PanelFrame(scene: context.scene, theme: theme, cache: cache)
+  var size = Size(80, 24) {
+    didSet { if size != oldValue { refreshPanels() } }
+  }
+  /// False in plain mode, where nothing is drawn and every event is narrated.
+  var hasScreen = true
+  /// Where a slow command reports its progress and learns that it was canceled.
+  var progress = JobProgress()
+
+  /// What the learner is offered after this lesson.
+  var nextLesson: (request: Request, title: String)?
+  /// The challenges that go with this lesson, or in free play, with this system.
+  var challenges: [ChallengeStanding] = []
+  /// What the user's own glossaries add to the help.
+  var ownTerms: [Glossary.Entry] = []
+  /// Set while an author is previewing the lesson's file.
+  var authoring: Authoring?
+  /// If this run was resumed in a changed lesson or system, a message that says what has changed since then.
+  var resumeNotice: String?
+
+  /// The outcome that the status line describes.
+  private(set) var lastOutcome: CommandOutcome?
+  private(set) var statusLine = StatusLine(text: "")
+  /// The last command that did more than open an overlay.
+  private(set) var previousCommand: (any UserCommand)?
+  /// The index of the lesson step that `stagePanels(of:)` last handled.
+  private var stagedStepIndex: Int?
+  /// Whether the page had a verdict on a prediction at the last refresh.
+  private var hadVerdict = false
+  /// Whether the goal was out of reach at the last refresh.
+  private var hadSetback = false
+
+  // MARK: Opening
+
+  init(_ session: Session, mode: Mode = .free) {
+    controller = RunController(session, mode: mode)
+    selectionState = SelectionState(in: session.world.roster)
+    if mode.isReplay {
+      status = "This is a recording. Press Space to play, or < > , . to move through it."
+    } else {
+      let requestKey = roster.clients.isEmpty ? ", i to query a node" : ", i to send a request"
+      let keys = "Press Space to play, c to crash a node, p to partition"
+      status = world.schema.requests.isEmpty ? "\(keys)." : "\(keys)\(requestKey)."
+    }
+    refreshPanels()
   }
 
-  func draw(on canvas: inout Canvas) {
-    let layout = play.workspace.layout(for: canvas.size, in: context)
-    if let message = layout.tooSmallMessage {
-      canvas.write(message, at: Point(0, 0))
-      return
+  /// Opens a lesson at a step, or at its first step if `step` is nil.
+  init(_ lesson: LessonRun, _ session: Session, step: String?) {
+    self.init(session, mode: .lesson(lesson))
+    workspace.focus = .lesson
+    turnPage { $0.open(step: step, in: &$1) }
+  }
+
+  /// Continues a recording that `session` has already replayed. Without a lesson, it continues in free play.
+  init(resuming recording: Recording, _ session: Session, _ lesson: LessonRun?) {
+    self.init(session)
+    controller.claims = recording.claims
+    if let lesson, let step = recording.lesson?.step {
+      controller.mode = .lesson(lesson)
+      workspace.focus = .lesson
+      turnPage { $0.resume(step: step, from: recording, in: &$1) }
+      status = "Welcome back. Press Space to play, or Enter to continue."
     }
-    let comparison = play.player.mode.comparison
-    if let comparison, let title = layout[.title], let status = layout[.status] ?? layout[.footer] {
-      let rect = Rect(x: 0, y: title.maxY, width: canvas.size.width, height: status.y - title.maxY)
-      comparison.pane(lesson: play.lesson, theme: theme).draw(on: &canvas, in: rect)
+    guard let name = recording.viewedNode, let node = roster.id(named: name) else { return }
+    controller.audience = .node(node)
+    selection = .node(node)
+    refreshPanels()
+  }
+
+  /// Shows a recorded run from its start, and warns if it no longer replays the way it was recorded.
+  init(replaying run: Run, of recording: Recording) {
+    var session = Session(resuming: run, bookmarks: recording.bookmarks)
+    let mismatch = ReplayMismatch(of: run, replayedAs: session.world)
+    if let cutoff = mismatch?.truncation?.time {
+      let recordedPart = run.copy(upTo: Position(max(.zero, cutoff - .microseconds(1))), named: run.name)
+      session = Session(resuming: recordedPart, bookmarks: recording.bookmarks)
     }
-    for (panel, rect) in layout.visiblePanels where comparison == nil || PanelID.bars.contains(panel) {
-      draw(panel, on: &canvas, in: rect)
+    session.seek(to: .zero)
+    self.init(session, mode: .replay(mismatch: mismatch))
+    controller.claims = recording.claims
+    var note: String?
+    for case .note(let text) in recording.claims { note = "Note: \(text)" }
+    if let mismatch {
+      show(.message("\(mismatch.summary).", hint: note))
+    } else if let note {
+      status = note
     }
-    if let rect = layout.headlines, comparison == nil { draw(.diagram, on: &canvas, in: rect) }
-    if let overlay = play.overlay, let status = layout[.status] {
-      overlay.draw(on: &canvas, above: status.maxY, in: play, theme: theme)
+    explainTestFailure(in: recording, mismatch: mismatch)
+  }
+
+  /// Opens the explanation in a failed test's recording, and marks the failure on the timeline.
+  private mutating func explainTestFailure(in recording: Recording, mismatch: ReplayMismatch?) {
+    guard let failure = recording.testFailure else { return }
+    controller.testFailure = failure
+    let keys = "Press Space to play, ] for the next marker, or ! to read why the test failed."
+    show(.present(.notices(NoticeDialog([failure])), message: mismatch.map { "\($0.summary)." } ?? keys))
+  }
+
+  /// Applies the user's preferred speed and kind of logical timestamps. A lesson's choice of timestamps takes
+  /// precedence. With reduced motion, free play opens paused.
+  mutating func applyDefaults(from settings: Settings) {
+    controller.clock.chosenSpeed = settings.speed
+    if !settings.isMotionSmooth, lesson == nil { controller.isPlaying = false }
+    if let kind = settings.timestampKind, lesson?.layout.timestamps == nil {
+      send(.timestampKindChanged(kind), to: .spaceTime)
     }
   }
 
-  /// Redraws only the cluster diagram, and any space-time diagram next to it, on top of an earlier frame.
-  func redrawDiagrams(on canvas: inout Canvas) {
-    let layout = play.workspace.layout(for: canvas.size, in: context)
-    guard layout[.diagram] != nil else { return }
-    for panel in [PanelID.diagram, .spaceTime] {
-      if let rect = layout[panel] { draw(panel, on: &canvas, in: rect) }
+  /// Plays the scenario's script, so that the timeline shows its markers, and then rewinds to the start.
+  mutating func preloadScript(until end: Instant) {
+    // Without a limit, a script that causes a message storm would never finish.
+    let maxEvents = FaultPlanRun.stormThreshold(for: roster, until: end)
+    while controller.session.advance(to: end, maxEvents: maxEvents) == .paused {}
+    if session.now < end, !world.isStorm { controller.session.advance(by: end - session.now) }
+    let violation = RunVerdict(of: world, requiresProgress: true).violations.first
+    controller.session.seek(to: .zero)
+    controller.scriptEnd = end
+    let verdict = violation.map { "In this run: \($0.summary)" } ?? "No guarantee is violated"
+    status = "Press Space to play, ] for the next marker. \(verdict)."
+  }
+
+  /// Switches to an edited version of the lesson. It stays on the same page if that still exists, restarts
+  /// the page's run, and forgets all answers and goals.
+  mutating func reload(_ editedLesson: Lesson) {
+    let step = lesson?.step.id
+    let page = lesson?.pageIndex ?? 0
+    var play = PlayScreen(
+      LessonRun(editedLesson, isPreview: true), LessonRun.makeSession(for: editedLesson), step: step)
+    if let reloaded = play.lesson, reloaded.step.id == step, page > 0, page < reloaded.pages.count {
+      play.turnPage { $0.open(page: page, in: &$1) }
+    }
+    play.size = size
+    play.workspace.isZoomed = workspace.isZoomed
+    if workspace.focus != .diagram { play.workspace.focus = workspace.focus }
+    play.controller.clock.chosenSpeed = controller.clock.chosenSpeed
+    play.promptHistory = promptHistory
+    play.authoring = Authoring()
+    play.status = "The file changed, so the lesson was reloaded."
+    self = play
+  }
+
+  // MARK: State
+
+  var session: Session { controller.session }
+  var world: any World { controller.session.world }
+  /// The world as the audience knows it.
+  var visibleWorld: any WorldView { controller.visibleRun.world }
+  var roster: Roster { controller.session.world.roster }
+  /// Parses and prints simulation commands with this run's names.
+  var commandText: CommandText { controller.session.commandText }
+  var lesson: LessonRun? { controller.mode.lesson }
+
+  var selection: Selection? {
+    get { selectionState.selection }
+    set {
+      selectionState.selection = newValue
+      selectionState.isDefault = false
     }
   }
 
-  func draw(_ panel: PanelID, on canvas: inout Canvas, in rect: Rect) {
-    switch panel {
-    case .title:
-      RunTitle(player: play.player).bar(now: context.now, theme: theme).draw(on: &canvas, in: rect)
-    case .status: StatusBar(statusLine, theme: theme).draw(on: &canvas, in: rect)
-    case .footer: Footer(play).bar(theme: theme).draw(on: &canvas, in: rect)
-    default: play.workspace.draw(panel, on: &canvas, in: rect, context, frame)
+  /// The text of the status line.
+  var status: String {
+    get { statusLine.fullText }
+    set { show(.message(newValue)) }
+  }
+
+  /// Whether simulated time is advancing, so that frames have to be drawn even without input.
+  var isAnimating: Bool { controller.isPlaying && overlay == nil }
+  /// Whether a long task is in progress.
+  var hasLongTask: Bool { if case .task = overlay { true } else { false } }
+  /// Whether a panel is still catching up with a long run.
+  var isLoadingPanels: Bool { !controller.mode.isComparing && workspace.isLoading(in: context) }
+  /// Whether the page would offer a hint if the learner stayed idle.
+  var mayOfferHint: Bool { overlay == nil && !controller.isPlaying && lesson?.hasUnopenedHints == true }
+  /// Whether Enter advances the lesson, because the focused panel has no use for it.
+  var advancesLessonOnEnter: Bool {
+    lesson != nil && !workspace.status(of: workspace.focus, in: context).handlesEnter
+  }
+
+  /// The read-only state that panels see. Keeping it alive while the session is mutated forces a
+  /// copy-on-write.
+  var context: ViewContext {
+    var context = ViewContext(
+      run: controller.visibleRun, lesson: lesson, workspace: workspace, size: size, progress: progress)
+    context.selection = selection
+    context.isSelectionDefault = selectionState.isDefault
+    context.isPlaying = controller.isPlaying
+    context.isReplay = controller.mode.isReplay
+    context.testFailureTime = controller.audience == .everyone ? controller.testFailure?.time : nil
+    context.isBeforeRun = controller.isBeforeScriptedRun
+    context.isAtPlayEnd = controller.isAtPlayEnd
+    context.searchText = search.text
+    context.status = overlay?.isDialog == true ? nil : visibleStatusLine
+    context.partitionSides = overlay?.partitionEditor?.sides
+    context.nextLessonTitle = nextLesson?.title
+    context.challengeTitles = challenges.map(\.challenge.title)
+    context.authoringProblems = authoring?.problems
+    return context
+  }
+
+  /// The status line, without anything that's out of date or that the lesson's page already shows.
+  var visibleStatusLine: StatusLine {
+    guard case .alert = lastOutcome, !workspace.isZoomed, !ScreenLayout.fitsOnlyOnePanel(size), let lesson,
+      lesson.pauseMessage(in: session) != nil,
+      controller.isWatchingRun || lesson.setback(in: session) != nil
+        || ScreenLayout.isCompact(size) && !workspace.isReading
+    else { return statusLine.updated(for: session) }
+    return StatusLine(text: "")
+  }
+
+  var layout: ScreenLayout { workspace.layout(in: context) }
+  var playhead: PlayheadSummary { PlayheadSummary(context, isBrief: !hasScreen) }
+
+  // MARK: Commands
+
+  /// Runs a command unless the mode rules it out, shows its outcome, and updates the lesson and the panels.
+  @discardableResult
+  mutating func perform(_ command: any UserCommand) -> [Request] {
+    if let refusal = controller.refusal(
+      traits: command.traits, simulationCommandName: command.simulationCommandName)
+    {
+      show(.refused(refusal, command: command.name(in: self)))
+      return []
+    }
+    let before = LessonSnapshot(self)
+    let outcome = command.run(in: &self)
+    if case .redirect(let other) = outcome { return perform(other) }
+    if outcome?.overlay == nil { previousCommand = command }
+    show(outcome)
+    if let commandName = command.viewCommandName, commandName.isTracked, outcome?.countsAsDone != false {
+      refresh(afterCommand: commandName.name)
+    } else {
+      refresh()
+    }
+    flipToWhatChanged(since: before)
+    return if case .request(let request, _) = outcome { [request] } else { [] }
+  }
+
+  /// Shows an outcome's message and opens its overlay. Every status message goes through this method.
+  mutating func show(_ outcome: CommandOutcome?) {
+    guard let outcome else { return }
+    if let line = outcome.statusLine(in: self) {
+      statusLine = line
+      lastOutcome = outcome
+    }
+    if let newOverlay = outcome.overlay { overlay = newOverlay }
+    // Enter should continue the lesson now, not pick another event, deliver a message or change a setting.
+    if case .goalReached(let byAnswer) = outcome,
+      byAnswer || [.spaceTime, .deliveries, .settings].contains(workspace.focus)
+    {
+      workspace.focus = .lesson
     }
   }
 
-  private var statusLine: StatusLine {
-    play.overlay?.statusText.map { StatusLine(text: $0) } ?? play.visibleStatusLine
+  /// Forgets the last outcome, so that plain mode doesn't print it twice.
+  mutating func clearOutcome() {
+    lastOutcome = nil
+    statusLine = StatusLine(text: "")
+  }
+
+  /// Updates the lesson, the selection and the panels after the run has changed.
+  ///
+  /// - Parameter commandName: The command that caused the change, for `did(...)` conditions.
+  mutating func refresh(afterCommand commandName: String? = nil) {
+    show(controller.updateLesson(afterCommand: commandName))
+    refreshSelectionAndPanels()
+  }
+
+  private mutating func refreshSelectionAndPanels() {
+    if let node = controller.audience.node, node.index >= roster.count { controller.audience = .everyone }
+    selectionState.replaceIfMissing(in: world)
+    if overlay == nil { show(controller.reportNewProblems()) }
+    // A command or a seek can lose the goal, too.
+    let hasSetback = lesson?.setback(in: session) != nil
+    if hasSetback, !hadSetback { controller.isPlaying = false }
+    hadSetback = hasSetback
+    pauseIfRequestIsOver()
+    let hasVerdict = lesson?.scoredPredictions.isEmpty == false
+    if hasVerdict, !hadVerdict { workspace.isReading = true }
+    hadVerdict = hasVerdict
+    refreshPanels()
+  }
+
+  mutating func refreshPanels() {
+    controller.updateKnownRecords()
+    workspace.refresh(in: context)
+  }
+
+  // MARK: Time
+
+  /// Advances a playing run by the given wall-clock time.
+  mutating func tick(_ elapsed: Duration) {
+    guard isAnimating else { return }
+    awaitedRequest?.playedTime += elapsed
+    show(controller.restartIfFinished())
+    guard let span = controller.simulatedTime(for: elapsed) else { return }
+    advance(by: span, maxEvents: controller.eventBudget)
+  }
+
+  /// Plays a span of simulated time.
+  mutating func advance(by span: Duration, maxEvents: Int = .max) {
+    let span = awaitedRequest?.shorten(span, in: session, maxEvents: maxEvents) ?? span
+    show(controller.advance(by: span, maxEvents: maxEvents))
+    refreshSelectionAndPanels()
+  }
+
+  /// Reports how long it's been since the last key, so that the lesson can offer a hint.
+  mutating func record(idleTime: Duration) {
+    controller.mode.lesson?.record(idleTime: idleTime)
+    if lesson?.shouldSuggestHint(in: session) == true {
+      status = "Stuck? Press H for a hint. There's no penalty."
+    }
+  }
+
+  /// Does one slice of the long task.
+  mutating func advanceLongTask() {
+    guard case .task(var task, let elapsed) = overlay else { return }
+    switch task.advance(in: &self) {
+    case .unfinished: overlay = .task(task, elapsed: elapsed)
+    case .finished(let outcome):
+      overlay = nil
+      show(outcome)
+      refresh()
+    }
+  }
+
+  /// Runs the long task to its end, with no chance to stop it.
+  mutating func finishLongTask() {
+    while hasLongTask { advanceLongTask() }
+  }
+
+  /// Adds wall-clock time to the long task's running time.
+  mutating func record(workTime: Duration) {
+    if case .task(let task, let elapsed) = overlay { overlay = .task(task, elapsed: elapsed + workTime) }
+  }
+
+  // MARK: Pages and the stage
+
+  /// Lets `navigate` move the lesson to another page, and shows that page.
+  mutating func turnPage(_ navigate: (inout LessonRun, inout Session) -> Void) {
+    controller.changeLesson(navigate)
+    showPage()
+  }
+
+  /// Sets up playback, the panels and the status line for the lesson's current page.
+  mutating func showPage() {
+    guard let lesson else { return }
+    workspace.pageDidChange(in: context)
+    workspace.detail = nil
+    if overlay?.partitionEditor != nil { overlay = nil }
+    controller.startPage(of: lesson)
+    awaitedRequest = nil
+    workspace.isReading = !lesson.isBareRun
+    workspace.isZoomed = lesson.isInRecap
+    stagePanels(of: lesson)
+    let actionPanel = workspace.actionPanel(in: context)
+    switch lesson.page.task {
+    case .experiment: workspace.focus = actionPanel
+    case .goal where lesson.taskState == .open || actionPanel == .settings: workspace.focus = actionPanel
+    case .run: if actionPanel == .deliveries { workspace.focus = actionPanel }
+    case .question, .replay, .read, .goal: workspace.focus = .lesson
+    }
+    let instructions = PageInstructions(
+      lesson: lesson, session: session,
+      panelInstructions: workspace.status(of: actionPanel, in: context).actionPrompt)
+    status = instructions.text
+    selectionState.returnToNode(in: roster)
+    selectionState.isDefault = true
+    refreshPanels()
+  }
+
+  /// Opens the panels that a new step asks for. If the step names none, the learner's current panels stay.
+  private mutating func stagePanels(of lesson: LessonRun) {
+    guard lesson.stepIndex != stagedStepIndex else { return }
+    let shouldReplacePanels = stagedStepIndex == nil || lesson.step.layout?.panels.isEmpty == false
+    stagedStepIndex = lesson.stepIndex
+    guard shouldReplacePanels else { return }
+    if let kind = lesson.layout.timestamps { send(.timestampKindChanged(kind), to: .spaceTime) }
+    workspace.stage = workspace.lessonStage(in: context)
+    overlay?.partitionEditor?.replacedPanel = nil
+  }
+
+  /// Opens a view, which shares the stage with the diagram.
+  mutating func putOnStage(_ view: StagedView) {
+    workspace.show(view, in: context)
+    if send(.show(argument: view.argument), to: view.panel) == nil {
+      status = "\(workspace.title(of: view.panel, in: context))."
+    }
   }
 }

@@ -3,7 +3,7 @@ import Figures
 import Sessions
 
 /// What's different about playing a run whose nodes are the learner's programs.
-extension Player {
+extension RunController {
   /// The most events per frame. Each can take a round trip to another process, so this is far below
   /// `maxEventsPerUpdate`.
   private static let maxProgramEventsPerUpdate = 250

@@ -133,7 +133,7 @@ struct RunComparison: Sendable {
   private static let firstRoutineRank = 3
 
   /// Ranks an event by how much it tells the learner. A lower rank is more informative.
-  private static func rank(of event: TraceView) -> Int {
+  private static func rank(of event: TraceEntry) -> Int {
     switch event.kind {
     case .violation, .command: 0
     case .note: 1

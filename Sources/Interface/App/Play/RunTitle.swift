@@ -7,16 +7,16 @@ import Stage
 
 /// Builds the title bar for a run.
 struct RunTitle {
-  let player: Player
+  let controller: RunController
 
-  private var world: any World { player.session.world }
+  private var world: any World { controller.session.world }
 
   /// - Parameter now: The time to show. In a node's view, that's the time on the node's own clock.
   func bar(now: Instant, theme: Theme) -> TitleBar {
-    let lesson = player.mode.lesson
+    let lesson = controller.mode.lesson
     var bar = TitleBar(
-      title: lesson?.lesson.header.title ?? world.schema.description.title, isPlaying: player.isPlaying,
-      now: player.mode.comparison?.runs.now ?? now, theme: theme)
+      title: lesson?.lesson.header.title ?? world.schema.description.title, isPlaying: controller.isPlaying,
+      now: controller.mode.comparison?.runs.now ?? now, theme: theme)
     if lesson?.challenge == nil { bar.step = lesson.map { ($0.stepIndex + 1, $0.lesson.steps.count) } }
     bar.notices = notices
     bar.details = details
@@ -25,25 +25,25 @@ struct RunTitle {
   }
 
   private var notices: [String] {
-    if let comparison = player.mode.comparison { return [comparison.title] }
-    var notices = player.audience.node.map { ["\(world.roster.name($0))'s view"] } ?? []
-    if case .replay(let mismatch?) = player.mode {
+    if let comparison = controller.mode.comparison { return [comparison.title] }
+    var notices = controller.audience.node.map { ["\(world.roster.name($0))'s view"] } ?? []
+    if case .replay(let mismatch?) = controller.mode {
       let difference = mismatch.versions == nil ? "out of sync" : "model changed"
       notices.append(mismatch.truncation == nil ? difference : "cut short")
     }
     if world.programs?.isRepeatable == false { notices.append("not repeatable") }
-    if player.session.branches.count > 1 { notices.append("branch \(player.session.branchName)") }
-    return notices + [player.lesson?.score(in: player.session)].compactMap(\.self)
+    if controller.session.branches.count > 1 { notices.append("branch \(controller.session.branchName)") }
+    return notices + [controller.lesson?.score(in: controller.session)].compactMap(\.self)
   }
 
   private var details: [String] {
-    guard player.mode.lesson == nil else { return [] }
-    return [player.mode.isReplay ? "Recording" : "Free play", "seed \(world.setup.seed)"]
+    guard controller.mode.lesson == nil else { return [] }
+    return [controller.mode.isReplay ? "Recording" : "Free play", "seed \(world.setup.seed)"]
   }
 
   /// The speed, if the run is playing at a constant one that isn't simply real time.
   private var speed: String? {
-    guard player.isPlaying, let speed = player.constantSpeed else { return nil }
-    return speed == .realTime && player.clock.chosenSpeed == nil ? nil : "\(speed.text)× speed"
+    guard controller.isPlaying, let speed = controller.constantSpeed else { return nil }
+    return speed == .realTime && controller.clock.chosenSpeed == nil ? nil : "\(speed.text)× speed"
   }
 }

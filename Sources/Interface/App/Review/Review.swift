@@ -66,7 +66,7 @@ package struct Review: Sendable {
   /// The index of the visible sheet, on a page that doesn't fit on one.
   private(set) var sheet = 0
   /// The question's lesson, opened at its page, if that has a scene to show.
-  private(set) var picture: Play?
+  private(set) var picture: PlayScreen?
   /// Whether the current challenge has been won without help. Rewinding afterward doesn't undo that.
   private var hasWonChallenge = false
   package var status = ""
@@ -227,7 +227,7 @@ package struct Review: Sendable {
     picture = nil
     guard let source = item?.source, source.hasScene else { return }
     let lesson = source.lesson
-    picture = Play(LessonRun(lesson, isPreview: true), LessonRun.makeSession(for: lesson), step: source.step)
+    picture = PlayScreen(LessonRun(lesson, isPreview: true), LessonRun.makeSession(for: lesson), step: source.step)
     picture?.turnPage { $0.open(page: source.page, in: &$1) }
     picture?.size = size
   }

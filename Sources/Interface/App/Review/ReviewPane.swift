@@ -58,7 +58,7 @@ struct ReviewPane: Pane {
 
   private func drawPicture(on canvas: inout Canvas, in rect: Rect) {
     guard let picture = review.picture, let layout = Self.pictureLayout(of: review, in: rect) else { return }
-    let screen = PlayScreen(picture, theme: theme)
+    let screen = PlayView(picture, theme: theme)
     for (panel, area) in layout.visiblePanels where ![.lesson, .timeline].contains(panel) {
       if !PanelID.bars.contains(panel) { screen.draw(panel, on: &canvas, in: area) }
     }

@@ -49,7 +49,7 @@ package struct App {
   }
 
   /// A copy of the run on the screen. Keeping it alive while the run is mutated forces a copy-on-write.
-  package var play: Play? { screen.play }
+  package var play: PlayScreen? { screen.play }
   package var review: Review? { screen.review }
   package var drill: (any Drill)? { screen.drill }
   package var damageNotice: String? { autosaver.damageNotice }
@@ -93,7 +93,7 @@ package struct App {
   ///   - end: If given, the script is played up to this time and then rewound, so that the timeline shows its
   ///     markers.
   package mutating func open(_ scenario: Scenario, named name: String, playedTo end: Instant? = nil) {
-    show(Launch(play: Play(Session(scenario)), destination: .newFile(named: name)))
+    show(Launch(play: PlayScreen(Session(scenario)), destination: .newFile(named: name)))
     guard let end else { return }
     let previousEnd = play?.session.end ?? .zero
     screen.updatePlay { $0.preloadScript(until: end) }
@@ -114,7 +114,7 @@ package struct App {
 
   /// Shows the last run of a recording without changing the file.
   package mutating func replay(_ lastRun: Run, of recording: Recording) {
-    show(Launch(play: Play(replaying: lastRun, of: recording)))
+    show(Launch(play: PlayScreen(replaying: lastRun, of: recording)))
   }
 
   /// Opens a review or a test. Returns an explanation if there's nothing to ask.
@@ -132,7 +132,7 @@ package struct App {
   package mutating func close() {
     jobs.cancel()
     screen.updatePlay { play in
-      if !play.player.mode.isReplay, play.player.hasActivity { play.player.session.finish() }
+      if !play.controller.mode.isReplay, play.controller.hasActivity { play.controller.session.finish() }
     }
     save()
     autosaver.recorder.close()
@@ -234,7 +234,7 @@ package struct App {
       jobs.queuedKeys = key != .escape && play?.isAnimating == true && play?.lesson == nil ? [key] : []
       jobs.cancel()
       if play?.hasLongTask == true { return updatePlay { $0.update(key) } }
-      screen.updatePlay { $0.player.isPlaying = false }
+      screen.updatePlay { $0.controller.isPlaying = false }
       if wasRunning { report("Canceled. Nothing was changed.") }
     case .mouse, .resize, .terminated: break
     default: jobs.queuedKeys.append(key)
@@ -250,7 +250,7 @@ package struct App {
   // MARK: Updating the run
 
   /// Changes the run on this thread, saves the result, and performs the requests that `change` returns.
-  mutating func updatePlay(_ change: (inout Play) -> [Request]) -> Outcome {
+  mutating func updatePlay(_ change: (inout PlayScreen) -> [Request]) -> Outcome {
     guard let end = play?.session.end, let requests = screen.updatePlay(change) else { return .proceed }
     return finishUpdate(requests, previousEnd: end)
   }
@@ -355,7 +355,7 @@ package struct App {
   ///
   /// - Parameter completion: Receives what `change` returned, and the run's latest moment before the change.
   private mutating func startPlayJob<Output: Sendable>(
-    _ change: @escaping @Sendable (inout Play) -> Output,
+    _ change: @escaping @Sendable (inout PlayScreen) -> Output,
     then completion: @escaping (inout App, Output, Instant) -> Outcome
   ) -> Outcome {
     guard let end = play?.session.end else { return .proceed }

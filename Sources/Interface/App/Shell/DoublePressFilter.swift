@@ -11,14 +11,14 @@ struct DoublePressFilter {
   private var lastKey: Key?
 
   /// Notes what the screen shows.
-  mutating func observe(_ play: Play?, at now: ContinuousClock.Instant) {
+  mutating func observe(_ play: PlayScreen?, at now: ContinuousClock.Instant) {
     let current = play.flatMap(LessonSnapshot.init)?.text
     if current != text { protectedUntil = current == nil ? nil : now + Self.interval }
     text = current
   }
 
   /// Returns whether a key should be handled.
-  mutating func allows(_ key: Key, in play: Play?, at now: ContinuousClock.Instant) -> Bool {
+  mutating func allows(_ key: Key, in play: PlayScreen?, at now: ContinuousClock.Instant) -> Bool {
     observe(play, at: now)
     defer { lastKey = key }
     guard let protectedUntil, now < protectedUntil, play?.overlay == nil else { return true }

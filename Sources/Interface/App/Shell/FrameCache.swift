@@ -32,16 +32,16 @@ struct FrameCache {
   }
 
   /// Returns the last frame with its moving parts redrawn; nil if the whole frame has to be drawn.
-  mutating func updatedFrame(of play: Play, size: Size, theme: Theme) -> Canvas? {
+  mutating func updatedFrame(of play: PlayScreen, size: Size, theme: Theme) -> Canvas? {
     guard play.isAnimating, textAge < Self.textInterval, canvas.size == size, diagram.hasBackdrop else {
       return nil
     }
     // Only the cluster diagram supports partial redraws.
-    guard !play.context.showsSpaceTime, !play.player.mode.isComparing else { return nil }
+    guard !play.context.showsSpaceTime, !play.controller.mode.isComparing else { return nil }
     canvas.dirtyRows = .none
     if clusterAge < Self.clusterInterval, diagram.redraw(play.visibleWorld, on: &canvas) { return canvas }
     clusterAge = .zero
-    PlayScreen(play, theme: theme, cache: diagram).redrawDiagrams(on: &canvas)
+    PlayView(play, theme: theme, cache: diagram).redrawDiagrams(on: &canvas)
     return canvas
   }
 }

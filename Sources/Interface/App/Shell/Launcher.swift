@@ -5,7 +5,7 @@ import Sessions
 
 /// A run that's ready to go on the screen.
 struct Launch: Sendable {
-  let play: Play
+  let play: PlayScreen
   /// Where the run is recorded; nil if it isn't.
   var destination: Recorder.Destination?
 }
@@ -18,7 +18,7 @@ package struct ProgramLaunch {
   ///
   /// - Parameter isIdle: Whether to open paused, instead of playing under the background workload.
   package init(_ scenario: Scenario, isIdle: Bool) {
-    var play = isIdle ? Play(Session(scenario)) : Play(playground: scenario.system, seed: scenario.seed)
+    var play = isIdle ? PlayScreen(Session(scenario)) : PlayScreen(playground: scenario.system, seed: scenario.seed)
     play.refresh()
     launch = Launch(play: play, destination: .newFile(named: scenario.system.name))
   }
@@ -27,7 +27,7 @@ package struct ProgramLaunch {
   package init(repeating run: Run, recordedAt path: String, with system: SystemEntry) {
     var scenario = run.scenario
     scenario.system = system
-    var play = Play(Session(resuming: Run(name: run.name, scenario: scenario, branches: run.branches)))
+    var play = PlayScreen(Session(resuming: Run(name: run.name, scenario: scenario, branches: run.branches)))
     play.status = "Your program has been through the same run. Press Space to go on, or g to rewind."
     play.refresh()
     launch = Launch(play: play, destination: .copy(of: path))
@@ -68,7 +68,7 @@ struct Launcher {
   }
 
   /// Returns a run that knows its challenges, and what follows its lesson.
-  func placeInCourse(_ original: Play, onFastTrack: Bool) -> Play {
+  func placeInCourse(_ original: PlayScreen, onFastTrack: Bool) -> PlayScreen {
     var play = original
     play.ownTerms = library.ownTerms
     play.challenges = ChallengeStanding.all(for: play, in: library, progress: progress)
@@ -96,7 +96,7 @@ struct Launcher {
     let notice = step == nil ? progress.revisionNotice(resuming: lesson) : nil
     return { [run] jobProgress in
       jobProgress.start("Opening \(lesson.header.title)")
-      var play = Play(run, LessonRun.makeSession(for: lesson), step: startStep)
+      var play = PlayScreen(run, LessonRun.makeSession(for: lesson), step: startStep)
       if let notice { play.announce(notice) }
       return .success(Launch(play: play, destination: .newFile(named: id)))
     }
@@ -137,7 +137,7 @@ struct Launcher {
   /// Prepares an author's preview of a lesson file.
   func preview(of path: String) throws -> Launch {
     let lesson = try LessonFile.read(path, systems: library.systems, panels: library.panels)
-    var play = Play(LessonRun(lesson, isPreview: true), LessonRun.makeSession(for: lesson), step: nil)
+    var play = PlayScreen(LessonRun(lesson, isPreview: true), LessonRun.makeSession(for: lesson), step: nil)
     play.authoring = Authoring()
     return Launch(play: play)
   }
@@ -146,6 +146,6 @@ struct Launcher {
   func playground(ofSystem name: String, seed: UInt64, settings: [Command]) throws -> Launch {
     let standard = Scenario(playground: try library.systems.entry(named: name), seed: seed)
     let scenario = settings.reduce(standard) { $0.starting(with: $1) }
-    return Launch(play: Play(playground: scenario), destination: .newFile(named: name))
+    return Launch(play: PlayScreen(playground: scenario), destination: .newFile(named: name))
   }
 }

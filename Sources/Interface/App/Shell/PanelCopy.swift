@@ -8,12 +8,12 @@ struct PanelCopy {
   private let lines: [String]
 
   /// Fails if the panel isn't on the screen.
-  init?(of panel: PanelID, in play: Play, size: Size, theme: Theme) {
+  init?(of panel: PanelID, in play: PlayScreen, size: Size, theme: Theme) {
     guard let rect = play.layout[panel] else { return nil }
     var play = play
     play.overlay = nil
     var canvas = Canvas(size)
-    PlayScreen(play, theme: theme).draw(on: &canvas)
+    PlayView(play, theme: theme).draw(on: &canvas)
     let rows = canvas.cropped(to: rect.height > 2 ? rect.inset(by: 1) : rect).rows
     self.panel = panel
     lines = rows.map { String($0.reversed().drop { $0 == " " }.reversed()) }

@@ -8,11 +8,11 @@ import TUI
 enum Screen {
   case menu
   /// A run. If it's a challenge that a review has set, the review continues when the learner leaves it.
-  case play(Play, during: Review?)
+  case play(PlayScreen, during: Review?)
   case review(Review)
   case drill(DrillScreen)
 
-  var play: Play? { if case .play(let play, _) = self { play } else { nil } }
+  var play: PlayScreen? { if case .play(let play, _) = self { play } else { nil } }
   var review: Review? { if case .review(let review) = self { review } else { nil } }
   var drill: (any Drill)? { if case .drill(let screen) = self { screen.drill } else { nil } }
   var isAnimating: Bool { play?.isAnimating == true || drill?.isAnimating == true }
@@ -44,14 +44,14 @@ enum Screen {
     let rect = Rect(canvas.size)
     switch self {
     case .menu: menu.draw(on: &canvas, in: rect, theme: theme)
-    case .play(let play, _): PlayScreen(play, theme: theme, cache: cache).draw(on: &canvas)
+    case .play(let play, _): PlayView(play, theme: theme, cache: cache).draw(on: &canvas)
     case .drill(let screen): screen.drill.drawScreen(on: &canvas, theme: theme)
     case .review(let review): ReviewPane(review, theme: theme).draw(on: &canvas, in: rect)
     }
   }
 
   /// Switches to a run, and pauses the review if the run is its challenge.
-  mutating func show(_ play: Play) {
+  mutating func show(_ play: PlayScreen) {
     var play = play
     let pausedReview = review?.challenge == nil ? nil : review
     if let pausedReview { play.nextLesson = (.openMenu, pausedReview.title) }
@@ -68,7 +68,7 @@ enum Screen {
 
   /// Changes the run in place. Returns nil on any other screen.
   @discardableResult
-  mutating func updatePlay<Result>(_ change: (inout Play) -> Result) -> Result? {
+  mutating func updatePlay<Result>(_ change: (inout PlayScreen) -> Result) -> Result? {
     guard case .play(var play, var review) = self else { return nil }
     // Drop the enum's reference, or the change would copy the whole simulation.
     self = .menu
@@ -84,7 +84,7 @@ enum Screen {
     updatePlay { play in
       play.openNextPastedLine()
       // Only playback records the position periodically, so a step or a seek has to record it here.
-      if play.session.end > previousEnd { play.player.recordPosition() }
+      if play.session.end > previousEnd { play.controller.recordPosition() }
     }
   }
 
@@ -92,7 +92,7 @@ enum Screen {
   mutating func finishSlice() {
     updatePlay { play in
       play.openNextPastedLine()
-      if !play.hasLongTask { play.player.recordPosition() }
+      if !play.hasLongTask { play.controller.recordPosition() }
     }
   }
 

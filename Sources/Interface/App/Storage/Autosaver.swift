@@ -29,7 +29,7 @@ struct Autosaver {
   var progress: CourseProgress { tracker.progress }
 
   /// Starts tracking a run that was just opened. The run is recorded only if `destination` isn't nil.
-  mutating func start(_ play: inout Play, recordingTo destination: Recorder.Destination?) {
+  mutating func start(_ play: inout PlayScreen, recordingTo destination: Recorder.Destination?) {
     tracker.startTracking(play.lesson)
     if let destination { recorder.start(destination, for: &play) }
   }
@@ -65,11 +65,11 @@ struct Autosaver {
   /// reported in the run's status line.
   ///
   /// - Parameter isPreview: Whether an author is previewing the lesson, in which case nothing is saved.
-  mutating func save(_ play: inout Play, isPreview: Bool) {
+  mutating func save(_ play: inout PlayScreen, isPreview: Bool) {
     // Take the lines even in a preview, so that they don't pile up.
-    let lines = play.player.session.takeLines()
+    let lines = play.controller.session.takeLines()
     guard !isPreview else { return }
-    if !play.player.mode.isReplay { recorder.append(lines, of: &play) }
+    if !play.controller.mode.isReplay { recorder.append(lines, of: &play) }
     guard let lesson = play.lesson else { return }
     if let message = tracker.record(lesson) { play.status = message }
     if let message = submissionFile?.record(lesson, in: play.session) { play.status = message }

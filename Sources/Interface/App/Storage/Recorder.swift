@@ -44,7 +44,7 @@ struct Recorder {
   var isEnabled: Bool { storageProblem == nil }
 
   /// Starts recording a run. The previous recording must already be closed.
-  mutating func start(_ destination: Destination, for play: inout Play) {
+  mutating func start(_ destination: Destination, for play: inout PlayScreen) {
     guard isEnabled else { return }
     do throws(StoreError) {
       switch destination {
@@ -65,19 +65,19 @@ struct Recorder {
           play.status = "This run is open in another netsplit, so you're working on a copy."
         }
       case .copy(let path):
-        state = .writing(try files.newRecording(after: path, containing: play.player.takeFullRecording()))
+        state = .writing(try files.newRecording(after: path, containing: play.controller.takeFullRecording()))
       }
     } catch { fail(with: error, in: &play) }
     reportTruncation(in: &play)
   }
 
   /// Appends the lines that a run has produced since the last call.
-  mutating func append(_ lines: [String], of play: inout Play) {
-    if let storageProblem, !lines.isEmpty, play.player.hasActivity { failure = storageProblem }
+  mutating func append(_ lines: [String], of play: inout PlayScreen) {
+    if let storageProblem, !lines.isEmpty, play.controller.hasActivity { failure = storageProblem }
     do throws(StoreError) {
       switch state {
       case .stopped: break
-      case .buffering(let name, let bufferedLines) where play.player.hasActivity:
+      case .buffering(let name, let bufferedLines) where play.controller.hasActivity:
         let file = try files.newRecording(of: name)
         try write(bufferedLines + lines, to: file)
       case .buffering(let name, let bufferedLines):
@@ -85,7 +85,7 @@ struct Recorder {
       case .writing where lines.isEmpty: break
       case .writing(let file) where !file.hasRoom(for: lines):
         state = .writing(
-          try files.newRecording(after: file.path, containing: play.player.takeFullRecording()))
+          try files.newRecording(after: file.path, containing: play.controller.takeFullRecording()))
         file.close()
         if file.truncation != nil { truncationNotice = nil }
       case .writing(let file): try write(lines, to: file)
@@ -94,18 +94,18 @@ struct Recorder {
     reportTruncation(in: &play)
   }
 
-  private mutating func reportTruncation(in play: inout Play) {
+  private mutating func reportTruncation(in play: inout PlayScreen) {
     guard case .writing(let file) = state, let truncation = file.truncation else { return }
     if truncationNotice == nil { play.status = "\(truncation.summary)." }
     truncationNotice = "\(truncation.summary). It's in \(printablePath(file.path))."
   }
 
   /// Records the time that playback has reached, once a second and whenever it stops.
-  mutating func recordPlayback(of play: inout Play, for elapsed: Duration) {
+  mutating func recordPlayback(of play: inout PlayScreen, for elapsed: Duration) {
     timeSinceCheckpoint += elapsed
     guard timeSinceCheckpoint >= Self.checkpointInterval || !play.isAnimating else { return }
     timeSinceCheckpoint = .zero
-    play.player.recordPosition()
+    play.controller.recordPosition()
   }
 
   mutating func close() {
@@ -120,7 +120,7 @@ struct Recorder {
     try file.append(lines)
   }
 
-  private mutating func fail(with error: StoreError, in play: inout Play) {
+  private mutating func fail(with error: StoreError, in play: inout PlayScreen) {
     close()
     let message = "The recording of this run is incomplete: \(error)."
     failure = message

@@ -17,7 +17,7 @@ struct Resumption: Sendable {
     case restart(lesson: String)
   }
 
-  private(set) var play: Play
+  private(set) var play: PlayScreen
   private(set) var continuation = Continuation.sameFile
 
   /// Parses a recording and replays its last run.
@@ -46,12 +46,12 @@ struct Resumption: Sendable {
       return
     }
     let changes = [mismatch?.summary, edit.map { "\($0.summary), but your run still fits" }]
-    self.init(Play(resuming: recording, session, lessonRun), changes: changes.compactMap { $0 })
+    self.init(PlayScreen(resuming: recording, session, lessonRun), changes: changes.compactMap { $0 })
   }
 
   private init(freePlayOf run: Run, in recording: Recording) {
     guard !run.scenario.system.schema.isExternal else {
-      self.init(Play(replaying: run, of: recording), changes: [])
+      self.init(PlayScreen(replaying: run, of: recording), changes: [])
       continuation = .readOnly
       return
     }
@@ -60,25 +60,25 @@ struct Resumption: Sendable {
       recording.lesson.map { "The lesson \($0.lesson) is missing or has errors, so this is free play" },
       ReplayMismatch(of: run, replayedAs: session.world)?.summary,
     ]
-    self.init(Play(resuming: recording, session, nil), changes: changes.compactMap { $0 })
+    self.init(PlayScreen(resuming: recording, session, nil), changes: changes.compactMap { $0 })
   }
 
-  private init(_ play: Play, changes: [String]) {
+  private init(_ play: PlayScreen, changes: [String]) {
     self.play = play
     guard !changes.isEmpty else { return }
     self.play.announce(changes.joined(separator: ". ") + ".", hint: "The original recording is kept.")
     continuation = .copy
   }
 
-  private init(restarting lessonRun: LessonRun, at lessonStep: LessonStep, _ reason: String) {
-    play = Play(lessonRun, LessonRun.makeSession(for: lessonRun.lesson), step: lessonStep.step)
+  private init(restarting lessonRun: LessonRun, at lessonStep: StepReference, _ reason: String) {
+    play = PlayScreen(lessonRun, LessonRun.makeSession(for: lessonRun.lesson), step: lessonStep.step)
     let hasStep = lessonRun.lesson.step(lessonStep.step) != nil
     play.announce("\(reason). The \(hasStep ? "step" : "lesson") starts over.")
     continuation = .restart(lesson: lessonStep.lesson)
   }
 }
 
-extension Play {
+extension PlayScreen {
   /// Tells a learner who resumes what has changed since they left.
   mutating func announce(_ message: String, hint: String? = nil) {
     show(.message(message, hint: hint))

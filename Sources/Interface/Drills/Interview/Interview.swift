@@ -26,12 +26,12 @@ struct Interview: Sendable {
   /// The tests of one round.
   struct Attempts: Sendable {
     private var designs: [Design] = []
-    private var otherTrials: [Design: Trial] = [:]
+    private var otherTrials: [Design: LoadTest] = [:]
     /// The design whose test counts: the one on the whiteboard if it has been tested, and otherwise the one
     /// that was tested last.
     private(set) var design: Design?
     /// Its test, or nil if that has yet to start.
-    var trial: Trial?
+    var trial: LoadTest?
 
     var count: Int { designs.count }
     /// The number of the test that counts, starting from 1.
@@ -76,7 +76,7 @@ struct Interview: Sendable {
 
   var round: Round { round(at: roundIndex) }
   var blueprint: Blueprint { Blueprint(design, for: round) }
-  var trial: Trial? { attempts[roundIndex].trial }
+  var trial: LoadTest? { attempts[roundIndex].trial }
   /// Nil until their experiments have run.
   var followUps: [FollowUp]? { study?.isFinished == true ? study?.questions : nil }
   var questionsLeft: Int { brief.questionLimit - asked.count }
@@ -189,7 +189,7 @@ struct Interview: Sendable {
   mutating func doPendingWork() {
     if let index = attempts.firstIndex(where: \.awaitsReport), let design = attempts[index].design {
       if attempts[index].trial == nil {
-        attempts[index].trial = Trial(design, round: round(at: index), seed: seed)
+        attempts[index].trial = LoadTest(design, round: round(at: index), seed: seed)
       }
       attempts[index].trial?.advance()
     } else if isBehind {

@@ -73,7 +73,7 @@ struct OperationsTable: Pane {
 
 /// Charts the share of requests that succeeded in each second of a test, above the failures that struck.
 struct TrialChart: Pane {
-  let trial: Trial
+  let trial: LoadTest
   let theme: Theme
 
   func draw(on canvas: inout Canvas, in rect: Rect) {
@@ -113,7 +113,7 @@ struct TrialChart: Pane {
   }
 }
 
-extension Disruption {
+extension Mishap {
   /// A name that's short enough for a chart's axis.
   fileprivate var label: String {
     switch self {

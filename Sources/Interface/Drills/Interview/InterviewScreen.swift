@@ -233,7 +233,7 @@ struct InterviewScreen {
     TextRows([.detail("Tab shows them all.")], width: rect.width, theme: theme).draw(on: &canvas, in: last)
   }
 
-  private func draw(_ trial: Trial, on canvas: inout Canvas, in rect: Rect) {
+  private func draw(_ trial: LoadTest, on canvas: inout Canvas, in rect: Rect) {
     let run = trial.run
     let board = Whiteboard(Sketch(run.blueprint, run: isRunning ? run : nil), theme: theme)
     let table = OperationsTable(

@@ -14,7 +14,7 @@ struct Attempt: Equatable, Sendable {
   /// A service that recovers at the last moment still has to stay healthy.
   static let lastSecond = Shift.timeLimit + Shift.holdTime
 
-  var moves: [Incidents.Move] = []
+  var moves: [Incidents.TimedAction] = []
   /// The latest second that they've seen, counting from the page.
   var second = 0
   var adviceCount = 0
@@ -45,7 +45,7 @@ extension Attempt {
       switch words.first {
       case "at":
         second = try number(from: second)
-        moves.append(Incidents.Move(second: second, action: words.dropFirst(2).joined(separator: " ")))
+        moves.append(Incidents.TimedAction(second: second, action: words.dropFirst(2).joined(separator: " ")))
       case "reached": second = try number(from: second)
       case "advice": adviceCount = try number(from: 0)
       case "gave" where line == "gave up": hasGivenUp = true

@@ -155,7 +155,7 @@ struct Duty: Sendable {
       status = "That's as many actions as one incident allows."
     case .perform(let id):
       guard start(id) else { break }
-      attempt.moves.append(Incidents.Move(second: shift.second, action: id))
+      attempt.moves.append(Incidents.TimedAction(second: shift.second, action: id))
       performedCount += 1
     case .giveUp:
       attempt.hasGivenUp = true

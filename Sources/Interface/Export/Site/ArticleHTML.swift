@@ -25,7 +25,7 @@ struct ArticleHTML {
     case .prediction(let question): QuestionHTML(question).prediction
     case .result(let question): QuestionHTML(question).result
     case .picture(let clip):
-      "<figure class=\"run still\">\n\(HTML(trusted: Player(film(clip)).element))\n</figure>"
+      "<figure class=\"run still\">\n\(HTML(trusted: WebPlayer(film(clip)).element))\n</figure>"
     case .run(let clip): figure(of: clip, caption: "Watch the run.")
     case .replay(let clip?, let change): figure(of: clip, caption: caption(of: change))
     case .replay(nil, _):
@@ -121,7 +121,7 @@ struct ArticleHTML {
     return """
       <figure class="run">
       \(caption.map { "<figcaption>\($0)</figcaption>" as HTML })
-      \(HTML(trusted: Player(film).element))
+      \(HTML(trusted: WebPlayer(film).element))
       \(pauses.isEmpty ? nil : summary)
       </figure>
       """

@@ -12,7 +12,7 @@ struct CourseIndex {
       "<a class=\"button\" id=\"start\" href=\"\(CourseSite.path(of: first))\">Start the first lesson</a>"
     }
     let opening = film.map { film -> HTML in
-      "<figure class=\"run opening\">\n\(HTML(trusted: Player(film).element))\n</figure>"
+      "<figure class=\"run opening\">\n\(HTML(trusted: WebPlayer(film).element))\n</figure>"
     }
     return """
       <header class="title front">

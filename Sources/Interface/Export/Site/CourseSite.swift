@@ -60,7 +60,7 @@ package struct CourseSite: Sendable {
       File(path: "site.js", text: String(decoding: PackageResources.site_js, as: UTF8.self)),
       File(path: "search.js", text: String(decoding: PackageResources.search_js, as: UTF8.self)),
       File(path: SiteSearch.indexPath, text: SiteSearch.index(of: entries)),
-      File(path: "player.css", text: Player.styleSheet), File(path: "player.js", text: Player.script),
+      File(path: "player.css", text: WebPlayer.styleSheet), File(path: "player.js", text: WebPlayer.script),
     ]
     return documents.map(file) + resources + pages.map(\.file)
   }

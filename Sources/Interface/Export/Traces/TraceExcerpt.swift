@@ -134,12 +134,12 @@ struct TraceExcerpt: Sequence {
       return impliedEvents.popFirst()
     }
 
-    private mutating func trackCorruption(in record: TraceView) {
+    private mutating func trackCorruption(in record: TraceEntry) {
       guard case .corruption(let name, _, let payload) = record.content else { return }
       corruptedPayloads[name.original, default: []].append(payload)
     }
 
-    private func event(for record: TraceView) -> Event? {
+    private func event(for record: TraceEntry) -> Event? {
       func event(_ kind: Event.Kind, on node: NodeID?) -> Event {
         Event(kind, at: record.time, on: node, record.roundedText)
       }
@@ -160,7 +160,7 @@ struct TraceExcerpt: Sequence {
       }
     }
 
-    private func messageEvent(for record: TraceView) -> Event? {
+    private func messageEvent(for record: TraceEntry) -> Event? {
       guard let name = record.message, let payload = record.payload else { return nil }
       let text = payload.roundedText
       var event =

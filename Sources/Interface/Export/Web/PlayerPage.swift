@@ -23,15 +23,15 @@ package struct PlayerPage {
     <title>\(film.title.escapedForMarkup)</title>
     <style>
     \(String(decoding: PackageResources.player_page_css, as: UTF8.self))
-    \(Player.styleSheet)</style>
+    \(WebPlayer.styleSheet)</style>
     </head>
     <body>
     <main>
     <h1>\(film.title.escapedForMarkup)</h1>
-    \(Player(film, autoplays: true).element)
+    \(WebPlayer(film, autoplays: true).element)
     </main>
     <script>
-    \(Player.script)</script>
+    \(WebPlayer.script)</script>
     </body>
     </html>
 

@@ -42,7 +42,7 @@ struct NodeKnowledge: WorldView {
 
   /// Returns the node as it knows itself, or only the identity of another. A node can't tell that it's frozen
   /// or slow, or that its clock is off.
-  func node(_ nodeID: NodeID) -> NodeView {
+  func node(_ nodeID: NodeID) -> NodeSnapshot {
     let node = truth.node(nodeID)
     let isOwn = nodeID == id
     let condition = condition(of: nodeID)
@@ -51,7 +51,7 @@ struct NodeKnowledge: WorldView {
     let timers = (isOwn ? node.timers : []).map {
       TimerView(name: $0.name, detail: $0.detail, setAt: localTime($0.setAt), due: localTime($0.due))
     }
-    return NodeView(
+    return NodeSnapshot(
       id: nodeID, name: node.name, isClient: node.isClient, condition: condition,
       since: condition == .down ? localTime(node.since) : .zero, slowdown: 1,
       clock: isOwn ? node.clock : .zero, clockError: .zero, driftPPM: 0,
@@ -67,23 +67,23 @@ struct NodeKnowledge: WorldView {
 
   // MARK: Network
 
-  var inFlightMessages: [MessageView] { [] }
+  var inFlightMessages: [MessageSnapshot] { [] }
   var hasInFlightMessages: Bool { false }
   var hasDefaultLinks: Bool { true }
   var partitionSides: [[NodeID]] { [] }
 
-  func link(from: NodeID, to: NodeID) -> LinkView {
-    LinkView(
+  func link(from: NodeID, to: NodeID) -> LinkSnapshot {
+    LinkSnapshot(
       delay: truth.link(from: from, to: to).defaultDelay, lossPPM: 0, duplicatePPM: 0, reorderPPM: 0,
       isCut: false, isPartitioned: false, isChanged: false)
   }
 
   // MARK: Trace
 
-  func traceKind(_ index: Int) -> TraceView.Kind { truth.traceKind(known.traceIndices[index]) }
+  func traceKind(_ index: Int) -> TraceEntry.Kind { truth.traceKind(known.traceIndices[index]) }
 
-  func traceView(_ index: Int) -> TraceView {
-    TraceView(traceEvent(index), truth.traceView(known.traceIndices[index]).content, roster: roster)
+  func traceView(_ index: Int) -> TraceEntry {
+    TraceEntry(traceEvent(index), truth.traceView(known.traceIndices[index]).content, roster: roster)
   }
 
   /// Returns a record without its Lamport timestamp, which counts events on other nodes.

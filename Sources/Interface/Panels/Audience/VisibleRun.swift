@@ -128,7 +128,7 @@ extension Audience {
   }
 
   /// Returns what the audience knows about one node, without scanning the trace as a `VisibleRun` does.
-  package func view(of node: NodeID, in world: any World) -> NodeView {
+  package func view(of node: NodeID, in world: any World) -> NodeSnapshot {
     view(of: world, KnownRecords()).node(node)
   }
 }

@@ -125,7 +125,7 @@ struct BarsPanel: Panel {
   }
 
   /// Scrolls vertically, or switches to the neighboring numeric column.
-  private mutating func move(_ move: Move, in context: ViewContext) -> [Intent] {
+  private mutating func move(_ move: ArrowKey, in context: ViewContext) -> [Intent] {
     guard let (table, field) = quantity(in: context) else { return [] }
     if move.isVertical {
       let visibleRows = (context.rect?.height ?? 0) - 2

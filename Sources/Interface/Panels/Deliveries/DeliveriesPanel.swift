@@ -112,7 +112,7 @@ package struct DeliveryLine: Sendable {
   package let deliveriesSinceSent: Int
 
   /// Groups messages into lines, in the order in which they were sent.
-  package static func lines(of messages: [MessageView]) -> [DeliveryLine] {
+  package static func lines(of messages: [MessageSnapshot]) -> [DeliveryLine] {
     messages.reduce(into: []) { lines, message in
       let payload = message.payload
       let fields = payload.parts.filter { $0.value != .none }.map(\.roundedText)

@@ -4,10 +4,10 @@ import Sessions
 /// Criteria that select the events to list. An event has to match every criterion that isn't nil.
 package struct EventFilter: Hashable, Sendable {
   package var node: String?
-  package var kind: TraceView.Kind?
+  package var kind: TraceEntry.Kind?
   package var text: String?
 
-  package init(node: String? = nil, kind: TraceView.Kind? = nil, text: String? = nil) {
+  package init(node: String? = nil, kind: TraceEntry.Kind? = nil, text: String? = nil) {
     self.node = node
     self.kind = kind
     self.text = text
@@ -16,7 +16,7 @@ package struct EventFilter: Hashable, Sendable {
   package static let all = EventFilter()
 
   /// The kinds that can be filtered on, in the order that the `F` key cycles through them.
-  package static let kinds: [TraceView.Kind] = [
+  package static let kinds: [TraceEntry.Kind] = [
     .command, .boot, .send, .receive, .lost, .timer, .serve, .note, .violation, .outcome,
   ]
 
@@ -109,7 +109,7 @@ package struct EventScan: Sendable {
   }
 
   /// Returns the lowercase text that searches are matched against.
-  package static func searchableText(_ record: TraceView, _ roster: Roster) -> String {
+  package static func searchableText(_ record: TraceEntry, _ roster: Roster) -> String {
     let endpoints = [record.node, record.peer].compactMap { $0.map(roster.name) }.joined(separator: " ")
     return "\(endpoints) \(record.roundedText)".lowercased()
   }

@@ -6,7 +6,7 @@ import TUI
 /// Draws the most recent events, with the newest at the bottom.
 package struct EventsPane: Pane {
   /// The events to draw, oldest first.
-  package var records: [TraceView]
+  package var records: [TraceEntry]
   /// The number of events in the whole trace.
   package var count: Int
   package var roster: Roster
@@ -27,7 +27,7 @@ package struct EventsPane: Pane {
   package var note = ""
 
   package init(
-    _ records: [TraceView], count: Int, roster: Roster, theme: Theme, selected: Int? = nil,
+    _ records: [TraceEntry], count: Int, roster: Roster, theme: Theme, selected: Int? = nil,
     audience: Audience = .everyone,
     isFocused: Bool = false
   ) {
@@ -81,11 +81,11 @@ package struct EventsPane: Pane {
   }
 
   /// Draws as many of the newest events as fit. Long descriptions wrap if the pane is tall enough.
-  private func drawRecords(_ records: [TraceView], on canvas: inout Canvas, in rect: Rect) {
+  private func drawRecords(_ records: [TraceEntry], on canvas: inout Canvas, in rect: Rect) {
     let endpointsWidth = self.endpointsWidth(records.suffix(rect.height), in: rect.width)
     let indent = 10 + endpointsWidth + 2
     let width = max(8, rect.width - indent)
-    var blocks: [(record: TraceView, rows: [String])] = []
+    var blocks: [(record: TraceEntry, rows: [String])] = []
     var rowCount = 0
     for record in records.reversed() {
       let text = summary(record, width: width)
@@ -118,13 +118,13 @@ package struct EventsPane: Pane {
     }
   }
 
-  private func endpointsWidth(_ records: ArraySlice<TraceView>, in width: Int) -> Int {
+  private func endpointsWidth(_ records: ArraySlice<TraceEntry>, in width: Int) -> Int {
     min(max(14, width / 3), records.map { endpointNames($0).joined(separator: "→").columns }.max() ?? 0)
   }
 
   /// Formats the event's endpoints, such as `n2` or `n3→n2`, in at most `width` columns. The longer name is
   /// shortened first, so that both stay visible.
-  private func endpoints(_ record: TraceView, width: Int) -> String {
+  private func endpoints(_ record: TraceEntry, width: Int) -> String {
     let names = endpointNames(record)
     let fullText = names.joined(separator: "→")
     guard fullText.columns > width, names.count == 2 else { return fullText.truncated(to: width) }
@@ -134,7 +134,7 @@ package struct EventsPane: Pane {
   }
 
   /// Returns the name of the event's node, or of a message's sender and receiver. A command has no names.
-  private func endpointNames(_ record: TraceView) -> [String] {
+  private func endpointNames(_ record: TraceEntry) -> [String] {
     guard let node = record.node, record.kind != .command else { return [] }
     guard let peer = record.peer else { return [roster.name(node)] }
     let isIncoming = record.kind == .receive || record.kind == .serve || record.kind == .outcome
@@ -143,7 +143,7 @@ package struct EventsPane: Pane {
 
   /// Draws the columns before the description: the time, a symbol for the kind, and the endpoints.
   private func drawPrefix(
-    _ record: TraceView, isNow: Bool, endpointsWidth: Int, on canvas: inout Canvas, in rect: Rect
+    _ record: TraceEntry, isNow: Bool, endpointsWidth: Int, on canvas: inout Canvas, in rect: Rect
   ) {
     let timeStyle = isNow ? theme.style(.accent) : theme.style(.muted)
     let timestamp = timestampText(record.time)
@@ -160,12 +160,12 @@ package struct EventsPane: Pane {
     }
   }
 
-  private func bodyStyle(_ record: TraceView, isNow: Bool) -> Style {
+  private func bodyStyle(_ record: TraceEntry, isNow: Bool) -> Style {
     if selected == record.index { return theme.style(.selection) }
     return isNow ? theme.style(.accent) : style(record.kind)
   }
 
-  private func summary(_ record: TraceView, width: Int) -> String {
+  private func summary(_ record: TraceEntry, width: Int) -> String {
     if record.kind == .command { return ":" + record.text }
     let text = record.roundedText
     // The endpoints have their own column, so a long description can omit them.
@@ -175,7 +175,7 @@ package struct EventsPane: Pane {
     return "\(payload.roundedText) is lost: partitioned"
   }
 
-  private func style(_ kind: TraceView.Kind) -> Style {
+  private func style(_ kind: TraceEntry.Kind) -> Style {
     switch kind {
     case .lost, .violation: theme.style(.bad)
     case .send, .timer, .boot: theme.style(.muted)
@@ -184,7 +184,7 @@ package struct EventsPane: Pane {
     }
   }
 
-  private func symbol(_ kind: TraceView.Kind) -> String {
+  private func symbol(_ kind: TraceEntry.Kind) -> String {
     switch kind {
     case .lost, .violation: "×"
     case .send: "►"

@@ -6,7 +6,7 @@ import TUI
 /// The last event of a run, together with its immediate effects.
 struct LastStep {
   /// The event, followed by its effects.
-  let records: [TraceView]
+  let records: [TraceEntry]
   private let roster: Roster
   /// The engine sees only one kind of message between programs, so their types are in their payloads.
   private let namesMessagesByPayload: Bool
@@ -42,7 +42,7 @@ struct LastStep {
     }
   }
 
-  private static func startsStep(_ kind: TraceView.Kind) -> Bool {
+  private static func startsStep(_ kind: TraceEntry.Kind) -> Bool {
     switch kind {
     case .command, .boot, .receive, .serve, .timer: true
     default: false
@@ -83,7 +83,7 @@ struct LastStep {
   }
 
   /// Describes the messages that the event sent: `n2 sends syncLog, heartbeat to n1, n3.`
-  private func describeSends(by event: TraceView) -> String? {
+  private func describeSends(by event: TraceEntry) -> String? {
     let sends = records.dropFirst().filter { $0.kind == .send && $0.node == event.node && $0.peer != nil }
     guard let first = sends.first, let node = event.node else { return nil }
     if sends.count == 1, event.kind == .receive, first.peer == event.peer {

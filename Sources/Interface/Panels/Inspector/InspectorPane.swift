@@ -237,7 +237,7 @@ package struct InspectorPane: Pane {
     return [.init(.paragraph(message, theme.style(.muted)))]
   }
 
-  private func badge(_ node: NodeView) -> String {
+  private func badge(_ node: NodeSnapshot) -> String {
     switch node.condition {
     case .down: "DOWN"
     case .frozen: "FROZEN"
@@ -245,7 +245,7 @@ package struct InspectorPane: Pane {
     }
   }
 
-  private func state(_ message: MessageView) -> String {
+  private func state(_ message: MessageSnapshot) -> String {
     if message.isHeld { return "held" }
     if message.isClogged { return "clogged" }
     return message.isAwaitingDelivery ? "ready" : "in flight"

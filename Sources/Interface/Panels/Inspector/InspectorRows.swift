@@ -129,7 +129,7 @@ extension InspectorPane {
 
   /// - Parameter maxRows: The number of rows that the caller needs. The disk is skipped if the other rows
   ///   already exceed it.
-  func rows(_ node: NodeView, maxRows: Int = .max) -> [InspectorRow] {
+  func rows(_ node: NodeSnapshot, maxRows: Int = .max) -> [InspectorRow] {
     var rows: [InspectorRow] = []
     let isUp = node.condition == .up
     let style = isUp ? .plain : theme.style(node.condition == .down ? .bad : .waiting)
@@ -174,7 +174,7 @@ extension InspectorPane {
     return text.isEmpty ? "-" : text
   }
 
-  private func memoryRows(_ field: Field, _ node: NodeView) -> [InspectorRow] {
+  private func memoryRows(_ field: Field, _ node: NodeSnapshot) -> [InspectorRow] {
     let style =
       field.name == scene.epochField ? theme.palette.identityColor(scene.colorIndex(of: node.id)) : .plain
     return rows(field, .field(field.name), style)
@@ -223,7 +223,7 @@ extension InspectorPane {
     return rows
   }
 
-  private func clockRows(_ node: NodeView) -> [InspectorRow] {
+  private func clockRows(_ node: NodeSnapshot) -> [InspectorRow] {
     var rows = InspectorRow.heading("Clock")
     rows.append(.init(.pair("local", timestampText(node.clock)), .clock))
     // A node can't know its clock's error, or the logical timestamps that the engine assigns.
@@ -251,7 +251,7 @@ extension InspectorPane {
 
   // MARK: Messages
 
-  func rows(_ message: MessageView) -> [InspectorRow] {
+  func rows(_ message: MessageSnapshot) -> [InspectorRow] {
     var rows: [InspectorRow] = [.init(.pair("route", route(Direction(message.name.from, message.name.to))))]
     rows += message.payload.parts.map { .init(.pair($0.label ?? "", $0.roundedText)) }
     rows.append(
@@ -274,7 +274,7 @@ extension InspectorPane {
   }
 
   /// Describes what will block the message before it arrives.
-  private func blockReason(_ message: MessageView) -> String {
+  private func blockReason(_ message: MessageSnapshot) -> String {
     let link = scene.links[Direction(message.name.from, message.name.to)]
     if link?.isPartitioned == true { return "at the partition" }
     return link?.isCut == true ? "its link is cut" : "its link is cut for \(message.name.kind)"
@@ -302,12 +302,12 @@ extension InspectorPane {
     return rows
   }
 
-  private static func waitReason(_ message: MessageView) -> String {
+  private static func waitReason(_ message: MessageSnapshot) -> String {
     if message.isClogged { return "clogged" }
     return message.isAwaitingDelivery ? "to deliver" : "held"
   }
 
-  private func rows(_ link: LinkView) -> [InspectorRow] {
+  private func rows(_ link: LinkSnapshot) -> [InspectorRow] {
     var rows: [InspectorRow] = []
     if link.isCut { rows.append(.init(.pair("state", "cut", theme.style(.bad)))) }
     if link.isPartitioned {

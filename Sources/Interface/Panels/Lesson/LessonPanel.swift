@@ -89,7 +89,7 @@ struct LessonPanel: Panel {
     sheet = (sheet.clamped(toLast: last) + step).clamped(toLast: last)
   }
 
-  private mutating func move(_ move: Move, in context: ViewContext) -> [Intent] {
+  private mutating func move(_ move: ArrowKey, in context: ViewContext) -> [Intent] {
     if let lesson = context.lesson, lesson.isQuestionOpen {
       if move.isVertical, case .question(let question, _) = lesson.page.task,
         let index = question.options.indices.cycle(from: lesson.selectedOption.map { $0 - 1 }, by: move.step)

@@ -8,7 +8,7 @@ import TUI
 /// described on its case.
 package enum PanelEvent: Sendable {
   /// An arrow key. By default, it moves the selection in the cluster.
-  case move(Move)
+  case move(ArrowKey)
   /// One of `PanelInfo.keys`.
   case key(Key)
   /// A number key. By default, it answers the lesson's question or selects a node.

@@ -206,7 +206,7 @@ struct SettingsPanel: Panel {
     }
   }
 
-  private mutating func move(_ move: Move, in context: ViewContext) -> [Intent] {
+  private mutating func move(_ move: ArrowKey, in context: ViewContext) -> [Intent] {
     let settings = settings(in: context)
     guard let setting = settings[ifPresent: selected] else { return [] }
     if move.isVertical {

@@ -235,7 +235,7 @@ struct SpaceTimePanel: Panel {
 
   // MARK: Selecting an event
 
-  private mutating func move(_ move: Move, in context: ViewContext) -> [Intent] {
+  private mutating func move(_ move: ArrowKey, in context: ViewContext) -> [Intent] {
     guard let current = selectedEvent(in: context) else { return selectLatest(in: context) }
     let isAlongLane = scale(in: context).isVertical == move.isVertical
     guard isAlongLane else {

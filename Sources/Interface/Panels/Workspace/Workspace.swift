@@ -221,7 +221,7 @@ package struct Workspace: Sendable {
   // MARK: The stage
 
   /// Returns the node that an arrow key leads to on the stage, or nil if the stage doesn't show `node`.
-  package func neighbor(of node: NodeID, toward move: Move, in context: ViewContext) -> NodeID? {
+  package func neighbor(of node: NodeID, toward move: ArrowKey, in context: ViewContext) -> NodeID? {
     guard let rect = layout(in: context)[.diagram], let index = PanelID.diagram.index else { return nil }
     return panels[index].map(in: rect, context)?.neighbor(of: node, toward: move)
   }

@@ -1,5 +1,5 @@
 /// The direction of an arrow key.
-package enum Move: Hashable, Sendable {
+package enum ArrowKey: Hashable, Sendable {
   case left, right, up, down
 
   /// 1 for right and down, -1 for left and up.

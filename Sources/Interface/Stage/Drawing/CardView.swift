@@ -8,7 +8,7 @@ import TUI
 /// same everywhere.
 struct CardView {
   private let card: Card
-  private let node: NodeView?
+  private let node: NodeSnapshot?
   private let name: String
   private let scene: Scene
   private let theme: Theme

@@ -14,7 +14,7 @@ enum LinkFaults {
   /// What's wrong with one link, or with one direction of it.
   private struct Fault {
     let direction: Direction
-    let link: LinkView
+    let link: LinkSnapshot
     let text: String
     let isTwoWay: Bool
 
@@ -123,7 +123,7 @@ enum LinkFaults {
     board.label(caption, at: bottomUp, over: .nothing, margin: 1, within: inside)
   }
 
-  private static func symbol(of link: LinkView, _ theme: Theme) -> Unicode.Scalar {
+  private static func symbol(of link: LinkSnapshot, _ theme: Theme) -> Unicode.Scalar {
     if link.isSevered { return theme.glyph(.partition) }
     if link.cloggedUntil != nil { return theme.glyph(.clog) }
     if !link.cutKinds.isEmpty { return theme.glyph(.partialCut) }
@@ -131,7 +131,7 @@ enum LinkFaults {
   }
 
   /// Describes a link's faults, such as `cut`, `no vote`, `clogged 2.1s` or `200ms 1% lost`.
-  private static func text(of link: LinkView, now: Instant) -> String {
+  private static func text(of link: LinkSnapshot, now: Instant) -> String {
     if link.isCut { return "cut" }
     if link.isPartitioned { return "partition" }
     var parts: [String] = []

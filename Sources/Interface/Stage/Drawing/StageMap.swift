@@ -123,7 +123,7 @@ package struct StageMap: Sendable {
   }
 
   /// Returns what a click selects: a node, or else the nearest message or link within a cell or two.
-  func target(at point: Point, among messages: [MessageView]) -> Selection? {
+  func target(at point: Point, among messages: [MessageSnapshot]) -> Selection? {
     if let node = places.keys.sorted().first(where: {
       places[$0, default: []].contains { $0.contains(point) }
     }) {
@@ -144,7 +144,7 @@ package struct StageMap: Sendable {
   ///
   /// Left and Right visit every node, column by column, and wrap around. Up and Down pick the nearest node in
   /// that direction, or stay put.
-  package func neighbor(of node: NodeID, toward move: Move) -> NodeID? {
+  package func neighbor(of node: NodeID, toward move: ArrowKey) -> NodeID? {
     // Doubling the coordinates keeps the centers whole.
     let centers = places.compactMapValues { $0.first.map { Point($0.x + $0.maxX, $0.y + $0.maxY) } }
     guard let origin = centers[node] else { return nil }
@@ -156,12 +156,12 @@ package struct StageMap: Sendable {
   }
 
   /// Returns the cell that a message is in, or nil if its link isn't on the stage.
-  func cell(of message: MessageView, motion: Motion) -> Point? {
+  func cell(of message: MessageSnapshot, motion: Motion) -> Point? {
     route(of: message.name).map { $0[index(of: message, on: $0, motion: motion)] }
   }
 
   /// Returns how far along its route a message is, as an index into the route.
-  func index(of message: MessageView, on route: [Point], motion: Motion) -> Int {
+  func index(of message: MessageSnapshot, on route: [Point], motion: Motion) -> Int {
     let index = min(route.count - 1, Int(motion.fraction(at: message.progress) * Double(route.count)))
     return message.willBeBlocked ? min(index, stop(on: route)) : index
   }

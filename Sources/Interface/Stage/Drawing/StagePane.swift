@@ -90,7 +90,7 @@ package struct Backdrop {
   ///   - staleRows: The rows of `canvas` that don't already show the bare backdrop.
   @discardableResult
   package func draw(
-    _ messages: [MessageView], at now: Instant? = nil, on canvas: inout Canvas,
+    _ messages: [MessageSnapshot], at now: Instant? = nil, on canvas: inout Canvas,
     restoring staleRows: RowSet = .all
   ) -> RowSet {
     var board = board
@@ -118,7 +118,7 @@ package struct Backdrop {
   }
 
   /// Returns what a click at a point on the screen selects.
-  func target(at point: Point, among messages: [MessageView]) -> Selection? {
+  func target(at point: Point, among messages: [MessageSnapshot]) -> Selection? {
     let point = Point(point.x - origin.x, point.y - origin.y)
     guard board.bounds.contains(point), board.options.audience == .everyone else { return nil }
     return board.map.target(at: point, among: messages)

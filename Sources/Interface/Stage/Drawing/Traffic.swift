@@ -21,10 +21,10 @@ package struct Traffic {
 
   private static let trailLength = 6
 
-  package let messages: [MessageView]
+  package let messages: [MessageSnapshot]
   let captions: MessageCaptions
 
-  package init(messages: [MessageView], captions: MessageCaptions) {
+  package init(messages: [MessageSnapshot], captions: MessageCaptions) {
     self.messages = messages
     self.captions = captions
   }
@@ -73,7 +73,7 @@ package struct Traffic {
 
   /// A message and its place on its route.
   private struct Dot {
-    let message: MessageView
+    let message: MessageSnapshot
     let caption: Caption
     let isSelected: Bool
     let isSingledOut: Bool
@@ -88,7 +88,7 @@ package struct Traffic {
     private(set) var index: Int
 
     /// Returns nil if the message's link isn't on the stage.
-    init?(_ message: MessageView, caption: Caption, on board: borrowing Board) {
+    init?(_ message: MessageSnapshot, caption: Caption, on board: borrowing Board) {
       line = board.map.line(Direction(of: message.name))
       guard let route = line?.cells ?? board.map.route(of: message.name) else { return nil }
       self.message = message
@@ -118,7 +118,7 @@ package struct Traffic {
   }
 
   /// Returns the system's caption for a message, amended with any fault that the message has met.
-  package func caption(for message: MessageView) -> Caption {
+  package func caption(for message: MessageSnapshot) -> Caption {
     var caption = captions.caption(message) ?? Self.defaultCaption(for: message)
     if message.isCorrupt {
       return Caption("corrupted \(caption.shortText)", or: "corrupted", "!", state: .bad)
@@ -132,7 +132,7 @@ package struct Traffic {
     return caption
   }
 
-  private static func defaultCaption(for message: MessageView) -> Caption {
+  private static func defaultCaption(for message: MessageSnapshot) -> Caption {
     let kind = message.name.kind
     if kind == "heartbeat" { return Caption(kind, state: .muted) }
     return Caption(message.labels.candidates(preferringValue: false)[0], or: kind)

@@ -25,7 +25,7 @@ package struct HeadlineHistory: Sendable {
   private var source: (generation: Int, run: Run, topics: [String])?
 
   /// The run as of the last sample.
-  private var playback: Playback?
+  private var driver: WorldDriver?
 
   package init() {}
 
@@ -51,14 +51,14 @@ package struct HeadlineHistory: Sendable {
     rescale(to: end)
     var eventCount = 0
     for _ in 0..<Self.samplesPerUpdate where isBehind(session.now) && eventCount < Self.eventsPerUpdate {
-      eventCount += session.replay(&playback, to: nextSampleTime)
-      samples.append(playback?.world.declaredDiagram(topics: topics)?.headlines ?? [])
+      eventCount += session.replay(&driver, to: nextSampleTime)
+      samples.append(driver?.world.declaredDiagram(topics: topics)?.headlines ?? [])
     }
   }
 
   /// Drops the samples from the moment at which another run departs from the one that they came from.
   private mutating func keepSamples(sharedWith run: Run, topics: [String]) {
-    playback = nil
+    driver = nil
     guard let source, source.run.scenario == run.scenario, source.topics == topics else {
       samples = []
       return
@@ -77,6 +77,6 @@ package struct HeadlineHistory: Sendable {
     let factor = interval == 0 ? 0 : Int(wanted / interval)
     samples = factor == 0 ? [] : stride(from: 0, to: samples.count, by: factor).map { samples[$0] }
     interval = wanted
-    playback = nil
+    driver = nil
   }
 }

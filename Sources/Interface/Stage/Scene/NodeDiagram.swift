@@ -4,7 +4,7 @@ import Figures
 /// The diagram that works for any system: a cluster whose cards list the nodes' fields.
 package struct NodeDiagram {
   let roster: Roster
-  let nodes: [NodeView]
+  let nodes: [NodeSnapshot]
   var epochField: String?
 
   /// The fields to show. If empty, every field that has a value on some node is shown.
@@ -33,7 +33,7 @@ package struct NodeDiagram {
   }
 
   /// Returns the fields that the cards show, in the same order on every card so that the rows line up.
-  private func fieldNames(of nodes: [NodeView]) -> [String] {
+  private func fieldNames(of nodes: [NodeSnapshot]) -> [String] {
     let all = nodes.flatMap { $0.inspection?.fields ?? [] }
     let filled = Set(all.filter { $0.value != .none && $0.value != .list([]) }.map(\.name))
     let requested = fields.filter { name in all.contains { $0.name == name } }
@@ -41,7 +41,7 @@ package struct NodeDiagram {
     return Array(names.filter { $0 != epochField && $0 != "role" }.prefix(Self.maxFields))
   }
 
-  private func member(for node: NodeView, fields names: [String], hasBadge: Bool) -> Cluster.Member {
+  private func member(for node: NodeSnapshot, fields names: [String], hasBadge: Bool) -> Cluster.Member {
     guard let inspection = node.inspection else { return Cluster.Member(Card(node.id)) }
     let state: State =
       switch inspection.tone {

@@ -14,7 +14,7 @@ package struct Loss: Equatable, Sendable {
   }
 }
 
-extension LinkView {
+extension LinkSnapshot {
   /// Whether the link has a fault of its own, as opposed to just being partitioned.
   var hasOwnFault: Bool { isCut || !cutKinds.isEmpty || cloggedUntil != nil || isChanged }
 
@@ -25,7 +25,7 @@ extension LinkView {
   package var isFaulty: Bool { hasOwnFault || isPartitioned }
 }
 
-extension NodeView {
+extension NodeSnapshot {
   /// Whether the current settings leave the node unused, so that it isn't drawn.
   package var isSpare: Bool { inspection?.isSpare == true }
 
@@ -82,8 +82,8 @@ package struct Scene: Sendable {
   package var audience = Audience.everyone
   package var roster: Roster
   package var now: Instant
-  package var nodes: [NodeView]
-  package var inFlightMessages: [MessageView] = []
+  package var nodes: [NodeSnapshot]
+  package var inFlightMessages: [MessageSnapshot] = []
 
   /// The most recent loss in each direction, going back at most `lossDisplayDuration`.
   package var losses: [Loss] = []
@@ -92,7 +92,7 @@ package struct Scene: Sendable {
   package var lastDelivery: MessageName?
 
   /// The links that have a fault or are partitioned.
-  package var links: [Direction: LinkView] = [:]
+  package var links: [Direction: LinkSnapshot] = [:]
 
   /// The sides of the current partition, or an empty array if there is none.
   package var sides: [[NodeID]] = []
@@ -107,7 +107,7 @@ package struct Scene: Sendable {
 
   package init(
     epochField: String? = nil, stripField: String? = nil, roster: Roster, now: Instant,
-    nodes: [NodeView]
+    nodes: [NodeSnapshot]
   ) {
     self.epochField = epochField
     self.stripField = stripField
@@ -170,7 +170,7 @@ package struct Scene: Sendable {
     return messages
   }
 
-  package func node(_ id: NodeID) -> NodeView? {
+  package func node(_ id: NodeID) -> NodeSnapshot? {
     // A node's ID is its index, unless the scene has only some of the nodes.
     if nodes.indices.contains(id.index), nodes[id.index].id == id { return nodes[id.index] }
     return nodes.first { $0.id == id }

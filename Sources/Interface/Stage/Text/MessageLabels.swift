@@ -2,7 +2,7 @@ import Engine
 import Sessions
 import TUI
 
-extension MessageView {
+extension MessageSnapshot {
   /// The possible labels for this message in a diagram.
   var labels: MessageLabels {
     let copySuffix = name.copy.map { String(repeating: "'", count: min(2, max(1, $0))) } ?? ""

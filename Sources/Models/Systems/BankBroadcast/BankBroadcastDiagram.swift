@@ -39,7 +39,7 @@ extension BankBroadcast: Illustrated {
     first.balance != second.balance && Set(first.log.map(\.id)) == Set(second.log.map(\.id))
   }
 
-  @Sendable private static func caption(for view: MessageView) -> Caption? {
+  @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
     case .update(let update), .order(let update): update.caption
     case .ack: Caption("ack", state: .muted)

@@ -23,7 +23,7 @@ extension ByzantineGenerals: Illustrated {
       messages: MessageCaptions(areShownWhilePlaying: true, caption: caption))
   }
 
-  @Sendable private static func caption(for view: MessageView) -> Caption? {
+  @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
     case .order(let claim), .report(let claim): Caption(claim.order.rawValue, state: claim.order.color)
     case nil: nil

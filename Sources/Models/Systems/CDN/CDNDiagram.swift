@@ -8,7 +8,7 @@ extension CDN: Illustrated {
       headlines: delivery.headlines, delivery.figure, messages: MessageCaptions(caption: caption))
   }
 
-  @Sendable private static func caption(for view: MessageView) -> Caption? {
+  @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
     // The legend explains these two, which are too many to label.
     case .fetch: Caption("", state: .waiting)

@@ -13,7 +13,7 @@ extension CristianNTP: Illustrated {
 /// Every clock against true time, and the four timestamps of each client's last exchange with the server.
 private struct SynchronizationPicture {
   private struct Client {
-    let node: NodeView
+    let node: NodeSnapshot
     let peer: CristianNTP.Peer
     let request: Transit?
     let response: Transit?

@@ -7,7 +7,7 @@ extension Dynamo: Illustrated {
     return Diagram(headlines: cart.headlines, cart.figure, messages: MessageCaptions(caption: caption))
   }
 
-  @Sendable private static func caption(for view: MessageView) -> Caption? {
+  @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
     case .get, .put: Caption(view.name.kind)
     case .stored: "ack"

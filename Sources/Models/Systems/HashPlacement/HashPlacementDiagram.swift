@@ -8,7 +8,7 @@ extension HashPlacement: Illustrated {
     return Diagram(headlines: rebalancing.headlines, rebalancing.figure, messages: captions)
   }
 
-  @Sendable private static func caption(for view: MessageView) -> Caption? {
+  @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
     case .keys(let keys, _, _): Caption("\(keys.count) keys", or: "keys", state: .waiting)
     case .list: Caption("member list", state: .muted)

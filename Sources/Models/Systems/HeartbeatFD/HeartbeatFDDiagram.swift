@@ -19,7 +19,7 @@ extension HeartbeatFD: Illustrated {
 /// The heartbeats that the monitor has received, the timeouts that it's counting down, and its suspicions.
 private struct FailureDetectorPicture {
   private let run: Simulation<HeartbeatFD>
-  private let monitor: NodeView
+  private let monitor: NodeSnapshot
   private let watches: [HeartbeatFD.Peer.Watch]
   private let verdicts: [HeartbeatFD.Verdict]
 

@@ -31,7 +31,7 @@ extension HeartbeatFailover: Illustrated {
       messages: MessageCaptions(caption: caption))
   }
 
-  @Sendable private static func caption(for view: MessageView) -> Caption? {
+  @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
     case .heartbeat, .ack: Caption(view.name.kind, state: .muted)
     case .requestVote: Caption("vote request", state: .waiting)

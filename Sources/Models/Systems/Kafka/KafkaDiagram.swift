@@ -37,7 +37,7 @@ extension Kafka: Illustrated {
     return lost.count <= forwardedCount ? [] : lost
   }
 
-  @Sendable private static func caption(for view: MessageView) -> Caption? {
+  @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
     case .fetch, .metadata, .posted, .committed: Caption(view.name.kind, state: .muted)
     case .records(let records, _, _, _, _) where records.isEmpty: Caption("watermark", state: .muted)

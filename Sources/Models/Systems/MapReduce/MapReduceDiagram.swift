@@ -13,7 +13,7 @@ extension MapReduce: Illustrated {
       : Diagram(headlines: picture.headlines, ruler, flow, messages: captions)
   }
 
-  @Sendable private static func caption(for view: MessageView) -> Caption? {
+  @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
     case .report: .unlabeled
     case .run: Caption("next task", or: "task")

@@ -38,12 +38,12 @@ extension RaftSystem {
   }
 
   /// When the subject is throughput, no single write is worth slowing down for.
-  @Sendable private static func captionUnderLoad(for view: MessageView) -> Caption? {
+  @Sendable private static func captionUnderLoad(for view: MessageSnapshot) -> Caption? {
     let caption = caption(for: view) ?? Caption(view.name.kind)
     return [.normal, .strong].contains(caption.state) ? caption.with(.muted) : caption
   }
 
-  @Sendable fileprivate static func caption(for view: MessageView) -> Caption? {
+  @Sendable fileprivate static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
     case .requestVote: Caption("RequestVote", state: .waiting)
     case .preVote: Caption("PreVote", state: .waiting)

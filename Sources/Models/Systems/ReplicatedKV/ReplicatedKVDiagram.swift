@@ -31,7 +31,7 @@ extension ReplicatedKV: Illustrated {
     return Diagram(headlines: [copies, latency(in: run)], cluster, messages: captions)
   }
 
-  @Sendable private static func caption(for view: MessageView) -> Caption? {
+  @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
     case .replicate: Caption("replicate", state: .strong)
     case .ack: Caption("ack", state: .good)

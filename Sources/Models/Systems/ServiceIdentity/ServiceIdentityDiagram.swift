@@ -8,7 +8,7 @@ extension ServiceIdentity: Illustrated {
     return Diagram(headlines: picture.headlines, picture.flow, messages: captions)
   }
 
-  @Sendable private static func caption(for view: MessageView) -> Caption? {
+  @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
     case .get(let query): Caption("get \(query)", or: "get \(query.topic.rawValue)", "get")
     case .data(let query, _): Caption(query.description, or: "data")

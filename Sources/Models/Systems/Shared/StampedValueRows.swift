@@ -170,7 +170,7 @@ extension MessageCaptions {
   /// Labels each message between replicas with where it's headed.
   ///
   /// - Parameter noun: Returns what to call a message that carries a write, or nil for any other.
-  static func namingReceivers(in roster: Roster, noun: @escaping @Sendable (MessageView) -> String?)
+  static func namingReceivers(in roster: Roster, noun: @escaping @Sendable (MessageSnapshot) -> String?)
     -> MessageCaptions
   {
     MessageCaptions(areShownWhilePlaying: true) { view in

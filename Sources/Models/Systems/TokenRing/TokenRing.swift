@@ -205,7 +205,7 @@ extension TokenRing: Illustrated {
     return Diagram(headlines: [tokens, passes], ring, messages: captions)
   }
 
-  @Sendable private static func caption(for view: MessageView) -> Caption? {
+  @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
     case .token: Caption("token", state: .good)
     case .taken: Caption("ack", state: .muted)

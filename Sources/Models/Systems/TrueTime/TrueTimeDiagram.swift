@@ -19,7 +19,7 @@ extension TrueTime: Illustrated {
     return Diagram(headlines: picture.headlines, ruler, messages: captions)
   }
 
-  @Sendable private static func caption(for view: MessageView) -> Caption? {
+  @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
     case .txn(let transaction): Caption("run \(transaction)", or: "\(transaction)")
     case .done(let transaction, _): Caption("ack \(transaction)", or: "\(transaction)")

@@ -4,7 +4,7 @@ import Figures
 /// Each leader's uncertainty interval against true time, and the last two transactions.
 struct TrueTimeRuler {
   private struct Site {
-    let node: NodeView
+    let node: NodeSnapshot
     let region: TrueTime.Region
     let epsilon: Duration
   }

@@ -24,7 +24,7 @@ extension Voting: Illustrated {
       messages: MessageCaptions(areShownWhilePlaying: true, caption: caption))
   }
 
-  @Sendable private static func caption(for view: MessageView) -> Caption? {
+  @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
     case .ask: Caption("ask", state: .waiting)
     case .yes: Caption("yes", state: .good)

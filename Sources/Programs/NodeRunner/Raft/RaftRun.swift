@@ -6,8 +6,8 @@ import Maelstrom
 /// It aims with the nodes' state reports and with who sent a message to whom. It never reads a message, so it
 /// works with any message names, timeouts and batching.
 struct RaftRun {
-  typealias Interruption = ScriptedRun.Interruption
-  typealias Interceptor = (MessageView, ScriptedRun) -> [Fault]
+  typealias Interruption = RecordedTrial.Interruption
+  typealias Interceptor = (MessageSnapshot, RecordedTrial) -> [Fault]
 
   /// Something that the test did, as a clause such as `we cut off n1`.
   struct Step {
@@ -19,14 +19,14 @@ struct RaftRun {
   /// correct Raft can split its vote many times in a row.
   static let deadline = Duration.seconds(30)
 
-  var run: ScriptedRun
+  var run: RecordedTrial
   var random: Random
   private(set) var steps: [Step] = []
   /// How long to wait for something that a correct Raft may never do. It grows with the nodes' timeouts.
   private(set) var waitTimeout = Duration.seconds(3)
   private var lastKey: Int
 
-  init(_ run: ScriptedRun, seed: UInt64) {
+  init(_ run: RecordedTrial, seed: UInt64) {
     self.run = run
     random = Random(seed: seed, stream: "schedule")
     lastKey = run.world.history.compactMap { Int($0.words[1].text) }.max() ?? 0

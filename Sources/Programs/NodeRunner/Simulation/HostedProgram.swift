@@ -182,14 +182,14 @@ struct HostedProgram: Sendable {
     }
   }
 
-  private mutating func end(with diagnosis: Diagnosis, _ io: inout IO) {
+  private mutating func end(with diagnosis: ProblemDescription, _ io: inout IO) {
     report(diagnosis, line: nil, log: recentLog, &io)
     boot = nil
     io.exit()
   }
 
   private mutating func route(_ line: OutputLine, _ io: inout IO) {
-    do throws(Diagnosis) {
+    do throws(ProblemDescription) {
       switch line.content {
       case .invalidJSON(let error): throw .invalidJSON(error, in: line.text)
       case .malformed(let flaw): throw .malformedMessage(flaw)
@@ -202,7 +202,7 @@ struct HostedProgram: Sendable {
   }
 
   private mutating func send(_ line: String, from source: String?, to destination: String, _ io: inout IO)
-    throws(Diagnosis)
+    throws(ProblemDescription)
   {
     // Maelstrom's own Raft node passes a client's request on to the leader with the client still as its
     // source.
@@ -224,7 +224,7 @@ struct HostedProgram: Sendable {
   }
 
   private mutating func answer(_ clientName: String, with reply: OutputLine.Reply, _ io: inout IO)
-    throws(Diagnosis)
+    throws(ProblemDescription)
   {
     let isSetup = clientName == Self.setupClient
     guard let client = isSetup ? id : context.ids[clientName] else {
@@ -245,7 +245,7 @@ struct HostedProgram: Sendable {
   }
 
   /// Handles the reply to `init` or `topology`.
-  private mutating func finishSetup(_ requestID: Int, with reply: JSON, _ io: inout IO) throws(Diagnosis) {
+  private mutating func finishSetup(_ requestID: Int, with reply: JSON, _ io: inout IO) throws(ProblemDescription) {
     let hasTopology = context.options.workload == .broadcast
     guard requestID == Self.initID || (requestID == Self.topologyID && hasTopology && isInitialized) else {
       throw .unexpectedReply(client: Self.setupClient, requestID: requestID)
@@ -266,7 +266,7 @@ struct HostedProgram: Sendable {
   }
 
   /// Handles a state report.
-  private mutating func observe(_ body: JSON, _ io: inout IO) throws(Diagnosis) {
+  private mutating func observe(_ body: JSON, _ io: inout IO) throws(ProblemDescription) {
     guard body["type"] == "state" else { throw .malformedMessage(#"is for netsplit, but isn't a "state""#) }
     let report = StateReport(
       node: id, time: io.trueTime, restartCount: record.lastSteps.count - 1, body: body)
@@ -280,7 +280,7 @@ struct HostedProgram: Sendable {
     record.stateReports.append(report)
   }
 
-  private mutating func report(_ diagnosis: Diagnosis, line: String?, log: [String] = [], _ io: inout IO) {
+  private mutating func report(_ diagnosis: ProblemDescription, line: String?, log: [String] = [], _ io: inout IO) {
     if diagnosis.kind.canSpoilReply { hasBrokenReply = true }
     guard record.problems.count(where: { $0.kind == diagnosis.kind }) < diagnosis.kind.maxReports else {
       return

@@ -14,7 +14,7 @@ extension ProgramSystem: Illustrated {
   }
 
   /// Labels a message with its type, and with its value if it has exactly one that's short.
-  @Sendable private static func caption(for message: MessageView) -> Caption? {
+  @Sendable private static func caption(for message: MessageSnapshot) -> Caption? {
     let payload = message.payload
     let type = payload.name
     if type == "error" { return Caption(type, state: .bad) }

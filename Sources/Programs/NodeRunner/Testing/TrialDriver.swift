@@ -6,9 +6,9 @@ import Sessions
 ///
 /// The clients form a closed loop, with at most one request outstanding each.
 struct TrialDriver {
-  typealias Interruption = ScriptedRun.Interruption
+  typealias Interruption = RecordedTrial.Interruption
 
-  private(set) var run: ScriptedRun
+  private(set) var run: RecordedTrial
   private(set) var interruption: Interruption?
   /// When the final reads began, or nil if there were none.
   private(set) var finalPhaseStart: Instant?
@@ -32,7 +32,7 @@ struct TrialDriver {
 
   init(_ trial: Trial, of plan: TestPlan, in scenario: Scenario, isCanceled: @escaping () -> Bool) {
     self.plan = plan
-    run = ScriptedRun(scenario, serverCount: plan.cluster.nodeCount, isCanceled: isCanceled)
+    run = RecordedTrial(scenario, serverCount: plan.cluster.nodeCount, isCanceled: isCanceled)
     if plan.checksRaft { run.monitor = { RaftChecker($0, serverCount: plan.cluster.nodeCount).failure } }
     disruptions = trial.disruptions
     let clientCount = scenario.roster.clients.count

@@ -28,7 +28,7 @@ package struct TrialResult: Sendable {
   /// The lines of a recording of the run. It's nil unless the run failed, and is short enough to open.
   package private(set) var recording: [String]?
   /// Everything that happened in the run, if the plan asks to keep it.
-  package internal(set) var trace: [TraceView] = []
+  package internal(set) var trace: [TraceEntry] = []
   /// A measure of how much work the run took.
   let eventCount: Int
 

@@ -198,7 +198,7 @@ extension Core {
     return rows
   }
 
-  private func row(of view: MessageView) -> [Value] {
+  private func row(of view: MessageSnapshot) -> [Value] {
     [
       .text(view.name.kind), name(view.name.from), name(view.name.to), .int(view.name.number),
       .time(view.sentAt - .zero), .time(now - view.sentAt), .int(view.deliveriesSinceSent),

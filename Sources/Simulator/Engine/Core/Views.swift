@@ -3,7 +3,7 @@ extension Core {
   // MARK: Nodes
 
   /// Returns the current state of a node or client. For a client, `inspection` is nil and `timers` is empty.
-  func view(of id: NodeID, _ inspection: Inspection?, _ timers: [TimerView]) -> NodeView {
+  func view(of id: NodeID, _ inspection: Inspection?, _ timers: [TimerView]) -> NodeSnapshot {
     let name = setup.roster.name(id)
     let index = id.index
     let clock = clocks[index]
@@ -11,14 +11,14 @@ extension Core {
     let vector = logicalClocks.vector(of: index)
     guard index < nodeCount else {
       let slot = clients[index - nodeCount]
-      return NodeView(
+      return NodeSnapshot(
         id: id, name: name, isClient: true, condition: slot.condition,
         since: Instant(microseconds: slot.since), slowdown: 1, clock: clock.reading(at: now),
         clockError: clock.error(at: now), driftPPM: clock.driftPPM, inspection: nil, timers: [],
         lamport: lamport, vector: vector, queueLength: slot.backlog.count)
     }
     let slot = nodes[index]
-    return NodeView(
+    return NodeSnapshot(
       id: id, name: name, isClient: false, condition: slot.condition,
       since: Instant(microseconds: slot.since), slowdown: slot.slowdown, clock: clock.reading(at: now),
       clockError: clock.error(at: now), driftPPM: clock.driftPPM,
@@ -34,7 +34,7 @@ extension Core {
 
   /// Returns the messages in flight, in the order they were sent.
   func inFlightViews(_ payloads: @escaping MessagePayloads, _ nodeMessages: @escaping NodeMessages)
-    -> [MessageView]
+    -> [MessageSnapshot]
   {
     inFlight.filter(\.isInFlight).sorted { $0.messageIndex < $1.messageIndex }.map { message in
       var view = view(of: message, payloads)
@@ -43,7 +43,7 @@ extension Core {
     }
   }
 
-  private func view(of message: InFlightMessage, _ payloads: @escaping MessagePayloads) -> MessageView {
+  private func view(of message: InFlightMessage, _ payloads: @escaping MessagePayloads) -> MessageSnapshot {
     let stall = stalls.first { $0.messageIndex == message.messageIndex }
     let isStalled = message.state != .inTransit
     let isAwaitingDelivery = message.state == .awaitingDelivery
@@ -54,7 +54,7 @@ extension Core {
     let from = Int(header.from)
     let to = Int(header.to)
     let kind = header.kind
-    return MessageView(
+    return MessageSnapshot(
       name: MessageName(header, kinds), index: message.receivedIndex, payloads: payloads,
       sentAt: Instant(microseconds: message.sentAt),
       due: isStalled ? nil : Instant(microseconds: message.due),
@@ -68,9 +68,9 @@ extension Core {
       deliveriesSinceSent: manualDeliveryCount(since: message.messageIndex))
   }
 
-  func link(from: NodeID, to: NodeID) -> LinkView {
+  func link(from: NodeID, to: NodeID) -> LinkSnapshot {
     let rule = network.rule(from: from.index, to: to.index)
-    return LinkView(
+    return LinkSnapshot(
       delay: rule.delay, defaultDelay: network.scenarioRule(from: from.index, to: to.index).delay,
       lossPPM: rule.lossPPM, duplicatePPM: rule.duplicatePPM, reorderPPM: rule.reorderPPM,
       isCut: network.isCut(from: from.index, to: to.index),
@@ -83,8 +83,8 @@ extension Core {
 
   // MARK: The trace
 
-  func traceView(_ index: Int, _ payloads: MessagePayloads) -> TraceView {
-    TraceView(traceEvent(index), content(of: index, payloads), roster: setup.roster)
+  func traceView(_ index: Int, _ payloads: MessagePayloads) -> TraceEntry {
+    TraceEntry(traceEvent(index), content(of: index, payloads), roster: setup.roster)
   }
 
   private func content(of index: Int, _ payloads: MessagePayloads) -> TraceContent {
@@ -130,7 +130,7 @@ extension Core {
       }
     let (node, peer) = endpoints(of: record)
     return TraceEvent(
-      index: index, time: Instant(microseconds: record.time), kind: TraceView.Kind(record.kind),
+      index: index, time: Instant(microseconds: record.time), kind: TraceEntry.Kind(record.kind),
       node: node < 0 ? nil : NodeID(node), peer: peer < 0 ? nil : NodeID(peer), message: message,
       lamport: Int(record.lamport))
   }
@@ -169,7 +169,7 @@ extension Core {
   }
 }
 
-extension TraceView.Kind {
+extension TraceEntry.Kind {
   init(_ kind: TraceRecord.Kind) {
     self =
       switch kind {

@@ -28,7 +28,7 @@ extension Simulation: World {
 
   // MARK: Nodes
 
-  public func node(_ id: NodeID) -> NodeView {
+  public func node(_ id: NodeID) -> NodeSnapshot {
     let inspection =
       id.index < core.nodeCount ? inspectionsAtCrash[id] ?? processes[id.index].inspection : nil
     return core.view(of: id, inspection, timers(of: id))
@@ -59,9 +59,9 @@ extension Simulation: World {
 
   // MARK: Network
 
-  public var inFlightMessages: [MessageView] { core.inFlightViews(payloads, nodeMessages) }
+  public var inFlightMessages: [MessageSnapshot] { core.inFlightViews(payloads, nodeMessages) }
   public var hasInFlightMessages: Bool { core.hasInFlightMessages }
-  public func link(from: NodeID, to: NodeID) -> LinkView { core.link(from: from, to: to) }
+  public func link(from: NodeID, to: NodeID) -> LinkSnapshot { core.link(from: from, to: to) }
   public var hasDefaultLinks: Bool { core.network.matchesScenario }
   public var partitionSides: [[NodeID]] { core.network.sides }
 
@@ -69,8 +69,8 @@ extension Simulation: World {
 
   public var traceCount: Int { core.trace.records.count }
   public var traceBytes: Int { core.trace.bytes + messages.bytes }
-  public func traceView(_ index: Int) -> TraceView { core.traceView(index, payloads) }
-  public func traceKind(_ index: Int) -> TraceView.Kind { TraceView.Kind(core.trace.records[index].kind) }
+  public func traceView(_ index: Int) -> TraceEntry { core.traceView(index, payloads) }
+  public func traceKind(_ index: Int) -> TraceEntry.Kind { TraceEntry.Kind(core.trace.records[index].kind) }
   public func traceEvent(_ index: Int) -> TraceEvent { core.traceEvent(index) }
 
   public func losses(since start: Instant, inLast maxRecords: Int) -> [Int] {

@@ -34,7 +34,7 @@ extension Simulation {
   }
 
   /// Returns what a message of this run holds, or nil if it's a request that doesn't parse.
-  public func content(of message: MessageView) -> TypedContent<N>? { content(ofMessage: Int(message.index)) }
+  public func content(of message: MessageSnapshot) -> TypedContent<N>? { content(ofMessage: Int(message.index)) }
 
   private func content(ofMessage index: Int) -> TypedContent<N>? {
     switch messageStore.receivedContent(index) {
@@ -61,7 +61,7 @@ extension Simulation {
 
 extension System {
   /// Returns what one node has sent to another, or nil for a client's request or its reply.
-  public static func message(in view: MessageView) -> Process.Message? {
+  public static func message(in view: MessageSnapshot) -> Process.Message? {
     view.nodeMessages(view.index) as? Process.Message
   }
 }

@@ -86,8 +86,8 @@ package struct CausalCone: Sendable {
   private var messages: Set<MessageName> = []
 
   /// The end of a message that the walk meets first, and the end that it meets second.
-  private let nearEnd: TraceView.Kind
-  private let farEnd: TraceView.Kind
+  private let nearEnd: TraceEntry.Kind
+  private let farEnd: TraceEntry.Kind
 
   package init(_ direction: Direction, of event: TraceEvent) {
     nearEnd = direction == .past ? .receive : .send

@@ -8,7 +8,7 @@ package struct FaultPeriod: Sendable {
   /// The affected node, or nil for a fault of the network.
   package let node: NodeID?
   /// The record of the command that started the period.
-  package let cause: TraceView
+  package let cause: TraceEntry
   /// When the period ends, or nil if nothing ends it. A timed freeze can end after the run does.
   package fileprivate(set) var end: Instant?
   /// The trace index of the command that ended the period, or nil if none has. A timed freeze ends without
@@ -45,14 +45,14 @@ extension WorldView {
   }
 
   /// The faults among the last hundred commands, oldest first.
-  package var recentFaults: [TraceView] {
+  package var recentFaults: [TraceEntry] {
     (0..<landmarkCount).suffix(100).map { traceView(traceIndex(ofLandmark: $0)) }.filter { $0.fault != nil }
   }
 }
 
 extension TraceSource {
   /// Returns whether a record is a command that was refused. The refusal is always the next record.
-  package func isRefused(_ record: TraceView) -> Bool {
+  package func isRefused(_ record: TraceEntry) -> Bool {
     record.kind == .command && record.index + 1 < traceCount && traceView(record.index + 1).refusal != nil
   }
 }
@@ -73,7 +73,7 @@ package struct FaultPeriodTracker: Sendable {
 
   package init() {}
 
-  package mutating func record(_ record: TraceView, of world: some TraceSource) {
+  package mutating func record(_ record: TraceEntry, of world: some TraceSource) {
     guard let fault = record.fault, !world.isRefused(record) else { return }
     switch fault {
     case .crash(let node, _):
@@ -106,24 +106,24 @@ package struct FaultPeriodTracker: Sendable {
   }
 
   private mutating func begin(
-    _ kind: FaultPeriod.Kind, _ node: NodeID?, _ cause: TraceView, for length: Duration? = nil
+    _ kind: FaultPeriod.Kind, _ node: NodeID?, _ cause: TraceEntry, for length: Duration? = nil
   ) {
     periods.append(FaultPeriod(kind: kind, node: node, cause: cause, end: length.map { cause.time + $0 }))
   }
 
-  private mutating func finish(_ kind: FaultPeriod.Kind, _ node: NodeID?, by record: TraceView) {
+  private mutating func finish(_ kind: FaultPeriod.Kind, _ node: NodeID?, by record: TraceEntry) {
     guard let index = periods.lastIndex(where: { $0.kind == kind && $0.node == node }) else { return }
     let hasEnded = periods[index].endIndex != nil || periods[index].end ?? record.time < record.time
     if !hasEnded { finishPeriod(at: index, by: record) }
   }
 
-  private mutating func finishPeriod(at index: Int, by record: TraceView) {
+  private mutating func finishPeriod(at index: Int, by record: TraceEntry) {
     periods[index].end = record.time
     periods[index].endIndex = record.index
   }
 
   /// Removes some cuts, and ends each period that has none left.
-  private mutating func removeCuts(by record: TraceView, where isRestored: (Cut) -> Bool) {
+  private mutating func removeCuts(by record: TraceEntry, where isRestored: (Cut) -> Bool) {
     let affected = cuts.filter(isRestored).map(\.periodIndex)
     cuts.removeAll(where: isRestored)
     for index in affected where !cuts.contains(where: { $0.periodIndex == index }) {

@@ -31,7 +31,7 @@ extension ConfigurationSource {
 
 /// The current state of a run's nodes and clients.
 public protocol NodeSource: ConfigurationSource {
-  func node(_ id: NodeID) -> NodeView
+  func node(_ id: NodeID) -> NodeSnapshot
 
   /// Returns one property of `node(_:)`, cheaply enough to call after every event.
   func condition(of id: NodeID) -> NodeCondition
@@ -42,19 +42,19 @@ public protocol NodeSource: ConfigurationSource {
 
 extension NodeSource {
   /// All nodes followed by all clients, indexed by `NodeID`.
-  public var nodes: [NodeView] { roster.ids.map(node) }
+  public var nodes: [NodeSnapshot] { roster.ids.map(node) }
 }
 
 /// The current state of a run's links, and the messages on them.
 public protocol NetworkSource: ConfigurationSource {
   /// The messages in flight, including held ones, in the order they were sent.
-  var inFlightMessages: [MessageView] { get }
+  var inFlightMessages: [MessageSnapshot] { get }
 
   /// Whether any message is in flight.
   var hasInFlightMessages: Bool { get }
 
   /// Returns the current state of a directed link.
-  func link(from: NodeID, to: NodeID) -> LinkView
+  func link(from: NodeID, to: NodeID) -> LinkSnapshot
 
   /// Whether every link still has the scenario's settings, with no cuts, partitions or clogs.
   var hasDefaultLinks: Bool { get }
@@ -69,9 +69,9 @@ public protocol TraceSource: ConfigurationSource {
   var traceCount: Int { get }
 
   /// Returns a trace record with its content. The oldest record is at index 0.
-  func traceView(_ index: Int) -> TraceView
+  func traceView(_ index: Int) -> TraceEntry
 
-  func traceKind(_ index: Int) -> TraceView.Kind
+  func traceKind(_ index: Int) -> TraceEntry.Kind
 
   /// Returns a trace record without its content, which is much cheaper.
   func traceEvent(_ index: Int) -> TraceEvent

@@ -38,7 +38,7 @@ public struct Experiment: Sendable {
       return message.map { "\(target)#\($0.number)" }
     }
     // A deposed leader may still claim the role, so prefer the node with the latest epoch.
-    func epoch(of node: NodeView) -> Int {
+    func epoch(of node: NodeSnapshot) -> Int {
       let value = world.schema.description.epochField.flatMap { node.inspection?[$0] }
       return if case .int(let epoch) = value { epoch } else { 0 }
     }

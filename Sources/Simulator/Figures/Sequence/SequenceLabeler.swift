@@ -93,7 +93,7 @@ private struct SequenceReader<Labeler: SequenceLabeler> {
     return indices.reversed()
   }
 
-  private mutating func read(_ record: TraceView, _ content: Content?) {
+  private mutating func read(_ record: TraceEntry, _ content: Content?) {
     var moment = SequenceEvents.Moment(record.event)
     moment.lamport = labeler.timestamp(of: record.event, content: content)
     switch record.fault {
@@ -122,7 +122,7 @@ private struct SequenceReader<Labeler: SequenceLabeler> {
   }
 
   private mutating func read(
-    _ name: MessageName, _ payload: Payload, _ content: Content?, in record: TraceView,
+    _ name: MessageName, _ payload: Payload, _ content: Content?, in record: TraceEntry,
     at moment: SequenceEvents.Moment
   ) {
     guard record.kind != .send else {
@@ -134,7 +134,7 @@ private struct SequenceReader<Labeler: SequenceLabeler> {
     events.messages[index].fate = record.lossReason.map { .lost($0) } ?? .delivered
   }
 
-  private mutating func read(_ message: MessageView, _ content: Content?, firstIndex: Int) {
+  private mutating func read(_ message: MessageSnapshot, _ content: Content?, firstIndex: Int) {
     if index(of: message.name) == nil {
       // It was sent before the records that were read, but it has to stay selectable.
       let sent = SequenceEvents.Moment(index: firstIndex - 1, time: message.sentAt)

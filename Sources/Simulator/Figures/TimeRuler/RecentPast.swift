@@ -1,6 +1,6 @@
 import Engine
 
-extension MessageView {
+extension MessageSnapshot {
   /// Whether the whole trip is too short to show on a ruler that has instant messages.
   public var isInstant: Bool { due.map { $0 - sentAt <= .milliseconds(100) } ?? false }
 }

@@ -135,7 +135,7 @@ struct ChangeFinder: Observer {
     }
   }
 
-  private static func settings(of link: LinkView) -> [String] {
+  private static func settings(of link: LinkSnapshot) -> [String] {
     [
       "\(link.isCut)", "\(link.isPartitioned)", delayText(link.delay), "\(link.lossPPM)",
       "\(link.duplicatePPM)",
@@ -148,7 +148,7 @@ extension TraceSource {
   /// Given the trace records of one event, returns the index of the record that caused the others: a command,
   /// boot, receive, request or timer. Falls back to the first record.
   package func cause(in records: Range<Int>) -> Int? {
-    let causes: [TraceView.Kind] = [.command, .boot, .receive, .serve, .timer]
+    let causes: [TraceEntry.Kind] = [.command, .boot, .receive, .serve, .timer]
     return records.first { causes.contains(traceKind($0)) } ?? records.first
   }
 }
@@ -162,11 +162,11 @@ extension Session {
   package func lastChange(
     of value: ObservedValue, while shouldContinue: (Double) -> Bool = { _ in true }
   ) -> ValueChange? {
-    let eventCount = playback.world.eventCount
-    var nextSnapshot: Playback?
+    let eventCount = driver.world.eventCount
+    var nextSnapshot: WorldDriver?
     for snapshot in snapshots.reversed() {
       // Skip any snapshots that are ahead of the playhead.
-      guard snapshot.world.eventCount <= eventCount, !playback.position.precedes(snapshot.position) else {
+      guard snapshot.world.eventCount <= eventCount, !driver.position.precedes(snapshot.position) else {
         continue
       }
       let remainingFraction =
@@ -180,26 +180,26 @@ extension Session {
   }
 
   /// Returns the last change between `snapshot` and `next`, or up to the playhead if `next` is nil.
-  private func change(of value: ObservedValue, from snapshot: Playback, to next: Playback?) -> ValueChange? {
+  private func change(of value: ObservedValue, from snapshot: WorldDriver, to next: WorldDriver?) -> ValueChange? {
     let commands = branches.commands
-    let endEventCount = next?.world.eventCount ?? playback.world.eventCount
+    let endEventCount = next?.world.eventCount ?? driver.world.eventCount
     var finder = ChangeFinder(value)
     finder.observe(snapshot.world)
     var copy = snapshot
     copy.observer = finder
     copy.applyDueCommands(commands)
     while copy.world.eventCount < endEventCount, copy.step(commands, limit: nil) {}
-    if next == nil { copy.run(commands, to: playback.position) }
+    if next == nil { copy.run(commands, to: driver.position) }
     return (copy.observer as? ChangeFinder)?.lastChange
   }
 
   /// Moves the playhead back to just after the event that produced the trace record at `index`.
   package mutating func seek(toRecord index: Int) {
-    guard index < playback.world.traceCount else { return }
-    let time = playback.world.traceEvent(index).time
+    guard index < driver.world.traceCount else { return }
+    let time = driver.world.traceEvent(index).time
     seek(to: max(.zero, time - .microseconds(1)))
     // Limit the steps to the record's instant. Otherwise, if the record is a command between two events, the
     // step that applies it would also execute the next event.
-    while playback.world.traceCount <= index, playback.step(branches.commands, limit: Position(time)) {}
+    while driver.world.traceCount <= index, driver.step(branches.commands, limit: Position(time)) {}
   }
 }

@@ -6,9 +6,9 @@ import Engine
 package struct FirstDifference: Sendable {
   package let instant: Instant
   /// The trace records at `instant` that only the left run has.
-  package let left: [TraceView]
+  package let left: [TraceEntry]
   /// The trace records at `instant` that only the right run has.
-  package let right: [TraceView]
+  package let right: [TraceEntry]
   /// How the nodes differ once all the events at `instant` have executed.
   package let nodeDifferences: [Difference]
 
@@ -17,8 +17,8 @@ package struct FirstDifference: Sendable {
   static func find(
     _ left: Run, _ right: Run, until end: Instant, while shouldContinue: (Double) -> Bool
   ) -> FirstDifference? {
-    var leftCursor = RunCursor(Playback(left.scenario), left)
-    var rightCursor = RunCursor(Playback(right.scenario), right)
+    var leftCursor = RunCursor(WorldDriver(left.scenario), left)
+    var rightCursor = RunCursor(WorldDriver(right.scenario), right)
     guard leftCursor.world.roster == rightCursor.world.roster,
       leftCursor.world.schema.description.name == rightCursor.world.schema.description.name
     else {
@@ -89,8 +89,8 @@ package struct FirstDifference: Sendable {
   private static func difference(
     between left: Run, and right: Run, at instant: Instant
   ) -> FirstDifference {
-    var leftPlayback = Playback(left.scenario)
-    var rightPlayback = Playback(right.scenario)
+    var leftPlayback = WorldDriver(left.scenario)
+    var rightPlayback = WorldDriver(right.scenario)
     leftPlayback.run(left.commands, to: Position(instant))
     rightPlayback.run(right.commands, to: Position(instant))
     let leftRecords = records(in: leftPlayback.world, at: instant)
@@ -105,7 +105,7 @@ package struct FirstDifference: Sendable {
 
   /// Returns the trace records at `instant`, excluding `set` commands. The world must have stopped at
   /// `instant`.
-  private static func records(in world: any World, at instant: Instant) -> [TraceView] {
+  private static func records(in world: any World, at instant: Instant) -> [TraceEntry] {
     let indices = stride(from: world.traceCount - 1, through: 0, by: -1).prefix {
       world.traceEvent($0).time >= instant
     }
@@ -113,7 +113,7 @@ package struct FirstDifference: Sendable {
   }
 
   /// Returns the records that have no equivalent in `others`. Each element of `others` can match only once.
-  private static func unmatched(_ records: [TraceView], in others: [TraceView]) -> [TraceView] {
+  private static func unmatched(_ records: [TraceEntry], in others: [TraceEntry]) -> [TraceEntry] {
     var others = others
     return records.filter { record in
       let index = others.firstIndex {
@@ -126,7 +126,7 @@ package struct FirstDifference: Sendable {
   }
 }
 
-extension TraceView {
+extension TraceEntry {
   fileprivate var isSetCommand: Bool {
     guard case .set? = command else { return false }
     return true
@@ -159,22 +159,22 @@ private struct NodeComparator {
 
 /// Steps through a run and tracks which trace records have already been compared.
 private struct RunCursor {
-  private var playback: Playback
+  private var driver: WorldDriver
   private let commands: [Timed<Command>]
   private let end: Position
   private var processedCount = 0
 
-  init(_ playback: Playback, _ run: Run) {
-    self.playback = playback
+  init(_ driver: WorldDriver, _ run: Run) {
+    self.driver = driver
     commands = run.commands
     end = run.end
-    self.playback.applyDueCommands(commands)
+    self.driver.applyDueCommands(commands)
   }
 
-  var world: any World { playback.world }
+  var world: any World { driver.world }
 
   mutating func step(until instant: Instant) -> Bool {
-    playback.step(commands, limit: instant == end.instant ? end : Position(instant))
+    driver.step(commands, limit: instant == end.instant ? end : Position(instant))
   }
 
   /// Returns the indices of the trace records added since the last call, excluding `set` commands.

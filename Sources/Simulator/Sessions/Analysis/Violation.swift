@@ -17,7 +17,7 @@ package struct Violation: Equatable, Sendable {
   package indirect enum Cause: Equatable, Sendable {
     /// An invariant stopped holding. The value is the trace record of the node event that broke it, or nil if
     /// no event was responsible.
-    case event(TraceView?)
+    case event(TraceEntry?)
     /// Messages are multiplying without bound.
     case messageStorm(eventCount: Int)
     /// An acknowledged write can no longer be read.
@@ -141,7 +141,7 @@ extension World {
 
   /// Returns the node event that led to the violation at `violationIndex` in the trace, such as `n2 received
   /// n1>n2 syncLog#3`. Returns nil if there wasn't one.
-  private func event(before violationIndex: Int) -> TraceView? {
+  private func event(before violationIndex: Int) -> TraceEntry? {
     let time = traceEvent(violationIndex).time
     for index in stride(from: violationIndex - 1, through: 0, by: -1) {
       let event = traceEvent(index)

@@ -63,7 +63,7 @@ package struct Shrinker: Sendable {
     let candidate = Script(
       commands: sortedByPosition(commands).filter { $0.position.instant <= end }, until: Position(end))
     let run = chaos.run(candidate, seed: seed)
-    let world = Playback(untilStormOrEndOf: run, while: shouldContinue).world
+    let world = WorldDriver(untilStormOrEndOf: run, while: shouldContinue).world
     let verdict = RunVerdict(
       of: world, requiresProgress: requiresProgress,
       requiresLinearizability: guarantee == Violation.linearizabilityGuarantee,

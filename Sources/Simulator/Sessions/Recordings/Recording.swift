@@ -64,7 +64,7 @@ package struct Run: Equatable, Sendable {
 }
 
 /// Identifies the lesson and step in which a recording was made.
-package struct LessonStep: Equatable, Sendable {
+package struct StepReference: Equatable, Sendable {
   package var lesson: String
   package var step: String
   /// The lesson's fingerprint at the time of recording, or nil if the recording predates fingerprints.
@@ -96,7 +96,7 @@ package struct LessonStep: Equatable, Sendable {
 /// A saved session with its runs and bookmarks. It stores only commands, since a replay reproduces the
 /// events.
 package struct Recording: Equatable, Sendable {
-  package var lesson: LessonStep?
+  package var lesson: StepReference?
   /// The runs in the order they were started. The last one is the current run.
   package var runs: [Run] = []
   /// The bookmarked runs, oldest first. Their names are unique.
@@ -120,7 +120,7 @@ package struct Recording: Equatable, Sendable {
 package enum RecordingLine: Equatable, Sendable {
   /// The first line of every recording.
   case header
-  case lesson(LessonStep)
+  case lesson(StepReference)
   /// Starts a run, optionally as a continuation of an earlier run or bookmark.
   case run(String, from: String?)
   case command(Timed<Command>)

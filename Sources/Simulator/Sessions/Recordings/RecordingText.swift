@@ -28,7 +28,7 @@ package enum RecordingText {
     }
   }
 
-  private static func text(of fingerprint: LessonStep.Fingerprint) -> String {
+  private static func text(of fingerprint: StepReference.Fingerprint) -> String {
     "scenario=\(digestText(fingerprint.scenario)) runs=\(digestText(fingerprint.runs)) "
       + "text=\(digestText(fingerprint.text))"
   }
@@ -42,12 +42,12 @@ package enum RecordingText {
   }
 
   /// Returns a complete, compacted recording of a session: its bookmarks, then its current run and digest.
-  package static func lines(of session: Session, in lesson: LessonStep?) -> [String] {
+  package static func lines(of session: Session, in lesson: StepReference?) -> [String] {
     var cursor = OutputLogCursor()
     return lines(of: session, in: lesson, advancing: &cursor)
   }
 
-  static func lines(of session: Session, in lesson: LessonStep?, advancing cursor: inout OutputLogCursor)
+  static func lines(of session: Session, in lesson: StepReference?, advancing cursor: inout OutputLogCursor)
     -> [String]
   {
     var run = session.run
@@ -60,7 +60,7 @@ package enum RecordingText {
       // Most bookmarks share their past with the current run, so measure each of them against it.
       var bookmarkCursor = cursor
       let output = bookmark.scenario.system.outputLog?
-        .lines(toReach: Playback(playing: bookmark).world, from: &bookmarkCursor)
+        .lines(toReach: WorldDriver(playing: bookmark).world, from: &bookmarkCursor)
       cursor.byteCount = bookmarkCursor.byteCount
       return lines(of: bookmark) + (output ?? []) + ["bookmark \(bookmark.name)"]
     }
@@ -219,14 +219,14 @@ struct RecordingReader {
     let lesson = try reader.identifier("the name of a lesson")
     try reader.expect(word: "step")
     let step = try reader.identifier("the name of a step")
-    var fingerprint: LessonStep.Fingerprint?
+    var fingerprint: StepReference.Fingerprint?
     if !reader.isAtEnd {
-      fingerprint = LessonStep.Fingerprint(
+      fingerprint = StepReference.Fingerprint(
         scenario: try reader.namedHash("scenario"), runs: try reader.namedHash("runs"),
         text: try reader.namedHash("text"))
     }
     try reader.expectEnd()
-    recording.lesson = LessonStep(lesson: lesson.text, step: step.text, fingerprint: fingerprint)
+    recording.lesson = StepReference(lesson: lesson.text, step: step.text, fingerprint: fingerprint)
     recording.claims = []
     recording.hasUsedNodeView = false
   }

@@ -16,8 +16,8 @@ package struct Session: Sendable {
   /// Incremented by every new run, command, undo and redo. Message names and trace indices are only stable
   /// while this value stays the same.
   package private(set) var generation = 0
-  var playback: Playback
-  private(set) var snapshots: [Playback] = []
+  var driver: WorldDriver
+  private(set) var snapshots: [WorldDriver] = []
   private var pendingLines: [String] = []
   /// How much of an external system's output is already in the recording.
   private var outputLogCursor = OutputLogCursor()
@@ -25,7 +25,7 @@ package struct Session: Sendable {
   private var initialEventCount = 0
 
   /// The number of events between snapshots, chosen so that replaying them takes about 0.5 ms.
-  private var snapshotInterval: Int { playback.observer == nil ? 8_192 : 500 }
+  private var snapshotInterval: Int { driver.observer == nil ? 8_192 : 500 }
 
   /// Starts a run and executes all the events of its first instant.
   package init(
@@ -33,7 +33,7 @@ package struct Session: Sendable {
   ) {
     self.scenario = scenario.withCurrentVersion
     self.name = name
-    playback = Playback(scenario, observer: observer)
+    driver = WorldDriver(scenario, observer: observer)
     initializeRun(with: observer)
   }
 
@@ -49,25 +49,25 @@ package struct Session: Sendable {
     _ = takeLines()
   }
 
-  package var world: any World { playback.world }
-  package var observer: (any Observer)? { playback.observer }
+  package var world: any World { driver.world }
+  package var observer: (any Observer)? { driver.observer }
   /// The time at the playhead.
-  package var now: Instant { playback.world.now }
+  package var now: Instant { driver.world.now }
   /// The latest moment, which is how far the run has been simulated.
   package var end: Instant { max(branches.end.instant, now) }
   /// The world at the latest moment, regardless of where the playhead is.
   package var worldAtEnd: any World { playbackAtEnd.world }
 
-  private var playbackAtEnd: Playback {
-    var copy = isAtLatest ? playback : (snapshots.last ?? playback)
+  private var playbackAtEnd: WorldDriver {
+    var copy = isAtLatest ? driver : (snapshots.last ?? driver)
     copy.observer = nil
     copy.run(branches.commands, to: branches.end)
     return copy
   }
 
-  package var isAtLatest: Bool { !playback.position.precedes(branches.end) }
+  package var isAtLatest: Bool { !driver.position.precedes(branches.end) }
   /// The parser and printer for this run's commands.
-  package var commandText: CommandText { CommandText(roster: scenario.roster, schema: playback.world.schema) }
+  package var commandText: CommandText { CommandText(roster: scenario.roster, schema: driver.world.schema) }
 
   // MARK: Starting a run
 
@@ -76,7 +76,7 @@ package struct Session: Sendable {
     _ scenario: Scenario, name: String, observer: (any Observer)? = nil
   ) {
     queueOutputLog()
-    playback = Playback(scenario, observer: observer)
+    driver = WorldDriver(scenario, observer: observer)
     self.scenario = scenario.withCurrentVersion
     self.name = name
     branches = Branches()
@@ -87,12 +87,12 @@ package struct Session: Sendable {
   /// Records the start of a new run and executes the events of its first instant.
   private mutating func initializeRun(with observer: (any Observer)?) {
     generation += 1
-    snapshots = [playback]
+    snapshots = [driver]
     outputLogCursor = OutputLogCursor()
     pendingLines += RecordingText.lines(of: Run(name: name, scenario: scenario))
-    playback.run([], to: Position(.zero))
-    initialEventCount = playback.world.eventCount
-    snapshots.append(playback)
+    driver.run([], to: Position(.zero))
+    initialEventCount = driver.world.eventCount
+    snapshots.append(driver)
     extendToPlayhead()
   }
 
@@ -104,32 +104,32 @@ package struct Session: Sendable {
       return
     }
     guard var firstSnapshot = snapshots.first else { return }
-    let position = playback.position
-    let eventCount = playback.world.eventCount
+    let position = driver.position
+    let eventCount = driver.world.eventCount
     firstSnapshot.observer = observer
     firstSnapshot.observer?.observe(firstSnapshot.world)
     snapshots = [firstSnapshot]
-    playback = firstSnapshot
+    driver = firstSnapshot
     run(to: position, maxEvents: eventCount)
     // Time may have passed since the last event.
     if now < position.instant { run(to: position) }
   }
 
   package mutating func removeObserver() {
-    playback.observer = nil
+    driver.observer = nil
     for index in snapshots.indices { snapshots[index].observer = nil }
   }
 
   /// Lets the caller update the observer with data from outside the world. Does nothing unless the observer
   /// is of type `O`.
   package mutating func updateObserver<O: Observer>(_ update: (inout O, any World) -> Void) {
-    guard var observer = playback.observer as? O else { return }
-    update(&observer, playback.world)
-    playback.observer = observer
+    guard var observer = driver.observer as? O else { return }
+    update(&observer, driver.world)
+    driver.observer = observer
   }
 
   /// The time of the next event or command, or nil if nothing is scheduled.
-  package var nextTime: Instant? { playback.nextTime(branches.commands) }
+  package var nextTime: Instant? { driver.nextTime(branches.commands) }
 
   // MARK: Commands, undo and redo
 
@@ -138,14 +138,14 @@ package struct Session: Sendable {
   ///
   /// - Throws: A `CommandError` if the world rejects the command, in which case the run is unchanged.
   package mutating func submit(_ command: Command) throws(CommandError) {
-    let commandPosition = playback.commandPosition
-    let playhead = playback.position
-    try playback.submit(command)
+    let commandPosition = driver.commandPosition
+    let playhead = driver.position
+    try driver.submit(command)
     generation += 1
     snapshots.removeAll { playhead.precedes($0.position) }
     if branches.wouldFork(at: commandPosition) { markers = TimelineMarkers() }
     branches.submit(command, at: commandPosition)
-    playback.applyDueCommands(branches.commands)
+    driver.applyDueCommands(branches.commands)
     pendingLines.append(format(.command(Timed(commandPosition, command))))
     extendToPlayhead()
   }
@@ -172,7 +172,7 @@ package struct Session: Sendable {
   package mutating func switchBranch(toNext isNext: Bool) -> Bool {
     let stepCount = isNext ? branches.redosToNextBranch : branches.undosToPreviousBranch
     guard stepCount > 0 else { return false }
-    var earliestChange = playback.position
+    var earliestChange = driver.position
     for _ in 0..<stepCount {
       guard let position = isNext ? branches.redo() : branches.undo() else { break }
       earliestChange = min(earliestChange, position)
@@ -197,13 +197,13 @@ package struct Session: Sendable {
   }
 
   /// Replays from the last of `validSnapshots` to the latest moment, and rebuilds the markers.
-  private mutating func replay(from validSnapshots: [Playback]) {
+  private mutating func replay(from validSnapshots: [WorldDriver]) {
     generation += 1
     snapshots = validSnapshots
-    if let last = validSnapshots.last { playback = last }
+    if let last = validSnapshots.last { driver = last }
     run(to: branches.end)
     markers = TimelineMarkers()
-    markers.update(from: playback.world)
+    markers.update(from: driver.world)
   }
 
   // MARK: Time
@@ -215,9 +215,9 @@ package struct Session: Sendable {
     let traceCount = world.traceCount
     // Don't skip past the latest moment, since a recording has no output beyond it.
     let skipLimit = isAtLatest ? Position(now + .seconds(1)) : branches.end
-    let didStep = playback.step(branches.commands, limit: nil)
+    let didStep = driver.step(branches.commands, limit: nil)
     if didStep, world.schema.isExternal {
-      while world.traceCount == traceCount, playback.step(branches.commands, limit: skipLimit) {}
+      while world.traceCount == traceCount, driver.step(branches.commands, limit: skipLimit) {}
     }
     extendToPlayhead()
     return didStep
@@ -242,16 +242,16 @@ package struct Session: Sendable {
   }
 
   private mutating func undoLastEvent() -> Bool {
-    let eventCount = playback.world.eventCount
+    let eventCount = driver.world.eventCount
     // If time has passed since the last event, returning to that event counts as a step.
-    let targetCount = playback.world.eventsAtNow == 0 ? eventCount : eventCount - 1
+    let targetCount = driver.world.eventsAtNow == 0 ? eventCount : eventCount - 1
     guard targetCount > initialEventCount || now > .zero else { return false }
-    let position = playback.position
+    let position = driver.position
     rewindToLastSnapshot { $0.world.eventCount <= targetCount && $0.position < position }
     run(to: nil, maxEvents: max(targetCount, initialEventCount))
     // Reapply any commands that came after that event but before the old playhead.
-    var next = playback
-    while next.step(branches.commands, limit: nil), next.position < position { playback = next }
+    var next = driver
+    while next.step(branches.commands, limit: nil), next.position < position { driver = next }
     return true
   }
 
@@ -275,12 +275,12 @@ package struct Session: Sendable {
 
   /// Advances to `instant`, executing at most `maxEvents` additional events.
   package mutating func advance(to instant: Instant, maxEvents: Int) -> AdvanceResult {
-    let eventCount = playback.world.eventCount
+    let eventCount = driver.world.eventCount
     let limit = eventCount + min(maxEvents, .max - eventCount)
     let isPaused = !run(to: Position(instant), maxEvents: limit, allowsPause: true)
     extendToPlayhead()
     if isPaused { return .paused }
-    return playback.world.eventCount >= limit ? .inProgress : .reached
+    return driver.world.eventCount >= limit ? .inProgress : .reached
   }
 
   /// Moves the playhead to `instant`, clamped to the latest moment.
@@ -290,9 +290,9 @@ package struct Session: Sendable {
     let nearest = lastSnapshot { !target.precedes($0.position) } ?? snapshots.first
     // Never skip ahead to a snapshot when there's an observer, since the snapshot's copy of the observer may
     // have missed calls to `updateObserver`.
-    let skipAheadThreshold = playback.observer == nil ? playback.world.eventCount : .max
-    if let nearest, target.precedes(playback.position) || nearest.world.eventCount > skipAheadThreshold {
-      playback = nearest
+    let skipAheadThreshold = driver.observer == nil ? driver.world.eventCount : .max
+    if let nearest, target.precedes(driver.position) || nearest.world.eventCount > skipAheadThreshold {
+      driver = nearest
     }
     run(to: target)
   }
@@ -302,7 +302,7 @@ package struct Session: Sendable {
   /// - Parameter copy: A copy from this `generation` that hasn't passed `instant`, or nil. It's replaced if a
   ///   snapshot is closer.
   /// - Returns: The number of events that had to be replayed.
-  package func replay(_ copy: inout Playback?, to instant: Instant) -> Int {
+  package func replay(_ copy: inout WorldDriver?, to instant: Instant) -> Int {
     let nearest = lastSnapshot { $0.world.now < instant } ?? snapshots[0]
     if copy?.world.eventCount ?? -1 < nearest.world.eventCount {
       copy = nearest
@@ -314,13 +314,13 @@ package struct Session: Sendable {
   }
 
   /// Restores the last snapshot that satisfies `predicate`, or the first snapshot if none does.
-  private mutating func rewindToLastSnapshot(where predicate: (Playback) -> Bool) {
-    if let snapshot = lastSnapshot(where: predicate) ?? snapshots.first { playback = snapshot }
+  private mutating func rewindToLastSnapshot(where predicate: (WorldDriver) -> Bool) {
+    if let snapshot = lastSnapshot(where: predicate) ?? snapshots.first { driver = snapshot }
   }
 
   /// Finds the last snapshot that satisfies `predicate` by binary search. The matching snapshots must form a
   /// prefix.
-  private func lastSnapshot(where predicate: (Playback) -> Bool) -> Playback? {
+  private func lastSnapshot(where predicate: (WorldDriver) -> Bool) -> WorldDriver? {
     snapshots[..<snapshots.partitioningIndex { !predicate($0) }].last
   }
 
@@ -331,19 +331,19 @@ package struct Session: Sendable {
     -> Bool
   {
     let commands = branches.commands
-    playback.applyDueCommands(commands)
-    while playback.world.eventCount < maxEvents {
+    driver.applyDueCommands(commands)
+    while driver.world.eventCount < maxEvents {
       let nextSnapshotAt = (snapshots.last?.world.eventCount ?? 0) + snapshotInterval
       // End the batch early if another snapshot is due before `maxEvents`.
-      let batchLimit = playback.world.eventCount < nextSnapshotAt ? min(maxEvents, nextSnapshotAt) : maxEvents
-      if !playback.fastForward(commands, before: target, maxEvents: batchLimit) {
-        if !playback.step(commands, limit: target) { break }
+      let batchLimit = driver.world.eventCount < nextSnapshotAt ? min(maxEvents, nextSnapshotAt) : maxEvents
+      if !driver.fastForward(commands, before: target, maxEvents: batchLimit) {
+        if !driver.step(commands, limit: target) { break }
       }
-      if playback.world.eventCount >= nextSnapshotAt {
-        snapshots.append(playback)
+      if driver.world.eventCount >= nextSnapshotAt {
+        snapshots.append(driver)
         thinSnapshots()
       }
-      if allowsPause, playback.observer?.wantsPause == true { return false }
+      if allowsPause, driver.observer?.wantsPause == true { return false }
     }
     return true
   }
@@ -351,7 +351,7 @@ package struct Session: Sendable {
   /// Drops every other snapshot until they fit the memory budget or only three remain. Over time, older
   /// snapshots end up farther apart than recent ones.
   private mutating func thinSnapshots() {
-    guard snapshots.count * playback.world.stateBytes > Self.maxSnapshotBytes else { return }
+    guard snapshots.count * driver.world.stateBytes > Self.maxSnapshotBytes else { return }
     while snapshots.count > 3,
       snapshots.reduce(0, { $0 + $1.world.stateBytes }) > Self.maxSnapshotBytes
     {
@@ -366,8 +366,8 @@ package struct Session: Sendable {
 
   /// Extends the current branch and its markers if the playhead has moved past the old latest moment.
   private mutating func extendToPlayhead() {
-    branches.extend(to: playback.position)
-    if isAtLatest { markers.update(from: playback.world) }
+    branches.extend(to: driver.position)
+    if isAtLatest { markers.update(from: driver.world) }
   }
 
   // MARK: Runs
@@ -376,12 +376,12 @@ package struct Session: Sendable {
   package var run: Run { Run(name: name, scenario: scenario, branches: branches) }
 
   /// Returns a renamed copy of the run that ends at the playhead and has no undo history.
-  package func runUpToPlayhead(named name: String) -> Run { run.copy(upTo: playback.position, named: name) }
+  package func runUpToPlayhead(named name: String) -> Run { run.copy(upTo: driver.position, named: name) }
 
   /// Bookmarks the run up to the playhead, replacing any bookmark with the same name.
   package mutating func bookmark(_ name: String) {
     addBookmark(runUpToPlayhead(named: name))
-    pendingLines.append(format(.bookmark(name, at: playback.position)))
+    pendingLines.append(format(.bookmark(name, at: driver.position)))
   }
 
   /// Adds `run` to the bookmarks without writing to the recording.
@@ -408,7 +408,7 @@ package struct Session: Sendable {
     for timed in run.commands { pendingLines.append(RecordingText.line(.command(timed), in: printer)) }
     branches = Branches(commands: run.commands, end: run.end)
     replay(from: Array(snapshots.prefix(1)))
-    pendingLines.append(format(.reached(playback.position)))
+    pendingLines.append(format(.reached(driver.position)))
   }
 
   // MARK: Recording
@@ -421,7 +421,7 @@ package struct Session: Sendable {
   }
 
   /// Returns a complete, compacted recording in place of the waiting lines. Later lines continue that one.
-  package mutating func takeFullRecording(in lesson: LessonStep?) -> [String] {
+  package mutating func takeFullRecording(in lesson: StepReference?) -> [String] {
     var cursor = OutputLogCursor()
     let lines = RecordingText.lines(of: self, in: lesson, advancing: &cursor)
     pendingLines = []
@@ -444,7 +444,7 @@ package struct Session: Sendable {
     pendingLines.append(format(.end(finalPlayback.position, digest: RunDigest(of: finalPlayback.world))))
   }
 
-  package mutating func record(lesson step: LessonStep) { pendingLines.append(format(.lesson(step))) }
+  package mutating func record(lesson step: StepReference) { pendingLines.append(format(.lesson(step))) }
   package mutating func record(_ claim: Claim) { pendingLines.append(format(.claim(claim))) }
   package mutating func record(_ audience: Audience) {
     pendingLines.append(format(.nodeView(audience.node.map(commandText.print))))

@@ -60,7 +60,7 @@ package struct TimelineMarkers: Sendable {
     all.insert(marker, at: index)
   }
 
-  private static func kind(of record: TraceView) -> Kind? {
+  private static func kind(of record: TraceEntry) -> Kind? {
     switch record.content {
     case .command(.call(_, let words)): .operation(words.first?.text ?? "")
     case .command(let command): .command(command)

@@ -1,7 +1,7 @@
 import Engine
 
 /// Descriptions of trace records. Everything that displays an event gets its text from here.
-extension TraceView {
+extension TraceEntry {
   /// A description of the event that omits when and where it happened. Durations are exact:
   /// `answer t1=1500ms`.
   package var text: String { text(formattingValuesWith: \.description) }

@@ -6,7 +6,7 @@ package struct Narrator: Sendable {
   /// Identifies a recurring event by everything except its payload's labeled values. For example, `heartbeat
   /// round=1` and `heartbeat round=2` on the same link have the same signature.
   private struct Signature: Hashable, Sendable {
-    let kind: TraceView.Kind
+    let kind: TraceEntry.Kind
     let node: NodeID?
     let peer: NodeID?
     /// The payload's name, labels and unlabeled values, or the event's text if it has no payload.
@@ -29,7 +29,7 @@ package struct Narrator: Sendable {
   private var processedCount = 0
 
   /// The most recently processed record, used to detect a rewind or a switch to another run.
-  private var lastRecord: TraceView?
+  private var lastRecord: TraceEntry?
 
   /// Who the records so far were narrated for. Each audience has its own trace.
   private var audience = Audience.everyone
@@ -67,7 +67,7 @@ package struct Narrator: Sendable {
   }
 
   /// Consumes the next trace record, and reports whether it deserves its own sentence.
-  private mutating func consumeNextRecord(_ world: any WorldView) -> (record: TraceView, needsSentence: Bool)
+  private mutating func consumeNextRecord(_ world: any WorldView) -> (record: TraceEntry, needsSentence: Bool)
   {
     let record = world.traceView(processedCount)
     lastRecord = record
@@ -78,7 +78,7 @@ package struct Narrator: Sendable {
 
   /// Saves an event's values. Returns true if the event is the first with its signature, or if its values
   /// differ from the previous one's. Changes to counters are ignored.
-  private mutating func updateHistory(_ record: TraceView) -> Bool {
+  private mutating func updateHistory(_ record: TraceEntry) -> Bool {
     let parts = record.payload?.parts ?? []
     var fixedParts = [record.payload?.name ?? record.text]
     fixedParts += parts.map { $0.label ?? $0.roundedText }
@@ -108,7 +108,7 @@ package struct Narrator: Sendable {
 
   /// Returns whether an event gets its own sentence even when it repeats. The only events that can be
   /// collapsed are timers and messages between nodes, excluding duplicates.
-  private static func isNotable(_ record: TraceView, in roster: Roster) -> Bool {
+  private static func isNotable(_ record: TraceEntry, in roster: Roster) -> Bool {
     switch record.kind {
     case .send, .receive, .lost, .timer:
       let involvesClient = [record.node, record.peer].compactMap { $0 }.contains(where: roster.isClient)
@@ -163,7 +163,7 @@ package struct Narrator: Sendable {
     (0..<trace.traceCount).suffix(limit).map { sentence(trace.traceView($0), in: trace.roster) }
   }
 
-  fileprivate static func sentence(_ record: TraceView, in roster: Roster) -> String {
+  fileprivate static func sentence(_ record: TraceEntry, in roster: Roster) -> String {
     "At \(timestampText(record.time))s "
       + (record.kind == .command ? "command: \(record.text)." : record.sentence)
   }
@@ -178,16 +178,16 @@ package struct Narrator: Sendable {
 
 /// Consecutive sends of the same message to several receivers, which are narrated as one sentence.
 private struct Broadcast {
-  private let first: TraceView
+  private let first: TraceEntry
   private var additionalReceivers: [NodeID] = []
 
-  init?(_ record: TraceView) {
+  init?(_ record: TraceEntry) {
     guard record.kind == .send else { return nil }
     first = record
   }
 
   /// Adds an event to the broadcast if it sends the same message to another receiver. Returns whether it did.
-  mutating func merge(_ record: TraceView) -> Bool {
+  mutating func merge(_ record: TraceEntry) -> Bool {
     guard record.kind == .send, record.index == first.index + additionalReceivers.count + 1,
       record.time == first.time,
       record.node == first.node, record.content == first.content, let receiver = record.peer
@@ -210,7 +210,7 @@ private struct RepeatCounter {
   private var counts: [(label: String, count: Int)] = []
 
   /// Counts a received or lost message. Ignores sends and timers, so each message is counted once.
-  mutating func add(_ record: TraceView) {
+  mutating func add(_ record: TraceEntry) {
     switch record.kind {
     case .receive: increment(record.message?.kind ?? record.text)
     case .lost: increment("lost \(record.message?.kind ?? record.text)")

@@ -62,7 +62,7 @@ package enum StatusSentence {
   ///
   /// A timed fault ends by itself, and a script, a chaos monkey or a clock's correction can undo one too.
   package static func stillHolds(_ description: String, of command: Command, in world: any World) -> Bool {
-    func isTrue(of links: LinkSet, _ predicate: (LinkView) -> Bool) -> Bool {
+    func isTrue(of links: LinkSet, _ predicate: (LinkSnapshot) -> Bool) -> Bool {
       links.directions(in: world.roster).allSatisfy { predicate(world.link(from: $0.from, to: $0.to)) }
     }
     switch command {
@@ -119,7 +119,7 @@ package enum StatusSentence {
   }
 
   /// Describes a node by its condition and its first four nonempty fields.
-  package static func describe(_ node: NodeView) -> String {
+  package static func describe(_ node: NodeSnapshot) -> String {
     let nonemptyFields = node.inspection?.fields.filter { !isBlank($0.value) } ?? []
     let fields = nonemptyFields.prefix(4).map { field in
       // A long log would fill the status, and push a lesson's goal off a small screen.

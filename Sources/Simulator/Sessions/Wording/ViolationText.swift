@@ -37,7 +37,7 @@ extension Violation {
 
   /// Describes an event, such as `n2 received n1>n2 syncLog#3`. Returns nil for kinds of event that don't
   /// run a node's handler.
-  private func describe(_ event: TraceView) -> String? {
+  private func describe(_ event: TraceEntry) -> String? {
     guard let node = event.node.map(roster.name) else { return nil }
     switch event.content {
     case .boot: return "\(node) started"

@@ -89,7 +89,7 @@ import Testing
 
   @Test(arguments: [Size(80, 24), Size(120, 35), Size(200, 60)])
   func `free play shows only the diagram until another panel is requested`(_ size: Size) throws {
-    var play = try Play.free("heartbeat-failover", size)
+    var play = try PlayScreen.free("heartbeat-failover", size)
     for line in ["op west write cart book", "seek 1s"] { _ = play.run(line: line) }
     #expect(Set(play.layout.panels.keys) == Set(PanelID.bars + [.diagram, .timeline]))
     for panel in [PanelID.inspector, .events, .history] {
@@ -112,7 +112,7 @@ import Testing
   }
 
   @Test func `an empty panel stays out of the tab order until it has something to show`() throws {
-    var play = try Play.free("heartbeat-failover")
+    var play = try PlayScreen.free("heartbeat-failover")
     #expect(!play.workspace.tabOrder(in: play.context).contains(.history))
     for line in ["op west write cart book", "seek 1s"] { _ = play.run(line: line) }
     #expect(play.workspace.tabOrder(in: play.context).contains(.history))
@@ -132,7 +132,7 @@ import Testing
   }
 
   @Test func `a narrow screen and a zoomed screen each show a single panel`() throws {
-    var play = try Play.free("heartbeat-failover", Size(50, 20))
+    var play = try PlayScreen.free("heartbeat-failover", Size(50, 20))
     _ = play.run(line: "focus inspector")
     #expect(play.layout[.inspector]?.width == 50 && play.layout[.diagram] == nil)
     let zoomed = ScreenLayout(Size(140, 40), lesson: Self.lesson, zoomed: .events)

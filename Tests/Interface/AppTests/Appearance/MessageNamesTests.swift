@@ -14,8 +14,8 @@ import Testing
 /// A message's sequence number on its link is never confused with the values in its payload.
 @Suite struct MessageNamesTests {
   /// Steps a run until a message's sequence number differs from the timestamp in its payload.
-  private static func scene() throws -> (play: Play, message: MessageView) {
-    var play = try Play.free("gossip-trio", Size(100, 30))
+  private static func scene() throws -> (play: PlayScreen, message: MessageSnapshot) {
+    var play = try PlayScreen.free("gossip-trio", Size(100, 30))
     for _ in 0..<200 {
       _ = play.run(line: "step")
       if let message = play.world.inFlightMessages.first,
@@ -28,7 +28,7 @@ import Testing
   }
 
   private struct NoSuchMessage: Error {}
-  private static func text(_ play: Play) -> String { play.renderScreen().rows.joined(separator: "\n") }
+  private static func text(_ play: PlayScreen) -> String { play.renderScreen().rows.joined(separator: "\n") }
 
   @Test func `the sequence number follows a hash sign and is shown separately from the payload`() throws {
     var (play, message) = try Self.scene()

@@ -98,7 +98,7 @@ import Testing
   }
 
   @Test func `healthy, cut, clogged, slow and lossy links look different`() {
-    func pane(_ link: LinkView?) -> any Pane {
+    func pane(_ link: LinkSnapshot?) -> any Pane {
       var scene = Scenes.election
       if let link { scene.links[Direction(NodeID(2), NodeID(3))] = link }
       return StagePane(scene, theme: Self.theme)

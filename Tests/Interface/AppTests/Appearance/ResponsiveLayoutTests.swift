@@ -11,7 +11,7 @@ import Testing
 
 /// How the screen adapts to the available space.
 @Suite struct ResponsiveLayoutTests {
-  private static func press(_ keys: String, _ play: inout Play) throws {
+  private static func press(_ keys: String, _ play: inout PlayScreen) throws {
     for word in keys.split(separator: " ") { _ = play.update(try #require(Key(String(word)))) }
   }
 
@@ -19,7 +19,7 @@ import Testing
 
   @Test(arguments: [Size(120, 35), Size(160, 45), Size(200, 60), Size(240, 48), Size(300, 100)])
   func `on a large screen, t opens space-time below the diagram`(_ size: Size) throws {
-    var play = try Play.free("heartbeat-failover", size)
+    var play = try PlayScreen.free("heartbeat-failover", size)
     _ = play.run(line: "seek 425ms")
     play.status = ""
     let layout = play.layout
@@ -52,7 +52,7 @@ import Testing
   // MARK: Text
 
   @Test func `a loss at a partition takes one row, omitting the node names if they don't fit`() throws {
-    var play = try Play.free("heartbeat-failover", Size(216, 60))
+    var play = try PlayScreen.free("heartbeat-failover", Size(216, 60))
     for line in ["seek 5s", "partition n1 west | n2 n3 east", "seek 5450ms"] { _ = play.run(line: line) }
     play.size = Size(86, 60)
     try Self.press("e", &play)
@@ -68,7 +68,7 @@ import Testing
   func `a long status wraps instead of losing its end`(
     _ size: Size
   ) throws {
-    var play = try Play.free("heartbeat-failover", size)
+    var play = try PlayScreen.free("heartbeat-failover", size)
     for line in ["seek 5s", "partition n1 west | n2 n3 east", "seek 5450ms"] { _ = play.run(line: line) }
     play.status = play.status + " " + play.status + " The end."
     let rows = play.renderScreen().rows
@@ -79,7 +79,7 @@ import Testing
   }
 
   @Test func `the timeline scales to the run's length, even below a second`() throws {
-    var play = try Play.free("heartbeat-failover", Size(100, 30))
+    var play = try PlayScreen.free("heartbeat-failover", Size(100, 30))
     for line in ["seek 40ms", "op west write cart book", "seek 260ms"] { _ = play.run(line: line) }
     let timeline = try #require(play.layout[.timeline])
     func row() -> String { play.renderScreen().rows[timeline.y] }
@@ -98,32 +98,32 @@ import Testing
     let moment = LessonMoment(
       id: "failure-detectors", step: "tune", run: "tuned", time: "6s")
     var play = try moment.play(.sample(moment.id), Size(100, 30))
-    #expect(play.player.parameters.map(\.name).first == "timeout")
-    #expect(play.player.parameters.map(\.name).sorted() == play.world.parameters.map(\.name).sorted())
+    #expect(play.controller.parameters.map(\.name).first == "timeout")
+    #expect(play.controller.parameters.map(\.name).sorted() == play.world.parameters.map(\.name).sorted())
     try Self.press("a", &play)
     let panel = try #require(play.layout[.settings])
     #expect(play.renderScreen().rows[panel.y + 1].contains("►timeout "))
     let names = Prompt("set ").completions(in: play)
     #expect(names.first == "timeout")
-    let freePlay = try Play.free("heartbeat-fd")
-    #expect(freePlay.player.parameters.map(\.name) == freePlay.world.parameters.map(\.name))
+    let freePlay = try PlayScreen.free("heartbeat-fd")
+    #expect(freePlay.controller.parameters.map(\.name) == freePlay.world.parameters.map(\.name))
   }
 
   @Test func `a store with no order guarantee says so before the first read`() throws {
-    var play = try Play.free("vector-kv", Size(100, 30))
+    var play = try PlayScreen.free("vector-kv", Size(100, 30))
     _ = play.run(line: "view history")
     #expect(play.renderScreen().rows.contains { $0.contains("no order guarantee") })
     _ = play.run(line: "op ann write plan cake")
     _ = play.run(line: "seek +1s")
     #expect(play.renderScreen().rows.contains { $0.contains("no order guarantee") })
     #expect(play.world.operationCount == 1, "checking for a guarantee adds no operations")
-    var register = try Play.free("heartbeat-failover", Size(100, 30))
+    var register = try PlayScreen.free("heartbeat-failover", Size(100, 30))
     _ = register.run(line: "view history")
     #expect(!register.renderScreen().rows.contains { $0.contains("no order guarantee") })
   }
 
   @Test func `a wrong label keeps both events picked for another try`() throws {
-    var play = try Play.free("ping-stream", Size(100, 30))
+    var play = try PlayScreen.free("ping-stream", Size(100, 30))
     _ = play.run(line: "seek 500ms")
     try Self.press("t 1 right left enter left enter 1", &play)
     #expect(

@@ -17,14 +17,14 @@ import Testing
     let note: Note = "suspects \(NodeID(1)), silent for \(Duration.microseconds(2_063_784)) and \("x 5s")"
     let event = TraceEvent(
       index: 0, time: .zero, kind: .note, node: NodeID(0), peer: nil, message: nil, lamport: 0)
-    let line = TraceView(event, .note(note), roster: Roster(nodes: ["a", "b"]))
+    let line = TraceEntry(event, .note(note), roster: Roster(nodes: ["a", "b"]))
     #expect(line.text == "suspects b, silent for 2063784us and x 5s")
     #expect(line.roundedText == "suspects b, silent for 2.063 s and x 5s")
   }
 
   /// Plays a system's example requests twice, then skews a clock and runs for three more seconds.
-  private func play(_ system: String) throws -> Play {
-    var play = try Play.free(system, seed: 2, Size(140, 40))
+  private func play(_ system: String) throws -> PlayScreen {
+    var play = try PlayScreen.free(system, seed: 2, Size(140, 40))
     let description = play.world.schema.description
     let defaultSender = description.clients.first?.name ?? description.nodes.first ?? ""
     for (index, example) in (description.examples + description.examples).enumerated() {
@@ -72,7 +72,7 @@ import Testing
   }
 
   @Test func `a replica's versions of a key get separate rows`() throws {
-    var play = try Play.free("vector-kv")
+    var play = try PlayScreen.free("vector-kv")
     for line in ["op ann write plan cake", "op ben write plan scones", "seek +1s"] {
       _ = play.run(line: line)
     }
@@ -87,7 +87,7 @@ import Testing
   }
 
   @Test func `timers with the same name show which node each is for`() throws {
-    var play = try Play.free("heartbeat-fd", Size(140, 40))
+    var play = try PlayScreen.free("heartbeat-fd", Size(140, 40))
     _ = play.run(line: "seek +1s")
     #expect(play.world.node(NodeID(0)).timers.map(\.detail).sorted() == ["n1", "n2", "n3"])
     _ = play.run(line: "focus inspector")
@@ -95,7 +95,7 @@ import Testing
   }
 
   @Test func `multi-value reads aren't reported as linearizable`() throws {
-    var play = try Play.free("vector-kv")
+    var play = try PlayScreen.free("vector-kv")
     let lines = [
       "op ann write plan cake", "op ben write plan scones", "seek +1s", "op ann read plan", "seek +1s",
     ]
@@ -131,7 +131,7 @@ import Testing
   }
 
   @Test func `a long status takes a second row`() throws {
-    var play = try Play.free("heartbeat-failover")
+    var play = try PlayScreen.free("heartbeat-failover")
     _ = play.run(line: "crash n1")
     _ = play.run(line: "seek +2s")
     _ = play.update(.character("2"))
@@ -144,7 +144,7 @@ import Testing
 
   @Test func `a step reports the event, the node's note, its state changes and the messages it sent`() throws
   {
-    var play = try Play.free("heartbeat-failover", seed: 3)
+    var play = try PlayScreen.free("heartbeat-failover", seed: 3)
     _ = play.run(line: "crash n1")
     for _ in 0..<60 where !play.status.contains("takes over") { _ = play.update(.character(".")) }
     let status = play.status
@@ -158,7 +158,7 @@ import Testing
   }
 
   @Test func `a seek reports the last event and its time`() throws {
-    var play = try Play.free("heartbeat-failover")
+    var play = try PlayScreen.free("heartbeat-failover")
     _ = play.run(line: "seek 1050ms")
     #expect(
       play.status.hasPrefix("At 00:01.050. Last event, at 1.040 s: n1 receives from n3: ack"),
@@ -167,7 +167,7 @@ import Testing
   }
 
   @Test func `the title bar mentions the speed and a node's view only when they matter`() throws {
-    var play = try Play.free("heartbeat-failover", Size(120, 35))
+    var play = try PlayScreen.free("heartbeat-failover", Size(120, 35))
     func title() -> String { play.renderScreen().rows[0] }
     _ = play.run(line: "speed 1/4")
     #expect(!title().contains("speed") && !title().contains("view"), "\(title())")
@@ -180,7 +180,7 @@ import Testing
     ("ping-stream", ""), ("gossip-trio", ", i to query a node"), ("rpc", ", i to send a request"),
   ])
   func `the hint for i matches how the system takes requests`(_ system: String, _ hint: String) throws {
-    var play = try Play.free(system, Size(140, 40))
+    var play = try PlayScreen.free(system, Size(140, 40))
     #expect(play.status.hasSuffix("p to partition\(hint)."), "\(play.status)")
     _ = play.update(.character("?"))
     _ = play.update(.character("/"))
@@ -192,7 +192,7 @@ import Testing
   // MARK: Keys
 
   @Test func `the footer shows what a key currently does`() throws {
-    var play = try Play.free("heartbeat-failover", Size(140, 40))
+    var play = try PlayScreen.free("heartbeat-failover", Size(140, 40))
     func label(_ key: String) -> String? { play.footer.first { $0.key == key }?.label }
     #expect(label("space") == "play")
     _ = play.update(.character(" "))
@@ -210,7 +210,7 @@ import Testing
   }
 
   @Test func `Tab announces a panel by its title`() throws {
-    var play = try Play.free("truetime", Size(140, 40))
+    var play = try PlayScreen.free("truetime", Size(140, 40))
     _ = play.update(.character("2"))
     _ = play.update(.tab)
     #expect(play.status.hasPrefix("The inspector for west has focus"), "\(play.status)")

@@ -34,7 +34,7 @@ import Testing
     case .menu(let menu):
       return [("menu", { MenuPane(menu, theme: theme).draw(on: &$0, in: $1) })]
     case .play(let play):
-      let screen = PlayScreen(play, theme: theme)
+      let screen = PlayView(play, theme: theme)
       var parts: [(String, (inout Canvas, Rect) -> Void)] = PanelID.allCases.map { panel in
         (panel.rawValue, { screen.draw(panel, on: &$0, in: $1) })
       }
@@ -50,7 +50,7 @@ import Testing
             }
           ))
       }
-      if let comparison = play.player.mode.comparison {
+      if let comparison = play.controller.mode.comparison {
         parts.append(
           ("compare", { comparison.pane(lesson: play.lesson, theme: theme).draw(on: &$0, in: $1) }))
       }

@@ -14,8 +14,8 @@ import Testing
 /// Comparing two runs side by side.
 @Suite struct CompareTests {
   /// Compares two runs of a partition with writes on both sides, under the rules `alone` and `majority`.
-  static func scene(_ size: Size) throws -> Play {
-    var play = try Play.free("heartbeat-failover", size)
+  static func scene(_ size: Size) throws -> PlayScreen {
+    var play = try PlayScreen.free("heartbeat-failover", size)
     for line in [
       "seek 2s", "partition n1 n2 west | n3 east", "seek 4s", "op west write cart book",
       "op east write cart lamp", "seek 5s", "bookmark alone",
@@ -38,10 +38,10 @@ import Testing
   @Test func `one playhead moves both runs, and neither can be changed`() throws {
     var play = try Self.scene(Size(100, 30))
     let originalCommands = play.session.branches.commands
-    let divergence = try #require(play.player.mode.comparison?.runs.firstDifference?.instant)
+    let divergence = try #require(play.controller.mode.comparison?.runs.firstDifference?.instant)
     for (line, microseconds) in [("seek start", Int64(0)), ("seek 3s", 3_000_000), ("seek +1s", 4_000_000)] {
       _ = play.run(line: line)
-      let runs = try #require(play.player.mode.comparison?.runs)
+      let runs = try #require(play.controller.mode.comparison?.runs)
       #expect(
         [runs.now, runs.left.now, runs.right.now].allSatisfy { $0.microseconds == microseconds }, "\(line)")
     }
@@ -49,7 +49,7 @@ import Testing
     var stops: Set<Instant> = []
     for _ in 0..<20 {
       _ = play.update(.character("]"))
-      stops.insert(play.player.mode.comparison?.runs.now ?? .zero)
+      stops.insert(play.controller.mode.comparison?.runs.now ?? .zero)
     }
     #expect(stops.contains(divergence))
     for key in ["c", "p", "P", "z", "0", "b", "R", "V", "t", "i"] {
@@ -62,7 +62,7 @@ import Testing
       play.status.contains("comparing: press Esc first") && play.session.branches.commands == originalCommands
     )
     _ = play.update(.escape)
-    #expect(play.player.mode.comparison == nil && play.status == "Back in the run majority.")
+    #expect(play.controller.mode.comparison == nil && play.status == "Back in the run majority.")
   }
 
   @Test func `playback pauses where the runs diverge`() throws {
@@ -70,10 +70,10 @@ import Testing
     _ = play.run(line: "seek start")
     _ = play.run(line: "speed 1")
     _ = play.run(line: "play")
-    for _ in 0..<200 where play.player.isPlaying { play.tick(.milliseconds(33)) }
+    for _ in 0..<200 where play.controller.isPlaying { play.tick(.milliseconds(33)) }
     #expect(
-      play.player.mode.comparison?.runs.now == play.player.mode.comparison?.runs.firstDifference?.instant
-        && !play.player.isPlaying)
+      play.controller.mode.comparison?.runs.now == play.controller.mode.comparison?.runs.firstDifference?.instant
+        && !play.controller.isPlaying)
   }
 
   @Test func `an unknown run is rejected, and run names are completed`() throws {
@@ -81,7 +81,7 @@ import Testing
     _ = play.run(line: "compare off")
     _ = play.run(line: "compare alone majorty")
     #expect(
-      play.player.mode.comparison == nil && play.status.contains("No run \"majorty\""), "\(play.status)")
+      play.controller.mode.comparison == nil && play.status.contains("No run \"majorty\""), "\(play.status)")
     #expect(Prompt("compare al").completions(in: play) == ["alone"])
     #expect(Prompt("compare alone m").completions(in: play) == ["majority"])
     #expect(
@@ -91,7 +91,7 @@ import Testing
 
   @Test(.long) func `the pane never draws outside its rectangle`() throws {
     let play = try Self.scene(Size(100, 30))
-    let pane = try #require(play.player.mode.comparison?.pane(lesson: play.lesson, theme: Theme()))
+    let pane = try #require(play.controller.mode.comparison?.pane(lesson: play.lesson, theme: Theme()))
     let widths = [0, 1, 2, 3, 5, 8, 13, 20, 31, 40]
     let sizes = widths.flatMap { width in (0...12).map { Size(width, $0) } } + [Size(80, 9), Size(79, 33)]
     for size in sizes {

@@ -11,14 +11,14 @@ import Testing
 /// Fault commands at the prompt: optional targets, completions and status messages.
 @Suite struct FaultCommandTests {
   /// A key-value store at 130 ms, while n1 is replicating a write to n2 and n3.
-  private func play() throws -> Play {
+  private func play() throws -> PlayScreen {
     let lines = ["system replicated-kv", "seed 5", "100ms op user write greeting bye"]
     var session = Session(try ScenarioText.read(lines, systems: .netsplit))
     session.advance(by: .milliseconds(130))
-    return Play(session)
+    return PlayScreen(session)
   }
 
-  private func completions(_ text: String, _ play: Play) -> [String] {
+  private func completions(_ text: String, _ play: PlayScreen) -> [String] {
     Prompt(text).completions(in: play)
   }
 

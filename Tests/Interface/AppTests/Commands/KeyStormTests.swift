@@ -58,7 +58,7 @@ import Testing
   }
 
   /// Returns inputs that move around in the open list, shrink it, move again, and end with arbitrary keys.
-  private static func burst(for play: Play, _ random: inout Splitmix) -> [String] {
+  private static func burst(for play: PlayScreen, _ random: inout Splitmix) -> [String] {
     func pick(_ count: Int, from inputs: [String]) -> [String] {
       (0..<count).map { _ in inputs[random.next(inputs.count)] }
     }
@@ -71,7 +71,7 @@ import Testing
   }
 
   /// Sends a key by its name, or a command that starts with a colon.
-  private static func send(_ input: String, to play: inout Play) throws {
+  private static func send(_ input: String, to play: inout PlayScreen) throws {
     if let key = Key(input) {
       _ = play.update(key)
     } else {
@@ -83,7 +83,7 @@ import Testing
     play.tick(.milliseconds(30))
   }
 
-  private static func play(_ name: String, in state: State) throws -> Play {
+  private static func play(_ name: String, in state: State) throws -> PlayScreen {
     let system = try Catalog.netsplit.entry(named: name)
     let description = system.schema.description
     let roster = Roster(nodes: description.nodes, clients: state == .noClients ? [] : description.clients)
@@ -108,6 +108,6 @@ import Testing
       _ = session.advance(to: .zero + .seconds(2), maxEvents: 100)
       session.bookmark("earlier")
     }
-    return Play(session)
+    return PlayScreen(session)
   }
 }

@@ -143,8 +143,8 @@ import Testing
       try #require(Key(name).flatMap { CommandTable.binding(for: $0, in: .diagram) }, "\(name)")
     }
     for (name, example) in examples { #expect(try binding(name).example == example, "\(name)") }
-    let play = try Play.free("ping-stream")
-    for (name, move) in ["h": Move.left, "j": .down, "k": .up, "l": .right] {
+    let play = try PlayScreen.free("ping-stream")
+    for (name, move) in ["h": ArrowKey.left, "j": .down, "k": .up, "l": .right] {
       #expect(try (binding(name).command(play) as? MoveCommand)?.move == move, "\(name)")
     }
     #expect(try (binding(":").command(play) as? OpenPromptCommand)?.text == "")
@@ -190,12 +190,12 @@ import Testing
   }
 
   /// Returns the state at each page of a lesson, as reached by answering its questions and pressing Enter.
-  private static func pages(_ sample: SampleLesson) throws -> [Play] {
+  private static func pages(_ sample: SampleLesson) throws -> [PlayScreen] {
     let lesson = try Lesson.sample(sample)
-    var play = Play(lesson)
+    var play = PlayScreen(lesson)
     var pages = [play]
     for step in lesson.steps.dropFirst() {
-      play = Play(lesson, step: step.id)
+      play = PlayScreen(lesson, step: step.id)
       pages.append(play)
       var position = (play.lesson?.stepIndex, play.lesson?.pageIndex)
       for _ in 0..<12 {
@@ -232,20 +232,20 @@ import Testing
   }
 
   /// Draws the screen with an empty status line.
-  private static func screenWithoutStatus(_ play: Play) -> Canvas {
+  private static func screenWithoutStatus(_ play: PlayScreen) -> Canvas {
     var play = play
     play.status = ""
     var canvas = Canvas(size)
-    PlayScreen(play, theme: Theme()).draw(on: &canvas)
+    PlayView(play, theme: Theme()).draw(on: &canvas)
     return canvas
   }
 
   @Test(.long, arguments: SampleLesson.allCases)
   func `the footer shows no key that would be refused`(_ sample: SampleLesson) throws {
     for page in try Self.pages(sample) {
-      for (key, label) in Play(page.session, mode: .replay(mismatch: nil)).footer where !key.hasPrefix("1-") {
+      for (key, label) in PlayScreen(page.session, mode: .replay(mismatch: nil)).footer where !key.hasPrefix("1-") {
         let binding = try #require(Key(key).flatMap { CommandTable.binding(for: $0, in: .diagram) })
-        let recording = Play(page.session, mode: .replay(mismatch: nil))
+        let recording = PlayScreen(page.session, mode: .replay(mismatch: nil))
         #expect(binding.refusal(in: recording) == nil, "\(key) \(label) in a recording")
       }
       // One cap can stand for several keys, like "up down".
@@ -272,7 +272,7 @@ import Testing
     try session.submit(try session.commandText.parse("crash n1"))
     _ = session.takeLines()
     for key in Self.keys {
-      var play = Play(session, mode: .replay(mismatch: nil))
+      var play = PlayScreen(session, mode: .replay(mismatch: nil))
       for key in [key, .enter, .character("1"), .enter] { _ = play.update(key) }
       #expect(play.session.branches.commands == session.branches.commands, "\(key)")
       #expect(play.session.name == session.name && play.session.bookmarks.isEmpty, "\(key)")

@@ -23,7 +23,7 @@ import Testing
     return app
   }
 
-  private func play(_ app: App) throws -> Play {
+  private func play(_ app: App) throws -> PlayScreen {
     guard let play = app.play else { throw NotPlaying() }
     return play
   }
@@ -69,7 +69,7 @@ import Testing
   }
 
   /// Types a command at the prompt and returns the resulting state.
-  private func runCommand(_ app: inout App, _ line: String) throws -> Play {
+  private func runCommand(_ app: inout App, _ line: String) throws -> PlayScreen {
     for key in [Key.character(":")] + line.unicodeScalars.map({ Key.character($0) }) + [.enter] {
       _ = app.update(key)
     }
@@ -96,7 +96,7 @@ import Testing
       Issue.record("\(String(describing: play.selection))")
       return
     }
-    #expect(name.kind == "heartbeat" && !play.player.isPlaying)
+    #expect(name.kind == "heartbeat" && !play.controller.isPlaying)
     #expect(play.status.contains("d drops"), "\(play.status)")
   }
 

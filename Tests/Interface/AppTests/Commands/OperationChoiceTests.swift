@@ -7,7 +7,7 @@ import Testing
 
 /// The requests that `i` offers, and who sends them.
 @Suite struct OperationChoiceTests {
-  private func rows(_ play: Play) throws -> [String] {
+  private func rows(_ play: PlayScreen) throws -> [String] {
     guard case .picker(let picker)? = play.overlay else {
       Issue.record("the picker isn't open")
       return []
@@ -16,7 +16,7 @@ import Testing
   }
 
   @Test func `without clients, requests go to the selected node`() throws {
-    var play = try Play.free("gossip-trio")
+    var play = try PlayScreen.free("gossip-trio")
     _ = play.run(line: "select q")
     play.perform(PickRequestCommand())
     #expect(try rows(play) == ["op q tell p", "op q tell r", "op q lock", "op q "])
@@ -28,7 +28,7 @@ import Testing
   @Test func `with every node down, i offers requests or explains why it can't`() throws {
     var clientlessCount = 0
     for system in Catalog.netsplit.all where !system.schema.requests.isEmpty {
-      var play = Play.free(system)
+      var play = PlayScreen.free(system)
       for name in play.roster.nodes { _ = play.run(line: "crash \(name)") }
       _ = play.update(.character("i"))
       if play.roster.clients.isEmpty {
@@ -43,7 +43,7 @@ import Testing
   }
 
   @Test func `with clients, requests come from a client regardless of the selection`() throws {
-    var play = try Play.free("heartbeat-failover")
+    var play = try PlayScreen.free("heartbeat-failover")
     _ = play.run(line: "select n3")
     play.perform(PickRequestCommand())
     #expect(try rows(play).allSatisfy { $0.hasPrefix("op west ") || $0.hasPrefix("op east ") })

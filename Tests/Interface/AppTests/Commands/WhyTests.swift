@@ -11,7 +11,7 @@ import Testing
 /// The explanations that `y` gives and where Enter then jumps, plus filtering and searching events.
 @Suite struct WhyTests {
   /// Plays a primary-backup run up to `end`, submitting each command at its time. Times are in milliseconds.
-  static func failover(_ commands: [(Int64, String)], until end: Int64) throws -> Play {
+  static func failover(_ commands: [(Int64, String)], until end: Int64) throws -> PlayScreen {
     var session = Session(
       Scenario(
         system: try Catalog.netsplit.entry(named: "heartbeat-failover"), seed: 3,
@@ -21,13 +21,13 @@ import Testing
       try session.submit(try session.commandText.parse(line))
     }
     session.advance(by: .milliseconds(end) - (session.now - .zero))
-    var play = Play(session)
+    var play = PlayScreen(session)
     play.size = Size(140, 40)
     return play
   }
 
   /// Moves the inspector's cursor to the first line about a subject.
-  static func inspect(at subject: InspectorRow.Subject, of node: Int, _ play: inout Play) throws {
+  static func inspect(at subject: InspectorRow.Subject, of node: Int, _ play: inout PlayScreen) throws {
     play.selection = .node(NodeID(node))
     play.workspace.focus = .inspector
     for line in 0..<60 {
@@ -58,7 +58,7 @@ import Testing
   @Test func `notes and outcomes are traced to events in the run`() throws {
     let play = try Self.failover([(500, "op west write x 1"), (1_000, "crash n1")], until: 4_000)
     let events = (0..<play.world.traceCount).map(play.world.traceEvent)
-    for kind in [TraceView.Kind.note, .outcome] {
+    for kind in [TraceEntry.Kind.note, .outcome] {
       let event = try #require(events.last { $0.kind == kind }, "\(kind)")
       let explanation = Explainer(play.context).explain(event)
       #expect(explanation.text.contains("That happened when") && explanation.origin != nil, "\(explanation)")
@@ -69,7 +69,7 @@ import Testing
 
   @Test func `a node knows who sent a message, but not when or why`() throws {
     var play = try Self.failover([], until: 1_000)
-    play.player.audience = .node(NodeID(1))
+    play.controller.audience = .node(NodeID(1))
     let events = (0..<play.visibleWorld.traceCount).map(play.visibleWorld.traceEvent)
     let arrival = try #require(events.last { $0.kind == .receive })
     let explanation = Explainer(play.context).explain(arrival)
@@ -241,7 +241,7 @@ import Testing
   }
 
   @Test func `the inspector and the event list match their golden files`() throws {
-    func inspector(_ size: Size) throws -> Play {
+    func inspector(_ size: Size) throws -> PlayScreen {
       var play = try Self.failover(
         [(1_000, "crash n1"), (1_200, "clock n2 +40ms drift 50ppm")], until: 1_400)
       play.size = size

@@ -19,7 +19,7 @@ import Testing
     let walk = LessonWalk(lesson, isDiligent: isDiligent)
     let endsWithRecap = walk.isFinished && walk.stops.last?.play.lesson?.step.isRecap == true
     #expect(endsWithRecap, "netsplit learn \(lesson.header.id)")
-    let recap = Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: "recap")
+    let recap = PlayScreen(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: "recap")
     #expect(recap.lesson?.step.isRecap == true, "netsplit learn \(lesson.header.id) --step recap")
     for stop in walk.stops {
       expectCleanScreens(stop.play, stop.reproduction)

@@ -10,11 +10,11 @@ struct HintedSolution {
 
   private(set) var rejectedCommands: [String] = []
   /// The screen afterward.
-  private(set) var play: Play
+  private(set) var play: PlayScreen
 
   var reachesGoal: Bool { play.lesson?.taskState == .done }
 
-  init(from page: Play) {
+  init(from page: PlayScreen) {
     play = page
     var remainingCount = max(1, play.lesson?.hintCommands.count ?? 0)
     for _ in 0..<30 where remainingCount > 0 {

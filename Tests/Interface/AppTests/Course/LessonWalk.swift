@@ -20,7 +20,7 @@ struct LessonWalk {
   struct Stop {
     let moment: Moment
     let isDiligent: Bool
-    let play: Play
+    let play: PlayScreen
     /// Where the hints led from here, if the learner followed them.
     var solution: HintedSolution?
 
@@ -37,14 +37,14 @@ struct LessonWalk {
   private static let maxPauses = 30
 
   private(set) var stops: [Stop] = []
-  private var play: Play
+  private var play: PlayScreen
   private let isDiligent: Bool
 
   var isFinished: Bool { play.lesson?.isFinished == true }
 
   /// - Parameter isDiligent: If false, the learner picks the first option, and skips goals and replays.
   init(_ lesson: Lesson, isDiligent: Bool = true) {
-    play = Play(lesson, isPreview: !isDiligent)
+    play = PlayScreen(lesson, isPreview: !isDiligent)
     self.isDiligent = isDiligent
     for _ in 0..<Self.maxTurns where !isFinished { takeTurn() }
   }
@@ -82,7 +82,7 @@ struct LessonWalk {
       guard let end = play.lesson?.runEnd, play.lesson?.taskState == .open, play.session.now < end else {
         return
       }
-      if !play.player.isPlaying { _ = play.update(.character(" ")) }
+      if !play.controller.isPlaying { _ = play.update(.character(" ")) }
       _ = play.update(.enter)
       record(play.lesson?.pauseMessage(in: play.session) == nil ? .endOfRun : .pause(pause))
     }

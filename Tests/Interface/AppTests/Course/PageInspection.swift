@@ -13,7 +13,7 @@ import Testing
 struct PageInspection {
   private let stop: LessonWalk.Stop
   private let lesson: LessonRun
-  private var play: Play { stop.play }
+  private var play: PlayScreen { stop.play }
 
   init?(_ stop: LessonWalk.Stop) {
     guard let lesson = stop.play.lesson else { return nil }
@@ -133,14 +133,14 @@ struct PageInspection {
     #expect(solution.play.lesson?.taskState == .done, solution.play.report(steps))
   }
 
-  private func report(on play: Play) -> Comment { play.report(stop.reproduction) }
+  private func report(on play: PlayScreen) -> Comment { play.report(stop.reproduction) }
 }
 
 /// What a learner may have done before asking for hints.
 private enum FailedAttempt: CaseIterable {
   case waiting, crashing
 
-  func made(in page: Play) -> Play {
+  func made(in page: PlayScreen) -> PlayScreen {
     var play = page
     if self == .crashing { _ = play.run(line: "crash \(play.roster.nodes[0])") }
     // Cap the events, because a busy system goes off course long before the time is up.

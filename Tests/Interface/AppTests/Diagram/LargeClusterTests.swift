@@ -10,14 +10,14 @@ import Testing
 
 /// Clusters with too many nodes to draw a card for each.
 @Suite struct LargeClusterTests {
-  private func play(_ members: Int, _ size: Size, _ lines: String...) throws -> Play {
-    var play = try Play.free("swim", size)
+  private func play(_ members: Int, _ size: Size, _ lines: String...) throws -> PlayScreen {
+    var play = try PlayScreen.free("swim", size)
     _ = play.run(line: "set members \(members)")
     for line in lines { _ = play.run(line: line) }
     return play
   }
 
-  private func diagramText(_ play: Play, _ theme: Theme = Theme()) throws -> String {
+  private func diagramText(_ play: PlayScreen, _ theme: Theme = Theme()) throws -> String {
     let rect = try #require(play.layout[.diagram])
     return play.renderScreen(theme).rows[rect.y..<rect.maxY].joined(separator: "\n")
   }
@@ -37,7 +37,7 @@ import Testing
   }
 
   @Test func `in a small cluster, each digit selects a node`() throws {
-    var play = try Play.free("heartbeat-failover")
+    var play = try PlayScreen.free("heartbeat-failover")
     for digit in ["1", "2"] as [Unicode.Scalar] { _ = play.update(.character(digit)) }
     #expect(play.selection == .node(NodeID(1)))
   }

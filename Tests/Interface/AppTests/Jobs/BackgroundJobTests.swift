@@ -103,7 +103,7 @@ import Testing
   private func reads(after time: Instant) throws -> [String: Int] {
     var app = try app()
     _ = app.updatePlay { play in
-      play.player.session.advance(by: time - play.session.now)
+      play.controller.session.advance(by: time - play.session.now)
       play.refreshPanels()
       return []
     }

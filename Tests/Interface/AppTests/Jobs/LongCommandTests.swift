@@ -12,13 +12,13 @@ import Workloads
 
 /// Long-running commands show their progress, and Esc stops them.
 @Suite struct LongCommandTests {
-  private func play(_ system: String, _ lines: String...) throws -> Play {
-    var play = try Play.free(system)
+  private func play(_ system: String, _ lines: String...) throws -> PlayScreen {
+    var play = try PlayScreen.free(system)
     for line in lines { _ = play.run(line: line) }
     return play
   }
 
-  private func screen(_ play: Play) -> String { play.renderScreen().rows.joined(separator: "\n") }
+  private func screen(_ play: PlayScreen) -> String { play.renderScreen().rows.joined(separator: "\n") }
 
   @Test(.long) func `a long seek shows progress and ends in the same state as a direct advance`() throws {
     var play = try play("heartbeat-failover", "seek 1h")
@@ -66,7 +66,7 @@ import Workloads
     #expect(play.session.name.hasPrefix("chaos-") && play.session.now == .zero, "\(play.status)")
     #expect(play.session.scenario.script.count <= 6)
     let status = play.status
-    play.player.session.seek(to: play.session.end)
+    play.controller.session.seek(to: play.session.end)
     let violations = RunVerdict(of: play.world, requiresProgress: true).violations
     #expect(
       violations.contains { status.contains($0.summary) },
@@ -83,10 +83,10 @@ import Workloads
   }
 
   @Test(.long) func `chaos explains why it can't run without guarantees or on a recording`() throws {
-    var play = Play.free(Workload.pingPong.system)
+    var play = PlayScreen.free(BenchmarkWorkload.pingPong.system)
     _ = play.run(line: "chaos")
     #expect(!play.hasLongTask && play.status.contains("has no guarantees"))
-    play = Play(play.session, mode: .replay(mismatch: nil))
+    play = PlayScreen(play.session, mode: .replay(mismatch: nil))
     _ = play.run(line: "chaos")
     #expect(!play.hasLongTask && play.status.contains("recording"))
   }

@@ -10,12 +10,12 @@ import Testing
 
 /// The footer and the prompt show what input they're waiting for.
 @Suite struct AnswerKeysTests {
-  private static func footer(_ play: Play) -> [String] {
+  private static func footer(_ play: PlayScreen) -> [String] {
     play.footer.map { "\($0.key) \($0.label)" }
   }
 
   @Test func `the footer offers to submit once the arrows have picked an option`() throws {
-    var play = try Play.reaching("predict", of: .sample(.greeting)) { $0.isQuestionOpen }
+    var play = try PlayScreen.reaching("predict", of: .sample(.greeting)) { $0.isQuestionOpen }
     let optionCount = try #require(play.lesson?.optionCount)
     func offersSubmit() -> Bool { play.showsKey("Enter", "submit") }
     #expect(Self.footer(play).contains("1-\(optionCount) answer") && !offersSubmit())
@@ -33,7 +33,7 @@ import Testing
   }
 
   @Test func `J opens the prompt with the node's name filled in, and Tab completes the arguments`() throws {
-    var play = try Play.free("heartbeat-failover")
+    var play = try PlayScreen.free("heartbeat-failover")
     _ = play.update(.character("2"))
     _ = play.update(.character("J"))
     func prompt() throws -> Prompt {

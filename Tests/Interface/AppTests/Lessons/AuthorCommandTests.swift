@@ -36,7 +36,7 @@ import Testing
     _ = app.update(.enter)
   }
 
-  private func play(_ app: App) throws -> Play {
+  private func play(_ app: App) throws -> PlayScreen {
     guard let play = app.play else { throw CancellationError() }
     return play
   }

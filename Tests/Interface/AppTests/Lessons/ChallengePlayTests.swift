@@ -78,7 +78,7 @@ import Testing
   @Test func `the solution plays after the last hint, and earns no score`() throws {
     var app = try play(["hint"])
     _ = app.update(.character("R"))
-    #expect(app.play?.player.isPlaying == true && app.play?.lesson?.taskState == .open)
+    #expect(app.play?.controller.isPlaying == true && app.play?.lesson?.taskState == .open)
     Self.type(["seek 3s"], in: &app)
     #expect(app.play?.lesson?.win?.isSolution == true && savedBest == nil)
     Self.type(["reset step", "crash n1", "crash n2"], in: &app)

@@ -68,20 +68,20 @@ import Testing
     ```
     """
 
-  private func play(at step: String, _ lines: String...) throws -> Play {
-    var play = Play(try Lesson.parse(Self.text), step: step)
+  private func play(at step: String, _ lines: String...) throws -> PlayScreen {
+    var play = PlayScreen(try Lesson.parse(Self.text), step: step)
     for line in lines { _ = play.run(line: line) }
     return play
   }
 
-  private func holds(_ condition: String, in play: Play) throws -> Bool {
+  private func holds(_ condition: String, in play: PlayScreen) throws -> Bool {
     let scope = ConditionScope(play.world.schema, roster: play.world.roster)
     let expression = try ConditionText.parse(condition, at: SourceLocation(1, 1))
     let checked = try ConditionCheck.check(expression, in: scope)
     return play.lesson?.value(of: checked, in: play.session) == .bool(true)
   }
 
-  private func setback(in play: Play) -> String? { play.lesson?.setback(in: play.session)?.reason }
+  private func setback(in play: PlayScreen) -> String? { play.lesson?.setback(in: play.session)?.reason }
 
   @Test func `a scene shows the end of its script, points at a node, and doesn't leak into the next run`()
     throws
@@ -127,14 +127,14 @@ import Testing
 
   @Test func `a watch that a move sets off is shown at once`() throws {
     let text = Self.text.replacing(/two primaries: .* ->/, with: "two primaries: n3.down ->")
-    var play = Play(try Lesson.parse(text), step: "puzzle")
+    var play = PlayScreen(try Lesson.parse(text), step: "puzzle")
     _ = play.run(line: "crash n3")
     #expect(play.lesson?.pauseMessage(in: play.session) == "There are two.")
   }
 
   @Test func `a move that loses the goal stops the clock`() throws {
     let play = try play(at: "puzzle", "play", "crash n1")
-    #expect(setback(in: play) != nil && !play.player.isPlaying)
+    #expect(setback(in: play) != nil && !play.controller.isPlaying)
   }
 
   @Test func `another try is judged afresh, and giving it up keeps the win`() throws {
@@ -164,7 +164,7 @@ import Testing
 
   @Test func `a scene stops at the limit on events`() throws {
     let lesson = try Lesson.parse(Self.text.replacing("until 2s", with: "until 1h"))
-    let play = Play(LessonRun(lesson, maxEvents: 200), LessonRun.makeSession(for: lesson), step: nil)
+    let play = PlayScreen(LessonRun(lesson, maxEvents: 200), LessonRun.makeSession(for: lesson), step: nil)
     #expect(play.world.eventCount == 200)
   }
 
@@ -190,21 +190,21 @@ import Testing
 
   @Test func `a step that allows crashes doesn't allow one that loses a write`() throws {
     let text = Self.text.replacing("moves: 3", with: "allow: crash")
-    var play = Play(try Lesson.parse(text), step: "puzzle")
+    var play = PlayScreen(try Lesson.parse(text), step: "puzzle")
     _ = play.run(line: "crash n3 unsynced")
     #expect(play.lastRefusal == .diskDamage && play.session.branches.commands.isEmpty)
   }
 
   @Test func `a step without restarts says that a crashed node stays down`() throws {
     let text = Self.text.replacing("moves: 3", with: "allow: crash")
-    var play = Play(try Lesson.parse(text), step: "puzzle")
+    var play = PlayScreen(try Lesson.parse(text), step: "puzzle")
     for line in ["crash n3", "restart n3"] { _ = play.run(line: line) }
     #expect(play.lastRefusal == .permanentCrash)
   }
 
   @Test func `the clock keeps running in an idle system while a goal only needs time`() throws {
     let text = Self.text.replacing(/Get two primaries.*/, with: "Stay down: held(no(nodes where up), 2s)")
-    var play = Play(try Lesson.parse(text.replacing("lost: n1.down", with: "lost: false")), step: "puzzle")
+    var play = PlayScreen(try Lesson.parse(text.replacing("lost: n1.down", with: "lost: false")), step: "puzzle")
     for line in ["crash n1", "crash n2", "crash n3", "play"] { _ = play.run(line: line) }
     for _ in 0..<200 { play.tick(.milliseconds(100)) }
     #expect(play.lesson?.taskState == .done)

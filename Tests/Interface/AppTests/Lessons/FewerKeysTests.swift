@@ -11,7 +11,7 @@ import Testing
 /// What it takes to get through a page, and what keeps a learner from going too fast.
 @Suite struct FewerKeysTests {
   @Test func `a number answers a quiz, and one Enter moves on`() throws {
-    var play = try Play.reaching("check", of: .sample(.greeting))
+    var play = try PlayScreen.reaching("check", of: .sample(.greeting))
     let options = try #require(play.lesson?.question("q-pause")).options
     let index = try #require(options.firstIndex(where: { $0.isCorrect }))
     _ = play.update(try #require(Key("\(index + 1)")))
@@ -22,7 +22,7 @@ import Testing
   }
 
   @Test func `a number turns to a question that isn't on the screen yet`() throws {
-    var play = try Play.reaching("predict", of: .sample(.failover))
+    var play = try PlayScreen.reaching("predict", of: .sample(.failover))
     play.size = Size(44, 16)
     try #require(play.lessonSheets.count > 1)
     _ = play.update(.character("1"))
@@ -33,14 +33,14 @@ import Testing
   func `the run after a prediction starts by itself unless there's text to read`(_ hasText: Bool) throws {
     let text = try SampleLesson.numbers.text()
     let lesson = try Lesson.parse(hasText ? text : text.replacing("Watch what n2 receives.", with: ""))
-    var play = Play(lesson, step: "predict")
+    var play = PlayScreen(lesson, step: "predict")
     _ = play.update(.character("1"))
-    #expect(play.player.isWatchingRun && play.player.isPlaying != hasText)
+    #expect(play.controller.isWatchingRun && play.controller.isPlaying != hasText)
   }
 
   @Test(arguments: [true, false])
   func `Enter at a run's last pause turns the page unless there's a verdict`(_ hasVerdict: Bool) throws {
-    var play = Play(try .sample(.numbers), step: hasVerdict ? "predict" : "see")
+    var play = PlayScreen(try .sample(.numbers), step: hasVerdict ? "predict" : "see")
     if hasVerdict { play.answerCorrectly() }
     for _ in 0..<3 where play.lesson?.pauseMessage(in: play.session) == nil { _ = play.update(.enter) }
     _ = play.update(.enter)
@@ -48,7 +48,7 @@ import Testing
   }
 
   @Test func `a doubled key is dropped only while the text is new`() throws {
-    var play = Play(try .sample(.numbers))
+    var play = PlayScreen(try .sample(.numbers))
     var filter = DoublePressFilter()
     var now = ContinuousClock.now
     func press(_ key: Key, after milliseconds: Int) -> Bool {
@@ -68,24 +68,24 @@ import Testing
 
   // MARK: Requests
 
-  private static func exercise() throws -> Play { try Play.reaching("act", of: .sample(.greeting)) }
+  private static func exercise() throws -> PlayScreen { try PlayScreen.reaching("act", of: .sample(.greeting)) }
 
-  private static func type(_ text: String, _ play: inout Play) {
+  private static func type(_ text: String, _ play: inout PlayScreen) {
     for key in text.unicodeScalars { _ = play.update(key == "\n" ? .enter : .character(key)) }
   }
 
-  private static func wait(_ play: inout Play) {
-    for _ in 0..<2_000 where play.player.isPlaying { play.tick(.milliseconds(50)) }
+  private static func wait(_ play: inout PlayScreen) {
+    for _ in 0..<2_000 where play.controller.isPlaying { play.tick(.milliseconds(50)) }
   }
 
   @Test(arguments: ["i1", ":op user read greeting\n"], [true, false])
   func `a request runs the clock until it has a response`(_ keys: String, inLesson: Bool) throws {
-    var play = inLesson ? try Self.exercise() : try Play.free("replicated-kv")
+    var play = inLesson ? try Self.exercise() : try PlayScreen.free("replicated-kv")
     Self.type(keys.replacing("user", with: play.roster.exampleSender), &play)
-    #expect(play.player.isPlaying, "\(play.status)")
+    #expect(play.controller.isPlaying, "\(play.status)")
     Self.wait(&play)
     let returned = try #require(play.world.history.last?.returned)
-    #expect(!play.player.isPlaying && play.session.now - returned < .milliseconds(100))
+    #expect(!play.controller.isPlaying && play.session.now - returned < .milliseconds(100))
   }
 
   @Test func `a request that gets no response runs the clock until it times out`() throws {
@@ -93,39 +93,39 @@ import Testing
     for node in play.roster.nodes { _ = play.run(line: "crash \(node)") }
     Self.type("i1", &play)
     Self.wait(&play)
-    #expect(!play.player.isPlaying && play.world.history.last?.status == .timeout)
+    #expect(!play.controller.isPlaying && play.world.history.last?.status == .timeout)
   }
 
   @Test func `Space right after a request plays past its response, and later it pauses`() throws {
-    var play = try Play.reaching("break", of: .sample(.failover))
+    var play = try PlayScreen.reaching("break", of: .sample(.failover))
     Self.type(":op west write cart book\n", &play)
     var later = play
     Self.type(" ", &play)
     play.advance(by: .seconds(2))
-    #expect(play.player.isPlaying && play.world.history.map(\.status) == [.ok])
+    #expect(play.controller.isPlaying && play.world.history.map(\.status) == [.ok])
 
-    later.player.clock.chosenSpeed = Speed("1/1000")
+    later.controller.clock.chosenSpeed = Speed("1/1000")
     later.tick(.milliseconds(600))
-    try #require(later.player.isPlaying)
+    try #require(later.controller.isPlaying)
     Self.type(" ", &later)
-    #expect(!later.player.isPlaying && later.world.history.map(\.status) == [.pending])
+    #expect(!later.controller.isPlaying && later.world.history.map(\.status) == [.pending])
   }
 
   @Test func `a request that ends at once runs the clock until its message arrives`() throws {
-    var play = try Play.free("gossip-trio")
+    var play = try PlayScreen.free("gossip-trio")
     Self.type(":op p tell q\n", &play)
     let message = try #require(play.world.inFlightMessages.last)
-    #expect(play.player.isPlaying)
+    #expect(play.controller.isPlaying)
     Self.wait(&play)
-    #expect(!play.player.isPlaying && play.session.now == message.due.map { $0 + .microseconds(1) })
+    #expect(!play.controller.isPlaying && play.session.now == message.due.map { $0 + .microseconds(1) })
   }
 
   @Test func `a request leaves the clock alone while the learner follows a hint's commands`() throws {
     var play = try Self.exercise()
     Self.type("HHH\nH\n", &play)
-    #expect(play.world.operationCount == 1 && !play.player.isPlaying)
+    #expect(play.world.operationCount == 1 && !play.controller.isPlaying)
     Self.type(":op user read greeting\n", &play)
-    #expect(play.world.operationCount == 2 && !play.player.isPlaying)
+    #expect(play.world.operationCount == 2 && !play.controller.isPlaying)
   }
 
   @Test func `in plain mode, a request runs to its response unless it ends with an ampersand`() throws {

@@ -10,7 +10,7 @@ import Testing
   func `a lesson's first scene matches its golden file`(path: String) throws {
     let lesson = try TextScenes.lesson(path)
     let step = try #require(lesson.steps.first { Page.pages(of: $0)[0].scene != nil })
-    var play = Play(lesson, step: step.id, isPreview: true)
+    var play = PlayScreen(lesson, step: step.id, isPreview: true)
     while play.isLoadingPanels { play.refreshPanels() }
     try Golden.check(
       Golden.text(play.renderScreen()), "scene-\(lesson.header.id).txt",

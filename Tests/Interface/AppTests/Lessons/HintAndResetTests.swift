@@ -10,16 +10,16 @@ import Testing
 /// Hints, and the ways to start over.
 @Suite struct HintAndResetTests {
   /// Opens a lesson at the step with its first goal.
-  private static func play(_ sample: SampleLesson) throws -> Play {
+  private static func play(_ sample: SampleLesson) throws -> PlayScreen {
     let lesson = try Lesson.sample(sample)
     let step = try #require(
       lesson.steps.first { step in
         Page.pages(of: step).contains { if case .goal = $0.task { true } else { false } }
       })
-    return Play(lesson, step: step.id)
+    return PlayScreen(lesson, step: step.id)
   }
 
-  private static func prompt(_ play: Play) -> String? {
+  private static func prompt(_ play: PlayScreen) -> String? {
     if case .prompt(let prompt) = play.overlay { prompt.text } else { nil }
   }
 
@@ -74,7 +74,7 @@ import Testing
   }
 
   @Test func `0 restarts the step's run, even from the question that follows it`() throws {
-    var play = Play(try .sample(.failover), step: "see")
+    var play = PlayScreen(try .sample(.failover), step: "see")
     _ = play.run(line: "seek 13s")
     for _ in 0..<3 where play.lesson?.isQuestionOpen != true { _ = play.run(line: "next") }
     #expect(play.lesson?.isQuestionOpen == true)

@@ -13,17 +13,17 @@ import Testing
 @Suite struct LessonKeysTests {
   private static func play(
     _ sample: SampleLesson, _ step: String, _ size: Size = Size(80, 24), where isTarget: (LessonRun) -> Bool
-  ) throws -> Play {
-    var play = try Play.reaching(step, of: .sample(sample), where: isTarget)
+  ) throws -> PlayScreen {
+    var play = try PlayScreen.reaching(step, of: .sample(sample), where: isTarget)
     play.size = size
     return play
   }
 
-  private static func press(_ keys: String, _ play: inout Play) {
+  private static func press(_ keys: String, _ play: inout PlayScreen) {
     for key in keys.unicodeScalars { _ = play.update(.character(key)) }
   }
 
-  private static func footer(_ play: Play) -> [String] { play.footer.map { "\($0.key) \($0.label)" } }
+  private static func footer(_ play: PlayScreen) -> [String] { play.footer.map { "\($0.key) \($0.label)" } }
 
   // MARK: Questions
 
@@ -92,11 +92,11 @@ import Testing
   @Test func `Space after a prediction plays the run that scores it`() throws {
     var play = try Self.play(.failover, "predict") { $0.isQuestionOpen }
     Self.press(" ", &play)
-    #expect(!play.player.isPlaying && play.status == "Nothing to play yet. Make your prediction first.")
+    #expect(!play.controller.isPlaying && play.status == "Nothing to play yet. Make your prediction first.")
     Self.press("3", &play)
     #expect(Self.footer(play).first == "space play", "the page with the run opens automatically")
     Self.press(" ", &play)
-    #expect(play.player.isPlaying, "\(play.status)")
+    #expect(play.controller.isPlaying, "\(play.status)")
     #expect(play.lesson?.step.id == "see" && play.session.name == "alone")
   }
 
@@ -154,7 +154,7 @@ import Testing
     func playUntilPaused() -> Int {
       Self.press(" ", &play)
       var frames = 0
-      while play.player.isPlaying, frames < 30 * 60 {
+      while play.controller.isPlaying, frames < 30 * 60 {
         play.tick(.milliseconds(33))
         frames += 1
       }

@@ -11,18 +11,18 @@ import Testing
 
 /// What a lesson page shows when it opens, and what its keys do before and after its run.
 @Suite struct LessonPagesTests {
-  private static func labelingExercise() throws -> Play {
-    try Play.reaching("label", of: .sample("happens-before"))
+  private static func labelingExercise() throws -> PlayScreen {
+    try PlayScreen.reaching("label", of: .sample("happens-before"))
   }
 
   @Test func `a skipped replay is one Backspace away, and playing it then scores the prediction`() throws {
     // Without text to read first, the replay would start by itself.
     let text = try SampleLesson.retry.text().replacing("```contrast", with: "Watch.\n\n```contrast")
-    var play = try Play.reaching("name", of: .parse(text), replaying: false)
+    var play = try PlayScreen.reaching("name", of: .parse(text), replaying: false)
     #expect(play.status.contains("skipped") && play.lesson?.scoredPredictions == [])
     _ = play.run(line: "previous")
     _ = play.update(.character("R"))
-    #expect(play.lesson?.isReplayPage == true && play.player.isPlaying && play.session.name == "half_second")
+    #expect(play.lesson?.isReplayPage == true && play.controller.isPlaying && play.session.name == "half_second")
     _ = play.run(line: "next")
     #expect(play.lesson?.scoredPredictions.count == 1)
     _ = play.run(line: "next")
@@ -30,23 +30,23 @@ import Testing
   }
 
   @Test func `a goal that earlier runs already meet says so`() throws {
-    let play = try Play.reaching("rule", of: .sample(.failover)) { $0.goal != nil }
+    let play = try PlayScreen.reaching("rule", of: .sample(.failover)) { $0.goal != nil }
     #expect(play.lesson?.goal?.id == "g2" && play.lesson?.taskState == .done)
     #expect(play.status == "Your earlier runs already meet this goal.")
     #expect(play.workspace.focus == .lesson)
   }
 
   @Test func `a prediction starts the replay that scores it`() throws {
-    var play = try Play.reaching("expire", of: .sample(.retry)) { $0.isQuestionOpen }
+    var play = try PlayScreen.reaching("expire", of: .sample(.retry)) { $0.isQuestionOpen }
     play.answerCorrectly()
-    #expect(play.lesson?.isReplayPage == true && play.player.isPlaying && play.session.name == "half_second")
+    #expect(play.lesson?.isReplayPage == true && play.controller.isPlaying && play.session.name == "half_second")
   }
 
   @Test func `R on another page says whether the replay comes earlier or later`() throws {
-    var beforeReplay = try Play.reaching("naive", of: .sample(.retry))
+    var beforeReplay = try PlayScreen.reaching("naive", of: .sample(.retry))
     _ = beforeReplay.update(.character("R"))
     #expect(beforeReplay.lastRefusal == .replayIsLater)
-    var afterReplay = try Play.reaching("name", of: .sample(.retry))
+    var afterReplay = try PlayScreen.reaching("name", of: .sample(.retry))
     _ = afterReplay.update(.character("R"))
     #expect(afterReplay.lastRefusal == .replayIsEarlier)
   }
@@ -56,15 +56,15 @@ import Testing
     let end = play.session.now
     for key in [Key.character(" "), .character(">"), .character("."), .character("G")] {
       _ = play.update(key)
-      #expect(play.session.now == end && !play.player.isPlaying, "\(key) at \(play.session.now)")
+      #expect(play.session.now == end && !play.controller.isPlaying, "\(key) at \(play.session.now)")
     }
     #expect(play.run(line: "seek +1s").isEmpty && play.session.now == end)
     #expect(play.status == "This run ends here. Press Enter to continue, or < to rewind.")
     _ = play.run(line: "seek -1s")
     _ = play.update(.character(" "))
-    #expect(play.player.isPlaying)
+    #expect(play.controller.isPlaying)
     play.tick(.seconds(600))
-    #expect(play.session.now == end && !play.player.isPlaying && play.status.hasPrefix("This run ends here"))
+    #expect(play.session.now == end && !play.controller.isPlaying && play.status.hasPrefix("This run ends here"))
   }
 
   @Test func `0 clears the labels but keeps the run, and z restores them`() throws {
@@ -101,7 +101,7 @@ import Testing
   @Test(arguments: [Size(80, 24), Size(100, 30)])
   func `closing the partition editor restores the view that it replaced`(_ size: Size) throws {
     for (id, step) in [("happens-before", "act"), ("lamport-clocks", "act")] {
-      var play = try Play.reaching(step, of: .sample(id))
+      var play = try PlayScreen.reaching(step, of: .sample(id))
       play.size = size
       _ = play.run(line: "view space-time")
       #expect(play.workspace.stage == .spaceTime)
@@ -116,7 +116,7 @@ import Testing
   }
 
   @Test func `dismissing a solution command reports that it was skipped`() throws {
-    var play = try Play.reaching("naive", of: .sample(.retry))
+    var play = try PlayScreen.reaching("naive", of: .sample(.retry))
     try SpaceTimeTests.press("H H H", &play)
     guard case .prompt? = play.overlay else {
       Issue.record("the hint didn't open the prompt: \(play.status)")
@@ -127,13 +127,13 @@ import Testing
   }
 
   @Test func `nothing plays before the first prediction`() throws {
-    var play = try Play.reaching("predict", of: .sample(.failover))
+    var play = try PlayScreen.reaching("predict", of: .sample(.failover))
     _ = play.update(.character(" "))
-    #expect(!play.player.isPlaying && play.session.now == .zero)
+    #expect(!play.controller.isPlaying && play.session.now == .zero)
   }
 
   @Test func `the results quoted in the prose don't change when the learner seeks backward`() throws {
-    var play = Play(try .sample(.greeting), step: "see")
+    var play = PlayScreen(try .sample(.greeting), step: "see")
     func prose() -> [String] {
       play.lesson.map { LessonView($0, session: play.session).prose } ?? []
     }
@@ -148,7 +148,7 @@ import Testing
   }
 
   @Test func `i offers requests only from nodes that can send them`() throws {
-    var play = try Play.free("truetime")
+    var play = try PlayScreen.free("truetime")
     _ = play.run(line: "select west")
     play.perform(PickRequestCommand())
     guard case .picker(let picker)? = play.overlay else {

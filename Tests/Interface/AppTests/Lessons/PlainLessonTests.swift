@@ -244,7 +244,7 @@ import Testing
 
   @Test func `status lists the links that have changed`() throws {
     let roster = Roster(nodes: ["n1", "n2", "n3"])
-    var play = Play(
+    var play = PlayScreen(
       Session(
         Scenario(system: try Catalog.netsplit.entry(named: "heartbeat-failover"), seed: 1, roster: roster)))
     for line in ["cut n2>n3", "link n1-n3 200ms", "clog n3>n2 for 3s"] { _ = play.run(line: line) }

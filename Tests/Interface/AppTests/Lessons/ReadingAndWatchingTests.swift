@@ -10,13 +10,13 @@ import Testing
 
 /// How a lesson shares a small window between its text and its picture.
 @Suite struct ReadingAndWatchingTests {
-  private static func press(_ keys: String, _ play: inout Play) {
+  private static func press(_ keys: String, _ play: inout PlayScreen) {
     for key in keys.unicodeScalars { _ = play.update(.character(key)) }
   }
 
   @Test func `a run opens with its introduction, plays in a large picture, and ends with its verdict`() throws
   {
-    var play = try Play.reaching("see", of: .sample(.greeting))
+    var play = try PlayScreen.reaching("see", of: .sample(.greeting))
     let introduction = try #require(play.lesson?.page.prose.first).markup()
     #expect(play.showsInLesson(introduction) && play.layout[.diagram]?.height == 13, play.report("opening"))
     Self.press(" ", &play)
@@ -36,7 +36,7 @@ import Testing
   }
 
   @Test func `a long page takes the screen, and T flips to the picture and back`() throws {
-    var play = try Play.reaching("predict", of: .sample(.failover))
+    var play = try PlayScreen.reaching("predict", of: .sample(.failover))
     play.size = Size(70, 22)
     let option = try #require(play.lesson?.question("p1")?.options.last).text
     #expect(!play.showsPicture && play.showsInLesson(option) && play.showsKey("T", "picture"))
@@ -47,7 +47,7 @@ import Testing
   }
 
   @Test func `the goal stays in view through moves, refusals and hints`() throws {
-    var play = try Play.reaching("break", of: .sample(.failover))
+    var play = try PlayScreen.reaching("break", of: .sample(.failover))
     let labels = try #require(play.lesson?.goal).parts.map(\.label)
     let hints = try #require(play.lesson?.page.hints.first).texts
     #expect(labels.allSatisfy { play.showsInLesson($0) }, play.report("opening"))
@@ -68,7 +68,7 @@ import Testing
 
   @Test func `a hint that's too long for the notes brings back the text`() throws {
     let hint = String(repeating: "Think again. ", count: 15)
-    var play = Play(
+    var play = PlayScreen(
       try .parse(SampleLesson.numbers.text().replacing("1. Which message", with: "1. \(hint)Which message")),
       step: "act")
     Self.press(".H", &play)
@@ -90,7 +90,7 @@ import Testing
   func `a lost goal says why once, and offers to rewind`(_ size: Size) throws {
     let text = try SampleLesson.failover.text().replacing(
       "impossible under: set rule majority", with: "lost: now > 1s -> \"Too late.\"")
-    var play = Play(try .parse(text), step: "break")
+    var play = PlayScreen(try .parse(text), step: "break")
     play.size = size
     _ = play.run(line: "seek 2s")
     #expect(play.renderScreen().rows.count { $0.contains("Too late.") } == 1, play.report("lost"))
@@ -103,15 +103,15 @@ import Testing
       let prose = "Look" + String(repeating: " longer", count: words) + ".\n" + scene
       return try .parse(SampleLesson.numbers.text().replacing("We'll delay message 2.\n", with: prose))
     }
-    #expect(try Play(lesson(words: 30), step: "predict").showsPicture)
+    #expect(try PlayScreen(lesson(words: 30), step: "predict").showsPicture)
     #expect(try PageBudget(lesson(words: 30)).warnings == [])
-    #expect(try !Play(lesson(words: 50), step: "predict").showsPicture)
+    #expect(try !PlayScreen(lesson(words: 50), step: "predict").showsPicture)
     #expect(try PageBudget(lesson(words: 50)).warnings.count == 1)
   }
 
   @Test(arguments: [Size(120, 35), Size(90, 40)])
   func `a large window doesn't flip`(_ size: Size) throws {
-    var play = try Play.reaching("see", of: .sample(.greeting))
+    var play = try PlayScreen.reaching("see", of: .sample(.greeting))
     play.size = size
     let picture = try #require(play.layout[.diagram])
     for keys in [" ", "T", "T"] {
@@ -131,7 +131,7 @@ import Testing
     #expect(try lines(afterPadding: "delay message 2.", words: 120) == [lesson.step("predict")?.line])
     let reason = "puts them back in order."
     let option = try #require(
-      Play(lesson).lesson?.question("p1")?.options.first { $0.reason.hasSuffix(reason) })
+      PlayScreen(lesson).lesson?.question("p1")?.options.first { $0.reason.hasSuffix(reason) })
     let longReasons = text.replacing("as they arrive.", with: String(repeating: "longer ", count: 30))
       .replacing(reason, with: String(repeating: "longer ", count: 30))
     #expect(PageBudget(try .parse(longReasons)).warnings.map(\.line).contains(option.line))

@@ -11,26 +11,26 @@ import Testing
 
 /// A replay's verdict appears only after the learner has watched the replay or skipped to its end.
 @Suite struct ReplayVerdictTests {
-  private static func startReplay() throws -> Play {
-    try Play.reaching("rule", of: .sample(.failover)) { $0.isReplayPage }
+  private static func startReplay() throws -> PlayScreen {
+    try PlayScreen.reaching("rule", of: .sample(.failover)) { $0.isReplayPage }
   }
 
-  private static func isVisible(_ text: String, in play: Play) -> Bool {
+  private static func isVisible(_ text: String, in play: PlayScreen) -> Bool {
     play.renderScreen().rows.contains { $0.contains(text) }
   }
 
   @Test(.long) func `the verdict appears only once the replay has played to the end`() throws {
     var play = try Self.startReplay()
     let end = try #require(play.lesson?.runEnd)
-    #expect(play.player.isPlaying && play.session.now == .zero && end > .zero)
+    #expect(play.controller.isPlaying && play.session.now == .zero && end > .zero)
     for _ in 0..<2_000 where play.session.now < end {
       #expect(
         play.lesson?.taskState == .open && play.lesson?.scoredPredictions == []
           && !Self.isVisible("Correct.", in: play))
-      if !play.player.isPlaying { _ = play.update(.character(" ")) }
+      if !play.controller.isPlaying { _ = play.update(.character(" ")) }
       play.tick(.milliseconds(200))
     }
-    #expect(play.session.now == end && !play.player.isPlaying, "\(play.status)")
+    #expect(play.session.now == end && !play.controller.isPlaying, "\(play.status)")
     #expect(play.lesson?.taskState == .done && Self.isVisible("Correct.", in: play))
     #expect(play.status.hasPrefix("The run is over. Press Enter to continue"))
   }
@@ -45,10 +45,10 @@ import Testing
     #expect(play.showsKey("Enter", "skip ahead"))
     for watch in try #require(play.lesson).step.watches {
       _ = play.update(.enter)
-      #expect(!play.player.isPlaying && play.showsInLesson(watch.pause.message), play.report(watch.label))
+      #expect(!play.controller.isPlaying && play.showsInLesson(watch.pause.message), play.report(watch.label))
     }
     _ = play.update(.enter)
-    #expect(play.session.now == end && play.lesson?.taskState == .done && !play.player.isPlaying)
+    #expect(play.session.now == end && play.lesson?.taskState == .done && !play.controller.isPlaying)
     #expect(play.lesson?.pageIndex == pageIndex && Self.isVisible("Correct.", in: play))
     _ = play.update(.enter)
     #expect(play.lesson?.goal?.id == "g2" && play.lesson?.taskState == .done)

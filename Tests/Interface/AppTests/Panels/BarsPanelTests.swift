@@ -11,12 +11,12 @@ import Testing
 
 /// The panels that draw a system's tables as bar charts.
 @Suite struct BarsPanelTests {
-  private static func panel(_ play: Play, _ id: PanelID) throws -> [String] {
+  private static func panel(_ play: PlayScreen, _ id: PanelID) throws -> [String] {
     play.renderScreen().cropped(to: try #require(play.layout[id])).rows
   }
 
   @Test func `the longest bar fills the width, and each bar shows its value`() throws {
-    var play = try Play.free("two-phase-commit")
+    var play = try PlayScreen.free("two-phase-commit")
     _ = play.run(line: "view bars nodes money")
     let rows = try Self.panel(play, .barChart)
     let lyon = try #require(rows.first { $0.contains("lyon") })
@@ -28,7 +28,7 @@ import Testing
   }
 
   @Test(arguments: ["crash", "freeze"]) func `only a crash takes a node's bar away`(_ fault: String) throws {
-    var play = try Play.free("raft")
+    var play = try PlayScreen.free("raft")
     for line in ["seek 2s", "view bars nodes committed", "\(fault) n1"] { _ = play.run(line: line) }
     let bars = try Self.panel(play, .barChart).filter { $0.contains("█") }
     #expect(bars.contains { $0.contains("n2") })
@@ -36,13 +36,13 @@ import Testing
   }
 
   @Test func `an unknown table gets a suggestion`() throws {
-    var play = try Play.free("raft")
+    var play = try PlayScreen.free("raft")
     _ = play.run(line: "view bars nodse")
     #expect(play.status == "No table with numbers \"nodse\"; did you mean \"nodes\"?")
   }
 
   @Test func `a lesson's panel line chooses both the table and its view`() throws {
-    func play(_ line: String) throws -> Play {
+    func play(_ line: String) throws -> PlayScreen {
       let text = """
         ---
         id: tables
@@ -73,7 +73,7 @@ import Testing
         """
       let (lesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
       let parsed = try #require(lesson, "\(problems.map(\.message))")
-      var play = Play(LessonRun(parsed), LessonRun.makeSession(for: parsed), step: nil)
+      var play = PlayScreen(LessonRun(parsed), LessonRun.makeSession(for: parsed), step: nil)
       play.size = Size(100, 30)
       _ = play.run(line: "seek 2s")
       return play

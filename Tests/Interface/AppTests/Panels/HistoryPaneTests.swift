@@ -67,13 +67,13 @@ import Testing
   {
     let watch = WorldProbe()
     let system = WatchedWorld.entry(try Catalog.netsplit.entry(named: "heartbeat-failover"), watch)
-    var play = Play.free(system)
+    var play = PlayScreen.free(system)
     for number in 0..<24 {
       let client = number % 2 == 0 ? "west" : "east"
       // Leave the last two operations pending when the run ends.
       if number == 22 { _ = play.run(line: "partition n1 n2 n3 | west east") }
       _ = play.run(line: "op \(client) \(number % 3 == 0 ? "read cart" : "write cart book\(number)")")
-      play.player.session.advance(by: .milliseconds(100))
+      play.controller.session.advance(by: .milliseconds(100))
     }
     var session = play.session
     var checks = HistoryChecks()

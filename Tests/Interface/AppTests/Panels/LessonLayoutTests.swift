@@ -55,9 +55,9 @@ import Testing
   }
 
   /// Returns a lesson with two runs: the scripted `calm`, and the learner's `mine`, in which n2 crashes.
-  static func scene(_ size: Size, panels: String, show: String = "") throws -> Play {
+  static func scene(_ size: Size, panels: String, show: String = "") throws -> PlayScreen {
     let lesson = try lesson(panels: panels, show: show)
-    var play = Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: nil)
+    var play = PlayScreen(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: nil)
     play.size = size
     for _ in 0..<2 { _ = play.run(line: "next") }
     for line in [

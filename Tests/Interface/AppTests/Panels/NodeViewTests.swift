@@ -18,7 +18,7 @@ import Testing
   /// A three-node run seen from one node, which is isolated from the start. `commands` run at 900 ms.
   static func play(
     _ system: String, isolating isolatedNode: String, at milliseconds: Int64, then commands: [String]
-  ) throws -> Play {
+  ) throws -> PlayScreen {
     let names = ["n1", "n2", "n3"]
     var session = Session(
       Scenario(
@@ -29,16 +29,16 @@ import Testing
     session.advance(by: .milliseconds(900))
     for line in commands { try session.submit(try session.commandText.parse(line)) }
     session.advance(by: .milliseconds(milliseconds - 900))
-    var play = Play(session)
+    var play = PlayScreen(session)
     _ = play.run(line: "node-view \(isolatedNode)")
     return play
   }
 
-  static func screen(_ play: Play, _ size: Size) -> Canvas {
+  static func screen(_ play: PlayScreen, _ size: Size) -> Canvas {
     var play = play
     play.size = size
     var canvas = Canvas(size)
-    PlayScreen(play, theme: Theme()).draw(on: &canvas)
+    PlayView(play, theme: Theme()).draw(on: &canvas)
     return canvas
   }
 
@@ -60,7 +60,7 @@ import Testing
       for panel in Self.panels {
         for isZoomed in [false, true] {
           for isSpaceTime in [false, true] {
-            func arrange(_ play: inout Play) {
+            func arrange(_ play: inout PlayScreen) {
               play.workspace.focus = panel
               play.workspace.isZoomed = isZoomed
               play.workspace.stage = isSpaceTime ? .spaceTime : .diagram
@@ -77,7 +77,7 @@ import Testing
   }
 
   /// Records an issue that shows the first differing rows, unless both runs draw the same screen.
-  static func expectSameScreen(_ a: Play, _ b: Play, _ size: Size, _ label: String) {
+  static func expectSameScreen(_ a: PlayScreen, _ b: PlayScreen, _ size: Size, _ label: String) {
     let screenA = screen(a, size)
     let screenB = screen(b, size)
     guard screenA != screenB else { return }
@@ -111,7 +111,7 @@ import Testing
   }
 
   /// Returns what plain mode prints for each line.
-  static func transcript(of play: Play, _ lines: [String]) -> [String] {
+  static func transcript(of play: PlayScreen, _ lines: [String]) -> [String] {
     var play = play
     var transcript = Transcript(course: [])
     transcript.start(&play)
@@ -119,7 +119,7 @@ import Testing
     return transcript.takeOutput()
   }
 
-  static func expectSameTranscript(_ a: Play, _ b: Play, _ lines: [String], _ label: String) {
+  static func expectSameTranscript(_ a: PlayScreen, _ b: PlayScreen, _ lines: [String], _ label: String) {
     let (textA, textB) = (transcript(of: a, lines), transcript(of: b, lines))
     guard textA != textB else { return }
     let differences = textA.filter { !textB.contains($0) }.map { "- \($0)" }.prefix(3)
@@ -159,21 +159,21 @@ import Testing
   func `an isolated node's diagram doesn't show whether the others are still running`(_ system: String)
     throws
   {
-    var start = Play(playground: try Catalog.netsplit.entry(named: system), seed: 1).session
+    var start = PlayScreen(playground: try Catalog.netsplit.entry(named: system), seed: 1).session
     let span = start.world.playground.simulatedTime(in: .seconds(5))
     start.advance(by: span)
     let nodes = start.world.nodes.filter { !$0.isSpare && $0.condition == .up }
     let servers = nodes.filter { !$0.isClient }
     let viewers = [servers.first, servers.last, nodes.first(where: \.isClient)].compactMap { $0?.name }
     for viewer in viewers {
-      func play(crashing others: [NodeView]) throws -> Play {
+      func play(crashing others: [NodeSnapshot]) throws -> PlayScreen {
         var session = start
         let rest = start.world.roster.names.filter { $0 != viewer }.joined(separator: " ")
         for line in ["partition \(viewer) | \(rest)"] + others.map({ "crash \($0.name) wipe" }) {
           try session.submit(try session.commandText.parse(line))
         }
         session.advance(by: span)
-        var play = Play(session)
+        var play = PlayScreen(session)
         _ = play.run(line: "node-view \(viewer)")
         return play
       }
@@ -198,7 +198,7 @@ import Testing
 
   @Test func `a message in flight can't be selected in a node's view`() throws {
     var play = try Self.play("heartbeat-failover", isolating: "n3", at: 1200, then: [])
-    while !play.world.hasInFlightMessages { _ = play.player.session.step() }
+    while !play.world.hasInFlightMessages { _ = play.controller.session.step() }
     _ = play.run(line: "select message")
     #expect(play.selection == .node(NodeID(2)))
   }
@@ -225,7 +225,7 @@ import Testing
 
   @Test func `stepping stops only at the node's own events`() throws {
     var play = try Self.play("heartbeat-failover", isolating: "n3", at: 2345, then: [])
-    let id = try #require(play.player.audience.node)
+    let id = try #require(play.controller.audience.node)
     var times: [Instant] = []
     for key: Unicode.Scalar in [".", ".", ",", ",", ","] {
       _ = play.update(.character(key))
@@ -246,7 +246,7 @@ import Testing
   }
 
   @Test func `a receiver's view doesn't reveal that a message to it was dropped`() throws {
-    func play(_ line: String?) throws -> Play {
+    func play(_ line: String?) throws -> PlayScreen {
       var session = Session(
         Scenario(
           system: try Catalog.netsplit.entry(named: "ping-stream"), seed: 3,
@@ -254,7 +254,7 @@ import Testing
       while !session.world.hasInFlightMessages { _ = session.step() }
       if let line { try session.submit(try session.commandText.parse(line)) }
       session.advance(by: .milliseconds(1))
-      var play = Play(session)
+      var play = PlayScreen(session)
       _ = play.run(line: "node-view n2")
       return play
     }
@@ -273,13 +273,13 @@ import Testing
         roster: Roster(nodes: ["n1", "n2"])))
     try session.submit(try session.commandText.parse("clock n2 +400ms"))
     session.advance(by: .seconds(2))
-    var play = Play(session)
+    var play = PlayScreen(session)
     #expect(Self.screen(play, Size(100, 30)).rows[0].contains("2.000 s"))
     _ = play.run(line: "node-view n2")
     #expect(Self.screen(play, Size(100, 30)).rows[0].contains("2.400 s"))
     play.refreshPanels()
     let last = try #require(play[EventsPanel.self].eventUnderCursor(in: play.context))
-    let record = play.player.visibleRun.indexInWholeTrace(last)
+    let record = play.controller.visibleRun.indexInWholeTrace(last)
     let time = timestampText(play.world.traceEvent(record).time + .milliseconds(400))
     play.workspace.focus = .events
     play.workspace.isZoomed = true

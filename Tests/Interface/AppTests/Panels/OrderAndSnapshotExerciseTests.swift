@@ -11,13 +11,13 @@ import Testing
 /// Exercises in which the learner uses the keyboard to put operations in order or to draw a snapshot.
 @Suite struct OrderAndSnapshotExerciseTests {
   private static let orderLesson = "linearizability"
-  private func press(_ keys: [Key], _ play: inout Play) { for key in keys { _ = play.update(key) } }
-  private func goalStates(_ play: Play) -> [Bool] {
+  private func press(_ keys: [Key], _ play: inout PlayScreen) { for key in keys { _ = play.update(key) } }
+  private func goalStates(_ play: PlayScreen) -> [Bool] {
     play.lesson?.goalStatus(in: play.session).map(\.holds) ?? []
   }
 
   @Test func `the arrows number the operations, and a valid order reaches the goal`() throws {
-    var play = try Play.reaching("one", of: .sample(Self.orderLesson))
+    var play = try PlayScreen.reaching("one", of: .sample(Self.orderLesson))
     #expect(play.workspace.focus == .history && Golden.text(play.renderScreen()).contains("you judge"))
     // Number the operations in the order b, a, c, d.
     press([.down, .down, .right], &play)
@@ -36,7 +36,7 @@ import Testing
   @Test func `z removes the last number, the right arrow removes the selected one, and Esc clears them all`()
     throws
   {
-    var play = try Play.reaching("one", of: .sample(Self.orderLesson))
+    var play = try PlayScreen.reaching("one", of: .sample(Self.orderLesson))
     func order() -> [Int]? { play[HistoryPanel.self].exercise.order }
     press([.down, .right, .down, .right, .down, .right], &play)
     #expect(order() == [0, 1, 2])
@@ -50,7 +50,7 @@ import Testing
 
   @Test func `an invalid order is explained by the read or the pair of operations that rules it out`() throws
   {
-    var play = try Play.reaching("one", of: .sample(Self.orderLesson))
+    var play = try PlayScreen.reaching("one", of: .sample(Self.orderLesson))
     _ = play.run(line: "order a b c d")
     #expect(play.status == "No: c would read 10 there, but it got 5.")
     _ = play.run(line: "order c b a d")
@@ -62,7 +62,7 @@ import Testing
   }
 
   @Test func `the checker's verdict is hidden until the learner answers correctly`() throws {
-    var play = try Play.reaching("three", of: .sample(Self.orderLesson)) { $0.goal != nil }
+    var play = try PlayScreen.reaching("three", of: .sample(Self.orderLesson)) { $0.goal != nil }
     #expect(!Golden.text(play.renderScreen()).contains("linearizable"))
     press([.up, .down, .down, .down, .character("!")], &play)
     #expect(
@@ -71,13 +71,13 @@ import Testing
   }
 
   @Test func `with nothing selected, ! opens no prompt, and Enter still belongs to the lesson`() throws {
-    var play = try Play.reaching("one", of: .sample(Self.orderLesson))
+    var play = try PlayScreen.reaching("one", of: .sample(Self.orderLesson))
     press([.character("!")], &play)
     #expect(play.overlay == nil && !play.status.isEmpty && play.advancesLessonOnEnter)
   }
 
   @Test func `in free play, O starts the ordering exercise and Esc ends it`() throws {
-    var play = try Play.free("register-3")
+    var play = try PlayScreen.free("register-3")
     for line in ["op west write x 1", "seek 1s", "op east read x", "seek 2s", "view history"] {
       _ = play.run(line: line)
       play.finishLongTask()
@@ -94,7 +94,7 @@ import Testing
   private static let snapshotLesson = "distributed-snapshots"
 
   @Test func `Enter draws a cut after an event and reports the snapshot's total`() throws {
-    var play = try Play.reaching("draw", of: .sample(Self.snapshotLesson)) { $0.goal != nil }
+    var play = try PlayScreen.reaching("draw", of: .sample(Self.snapshotLesson)) { $0.goal != nil }
     #expect(play.workspace.focus == .spaceTime)
     press([.left, .enter], &play)
     #expect(play.status.hasPrefix("This state really occurred."), "\(play.status)")
@@ -111,7 +111,7 @@ import Testing
     ("snapshot oslo 1 bern 1 paris 1", "No node is called \"paris\""),
   ])
   func `an invalid snapshot command says what's missing`(_ line: String, _ expectedStatus: String) throws {
-    var play = try Play.reaching("draw", of: .sample(Self.snapshotLesson)) { $0.goal != nil }
+    var play = try PlayScreen.reaching("draw", of: .sample(Self.snapshotLesson)) { $0.goal != nil }
     _ = play.run(line: line)
     #expect(play.status.hasPrefix(expectedStatus), "\(play.status)")
   }

@@ -12,8 +12,8 @@ import Testing
 /// The history and events panels, and the overlays that cover them.
 @Suite struct PanelTests {
   /// Returns a run with a stale read, followed 100 ms later by a harmless write from the same client.
-  private static func staleReadRun(_ size: Size) throws -> Play {
-    var play = try Play.free("heartbeat-failover", seed: 4, size)
+  private static func staleReadRun(_ size: Size) throws -> PlayScreen {
+    var play = try PlayScreen.free("heartbeat-failover", seed: 4, size)
     for line in [
       "seek 1s", "op west write cart 1", "seek 2s", "partition n1 west | n2 n3 east", "seek 4300ms",
       "op west write cart book", "seek 4600ms", "op east read cart", "seek 4700ms", "op east write cart lamp",
@@ -22,7 +22,7 @@ import Testing
     return play
   }
 
-  private static func history(_ play: Play) throws -> (canvas: Canvas, rect: Rect, rows: [String]) {
+  private static func history(_ play: PlayScreen) throws -> (canvas: Canvas, rect: Rect, rows: [String]) {
     let canvas = play.renderScreen()
     let rect = try #require(play.layout[.history])
     let rows = canvas.rows[rect.y..<rect.maxY].map { row in
@@ -100,7 +100,7 @@ import Testing
   // MARK: Overlays
 
   @Test func `help shows the command that Enter runs, or labels it as an example`() throws {
-    var play = try Play.free("heartbeat-failover")
+    var play = try PlayScreen.free("heartbeat-failover")
     for key in [Key.character("1"), .character("?")] { _ = play.update(key) }
     for scalar in "wipe".unicodeScalars { _ = play.update(.character(scalar)) }
     let text = Golden.text(play.renderScreen())
@@ -111,7 +111,7 @@ import Testing
       Issue.record("help is still open")
       return
     }
-    let truetime = try Play.free("truetime")
+    let truetime = try PlayScreen.free("truetime")
     let rows = Help(.palette).rows(in: truetime)
     let requestRow = try #require(rows.first { $0.command.hasPrefix("op ") })
     #expect(requestRow.isExample && requestRow.commandLabel.hasPrefix("e.g. :op "))
@@ -121,7 +121,7 @@ import Testing
 
   @Test func `every command that help can run parses`() throws {
     for system in ["heartbeat-failover", "queue-server", "truetime", "ping-stream"] {
-      var play = try Play.free(system)
+      var play = try PlayScreen.free(system)
       _ = play.run(line: "seek 1s")
       for row in Help(.palette).rows(in: play) where !row.command.isEmpty && !row.isExample {
         if try CommandParser.parseNamed(row.command) == nil {
@@ -132,7 +132,7 @@ import Testing
   }
 
   @Test func `the key list has one heading per category, and none while filtered`() throws {
-    var play = try Play.free("heartbeat-failover", Size(100, 60))
+    var play = try PlayScreen.free("heartbeat-failover", Size(100, 60))
     _ = play.update(.character("?"))
     let headings = Help(.keys).rows(in: play).compactMap(\.heading)
     #expect(headings.count == Set(headings).count && headings.contains("Breaking things"), "\(headings)")
@@ -144,7 +144,7 @@ import Testing
 
   @Test(arguments: ["?", "i", "E", "ctrl-p"])
   func `a dialog dims the background and takes over the footer`(_ key: String) throws {
-    var play = try Play.free("heartbeat-failover", Size(140, 40))
+    var play = try PlayScreen.free("heartbeat-failover", Size(140, 40))
     _ = play.run(line: "seek 1s")
     _ = play.update(try #require(Key(key)))
     let canvas = play.renderScreen()
@@ -158,7 +158,7 @@ import Testing
   }
 
   @Test func `a prompt error appears in a box and leaves the rest of the timeline intact`() throws {
-    var play = try Play.free("heartbeat-failover", Size(100, 30))
+    var play = try PlayScreen.free("heartbeat-failover", Size(100, 30))
     let before = play.renderScreen()
     let timeline = try #require(play.layout[.timeline])
     _ = play.update(.character(":"))
@@ -182,7 +182,7 @@ import Testing
   @Test(arguments: [Size(80, 34), Size(100, 30), Size(200, 60)])
   func `a message's sender and receiver are both visible, however long their names`(_ size: Size) throws {
     let names = ["amsterdam_replica", "frankfurt_primary", "singapore_archive"]
-    var play = Play(
+    var play = PlayScreen(
       Session(
         Scenario(
           system: try Catalog.netsplit.entry(named: "heartbeat-failover"), seed: 1,
@@ -203,7 +203,7 @@ import Testing
   @Test func `chaos results are grouped by guarantee, smallest plan first, and show how many plans ran`()
     throws
   {
-    var play = try Play.free("replicated-kv")
+    var play = try PlayScreen.free("replicated-kv")
     for line in ["set ack at_once", "chaos 40"] { _ = play.run(line: line) }
     for _ in 0..<12 { play.advanceLongTask() }
     _ = play.update(.escape)
@@ -229,7 +229,7 @@ import Testing
   }
 
   @Test func `jumping to a marker that only one run has names the run and the time`() throws {
-    var play = try Play.free("heartbeat-failover", Size(100, 30))
+    var play = try PlayScreen.free("heartbeat-failover", Size(100, 30))
     for line in [
       "seek 2s", "bookmark short", "seek 5s", "crash n1", "seek 6s", "bookmark long", "compare short long",
       "seek end", "mark next",

@@ -9,14 +9,14 @@ import Testing
 
 /// The settings as sliders, toggles and choices beside the running picture.
 @Suite struct SettingsPanelTests {
-  private static func open(_ system: String) throws -> Play {
-    var play = Play(playground: try Catalog.netsplit.entry(named: system), seed: 1)
+  private static func open(_ system: String) throws -> PlayScreen {
+    var play = PlayScreen(playground: try Catalog.netsplit.entry(named: system), seed: 1)
     _ = play.update(.character("a"))
     return play
   }
 
   /// Returns where some text starts in the row of a setting.
-  private static func point(of text: String, inRowOf name: String, in play: Play) throws -> Point {
+  private static func point(of text: String, inRowOf name: String, in play: PlayScreen) throws -> Point {
     let panel = try #require(play.layout[.settings])
     let rows = play.renderScreen().rows.map { $0.dropFirst(panel.x) }
     let y = try #require(rows.firstIndex { $0.dropFirst(2).hasPrefix(name + " ") })

@@ -13,31 +13,31 @@ import Testing
 /// How the space-time diagram draws its symbols, labels, cursor and time scale.
 @Suite struct SpaceTimePictureTests {
   /// Opens a system with the given node count in the space-time view, and runs some commands.
-  static func play(_ system: String, nodes: Int, _ size: Size, _ lines: [String]) throws -> Play {
+  static func play(_ system: String, nodes: Int, _ size: Size, _ lines: [String]) throws -> PlayScreen {
     let description = try Catalog.netsplit.entry(named: system).schema.description
     let names = (1...nodes).map { "n\($0)" }
     let scenario = Scenario(
       system: try Catalog.netsplit.entry(named: system), seed: 1,
       roster: Roster(nodes: names, clients: description.clients))
-    var play = Play(Session(scenario))
+    var play = PlayScreen(Session(scenario))
     play.size = size
     _ = play.run(line: "view space-time")
     for line in lines { _ = play.run(line: line) }
     return play
   }
 
-  static func partitionedRun(_ nodes: Int, _ size: Size) throws -> Play {
+  static func partitionedRun(_ nodes: Int, _ size: Size) throws -> PlayScreen {
     try play(
       "heartbeat-failover", nodes: nodes, size, ["seek 1s", "partition n1 n2 | rest", "seek +1405ms"])
   }
 
   /// Returns the scale that maps events to cells in the diagram on the screen.
-  static func scale(_ play: Play) throws -> TimeScale {
+  static func scale(_ play: PlayScreen) throws -> TimeScale {
     let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
     return pane.scale(in: pane.areas(in: try #require(play.layout[.spaceTime])).diagram)
   }
 
-  static func rows(_ play: Play, _ theme: Theme = Theme()) throws -> [String] {
+  static func rows(_ play: PlayScreen, _ theme: Theme = Theme()) throws -> [String] {
     let rect = try #require(play.layout[.spaceTime])
     return play.renderScreen(theme).cropped(to: rect.inset(by: 1)).rows
   }
@@ -201,7 +201,7 @@ import Testing
   }
 
   @Test func `two picks in the same cell are both visible`() throws {
-    var play = try Play.free("heartbeat-failover", Size(100, 30))
+    var play = try PlayScreen.free("heartbeat-failover", Size(100, 30))
     for line in ["seek 1s", "op west write cart 1", "seek +200ms"] { _ = play.run(line: line) }
     try SpaceTimeTests.press("t 1 left left enter", &play)
     _ = play.run(line: "scale coarser")
@@ -281,7 +281,7 @@ import Testing
       .filter { $0.node == NodeID(0) && scale.contains($0.time) }
     let text = try Self.rows(play).joined(separator: "\n")
     #expect(pane.world.audience == .node(NodeID(0)))
-    for kind in [TraceView.Kind.send, .receive] {
+    for kind in [TraceEntry.Kind.send, .receive] {
       let names = ownEvents.filter { $0.kind == kind }.compactMap(\.message)
       #expect(names.contains { text.contains($0.kindAndNumber) }, "\(kind)\n\(text)")
     }
@@ -335,7 +335,7 @@ import Testing
 /// The timeline's markers, fault intervals and branches.
 @Suite struct TimelineMarkerTests {
   @Test func `each action has a marker, and repairs look different from faults`() throws {
-    var play = try Play.free("replicated-kv", Size(200, 60))
+    var play = try PlayScreen.free("replicated-kv", Size(200, 60))
     var expected = ""
     for (line, symbol) in [
       ("op user read greeting", "○"), ("op user write greeting x", "○"), ("freeze n2", "▒"), ("thaw n2", "+"),
@@ -356,7 +356,7 @@ import Testing
   }
 
   @Test func `the timeline shows how long crashes, freezes and partitions lasted`() throws {
-    var play = try Play.free("replicated-kv", Size(200, 60))
+    var play = try PlayScreen.free("replicated-kv", Size(200, 60))
     for line in [
       "seek 1s", "crash n3", "seek 4s", "restart n3", "seek 5s", "freeze n2 for 2s", "seek 8s",
       "partition n1 | n2 n3", "seek 12s", "crash n1", "seek 15s", "heal", "seek 20s",
@@ -378,7 +378,7 @@ import Testing
   }
 
   @Test func `the title names the current branch, and the timeline shows where it forked`() throws {
-    var play = try Play.free("heartbeat-failover", Size(200, 60))
+    var play = try PlayScreen.free("heartbeat-failover", Size(200, 60))
     for line in ["seek 3s", "seek 1s", "crash n1", "seek 4s", "seek 2s", "crash n2", "seek 3s"] {
       _ = play.run(line: line)
     }
@@ -386,6 +386,6 @@ import Testing
     let rows = play.renderScreen().rows
     #expect(rows[0].contains("branch main/3") && rows[rect.y].contains("n2 crashed"), "\(rows)")
     #expect(TimelinePanel().pane(in: play.context, Theme()).fork == Instant(microseconds: 2_000_000))
-    #expect(try !Play.free("heartbeat-failover").renderScreen().rows[0].contains("branch"))
+    #expect(try !PlayScreen.free("heartbeat-failover").renderScreen().rows[0].contains("branch"))
   }
 }

@@ -18,8 +18,8 @@ import Workloads
 
   /// Returns a primary-backup run with two writes, a crash, a freeze, and four disrupted messages: one
   /// dropped, one duplicated, one held and released, and one still held.
-  static func scene(_ size: Size) throws -> Play {
-    var play = try Play.free("heartbeat-failover", size)
+  static func scene(_ size: Size) throws -> PlayScreen {
+    var play = try PlayScreen.free("heartbeat-failover", size)
     for line in [
       "seek 205ms", "drop n1>n2 heartbeat#2", "hold n1>n3 heartbeat#2", "seek 230ms",
       "op west write cart book", "seek 235ms", "duplicate n1>n3 syncLog#1", "seek 250ms", "crash n2",
@@ -32,7 +32,7 @@ import Workloads
     return play
   }
 
-  static func press(_ keys: String, _ play: inout Play) throws {
+  static func press(_ keys: String, _ play: inout PlayScreen) throws {
     for word in keys.split(separator: " ") { _ = play.update(try #require(Key(String(word)))) }
   }
 
@@ -84,7 +84,7 @@ import Workloads
   }
 
   /// Returns whether a Lamport timestamp is written on a node's lifeline, below its card.
-  private static func isStamped(_ number: Int, at node: Int, _ play: Play) throws -> Bool {
+  private static func isStamped(_ number: Int, at node: Int, _ play: PlayScreen) throws -> Bool {
     let stage = try #require(play.layout[.diagram])
     let (canvas, map) = play.renderWithStageMap()
     let card = try #require(map?.places[NodeID(node)]?.first)
@@ -130,7 +130,7 @@ import Workloads
   @Test(.long, arguments: ["heartbeat-failover", "replicated-kv", "raft-shaped"])
   func `causal order agrees with the engine's vector clocks`(_ name: String) throws {
     let entry =
-      try Catalog.netsplit[name] ?? #require(name == "raft-shaped" ? Workload.raftShaped.system : nil)
+      try Catalog.netsplit[name] ?? #require(name == "raft-shaped" ? BenchmarkWorkload.raftShaped.system : nil)
     let description = entry.schema.description
     var world = entry.makeWorld(
       Setup(seed: 3, roster: Roster(nodes: description.nodes, clients: description.clients)))
@@ -216,7 +216,7 @@ import Workloads
   }
 
   /// Opens a lesson whose goal is to label two pairs of events correctly.
-  private static func labelingLesson(_ size: Size, showing: String = "") throws -> Play {
+  private static func labelingLesson(_ size: Size, showing: String = "") throws -> PlayScreen {
     let text = """
       ---
       id: order
@@ -250,7 +250,7 @@ import Workloads
       """
     let lesson = try #require(
       LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
-    var play = Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: nil)
+    var play = PlayScreen(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: nil)
     play.size = size
     _ = play.run(line: "seek 500ms")
     return play
@@ -398,8 +398,8 @@ import Workloads
   }
 
   @Test(.long) func `a frame of a long run reads a bounded number of events`() throws {
-    let description = Workload.raftShaped.system.schema.description
-    var world = Workload.raftShaped.system
+    let description = BenchmarkWorkload.raftShaped.system.schema.description
+    var world = BenchmarkWorkload.raftShaped.system
       .makeWorld(Setup(seed: 1, roster: Roster(nodes: description.nodes, clients: description.clients)))
     for _ in 0..<40_000 {
       guard world.step() else { break }

@@ -9,13 +9,13 @@ import Testing
 
 /// The workloads and experiments with which systems open for free play.
 @Suite struct FreePlayTests {
-  private func open(_ name: String) throws -> Play {
-    Play(playground: try Catalog.netsplit.entry(named: name), seed: 1)
+  private func open(_ name: String) throws -> PlayScreen {
+    PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
   }
 
   /// Plays for some seconds of wall-clock time, and returns how many messages were sent.
   @discardableResult
-  private func watch(_ play: inout Play, seconds: Int) -> Int {
+  private func watch(_ play: inout PlayScreen, seconds: Int) -> Int {
     var sendCount = 0
     for _ in 0..<seconds * 2 {
       let generation = play.session.generation
@@ -33,7 +33,7 @@ import Testing
     var play = try open(name)
     #expect(play.session.scenario.hasWorkload == !play.world.playground.workload.isEmpty)
     for _ in 0..<4 { #expect(watch(&play, seconds: 12) > 0) }
-    #expect(play.player.isPlaying)
+    #expect(play.controller.isPlaying)
     #expect(play.world.violations.isEmpty)
     #expect(play.world.history.allSatisfy { $0.status != .refused && $0.status != .timeout })
     #expect(play.session.branches.commands.isEmpty)
@@ -52,7 +52,7 @@ import Testing
 
       var control = original.session
       let hasEffect = (1...12).contains { _ in
-        play.player.session.advance(by: original.world.playground.simulatedTime(in: .seconds(1)))
+        play.controller.session.advance(by: original.world.playground.simulatedTime(in: .seconds(1)))
         control.advance(by: play.session.now - control.now)
         return observations(of: play.world) != observations(of: control.world)
       }
@@ -94,15 +94,15 @@ import Testing
     let digest = play.world.digest
     let end = play.session.now
 
-    play.player.session.seek(to: .zero)
+    play.controller.session.seek(to: .zero)
     play.advance(by: end - .zero)
     #expect(play.world.digest == digest)
     #expect(play.session.branches.count == 1)
 
-    play.player.session.finish()
-    let text = ([RecordingText.header] + play.player.session.takeLines()).joined(separator: "\n") + "\n"
+    play.controller.session.finish()
+    let text = ([RecordingText.header] + play.controller.session.takeLines()).joined(separator: "\n") + "\n"
     let run = try #require(try RecordingText.read(text, systems: .netsplit).recording.runs.last)
-    #expect(Playback(playing: run).world.digest == digest)
+    #expect(WorldDriver(playing: run).world.digest == digest)
   }
 
   @Test func `the workload leaves no markers and nothing to undo`() throws {
@@ -110,7 +110,7 @@ import Testing
     play.advance(by: .seconds(2))
     #expect(play.world.operationCount > 10)
     #expect(play.session.markers.all.isEmpty)
-    #expect(!play.player.canUndo)
+    #expect(!play.controller.canUndo)
   }
 
   @Test func `undo reverts a whole experiment`() throws {
@@ -147,8 +147,8 @@ import Testing
     var play = try open(name)
     play.perform(ExperimentCommand(number: number))
     var values: [String?] = []
-    while play.player.experiment?.caption(at: play.session) != nil {
-      play.player.session.advance(by: .milliseconds(50))
+    while play.controller.experiment?.caption(at: play.session) != nil {
+      play.controller.session.advance(by: .milliseconds(50))
       values.append(play.world.declaredDiagram()?.headlines[headline].value)
     }
     #expect(values.contains(value))
@@ -172,8 +172,8 @@ import Testing
     for (time, isShown) in [
       (.milliseconds(-1), false), (.milliseconds(1), true), (Duration.seconds(9), false),
     ] {
-      play.player.session.seek(to: start + time)
-      play.player.session.advance(by: start + time - play.session.now)
+      play.controller.session.seek(to: start + time)
+      play.controller.session.advance(by: start + time - play.session.now)
       #expect((play.visibleStatusLine.text == caption) == isShown, "\(time) after the crash")
     }
   }

@@ -15,12 +15,12 @@ import Testing
 @Suite struct PacingTests {
   private static let frame = Duration.milliseconds(33)
 
-  private func open(_ name: String) throws -> Play {
-    Play(playground: try Catalog.netsplit.entry(named: name), seed: 1)
+  private func open(_ name: String) throws -> PlayScreen {
+    PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
   }
 
   /// Plays some frames, and returns the simulated time that each one covered.
-  private func spans(of play: inout Play, frames: Int) -> Set<Duration> {
+  private func spans(of play: inout PlayScreen, frames: Int) -> Set<Duration> {
     Set(
       (0..<frames).map { _ in
         let start = play.session.now
@@ -65,18 +65,18 @@ import Testing
   }
 
   @Test func `routine heartbeats go by faster than a node's view shows them`() throws {
-    var play = try Play.free("raft")
+    var play = try PlayScreen.free("raft")
     play.advance(by: .seconds(1))
-    play.player.isPlaying = true
+    play.controller.isPlaying = true
     _ = spans(of: &play, frames: 150)
     #expect(play.session.now - .zero > .seconds(1) + play.world.playground.simulatedTime(in: .seconds(15)))
   }
 
   @Test func `a rewound election is shown slowly again`() throws {
-    var play = try Play.free("raft")
+    var play = try PlayScreen.free("raft")
     let counts = (0..<2).map { _ in
-      play.player.session.seek(to: .zero)
-      play.player.isPlaying = true
+      play.controller.session.seek(to: .zero)
+      play.controller.isPlaying = true
       return (0..<120).count { _ in
         play.tick(Self.frame)
         return play.world.inFlightMessages.contains { $0.name.kind == "requestVote" }
@@ -98,16 +98,16 @@ import Testing
     var play = try open(system)
     let speeds = keys.unicodeScalars.map { key in
       _ = play.update(.character(key))
-      return play.player.constantSpeed
+      return play.controller.constantSpeed
     }
     #expect(speeds[0] != nil && speeds[1] == nil)
   }
 
   @Test func `a chosen speed outlasts the lesson's page`() throws {
-    var play = try Play.reaching("predict", of: .sample(.retry)) { $0.isQuestionOpen }
+    var play = try PlayScreen.reaching("predict", of: .sample(.retry)) { $0.isQuestionOpen }
     _ = play.run(line: "speed 2")
     play.turnPage { $0.open(step: "naive", in: &$1) }
-    #expect(play.player.constantSpeed == Speed("2"))
+    #expect(play.controller.constantSpeed == Speed("2"))
   }
 
   @Test func `the speed of a node's view says nothing about the others`() throws {
@@ -117,7 +117,7 @@ import Testing
       for line in ["isolate n5"] + crashes.map({ "crash \($0)" }) + ["node-view n5"] {
         _ = play.run(line: line)
       }
-      play.player.isPlaying = true
+      play.controller.isPlaying = true
       spansByRun.append(spans(of: &play, frames: 200))
     }
     #expect(spansByRun[0].count == 1 && spansByRun[0] == spansByRun[1])

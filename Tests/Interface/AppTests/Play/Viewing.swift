@@ -24,7 +24,7 @@ struct Viewing {
   private static let maxFrameCount = 900
 
   /// The screen at the start of the experiment.
-  let opening: Play
+  let opening: PlayScreen
   /// The frames, until the experiment's description goes away or playback stops.
   private(set) var frames: [Frame] = []
   /// The world in every tenth frame.
@@ -32,13 +32,13 @@ struct Viewing {
 
   /// - Parameter isConstant: Whether to play at the system's usual constant speed, instead of the default.
   init(_ system: String, isConstant: Bool = false) throws {
-    var play = Play(playground: try Catalog.netsplit.entry(named: system), seed: 1)
+    var play = PlayScreen(playground: try Catalog.netsplit.entry(named: system), seed: 1)
     play.perform(ExperimentCommand(number: 1))
     if isConstant {
       play.perform(SpeedCommand(speed: Speed(atLeast: 1 / Double(play.world.playground.slowdown))))
     }
     opening = play
-    while play.player.isPlaying, play.player.experiment?.caption(at: play.session) != nil,
+    while play.controller.isPlaying, play.controller.experiment?.caption(at: play.session) != nil,
       frames.count < Self.maxFrameCount
     {
       let diagram = try #require(play.world.declaredDiagram())

@@ -144,7 +144,7 @@ import Testing
     let result = try RecordingText.read(text, systems: .netsplit)
     #expect(result.warnings == [])
     for run in result.recording.runs where run.digest != nil {
-      #expect(run.digest?.matches(Playback(playing: run).world) == true, "\(entry.name), run \(run.name)")
+      #expect(run.digest?.matches(WorldDriver(playing: run).world) == true, "\(entry.name), run \(run.name)")
     }
     guard let last = result.recording.runs.last else { return }
     var app = Home().app()

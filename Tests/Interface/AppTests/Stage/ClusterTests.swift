@@ -12,7 +12,7 @@ import Testing
   private static let sizes = [Size(80, 13), Size(80, 20), Size(100, 35), Size(200, 55)]
 
   private func world(_ system: String, _ lines: String...) throws -> any World {
-    var play = try Play.free(system)
+    var play = try PlayScreen.free(system)
     for line in lines { _ = play.run(line: line) }
     return play.world
   }
@@ -100,7 +100,7 @@ import Testing
   }
 
   @Test func `the node diagram is one key away, and shows the nodes' fields`() throws {
-    var play = try Play.free("replicated-kv", Size(140, 40))
+    var play = try PlayScreen.free("replicated-kv", Size(140, 40))
     #expect(!Golden.text(play.renderScreen()).contains("acked 1"))
     _ = play.update(.character("v"))
     #expect(Golden.text(play.renderScreen()).contains("acked 1"))

@@ -12,20 +12,20 @@ struct FlowTests {
     "queue-server", "web-tiers", "microservices", "api-gateway", "scatter-gather",
   ]
 
-  private func play(_ system: String, _ lines: [String], _ size: Size = Size(80, 24)) throws -> Play {
-    var play = try Play.free(system, size)
+  private func play(_ system: String, _ lines: [String], _ size: Size = Size(80, 24)) throws -> PlayScreen {
+    var play = try PlayScreen.free(system, size)
     for line in lines { _ = play.run(line: line) }
     return play
   }
 
-  private func flow(of play: Play) throws -> Flow {
-    try #require(play.player.session.world.declaredDiagram()?.figures.first as? Flow)
+  private func flow(of play: PlayScreen) throws -> Flow {
+    try #require(play.controller.session.world.declaredDiagram()?.figures.first as? Flow)
   }
 
   @Test(arguments: systems)
   func `every station has a place, and any size can be drawn`(_ system: String) throws {
     let play = try play(system, ["seek 2s"])
-    let world = play.player.session.world
+    let world = play.controller.session.world
     let diagram = try #require(world.declaredDiagram())
     let nodes = try flow(of: play).tiers.flatMap(\.stations).map(\.node)
     let pane = StagePane(diagram, scene: Scene(world), theme: Theme())
@@ -53,7 +53,7 @@ struct FlowTests {
   @Test func `requests for a frozen server count as queued, and then as timed out`() throws {
     let play = try play("queue-server", ["seek 1s", "freeze server for 3s", "seek 3s"])
     let queue = try #require(try flow(of: play).tiers[1].stations[0].queue)
-    #expect(play.player.session.world.global("queue") == .int(queue.length))
+    #expect(play.controller.session.world.global("queue") == .int(queue.length))
     #expect(queue.runs[0].mark == .failed && (1..<queue.length).contains(queue.runs[0].count))
   }
 
@@ -90,7 +90,7 @@ struct FlowTests {
         "set workload off", "set protection plain", "op ana pay 100", "seek 1s", "op eve send", "seek 2s",
         "op eve flip 128", "op eve send", "seek 3s",
       ])
-    #expect(play.player.session.world.declaredDiagram()?.headlines.first?.value == "2")
+    #expect(play.controller.session.world.declaredDiagram()?.headlines.first?.value == "2")
   }
 
   @Test(arguments: ["on", "off"]) func `the bracket spans what the MAC covers`(_ setting: String) throws {

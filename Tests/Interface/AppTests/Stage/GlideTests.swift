@@ -10,12 +10,12 @@ import Testing
   /// Runs a command in a Raft cluster, and returns the frames until the nodes have come to rest.
   private func frames(after line: String, isAllowed: Bool = true) throws -> (frames: [Canvas], still: Canvas)
   {
-    var play = try Play.free("raft", Size(120, 35))
+    var play = try PlayScreen.free("raft", Size(120, 35))
     var glide = Glide()
     func frame() -> Canvas {
       let cache = DiagramCache()
       var canvas = Canvas(play.size)
-      PlayScreen(play, theme: Theme(), cache: cache).draw(on: &canvas)
+      PlayView(play, theme: Theme(), cache: cache).draw(on: &canvas)
       glide.apply(to: &canvas, drawnWith: cache, isAllowed: isAllowed)
       glide.age(by: .milliseconds(100))
       return canvas

@@ -9,7 +9,7 @@ import Testing
 /// How the stage behaves while a lesson's scripted run is under way.
 @Suite struct LessonStageTests {
   /// The screens at the pauses of a lesson about leader election.
-  private func pauses() throws -> [Play] {
+  private func pauses() throws -> [PlayScreen] {
     let lesson = try Lesson.sample("raft-leader-election")
     let pauses = LessonWalk(lesson).stops.filter { stop in
       if case .pause = stop.moment { stop.play.lesson?.step.id == "see" } else { false }

@@ -10,7 +10,7 @@ import Testing
 
 @Suite struct PlacementTests {
   private func world(_ system: String, _ commands: [String]) throws -> any World {
-    var play = try Play.free(system)
+    var play = try PlayScreen.free(system)
     for command in commands { _ = play.run(line: command) }
     return play.world
   }
@@ -34,7 +34,7 @@ import Testing
   }
 
   @Test func `a copy that's still on its disk is never marked as lost`() throws {
-    var play = Play(playground: try Catalog.netsplit.entry(named: "gfs"), seed: 1)
+    var play = PlayScreen(playground: try Catalog.netsplit.entry(named: "gfs"), seed: 1)
     for line in ["seek 2s", "crash s1 wipe", "freeze s3", "cut s5-master", "seek 4990ms"] {
       _ = play.run(line: line)
     }

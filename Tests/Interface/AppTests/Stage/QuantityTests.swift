@@ -11,8 +11,8 @@ import Testing
 
 /// How the stage and the timeline show numbers: their past, their size and their changes.
 @Suite struct QuantityTests {
-  private func play(_ lines: [String], _ size: Size = Size(120, 35)) throws -> Play {
-    var play = try Play.free("heartbeat-failover", size)
+  private func play(_ lines: [String], _ size: Size = Size(120, 35)) throws -> PlayScreen {
+    var play = try PlayScreen.free("heartbeat-failover", size)
     for line in lines {
       _ = play.run(line: line)
       play.finishLongTask()
@@ -22,7 +22,7 @@ import Testing
   }
 
   /// Returns the history's samples up to the playhead.
-  private func past(of play: Play) throws -> [[Headline]] {
+  private func past(of play: PlayScreen) throws -> [[Headline]] {
     let history = try #require(play[DiagramPanel.self].history)
     return try stride(from: 0, to: play.session.now.microseconds, by: 50_000).map {
       try #require(history.headlines(at: Instant(microseconds: $0)))
@@ -41,7 +41,7 @@ import Testing
   @Test func `a sparkline shows nothing beyond the playhead`() throws {
     let rewound = try play(["seek 3s", "crash n1", "seek 5s", "seek 2s"])
     let calm = try play(["seek 5s", "seek 2s"])
-    let rows = { (play: Play) in play.renderScreen().cropped(to: Rect(x: 0, y: 1, width: 120, height: 4)) }
+    let rows = { (play: PlayScreen) in play.renderScreen().cropped(to: Rect(x: 0, y: 1, width: 120, height: 4)) }
     #expect(rows(rewound).cells == rows(calm).cells)
     #expect(
       rows(calm).cells.contains {

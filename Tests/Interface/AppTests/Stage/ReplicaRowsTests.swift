@@ -12,23 +12,23 @@ import Testing
 @Suite struct ReplicaRowsTests {
   private static let systems = ["kafka", "primary-backup", "quorum-kv", "register-3", "vector-kv", "crdt"]
 
-  private static func play(_ system: String, seed: UInt64 = 21, _ lines: [String]) throws -> Play {
-    var play = try Play.free(system, seed: seed)
+  private static func play(_ system: String, seed: UInt64 = 21, _ lines: [String]) throws -> PlayScreen {
+    var play = try PlayScreen.free(system, seed: seed)
     for line in lines { _ = play.run(line: line) }
     return play
   }
 
-  private static func figure(of play: Play, topics: [String] = []) throws -> ReplicaRows {
+  private static func figure(of play: PlayScreen, topics: [String] = []) throws -> ReplicaRows {
     try #require(play.world.declaredDiagram(topics: topics)?.figures.compactMap { $0 as? ReplicaRows }.first)
   }
 
-  private static func backdrop(of play: Play, _ size: Size, topics: [String] = []) throws -> Backdrop {
+  private static func backdrop(of play: PlayScreen, _ size: Size, topics: [String] = []) throws -> Backdrop {
     let diagram = try #require(play.world.declaredDiagram(topics: topics))
     return StagePane(diagram, scene: Scene(play.world), theme: Theme()).backdrop(in: Rect(size))
   }
 
   /// The write from west reaches only n1 and n2, and the write from east reaches the other three servers.
-  private static func partitionedRaft() throws -> Play {
+  private static func partitionedRaft() throws -> PlayScreen {
     try play(
       "raft",
       [
@@ -39,7 +39,7 @@ import Testing
 
   @Test(arguments: systems)
   func `every node has a place and nothing collides, even with faults`(_ system: String) throws {
-    var play = try Play.free(system)
+    var play = try PlayScreen.free(system)
     let roster = play.world.roster
     let names = roster.nodes
     let requests = play.world.schema.description.examples.map { "op \(roster.clients[0].name) \($0)" }

@@ -14,7 +14,7 @@ import Testing
   private func world(_ system: String, _ commands: [String], pause: Duration = .seconds(1)) throws
     -> any World
   {
-    var play = try Play.free(system)
+    var play = try PlayScreen.free(system)
     for command in commands {
       _ = play.run(line: command)
       _ = play.run(line: "seek +\(pause.inMicroseconds / 1_000)ms")

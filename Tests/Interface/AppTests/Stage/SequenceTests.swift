@@ -25,17 +25,17 @@ import Testing
     "seat-booking": ["op ana book 12A", "op ben book 12A", "seek 50ms", "isolate boston", "seek 1s"],
   ]
 
-  private static func play(_ system: String, _ lines: [String]) throws -> Play {
-    var play = try Play.free(system)
+  private static func play(_ system: String, _ lines: [String]) throws -> PlayScreen {
+    var play = try PlayScreen.free(system)
     for line in lines { _ = play.run(line: line) }
     return play
   }
 
-  private static func figure(of play: Play) throws -> SequenceFigure {
+  private static func figure(of play: PlayScreen) throws -> SequenceFigure {
     try #require(play.world.declaredDiagram()?.figures.first as? SequenceFigure)
   }
 
-  private static func map(of play: Play, _ size: Size, audience: Audience = .everyone) throws -> StageMap {
+  private static func map(of play: PlayScreen, _ size: Size, audience: Audience = .everyone) throws -> StageMap {
     var options = StageOptions()
     options.audience = audience
     let run = VisibleRun(play.session, for: audience)
@@ -147,11 +147,11 @@ import Testing
   @Test(
     arguments: ["two-phase-commit", "rpc", "ping-stream", "seat-booking"], [Size(80, 17), Size(120, 27)])
   func `the past scrolls, and is never repacked`(_ system: String, _ size: Size) throws {
-    var play = Play(playground: try Catalog.netsplit.entry(named: system), seed: 1)
+    var play = PlayScreen(playground: try Catalog.netsplit.entry(named: system), seed: 1)
     var earlier: [MessageName: Int] = [:]
     var comparisonCount = 0
     for _ in 0..<60 {
-      play.player.session.advance(by: .milliseconds(30))
+      play.controller.session.advance(by: .milliseconds(30))
       let board = Board(size, scene: Scene(play.world), theme: Theme(), options: StageOptions())
       let layout = SequenceLayout(try Self.figure(of: play), on: board, in: Rect(size), footerHeight: 1)
       var rows: [MessageName: Int] = [:]

@@ -18,10 +18,10 @@ import Testing
 
   /// A moment of free play, at which a callout can be tried out.
   private struct Moment {
-    var play: Play
+    var play: PlayScreen
 
     init(_ system: String, _ lines: [String]) throws {
-      play = Play(playground: try Catalog.netsplit.entry(named: system), seed: 1)
+      play = PlayScreen(playground: try Catalog.netsplit.entry(named: system), seed: 1)
       for line in lines {
         _ = play.run(line: line)
         play.finishLongTask()
@@ -190,7 +190,7 @@ import Testing
     """
 
   @Test func `nothing on the stage comments on a run until its prediction is scored`() throws {
-    var play = Play(try Lesson.parse(Self.prediction))
+    var play = PlayScreen(try Lesson.parse(Self.prediction))
     play.size = Size(200, 60)
     let diagram = play.world.diagram()
     let caption = try #require(diagram.captions.first).text
@@ -218,7 +218,7 @@ import Testing
   }
 
   @Test func `a selection is bright only once the learner has made it`() throws {
-    var play = try Play.free("raft")
+    var play = try PlayScreen.free("raft")
     func isBright() -> Bool { play.renderScreen().cells.contains { $0.style == Theme().style(.selection) } }
     #expect(!isBright() && play.renderScreen().rows.contains { $0.contains("►n1") })
     _ = play.run(line: "select n2")

@@ -13,7 +13,7 @@ import Testing
 @Suite struct StageWalkTests {
   @Test(arguments: Catalog.netsplit.names)
   func `every system declares figures that the stage can draw`(_ name: String) throws {
-    let diagram = try #require(try Play.free(name).world.declaredDiagram())
+    let diagram = try #require(try PlayScreen.free(name).world.declaredDiagram())
     #expect(!diagram.figures.isEmpty && diagram.figures.allSatisfy { $0 is any DrawableFigure })
   }
 
@@ -28,7 +28,7 @@ import Testing
   /// from every client, and crashes each node in turn.
   @Test(.long, arguments: systemsToCheck)
   func `every link that's drawn carries messages`(_ name: String) throws {
-    var opening = Play(playground: try Catalog.netsplit.entry(named: name), seed: 1)
+    var opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
     opening.size = Size(120, 35)
     opening.advance(by: .seconds(2))
     var unused = Set(opening.renderWithStageMap().map?.drawnLinks ?? [])
@@ -51,8 +51,8 @@ import Testing
   }
 
   /// Returns moments of a system's free play, each with the steps that lead to it.
-  private static func moments(of name: String) throws -> [(steps: String, play: Play)] {
-    var opening = Play(playground: try Catalog.netsplit.entry(named: name), seed: 1)
+  private static func moments(of name: String) throws -> [(steps: String, play: PlayScreen)] {
+    var opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
     var moments = [("nothing", opening)]
     opening.advance(by: .seconds(1))
     let names = opening.roster.names

@@ -14,17 +14,17 @@ import Testing
     "cristian-ntp", "truetime", "lww-register", "lease-lock", "heartbeat-fd", "mapreduce",
   ]
 
-  private static func play(_ system: String, _ lines: [String], seed: UInt64 = 1) throws -> Play {
-    var play = try Play.free(system, seed: seed)
+  private static func play(_ system: String, _ lines: [String], seed: UInt64 = 1) throws -> PlayScreen {
+    var play = try PlayScreen.free(system, seed: seed)
     for line in lines { _ = play.run(line: line) }
     return play
   }
 
-  private static func figure<F: Figure>(_ type: F.Type, of play: Play) throws -> F {
+  private static func figure<F: Figure>(_ type: F.Type, of play: PlayScreen) throws -> F {
     try #require(play.world.declaredDiagram()?.figures.compactMap { $0 as? F }.first)
   }
 
-  private static func lane(_ name: String, of play: Play) throws -> TimeRuler.Lane {
+  private static func lane(_ name: String, of play: PlayScreen) throws -> TimeRuler.Lane {
     let node = play.roster.id(named: name)
     return try #require(try figure(TimeRuler.self, of: play).lanes.first { $0.node == node })
   }

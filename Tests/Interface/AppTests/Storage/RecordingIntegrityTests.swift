@@ -37,7 +37,7 @@ import Testing
 
   private func isInSync(_ path: String) throws -> Bool? {
     let run = try lastRun(in: path)
-    return run.digest?.matches(Playback(playing: run).world)
+    return run.digest?.matches(WorldDriver(playing: run).world)
   }
 
   private func screen(of app: inout App) -> String { app.frame(Size(80, 24)).rows.joined(separator: "\n") }

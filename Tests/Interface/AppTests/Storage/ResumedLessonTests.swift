@@ -19,7 +19,7 @@ import Testing
     }
   }
 
-  private static func play(_ app: App) throws -> Play {
+  private static func play(_ app: App) throws -> PlayScreen {
     guard let play = app.play else { throw NoRun() }
     return play
   }
@@ -27,7 +27,7 @@ import Testing
   private struct NoRun: Error {}
 
   /// Types `lines` in the labeling step of the happens-before lesson, quits, and returns the resumed run.
-  private static func resumed(_ home: Home, after lines: [String]) throws -> Play {
+  private static func resumed(_ home: Home, after lines: [String]) throws -> PlayScreen {
     var app = home.sampleCourseApp()
     try app.open(lesson: "happens-before", step: "see")
     for _ in 0..<40 where try play(app).lesson?.step.id != "label" {
@@ -66,7 +66,7 @@ import Testing
     #expect(play.lesson?.goalStatus(in: play.session).map(\.holds) == [true, true, false], "\(play.status)")
     #expect(
       play.lesson?.learnerState.commandNames.contains("node_view") == true
-        && play.player.audience == .everyone)
+        && play.controller.audience == .everyone)
   }
 
   @Test func `restarting a step also clears its recorded labels`() throws {
@@ -78,8 +78,8 @@ import Testing
 
   @Test(.long) func `the viewpoint is restored in lessons and in free play`() throws {
     let home = Home()
-    #expect(try Self.resumed(home, after: ["node-view q"]).player.audience.node == NodeID(1))
-    #expect(try Self.resumed(home, after: ["node-view q", "node-view off"]).player.audience == .everyone)
+    #expect(try Self.resumed(home, after: ["node-view q"]).controller.audience.node == NodeID(1))
+    #expect(try Self.resumed(home, after: ["node-view q", "node-view off"]).controller.audience == .everyone)
     var app = home.sampleCourseApp()
     try app.openIdle(system: "gossip-trio")
     Self.type(["seek 2s", "op p tell q", "node-view r"], &app)
@@ -88,7 +88,7 @@ import Testing
     try resumedApp.resume(
       try #require(home.files.listRecordings().first { $0.name.hasPrefix("gossip") }).path)
     let play = try Self.play(resumedApp)
-    #expect(play.player.audience.node == NodeID(2) && play.lesson == nil)
+    #expect(play.controller.audience.node == NodeID(2) && play.lesson == nil)
   }
 
   @Test func `each hint is counted once in the progress file`() throws {

@@ -8,17 +8,17 @@ import Testing
 @testable import Panels
 @testable import Stage
 
-extension Play {
+extension PlayScreen {
   /// Starts free play of a system with its default nodes and clients.
-  static func free(_ system: String, seed: UInt64 = 1, _ size: Size = Size(80, 24)) throws -> Play {
+  static func free(_ system: String, seed: UInt64 = 1, _ size: Size = Size(80, 24)) throws -> PlayScreen {
     free(try Catalog.netsplit.entry(named: system), seed: seed, size)
   }
 
-  static func free(_ system: SystemEntry, seed: UInt64 = 1, _ size: Size = Size(80, 24)) -> Play {
+  static func free(_ system: SystemEntry, seed: UInt64 = 1, _ size: Size = Size(80, 24)) -> PlayScreen {
     let description = system.schema.description
     let scenario = Scenario(
       system: system, seed: seed, roster: Roster(nodes: description.nodes, clients: description.clients))
-    var play = Play(Session(scenario))
+    var play = PlayScreen(Session(scenario))
     play.size = size
     return play
   }
@@ -26,7 +26,7 @@ extension Play {
   /// Draws the whole screen.
   func renderScreen(_ theme: Theme = Theme()) -> Canvas {
     var canvas = Canvas(size)
-    PlayScreen(self, theme: theme).draw(on: &canvas)
+    PlayView(self, theme: theme).draw(on: &canvas)
     return canvas
   }
 

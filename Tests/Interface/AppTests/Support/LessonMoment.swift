@@ -23,8 +23,8 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
   var testDescription: String { "\(id) \(step) \(run) \(time)" }
 
   /// Takes the lesson up to the run, answering every question correctly, then seeks to `time`.
-  func play(_ lesson: Lesson, _ size: Size) throws -> Play {
-    var play = Play(lesson, isPreview: true)
+  func play(_ lesson: Lesson, _ size: Size) throws -> PlayScreen {
+    var play = PlayScreen(lesson, isPreview: true)
     play.size = size
     for _ in 0..<120 where !isOnTargetPage(play) {
       switch play.lesson?.page.task {
@@ -39,7 +39,7 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
     return play
   }
 
-  private func isOnTargetPage(_ play: Play) -> Bool {
+  private func isOnTargetPage(_ play: PlayScreen) -> Bool {
     guard let lesson = play.lesson, lesson.step.id == step else { return false }
     return switch lesson.page.task {
     case .run(let task): task.name == run
@@ -49,7 +49,7 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
   }
 
   /// Seeks to `time`, applying the goal's solution on the way and resuming whenever a watch pauses the run.
-  private func seekToMoment(_ lesson: Lesson, _ play: inout Play) throws {
+  private func seekToMoment(_ lesson: Lesson, _ play: inout PlayScreen) throws {
     var reader = try TokenReader(time)
     let target = Instant.zero + (try reader.time())
     func advance(to time: Instant) {

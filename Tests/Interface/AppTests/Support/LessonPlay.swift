@@ -19,7 +19,7 @@ extension Lesson {
   static func sample(_ id: String) throws -> Lesson { try parse(SampleCourse.text(id)) }
 }
 
-extension Play {
+extension PlayScreen {
   /// Opens a lesson at a step, as `netsplit learn --step` does. A preview shows even the pages that discuss
   /// an exercise that was skipped.
   init(_ lesson: Lesson, step: String? = nil, isPreview: Bool = false) {
@@ -31,8 +31,8 @@ extension Play {
   static func reaching(
     _ step: String, of lesson: Lesson, replaying: Bool = true,
     where isTarget: (LessonRun) -> Bool = { _ in true }
-  ) throws -> Play {
-    var play = Play(lesson)
+  ) throws -> PlayScreen {
+    var play = PlayScreen(lesson)
     func hasArrived() -> Bool { play.lesson.map { $0.step.id == step && isTarget($0) } ?? false }
     for _ in 0..<120 where !hasArrived() {
       if play.lesson?.isQuestionOpen == true {

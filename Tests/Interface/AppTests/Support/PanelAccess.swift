@@ -3,7 +3,7 @@
 @testable import Stage
 
 /// Access to concrete panels for tests. The app itself only uses the `Panel` protocol.
-extension Play {
+extension PlayScreen {
   subscript<P: Panel>(_ type: P.Type) -> P {
     get { P.id.index.flatMap { workspace.panels[$0] as? P } ?? P() }
     set { if let index = P.id.index { workspace.panels[index] = newValue } }

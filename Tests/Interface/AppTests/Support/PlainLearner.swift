@@ -23,7 +23,7 @@ final class PlainLearner {
   }
 
   var run: LessonRun? { lesson.app.play?.lesson }
-  var play: Play? { lesson.app.play }
+  var play: PlayScreen? { lesson.app.play }
   var isFinished: Bool { run?.isFinished == true }
 
   /// Types a line and returns the response.

@@ -15,8 +15,8 @@ enum Scenes {
     since: Int64 = 0, now: Int64, timer: (name: String, set: Int64, due: Int64)? = nil, client: Bool = false,
     slowness: Int = 1, clockError: Int64 = 0, crash: CrashKind? = nil,
     _ fields: KeyValuePairs<String, Value> = [:]
-  ) -> NodeView {
-    NodeView(
+  ) -> NodeSnapshot {
+    NodeSnapshot(
       id: NodeID(index), name: name, isClient: client, condition: condition, since: at(since),
       slowdown: slowness, clock: at(now + clockError), clockError: .milliseconds(clockError), driftPPM: 0,
       inspection: client ? nil : Inspection(badge: badge, tone: tone, fields),
@@ -29,8 +29,8 @@ enum Scenes {
     _ from: Int, _ to: Int, _ kind: String, _ text: String = "", number: Int = 1, copy: Int? = nil,
     progress: Double, held: Bool = false, blocked: Bool = false, clogged: Bool = false,
     corrupt: Bool = false, now: Int64 = 4000
-  ) -> MessageView {
-    MessageView(
+  ) -> MessageSnapshot {
+    MessageSnapshot(
       name: MessageName(from: NodeID(from), to: NodeID(to), kind: kind, number: number, copy: copy),
       payloads: { _ in payload(kind, text) }, sentAt: at(now - Int64(progress * 20)),
       due: held || clogged ? nil : at(now + 20 - Int64(progress * 20)), progress: progress, isRequest: false,
@@ -41,8 +41,8 @@ enum Scenes {
     _ latency: Int64 = 20, cut: Bool = false, kinds: [String] = [], clogged: Int64? = nil,
     partitioned: Bool = false,
     changed: Bool = false, delay: Delay? = nil, loss: Int = 0
-  ) -> LinkView {
-    LinkView(
+  ) -> LinkSnapshot {
+    LinkSnapshot(
       delay: delay ?? .constant(latency * 1000), lossPPM: loss * 10_000, duplicatePPM: 0, reorderPPM: 0,
       isCut: cut, cutKinds: kinds, cloggedUntil: clogged.map(at), isPartitioned: partitioned,
       isChanged: changed)
@@ -58,10 +58,10 @@ enum Scenes {
   }
 
   static func trace(
-    _ index: Int, _ time: Int64, _ kind: TraceView.Kind, _ node: Int?, with other: Int? = nil,
+    _ index: Int, _ time: Int64, _ kind: TraceEntry.Kind, _ node: Int?, with other: Int? = nil,
     _ text: String,
     loss: LossReason? = nil
-  ) -> TraceView {
+  ) -> TraceEntry {
     let clients = [Client(name: "west", near: "n1"), Client(name: "east", near: "n2")]
     let roster = Roster(nodes: ["n1", "n2", "n3"], clients: clients)
     let event = TraceEvent(
@@ -77,7 +77,7 @@ enum Scenes {
         (try? CommandText(roster: roster).parse(text)).map(TraceContent.command) ?? .note("\(text)")
       default: .note("\(text)")
       }
-    return TraceView(event, content, roster: roster)
+    return TraceEntry(event, content, roster: roster)
   }
 
   static func operation(
@@ -96,7 +96,7 @@ enum Scenes {
     func server(
       _ index: Int, _ badge: String, _ tone: Tone, term: Int, timer: (String, Int64, Int64)?, voted: String,
       log: Int, condition: NodeCondition = .up
-    ) -> NodeView {
+    ) -> NodeSnapshot {
       node(
         index, "n\(index + 1)", badge: badge, tone: tone, condition: condition, since: 3282, now: now,
         timer: timer,
@@ -217,7 +217,7 @@ enum Scenes {
 /// The data for a full screen, drawn with the same layout and panes as the app uses.
 struct ScreenFixture {
   var scene: Scene
-  var trace: [TraceView]
+  var trace: [TraceEntry]
   var markers: [TimelinePane.Marker]
   /// The run's latest moment, in milliseconds.
   var end: Int64

@@ -6,13 +6,13 @@ import Testing
 @testable import Panels
 @testable import Stage
 
-extension Play {
+extension PlayScreen {
   /// Draws the screen, and returns it with the map of its stage. The map is nil if the stage isn't showing
   /// the system's diagram.
   func renderWithStageMap(_ theme: Theme = Theme()) -> (screen: Canvas, map: StageMap?) {
     var canvas = Canvas(size)
     let cache = DiagramCache()
-    PlayScreen(self, theme: theme, cache: cache).draw(on: &canvas)
+    PlayView(self, theme: theme, cache: cache).draw(on: &canvas)
     return (canvas, cache.stage?.board.map)
   }
 
@@ -23,7 +23,7 @@ extension Play {
 }
 
 /// Checks at three sizes that the stage has no defects or truncated text, and that no panel is empty.
-func expectCleanScreens(_ play: Play, _ reproduction: String) {
+func expectCleanScreens(_ play: PlayScreen, _ reproduction: String) {
   for size in [Size(80, 24), Size(120, 35), Size(200, 60)] {
     var play = play
     play.size = size

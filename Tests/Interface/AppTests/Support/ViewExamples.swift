@@ -15,14 +15,14 @@ import Testing
 enum ViewExamples {
   /// A run, including any overlay, or the course menu.
   enum Content {
-    case play(Play)
+    case play(PlayScreen)
     case menu(MenuView)
 
     func draw(on canvas: inout Canvas, theme: Theme) {
       switch self {
       case .play(var play):
         play.size = canvas.size
-        PlayScreen(play, theme: theme).draw(on: &canvas)
+        PlayView(play, theme: theme).draw(on: &canvas)
       case .menu(let menu): MenuPane(menu, theme: theme).draw(on: &canvas, in: Rect(canvas.size))
       }
     }
@@ -43,7 +43,7 @@ enum ViewExamples {
     /// Whether another suite already has golden files for this view.
     var isCoveredElsewhere = false
 
-    func play(_ size: Size) throws -> Play {
+    func play(_ size: Size) throws -> PlayScreen {
       var play = try makePlay()
       play.size = size
       for step in steps {
@@ -55,9 +55,9 @@ enum ViewExamples {
       }
       return play
     }
-    private func makePlay() throws -> Play {
-      if let lessonStep { return Play(try .sample(.failover), step: lessonStep) }
-      return try Play.free(system)
+    private func makePlay() throws -> PlayScreen {
+      if let lessonStep { return PlayScreen(try .sample(.failover), step: lessonStep) }
+      return try PlayScreen.free(system)
     }
   }
 

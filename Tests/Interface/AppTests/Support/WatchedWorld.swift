@@ -48,8 +48,8 @@ struct WatchedWorld: World {
     return inner.run(until: end, maxEvents: maxEvents)
   }
 
-  func traceView(_ index: Int) -> TraceView { counted(1, inner.traceView(index)) }
-  func traceKind(_ index: Int) -> TraceView.Kind { counted(1, inner.traceKind(index)) }
+  func traceView(_ index: Int) -> TraceEntry { counted(1, inner.traceView(index)) }
+  func traceKind(_ index: Int) -> TraceEntry.Kind { counted(1, inner.traceKind(index)) }
   func traceEvent(_ index: Int) -> TraceEvent { counted(1, inner.traceEvent(index)) }
   func operation(_ number: Int) -> Engine.Operation { counted(1, inner.operation(number)) }
   var history: [Engine.Operation] { counted(inner.operationCount, inner.history) }
@@ -81,16 +81,16 @@ struct WatchedWorld: World {
   var restarted: any World { inner.restarted }
   var recoveryTime: Duration { inner.recoveryTime }
   var unmetAssumption: String? { inner.unmetAssumption }
-  func node(_ id: NodeID) -> NodeView { inner.node(id) }
+  func node(_ id: NodeID) -> NodeSnapshot { inner.node(id) }
   func condition(of id: NodeID) -> NodeCondition { inner.condition(of: id) }
   func lamport(of id: NodeID) -> Int { inner.lamport(of: id) }
   func timers(of id: NodeID) -> [TimerView] { inner.timers(of: id) }
   func memory(of id: NodeID) -> NodeMemory? { inner.memory(of: id) }
   func isUnchanged(_ memory: NodeMemory, _ id: NodeID) -> Bool { inner.isUnchanged(memory, id) }
   func disk(of id: NodeID) -> [Field] { inner.disk(of: id) }
-  var inFlightMessages: [MessageView] { inner.inFlightMessages }
+  var inFlightMessages: [MessageSnapshot] { inner.inFlightMessages }
   var hasInFlightMessages: Bool { inner.hasInFlightMessages }
-  func link(from: NodeID, to: NodeID) -> LinkView { inner.link(from: from, to: to) }
+  func link(from: NodeID, to: NodeID) -> LinkSnapshot { inner.link(from: from, to: to) }
   var hasDefaultLinks: Bool { inner.hasDefaultLinks }
   var partitionSides: [[NodeID]] { inner.partitionSides }
   var traceCount: Int { inner.traceCount }

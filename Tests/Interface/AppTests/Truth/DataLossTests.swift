@@ -10,7 +10,7 @@ import Testing
   private let post = ["op alice write q one", "wait 2s"]
 
   private func stage(of system: String, after lines: [String]) throws -> String {
-    let opening = Play(playground: try Catalog.netsplit.entry(named: system), seed: 1)
+    let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: system), seed: 1)
     let script = Disturbance(lines: ["set workload off"] + lines + ["wait 1s"])
     let world = try #require(try script.moments(from: opening).last).play.world
     return try #require(world.declaredDiagram()).sentences(in: world).joined(separator: "\n")

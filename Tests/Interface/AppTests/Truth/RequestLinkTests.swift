@@ -8,7 +8,7 @@ import Testing
 /// Checks the dots and labels on links, which aren't among a diagram's sentences.
 @Suite struct RequestLinkTests {
   private func figure<F: Figure>(_ type: F.Type, of system: String, after lines: [String]) throws -> F {
-    let opening = Play(playground: try Catalog.netsplit.entry(named: system), seed: 1)
+    let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: system), seed: 1)
     let world = try #require(try Disturbance(lines: lines).moments(from: opening).last).play.world
     return try #require(world.declaredDiagram()?.figures.first as? F)
   }

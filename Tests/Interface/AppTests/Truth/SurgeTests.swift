@@ -7,7 +7,7 @@ import Testing
 /// Checks that the shop's rates don't wait for the end of the second to show a surge.
 @Suite struct SurgeTests {
   @Test(arguments: [0, 2]) func `a surge shows in its first second`(_ earlierRate: Int) throws {
-    var play = try Play.free("shop")
+    var play = try PlayScreen.free("shop")
     for line in ["set rate \(earlierRate)", "seek 4990ms", "set rate 200", "seek 5900ms"] {
       _ = play.run(line: line)
     }

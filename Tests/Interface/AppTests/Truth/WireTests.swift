@@ -13,7 +13,7 @@ import Testing
 @Suite struct WireTests {
   @Test(.long, arguments: systemsToCheck)
   func `wires, cuts and sides match the network`(_ name: String) throws {
-    let opening = Play(playground: try Catalog.netsplit.entry(named: name), seed: 1)
+    let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
     var findings = Findings()
     for disturbance in Disturbance.ofNetwork(of: opening) {
       for moment in try disturbance.moments(from: opening) {
@@ -38,12 +38,12 @@ private struct DrawnStage {
   private let evidence: Evidence
   private let links: [Direction]
 
-  init?(_ play: Play, size: Size) {
+  init?(_ play: PlayScreen, size: Size) {
     var play = play
     play.size = size
     let cache = DiagramCache()
     var screen = Canvas(size)
-    PlayScreen(play, theme: Theme(), cache: cache).draw(on: &screen)
+    PlayView(play, theme: Theme(), cache: cache).draw(on: &screen)
     guard let board = cache.stage?.board else { return nil }
     self.board = board
     evidence = Evidence(world: play.world)

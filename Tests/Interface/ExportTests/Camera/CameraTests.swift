@@ -65,14 +65,14 @@ import Testing
 
   @Test func `an experiment's caption doesn't suggest a key`() throws {
     let footage = try Self.footage("lww-register", experiment: 3)
-    let start = try #require(footage.play.player.experiment?.commands.first?.position.instant)
+    let start = try #require(footage.play.controller.experiment?.commands.first?.position.instant)
     let text = Camera().still(of: footage, at: start).lastScreen.rows.joined()
     #expect(text.contains("Both sides") && !text.contains("Press"))
   }
 
   @Test func `an experiment's caption appears only during the experiment`() throws {
     let footage = try Self.footage("raft", experiment: 1)
-    let experiment = try #require(footage.play.player.experiment)
+    let experiment = try #require(footage.play.controller.experiment)
     let start = experiment.commands[0].position.instant
     let showsCaption = [start - .milliseconds(1), start, footage.end].map { instant in
       let screen = Camera(size: Size(200, 30)).still(of: footage, at: instant).lastScreen

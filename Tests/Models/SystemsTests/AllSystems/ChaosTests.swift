@@ -99,7 +99,7 @@ import Workloads
     let run = Run(
       name: "shrunk", scenario: scenario, branches: Branches(end: try #require(script.until)))
     let verdict = RunVerdict(
-      of: Playback(playing: run).world, requiresProgress: shrinking.requiresProgress)
+      of: WorldDriver(playing: run).world, requiresProgress: shrinking.requiresProgress)
     #expect(verdict.violations.map(\.guarantee).contains(failure.violation.guarantee))
   }
 
@@ -170,7 +170,7 @@ import Workloads
   @Test(.long) func `a message storm ends the run and is reported as a violation`() throws {
     // Every duplicate of the ball is passed back and forth like the original.
     let chaos = Chaos(
-      Workload.pingPong.system, until: Instant(microseconds: 60_000_000), kinds: [.duplicate])
+      BenchmarkWorkload.pingPong.system, until: Instant(microseconds: 60_000_000), kinds: [.duplicate])
     let world = chaos.play(try chaos.plan(3), seed: 3).world
     #expect(world.isStorm && world.now < Instant(microseconds: 60_000_000))
     let violations = RunVerdict(of: world, requiresProgress: true).violations

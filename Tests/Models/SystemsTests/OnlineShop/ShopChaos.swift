@@ -17,6 +17,6 @@ func playUnderChaos(_ script: String, seed: UInt64) throws -> any World {
   let disturbed = Scenario(
     system: scenario.system, seed: seed, roster: scenario.roster,
     script: sortedByPosition(scenario.script + faults))
-  return Playback(playing: Run(name: "test", scenario: disturbed, branches: Branches(end: Position(end))))
+  return WorldDriver(playing: Run(name: "test", scenario: disturbed, branches: Branches(end: Position(end))))
     .world
 }

@@ -112,9 +112,9 @@ import Testing
     var replay = Session(resuming: run)
     #expect(run.digest?.matches(replay.world) == true && replay.world.stopReason == nil)
     #expect((0..<replay.world.traceCount).map(replay.world.traceView) == cluster.trace)
-    #expect(Playback(playing: try #require(recording.run(named: "before"))).world.digest == bookmarkDigest)
+    #expect(WorldDriver(playing: try #require(recording.run(named: "before"))).world.digest == bookmarkDigest)
     let copy = try #require(try read(RecordingText.lines(of: replay, in: nil)).runs.last)
-    #expect(Playback(playing: copy).world.digest == cluster.world.digest)
+    #expect(WorldDriver(playing: copy).world.digest == cluster.world.digest)
 
     try replay.submit(replay.commandText.parse("op c1 read"))
     replay.advance(by: .seconds(1))

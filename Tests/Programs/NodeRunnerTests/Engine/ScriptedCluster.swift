@@ -73,7 +73,7 @@ struct ScriptedCluster {
   var world: any World { session.world }
   var problemKinds: [NodeProblem.Kind] { world.nodeProblems.map(\.kind) }
   var startCount: Int { cluster.table.processCounts.started }
-  var trace: [TraceView] { (0..<world.traceCount).map(world.traceView) }
+  var trace: [TraceEntry] { (0..<world.traceCount).map(world.traceView) }
 
   /// The lines of standard error in the trace.
   var logs: [(time: Instant, text: String)] {

@@ -81,7 +81,7 @@ import Testing
     let name = String(repeating: "a", count: TextLimits.maxIdentifierLength)
     var session = Session(Scenario(playground: Catalog.template, seed: 1), name: name)
     session.bookmark(name)
-    let step = LessonStep(lesson: name, step: name)
+    let step = StepReference(lesson: name, step: name)
     let text = RecordingText.lines(of: session, in: step).joined(separator: "\n") + "\n"
     let recording = try RecordingText.read(text, systems: .netsplit).recording
     #expect(recording.lesson == step && recording.bookmarks.map(\.name) == [name])
@@ -114,23 +114,23 @@ import Testing
     for _ in 0..<40 { try act(in: &recorded, &random) }
     recorded.type("compare off")
     // A run that has only just been restarted has nothing to record.
-    if try !recorded.play.player.hasActivity { recorded.type("seek 50ms") }
+    if try !recorded.play.controller.hasActivity { recorded.type("seek 50ms") }
     recorded.type("save-run saved.netsplit")
     let play = try recorded.play
     let session = play.session
     for recording in [try recorded.read("saved.netsplit"), try #require(try recorded.quit().first)] {
       let run = try #require(recording.runs.last)
       #expect(run.name == session.name && run.commands == session.branches.commands)
-      let replay = Playback(playing: run).world
+      let replay = WorldDriver(playing: run).world
       #expect(ReplayMismatch(of: run, replayedAs: replay) == nil)
       #expect(RunDigest(of: replay) == RunDigest(of: session.worldAtEnd))
       #expect(recording.bookmarks.map(\.name) == session.bookmarks.map(\.name))
       for (read, original) in zip(recording.bookmarks, session.bookmarks) {
         #expect(
-          RunDigest(of: Playback(playing: read).world) == RunDigest(of: Playback(playing: original).world))
+          RunDigest(of: WorldDriver(playing: read).world) == RunDigest(of: WorldDriver(playing: original).world))
       }
-      #expect(recording.viewedNode == play.player.audience.node.map(play.roster.name))
-      #expect(recording.claims.first == .note("at the start") && recording.claims == play.player.claims)
+      #expect(recording.viewedNode == play.controller.audience.node.map(play.roster.name))
+      #expect(recording.claims.first == .note("at the start") && recording.claims == play.controller.claims)
     }
     return session
   }

@@ -35,7 +35,7 @@ struct RecordedApp {
     app.open(ProgramLaunch(cluster.scenario, isIdle: false))
   }
 
-  var play: Play { get throws { try #require(app.play) } }
+  var play: PlayScreen { get throws { try #require(app.play) } }
 
   mutating func press(_ keys: [Key]) {
     for key in keys {

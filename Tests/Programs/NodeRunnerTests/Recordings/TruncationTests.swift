@@ -27,7 +27,7 @@ import Testing
   /// Replays a recording, and returns where that stops for lack of output.
   private func truncation(of recording: Recording?) throws -> Truncation? {
     let run = try #require(recording?.runs.last)
-    return Truncation(of: run, replayedAs: Playback(playing: run).world)
+    return Truncation(of: run, replayedAs: WorldDriver(playing: run).world)
   }
 
   @Test func `saving, quitting and opening all say where the recording stops`() throws {
@@ -37,8 +37,8 @@ import Testing
     recorded.type("save-run big.netsplit")
     let statusWhenSaved = try recorded.play.status
     let saved = try recorded.read("big.netsplit")
-    let replay = Play(replaying: try #require(saved.runs.last), of: saved)
-    guard case .replay(let mismatch) = replay.player.mode, let cut = mismatch?.truncation else {
+    let replay = PlayScreen(replaying: try #require(saved.runs.last), of: saved)
+    guard case .replay(let mismatch) = replay.controller.mode, let cut = mismatch?.truncation else {
       Issue.record("The replay doesn't know that it was cut short")
       return
     }

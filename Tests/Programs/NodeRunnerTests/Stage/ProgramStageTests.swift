@@ -15,7 +15,7 @@ import Testing
   private static let sizes = [Size(80, 24), Size(120, 35), Size(200, 60)]
   private static let echo = "serve(lambda m, body: reply(m, echo=body['echo']))"
 
-  private func open(_ script: String, _ workload: Workload, nodes: Int, topology: Topology = .grid) -> Play {
+  private func open(_ script: String, _ workload: Workload, nodes: Int, topology: Topology = .grid) -> PlayScreen {
     var options = ClusterOptions(workload: workload, nodeCount: nodes)
     options.latency = workload.watchableLatency
     options.topology = topology
@@ -23,19 +23,19 @@ import Testing
     return ProgramLaunch(cluster.scenario, isIdle: false).launch.play
   }
 
-  private func draw(_ play: Play, _ size: Size = Size(80, 24)) -> (text: String, map: StageMap?) {
+  private func draw(_ play: PlayScreen, _ size: Size = Size(80, 24)) -> (text: String, map: StageMap?) {
     var play = play
     play.size = size
     var canvas = Canvas(size)
     let cache = DiagramCache()
-    PlayScreen(play, theme: Theme(), cache: cache).draw(on: &canvas)
+    PlayView(play, theme: Theme(), cache: cache).draw(on: &canvas)
     let rows = (0..<size.height).map { y in
       String(String.UnicodeScalarView((0..<size.width).map { canvas[Point($0, y)].scalar }))
     }
     return (rows.joined(separator: "\n"), cache.stage?.board.map)
   }
 
-  private func expectCleanStage(_ play: Play, showing names: [String], _ hint: String) {
+  private func expectCleanStage(_ play: PlayScreen, showing names: [String], _ hint: String) {
     for size in Self.sizes {
       let (text, map) = draw(play, size)
       let shown = map?.places.keys.map(play.roster.name).filter { !$0.hasPrefix("c") } ?? []
@@ -43,11 +43,11 @@ import Testing
     }
   }
 
-  private func replay(_ play: Play, notes: [String] = []) throws -> Play {
+  private func replay(_ play: PlayScreen, notes: [String] = []) throws -> PlayScreen {
     let lines = RecordingText.lines(of: play.session, in: nil) + notes.map { Claim.note($0).text }
     let text = lines.joined(separator: "\n") + "\n"
     let recording = try RecordingText.read(text, systems: Catalog([]).readingProgramRecordings).recording
-    return Play(replaying: try #require(recording.runs.last), of: recording)
+    return PlayScreen(replaying: try #require(recording.runs.last), of: recording)
   }
 
   @Test(arguments: Workload.allCases, [1, 5, 25])
@@ -90,11 +90,11 @@ import Testing
     play.advance(by: .milliseconds(600))
     let problem = try #require(play.world.nodeProblems.first)
     let screen = draw(play).text
-    #expect(!play.player.isPlaying && screen.contains("**oops** `here`"), "\(screen)")
+    #expect(!play.controller.isPlaying && screen.contains("**oops** `here`"), "\(screen)")
     #expect(problem.fix.split(separator: " ").allSatisfy { screen.contains($0) }, "\(screen)")
     for key in Key.list("esc space") { _ = play.update(key) }
     play.advance(by: .seconds(2))
-    #expect(play.player.isPlaying && play.overlay == nil)
+    #expect(play.controller.isPlaying && play.overlay == nil)
     _ = play.update(.character("!"))
     #expect(play.overlay != nil)
   }
@@ -102,9 +102,9 @@ import Testing
   @Test func `the checker's finding stops playback and takes the first headline`() {
     var play = open("serve(lambda m, body: reply(m, id=7))", .uniqueIDs, nodes: 2)
     play.advance(by: .milliseconds(600))
-    #expect(play.player.notices.isEmpty)
+    #expect(play.controller.notices.isEmpty)
     play.advance(by: .milliseconds(600))
-    #expect(!play.player.isPlaying && play.world.diagram().headlines[0].state == .bad)
+    #expect(!play.controller.isPlaying && play.world.diagram().headlines[0].state == .bad)
   }
 
   @Test func `chaos is refused`() {

@@ -80,10 +80,10 @@ import Testing
     for second in [isSweep ? Int64(40) : 20, 11, 3, 0] {
       session.seek(to: Instant(microseconds: second * 1_000_000 + 137))
       let digest = session.world.digest
-      var playback = Playback(session.run.scenario, observer: ChangeOracle())
-      playback.run(session.run.branches.commands, to: Position(session.now))
-      #expect(playback.world.digest == digest)
-      let oracle = try #require(playback.observer as? ChangeOracle)
+      var driver = WorldDriver(session.run.scenario, observer: ChangeOracle())
+      driver.run(session.run.branches.commands, to: Position(session.now))
+      #expect(driver.world.digest == digest)
+      let oracle = try #require(driver.observer as? ChangeOracle)
       for value in oracle.currentValues.keys {
         let actual = session.lastChange(of: value)
         let expected = oracle.lastChanges[value]

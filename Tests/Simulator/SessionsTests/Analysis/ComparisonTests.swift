@@ -38,11 +38,11 @@ import Testing
   private func bruteForceDivergence(_ left: Run, _ right: Run) throws -> Instant? {
     var times: Set<Instant> = []
     for run in [left, right] {
-      let world = Playback(playing: run).world
+      let world = WorldDriver(playing: run).world
       times.formUnion((0..<world.traceCount).map { world.traceEvent($0).time })
     }
-    var leftPlayback = Playback(left.scenario)
-    var rightPlayback = Playback(right.scenario)
+    var leftPlayback = WorldDriver(left.scenario)
+    var rightPlayback = WorldDriver(right.scenario)
     var traceCounts = (left: 0, right: 0)
     for time in times.sorted() {
       leftPlayback.run(left.commands, to: Position(time))

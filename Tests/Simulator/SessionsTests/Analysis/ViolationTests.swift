@@ -14,7 +14,7 @@ import Testing
     for (index, text) in lines.enumerated() { try reader.read(text, line: index + 1) }
     let branches = Branches(end: try Position(parsing: end))
     let run = try Run(name: "test", scenario: reader.finish(), branches: branches)
-    return RunVerdict(of: Playback(playing: run).world, requiresProgress: requiresProgress)
+    return RunVerdict(of: WorldDriver(playing: run).world, requiresProgress: requiresProgress)
   }
 
   private func messages(

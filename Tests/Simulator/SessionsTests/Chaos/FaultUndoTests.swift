@@ -61,6 +61,6 @@ import Testing
     let text = ([RecordingText.header] + session.takeLines()).joined(separator: "\n") + "\n"
     let run = try #require(try RecordingText.read(text, systems: .netsplit).recording.runs.last)
     #expect(run.commands.last?.content == command)
-    #expect(Playback(playing: run).world.digest == session.world.digest, "\(text)")
+    #expect(WorldDriver(playing: run).world.digest == session.world.digest, "\(text)")
   }
 }

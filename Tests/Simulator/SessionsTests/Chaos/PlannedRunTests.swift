@@ -55,7 +55,7 @@ let majorityRule = Command.set(parameter: "rule", to: .text("majority"))
     for seed in 0..<UInt64(20) {
       let plannedRun = chaos.play(try chaos.plan(seed), seed: seed)
       let script = Script(commands: plannedRun.commands, until: Position(chaos.end))
-      let world = Playback(playing: chaos.run(script, seed: seed)).world
+      let world = WorldDriver(playing: chaos.run(script, seed: seed)).world
       #expect(world.history == plannedRun.world.history, "seed \(seed)")
       #expect(world.nodes.map(\.inspection) == plannedRun.world.nodes.map(\.inspection), "seed \(seed)")
       #expect(world.eventCount == plannedRun.world.eventCount, "seed \(seed)")

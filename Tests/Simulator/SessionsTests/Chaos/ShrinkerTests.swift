@@ -15,7 +15,7 @@ import Testing
   private func verdict(_ shrinker: Shrinker, _ lines: [String]) throws -> RunVerdict {
     let text = CommandText(roster: shrinker.chaos.roster, schema: shrinker.chaos.entry.schema)
     let run = shrinker.chaos.run(try ScriptText.read(lines, commandText: text), seed: shrinker.seed)
-    return RunVerdict(of: Playback(playing: run).world, requiresProgress: shrinker.requiresProgress)
+    return RunVerdict(of: WorldDriver(playing: run).world, requiresProgress: shrinker.requiresProgress)
   }
 
   @Test(.long) func `a shrunk script is minimal and violates the same guarantee`() throws {

@@ -42,7 +42,7 @@ import Testing
     let result = try read(Self.example)
     #expect(result.warnings == [])
     let recording = result.recording
-    #expect(recording.lesson == LessonStep(lesson: "split-brain", step: "break"))
+    #expect(recording.lesson == StepReference(lesson: "split-brain", step: "break"))
     #expect(recording.runs.map(\.name) == ["alone", "majority"])
     let alone = recording.runs[0]
     let majority = recording.runs[1]
@@ -63,7 +63,7 @@ import Testing
     let text = CommandText(roster: run.scenario.roster)
     #expect(RecordingText.line(.header, in: text) == "netsplit recording 2")
     #expect(
-      RecordingText.line(.lesson(LessonStep(lesson: "split-brain", step: "break")), in: text)
+      RecordingText.line(.lesson(StepReference(lesson: "split-brain", step: "break")), in: text)
         == "lesson split-brain step break")
     #expect(RecordingText.line(.run("majority", from: "alone"), in: text) == "run majority from alone")
     #expect(RecordingText.line(.command(run.commands[2]), in: text) == "6s/2 op east write cart \"lamp\"")

@@ -29,7 +29,7 @@ import Testing
     let run = try lastRun(session.takeLines())
     let digest = try #require(run.digest)
     #expect(digest.stride > 1)
-    #expect(digest.matches(Playback(playing: run).world))
+    #expect(digest.matches(WorldDriver(playing: run).world))
   }
 
   @Test func `a sampled digest notices a small change between its samples`() throws {

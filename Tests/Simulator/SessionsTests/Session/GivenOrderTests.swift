@@ -15,7 +15,7 @@ import Testing
     for (index, text) in (preamble + lines).enumerated() { try reader.read(text, line: index + 1) }
     let run = try Run(
       name: "test", scenario: reader.finish(), branches: Branches(end: try Position(parsing: end)))
-    return Playback(playing: run).world
+    return WorldDriver(playing: run).world
   }
 
   private func parseOrder(_ text: String) throws -> OrderClaim {

@@ -20,7 +20,7 @@ import Testing
   }
 
   /// Repeatedly delivers the waiting message that `choose` picks, until none are left.
-  private static func play(_ choose: ([MessageView]) -> MessageView) throws -> Session {
+  private static func play(_ choose: ([MessageSnapshot]) -> MessageSnapshot) throws -> Session {
     var session = try session()
     session.advance(by: .milliseconds(300))
     for _ in 0..<200 {
@@ -37,7 +37,7 @@ import Testing
   }
 
   @Test func `delivery order changes the outcome, and each order replays exactly`() throws {
-    let choices: [([MessageView]) -> MessageView] = [{ $0[0] }, { $0[$0.count - 1] }]
+    let choices: [([MessageSnapshot]) -> MessageSnapshot] = [{ $0[0] }, { $0[$0.count - 1] }]
     let oldestFirst = try Self.play(choices[0])
     let newestFirst = try Self.play(choices[1])
     #expect(
@@ -45,7 +45,7 @@ import Testing
       "\(Self.values(oldestFirst)) \(Self.values(newestFirst))")
     #expect(oldestFirst.world.digest != newestFirst.world.digest)
     for (session, choice) in zip([oldestFirst, newestFirst], choices) {
-      let replay = Playback(playing: session.run)
+      let replay = WorldDriver(playing: session.run)
       #expect(replay.world.digest == session.world.digest)
       #expect(try Self.play(choice).world.digest == session.world.digest)
     }

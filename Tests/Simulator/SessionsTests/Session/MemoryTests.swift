@@ -49,9 +49,9 @@ private struct LeakySystem: System {
 
 @Suite struct MemoryTests {
   private func simulate(size: Int, for duration: Duration) -> any World {
-    var playback = Playback(LeakySystem.scenario(size: size))
-    playback.run([], to: Position(.zero + duration))
-    return playback.world
+    var driver = WorldDriver(LeakySystem.scenario(size: size))
+    driver.run([], to: Position(.zero + duration))
+    return driver.world
   }
 
   @Test func `a run with unbounded growth stops, names the setting, and rejects commands`() throws {
@@ -85,15 +85,15 @@ private struct LeakySystem: System {
 
   @Test func `a run stops at the same event no matter how it's batched`() {
     let unbatchedWorld = simulate(size: 1_500, for: .seconds(60))
-    var playback = Playback(LeakySystem.scenario(size: 1_500))
+    var driver = WorldDriver(LeakySystem.scenario(size: 1_500))
     for second in 1...60 {
       var eventLimit = 0
-      while !playback.run([], to: Position(Instant.zero + .seconds(second)), maxEvents: eventLimit) {
+      while !driver.run([], to: Position(Instant.zero + .seconds(second)), maxEvents: eventLimit) {
         eventLimit += 777
       }
     }
     #expect(
-      playback.world.eventCount == unbatchedWorld.eventCount && playback.world.digest == unbatchedWorld.digest
+      driver.world.eventCount == unbatchedWorld.eventCount && driver.world.digest == unbatchedWorld.digest
     )
   }
 

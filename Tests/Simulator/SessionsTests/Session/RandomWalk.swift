@@ -30,7 +30,7 @@ func stateDump(_ world: any World) -> [String] {
   return lines
 }
 
-private func stateDump(_ message: MessageView) -> String {
+private func stateDump(_ message: MessageSnapshot) -> String {
   let due = message.due.map { "\($0.microseconds)us" } ?? (message.isClogged ? "clogged" : "held")
   return "\(message.name) \(message.payload) due \(due), at \(message.progress)"
 }
@@ -216,21 +216,21 @@ struct RandomWalk {
   }
 
   /// Replays the model's commands from the start up to the session's playhead.
-  func freshPlayback() throws -> Playback {
-    var playback = Playback(scenario, observer: CountingObserver())
-    playback.run(commands, to: Position(session.now, eventCount: session.world.eventsAtNow))
-    return playback
+  func freshPlayback() throws -> WorldDriver {
+    var driver = WorldDriver(scenario, observer: CountingObserver())
+    driver.run(commands, to: Position(session.now, eventCount: session.world.eventsAtNow))
+    return driver
   }
 
   /// Describes the first difference between the session and a fresh replay, or returns nil if they match.
   func differenceFromFreshRun() throws -> String? {
-    let playback = try freshPlayback()
+    let driver = try freshPlayback()
     let actual = stateDump(session.world)
-    let expected = stateDump(playback.world)
+    let expected = stateDump(driver.world)
     if let index = actual.indices.first(where: { $0 >= expected.count || actual[$0] != expected[$0] }) {
       return "\(actual[index]), a fresh run: \(index < expected.count ? expected[index] : "-")"
     }
-    if session.observer as? CountingObserver != playback.observer as? CountingObserver {
+    if session.observer as? CountingObserver != driver.observer as? CountingObserver {
       return "the observer differs"
     }
     return nil

@@ -17,11 +17,11 @@ import Testing
   @Test func `running the same scenario twice gives the same digest`() throws {
     let run = Run(
       name: "a", scenario: try Scripts.scenario(Scripts.heartbeat), branches: Branches(end: at(5_000)))
-    let world = Playback(playing: run).world
-    #expect(stateDump(Playback(playing: run).world) == stateDump(world))
+    let world = WorldDriver(playing: run).world
+    #expect(stateDump(WorldDriver(playing: run).world) == stateDump(world))
     var reseededRun = run
     reseededRun.scenario.seed = 22
-    #expect(Playback(playing: reseededRun).world.digest != world.digest)
+    #expect(WorldDriver(playing: reseededRun).world.digest != world.digest)
   }
 
   @Test(.long, arguments: [Scripts.heartbeat, Scripts.busy])
@@ -32,7 +32,7 @@ import Testing
     for _ in 0..<30 {
       let instant = Instant(microseconds: random.below(31) * 100_000)
       session.seek(to: instant)
-      var freshPlayback = Playback(session.scenario)
+      var freshPlayback = WorldDriver(session.scenario)
       freshPlayback.run([], to: Position(instant))
       #expect(stateDump(session.world) == stateDump(freshPlayback.world), "\((instant - .zero).text)")
     }
@@ -152,13 +152,13 @@ import Testing
     session.bookmark("early")
     let alone = try #require(session.bookmark(named: "alone"))
     let early = try #require(session.bookmark(named: "early"))
-    #expect(stateDump(Playback(playing: alone).world) == endState)
+    #expect(stateDump(WorldDriver(playing: alone).world) == endState)
     #expect(early.commands == [] && early.end.instant == Instant.zero + .seconds(2))
     let rule = try session.commandText.parse("set rule majority")
     let majority = Session.makeReplay(of: alone, named: "majority", with: rule)
     #expect(majority.commands == alone.commands && majority.scenario.seed == alone.scenario.seed)
-    let world = Playback(playing: majority).world
-    let originalWorld = Playback(playing: alone).world
+    let world = WorldDriver(playing: majority).world
+    let originalWorld = WorldDriver(playing: alone).world
     #expect(world.parameters.first { $0.name == "rule" }?.value == .text("majority"))
     #expect(world.now == alone.end.instant && world.digest != originalWorld.digest)
     // Switching back to the original rule replaces the setting instead of adding another.
@@ -181,7 +181,7 @@ import Testing
     let run = Run(
       name: "other", scenario: scenario, branches: Branches(commands: commands, end: at(2_000)))
     session.open(run, observer: CountingObserver())
-    let expected = Playback(playing: run, observer: CountingObserver())
+    let expected = WorldDriver(playing: run, observer: CountingObserver())
     #expect(stateDump(session.world) == stateDump(expected.world))
     #expect(session.observer as? CountingObserver == expected.observer as? CountingObserver)
     session.finish()
@@ -252,7 +252,7 @@ import Testing
 
   @Test func `a scripted command executes after the number of events in its position`() throws {
     let run = Run(name: "a", scenario: try Scripts.scenario(script), branches: Branches(end: at(1_000)))
-    let world = Playback(playing: run).world
+    let world = WorldDriver(playing: run).world
     let lines = (0..<world.traceCount).map(world.traceView).filter { $0.time == Instant.zero + .seconds(1) }
     let kinds = lines.map(\.kind)
     #expect(kinds.first == .timer, "\(lines.map(\.text))")
@@ -265,7 +265,7 @@ import Testing
   func `a position with too high an event count comes after all its instant's events`() throws {
     let text = "seed 1\n1s/99 crash n3\n1050ms/7 crash n2"
     let run = Run(name: "a", scenario: try Scripts.scenario(text), branches: Branches(end: at(1_060, 5)))
-    let world = Playback(playing: run).world
+    let world = WorldDriver(playing: run).world
     let crashes = (0..<world.traceCount).map(world.traceView).filter { $0.text.hasPrefix("crash") }
     #expect(crashes.map(\.time.microseconds) == [1_000_000, 1_050_000])
     let previousRecord = (0..<crashes[0].index).map(world.traceView).last
@@ -279,7 +279,7 @@ import Testing
     #expect(session.world.eventsAtNow > 0 && session.world.nodes[2].condition == .down)
     try session.submit(.fault(.restart(NodeID(2))))
     let expectedState = stateDump(session.world)
-    #expect(stateDump(Playback(playing: session.run).world) == expectedState)
+    #expect(stateDump(WorldDriver(playing: session.run).world) == expectedState)
     session.advance(by: .seconds(1))
     session.seek(to: Instant.zero + .seconds(1))
     #expect(stateDump(session.world) == expectedState)
@@ -292,7 +292,7 @@ import Testing
       try session.submit(session.commandText.parse(line))
     }
     let expectedState = stateDump(session.world)
-    #expect(stateDump(Playback(playing: session.run).world) == expectedState)
+    #expect(stateDump(WorldDriver(playing: session.run).world) == expectedState)
     _ = session.step()
     #expect(session.now == Instant.zero + .milliseconds(1_050), "a fired timer runs at the same instant")
     #expect(session.undo() == true)

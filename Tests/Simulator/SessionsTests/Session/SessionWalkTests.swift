@@ -54,7 +54,7 @@ import Testing
         return
       }
       var resumedSession = Session(resuming: parsedRun, bookmarks: result.recording.bookmarks)
-      let expected = Playback(playing: run)
+      let expected = WorldDriver(playing: run)
       #expect(stateDump(resumedSession.world) == stateDump(expected.world), "walk \(seed), line \(lineCount)")
       #expect(resumedSession.takeLines() == [])
       // The undo history survives resuming.
@@ -81,6 +81,6 @@ import Testing
     let text = ([RecordingText.header] + walk.session.takeLines()).joined(separator: "\n") + "\n"
     let run = try #require(try RecordingText.read(text, systems: .netsplit).recording.runs.last)
     #expect(run.digest?.bits == walk.session.worldAtEnd.digest)
-    #expect(Playback(playing: run).world.digest == run.digest?.bits, "walk \(seed): \(walk.log)")
+    #expect(WorldDriver(playing: run).world.digest == run.digest?.bits, "walk \(seed): \(walk.log)")
   }
 }

@@ -24,11 +24,11 @@ struct ExperimentCommand: NamedCommand {
     Self(number: reader.isAtEnd ? nil : try reader.integer("the number of an experiment", in: 1...9))
   }
 
-  private static func offersChallenges(afterLessonIn play: Play) -> Bool {
+  private static func offersChallenges(afterLessonIn play: PlayScreen) -> Bool {
     play.lesson?.isFinished == true && !play.challenges.isEmpty
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     let challengeRows = play.challenges.map { standing in
       Picker.Row(
         title: standing.challenge.title, detail: "challenge, \(standing.note)",
@@ -51,7 +51,7 @@ struct ExperimentCommand: NamedCommand {
     guard let experiment = experiments[ifPresent: number - 1] else {
       return .invalid("There's no experiment \(number). Press E to see the list.")
     }
-    return play.player.run(experiment)
+    return play.controller.run(experiment)
   }
 }
 

@@ -33,13 +33,13 @@ struct ExportRunCommand: NamedCommand {
     return reader.isAtEnd ? Self() : Self(kind: try reader.choice(of: kinds))
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     let isStill = kind == Self.still
     let inferred = path.flatMap(ExportFormat.init(inferredFrom:))
     guard let format = isStill ? .svg : kind.flatMap(ExportFormat.init(rawValue:)) ?? inferred else {
       return .present(.picker(Self.picker))
     }
-    if let node = play.player.audience.node, !format.showsScreen {
+    if let node = play.controller.audience.node, !format.showsScreen {
       return .refused(.hidden(from: play.roster.name(node)), command: text)
     }
     guard isStill || play.session.end > .zero else {

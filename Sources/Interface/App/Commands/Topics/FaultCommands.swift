@@ -21,15 +21,15 @@ struct SubmitCommand: UserCommand {
     self.startsClock = startsClock
   }
 
-  func line(in play: Play) -> String? { play.commandText.print(command) }
+  func line(in play: PlayScreen) -> String? { play.commandText.print(command) }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     if let refusal = play.lesson?.refusal(of: command, in: play.session) {
       return .refused(refusal, command: play.commandText.print(command))
     }
     let number = play.world.operationCount
     let messages = startsClock ? play.world.inFlightMessages.map(\.name) : []
-    let outcome = play.player.submit(command)
+    let outcome = play.controller.submit(command)
     if startsClock, case .call = command, case .status = outcome {
       play.awaitRequest(number: number, earlierMessages: messages)
     }
@@ -44,10 +44,10 @@ struct DeliverCommand: UserCommand {
   var selectsNext = false
   var simulationCommandName: String? { "deliver" }
 
-  func line(in play: Play) -> String? { messages.first.map { play.commandText.print(.fault(.deliver($0))) } }
+  func line(in play: PlayScreen) -> String? { messages.first.map { play.commandText.print(.fault(.deliver($0))) } }
 
-  func run(in play: inout Play) -> CommandOutcome? {
-    let outcome = play.player.deliver(messages)
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    let outcome = play.controller.deliver(messages)
     guard selectsNext, !outcome.isFailure else { return outcome }
     play.show(outcome)
     if let next = play.world.inFlightMessages.first(where: \.isAwaitingDelivery) {
@@ -66,7 +66,7 @@ enum NodeFaultKeys: CommandDefinition {
     }
     .withLabel { play in
       // In a node's view, the label mustn't reveal whether another node is down.
-      guard play.player.audience == .everyone, let node = play.selection?.node else { return "crash" }
+      guard play.controller.audience == .everyone, let node = play.selection?.node else { return "crash" }
       return play.world.condition(of: node) == .down ? "restart" : "crash"
     },
     onNode("C", "crash the node and wipe its disk", example: "crash n2 wipe") { node, _ in .crash(node, .wipe)
@@ -77,7 +77,7 @@ enum NodeFaultKeys: CommandDefinition {
       world.condition(of: node) == .frozen ? .thaw(node) : .freeze(node, for: nil)
     }
     .withLabel { play in
-      guard play.player.audience == .everyone, let node = play.selection?.node else { return "freeze" }
+      guard play.controller.audience == .everyone, let node = play.selection?.node else { return "freeze" }
       return play.world.condition(of: node) == .frozen ? "thaw" : "freeze"
     },
     onNode("w", "slow the node down, or restore it", example: "slow n2 10") { node, world in
@@ -108,7 +108,7 @@ enum NodeFaultKeys: CommandDefinition {
     .refused { $0.selection?.node == nil ? .needsNode : nil }
   }
 
-  @Sendable private static func unlessNonClientIsSelected(in play: Play) -> Refusal? {
+  @Sendable private static func unlessNonClientIsSelected(in play: PlayScreen) -> Refusal? {
     guard let node = play.selection?.node else { return .needsNode }
     return play.roster.isClient(node) ? .needsNonClient : nil
   }
@@ -125,7 +125,7 @@ struct EditPartitionCommand: UserCommand {
     .withExample { $0.roster.nodes.count > 1 ? "partition \($0.roster.nodes[0]) | rest" : nil }
   ]
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     var editor = PartitionEditor(play.roster, partition: play.visibleWorld.partitionSides)
     let stage = play.workspace.stage
     if stage != .diagram, play.layout[.diagram] == nil {
@@ -165,7 +165,7 @@ enum NetworkFaultKeys: CommandDefinition {
   ]
 
   private static func onLink(
-    _ key: String, _ help: String, example: String, fault: @escaping @Sendable (Direction, LinkView) -> Fault
+    _ key: String, _ help: String, example: String, fault: @escaping @Sendable (Direction, LinkSnapshot) -> Fault
   ) -> KeyBinding {
     KeyBinding(key, help, example: example) { play in
       guard case .link(let direction) = play.selection else { return nil }
@@ -194,7 +194,7 @@ enum MessageFaultKeys: CommandDefinition {
 
   private static func onMessage(
     _ key: String, _ help: String, label: String? = nil, name: String,
-    fault: @escaping @Sendable (MessageView) -> Fault
+    fault: @escaping @Sendable (MessageSnapshot) -> Fault
   ) -> KeyBinding {
     KeyBinding(key, help, label: label, example: "\(name) \(exampleMessage)") { play in
       selectedMessage(in: play).map { SubmitCommand(.fault(fault($0))) }
@@ -203,7 +203,7 @@ enum MessageFaultKeys: CommandDefinition {
     .refused { selectedMessage(in: $0) == nil ? .needsMessage : nil }
   }
 
-  private static func selectedMessage(in play: Play) -> MessageView? {
+  private static func selectedMessage(in play: PlayScreen) -> MessageSnapshot? {
     guard case .message(let name) = play.selection else { return nil }
     return play.world.inFlightMessages.first { $0.name == name }
   }

@@ -22,7 +22,7 @@ struct OpenPromptCommand: UserCommand {
   let text: String
   var traits: CommandTraits { .worksWhileComparing }
 
-  func run(in play: inout Play) -> CommandOutcome? { .present(.prompt(Prompt(text))) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? { .present(.prompt(Prompt(text))) }
 }
 
 /// Opens the searchable list of all commands.
@@ -30,7 +30,7 @@ struct PaletteCommand: UserCommand {
   static let bindings = [KeyBinding("ctrl-p", "search all commands", PaletteCommand())]
   var traits: CommandTraits { .worksWhileComparing }
 
-  func run(in play: inout Play) -> CommandOutcome? { .present(.help(Help(.palette))) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? { .present(.help(Help(.palette))) }
 }
 
 /// Opens the list of keys.
@@ -41,7 +41,7 @@ struct HelpCommand: SimpleCommand {
   ]
   var traits: CommandTraits { .worksWhileComparing }
 
-  func run(in play: inout Play) -> CommandOutcome? { .present(.help(Help(.keys))) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? { .present(.help(Help(.keys))) }
 }
 
 /// Shows a glossary entry in the status line.
@@ -49,7 +49,7 @@ struct DefineTermCommand: UserCommand {
   let entry: Glossary.Entry
   var definition: String { "\(entry.term): \(entry.definition)" }
 
-  func run(in play: inout Play) -> CommandOutcome? { .message(definition) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? { .message(definition) }
 }
 
 /// Copies the focused panel to the clipboard.
@@ -57,7 +57,7 @@ struct CopyCommand: SimpleCommand {
   static let name = "copy"
   static let bindings = [KeyBinding("Y", "copy the focused panel as text", CopyCommand())]
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     play.hasScreen ? .request(.copy(play.workspace.focus)) : nil
   }
 }
@@ -71,7 +71,7 @@ struct ToggleMouseCommand: UserCommand {
   ]
   var traits: CommandTraits { .needsScreen }
 
-  func run(in play: inout Play) -> CommandOutcome? { .request(.toggleMouse) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? { .request(.toggleMouse) }
 }
 
 /// Backs out of one thing, such as a comparison, a panel shown in place of the cluster, a node's view, the
@@ -88,8 +88,8 @@ struct CloseCommand: UserCommand {
   let fallsBackToMenu: Bool
   var traits: CommandTraits { [.worksWhileComparing, .omittedFromPlainHelp] }
 
-  func run(in play: inout Play) -> CommandOutcome? {
-    if play.player.mode.isComparing { return CompareCommand.endComparison(in: &play.player) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    if play.controller.mode.isComparing { return CompareCommand.endComparison(in: &play.controller) }
     let focus = play.workspace.focus
     if play.send(.close, to: focus) != nil { return nil }
     if focus == play.workspace.stage, focus != .diagram,
@@ -109,8 +109,8 @@ struct CloseCommand: UserCommand {
       play.apply(.closeView)
       return nil
     }
-    if play.player.audience != .everyone {
-      play.player.audience = .everyone
+    if play.controller.audience != .everyone {
+      play.controller.audience = .everyone
       return .message("Showing everything again.")
     }
     if play.workspace.isZoomed {
@@ -118,7 +118,7 @@ struct CloseCommand: UserCommand {
       return nil
     }
     if let lesson = play.lesson, lesson.isQuestionOpen, lesson.selectedOption ?? lesson.confidence != nil {
-      play.player.mode.lesson?.clearSelection()
+      play.controller.mode.lesson?.clearSelection()
       return .message("Selection cleared.")
     }
     if fallsBackToMenu { return .request(.openMenu) }
@@ -138,7 +138,7 @@ struct TerminalCommand: UserCommand {
   let request: Request
   var traits: CommandTraits { [.worksWhileComparing, .needsScreen] }
 
-  func run(in play: inout Play) -> CommandOutcome? { .request(request) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? { .request(request) }
 }
 
 /// Quits the program.
@@ -149,7 +149,7 @@ struct QuitCommand: SimpleCommand {
   ]
   var traits: CommandTraits { .worksWhileComparing }
 
-  func run(in play: inout Play) -> CommandOutcome? { .request(.quit) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? { .request(.quit) }
 }
 
 /// Changes one of netsplit's own settings. A `set` with any other name goes to the simulated system.
@@ -177,7 +177,7 @@ struct PreferenceCommand: NamedCommand {
     return Self(setting: try Setting(name, &reader))
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     if case .speed(let speed) = setting { return SpeedCommand(speed: speed).run(in: &play) }
     if case .stamps(let kind) = setting { play.send(.timestampKindChanged(kind), to: .spaceTime) }
     return .request(.set(setting), confirmation: setting.confirmation)

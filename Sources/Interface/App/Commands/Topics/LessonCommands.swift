@@ -10,7 +10,7 @@ extension CommandTopic {
     "Lesson",
     [
       ConfirmCommand.self, NextCommand.self, PreviousCommand.self, AnswerCommand.self, HintCommand.self,
-      FlipCommand.self, SolutionCommand.self, LessonsCommand.self,
+      FlipCommand.self, SolutionCommand.self, OpenMenuCommand.self,
     ])
 }
 
@@ -24,7 +24,7 @@ struct ConfirmCommand: UserCommand {
   ]
   var traits: CommandTraits { .continuesInquiry }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     if play.inquiry.cause != nil { return .redirect(JumpToCauseCommand()) }
     // The next page may have another run or audience, whose events have other indices.
     play.inquiry = Inquiry()
@@ -34,13 +34,13 @@ struct ConfirmCommand: UserCommand {
       return .redirect(DeliverCommand(messages: [name], selectsNext: true))
     }
     if play.turnSheet() { return nil }
-    if play.player.startsRunOnEnter { return .redirect(PlayCommand()) }
-    guard play.player.isWatchingRun else { return .redirect(NextCommand()) }
+    if play.controller.startsRunOnEnter { return .redirect(PlayPauseCommand()) }
+    guard play.controller.isWatchingRun else { return .redirect(NextCommand()) }
     // Plain mode always plays at full speed.
-    return .redirect(play.hasScreen ? SkipToPauseCommand() : PlayCommand())
+    return .redirect(play.hasScreen ? SkipToPauseCommand() : PlayPauseCommand())
   }
 
-  @Sendable private static func label(in play: Play) -> String? {
+  @Sendable private static func label(in play: PlayScreen) -> String? {
     // Until the learner picks an answer, Enter would only show a reminder.
     guard let lesson = play.lesson, lesson.answerShortcut == nil else { return nil }
     let panelUsesEnter = play.workspace.focus.info?.keys.contains { $0.key == .enter } == true
@@ -49,7 +49,7 @@ struct ConfirmCommand: UserCommand {
       return play.nextLesson == nil ? "lessons" : lesson.challenge == nil ? "next lesson" : "continue"
     }
     if lesson.challenge != nil, lesson.taskState == .open { return nil }
-    if play.player.startsRunOnEnter { return "play" }
+    if play.controller.startsRunOnEnter { return "play" }
     return lesson.isQuestionOpen ? "submit" : "next"
   }
 }
@@ -57,9 +57,9 @@ struct ConfirmCommand: UserCommand {
 /// Skips to the next pause of the page's run, or to its end. From the last pause, it turns the page, unless
 /// the end of the run has something to add.
 struct SkipToPauseCommand: UserCommand {
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard let end = play.lesson?.runEnd else { return nil }
-    let wasAtPause = !play.player.isPlaying && play.lesson?.pauseMessage(in: play.session) != nil
+    let wasAtPause = !play.controller.isPlaying && play.lesson?.pauseMessage(in: play.session) != nil
     play.advance(by: end - play.session.now, maxEvents: LessonLimits.maxEvents)
     guard wasAtPause, let lesson = play.lesson, lesson.taskState == .done else { return nil }
     let hasNews = !lesson.scoredPredictions.isEmpty || lesson.pauseMessage(in: play.session) != nil
@@ -71,7 +71,7 @@ struct SkipToPauseCommand: UserCommand {
 struct NextCommand: SimpleCommand {
   static let name = "next"
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard let lesson = play.lesson else {
       return .message("Free play has no next step. Press L for the lessons.")
     }
@@ -80,9 +80,9 @@ struct NextCommand: SimpleCommand {
     if lesson.isQuestionOpen {
       return .redirect(SubmitAnswerCommand())
     }
-    if let reminder = play.player.changeLesson({ $0.nextPage(in: &$1) }) {
+    if let reminder = play.controller.changeLesson({ $0.nextPage(in: &$1) }) {
       return play.lesson?.taskState == .done
-        ? play.player.pause(with: .messageRepeatingPage(reminder)) : .message(reminder)
+        ? play.controller.pause(with: .messageRepeatingPage(reminder)) : .message(reminder)
     }
     play.showPage()
     guard let updatedLesson = play.lesson, updatedLesson.isFinished else { return nil }
@@ -106,7 +106,7 @@ struct PreviousCommand: SimpleCommand {
       .refused { $0.lesson == nil ? .needsLesson : nil }
   ]
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     let isAtStart = play.lesson.map { $0.stepIndex == 0 && $0.pageIndex == 0 && !$0.isFinished } ?? false
     play.turnPage { $0.previousPage(in: &$1) }
     return isAtStart ? .message("This is the first page. Press L for the lessons.") : nil
@@ -132,29 +132,29 @@ struct AnswerCommand: NamedCommand {
     return Self(option: option, confidence: try reader.integer("how sure you are, 1 to 3", in: 1...3))
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard let lesson = play.lesson, lesson.isQuestionOpen else {
       return .message("There's no question to answer here.")
     }
     guard option <= lesson.optionCount else { return .invalid(lesson.optionCountMessage) }
-    play.player.mode.lesson?.selectOption(option)
-    play.player.mode.lesson?.setConfidence(confidence)
+    play.controller.mode.lesson?.selectOption(option)
+    play.controller.mode.lesson?.setConfidence(confidence)
     return .redirect(SubmitAnswerCommand())
   }
 }
 
 /// Submits the selected option.
 struct SubmitAnswerCommand: UserCommand {
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     play.workspace.focus = .lesson
     play.showText()
-    if let problem = play.player.changeLesson({ $0.submitAnswer(in: &$1) }) { return .message(problem) }
+    if let problem = play.controller.changeLesson({ $0.submitAnswer(in: &$1) }) { return .message(problem) }
     play.show(.message(play.hasScreen ? "" : "Answered."))
     guard play.lesson?.isPrediction == true else { return nil }
     // A prediction has no feedback yet, so go straight to the run that tests it.
     play.turnPage { _ = $0.nextPage(in: &$1) }
-    let startsByItself = play.hasScreen && play.lesson?.isBareRun == true && play.player.startsRunOnEnter
-    return startsByItself ? .redirect(PlayCommand()) : nil
+    let startsByItself = play.hasScreen && play.lesson?.isBareRun == true && play.controller.startsRunOnEnter
+    return startsByItself ? .redirect(PlayPauseCommand()) : nil
   }
 }
 
@@ -168,7 +168,7 @@ struct HintCommand: SimpleCommand {
     }
   ]
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard let lesson = play.lesson else {
       return .message("Only lessons have hints. Press L for the lessons.")
     }
@@ -179,8 +179,8 @@ struct HintCommand: SimpleCommand {
       play.showText()
       return .message("That was the last hint. Press R to watch the best known solution.")
     }
-    let problem = play.player.mode.lesson?.revealHint()
-    if let line = play.player.mode.lesson?.nextHintCommand() {
+    let problem = play.controller.mode.lesson?.revealHint()
+    if let line = play.controller.mode.lesson?.nextHintCommand() {
       // Focus the panel where the line takes effect, so that the learner sees what it does.
       play.workspace.focus = play.workspace.actionPanel(in: play.context)
       let message = "From the solution: press Enter to run this line, then H for the next one."
@@ -211,13 +211,13 @@ struct FlipCommand: SimpleCommand {
   ]
   var traits: CommandTraits { .needsScreen }
 
-  private static func hidesText(_ play: Play) -> Bool {
+  private static func hidesText(_ play: PlayScreen) -> Bool {
     var reading = play.workspace
     reading.isReading = true
     return reading.layout(in: play.context) != play.layout
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard play.lesson != nil else { return .message("Only lessons have text. Press L for the lessons.") }
     let before = play.layout
     let wasReading = play.workspace.isZoomed ? play.workspace.focus == .lesson : play.workspace.isReading
@@ -232,7 +232,7 @@ struct SolutionLineCommand: UserCommand {
   let command: any UserCommand
   var traits: CommandTraits { command.traits }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     if let request = play.perform(command).first { return .request(request) }
     guard let lesson = play.lesson, lesson.isAtLastHintCommand, lesson.taskState == .open, !play.hasLongTask
     else {
@@ -249,18 +249,18 @@ struct SolutionCommand: SimpleCommand {
   static let bindings = [KeyBinding.keyless(help, SolutionCommand()).refused { refusal(in: $0) }]
   var traits: CommandTraits { .changesRun }
 
-  static func refusal(in play: Play) -> Refusal? {
+  static func refusal(in play: PlayScreen) -> Refusal? {
     guard let lesson = play.lesson, lesson.challenge != nil else { return .needsChallenge }
     return lesson.offersSolution ? nil : .solutionIsHidden
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     if let refusal = Self.refusal(in: play) { return .refused(refusal, command: "The solution") }
     let isNewRun = play.lesson?.isShowingSolution(in: play.session) == false
-    if isNewRun { play.player.saveForUndo() }
-    play.player.changeLesson { $0.showSolution(in: &$1) }
-    play.player.audience = .everyone
-    play.player.isPlaying = true
+    if isNewRun { play.controller.saveForUndo() }
+    play.controller.changeLesson { $0.showSolution(in: &$1) }
+    play.controller.audience = .everyone
+    play.controller.isPlaying = true
     play.awaitedRequest = nil
     play.workspace.isReading = false
     guard play.hasScreen else { return .message(Self.moves(in: play.session).joined(separator: "; ") + ".") }
@@ -269,7 +269,7 @@ struct SolutionCommand: SimpleCommand {
     }
   }
 
-  /// Describes each of the run's moves, as in `Move 2 of 3, at 1s: crash n1`.
+  /// Describes each of the run's moves, as in `ArrowKey 2 of 3, at 1s: crash n1`.
   private static func moves(in session: Session, upTo end: Instant? = nil) -> [String] {
     let moves = session.branches.commands
     return zip(1..., moves).filter { $1.position.instant <= end ?? session.end }.map { number, move in
@@ -283,19 +283,19 @@ struct SolutionCommand: SimpleCommand {
 struct OpenChallengeCommand: UserCommand {
   let id: String
 
-  func run(in play: inout Play) -> CommandOutcome? { .request(.openLesson(id, step: nil)) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? { .request(.openLesson(id, step: nil)) }
 }
 
 /// Returns to the course menu.
-struct LessonsCommand: SimpleCommand {
+struct OpenMenuCommand: SimpleCommand {
   static let name = "lessons"
-  static let bindings = [KeyBinding("L", "lessons", LessonsCommand())]
+  static let bindings = [KeyBinding("L", "lessons", OpenMenuCommand())]
   var traits: CommandTraits { .worksWhileComparing }
 
-  func run(in play: inout Play) -> CommandOutcome? { .request(.openMenu) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? { .request(.openMenu) }
 }
 
-extension Play {
+extension PlayScreen {
   /// Turns to the next sheet of a page that doesn't fit, and returns whether there was one. The recap is for
   /// reference, so nobody has to page through it.
   mutating func turnSheet() -> Bool {

@@ -44,9 +44,9 @@ struct PanelEventCommand: UserCommand {
   private var isEnter: Bool { if case .key(.enter) = event { true } else { false } }
 
   /// Returns the intents that the panel would respond with, or nil if it wouldn't handle the event.
-  func preview(in play: Play) -> [Intent]? { play.workspace.preview(event, to: panel, in: play.context) }
+  func preview(in play: PlayScreen) -> [Intent]? { play.workspace.preview(event, to: panel, in: play.context) }
 
-  func line(in play: Play) -> String? {
+  func line(in play: PlayScreen) -> String? {
     switch preview(in: play)?.first {
     case .run(let payload): ForwardToPanelCommand(payload: payload).line(in: play)
     case .seek(let time): SeekCommand(target: .time(time - .zero)).text
@@ -54,7 +54,7 @@ struct PanelEventCommand: UserCommand {
     }
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     if isEnter, play.inquiry.cause != nil { return .redirect(JumpToCauseCommand()) }
     play.send(event, to: panel)
     return nil
@@ -66,12 +66,12 @@ struct ForwardToPanelCommand: UserCommand {
   let payload: PanelCommand
   var viewCommandName: ViewCommandName? { payload.commandName }
 
-  func line(in play: Play) -> String? {
+  func line(in play: PlayScreen) -> String? {
     payload.arguments.isEmpty
       ? payload.commandName.rawValue : "\(payload.commandName.rawValue) \(payload.arguments)"
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard let panel = payload.panel, let intents = play.send(.command(payload), to: panel) else {
       return .ignored
     }
@@ -89,7 +89,7 @@ protocol ForwardedCommand: NamedCommand {
 
 extension ForwardedCommand {
   var arguments: String { payload.arguments }
-  func run(in play: inout Play) -> CommandOutcome? { .redirect(ForwardToPanelCommand(payload: payload)) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? { .redirect(ForwardToPanelCommand(payload: payload)) }
 }
 
 /// Zooms the time axis of the space-time diagram.
@@ -187,7 +187,7 @@ struct FilterCommand: ForwardedCommand {
         reader.offer(.endpoint)
         filter.node = try reader.name("a node such as n2", dashes: true).text
       case "kind":
-        filter.kind = TraceView.Kind(rawValue: try reader.choice(of: EventFilter.kinds.map(\.rawValue)))
+        filter.kind = TraceEntry.Kind(rawValue: try reader.choice(of: EventFilter.kinds.map(\.rawValue)))
       default: throw reader.unexpected("the text to filter by")
       }
     } while !reader.isAtEnd

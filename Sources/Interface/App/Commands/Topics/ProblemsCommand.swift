@@ -6,15 +6,15 @@ struct ProblemsCommand: SimpleCommand {
   static let name = "problems"
   static let bindings = [
     KeyBinding("!", "with your own node: what went wrong", ProblemsCommand())
-      .withLabel { $0.player.notices.isEmpty ? nil : "problems" }
+      .withLabel { $0.controller.notices.isEmpty ? nil : "problems" }
   ]
   var traits: CommandTraits { .omittedFromPlainHelp }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard play.world.hasPrograms else {
       return .message("This lists the problems with your own program, and these nodes are built in.")
     }
-    let notices = play.player.notices
+    let notices = play.controller.notices
     guard !notices.isEmpty else { return .message("Your program has had no problems up to this moment.") }
     return .present(.notices(NoticeDialog(notices)))
   }

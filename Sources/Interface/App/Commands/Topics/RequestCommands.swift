@@ -32,7 +32,7 @@ struct PickRequestCommand: UserCommand {
   ]
   var traits: CommandTraits { .omittedFromPlainHelp }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     let rows = rows(in: play)
     guard !rows.isEmpty else {
       let isAnyDown = play.roster.ids.contains { play.world.condition(of: $0) == .down }
@@ -45,13 +45,13 @@ struct PickRequestCommand: UserCommand {
       title: hasClients ? "Send a client request" : "Send a request to a node", rows: rows,
       hint: "Press Enter to send it \(hasClients ? "from that client" : "to that node").")
     // Keep the order stable, but preselect the last request so that Enter repeats it.
-    if let last = play.player.lastRequest {
+    if let last = play.controller.lastRequest {
       picker.selectedIndex = rows.firstIndex { ($0.command as? SubmitCommand)?.command == last } ?? 0
     }
     return .present(.picker(picker))
   }
 
-  private func rows(in play: Play) -> [Picker.Row] {
+  private func rows(in play: PlayScreen) -> [Picker.Row] {
     let senders = senders(in: play)
     let lessonRequestsBySender = senders.map { lessonRequests(from: $0.name, in: play) }
     let usesExamples = lessonRequestsBySender.allSatisfy(\.isEmpty)
@@ -70,7 +70,7 @@ struct PickRequestCommand: UserCommand {
   /// Returns the clients. In a system without clients, it returns the selected node if that takes requests,
   /// and otherwise every node that does. If the page offers a request to a node, it returns all the clients
   /// and every node that the lesson has a request for.
-  private func senders(in play: Play) -> [Sender] {
+  private func senders(in play: PlayScreen) -> [Sender] {
     let roster = play.roster
     let clientSenders: [Sender] = clients(in: play).map { ($0.name, "near \($0.nearestNode)") }
     let offers = play.lesson?.page.activity?.offeredRequests ?? []
@@ -85,7 +85,7 @@ struct PickRequestCommand: UserCommand {
   }
 
   /// Returns the clients to offer. Every program has clients of its own, so the selected node's come first.
-  private func clients(in play: Play) -> [Client] {
+  private func clients(in play: PlayScreen) -> [Client] {
     let clients = play.roster.clients
     guard play.world.hasPrograms, let selected = play.selection?.node.map(play.roster.name) else {
       return clients
@@ -95,7 +95,7 @@ struct PickRequestCommand: UserCommand {
 
   /// Returns the system's example requests. In a system without clients, it leaves out those that the node
   /// would refuse outright.
-  private func exampleRequests(from sender: String, in play: Play) -> [Command] {
+  private func exampleRequests(from sender: String, in play: PlayScreen) -> [Command] {
     let requests = play.world.schema.description.examples.compactMap {
       try? play.commandText.parse("op \(sender) \($0)")
     }
@@ -109,7 +109,7 @@ struct PickRequestCommand: UserCommand {
 
   /// Returns the sender's requests that the lesson has mentioned so far, up to `maxRequestsPerKind` of each
   /// kind. They're sorted, since the order of a solution's requests would give it away.
-  private func lessonRequests(from sender: String, in play: Play) -> [Command] {
+  private func lessonRequests(from sender: String, in play: PlayScreen) -> [Command] {
     var countByKind: [String: Int] = [:]
     return (play.lesson?.suggestedOperations ?? []).filter { request in
       guard case .call(let id, let words) = request, play.roster.name(id) == sender else { return false }
@@ -134,7 +134,7 @@ struct ToggleSettingsCommand: UserCommand {
       "set scheduling ", "message delivery: automatic or manual", example: "set scheduling manual"),
   ]
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     // A page that's about the settings keeps them open.
     guard play.workspace.focus == .settings, !play.context.lessonPanels.contains(.settings) else {
       play.workspace.focus = .settings
@@ -146,7 +146,7 @@ struct ToggleSettingsCommand: UserCommand {
   }
 }
 
-extension Player {
+extension RunController {
   /// The system's parameters, starting with those that the lesson has mentioned so far.
   var parameters: [ParameterSchema] {
     let mentionedNames = lesson?.identifiersInProse ?? []

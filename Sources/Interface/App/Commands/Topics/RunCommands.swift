@@ -8,9 +8,9 @@ extension CommandTopic {
   static let runs = CommandTopic(
     "Runs",
     [
-      BookmarkCommand.self, PickReplayCommand.self, ReplayCommand.self, CompareCommand.self,
+      BookmarkCommand.self, PickReplayCommand.self, RerunCommand.self, CompareCommand.self,
       SaveScenarioCommand.self, SaveRunCommand.self, ExportRunCommand.self, NoteCommand.self,
-      ChaosCommand.self,
+      FindViolationCommand.self,
     ])
 }
 
@@ -31,8 +31,8 @@ struct BookmarkCommand: NamedCommand {
     Self(runName: try reader.name("a name for the run", dashes: true).text)
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
-    play.player.session.bookmark(runName)
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    play.controller.session.bookmark(runName)
     return .message("Bookmarked the run so far as \(runName).")
   }
 }
@@ -57,19 +57,19 @@ struct PickReplayCommand: UserCommand {
   ]
   var traits: CommandTraits { .changesRun }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     if play.lesson?.challenge != nil { return .redirect(SolutionCommand()) }
-    if play.lesson?.isReplayPage == true { return ReplayCommand.startLessonReplay(with: &play.player) }
+    if play.lesson?.isReplayPage == true { return RerunCommand.startLessonReplay(with: &play.controller) }
     let originalName = play.session.name
     var newName = "changed"
     for number in 2... {
       guard play.session.bookmark(named: newName) != nil else { break }
       newName = "changed\(number)"
     }
-    let rows = play.player.parameters.flatMap { parameter in
+    let rows = play.controller.parameters.flatMap { parameter in
       parameter.pickerRows(
         command: {
-          ReplayCommand(
+          RerunCommand(
             originalName: originalName, newName: newName,
             change: .parsed($0, text: play.commandText.print($0)))
         },
@@ -81,7 +81,7 @@ struct PickReplayCommand: UserCommand {
 }
 
 /// Replays a run from the start under a new name, with one added command, usually a changed setting.
-struct ReplayCommand: NamedCommand {
+struct RerunCommand: NamedCommand {
   /// The command that's added to the replayed run.
   enum Change: Equatable {
     /// Text from the prompt. It's parsed when the command runs, because that needs the run's node names.
@@ -132,7 +132,7 @@ struct ReplayCommand: NamedCommand {
     return (originalName, newName)
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     // The added command would be a move that's neither checked nor counted.
     if play.lesson?.challenge != nil { return .refused(.needsFreePlay, command: Self.name) }
     if let lesson = play.lesson, lesson.hasOwnRun, lesson.taskState == .open {
@@ -147,25 +147,25 @@ struct ReplayCommand: NamedCommand {
     if case .replay(let replay) = play.lesson?.page.task, replay.originalName == originalName,
       replay.name == newName, replay.command == command
     {
-      return Self.startLessonReplay(with: &play.player)
+      return Self.startLessonReplay(with: &play.controller)
     }
-    guard let run = play.player.run(named: originalName) else {
+    guard let run = play.controller.run(named: originalName) else {
       return .unknownRun(originalName, among: play.session.bookmarks.map(\.name))
     }
-    if play.session.bookmark(named: originalName) == nil { play.player.session.bookmark(originalName) }
-    play.player.session.open(Session.makeReplay(of: run, named: newName, with: command))
-    play.player.session.bookmark(newName)
-    play.player.changeLesson { $0.resetObserver(in: &$1) }
+    if play.session.bookmark(named: originalName) == nil { play.controller.session.bookmark(originalName) }
+    play.controller.session.open(Session.makeReplay(of: run, named: newName, with: command))
+    play.controller.session.bookmark(newName)
+    play.controller.changeLesson { $0.resetObserver(in: &$1) }
     return .message("This run is \(newName), with \(change.text). Try :compare \(originalName) \(newName).")
   }
 
   /// Starts playing the replay that the lesson's page asks for.
-  static func startLessonReplay(with player: inout Player) -> CommandOutcome {
-    if let problem = player.changeLesson({ $0.startReplay(in: &$1) }) { return .message(problem) }
-    player.isPlaying = true
-    guard case .replay(let replay) = player.lesson?.page.task else { return .ignored }
-    let original = player.session.bookmark(named: replay.originalName) == nil ? "our solution" : "the run"
-    let change = replay.change(printedBy: player.session.commandText).replacing("`", with: "")
+  static func startLessonReplay(with controller: inout RunController) -> CommandOutcome {
+    if let problem = controller.changeLesson({ $0.startReplay(in: &$1) }) { return .message(problem) }
+    controller.isPlaying = true
+    guard case .replay(let replay) = controller.lesson?.page.task else { return .ignored }
+    let original = controller.session.bookmark(named: replay.originalName) == nil ? "our solution" : "the run"
+    let change = replay.change(printedBy: controller.session.commandText).replacing("`", with: "")
     return .message("Replaying \(original) with \(change).")
   }
 }
@@ -192,11 +192,11 @@ enum CompareCommand: NamedCommand {
     return .runs(left, try reader.name("the name of another run", dashes: true).text)
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
-    guard case .runs(let leftName, let rightName) = self else { return Self.endComparison(in: &play.player) }
-    let runNames = play.player.runNames
-    guard let left = play.player.run(named: leftName) else { return .unknownRun(leftName, among: runNames) }
-    guard let right = play.player.run(named: rightName) else {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    guard case .runs(let leftName, let rightName) = self else { return Self.endComparison(in: &play.controller) }
+    let runNames = play.controller.runNames
+    guard let left = play.controller.run(named: leftName) else { return .unknownRun(leftName, among: runNames) }
+    guard let right = play.controller.run(named: rightName) else {
       return .unknownRun(rightName, among: runNames)
     }
     guard left.scenario.system == right.scenario.system else {
@@ -204,23 +204,23 @@ enum CompareCommand: NamedCommand {
         "\(leftName) is a run of \(left.scenario.system.name), \(rightName) of \(right.scenario.system.name)."
       )
     }
-    play.player.isPlaying = false
+    play.controller.isPlaying = false
     // A comparison shows every node of both runs.
-    play.player.audience = .everyone
+    play.controller.audience = .everyone
     let title = "Comparing \(leftName) and \(rightName)"
     let progress = play.progress
     progress.start(title)
-    play.player.mode.comparison = RunComparison(
+    play.controller.mode.comparison = RunComparison(
       Comparison(left, right, at: play.session.now) { progress.report($0) })
     return .message("\(title). Playback keys move both. Press Esc to exit.")
   }
 
-  static func endComparison(in player: inout Player) -> CommandOutcome? {
-    guard player.mode.isComparing else {
+  static func endComparison(in controller: inout RunController) -> CommandOutcome? {
+    guard controller.mode.isComparing else {
       return .message("No comparison is open. Use :compare with the names of two runs.")
     }
-    player.mode.comparison = nil
-    return player.pause(with: .message("Back in the run \(player.session.name)."))
+    controller.mode.comparison = nil
+    return controller.pause(with: .message("Back in the run \(controller.session.name)."))
   }
 }
 
@@ -256,7 +256,7 @@ struct SaveScenarioCommand: SaveCommand {
 
   let path: String
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard !play.world.hasPrograms else {
       return .invalid("A lesson can't run your own program. Use :save-run to save a recording instead.")
     }
@@ -276,10 +276,10 @@ struct SaveRunCommand: SaveCommand {
 
   let path: String
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     // Work on a copy, so that the automatic recording carries on where it was.
-    var player = play.player
-    let lines = player.takeFullRecording()
+    var controller = play.controller
+    let lines = controller.takeFullRecording()
     return .request(
       .writeFile(
         path: path, text: lines.joined(separator: "\n") + "\n", summary: "watch it with netsplit replay",
@@ -309,8 +309,8 @@ struct NoteCommand: NamedCommand {
     throw reader.unexpected("the text of the note")
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
-    play.player.record(.note(remark))
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    play.controller.record(.note(remark))
     return .message("Note saved with this run.")
   }
 }

@@ -28,14 +28,14 @@ struct DigitCommand: UserCommand {
     return KeyBinding("\(digit)", help, label: "node", example: "select n1", DigitCommand(digit: digit))
   }
 
-  func line(in play: Play) -> String? {
+  func line(in play: PlayScreen) -> String? {
     guard play.lesson?.isQuestionOpen != true, let name = play.roster.names[ifPresent: digit - 1] else {
       return nil
     }
     return SelectCommand.named(name).text
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     if play.send(.digit(digit), to: play.workspace.focus) != nil { return nil }
     if let lesson = play.lesson, lesson.isQuestionOpen {
       guard (1...lesson.optionCount).contains(digit) else { return .message(lesson.optionCountMessage) }
@@ -71,17 +71,17 @@ struct MoveCommand: UserCommand {
     KeyBinding("down j", "move the selection, or scroll", example: "select n2", MoveCommand(move: .down)),
   ].map { $0.withExample { _ in "" } }
 
-  let move: Move
+  let move: ArrowKey
   var traits: CommandTraits { .omittedFromPlainHelp }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     if play.send(.move(move), to: play.workspace.focus) != nil { return nil }
     if case .message = play.selection { return .redirect(CycleMessagesCommand(step: move.step)) }
     return .redirect(SelectTargetCommand(target: .node(destination(in: play))))
   }
 
   /// Returns the node or client to select, by its position on the stage or else in the roster's order.
-  func destination(in play: Play) -> NodeID {
+  func destination(in play: PlayScreen) -> NodeID {
     let current = play.selection?.node
     if play.hasScreen, let current,
       let neighbor = play.workspace.neighbor(of: current, toward: move, in: play.context)
@@ -102,8 +102,8 @@ struct CycleFocusCommand: UserCommand {
   let step: Int
   var traits: CommandTraits { [.worksWhileComparing, .needsScreen] }
 
-  func run(in play: inout Play) -> CommandOutcome? {
-    if let outcome = play.player.mode.comparison?.highlightOtherRun() { return outcome }
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    if let outcome = play.controller.mode.comparison?.highlightOtherRun() { return outcome }
     let order = play.workspace.tabOrder(in: play.context)
     let current = order.firstIndex(of: play.workspace.focus) ?? 0
     play.workspace.detail = nil
@@ -126,7 +126,7 @@ struct FocusCommand: NamedCommand {
     return Self(panelName: try reader.unquotedToken("a panel such as lesson").text)
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     let focusable = play.workspace.focusablePanels(in: play.context)
     guard let panel = PanelID(named: panelName), focusable.contains(panel) else {
       return .invalid(unknownNameMessage("No panel", panelName, among: focusable.map(\.rawValue)))
@@ -142,7 +142,7 @@ struct ZoomCommand: SimpleCommand {
   static let bindings = [KeyBinding("Z", "toggle zoom on the focused panel", ZoomCommand())]
   var traits: CommandTraits { .needsScreen }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     play.workspace.isZoomed.toggle()
     return .message(
       play.workspace.isZoomed ? "Zoomed in. Press Z to see all the panels again." : "Showing all panels.")
@@ -181,7 +181,7 @@ enum SelectCommand: NamedCommand {
     return nil
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard case .named(let name) = self else { return CycleMessagesCommand(step: 1).run(in: &play) }
     guard let target = Self.target(named: name, in: play.roster) else {
       return .invalid(unknownNameMessage("No node or client named", name, among: play.roster.names))
@@ -199,14 +199,14 @@ struct PreviousMessageCommand: UserCommand {
       .withExample { _ in "" }
   ]
 
-  func run(in play: inout Play) -> CommandOutcome? { .redirect(CycleMessagesCommand(step: -1)) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? { .redirect(CycleMessagesCommand(step: -1)) }
 }
 
 /// Selects the message that's `step` positions away among those in flight.
 struct CycleMessagesCommand: UserCommand {
   let step: Int
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     let messages = play.world.inFlightMessages.map { Selection.message($0.name) }
     guard let next = messages.cycle(from: play.selection, by: step) else {
       return .message("No messages are in flight. Press Space to play, or . for the next event.")
@@ -230,7 +230,7 @@ struct NextLinkCommand: UserCommand {
     }
   ]
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     let roster = play.roster
     let nodes = play.world.idsInUse.filter { !roster.isClient($0) }
     var links = nodes.flatMap { from in nodes.filter { $0 != from }.map { Direction(from, $0) } }
@@ -252,25 +252,25 @@ struct SelectTargetCommand: UserCommand {
   let target: Selection
   var viewCommandName: ViewCommandName? { if case .message = target { nil } else { .select } }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     play.selection = target
     switch target {
     case .node(let id):
-      let audience = play.player.audience
+      let audience = play.controller.audience
       guard audience.canSee(id) else {
         return .message("\(play.roster.name(id)) is hidden. Press V to switch to its view.")
       }
       return .message(about: play.session) { StatusSentence.describe(audience.view(of: id, in: $0.world)) }
     case .link(let link): return describe(link, in: play)
     case .message(let name):
-      play.player.isPlaying = false
+      play.controller.isPlaying = false
       return play.world.inFlightMessages.first { $0.name == name }.map { describe($0, in: play) }
     }
   }
 
-  private func describe(_ direction: Direction, in play: Play) -> CommandOutcome {
+  private func describe(_ direction: Direction, in play: PlayScreen) -> CommandOutcome {
     let name = play.commandText.print(direction.oneWay)
-    guard play.player.audience == .everyone else {
+    guard play.controller.audience == .everyone else {
       return .message("\(name) is hidden, because nodes can't see links. Press V to exit.")
     }
     let link = play.world.link(from: direction.from, to: direction.to)
@@ -289,7 +289,7 @@ struct SelectTargetCommand: UserCommand {
     return facts.joined(separator: ", ")
   }
 
-  private func describe(_ message: MessageView, in play: Play) -> CommandOutcome {
+  private func describe(_ message: MessageSnapshot, in play: PlayScreen) -> CommandOutcome {
     var subject = play.commandText.print(message.name)
     if let field = message.payload.parts.first {
       subject += " (\(field.label.map { "\($0)=" } ?? "")\(field.roundedText))"
@@ -300,7 +300,7 @@ struct SelectTargetCommand: UserCommand {
       isHeld ? ("release", "o releases") : ("hold", "o holds"),
     ]
     if play.world.isManualScheduling { moves.insert(("deliver", "Enter delivers"), at: 0) }
-    let keys = moves.filter { play.player.refusal(traits: [], simulationCommandName: $0.0) == nil }.map(\.1)
+    let keys = moves.filter { play.controller.refusal(traits: [], simulationCommandName: $0.0) == nil }.map(\.1)
     let line = StatusLine(
       text: "\(subject) \(message.deliveryState(at: play.world.now)).",
       hint: keys.isEmpty ? nil : keys.joined(separator: ", ") + " it.")
@@ -309,7 +309,7 @@ struct SelectTargetCommand: UserCommand {
   }
 }
 
-extension MessageView {
+extension MessageSnapshot {
   /// Returns a phrase such as `arrives in 20 ms` or `is held`.
   func deliveryState(at now: Instant) -> String {
     if let due { return "arrives in \(abbreviated(due - now))" }

@@ -10,36 +10,36 @@ extension CommandTopic {
   static let time = CommandTopic(
     "Time",
     [
-      PlayCommand.self, PauseCommand.self, StepCommand.self, SkipKeys.self, MarkerCommand.self,
+      PlayPauseCommand.self, PauseCommand.self, StepCommand.self, SkipKeys.self, MarkerCommand.self,
       SpeedCommand.self, SeekCommand.self, ResetCommand.self, UndoCommand.self, RedoCommand.self,
     ])
 }
 
 /// Starts playing. If the lesson's page is waiting for a replay, this starts it. If the next page tests the
 /// learner's prediction, this turns to that page first.
-struct PlayCommand: SimpleCommand {
+struct PlayPauseCommand: SimpleCommand {
   static let name = "play"
   static let bindings = [
     KeyBinding("space", "play / pause", example: "play") { play in
       // Someone who follows a request with Space means to run the clock, and hasn't seen it start yet.
-      if play.player.isPlaying, play.awaitedRequest?.wasJustSent != true { return PauseCommand() }
+      if play.controller.isPlaying, play.awaitedRequest?.wasJustSent != true { return PauseCommand() }
       // There's nothing to play in a recap, so Space scrolls it, as in a pager.
       let scrolls = play.lesson?.isInRecap == true && play.hasScreen && play.workspace.focus == .lesson
       if scrolls { return MoveCommand(move: .down) }
-      return PlayCommand()
+      return PlayPauseCommand()
     }
-    .withLabel { $0.player.isPlaying ? "pause" : $0.lesson?.awaitsReplay == true ? "replay" : "play" }
+    .withLabel { $0.controller.isPlaying ? "pause" : $0.lesson?.awaitsReplay == true ? "replay" : "play" }
   ]
   var traits: CommandTraits { .worksWhileComparing }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     play.awaitedRequest = nil
-    if play.lesson?.awaitsReplay == true { return ReplayCommand.startLessonReplay(with: &play.player) }
+    if play.lesson?.awaitsReplay == true { return RerunCommand.startLessonReplay(with: &play.controller) }
     if play.lesson?.nextPageScoresPrediction == true {
       play.turnPage { _ = $0.nextPage(in: &$1) }
-      return play.lesson?.awaitsReplay == true || play.player.isAtPlayEnd ? nil : play.player.play()
+      return play.lesson?.awaitsReplay == true || play.controller.isAtPlayEnd ? nil : play.controller.play()
     }
-    return play.player.isAtPlayEnd ? play.player.pause(with: play.player.endOfRunOutcome) : play.player.play()
+    return play.controller.isAtPlayEnd ? play.controller.pause(with: play.controller.endOfRunOutcome) : play.controller.play()
   }
 }
 
@@ -49,7 +49,7 @@ struct PauseCommand: SimpleCommand {
   static let bindings = [KeyBinding.keyless("stop playing", PauseCommand())]
   var traits: CommandTraits { .worksWhileComparing }
 
-  func run(in play: inout Play) -> CommandOutcome? { play.player.pause(with: .message("Paused.")) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? { play.controller.pause(with: .message("Paused.")) }
 }
 
 /// Moves to the next or previous event.
@@ -69,11 +69,11 @@ struct StepCommand: NamedCommand {
     Self(isForward: !reader.take(word: "back"))
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
-    if let outcome = play.player.mode.comparison?.step(isForward: isForward) {
-      return play.player.pause(with: outcome)
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    if let outcome = play.controller.mode.comparison?.step(isForward: isForward) {
+      return play.controller.pause(with: outcome)
     }
-    return isForward ? play.player.step() : play.player.stepBack()
+    return isForward ? play.controller.step() : play.controller.stepBack()
   }
 }
 
@@ -101,20 +101,20 @@ struct MarkerCommand: NamedCommand {
     Self(isNext: try reader.choice(of: ["next", "previous"]) == "next")
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     let noMarkerMessage = isNext ? "No later markers." : "No earlier markers."
-    if let comparison = play.player.mode.comparison {
+    if let comparison = play.controller.mode.comparison {
       guard let time = nearest(of: comparison.runs.markerTimes, from: comparison.runs.now) else {
         return .message((isNext ? comparison.unreachableMarkerMessage : nil) ?? noMarkerMessage)
       }
-      play.player.isPlaying = false
-      return play.player.mode.comparison?.seek(to: time)
+      play.controller.isPlaying = false
+      return play.controller.mode.comparison?.seek(to: time)
     }
-    guard play.player.audience == .everyone else {
+    guard play.controller.audience == .everyone else {
       return .message("Markers are hidden in a node's view. Press V to see everything.")
     }
-    play.player.isPlaying = false
-    let failure = play.player.testFailure
+    play.controller.isPlaying = false
+    let failure = play.controller.testFailure
     // A test sends hundreds of requests, which would bury its faults and its failure.
     let markers = play.session.markers.all.filter { marker in
       if case .operation = marker.kind { failure == nil } else { true }
@@ -123,7 +123,7 @@ struct MarkerCommand: NamedCommand {
     guard let time = nearest(of: times.sorted(), from: play.session.now) else {
       return .message(noMarkerMessage)
     }
-    play.player.session.seek(to: time)
+    play.controller.session.seek(to: time)
     if time == failure?.time { return .message("This is where the test failed. Press ! to read why.") }
     return .describeCurrentEvent
   }
@@ -137,8 +137,8 @@ struct MarkerCommand: NamedCommand {
 struct SpeedCommand: NamedCommand {
   static let name = "speed"
   static let bindings = [
-    KeyBinding("+ =", "faster", example: "speed 1/4") { SpeedCommand(steppingUp: true, from: $0.player) },
-    KeyBinding("-", "slower", example: "speed 1/10") { SpeedCommand(steppingUp: false, from: $0.player) },
+    KeyBinding("+ =", "faster", example: "speed 1/4") { SpeedCommand(steppingUp: true, from: $0.controller) },
+    KeyBinding("-", "slower", example: "speed 1/10") { SpeedCommand(steppingUp: false, from: $0.controller) },
     KeyBinding.prompt("speed ", "play at a constant speed, or auto", example: "speed auto"),
   ]
 
@@ -151,11 +151,11 @@ struct SpeedCommand: NamedCommand {
     Self(speed: try Speed.parse(&reader))
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
-    guard !play.player.isBoundToRealTime else {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    guard !play.controller.isBoundToRealTime else {
       return .invalid("Your program is running in real time, so it can only play at x1.")
     }
-    play.player.clock.chosenSpeed = speed
+    play.controller.clock.chosenSpeed = speed
     guard let speed else { return .message("Automatic speed: playback slows down for whatever matters.") }
     let time = abbreviated(speed.realTimePerSecond)
     return .message(
@@ -166,17 +166,17 @@ struct SpeedCommand: NamedCommand {
 extension SpeedCommand {
   /// Chooses the next speed up or down. The automatic speed takes the place of those that it ranges over, so
   /// each key undoes the other.
-  fileprivate init(steppingUp isUp: Bool, from player: Player) {
-    let world = player.session.world
-    let steadyRate = Tempo.steadyRate(of: world, length: player.plan.length)
-    let idleRate = Tempo(of: world, length: player.plan.length).idleRate
-    let isPaced = player.audience == .everyone && !player.mode.isComparing
+  fileprivate init(steppingUp isUp: Bool, from controller: RunController) {
+    let world = controller.session.world
+    let steadyRate = Tempo.steadyRate(of: world, length: controller.plan.length)
+    let idleRate = Tempo(of: world, length: controller.plan.length).idleRate
+    let isPaced = controller.audience == .everyone && !controller.mode.isComparing
     let automaticRate = isPaced ? idleRate : Speed(atLeast: steadyRate).rate
     let speeds: [Speed?] =
       Speed.all.filter { $0.rate < automaticRate && $0.rate <= steadyRate } + [nil]
       + Speed.all.filter { $0.rate > automaticRate }
     func rate(of speed: Speed?) -> Double { speed?.rate ?? automaticRate }
-    let current = player.clock.chosenSpeed
+    let current = controller.clock.chosenSpeed
     let next =
       isUp
       ? speeds.firstIndex { rate(of: $0) > rate(of: current) }
@@ -229,13 +229,13 @@ struct SeekCommand: NamedCommand {
     return Self(target: sign == "+" ? .forward(span) : .back(span))
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
-    if let runs = play.player.mode.comparison?.runs {
-      play.player.isPlaying = false
-      return play.player.mode.comparison?.seek(to: time(now: runs.now, end: runs.end))
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    if let runs = play.controller.mode.comparison?.runs {
+      play.controller.isPlaying = false
+      return play.controller.mode.comparison?.seek(to: time(now: runs.now, end: runs.end))
     }
-    if target == .start { play.player.isPlaying = false }
-    return play.player.seek(
+    if target == .start { play.controller.isPlaying = false }
+    return play.controller.seek(
       to: time(now: play.session.now, end: play.session.end), stopsAtAlerts: stopsAtAlerts)
   }
 
@@ -254,13 +254,13 @@ struct SeekCommand: NamedCommand {
 struct JumpCommand: UserCommand {
   let destination: Explanation.Origin
 
-  func run(in play: inout Play) -> CommandOutcome? {
-    play.player.isPlaying = false
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    play.controller.isPlaying = false
     switch destination {
     case .event(let index):
-      let record = play.player.visibleRun.indexInWholeTrace(index)
-      play.player.session.seek(toRecord: record)
-    case .instant(let time): play.player.session.seek(to: time)
+      let record = play.controller.visibleRun.indexInWholeTrace(index)
+      play.controller.session.seek(toRecord: record)
+    case .instant(let time): play.controller.session.seek(to: time)
     }
     return .message(play.playhead.lastEvent, hint: StatusHint.returnToLatest)
   }
@@ -270,15 +270,15 @@ struct JumpCommand: UserCommand {
 struct SwitchBranchCommand: UserCommand {
   let isNext: Bool
 
-  func run(in play: inout Play) -> CommandOutcome? {
-    guard !play.player.mode.isReplay else {
-      return play.player.pause(with: .message("A recording only shows its last branch."))
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    guard !play.controller.mode.isReplay else {
+      return play.controller.pause(with: .message("A recording only shows its last branch."))
     }
-    let didSwitch = play.player.session.switchBranch(toNext: isNext)
+    let didSwitch = play.controller.session.switchBranch(toNext: isNext)
     let name = play.session.branchName
     if didSwitch {
       let fork = play.session.branches.forkPosition.map { ", forked at \(stopwatchText($0.instant))" } ?? ""
-      return play.player.pause(with: .message("Branch \(name)\(fork). This is where it diverges."))
+      return play.controller.pause(with: .message("Branch \(name)\(fork). This is where it diverges."))
     }
     if play.session.branches.count == 1 {
       return .message("\(name) is the only branch. Rewind and act to start another.")
@@ -305,8 +305,8 @@ enum ResetCommand: String, CaseIterable, NamedCommand {
     try reader.choice(of: Self.self)
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
-    play.player.isPlaying = false
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    play.controller.isPlaying = false
     switch self {
     case .all:
       // This can't be undone, so the learner has to run it twice in a row.
@@ -319,7 +319,7 @@ enum ResetCommand: String, CaseIterable, NamedCommand {
         lesson.open(step: nil, in: &session)
       }
       return .message("Restarted the lesson.")
-    case .step, .lesson: return play.player.restart()
+    case .step, .lesson: return play.controller.restart()
     }
   }
 }
@@ -336,26 +336,26 @@ struct UndoCommand: SimpleCommand {
     }
     .refused { play in
       let hasSetback = play.lesson?.setback(in: play.session) != nil
-      return play.player.canUndo || hasSetback || isHandledByPanel(in: play) ? nil : .nothingToUndo
+      return play.controller.canUndo || hasSetback || isHandledByPanel(in: play) ? nil : .nothingToUndo
     }
   ]
   var traits: CommandTraits { .changesRun }
 
-  private static func isHandledByPanel(in play: Play) -> Bool {
+  private static func isHandledByPanel(in play: PlayScreen) -> Bool {
     play.workspace.preview(.undo, to: play.workspace.focus, in: play.context) != nil
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard let lesson = play.lesson, let setback = lesson.setback(in: play.session) else {
-      return play.player.undo()
+      return play.controller.undo()
     }
-    play.player.isPlaying = false
+    play.controller.isPlaying = false
     guard let move = lesson.decisiveMove(before: setback, in: play.session) else {
-      return play.player.restart()
+      return play.controller.restart()
     }
     while play.session.branches.commands.contains(move) {
       // A run that was reopened has no history to undo.
-      guard play.player.session.undo() else { return play.player.restart() }
+      guard play.controller.session.undo() else { return play.controller.restart() }
     }
     var action = "\"\(play.commandText.print(move.content))\""
     if case .set(let name, _) = move.content { action = "you changed \(name)" }
@@ -371,5 +371,5 @@ struct RedoCommand: SimpleCommand {
   ]
   var traits: CommandTraits { .changesRun }
 
-  func run(in play: inout Play) -> CommandOutcome? { play.player.redo() }
+  func run(in play: inout PlayScreen) -> CommandOutcome? { play.controller.redo() }
 }

@@ -38,7 +38,7 @@ struct ShowViewCommand: NamedCommand {
     Self(view: try StagedView(&reader))
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     play.putOnStage(view)
     return nil
   }
@@ -49,7 +49,7 @@ struct AllEventsCommand: UserCommand {
   static let bindings = [KeyBinding("e", "all events", example: "focus events", AllEventsCommand())]
   var traits: CommandTraits { .needsScreen }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     let isOpen = play.workspace.isZoomed && play.workspace.focus == .events
     play.workspace.isZoomed = !isOpen
     play.workspace.focus = isOpen ? play.context.homePanel : .events
@@ -59,7 +59,7 @@ struct AllEventsCommand: UserCommand {
 }
 
 /// The text that's being searched for. One search serves whichever panel has focus.
-struct Search: Sendable {
+struct PanelSearch: Sendable {
   var text = ""
 
   /// Returns the panel to search: the focused one if it's searchable, and otherwise the events.
@@ -106,7 +106,7 @@ enum FindCommand: NamedCommand {
     throw reader.unexpected("text to search for, next or previous")
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     if case .newSearch(let text) = self { play.search.text = text }
     guard !play.search.text.isEmpty else { return .message("No search yet. Press / to search.") }
     let panel = play.search.panel(forFocus: play.workspace.focus)
@@ -162,8 +162,8 @@ enum WhyCommand: NamedCommand {
     return .goal(id, part: reader.isAtEnd ? nil : try reader.integer("the number of a part", in: 1...99))
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
-    play.player.isPlaying = false
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    play.controller.isPlaying = false
     if case .goal(let id, let part) = self { return explainGoal(id, part: part, in: &play) }
     if let index = play.inquiry.subject, index < play.visibleWorld.traceCount {
       return play.inquiry.answer(with: Explainer(play.context).explain(play.visibleWorld.traceEvent(index)))
@@ -172,7 +172,7 @@ enum WhyCommand: NamedCommand {
     return play.inquiry.answer(with: Explainer(play.context).explainSelection())
   }
 
-  private func explainGoal(_ id: String, part number: Int?, in play: inout Play) -> CommandOutcome {
+  private func explainGoal(_ id: String, part number: Int?, in play: inout PlayScreen) -> CommandOutcome {
     guard let lesson = play.lesson else {
       return .message("Only lessons have goals. Use why on its own to explain the selection.")
     }
@@ -226,9 +226,9 @@ struct JumpToCauseCommand: UserCommand {
   var question: WhyCommand?
   var traits: CommandTraits { .continuesInquiry }
 
-  func line(in play: Play) -> String? { question?.text }
+  func line(in play: PlayScreen) -> String? { question?.text }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     if let question { play.perform(question) }
     guard let cause = play.inquiry.cause.take() else { return nil }
     let outcome = JumpCommand(destination: cause).run(in: &play)
@@ -249,7 +249,7 @@ struct NodeViewCommand: NamedCommand {
       example: "node-view n3"
     ) { play in
       guard let node = play.selection?.node else { return nil }
-      return NodeViewCommand(node: play.player.audience == .node(node) ? nil : play.roster.name(node))
+      return NodeViewCommand(node: play.controller.audience == .node(node) ? nil : play.roster.name(node))
     }
     .refused { $0.selection?.node == nil ? .needsNode : nil }
     .withExample { $0.roster.nodes.first.map { "node-view \($0)" } }
@@ -266,16 +266,16 @@ struct NodeViewCommand: NamedCommand {
     return Self(node: try reader.name("a node, or off", dashes: true).text)
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard let node else {
-      play.player.audience = .everyone
+      play.controller.audience = .everyone
       return .message("Showing everything again. No node in the system has this view.")
     }
     guard let id = play.roster.id(named: node) else {
       play.show(.invalid(unknownNameMessage("No node", node, among: play.roster.names)))
       return .ignored
     }
-    play.player.audience = .node(id)
+    play.controller.audience = .node(id)
     play.selection = .node(id)
     return .message("Showing only what \(node) knows. Press V to exit, or V on another node to switch.")
   }

@@ -204,7 +204,7 @@ extension Findings.Note {
   }
 }
 
-extension Effect {
+extension Improvement {
   /// What one or more actions did, such as `saved 900 failed requests, but cost 12 s of the outage`.
   fileprivate var predicate: String {
     func amounts(sign: Int) -> String {

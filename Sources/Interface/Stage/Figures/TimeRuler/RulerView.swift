@@ -166,7 +166,7 @@ private struct RulerView {
     }
     // An instant message would only flicker next to its arrow. Reserving the line hides the moving messages,
     // unless one is held up or selected.
-    let isWorthShowing = { [selection = board.options.selection] (message: MessageView) in
+    let isWorthShowing = { [selection = board.options.selection] (message: MessageSnapshot) in
       !message.isInstant || selection == .message(message.name)
     }
     if ruler.hasInstantMessages, !board.scene.inFlightMessages.contains(where: isWorthShowing) {

@@ -54,7 +54,7 @@ extension Evidence {
   }
 }
 
-extension TraceView {
+extension TraceEntry {
   /// The number that a datagram or a segment carries.
   fileprivate var number: Int? {
     ["number", "segment"].contains(message?.kind) ? payload?.parts.first?.value.int : nil

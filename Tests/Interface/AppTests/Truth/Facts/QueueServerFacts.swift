@@ -65,7 +65,7 @@ extension Evidence {
   fileprivate var hasServerAlwaysRun: Bool { world.node(NodeID(1)).since == .zero }
 
   /// Returns the recent sends or receives of one kind of message.
-  fileprivate func recent(_ kind: TraceView.Kind, _ message: String, within span: Duration = .seconds(1))
+  fileprivate func recent(_ kind: TraceEntry.Kind, _ message: String, within span: Duration = .seconds(1))
     -> [TraceEvent]
   {
     let start = (0..<world.traceCount).partitioningIndex { now - world.traceEvent($0).time < span }

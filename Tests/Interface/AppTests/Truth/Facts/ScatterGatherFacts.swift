@@ -67,7 +67,7 @@ extension Evidence {
     finishedSearches.filter { $0.returned ?? .zero >= now - span }
   }
 
-  fileprivate func lastEvent(_ kind: TraceView.Kind, where isMatch: (TraceEvent) -> Bool) -> TraceEvent? {
+  fileprivate func lastEvent(_ kind: TraceEntry.Kind, where isMatch: (TraceEvent) -> Bool) -> TraceEvent? {
     (0..<world.traceCount).last { world.traceKind($0) == kind && isMatch(world.traceEvent($0)) }.map(
       world.traceEvent)
   }

@@ -44,7 +44,7 @@ extension SeatBooking: Audited {
 }
 
 extension Evidence {
-  fileprivate var modeChanges: [TraceView] {
+  fileprivate var modeChanges: [TraceEntry] {
     trace(.command).filter { if case .set("mode", _)? = $0.command { true } else { false } }
   }
 

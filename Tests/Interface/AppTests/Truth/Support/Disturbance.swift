@@ -9,7 +9,7 @@ import Systems
 struct Disturbance {
   /// A point at which a script looks at the stage.
   struct Moment {
-    let play: Play
+    let play: PlayScreen
     /// How to get here.
     let reproduction: String
     /// Whether this is the first look at a run. An experiment can start a new one.
@@ -19,7 +19,7 @@ struct Disturbance {
   let lines: [String]
 
   /// Runs the script from a system's opening, and returns the moments after its waits.
-  func moments(from opening: Play) throws -> [Moment] {
+  func moments(from opening: PlayScreen) throws -> [Moment] {
     var play = opening
     var steps = ["netsplit play \(play.world.schema.description.name)"]
     var moments: [Moment] = []
@@ -27,7 +27,7 @@ struct Disturbance {
     for line in lines {
       var reader = try TokenReader(line, line: 1)
       if reader.take(word: "wait") {
-        play.player.session.advance(by: try reader.time())
+        play.controller.session.advance(by: try reader.time())
         let seek = ":seek \((play.session.now - .zero).text)"
         if steps[steps.count - 1].hasPrefix(":seek") { steps.removeLast() }
         steps.append(seek)
@@ -46,7 +46,7 @@ struct Disturbance {
 extension Disturbance {
   /// Crashes, wipes, freezes, slows and isolates each node, crashes them all, cuts each link, runs each
   /// experiment and tries each setting's extremes.
-  static func standard(for opening: Play) -> [Disturbance] {
+  static func standard(for opening: PlayScreen) -> [Disturbance] {
     let roster = opening.roster
     func each(_ template: String) -> [String] { roster.nodes.map { template.replacing("$", with: $0) } }
     var scripts = [disturbance([]), disturbance(["set workload off"])]
@@ -70,7 +70,7 @@ extension Disturbance {
   }
 
   /// Cuts each link (a few one way too), crashes each node, and splits off a majority that loses a member.
-  static func ofNetwork(of opening: Play) -> [Disturbance] {
+  static func ofNetwork(of opening: PlayScreen) -> [Disturbance] {
     let nodes = opening.roster.nodes
     let majority = nodes.suffix(nodes.count / 2 + 1)
     let split = ["partition \(majority.joined(separator: " ")) | rest"]
@@ -89,7 +89,7 @@ extension Disturbance {
   }
 
   /// Returns every link of a small system. In a large one, most pairs never talk, and are left out.
-  private static func links(of opening: Play) -> [String] {
+  private static func links(of opening: PlayScreen) -> [String] {
     let roster = opening.roster
     var session = opening.session
     session.advance(by: .seconds(10))

@@ -83,21 +83,21 @@ struct Evidence {
   }
 
   /// Returns the trace's records of one kind from the last `span`, or from the whole run, oldest first.
-  func trace(_ kind: TraceView.Kind, inLast span: Duration? = nil) -> [TraceView] {
+  func trace(_ kind: TraceEntry.Kind, inLast span: Duration? = nil) -> [TraceEntry] {
     let all = 0..<world.traceCount
     let start = span.map { span in all.partitioningIndex { now - world.traceEvent($0).time <= span } } ?? 0
     return all[start...].filter { world.traceKind($0) == kind }.map(world.traceView)
   }
 
   /// Returns the same records as `trace`, but without their contents, which are slow to produce.
-  func events(_ kind: TraceView.Kind, inLast span: Duration) -> [TraceEvent] {
+  func events(_ kind: TraceEntry.Kind, inLast span: Duration) -> [TraceEvent] {
     let all = 0..<world.traceCount
     let start = all.partitioningIndex { now - world.traceEvent($0).time <= span }
     return all[start...].filter { world.traceKind($0) == kind }.map(world.traceEvent)
   }
 
   /// Returns the recent sends or receives of one kind of message.
-  func messages(_ event: TraceView.Kind, _ kind: String, inLast span: Duration) -> [TraceEvent] {
+  func messages(_ event: TraceEntry.Kind, _ kind: String, inLast span: Duration) -> [TraceEvent] {
     events(event, inLast: span).filter { $0.message?.kind == kind }
   }
 

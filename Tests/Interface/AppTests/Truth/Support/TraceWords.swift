@@ -2,7 +2,7 @@ import Engine
 
 // Facts read the trace as text, as a learner does, while the diagrams read typed values.
 
-extension TraceView {
+extension TraceEntry {
   /// The words of a node's note, without punctuation at their ends. Empty for any other record.
   var noteWords: [String] {
     guard case .note(let note) = content else { return [] }

@@ -59,7 +59,7 @@ enum OverviewFacts: PictureFacts {
 
 extension Evidence {
   /// Returns a node's events of one kind in the second that its telemetry last reported.
-  fileprivate func lastSecond(of node: NodeID, _ event: TraceView.Kind, _ kind: String) -> [TraceEvent] {
+  fileprivate func lastSecond(of node: NodeID, _ event: TraceEntry.Kind, _ kind: String) -> [TraceEvent] {
     let end = world.timers(of: node).first { $0.name == "second" }?.setAt ?? now
     return messages(event, kind, inLast: .seconds(3)).filter {
       $0.node == node && $0.time > end - .seconds(1) && $0.time <= end

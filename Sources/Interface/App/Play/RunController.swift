@@ -7,7 +7,7 @@ import Sessions
 /// Plays and edits a run within the limits of its mode. It knows nothing about the screen.
 ///
 /// Methods that return an optional outcome return nil if there's nothing to report.
-struct Player: Sendable {
+struct RunController: Sendable {
   /// The most events that one frame or one command simulates before it lets the screen catch up.
   static let maxEventsPerUpdate = 40_000
   /// How far ahead `step()` looks for the next event in a node's view. A node that's down may never have one.

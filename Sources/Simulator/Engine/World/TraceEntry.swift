@@ -1,5 +1,5 @@
 /// A trace record together with its content.
-public struct TraceView: Equatable, Sendable {
+public struct TraceEntry: Equatable, Sendable {
   public enum Kind: String, Sendable {
     case command, boot, send, receive, lost, timer, serve, reply, note, violation, outcome
   }
@@ -43,11 +43,11 @@ public struct TraceView: Equatable, Sendable {
   public var refusal: CommandError? { if case .refusal(let error, _) = content { error } else { nil } }
 }
 
-/// A trace record without its content. It's much cheaper than a `TraceView`, and enough for drawing diagrams.
+/// A trace record without its content. It's much cheaper than a `TraceEntry`, and enough for drawing diagrams.
 public struct TraceEvent: Equatable, Sendable {
   public let index: Int
   public let time: Instant
-  public let kind: TraceView.Kind
+  public let kind: TraceEntry.Kind
 
   /// The node or client at which the event happened.
   public let node: NodeID?
@@ -59,7 +59,7 @@ public struct TraceEvent: Equatable, Sendable {
   public let lamport: Int
 
   public init(
-    index: Int, time: Instant, kind: TraceView.Kind, node: NodeID?, peer: NodeID?, message: MessageName?,
+    index: Int, time: Instant, kind: TraceEntry.Kind, node: NodeID?, peer: NodeID?, message: MessageName?,
     lamport: Int
   ) {
     self.index = index

@@ -5,7 +5,7 @@ import Sessions
 ///
 /// Everything happens through ordinary commands, so the result is an ordinary run that can be recorded and
 /// replayed.
-struct ScriptedRun {
+struct RecordedTrial {
   /// Why a run ended early.
   enum Interruption: Error, Equatable {
     case canceled, nodeProblem, messageStorm, stopped
@@ -28,9 +28,9 @@ struct ScriptedRun {
     self.scenario = scenario
     self.isCanceled = isCanceled
     servers = (0..<serverCount).map(NodeID.init)
-    var playback = Playback(scenario)
-    playback.applyDueCommands([])
-    world = playback.world
+    var driver = WorldDriver(scenario)
+    driver.applyDueCommands([])
+    world = driver.world
   }
 
   var now: Instant { world.now }
@@ -91,7 +91,7 @@ struct ScriptedRun {
   ///   It only sees messages that take some time to arrive.
   @discardableResult
   mutating func advance(
-    to deadline: Instant, intercepting interceptor: ((MessageView, Self) -> [Fault])?,
+    to deadline: Instant, intercepting interceptor: ((MessageSnapshot, Self) -> [Fault])?,
     until isDone: (Self) -> Bool = { _ in false }
   ) throws(Interruption) -> Bool {
     try advance(to: now)
@@ -103,7 +103,7 @@ struct ScriptedRun {
     }
   }
 
-  private var newMessages: [MessageView] {
+  private var newMessages: [MessageSnapshot] {
     world.inFlightMessages.filter { message in
       message.sentAt == now && !message.isHeld && message.name.copy == nil
         && servers.contains(message.name.from) && servers.contains(message.name.to)

@@ -1,7 +1,7 @@
 import Engine
 
 /// The engine's benchmark workloads. Their systems do little more than send messages and set timers.
-package enum Workload: String, CaseIterable, Sendable {
+package enum BenchmarkWorkload: String, CaseIterable, Sendable {
   case pingPong = "W1"
   case gossip = "W2"
   case timerChurn = "W3"

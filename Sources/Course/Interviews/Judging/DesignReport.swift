@@ -1,9 +1,9 @@
 import Engine
 
 /// The verdict on a finished test.
-package struct Report: Sendable {
+package struct DesignReport: Sendable {
   package struct Finding: Sendable {
-    /// The requirement's ID, or `Report.budgetID`.
+    /// The requirement's ID, or `DesignReport.budgetID`.
     package let id: String
     /// What was required.
     package let text: String
@@ -84,7 +84,7 @@ package enum Part: String, CaseIterable, Sendable {
 
 extension Design {
   /// Runs a whole test.
-  package func test(_ round: Round, seed: UInt64) -> Report {
+  package func test(_ round: Round, seed: UInt64) -> DesignReport {
     var run = TestRun(self, round: round, seed: seed)
     return run.finish()
   }

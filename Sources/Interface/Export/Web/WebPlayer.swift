@@ -1,7 +1,7 @@
 /// A film that plays in a web page.
 ///
 /// A page can hold any number of players, and needs `script` and `styleSheet` once.
-package struct Player {
+package struct WebPlayer {
   /// JavaScript that starts every player on the page. It can go anywhere in the page.
   package static let script: String = {
     let files = [PackageResources.film_js, PackageResources.screen_js, PackageResources.player_js]

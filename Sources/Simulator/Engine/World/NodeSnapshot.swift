@@ -2,7 +2,7 @@
 public enum NodeCondition: String, Sendable { case up, frozen, down }
 
 /// The current state of a node or client.
-public struct NodeView: Sendable {
+public struct NodeSnapshot: Sendable {
   public let id: NodeID
   public let name: String
   public let isClient: Bool

@@ -5,7 +5,7 @@ import Panels
 import Sessions
 
 /// Runs random fault plans against the system with its current settings. `CommandTopic.runs` lists it.
-enum ChaosCommand: NamedCommand {
+enum FindViolationCommand: NamedCommand {
   /// Tries one fault plan for each seed in `0..<planCount`.
   case search(planCount: Int)
   /// Shrinks one seed's failing plan, and opens that run.
@@ -16,7 +16,7 @@ enum ChaosCommand: NamedCommand {
   static let name = "chaos"
   static let bindings = [
     KeyBinding.keyless(
-      "inject random faults to find a minimal violation", ChaosCommand.search(planCount: defaultPlanCount))
+      "inject random faults to find a minimal violation", FindViolationCommand.search(planCount: defaultPlanCount))
   ]
 
   var arguments: String {
@@ -32,11 +32,11 @@ enum ChaosCommand: NamedCommand {
     return .search(planCount: try reader.integer("the number of fault plans", in: 1...100_000))
   }
 
-  func run(in play: inout Play) -> CommandOutcome? {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard !play.world.hasPrograms else {
       return .message("To try your program under random faults, quit and run netsplit test instead of play.")
     }
-    switch play.player.mode.withoutComparison {
+    switch play.controller.mode.withoutComparison {
     case .replay: return .message("Chaos can't run on a recording. Press L and open the system itself.")
     case .lesson:
       return .message("Chaos only runs in free play. Press L and pick a system below the lessons.")
@@ -72,7 +72,7 @@ private struct ChaosSearch: LongTask {
   var finishedCount = 0
   var failures: [Chaos.FailingSeed] = []
 
-  func progress(in play: Play) -> LongTaskProgress {
+  func progress(in play: PlayScreen) -> LongTaskProgress {
     let result = failures.isEmpty ? "no violations so far" : "\(failures.count) with violations"
     return LongTaskProgress(
       title: "Chaos on \(chaos.entry.schema.description.name)",
@@ -80,7 +80,7 @@ private struct ChaosSearch: LongTask {
       detail: "\(finishedCount) of \(planCount) fault plans, \(result)")
   }
 
-  mutating func advance(in play: inout Play) -> LongTaskState {
+  mutating func advance(in play: inout PlayScreen) -> LongTaskState {
     do {
       let failure = try chaos.failure(of: UInt64(finishedCount), within: play.progress.checkerBounds)
       if let failure { failures.append(failure) }
@@ -91,7 +91,7 @@ private struct ChaosSearch: LongTask {
     return finishedCount < planCount ? .unfinished : .finished(findings)
   }
 
-  func outcomeIfStopped(in play: Play) -> CommandOutcome? { findings }
+  func outcomeIfStopped(in play: PlayScreen) -> CommandOutcome? { findings }
 
   private var findings: CommandOutcome {
     let plansText = counted(finishedCount, "fault plan")
@@ -121,7 +121,7 @@ private struct ChaosSearch: LongTask {
         return Picker.Row(
           title: "seed \(failure.seed): \(faults), at \(timestampText(failure.violation.time)) s",
           detail: index == 0 ? "\(guarantee) (\(counted(group.count, "seed")))" : guarantee,
-          command: ChaosCommand.open(seed: failure.seed))
+          command: FindViolationCommand.open(seed: failure.seed))
       }
     }
   }
@@ -134,11 +134,11 @@ private struct ChaosShrink: LongTask {
   let chaos: Chaos
   let failure: Chaos.FailingSeed
 
-  func progress(in play: Play) -> LongTaskProgress {
+  func progress(in play: PlayScreen) -> LongTaskProgress {
     LongTaskProgress(title: "Seed \(failure.seed)", fraction: 1, detail: "shrinking the fault plan")
   }
 
-  func advance(in play: inout Play) -> LongTaskState {
+  func advance(in play: inout PlayScreen) -> LongTaskState {
     let shrinker = Shrinker(failure, of: chaos, maxRuns: Self.maxRuns) { [progress = play.progress] in
       !progress.isCanceled
     }
@@ -146,21 +146,21 @@ private struct ChaosShrink: LongTask {
       shrinker?.script ?? Script(commands: failure.commands, until: Position(failure.violation.time))
     var run = chaos.run(script, seed: failure.seed)
     run.name = "chaos-\(failure.seed)"
-    play.player.open(run)
+    play.controller.open(run)
     // Removing faults may have changed when the guarantee is violated.
     let verdict = RunVerdict(
       of: play.world, requiresProgress: shrinker?.requiresProgress ?? true,
       requiresLinearizability: chaos.requiresLinearizability)
     let violation =
       verdict.violations.first { $0.guarantee == failure.violation.guarantee } ?? failure.violation
-    play.player.session.seek(to: .zero)
-    play.player.scriptEnd = script.until?.instant
+    play.controller.session.seek(to: .zero)
+    play.controller.scriptEnd = script.until?.instant
     let commands = counted(script.commands.count, "command")
     return .finished(
       .message("With \(commands), \(violation.summary). Press Space to play, ] to jump there."))
   }
 
-  func outcomeIfStopped(in play: Play) -> CommandOutcome? { nil }
+  func outcomeIfStopped(in play: PlayScreen) -> CommandOutcome? { nil }
 }
 
 extension Chaos.FailingSeed {

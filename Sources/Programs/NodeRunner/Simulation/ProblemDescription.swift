@@ -2,7 +2,7 @@ import Engine
 import Maelstrom
 
 /// The wording of each kind of `NodeProblem`.
-struct Diagnosis: Error {
+struct ProblemDescription: Error {
   let kind: NodeProblem.Kind
   /// See `NodeProblem.summary`.
   let summary: String
@@ -19,37 +19,37 @@ struct Diagnosis: Error {
 
   // MARK: Lines
 
-  static let missingNewline = Diagnosis(
+  static let missingNewline = ProblemDescription(
     .missingNewline, "didn't end a message with a newline",
     fix: #"A message only counts once its line is complete. Write "\n" after each one, and then flush."#)
 
-  static func invalidJSON(_ error: JSON.SyntaxError, in line: String) -> Diagnosis {
+  static func invalidJSON(_ error: JSON.SyntaxError, in line: String) -> ProblemDescription {
     guard line.utf8.first(where: { $0 != UInt8(ascii: " ") }) == UInt8(ascii: "{") else {
-      return Diagnosis(
+      return ProblemDescription(
         .invalidJSON, line.isEmpty ? "wrote an empty line" : "wrote a line that isn't JSON",
         fix: "Standard output is only for messages, one per line. Log to standard error instead, and your "
           + "lines will show up among the events.")
     }
     if line.utf8.dropFirst(max(0, error.column - 2)).starts(with: "}{".utf8) {
-      return Diagnosis(
+      return ProblemDescription(
         .missingNewline, "wrote two messages on one line",
         fix: missingNewline.fix + " If several threads write, have them hold a lock.")
     }
-    return Diagnosis(
+    return ProblemDescription(
       .invalidJSON, "wrote a line that isn't valid JSON (\(error))",
       fix: "Encode each message with a JSON library, on a single line. If this is a debug message, log it to "
         + "standard error instead.")
   }
 
-  static func malformedMessage(_ flaw: String) -> Diagnosis {
-    Diagnosis(
+  static func malformedMessage(_ flaw: String) -> ProblemDescription {
+    ProblemDescription(
       .malformedMessage, "wrote a message that \(flaw)",
       fix: #"Every message has the form {"src": "n0", "dest": "n1", "body": {"type": ...}}, and your own "#
         + "fields go inside the body.")
   }
 
-  static func wrongSource(_ source: String?, expected name: String) -> Diagnosis {
-    Diagnosis(
+  static func wrongSource(_ source: String?, expected name: String) -> ProblemDescription {
+    ProblemDescription(
       .wrongSource,
       source.map { "sent a message that claims to be from \(quotedForMessage($0))" }
         ?? #"sent a message with no "src""#,
@@ -58,15 +58,15 @@ struct Diagnosis: Error {
         + "init arrives. In a reply, swap the request's src and dest.")
   }
 
-  static func unknownDestination(_ destination: String, nodes: [String]) -> Diagnosis {
-    Diagnosis(
+  static func unknownDestination(_ destination: String, nodes: [String]) -> ProblemDescription {
+    ProblemDescription(
       .unknownDestination, "sent a message to \(quotedForMessage(destination)), which doesn't exist",
       fix: "Send to one of the node_ids that came with init (\(truncatedList(nodes))), to the src of a "
         + "request, or to a service (\(Service.names.joined(separator: ", "))).")
   }
 
-  static func messageStorm(count: Int) -> Diagnosis {
-    Diagnosis(
+  static func messageStorm(count: Int) -> ProblemDescription {
+    ProblemDescription(
       .messageStorm, "received more than \(count) messages in a single instant, such as this one",
       fix:
         "The nodes are probably passing messages around in a loop. Only forward a value the first time you "
@@ -75,54 +75,54 @@ struct Diagnosis: Error {
 
   // MARK: Replies
 
-  static let noOutput = Diagnosis(
+  static let noOutput = ProblemDescription(
     .noOutput, "wrote nothing at all after it got init",
     fix: "If it does reply, the reply is probably stuck in a buffer, so flush standard output after every "
       + "message (in Python, print(..., flush=True)). Also read the input line by line, since it never ends.")
 
-  static let noInitOK = Diagnosis(
+  static let noInitOK = ProblemDescription(
     .noInitOK, "never answered init",
     fix:
       #"Reply to c0 with the body {"type": "init_ok", "in_reply_to": 1}. A node gets no requests until it "#
       + "does.")
 
-  static let noTopologyOK = Diagnosis(
+  static let noTopologyOK = ProblemDescription(
     .noTopologyOK, "never answered topology",
     fix: #"Reply to c0 with the body {"type": "topology_ok", "in_reply_to": 2}, even if you ignore the "#
       + "suggested neighbors, and then flush.")
 
-  static func missingInReplyTo(client: String) -> Diagnosis {
-    Diagnosis(
+  static func missingInReplyTo(client: String) -> ProblemDescription {
+    ProblemDescription(
       .missingInReplyTo, #"sent \#(client) a message without an integer "in_reply_to""#,
       fix: #"Clients only accept replies. Copy the request's "msg_id" into the body's "in_reply_to"."#)
   }
 
-  static func unexpectedReply(client: String, requestID: Int) -> Diagnosis {
-    Diagnosis(
+  static func unexpectedReply(client: String, requestID: Int) -> ProblemDescription {
+    ProblemDescription(
       .unexpectedReply, "replied to a request \(requestID) that \(client) never sent",
       fix: #"Set "dest" to the request's "src", and "in_reply_to" to its "msg_id". Each client numbers its "#
         + "own requests, so you need both to identify one.")
   }
 
   /// - Parameter flaw: What's wrong with the reply, in full sentences.
-  static func malformedReply(_ flaw: String, to request: JSON) -> Diagnosis {
-    Diagnosis(.malformedReply, "sent a bad reply to \(request["type"]?.string ?? "a request")", fix: flaw)
+  static func malformedReply(_ flaw: String, to request: JSON) -> ProblemDescription {
+    ProblemDescription(.malformedReply, "sent a bad reply to \(request["type"]?.string ?? "a request")", fix: flaw)
   }
 
   // MARK: Processes
 
-  static func exit(status: Int) -> Diagnosis {
+  static func exit(status: Int) -> ProblemDescription {
     let advice =
       status == 0
       ? "A node has to keep reading standard input until it ends, so handle messages in a loop."
       : "Its last lines on standard error usually say why."
-    return Diagnosis(
+    return ProblemDescription(
       .exit, status > 128 ? "was killed by signal \(status - 128)" : "exited with status \(status)",
       fix: advice)
   }
 
   /// Explains why the supervisor stopped a program.
-  static func failure(code: String, detail: String) -> Diagnosis {
+  static func failure(code: String, detail: String) -> ProblemDescription {
     let (kind, summary, fix): (NodeProblem.Kind, String, String) =
       switch code {
       case "cannot-start":
@@ -163,11 +163,11 @@ struct Diagnosis: Error {
           "This is probably a bug in netsplit, so please report it. Meanwhile, --real-time may get around it."
         )
       }
-    return Diagnosis(kind, summary, fix: fix, evidence: detail.isEmpty ? nil : detail)
+    return ProblemDescription(kind, summary, fix: fix, evidence: detail.isEmpty ? nil : detail)
   }
 
   /// Explains a warning from the supervisor, or from a replay.
-  static func warning(code: String, detail: String) -> Diagnosis {
+  static func warning(code: String, detail: String) -> ProblemDescription {
     let (kind, summary, fix): (NodeProblem.Kind, String, String) =
       switch code {
       case "busy-poll":
@@ -200,6 +200,6 @@ struct Diagnosis: Error {
           "This run may not repeat exactly. Stick to standard input and output, timers and threads."
         )
       }
-    return Diagnosis(kind, summary, fix: fix, evidence: detail.isEmpty ? nil : detail)
+    return ProblemDescription(kind, summary, fix: fix, evidence: detail.isEmpty ? nil : detail)
   }
 }

@@ -2,15 +2,15 @@ import Engine
 import Interviews
 
 /// One test of a design, run a second at a time, with what the screen needs to remember about it.
-struct Trial: Sendable {
+struct LoadTest: Sendable {
   private(set) var run: TestRun
   /// For each second so far, the fraction of requests that didn't fail, or nil if there were none.
   private(set) var successRates: [Double?] = []
-  private(set) var report: Report?
+  private(set) var report: DesignReport?
   /// What a design that works, but is over budget, could do without.
-  private(set) var savings: [Report.Saving] = []
+  private(set) var savings: [DesignReport.Saving] = []
   /// The cheaper designs that have yet to be tried, and the test of the first one.
-  private var economies: [(saving: Report.Saving, design: Design)] = []
+  private var economies: [(saving: DesignReport.Saving, design: Design)] = []
   private var economyRun: TestRun?
 
   init(_ design: Design, round: Round, seed: UInt64) { run = TestRun(design, round: round, seed: seed) }

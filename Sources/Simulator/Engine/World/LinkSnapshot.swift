@@ -1,5 +1,5 @@
 /// The current state of a directed link.
-public struct LinkView: Sendable {
+public struct LinkSnapshot: Sendable {
   public let delay: Delay
 
   /// The delay that the scenario gives this link.

@@ -5,7 +5,7 @@ typealias MessagePayloads = @Sendable (_ index: UInt32) -> Payload
 typealias NodeMessages = @Sendable (_ index: UInt32) -> (any Sendable)?
 
 /// A message in flight.
-public struct MessageView: Sendable {
+public struct MessageSnapshot: Sendable {
   public let name: MessageName
 
   /// The message's index among all the messages of its run. A corrupted message gets a new index.

@@ -1,5 +1,5 @@
 /// How much better one outcome is than another, leaving out differences that chance could explain.
-package struct Effect: Equatable, Sendable {
+package struct Improvement: Equatable, Sendable {
   package enum Verdict: Equatable, Sendable {
     /// Service was restored, and otherwise wouldn't have been.
     case needed

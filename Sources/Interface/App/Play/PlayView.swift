@@ -1,0 +1,64 @@
+import Engine
+import Lessons
+import Panels
+import Sessions
+import Stage
+import TUI
+
+/// Draws a run: its panels or a comparison, the title, status and footer bars, and any overlay.
+struct PlayView {
+  private let play: PlayScreen
+  private let context: ViewContext
+  private let frame: PanelFrame
+  private var theme: Theme { frame.theme }
+
+  init(_ play: PlayScreen, theme: Theme, cache: DiagramCache = DiagramCache()) {
+    cache.startFrame()
+    self.play = play
+    context = play.context
+    frame = PanelFrame(scene: context.scene, theme: theme, cache: cache)
+  }
+
+  func draw(on canvas: inout Canvas) {
+    let layout = play.workspace.layout(for: canvas.size, in: context)
+    if let message = layout.tooSmallMessage {
+      canvas.write(message, at: Point(0, 0))
+      return
+    }
+    let comparison = play.controller.mode.comparison
+    if let comparison, let title = layout[.title], let status = layout[.status] ?? layout[.footer] {
+      let rect = Rect(x: 0, y: title.maxY, width: canvas.size.width, height: status.y - title.maxY)
+      comparison.pane(lesson: play.lesson, theme: theme).draw(on: &canvas, in: rect)
+    }
+    for (panel, rect) in layout.visiblePanels where comparison == nil || PanelID.bars.contains(panel) {
+      draw(panel, on: &canvas, in: rect)
+    }
+    if let rect = layout.headlines, comparison == nil { draw(.diagram, on: &canvas, in: rect) }
+    if let overlay = play.overlay, let status = layout[.status] {
+      overlay.draw(on: &canvas, above: status.maxY, in: play, theme: theme)
+    }
+  }
+
+  /// Redraws only the cluster diagram, and any space-time diagram next to it, on top of an earlier frame.
+  func redrawDiagrams(on canvas: inout Canvas) {
+    let layout = play.workspace.layout(for: canvas.size, in: context)
+    guard layout[.diagram] != nil else { return }
+    for panel in [PanelID.diagram, .spaceTime] {
+      if let rect = layout[panel] { draw(panel, on: &canvas, in: rect) }
+    }
+  }
+
+  func draw(_ panel: PanelID, on canvas: inout Canvas, in rect: Rect) {
+    switch panel {
+    case .title:
+      RunTitle(controller: play.controller).bar(now: context.now, theme: theme).draw(on: &canvas, in: rect)
+    case .status: StatusBar(statusLine, theme: theme).draw(on: &canvas, in: rect)
+    case .footer: Footer(play).bar(theme: theme).draw(on: &canvas, in: rect)
+    default: play.workspace.draw(panel, on: &canvas, in: rect, context, frame)
+    }
+  }
+
+  private var statusLine: StatusLine {
+    play.overlay?.statusText.map { StatusLine(text: $0) } ?? play.visibleStatusLine
+  }
+}
