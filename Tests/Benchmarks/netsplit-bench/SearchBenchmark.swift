@@ -8,7 +8,7 @@ struct SearchBenchmark: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "search", abstract: "Measure how many states a second the model checker explores.")
 
-  @Argument(help: "A system that supports searching.") var system = "synod"
+  @Argument(help: "A system that supports searching.") var system = "paxos"
   @OptionGroup var runs: RunsOption
 
   func run() throws {

@@ -18,7 +18,7 @@ import Testing
 
     ## start · Start
     ```scenario
-    system ping-stream
+    system udp-and-tcp
     nodes n1 n2
     ```
     ```run first

@@ -49,7 +49,7 @@ private let root = projectRoot
     ("replay first as second with set count 3\n", ""),
     ("replay first as second with set count 3", "replay first"),
     ("replay first as second", "replay first as 2nd"),
-    ("```show", "```scenario\nsystem ping-stream\n```\n```show"),
+    ("```show", "```scenario\nsystem udp-and-tcp\n```\n```show"),
     ("```do", "```goal g1\nx: n1.down\n```\n```do"), ("```do", "```quiz p1\n```\n```do"),
     ("```solution g1", "```solution g1\nat 2s heal\n```\n```solution g1"), ("```show", "```show it"),
     ("```run first", "```run 1st"), ("```show", "```"), ("- [ ] That.", "- [ ] That.\n- [ ] "),
@@ -90,7 +90,7 @@ private let root = projectRoot
     let schema = try Catalog.netsplit.entry(named: "heartbeat-failover").schema
     let roster = Roster(nodes: ["n1", "n2", "n3"])
     let scope = ConditionScope(schema, roster: roster, goals: ["g1"], runs: ["alone"])
-    let clientlessSchema = try Catalog.netsplit.entry(named: "ping-stream").schema
+    let clientlessSchema = try Catalog.netsplit.entry(named: "udp-and-tcp").schema
     let clientlessScope = ConditionScope(clientlessSchema, roster: Roster(nodes: ["n1", "n2"]))
     lines += ["", "# Conditions"]
     for text in invalidConditions {

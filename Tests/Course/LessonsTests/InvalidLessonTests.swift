@@ -17,7 +17,7 @@ let validLesson = """
   Some **words** about `n1` and {n1.received}.
 
   ```scenario
-  system ping-stream
+  system udp-and-tcp
   nodes n1 n2
   ```
   ```show
@@ -192,7 +192,7 @@ private func problems(_ text: String) -> [String] {
     ("```run first\n", "```run first second\n", ["21:14: expected only one name"]),
     ("until 3s\n```\n", "until 3s\n", ["21:1: this fence has no closing ```"]),
     (
-      "```scenario\nsystem ping-stream\nnodes n1 n2\n```\n", "",
+      "```scenario\nsystem udp-and-tcp\nnodes n1 n2\n```\n", "",
       ["1:1: a lesson needs a scenario: a fence that begins with system and its name"]
     ),
     ("---\nid: toy", "--\nid: toy", ["1:1: a lesson must begin with front matter between two --- lines"]),
@@ -261,9 +261,9 @@ private func problems(_ text: String) -> [String] {
   }
 
   @Test func `unknown systems, commands and nodes are reported with their location`() {
-    let systemErrors = problems(validLesson.replacing("system ping-stream", with: "system ping-steam"))
+    let systemErrors = problems(validLesson.replacing("system udp-and-tcp", with: "system ping-steam"))
     #expect(systemErrors.first?.hasPrefix("14:8: ") == true)
-    #expect(systemErrors.first?.hasSuffix("did you mean \"ping-stream\"?") == true)
+    #expect(systemErrors.first?.hasSuffix("did you mean \"udp-and-tcp\"?") == true)
     let commandErrors = problems(
       validLesson.replacing("at 1s crash n2\nuntil", with: "at 1s crush n2\nuntil"))
     #expect(commandErrors.first?.hasPrefix("22:7: ") == true)

@@ -21,7 +21,7 @@ import Testing
     Label three pairs.
 
     ```scenario
-    system ping-stream
+    system udp-and-tcp
     nodes n1 n2
     ```
     ```do

@@ -19,7 +19,7 @@ import Testing
     Messages wait for you.
 
     ```scenario
-    system ping-stream
+    system udp-and-tcp
     nodes n1 n2
     set scheduling manual
     ```

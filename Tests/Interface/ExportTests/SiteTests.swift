@@ -23,7 +23,7 @@ import Testing
     n1 sends five numbers. ATTACK `ATTACK` **ATTACK**
 
     ```scenario
-    system ping-stream
+    system udp-and-tcp
     seed 1
     nodes n1 n2
     ```

@@ -7,7 +7,7 @@ import Testing
 /// Checks the theorems of Lamport, Shostak and Pease for one traitor by trying every possible lie.
 @Suite struct ByzantineGeneralsTests {
   private func battle(_ settings: [String]) throws -> any World {
-    try play("generals", settings.map { "set \($0)" }.joined(separator: "\n"), until: "1s")
+    try play("byzantine-generals", settings.map { "set \($0)" }.joined(separator: "\n"), until: "1s")
   }
 
   /// Returns whether the traitor can split the loyal generals, given 27 combinations of lies and 2 orders.
@@ -46,14 +46,14 @@ import Testing
   }
 
   @Test func `a dead link is as bad as a second traitor`() throws {
-    let world = try play("generals", "set to_ann retreat\n0s cut cal-ann", until: "1s")
+    let world = try play("byzantine-generals", "set to_ann retreat\n0s cut cal-ann", until: "1s")
     #expect(world.violations.contains("loyal lieutenants obey a loyal commander"))
   }
 
   @Test func `a setting changed during a battle takes effect in the next one`() throws {
     let script = "set to_ann retreat\nset to_cal attack\nset traitor commander\n400ms set traitor bob"
-    #expect(try play("generals", script, until: "1s").field("bob", "loyal") == .bool(true))
-    #expect(try play("generals", script, until: "2s").field("bob", "loyal") == .bool(false))
+    #expect(try play("byzantine-generals", script, until: "1s").field("bob", "loyal") == .bool(true))
+    #expect(try play("byzantine-generals", script, until: "2s").field("bob", "loyal") == .bool(false))
   }
 
   @Test func `chaos finds that three generals are too few, and two traitors too many`() throws {
@@ -66,7 +66,7 @@ import Testing
     -> String?
   {
     let chaos = Chaos(
-      try Catalog.netsplit.entry(named: "generals"),
+      try Catalog.netsplit.entry(named: "byzantine-generals"),
       settings: settings.map { .set(parameter: $0.key, to: $0.value) })
     for seed in 0..<seeds {
       if let failure = try chaos.failure(of: seed) { return failure.violation.guarantee }
@@ -75,6 +75,6 @@ import Testing
   }
 
   @Test func `the guarantees hold under every fault the system claims to survive`() throws {
-    #expect(try firstViolation() == nil, "netsplit chaos generals --seeds 0...2")
+    #expect(try firstViolation() == nil, "netsplit chaos byzantine-generals --seeds 0...2")
   }
 }

@@ -10,7 +10,7 @@ import Testing
   private func world(
     _ script: String, until end: String = "10s", nodes: String = "p q r"
   ) throws -> any World {
-    try play("gossip-trio", seed: 3, "nodes \(nodes)\nset senders 0\n\(script)", until: end)
+    try play("lamport-clocks", seed: 3, "nodes \(nodes)\nset senders 0\n\(script)", until: end)
   }
 
   private func states(_ world: any World) -> [Value?] { world.nodes.map { $0.inspection?["state"] } }
@@ -70,7 +70,7 @@ import Testing
   @Test func `grants timestamps always increase under contention`() throws {
     let requests = (0..<60).map { "\(1_000 + $0 * 350)ms op \(["p", "q", "r"][$0 * 7 % 3]) lock" }
     let run = try play(
-      "gossip-trio", seed: 9,
+      "lamport-clocks", seed: 9,
       "link all uniform 100ms 600ms reorder 20% dup 10%\nset stay 50ms\n" + requests.joined(separator: "\n"),
       until: "60s")
     let grants = run.history.filter { $0.status == .ok }.sorted {
@@ -149,14 +149,14 @@ import Testing
   }
 
   @Test(.long) func `the guarantees hold under every fault the system claims to survive`() throws {
-    let entry = try Catalog.netsplit.entry(named: "gossip-trio")
+    let entry = try Catalog.netsplit.entry(named: "lamport-clocks")
     let chaos = Chaos(entry, until: Instant(microseconds: 60_000_000))
     var faults = 0
     var entryCount = 0
     for seed in UInt64(0)..<30 {
       let run = chaos.play(try chaos.plan(seed), seed: seed)
       let violations = RunVerdict(of: run.world, requiresProgress: true).violations
-      let reproduce = "reproduce: netsplit run gossip-trio --seed \(seed) --faults \(seed) --until 60s"
+      let reproduce = "reproduce: netsplit run lamport-clocks --seed \(seed) --faults \(seed) --until 60s"
       #expect(violations.map(\.summary) == [], Comment(rawValue: reproduce))
       faults += run.world.rows(of: "faults")?.count ?? 0
       entryCount += run.world.history.count { $0.kind == "lock" && $0.status == .ok }
@@ -165,7 +165,7 @@ import Testing
   }
 
   @Test func `chaos testing finds the classic bug`() throws {
-    let entry = try Catalog.netsplit.entry(named: "gossip-trio")
+    let entry = try Catalog.netsplit.entry(named: "lamport-clocks")
     let chaos = Chaos(
       entry, until: Instant(microseconds: 60_000_000),
       settings: [.set(parameter: "enter", to: .text("when_first"))])

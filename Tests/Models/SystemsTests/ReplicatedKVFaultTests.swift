@@ -93,12 +93,12 @@ import Testing
 
   @Test(arguments: [
     (
-      "ping-stream", "corrupt n1>n2 number#1",
-      "ping-stream can't corrupt n1>n2 number#1: drop or duplicate it instead"
+      "udp-and-tcp", "corrupt n1>n2 number#1",
+      "udp-and-tcp can't corrupt n1>n2 number#1: drop or duplicate it instead"
     ),
     (
-      "ping-stream", "crash n1 torn",
-      "ping-stream doesn't model torn writes: use crash n1, alone or with wipe or unsynced"
+      "udp-and-tcp", "crash n1 torn",
+      "udp-and-tcp doesn't model torn writes: use crash n1, alone or with wipe or unsynced"
     ),
   ])
   func `a system rejects an unsupported fault and says why`(

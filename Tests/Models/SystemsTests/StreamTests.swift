@@ -3,7 +3,7 @@ import Sessions
 import Systems
 import Testing
 
-/// Tests the parts of RFC 9293 that `ping-stream` implements with `transport tcp`.
+/// Tests the parts of RFC 9293 that `udp-and-tcp` implements with `transport tcp`.
 @Suite struct StreamTests {
   private func received(_ world: any World) -> [Int] {
     guard case .list(let values)? = world.field("n2", "received") else { return [] }
@@ -13,7 +13,7 @@ import Testing
   private func stream(
     seed: UInt64 = 1, _ script: String = "", until end: String = "10s"
   ) throws -> any World {
-    try play("ping-stream", seed: seed, "set transport tcp\n" + script, until: end)
+    try play("udp-and-tcp", seed: seed, "set transport tcp\n" + script, until: end)
   }
 
   // MARK: Within one connection

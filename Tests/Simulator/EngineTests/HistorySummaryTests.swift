@@ -108,7 +108,7 @@ extension Puppet: WriteStoringSystem {
   }
 }
 
-extension PingStream: WriteStoringSystem {
+extension UDPAndTCP: WriteStoringSystem {
   fileprivate static func holds(_ write: Operation, in replicas: [Replica<Peer>]) -> Bool { true }
 }
 
@@ -162,7 +162,7 @@ extension Simulation: SummarizableWorld where S: WriteStoringSystem {
   }
 
   static let cases = [
-    Case("ping-stream"), Case("replicated-kv"), Case("replicated-kv", ("reads", .text("leader"))),
+    Case("udp-and-tcp"), Case("replicated-kv"), Case("replicated-kv", ("reads", .text("leader"))),
     Case("replicated-kv", ("ack", .text("at_once")), ("persist", .bool(false))),
     Case("replicated-kv", ("checksum", .bool(false)), kinds: FaultKind.allCases),
     Case("replicated-kv", kinds: [.crash, .wipe, .torn]),

@@ -82,7 +82,7 @@ import Testing
     #expect(throws: CommandError.self) {
       try world.apply(.set(parameter: "scheduling", to: .text("sometimes")), by: .learner)
     }
-    let entry = try Catalog.netsplit.entry(named: "ping-stream")
+    let entry = try Catalog.netsplit.entry(named: "udp-and-tcp")
     let text = CommandText(roster: Roster(nodes: ["n1", "n2"]), schema: entry.schema)
     let command = try text.parse("set scheduling manual")
     #expect(text.print(command) == "set scheduling manual")

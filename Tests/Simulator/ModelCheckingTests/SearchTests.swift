@@ -54,13 +54,13 @@ private struct Enumeration {
       (try problem("token-ring", nodes: 2, steps: 6, timers: 3, crashes: 1), false),
       (try problem("token-ring", nodes: 2, steps: 5, timers: 2, wipes: 1), false),
       (try problem("token-ring", ["set check off"], steps: 6, timers: 3), true),
-      (try problem("synod", nodes: 3, steps: 8), false),
-      (try problem("synod", nodes: 3, ["set adopt off"], steps: 10), true),
+      (try problem("paxos", nodes: 3, steps: 8), false),
+      (try problem("paxos", nodes: 3, ["set adopt off"], steps: 10), true),
       (try problem("two-phase-commit", steps: 5, timers: 1, crashes: 1), false),
       (try problem("two-phase-commit", ["set wait off"], steps: 7, timers: 1), true),
       (try problem("two-phase-commit", ["set mode naive"], steps: 4, crashes: 1), true),
-      (try problem("register-3", nodes: 2, steps: 7), false),
-      (try problem("register-3", localRequests, steps: 4), true),
+      (try problem("replicated-register", nodes: 2, steps: 7), false),
+      (try problem("replicated-register", localRequests, steps: 4), true),
     ]
     for (index, (problem, isBuggy)) in cases.enumerated() {
       var world = problem.initialWorld
@@ -120,14 +120,14 @@ private struct Enumeration {
 
   @Test(.long) func `nodes with equal keys have equal successors`() throws {
     try compareRandomWalks(of: TokenRing.self, ["op n2 use", "op n3 use"])
-    try compareRandomWalks(of: Synod.self, ["set persists nothing"])
-    try compareRandomWalks(of: Synod.self, ["set adopt off"])
+    try compareRandomWalks(of: Paxos.self, ["set persists nothing"])
+    try compareRandomWalks(of: Paxos.self, ["set adopt off"])
     for mode in ["two_phase", "replicated", "saga"] {
       let requests = ["op paris transfer 100", "op paris return 50", "op lyon balance"]
       try compareRandomWalks(of: TwoPhaseCommit.self, ["set mode \(mode)"] + requests)
     }
-    try compareRandomWalks(of: Register3.self, ["op n1 write k a", "op n2 write k b", "op n3 read k"])
-    try compareRandomWalks(of: Register3.self, ["set write_back off"])
+    try compareRandomWalks(of: ReplicatedRegister.self, ["op n1 write k a", "op n2 write k b", "op n3 read k"])
+    try compareRandomWalks(of: ReplicatedRegister.self, ["set write_back off"])
   }
 
   @Test func `fire chooses among timers with the same name in the order they were set`() throws {
@@ -148,9 +148,9 @@ private struct Enumeration {
   }
 
   @Test func `a search that ends early never claims that the guarantees hold`() throws {
-    var small = Search(try problem("synod", crashes: 1))
+    var small = Search(try problem("paxos", crashes: 1))
     if case .outOfMemory = small.run(megabytes: 1) {} else { Issue.record("it should run out of memory") }
-    var stopped = Search(try problem("synod"))
+    var stopped = Search(try problem("paxos"))
     let outcome = stopped.run { stateCount, _ in stateCount < 500 }
     if case .interrupted = outcome {} else { Issue.record("it should stop") }
     #expect(stopped.depth < 16)
@@ -165,9 +165,9 @@ private struct Enumeration {
 
   @Test(.long) func `bounds that leave no room for a system's normal work don't pass`() throws {
     let cases: [(SearchProblem, Search.Shortfall)] = [
-      (try problem("synod", ["set adopt off"], steps: 12), .unfinishedRequests),
-      (try problem("synod", nodes: 6, ["set adopt off"]), .unfinishedRequests),
-      (try problem("register-3", ["set write_back off"], steps: 6), .unfinishedRequests),
+      (try problem("paxos", ["set adopt off"], steps: 12), .unfinishedRequests),
+      (try problem("paxos", nodes: 6, ["set adopt off"]), .unfinishedRequests),
+      (try problem("replicated-register", ["set write_back off"], steps: 6), .unfinishedRequests),
       (try problem("two-phase-commit", ["set wait off"], steps: 3), .unfinishedRequests),
       (try problem("token-ring", ["set check off"], steps: 3), .unreachedNode(name: "n3")),
       (try problem("token-ring", ["set check off"], timers: 1), .unreachedNode(name: "n3")),
@@ -186,7 +186,7 @@ private struct Enumeration {
 
   @Test func `a request that can't succeed doesn't make a search inconclusive`() throws {
     let overdraft = try problem("two-phase-commit", ["op paris transfer 1000"])
-    let misdirected = try problem("synod", ["op p1 propose mia", "op a1 propose tom"], steps: 10)
+    let misdirected = try problem("paxos", ["op p1 propose mia", "op a1 propose tom"], steps: 10)
     for problem in [overdraft, misdirected] {
       var search = Search(problem)
       if case .holds = search.run() {} else { Issue.record("\(problem.entry.name) should pass") }

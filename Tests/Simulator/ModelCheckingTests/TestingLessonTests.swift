@@ -17,15 +17,15 @@ import Testing
   @Test(.long) func `a thousand random runs miss the forgotten promise, but not the forgotten vote`() throws {
     func failingSeed(persisting choice: String) throws -> UInt64? {
       let setting = Command.set(parameter: "persists", to: .text(choice))
-      let chaos = Chaos(try Catalog.netsplit.entry(named: "synod"), settings: [setting])
+      let chaos = Chaos(try Catalog.netsplit.entry(named: "paxos"), settings: [setting])
       return try (0..<1_000).first { try chaos.failure(of: $0) != nil }
     }
-    #expect(try failingSeed(persisting: "accepted") == nil, "netsplit chaos synod --set persists=accepted")
-    #expect(try failingSeed(persisting: "nothing") != nil, "netsplit chaos synod --set persists=nothing")
+    #expect(try failingSeed(persisting: "accepted") == nil, "netsplit chaos paxos --set persists=accepted")
+    #expect(try failingSeed(persisting: "nothing") != nil, "netsplit chaos paxos --set persists=nothing")
   }
 
   @Test(.long) func `the lesson plays the search's counterexample`() throws {
-    let problem = try problem("synod", ["set persists accepted"], crashes: 1)
+    let problem = try problem("paxos", ["set persists accepted"], crashes: 1)
     let steps = try #require(solve(problem).counterexample).steps
     #expect(text.contains("\(steps.count) steps"))
     var rest = text[...]
@@ -36,8 +36,8 @@ import Testing
   }
 
   @Test(.long, arguments: [4, 8, 12, 16]) func `the lesson's state counts are real`(_ steps: Int) throws {
-    let (counterexample, stateCount) = solve(try problem("synod", steps: steps, crashes: 1))
+    let (counterexample, stateCount) = solve(try problem("paxos", steps: steps, crashes: 1))
     #expect(counterexample == nil)
-    #expect(text.contains(" \(groupedText(stateCount)) "), "netsplit search synod --steps \(steps)")
+    #expect(text.contains(" \(groupedText(stateCount)) "), "netsplit search paxos --steps \(steps)")
   }
 }

@@ -112,7 +112,7 @@ import Testing
       "SLURM_ARRAY_TASK_ID": "4", "SLURM_ARRAY_TASK_MIN": "3", "SLURM_ARRAY_TASK_MAX": "5",
       "SLURM_ARRAY_TASK_COUNT": "3",
     ]
-    let arguments = ["chaos", "ping-stream", "--seeds", "0...5"]
+    let arguments = ["chaos", "udp-and-tcp", "--seeds", "0...5"]
     let slurmRun = try program.run(arguments + ["--shard", "auto"], environment: slurm)
     #expect(
       slurmRun.exitCode == 0 && slurmRun.outputLines.first?.hasSuffix(", shard 2/3") == true,

@@ -62,7 +62,7 @@ import Testing
     let path = Program.lessonPath("split-brain")
     try FileManager.default.copyItem(atPath: path, toPath: "\(installation.folder)/mine.lesson.md")
     for arguments in [
-      "check mine.lesson.md", "prove --seeds 0...1 mine.lesson.md", "run ping-stream",
+      "check mine.lesson.md", "prove --seeds 0...1 mine.lesson.md", "run udp-and-tcp",
       "prove --seeds 0...1 built-in:\(path.dropFirst(Program.lessonsFolder.count + 1))",
     ] {
       let run = try installation.run(arguments)

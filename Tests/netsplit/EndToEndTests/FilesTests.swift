@@ -57,7 +57,7 @@ import Testing
   }
 
   @Test(
-    .long, arguments: [[], ["learn", "what-is-a-distributed-system"], ["play", "ping-stream", "--idle"]])
+    .long, arguments: [[], ["learn", "what-is-a-distributed-system"], ["play", "udp-and-tcp", "--idle"]])
   func `an unwritable state folder is reported, and netsplit still works`(_ arguments: [String]) throws {
     let home = try Home()
     let file = try home.write("file", "in the way")
@@ -106,7 +106,7 @@ import Testing
     It is one.
 
     ```scenario
-    system ping-stream
+    system udp-and-tcp
     nodes n1 n2
     ```
 

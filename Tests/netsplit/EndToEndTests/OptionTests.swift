@@ -33,7 +33,7 @@ import Testing
     "learn split-brain --plain --theme=dark", "review --plain --theme=dark",
     "replay some.netsplit --headless --glyphs=ascii", "replay some.netsplit --json --theme=light",
     "lessons --card split-brain --json", "chaos --join some.txt --seeds=3",
-    "chaos ping-stream --digests --linearizable", "play ping-stream --until=1s/3",
+    "chaos udp-and-tcp --digests --linearizable", "play udp-and-tcp --until=1s/3",
   ])
   func `an option that would be ignored is an error that names it`(_ line: String) throws {
     let arguments = line.split(separator: " ").map(String.init)
@@ -42,13 +42,13 @@ import Testing
     #expect(run.exitCode == 64 && run.errorLines.first?.contains(option) == true, "\(line): \(run.errors)")
   }
 
-  @Test(arguments: [["course"], ["play", "ping-stream"], ["review", "--plain"], ["lessons"]])
+  @Test(arguments: [["course"], ["play", "udp-and-tcp"], ["review", "--plain"], ["lessons"]])
   func `a missing lessons folder is an error`(_ arguments: [String]) throws {
     let run = try Program().run(arguments + ["--lessons", Self.maliciousText])
     #expect(run.exitCode == 66 && run.isTerminalSafe && run.errors.contains("--lessons"), "\(run.errors)")
   }
 
-  @Test(.long, arguments: [["play", "ping-stream"], ["learn", "what-is-a-distributed-system"]])
+  @Test(.long, arguments: [["play", "udp-and-tcp"], ["learn", "what-is-a-distributed-system"]])
   func `TERM is quoted without its control characters`(_ arguments: [String]) throws {
     let terminal = try Home().launch(arguments, ["TERM": Self.maliciousText])
     try terminal.wait(forText: "0;title")
@@ -59,7 +59,7 @@ import Testing
   func `other variables are quoted without their control characters`(_ variable: String) throws {
     let commands = [
       ["learn", "what-is-a-distributed-system"], ["lessons"], ["progress", "export"],
-      ["chaos", "ping-stream", "--seeds", "0", "--shard", "auto"],
+      ["chaos", "udp-and-tcp", "--seeds", "0", "--shard", "auto"],
     ]
     for arguments in commands {
       let run = try Program().run(arguments, environment: [variable: "/dev/null/\(Self.maliciousText)"])

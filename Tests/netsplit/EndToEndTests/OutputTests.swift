@@ -18,10 +18,10 @@ import Testing
   }
 
   static let subcommands = [
-    "systems", "systems --json", "inspect ping-stream", "lessons",
+    "systems", "systems --json", "inspect udp-and-tcp", "lessons",
     "lessons --card what-is-a-distributed-system",
-    "run ping-stream", "run ping-stream --json", "chaos ping-stream --seeds 0...2",
-    "chaos ping-stream --seeds 0 --digests", "check \(Program.lessonsFolder)",
+    "run udp-and-tcp", "run udp-and-tcp --json", "chaos udp-and-tcp --seeds 0...2",
+    "chaos udp-and-tcp --seeds 0 --digests", "check \(Program.lessonsFolder)",
     "prove \(Program.lessonPath("what-is-a-distributed-system")) --seeds 0",
     "progress", "progress export",
     "progress stats",
@@ -49,7 +49,7 @@ import Testing
   func `a subcommand exits quietly when its output pipe is closed`(_ setup: String) throws {
     let program = try ProgressCommandTests.makeProgram()
     for subcommand in [
-      "chaos ping-stream --seeds 0...99", "learn what-is-a-distributed-system --plain", "help keys",
+      "chaos udp-and-tcp --seeds 0...99", "learn what-is-a-distributed-system --plain", "help keys",
     ] {
       let waitUntilClosed = "(trap '' PIPE; while echo; do sleep 0.01; done) 2>/dev/null"
       let line = "\(setup){ \(waitUntilClosed); netsplit \(subcommand); echo $? >status; } | true"
@@ -79,7 +79,7 @@ import Testing
 
   @Test(
     .enabled(if: isLinux, "needs /dev/full"),
-    arguments: ["run ping-stream --trace", "run ping-stream --history"])
+    arguments: ["run udp-and-tcp --trace", "run udp-and-tcp --history"])
   func `a failed write to an output file is reported with the reason`(_ subcommand: String) throws {
     let result = try Self.shell("netsplit \(subcommand) /dev/full", in: try Program())
     #expect(

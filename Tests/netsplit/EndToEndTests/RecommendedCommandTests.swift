@@ -7,10 +7,10 @@ import Testing
 @Suite struct RecommendedCommandTests {
   /// The exit code that the text around each command leads you to expect.
   private static let exitCodes: [String: Int32] = [
-    "chaos synod --set persists=accepted": 0,
-    "search synod --set persists=accepted": 1,
-    "search synod": 0,
-    "search register-3 --set write_back=off": 1,
+    "chaos paxos --set persists=accepted": 0,
+    "search paxos --set persists=accepted": 1,
+    "search paxos": 0,
+    "search replicated-register --set write_back=off": 1,
     "play raft": 0,
   ]
 
@@ -43,7 +43,7 @@ import Testing
   }
 
   @Test(.long) func `the search that passes Paxos fails each broken version of it`() throws {
-    let searches = try recommendedCommands().filter { $0.hasPrefix("search synod") && !$0.contains("--set") }
+    let searches = try recommendedCommands().filter { $0.hasPrefix("search paxos") && !$0.contains("--set") }
     try #require(!searches.isEmpty)
     for search in searches.sorted() {
       for bug in ["adopt=off", "persists=accepted", "persists=nothing"] {
@@ -53,7 +53,7 @@ import Testing
   }
 
   @Test func `a search that's too short is inconclusive, and names the option to raise`() throws {
-    let result = try run("search synod --steps 5")
+    let result = try run("search paxos --steps 5")
     #expect(result.exitCode == 2 && result.errors.contains("--steps"), "\(result.output)\(result.errors)")
   }
 }

@@ -25,7 +25,7 @@ import Testing
 
   @Test func `the report lists every command that had no effect`() throws {
     let script = "1s thaw n1\n1s crash n2\n2s heal\n9s restart n2\n"
-    let (lines, report) = try run("ping-stream", script: script)
+    let (lines, report) = try run("udp-and-tcp", script: script)
     #expect(report.ignoredCommands.map(\.command) == ["thaw n1", "heal", "restart n2"])
     #expect(report.ignoredCommands.map(\.atMicroseconds) == [1_000_000, 2_000_000, 9_000_000])
     for entry in report.ignoredCommands {

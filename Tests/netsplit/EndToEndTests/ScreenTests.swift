@@ -87,7 +87,7 @@ import Testing
 
   @Test(.long, arguments: ["&", "\u{1B}[15~", "\u{1B}[3~", "é"])
   func `an unbound key says that it does nothing`(_ key: String) throws {
-    let pty = try Home().launch(["play", "ping-stream", "--idle"])
+    let pty = try Home().launch(["play", "udp-and-tcp", "--idle"])
     try pty.wait(forText: "Press Space to play")
     try pty.type(key, until: "does nothing here. Press ? for help.")
   }
@@ -120,7 +120,7 @@ import Testing
   }
 
   @Test func `stray combining characters do not break the prompt`() throws {
-    let pty = try Home().launch(["play", "ping-stream", "--idle"])
+    let pty = try Home().launch(["play", "udp-and-tcp", "--idle"])
     try pty.type(":", until: "Tab completes")
     pty.send("e\u{301}\u{301}xyz\u{1F1E9}\u{1F1EA}\u{7F}\u{7F}\u{200D}x")
     try pty.wait(forText: "xy?x")
@@ -220,7 +220,7 @@ import Testing
     #expect(try pty.exitStatus() == .exited(0))
   }
 
-  @Test(arguments: [[], ["course"], ["play", "ping-stream"]])
+  @Test(arguments: [[], ["course"], ["play", "udp-and-tcp"]])
   func `without a terminal, the only output is a one-line error`(_ arguments: [String]) throws {
     let run = try Home(["TERM": "xterm-256color"]).run(arguments)
     #expect(run.status == .exited(69))

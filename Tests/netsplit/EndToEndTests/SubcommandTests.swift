@@ -22,12 +22,12 @@ import Testing
   }
 
   @Test func `inspect lists a system's fields, and suggests a name after a typo`() throws {
-    let result = try Program().run("inspect", "ping-stream")
+    let result = try Program().run("inspect", "udp-and-tcp")
     #expect(result.exitCode == 0 && result.output.contains("received"))
-    #expect(result.output.contains("kind: none in this system"), "ping-stream has no requests")
+    #expect(result.output.contains("kind: none in this system"), "udp-and-tcp has no requests")
     let typoResult = try Program().run("inspect", "ping-steam")
     #expect(typoResult.exitCode == 64)
-    let message = "netsplit: no system \"ping-steam\"; did you mean \"ping-stream\"?"
+    let message = "netsplit: no system \"ping-steam\"; did you mean \"udp-and-tcp\"?"
     #expect(typoResult.errors.hasPrefix(message), "\(typoResult.errors)")
   }
 
@@ -79,18 +79,18 @@ import Testing
     let program = try Program()
     let script = try program.write("script", "at 210ms hold n1>n2 number#2\nuntil 1s\n")
     let trace = "\(program.folder)/trace"
-    let result = try program.run("run", "ping-stream", "--script", script, "--trace", trace)
+    let result = try program.run("run", "udp-and-tcp", "--script", script, "--trace", trace)
     #expect(result.exitCode == 0 && result.output.contains("1 in flight"))
     let lines = try String(contentsOfFile: trace, encoding: .utf8).split(separator: "\n")
     #expect(lines.contains { $0.hasPrefix("210ms ") && $0.contains("hold n1>n2 number#2") })
-    let unwritableResult = try program.run("run", "ping-stream", "--trace", "\(program.folder)/no/trace")
+    let unwritableResult = try program.run("run", "udp-and-tcp", "--trace", "\(program.folder)/no/trace")
     #expect(unwritableResult.exitCode == 66 && unwritableResult.errors.contains("cannot write"))
   }
 
   @Test func `replay verifies a recording's digest`() throws {
     let program = try Program()
     let header =
-      "netsplit recording 2\nrun main\nsystem ping-stream\nseed 2\nnodes n1 n2\n210ms hold n1>n2 number#2\n"
+      "netsplit recording 2\nrun main\nsystem udp-and-tcp\nseed 2\nnodes n1 n2\n210ms hold n1>n2 number#2\n"
     let unfinishedFile = try program.write("open.netsplit", header + "1s reached\n")
     let result = try program.run("replay", "--headless", unfinishedFile)
     #expect(result.exitCode == 0 && result.errors == "")
@@ -148,13 +148,13 @@ import Testing
   @Test(
     .long,
     arguments: [
-      ["run", "x\u{1B}[2J"], ["run", "ping-stream", "--set", "a\u{1B}=3"],
-      ["run", "ping-stream", "--until", "4"], ["run", "ping-stream", "--until", "-4s"],
-      ["run", "ping-stream", "--set", "interval=-4s"],
-      ["run", "ping-stream", "--set", "count=51"], ["run", "ping-stream", "--set", "interval=11s"],
-      ["run", "ping-stream", "--set", "rule"], ["run", "ping-stream", "--seed", "x\u{9B}2J"],
+      ["run", "x\u{1B}[2J"], ["run", "udp-and-tcp", "--set", "a\u{1B}=3"],
+      ["run", "udp-and-tcp", "--until", "4"], ["run", "udp-and-tcp", "--until", "-4s"],
+      ["run", "udp-and-tcp", "--set", "interval=-4s"],
+      ["run", "udp-and-tcp", "--set", "count=51"], ["run", "udp-and-tcp", "--set", "interval=11s"],
+      ["run", "udp-and-tcp", "--set", "rule"], ["run", "udp-and-tcp", "--seed", "x\u{9B}2J"],
       ["\u{1B}[2J", "\u{7}"],
-      ["run"], ["run", "ping-stream", "--set", "count=\u{1B}]0;x\u{7}"], ["--\u{1B}[2J"],
+      ["run"], ["run", "udp-and-tcp", "--set", "count=\u{1B}]0;x\u{7}"], ["--\u{1B}[2J"],
     ])
   func `invalid arguments exit with 64 and print no control characters`(_ arguments: [String]) throws {
     let result = try Program().run(arguments)
@@ -167,7 +167,7 @@ import Testing
     let program = try Program()
     for path in ["\(program.folder)/no\u{1B}[2J", program.folder] {
       let result = try program.run(
-        [subcommand] + (subcommand == "run" ? ["ping-stream", "--script", path] : [path]))
+        [subcommand] + (subcommand == "run" ? ["udp-and-tcp", "--script", path] : [path]))
       #expect(result.exitCode == 66 && result.isTerminalSafe, "\(result.errors)")
       #expect(result.errors.hasPrefix("cannot open "), "\(result.errors)")
     }

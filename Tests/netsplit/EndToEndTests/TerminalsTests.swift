@@ -34,7 +34,7 @@ import Testing
   static let traits = VirtualTerminal.Traits(background: "rgb:0000/0000/0000", supportsSync: true)
 
   @Test(.long, arguments: kinds) func `drawing, keys and resizing work`(_ kind: Kind) throws {
-    let pty = try kind.makeHome().launch(["play", "ping-stream", "--idle"], traits: Self.traits)
+    let pty = try kind.makeHome().launch(["play", "udp-and-tcp", "--idle"], traits: Self.traits)
     try pty.wait(forText: "Press Space to play")
     #expect(pty.screen.reportsMouse == kind.hasMouse)
     #expect(pty.screen.isOnAlternateScreen == kind.hasAlternateScreen)
@@ -75,7 +75,7 @@ import Testing
   @Test(.long, arguments: kinds, ExitMethod.allCases)
   func `every way of exiting restores the terminal`(_ kind: Kind, _ method: ExitMethod) throws {
     let (shell, modes) = try kind.makeHome().launchFromShell(
-      "play ping-stream --idle", then: method == .suspend ? "; echo stopped; read go; fg" : "",
+      "play udp-and-tcp --idle", then: method == .suspend ? "; echo stopped; read go; fg" : "",
       traits: Self.traits)
     try shell.wait(forText: "Press Space to play")
     try shell.settle()
@@ -112,7 +112,7 @@ import Testing
   }
 
   @Test func `turning off the mouse during a resize takes effect`() throws {
-    let pty = try Home().launch(["play", "ping-stream", "--idle"])
+    let pty = try Home().launch(["play", "udp-and-tcp", "--idle"])
     try pty.wait(forText: "Press Space to play")
     #expect(pty.screen.reportsMouse)
     try pty.type(":", until: "Tab completes")
@@ -162,7 +162,7 @@ import Testing
       try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
       _ = try home.write("config/netsplit/config", "theme \(name)\n")
     }
-    let arguments = ["play", "ping-stream", "--idle"] + (theme.flag.map { ["--theme", $0] } ?? [])
+    let arguments = ["play", "udp-and-tcp", "--idle"] + (theme.flag.map { ["--theme", $0] } ?? [])
     let pty = try Pty.respondingInTime {
       try home.launch(arguments, traits: VirtualTerminal.Traits(background: theme.background))
     }

@@ -38,7 +38,7 @@ struct ByzantineGenerals: System {
   init() {}
 
   static let description = SystemDescription(
-    name: "generals", version: 3, title: "Byzantine generals",
+    name: "byzantine-generals", version: 3, title: "Byzantine generals",
     summary: "A commander and the lieutenants must all attack or all retreat, but one of them is a traitor.",
     sources: ["Lamport, Shostak & Pease, The Byzantine Generals Problem, ACM TOPLAS 4(3), 1982"],
     omissions: "the extra rounds needed for more traitors, and the math behind signatures",

@@ -15,7 +15,7 @@ import Testing
 @Suite struct MessageNamesTests {
   /// Steps a run until a message's sequence number differs from the timestamp in its payload.
   private static func scene() throws -> (play: PlayScreen, message: MessageSnapshot) {
-    var play = try PlayScreen.free("gossip-trio", Size(100, 30))
+    var play = try PlayScreen.free("lamport-clocks", Size(100, 30))
     for _ in 0..<200 {
       _ = play.run(line: "step")
       if let message = play.world.inFlightMessages.first,

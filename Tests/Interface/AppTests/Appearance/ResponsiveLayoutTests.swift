@@ -105,12 +105,12 @@ import Testing
     #expect(play.renderScreen().rows[panel.y + 1].contains("►timeout "))
     let names = Prompt("set ").completions(in: play)
     #expect(names.first == "timeout")
-    let freePlay = try PlayScreen.free("heartbeat-fd")
+    let freePlay = try PlayScreen.free("failure-detector")
     #expect(freePlay.controller.parameters.map(\.name) == freePlay.world.parameters.map(\.name))
   }
 
   @Test func `a store with no order guarantee says so before the first read`() throws {
-    var play = try PlayScreen.free("vector-kv", Size(100, 30))
+    var play = try PlayScreen.free("version-vectors", Size(100, 30))
     _ = play.run(line: "view history")
     #expect(play.renderScreen().rows.contains { $0.contains("no order guarantee") })
     _ = play.run(line: "op ann write plan cake")
@@ -123,7 +123,7 @@ import Testing
   }
 
   @Test func `a wrong label keeps both events picked for another try`() throws {
-    var play = try PlayScreen.free("ping-stream", Size(100, 30))
+    var play = try PlayScreen.free("udp-and-tcp", Size(100, 30))
     _ = play.run(line: "seek 500ms")
     try Self.press("t 1 right left enter left enter 1", &play)
     #expect(

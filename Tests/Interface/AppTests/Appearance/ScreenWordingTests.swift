@@ -72,7 +72,7 @@ import Testing
   }
 
   @Test func `a replica's versions of a key get separate rows`() throws {
-    var play = try PlayScreen.free("vector-kv")
+    var play = try PlayScreen.free("version-vectors")
     for line in ["op ann write plan cake", "op ben write plan scones", "seek +1s"] {
       _ = play.run(line: line)
     }
@@ -87,7 +87,7 @@ import Testing
   }
 
   @Test func `timers with the same name show which node each is for`() throws {
-    var play = try PlayScreen.free("heartbeat-fd", Size(140, 40))
+    var play = try PlayScreen.free("failure-detector", Size(140, 40))
     _ = play.run(line: "seek +1s")
     #expect(play.world.node(NodeID(0)).timers.map(\.detail).sorted() == ["n1", "n2", "n3"])
     _ = play.run(line: "focus inspector")
@@ -95,7 +95,7 @@ import Testing
   }
 
   @Test func `multi-value reads aren't reported as linearizable`() throws {
-    var play = try PlayScreen.free("vector-kv")
+    var play = try PlayScreen.free("version-vectors")
     let lines = [
       "op ann write plan cake", "op ben write plan scones", "seek +1s", "op ann read plan", "seek +1s",
     ]
@@ -177,7 +177,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("ping-stream", ""), ("gossip-trio", ", i to query a node"), ("rpc", ", i to send a request"),
+    ("udp-and-tcp", ""), ("lamport-clocks", ", i to query a node"), ("rpc", ", i to send a request"),
   ])
   func `the hint for i matches how the system takes requests`(_ system: String, _ hint: String) throws {
     var play = try PlayScreen.free(system, Size(140, 40))

@@ -143,7 +143,7 @@ import Testing
       try #require(Key(name).flatMap { CommandTable.binding(for: $0, in: .diagram) }, "\(name)")
     }
     for (name, example) in examples { #expect(try binding(name).example == example, "\(name)") }
-    let play = try PlayScreen.free("ping-stream")
+    let play = try PlayScreen.free("udp-and-tcp")
     for (name, move) in ["h": ArrowKey.left, "j": .down, "k": .up, "l": .right] {
       #expect(try (binding(name).command(play) as? MoveCommand)?.move == move, "\(name)")
     }
@@ -266,7 +266,7 @@ import Testing
   @Test func `no key can modify a recording`() throws {
     var session = Session(
       Scenario(
-        system: try Catalog.netsplit.entry(named: "ping-stream"), seed: 1,
+        system: try Catalog.netsplit.entry(named: "udp-and-tcp"), seed: 1,
         roster: Roster(nodes: ["n1", "n2"])))
     session.advance(by: .milliseconds(150))
     try session.submit(try session.commandText.parse("crash n1"))

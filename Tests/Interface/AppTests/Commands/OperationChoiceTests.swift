@@ -16,7 +16,7 @@ import Testing
   }
 
   @Test func `without clients, requests go to the selected node`() throws {
-    var play = try PlayScreen.free("gossip-trio")
+    var play = try PlayScreen.free("lamport-clocks")
     _ = play.run(line: "select q")
     play.perform(PickRequestCommand())
     #expect(try rows(play) == ["op q tell p", "op q tell r", "op q lock", "op q "])

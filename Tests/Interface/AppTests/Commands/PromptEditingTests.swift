@@ -12,7 +12,7 @@ import Testing
     ("home ctrl-w", "|cut n1  né "), ("ctrl-w ctrl-w ctrl-w ctrl-w del", "|"),
   ])
   func `Delete and Ctrl-W work as they do in a shell`(_ keys: String, _ expected: String) throws {
-    var play = try PlayScreen.free("ping-stream")
+    var play = try PlayScreen.free("udp-and-tcp")
     for scalar in ":cut n1  ne\u{301} ".unicodeScalars { _ = play.update(.character(scalar)) }
     for name in keys.split(separator: " ") { _ = play.update(try #require(Key(String(name)))) }
     guard case .prompt(let prompt) = play.overlay else {

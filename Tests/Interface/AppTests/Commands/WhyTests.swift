@@ -156,7 +156,7 @@ import Testing
     #expect(beliefs.map(\.summary).contains("believes n1 is primary; actually, n1 is down"), "\(beliefs)")
     let stream = Session(
       Scenario(
-        system: try Catalog.netsplit.entry(named: "ping-stream"), seed: 1,
+        system: try Catalog.netsplit.entry(named: "udp-and-tcp"), seed: 1,
         roster: Roster(nodes: ["n1", "n2"])))
     #expect(BeliefCheck.all(of: NodeID(0), in: Scene(stream.world), stream.world.schema.nodeFields).isEmpty)
   }

@@ -112,7 +112,7 @@ import Testing
   }
 
   @Test func `a request that ends at once runs the clock until its message arrives`() throws {
-    var play = try PlayScreen.free("gossip-trio")
+    var play = try PlayScreen.free("lamport-clocks")
     Self.type(":op p tell q\n", &play)
     let message = try #require(play.world.inFlightMessages.last)
     #expect(play.controller.isPlaying)

@@ -68,7 +68,7 @@ import Testing
     ---
     ## try · Try
     ```scenario
-    system ping-stream
+    system udp-and-tcp
     seed 1
     nodes n1 n2
     ```

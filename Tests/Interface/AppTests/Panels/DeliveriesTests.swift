@@ -7,7 +7,7 @@ import Testing
 /// Manual scheduling, where the learner decides which message is delivered next.
 @Suite struct DeliveriesTests {
   private static func scene() throws -> PlayScreen {
-    var play = try PlayScreen.free("ping-stream", Size(80, 24))
+    var play = try PlayScreen.free("udp-and-tcp", Size(80, 24))
     _ = play.run(line: "set scheduling manual")
     _ = play.run(line: "seek 1s")
     return play
@@ -45,7 +45,7 @@ import Testing
   }
 
   @Test func `a digit delivers a whole row of the list, and z undoes the whole row`() throws {
-    var play = try PlayScreen.free("synod", Size(80, 24))
+    var play = try PlayScreen.free("paxos", Size(80, 24))
     for line in ["set scheduling manual", "op p1 propose mia", "view deliveries"] { _ = play.run(line: line) }
     func promisedBallots(_ play: PlayScreen) -> [Value?] {
       play.world.nodes.suffix(3).map { $0.inspection?["ballot"] }
@@ -65,7 +65,7 @@ import Testing
   }
 
   @Test func `manual scheduling is offered in the settings and by completion`() throws {
-    var play = try PlayScreen.free("ping-stream")
+    var play = try PlayScreen.free("udp-and-tcp")
     try SpaceTimeTests.press("a up right", &play)
     #expect(play.world.isManualScheduling)
     #expect(Prompt("set sch").completions(in: play) == ["scheduling"])
@@ -73,7 +73,7 @@ import Testing
   }
 
   @Test func `with automatic scheduling, Enter doesn't deliver the selected message`() throws {
-    var play = try PlayScreen.free("ping-stream")
+    var play = try PlayScreen.free("udp-and-tcp")
     _ = play.run(line: "seek 110ms")
     try SpaceTimeTests.press("m enter", &play)
     #expect(play.status.hasPrefix("Free play has no next step"))

@@ -24,7 +24,7 @@ import Testing
   }
 
   @Test func `an empty picker handles any key`() throws {
-    var play = try PlayScreen.free("ping-stream")
+    var play = try PlayScreen.free("udp-and-tcp")
     play.overlay = .picker(Picker(title: "Nothing", rows: []))
     for key in [Key.down, .up, .character("j"), .character("0"), .character("1"), .enter] {
       _ = play.update(key)

@@ -249,7 +249,7 @@ import Testing
     func play(_ line: String?) throws -> PlayScreen {
       var session = Session(
         Scenario(
-          system: try Catalog.netsplit.entry(named: "ping-stream"), seed: 3,
+          system: try Catalog.netsplit.entry(named: "udp-and-tcp"), seed: 3,
           roster: Roster(nodes: ["n1", "n2"])))
       while !session.world.hasInFlightMessages { _ = session.step() }
       if let line { try session.submit(try session.commandText.parse(line)) }
@@ -269,7 +269,7 @@ import Testing
   @Test func `the title bar and the event list use the node's own clock`() throws {
     var session = Session(
       Scenario(
-        system: try Catalog.netsplit.entry(named: "ping-stream"), seed: 3,
+        system: try Catalog.netsplit.entry(named: "udp-and-tcp"), seed: 3,
         roster: Roster(nodes: ["n1", "n2"])))
     try session.submit(try session.commandText.parse("clock n2 +400ms"))
     session.advance(by: .seconds(2))

@@ -77,7 +77,7 @@ import Testing
   }
 
   @Test func `in free play, O starts the ordering exercise and Esc ends it`() throws {
-    var play = try PlayScreen.free("register-3")
+    var play = try PlayScreen.free("replicated-register")
     for line in ["op west write x 1", "seek 1s", "op east read x", "seek 2s", "view history"] {
       _ = play.run(line: line)
       play.finishLongTask()

@@ -120,7 +120,7 @@ import Testing
   }
 
   @Test func `every command that help can run parses`() throws {
-    for system in ["heartbeat-failover", "queue-server", "truetime", "ping-stream"] {
+    for system in ["heartbeat-failover", "queue-server", "truetime", "udp-and-tcp"] {
       var play = try PlayScreen.free(system)
       _ = play.run(line: "seek 1s")
       for row in Help(.palette).rows(in: play) where !row.command.isEmpty && !row.isExample {

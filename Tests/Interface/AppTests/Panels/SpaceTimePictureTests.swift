@@ -152,7 +152,7 @@ import Testing
   func `causality symbols match the vector clocks when the selected event is offscreen`(
     _ size: Size
   ) throws {
-    for (system, end) in [("gossip-trio", 20_000), ("heartbeat-failover", 4_000)] {
+    for (system, end) in [("lamport-clocks", 20_000), ("heartbeat-failover", 4_000)] {
       var play = try Self.play(system, nodes: 3, size, ["seek \(end)ms"])
       let events = (0..<play.world.traceCount).map { play.world.traceEvent($0) }.filter(\.ticksLogicalClock)
       let rect = Rect(x: 1, y: 1, width: size.width, height: 16)
@@ -176,7 +176,7 @@ import Testing
   }
 
   @Test func `in a short diagram, a timestamp isn't drawn next to another node's event`() throws {
-    var play = try Self.play("gossip-trio", nodes: 3, Size(80, 24), ["seek 8s"])
+    var play = try Self.play("lamport-clocks", nodes: 3, Size(80, 24), ["seek 8s"])
     let rect = Rect(x: 0, y: 0, width: 80, height: 8)
     for node in 0..<3 {
       play.selection = .node(NodeID(node))
@@ -219,7 +219,7 @@ import Testing
 
   @Test(arguments: [Size(80, 24), Size(100, 30), Size(140, 40), Size(200, 60)])
   func `at most a fifth of the width is reserved for the future`(_ size: Size) throws {
-    for system in ["heartbeat-failover", "ping-stream", "replicated-kv", "gossip-trio"] {
+    for system in ["heartbeat-failover", "udp-and-tcp", "replicated-kv", "lamport-clocks"] {
       let play = try Self.play(system, nodes: 3, size, ["seek 30s"])
       let scale = try Self.scale(play)
       guard !scale.isVertical else { continue }
@@ -263,7 +263,7 @@ import Testing
 
   @Test func `rotated lines spread across the width, and clients get less space than nodes`() throws {
     let rotatedPlay = try Self.play(
-      "ping-stream", nodes: 2, Size(100, 24), ["view space-time turned", "seek 500ms"])
+      "udp-and-tcp", nodes: 2, Size(100, 24), ["view space-time turned", "seek 500ms"])
     let scale = try Self.scale(rotatedPlay)
     #expect(scale.isVertical && scale.lanePosition(1) - scale.lanePosition(0) >= scale.area.width / 2)
     let play = try Self.play("heartbeat-failover", nodes: 3, Size(140, 60), ["seek 500ms"])
@@ -274,7 +274,7 @@ import Testing
   }
 
   @Test func `a node's viewpoint shows the messages that it sent and received`() throws {
-    var play = try Self.play("gossip-trio", nodes: 3, Size(140, 40), ["seek 8s", "node-view n1"])
+    var play = try Self.play("lamport-clocks", nodes: 3, Size(140, 40), ["seek 8s", "node-view n1"])
     let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
     let scale = try Self.scale(play)
     let ownEvents = (0..<play.world.traceCount).map { play.world.traceEvent($0) }
@@ -290,7 +290,7 @@ import Testing
 
   @Test(arguments: [GlyphLevel.plain, .ascii])
   func `without braille, messages are drawn with diagonal strokes`(_ level: GlyphLevel) throws {
-    let play = try Self.play("gossip-trio", nodes: 3, Size(100, 30), ["seek 8s"])
+    let play = try Self.play("lamport-clocks", nodes: 3, Size(100, 30), ["seek 8s"])
     let text = try Self.rows(play, Theme(.dark, glyphs: level)).joined()
     for (plain, ascii) in [("╲", "\\"), ("╱", "/")] {
       #expect(text.contains(level == .ascii ? ascii : plain), "\(text)")

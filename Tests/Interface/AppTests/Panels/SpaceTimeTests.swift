@@ -231,7 +231,7 @@ import Workloads
       Label two pairs.
 
       ```scenario
-      system ping-stream
+      system udp-and-tcp
       nodes n1 n2
       ```
       \(showing.isEmpty ? "" : "```show\n\(showing)\n```")

@@ -155,7 +155,7 @@ import Testing
   }
 
   @Test func `an experiment doesn't inherit the previous one's number of nodes`() throws {
-    var play = try open("generals")
+    var play = try open("byzantine-generals")
     let roster = play.roster
     play.perform(ExperimentCommand(number: 1))
     #expect(play.roster != roster)

@@ -10,7 +10,7 @@ import Testing
 
 /// The diagram that draws one row for each replica.
 @Suite struct ReplicaRowsTests {
-  private static let systems = ["kafka", "primary-backup", "quorum-kv", "register-3", "vector-kv", "crdt"]
+  private static let systems = ["kafka", "primary-backup", "quorum-kv", "replicated-register", "version-vectors", "crdt"]
 
   private static func play(_ system: String, seed: UInt64 = 21, _ lines: [String]) throws -> PlayScreen {
     var play = try PlayScreen.free(system, seed: seed)
@@ -162,14 +162,14 @@ import Testing
 
   @Test func `a page on which the learner judges doesn't say which copy is stale`() throws {
     let play = try Self.play(
-      "register-3", ["set mode local", "partition n1 n2 west mid | n3 east", "op west write x 1", "seek +1s"])
+      "replicated-register", ["set mode local", "partition n1 n2 west mid | n3 east", "op west write x 1", "seek +1s"])
     #expect(try Self.figure(of: play).tables[0].rows[2].remark != nil)
     #expect(try Self.figure(of: play, topics: ["values"]).tables[0].rows.allSatisfy { $0.remark == nil })
   }
 
   @Test func `a remark about one of several keys always names the key or its value`() throws {
     let play = try Self.play(
-      "register-3",
+      "replicated-register",
       [
         "set mode local", "op west write phone safe", "seek +1s", "partition n3 east | n1 n2 west mid",
         "op east write cart book", "seek +1s",
@@ -183,7 +183,7 @@ import Testing
 
   @Test func `a replica isn't said to lack a value that it holds in another version`() throws {
     let play = try Self.play(
-      "vector-kv",
+      "version-vectors",
       [
         "op ben write plan cake", "seek +1s", "partition A ann | B C ben", "op ben write plan cake",
         "seek +1s",
@@ -194,7 +194,7 @@ import Testing
 
   @Test func `concurrent writes fork from the version that both had seen`() throws {
     let play = try Self.play(
-      "vector-kv",
+      "version-vectors",
       [
         "op ann write plan tea", "seek +1s", "partition A ann | B C ben", "op ann merge plan soup",
         "op ben merge plan cake", "seek +1s",

@@ -8,7 +8,7 @@ import Testing
 @testable import Stage
 
 @Suite struct RingAndMapTests {
-  private static let systems = ["hash-placement", "dynamo", "token-ring", "cdn", "social-graph"]
+  private static let systems = ["consistent-hashing", "dynamo", "token-ring", "cdn", "social-graph"]
 
   /// Returns a system's world after some commands, each of which is followed by `pause`.
   private func world(_ system: String, _ commands: [String], pause: Duration = .seconds(1)) throws
@@ -44,7 +44,7 @@ import Testing
   }
 
   @Test func `modulo placement isn't drawn as a ring`() throws {
-    let world = try world("hash-placement", ["set placement mod", "op admin join E"])
+    let world = try world("consistent-hashing", ["set placement mod", "op admin join E"])
     let nodes = (0..<5).map(NodeID.init)
     #expect(try figure(RingFigure.self, of: world).placement == .modulo(nodes, previous: nodes.dropLast()))
     for size in [Size(39, 14), Size(80, 11), Size(200, 55)] {
@@ -53,7 +53,7 @@ import Testing
   }
 
   @Test func `the keys that move are those on the new server's arcs`() throws {
-    let world = try world("hash-placement", ["set virtual_nodes 200", "op admin join E"], pause: .seconds(5))
+    let world = try world("consistent-hashing", ["set virtual_nodes 200", "op admin join E"], pause: .seconds(5))
     let ring = try figure(RingFigure.self, of: world)
     guard case .hashed(let tokens, _) = ring.placement else { throw CancellationError() }
     #expect(tokens.count == 1_000)
@@ -64,7 +64,7 @@ import Testing
   }
 
   @Test func `a partitioned server sees the ring that it knows`() throws {
-    let world = try world("hash-placement", ["isolate B", "op admin join E"])
+    let world = try world("consistent-hashing", ["isolate B", "op admin join E"])
     let ring = try figure(RingFigure.self, of: world)
     let view = ring.seen(by: NodeID(1))
     #expect(ring.placement.nodes.count == 5 && view.placement.nodes.count == 4)
@@ -73,7 +73,7 @@ import Testing
 
   @Test func `an isolated server's view doesn't show that another one has joined`() throws {
     let views = try ["op admin join E", "op admin find 1"].map {
-      try figure(RingFigure.self, of: world("hash-placement", ["isolate B", $0])).seen(by: NodeID(1))
+      try figure(RingFigure.self, of: world("consistent-hashing", ["isolate B", $0])).seen(by: NodeID(1))
     }
     #expect(views[0].placement == views[1].placement && views[0].inscription == views[1].inscription)
     #expect(views[0].members.map(\.card) == views[1].members.map(\.card))
@@ -83,7 +83,7 @@ import Testing
 
   @Test func `keys must move as soon as any server knows of the change`() throws {
     let commands = ["set placement mod", "seek 10s", "isolate B", "op admin join E"]
-    let ring = try figure(RingFigure.self, of: world("hash-placement", commands))
+    let ring = try figure(RingFigure.self, of: world("consistent-hashing", commands))
     #expect(ring.members[1].share?.leaving ?? 0 > 0)
     #expect(ring.seen(by: NodeID(1)).members[1].share?.leaving == 0)
   }

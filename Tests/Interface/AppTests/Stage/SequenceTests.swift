@@ -17,11 +17,11 @@ import Testing
       "op user pay o1 100", "drop server>user reply#1", "seek 1020ms", "duplicate user>server pay#2",
       "seek 1060ms",
     ],
-    "ping-stream": ["set transport tcp", "link n1-n2 100ms jitter 90ms loss 20% dup 20%", "seek 1s"],
+    "udp-and-tcp": ["set transport tcp", "link n1-n2 100ms jitter 90ms loss 20% dup 20%", "seek 1s"],
     "two-generals": ["set k 6", "set copies 3", "link g1-g2 1s loss 30%", "seek 9s"],
-    "gossip-trio": ["op p lock", "op r lock", "seek 2s", "partition p r | q", "op q lock", "seek 9s"],
+    "lamport-clocks": ["op p lock", "op r lock", "seek 2s", "partition p r | q", "op q lock", "seek 9s"],
     "two-phase-commit": blockedTransfer,
-    "synod": ["op p1 propose mia", "seek 70ms", "op p2 propose tom", "freeze a2", "seek 260ms"],
+    "paxos": ["op p1 propose mia", "seek 70ms", "op p2 propose tom", "freeze a2", "seek 260ms"],
     "seat-booking": ["op ana book 12A", "op ben book 12A", "seek 50ms", "isolate boston", "seek 1s"],
   ]
 
@@ -47,7 +47,7 @@ import Testing
 
   @Test func `only the vote that completes a majority is labeled with the decision`() throws {
     let play = try Self.play(
-      "synod",
+      "paxos",
       ["op p1 propose mia", "cut p1-a2", "seek 130ms", "freeze a1", "seek 400ms", "thaw a1", "seek 1s"])
     let figure = try #require(play.world.declaredDiagram()?.figures.first as? SequenceFigure)
     let decisive = try #require(figure.keyEvents).messages.filter { $0.hindsight?.state == .good }
@@ -56,22 +56,22 @@ import Testing
 
   @Test func `a crashed node's lifeline stays broken however many commands follow`() throws {
     let changes = (1...120).map { "link n1-n2 \($0)ms" }
-    let play = try Self.play("ping-stream", ["seek 200ms", "crash n2"] + changes + ["seek 400ms"])
+    let play = try Self.play("udp-and-tcp", ["seek 200ms", "crash n2"] + changes + ["seek 400ms"])
     let outages = try Self.figure(of: play).events.outages
     #expect(outages.map(\.node) == [NodeID(1)] && outages.first?.end == nil)
   }
 
   @Test func `a timed freeze has no end until it's over`() throws {
     let lines = ["seek 200ms", "freeze n2 for 100ms"]
-    let during = try Self.play("ping-stream", lines + ["seek 250ms"]).world.outages()
-    let after = try Self.play("ping-stream", lines + ["seek 450ms"]).world.outages()
+    let during = try Self.play("udp-and-tcp", lines + ["seek 250ms"]).world.outages()
+    let after = try Self.play("udp-and-tcp", lines + ["seek 450ms"]).world.outages()
     #expect(during.map(\.end) == [nil] && during.map(\.endIndex) == [nil])
     #expect(after.map(\.end) == [Instant(microseconds: 300_000)] && after.first?.endIndex != nil)
   }
 
   @Test func `an overtaken message leaves before the one that overtook it, and arrives after it`() throws {
     let play = try Self.play(
-      "ping-stream",
+      "udp-and-tcp",
       ["seek 210ms", "hold n1>n2 number#2", "seek 350ms", "release n1>n2 number#2", "seek 390ms"])
     let steps = try Self.figure(of: play).steps.compactMap { step -> Int? in
       switch step.content {
@@ -138,14 +138,14 @@ import Testing
   }
 
   @Test func `each message in flight moves along its own arrow`() throws {
-    let play = try Self.play("synod", ["op p1 propose mia", "seek 25ms"])
+    let play = try Self.play("paxos", ["op p1 propose mia", "seek 25ms"])
     let map = try Self.map(of: play, Size(80, 13))
     let cells = play.world.inFlightMessages.compactMap { map.cell(of: $0, motion: .smooth) }
     #expect(Set(cells).count == 3)
   }
 
   @Test(
-    arguments: ["two-phase-commit", "rpc", "ping-stream", "seat-booking"], [Size(80, 17), Size(120, 27)])
+    arguments: ["two-phase-commit", "rpc", "udp-and-tcp", "seat-booking"], [Size(80, 17), Size(120, 27)])
   func `the past scrolls, and is never repacked`(_ system: String, _ size: Size) throws {
     var play = PlayScreen(playground: try Catalog.netsplit.entry(named: system), seed: 1)
     var earlier: [MessageName: Int] = [:]
@@ -168,7 +168,7 @@ import Testing
   }
 
   @Test func `the diagram has few events in a long run`() throws {
-    let play = try Self.play("gossip-trio", ["set every 50ms", "seek 10s"])
+    let play = try Self.play("lamport-clocks", ["set every 50ms", "seek 10s"])
     #expect(try Self.figure(of: play).events.messages.count < 120)
   }
 
@@ -191,7 +191,7 @@ import Testing
     let lines = [
       "set senders 0", "op p tell q", "seek 1s", "crash q wipe", "restart q", "seek 2s", "op q tell r",
     ]
-    let play = try Self.play("gossip-trio", lines + ["seek 3s"])
+    let play = try Self.play("lamport-clocks", lines + ["seek 3s"])
     let message = try #require(try Self.figure(of: play).events.messages.last)
     let clocks = [1, 2].map { play.world.node(NodeID($0)).inspection?["counter"]?.int }
     #expect([message.sent.lamport, message.ended?.lamport] == clocks)
@@ -203,10 +203,10 @@ import Testing
     var clocks: [NodeID: Int] = [:]
     func advance(_ node: NodeID, to moment: SequenceEvents.Moment?) {
       guard let timestamp = moment?.lamport else { return }
-      #expect(timestamp >= clocks[node, default: 0], "netsplit play gossip-trio --idle, then \(lines)")
+      #expect(timestamp >= clocks[node, default: 0], "netsplit play lamport-clocks --idle, then \(lines)")
       clocks[node] = timestamp
     }
-    for step in try Self.figure(of: Self.play("gossip-trio", lines)).steps {
+    for step in try Self.figure(of: Self.play("lamport-clocks", lines)).steps {
       switch step.content {
       case .departure(let message): advance(message.name.from, to: message.sent)
       case .arrow(let message, let isBent):

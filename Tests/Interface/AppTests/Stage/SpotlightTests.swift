@@ -67,7 +67,7 @@ import Testing
 
   @Test(arguments: [
     ("raft", "n3 item 2"), ("raft", "item 2"), ("raft", "n3 item timeout"), ("kafka", "n2 item 1:0"),
-    ("gfs", "item 13"), ("hash-placement", "B item keys"), ("mapreduce", "item m1"),
+    ("gfs", "item 13"), ("consistent-hashing", "B item keys"), ("mapreduce", "item m1"),
     ("queue-server", "server item queue"),
   ])
   func `a callout points at its item, and everything else is gray`(_ system: String, _ target: String) throws
@@ -101,7 +101,7 @@ import Testing
     #expect(try moment.problem("n3 item 29") == nil)
   }
 
-  @Test(arguments: ["raft", "rpc", "cristian-ntp", "token-ring"])
+  @Test(arguments: ["raft", "rpc", "clock-sync", "token-ring"])
   func `a callout finds a message in flight or just lost, but not one on another link`(_ system: String)
     throws
   {

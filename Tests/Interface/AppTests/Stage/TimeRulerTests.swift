@@ -11,7 +11,7 @@ import Testing
 /// The time ruler, and the word flow that goes with it in a batch job.
 @Suite struct TimeRulerTests {
   private static let systems = [
-    "cristian-ntp", "truetime", "lww-register", "lease-lock", "heartbeat-fd", "mapreduce",
+    "clock-sync", "truetime", "lww-register", "lease-lock", "failure-detector", "mapreduce",
   ]
 
   private static func play(_ system: String, _ lines: [String], seed: UInt64 = 1) throws -> PlayScreen {
@@ -87,14 +87,14 @@ import Testing
   }
 
   @Test func `the monitor sees heartbeats and timeouts, but not the crash`() throws {
-    let play = try Self.play("heartbeat-fd", ["seek 2s", "crash n1", "seek 4s"])
+    let play = try Self.play("failure-detector", ["seek 2s", "crash n1", "seek 4s"])
     let lane = try Self.figure(TimeRuler.self, of: play).seen(by: NodeID(0)).lanes[1]
     #expect(!lane.marks.isEmpty && !lane.periods.isEmpty)
     #expect(lane.outages.isEmpty && lane.remark == nil)
   }
 
   @Test func `the last exchange stays on the axis long after it happened`() throws {
-    let ruler = try Self.figure(TimeRuler.self, of: Self.play("cristian-ntp", ["seek 10s"]))
+    let ruler = try Self.figure(TimeRuler.self, of: Self.play("clock-sync", ["seek 10s"]))
     #expect(ruler.windows.count == 2)
     #expect(ruler.arrows.map { ruler.windows[0].contains($0.transit.start) } == [true, true])
   }

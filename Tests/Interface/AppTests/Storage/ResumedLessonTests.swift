@@ -81,7 +81,7 @@ import Testing
     #expect(try Self.resumed(home, after: ["node-view q"]).controller.audience.node == NodeID(1))
     #expect(try Self.resumed(home, after: ["node-view q", "node-view off"]).controller.audience == .everyone)
     var app = home.sampleCourseApp()
-    try app.openIdle(system: "gossip-trio")
+    try app.openIdle(system: "lamport-clocks")
     Self.type(["seek 2s", "op p tell q", "node-view r"], &app)
     app.close()
     var resumedApp = home.sampleCourseApp()

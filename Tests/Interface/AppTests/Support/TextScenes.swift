@@ -102,7 +102,7 @@ enum TextScenes {
         .init(
           "Free play",
           [
-            .init("heartbeat-failover", note: "3 nodes"), .init("ping-stream", note: "2 nodes"),
+            .init("heartbeat-failover", note: "3 nodes"), .init("udp-and-tcp", note: "2 nodes"),
             .init("replicated-kv", note: "3 nodes"),
           ]),
         .init(

@@ -80,7 +80,7 @@ enum ViewExamples {
     "ring": Recipe(steps: partitionSteps),
     "ring-kv": Recipe(
       system: "replicated-kv", steps: [":seek 1s", ":op user write greeting bye", ":seek 1012ms"]),
-    "row": Recipe(system: "ping-stream", steps: [":seek 310ms", "m o", ":seek 510ms", "m u"]),
+    "row": Recipe(system: "udp-and-tcp", steps: [":seek 310ms", "m o", ":seek 510ms", "m u"]),
     "inspect-node": Recipe(steps: partitionSteps + [":focus inspector", "down down down"]),
     "inspect-link": Recipe(
       steps: partitionSteps + ["K", ":link n1-n2 200ms loss 5%", ":focus inspector", "down"]),

@@ -40,8 +40,8 @@ import Workloads
   @Test(
     .long,
     arguments: [
-      Case("heartbeat-failover", ("rule", .text("majority"))), Case("replicated-kv"), Case("ping-stream"),
-      Case("ping-stream", ("transport", .text("tcp"))), Case("heartbeat-fd"), Case("voting"), Case("forum"),
+      Case("heartbeat-failover", ("rule", .text("majority"))), Case("replicated-kv"), Case("udp-and-tcp"),
+      Case("udp-and-tcp", ("transport", .text("tcp"))), Case("failure-detector"), Case("voting"), Case("forum"),
     ]) func `a system upholds its guarantees under every fault it claims to survive`(_ testCase: Case) throws
   {
     let chaos = try Self.chaos(testCase.system, testCase.settings)
@@ -71,8 +71,8 @@ import Workloads
     (Case("replicated-kv"), [.torn]), (Case("replicated-kv"), [.unsynced]),
     (Case("mvcc", ("isolation", .text("repeatable_read"))), nil),
     (Case("heartbeat-failover", ("rule", .text("majority"))), [.wipe]),
-    (Case("heartbeat-fd", ("take_back", .bool(false))), nil),
-    (Case("register-3", ("write_back", .bool(false))), nil), (Case("quorum-kv", ("r", .int(1))), nil),
+    (Case("failure-detector", ("take_back", .bool(false))), nil),
+    (Case("replicated-register", ("write_back", .bool(false))), nil), (Case("quorum-kv", ("r", .int(1))), nil),
     (Case("swim", ("refute", .bool(false))), nil),
     (Case("bank-broadcast", ("broadcast", .text("causal"))), nil),
   ]
@@ -113,10 +113,10 @@ import Workloads
   private static let settingsForRareMessages: [String: (name: String, values: [String])] = [
     "raft": ("prevote", ["on"]), "cdn": ("reroute", ["on"]),
     "heartbeat-failover": ("rule", ["majority"]), "kafka": ("commit", ["after"]),
-    "ping-stream": ("transport", ["tcp"]), "mapreduce": ("output", ["append"]),
+    "udp-and-tcp": ("transport", ["tcp"]), "mapreduce": ("output", ["append"]),
     "seat-booking": ("mode", ["per_region"]), "social-graph": ("fanout", ["write"]),
     "two-phase-commit": ("mode", ["naive", "replicated", "saga"]),
-    "swim": ("detector", ["all_to_all"]), "token-bank": ("audit", ["naive"]),
+    "swim": ("detector", ["all_to_all"]), "snapshots": ("audit", ["naive"]),
   ]
 
   /// Scripts for the messages that take an operator, bad luck, or nodes that a system lacks by default.

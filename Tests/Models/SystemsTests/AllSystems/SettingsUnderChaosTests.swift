@@ -21,9 +21,9 @@ import Testing
       ("two-generals dawn=5m", UInt64(0)),
       ("web-tiers web=3 databases=0 balancers=1 queue_cap=436 timeout=33568333us", 126),
       ("shared-pool weight=1 timeout=45687862us", 621),
-      ("cristian-ntp poll=52044929us slew=685", 392),
+      ("clock-sync poll=52044929us slew=685", 392),
       ("queue-server max_retries=4 queue_cap=64 population=2", 416),
-      ("token-bank senders=1", 368),
+      ("snapshots senders=1", 368),
     ])
   func `behavior that the settings call for isn't reported as a violation`(
     _ specification: String, _ seed: UInt64
@@ -63,7 +63,7 @@ import Testing
   }
 
   @Test func `a timeout shorter than the heartbeat interval is reported as unworkable`() throws {
-    let chaos = try chaos("heartbeat-fd heartbeat=2s timeout=200ms")
+    let chaos = try chaos("failure-detector heartbeat=2s timeout=200ms")
     let obstacle = #expect(throws: ChaosError.self) {
       for seed in UInt64(0)..<10 { _ = try chaos.failure(of: seed) }
     }

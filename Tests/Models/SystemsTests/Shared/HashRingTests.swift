@@ -5,7 +5,7 @@ import Testing
 
 @testable import Systems
 
-/// Tests the ring in isolation. `DynamoTests` and `HashPlacementTests` cover the systems that use it.
+/// Tests the ring in isolation. `DynamoTests` and `ConsistentHashingTests` cover the systems that use it.
 @Suite struct HashRingTests {
   /// Compares with ketama, the ring that many memcached clients use, on the eight servers from its own test.
   /// Each MD5 digest of a server's address and a counter yields four positions, and the number of digests is

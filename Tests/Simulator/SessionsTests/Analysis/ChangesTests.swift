@@ -73,7 +73,7 @@ import Testing
   }
 
   @Test(
-    .long, arguments: ["heartbeat-failover", "replicated-kv", "ping-stream"], isSweep ? [UInt64(1), 4] : [1])
+    .long, arguments: ["heartbeat-failover", "replicated-kv", "udp-and-tcp"], isSweep ? [UInt64(1), 4] : [1])
   func `lastChange agrees with a brute-force search`(_ system: String, _ seed: UInt64) throws {
     var session = try Self.session(system, seed: seed)
     var comparisonCount = 0
@@ -122,7 +122,7 @@ import Testing
   @Test func `a value that never changed has no last change`() throws {
     var session = Session(
       Scenario(
-        system: try Catalog.netsplit.entry(named: "ping-stream"), seed: 1,
+        system: try Catalog.netsplit.entry(named: "udp-and-tcp"), seed: 1,
         roster: Roster(nodes: ["n1", "n2"])))
     session.advance(by: .seconds(3))
     #expect(session.lastChange(of: .condition(NodeID(0))) == nil)

@@ -126,7 +126,7 @@ import Testing
   private func session() throws -> Session {
     Session(
       Scenario(
-        system: try Catalog.netsplit.entry(named: "ping-stream"), seed: 1,
+        system: try Catalog.netsplit.entry(named: "udp-and-tcp"), seed: 1,
         roster: Roster(nodes: ["n1", "n2"])))
   }
 

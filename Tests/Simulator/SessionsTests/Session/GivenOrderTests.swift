@@ -10,7 +10,7 @@ import Testing
   private func play(_ lines: [String], seed: UInt64 = 1, until end: String = "9s") throws -> any World {
     var reader = ScenarioReader(systems: .netsplit)
     let preamble =
-      ["system register-3", "seed \(seed)", "nodes n1 n2 n3"]
+      ["system replicated-register", "seed \(seed)", "nodes n1 n2 n3"]
       + ["kim near n3", "lee near n1", "sam near n2"].map { "client \($0) timeout 9s" } + ["link all 500ms"]
     for (index, text) in (preamble + lines).enumerated() { try reader.read(text, line: index + 1) }
     let run = try Run(

@@ -225,7 +225,7 @@ import Testing
   }
 
   @Test func `stepping doesn't advance time when nothing is scheduled`() throws {
-    var session = Session(try Scripts.scenario("2s crash n2", of: "ping-stream"))
+    var session = Session(try Scripts.scenario("2s crash n2", of: "udp-and-tcp"))
     while session.step() {}
     #expect(session.now == Instant.zero + .seconds(2), "the crash is the last thing scheduled")
     let endState = stateDump(session.world)

@@ -1,0 +1,240 @@
+import Engine
+import Figures
+
+extension LamportClocks: Illustrated {
+  static func diagram(of run: Simulation<LamportClocks>, topics: [String]) -> Diagram {
+    // A lesson that asks for the nodes' state alone is about causality, and hasn't introduced clocks yet.
+    if topics == ["state"] { return causalityDiagram(of: run) }
+    let clients = run.roster.ids.filter(run.roster.isClient).map { id in
+      SequenceFigure.Lifeline(client: id, latest: run.latestOperations.last { $0.client == id }) { _ in "ok" }
+    }
+    let agreeing = run.replicas.filter { clock(of: $0) == run.lamport(of: $0.id) }.map(\.id)
+    let labeler = ClockLabeler(roster: run.roster, nodesMatchingTrace: agreeing)
+    let events = SequenceEvents(of: run, labeledBy: labeler)
+    let highest = run.replicas.map(clock).max() ?? 0
+    let figure = SequenceFigure(
+      run.replicas.map { lifeline(of: $0, highestClock: highest, in: run) } + clients, events: events,
+      detail: .lamportTimestamps, remark: lockRemark(in: run) ?? clockRemark(in: run))
+    let waitingCount = run.replicas.count { $0.process?.isWaitingForLock == true }
+    let headline = Headline(
+      "\(highest)", "highest Lamport timestamp (L)",
+      detail: waitingCount > 0 ? "\(waitingCount) waiting for the lock" : "local events and sends each add 1")
+    return Diagram(headlines: [headline], figure)
+  }
+
+  private static func clock(of replica: Replica<Member>) -> Int { replica.disk?.time ?? 0 }
+
+  private static func causalityDiagram(of run: Simulation<LamportClocks>) -> Diagram {
+    var events = SequenceEvents(of: run, labeledBy: ChatLabeler(roster: run.roster))
+    let lifelines = run.roster.ids.map { id in
+      let last = events.messages.filter { $0.name.to == id && $0.fate == .delivered }
+        .max { $0.ended?.index ?? 0 < $1.ended?.index ?? 0 }
+      let text = last.map { "last heard \(run.roster.name($0.name.from))" } ?? "nothing new"
+      return SequenceFigure.Lifeline(Card(id, [Card.Line(text, or: "node", state: .muted)]))
+    }
+    let overtaken = labelCausesAndEffects(in: &events)
+    var remark = Caption(
+      "One event happens before another if a chain of arrows connects them", or: "Follow the arrows",
+      state: .muted)
+    if !run.partitionSides.isEmpty {
+      remark = Caption(
+        "No arrows cross the partition, so new events on its sides are concurrent",
+        or: "The sides are concurrent", state: .waiting)
+    } else if let name = overtaken.last?.name {
+      let sender = run.roster.name(name.from)
+      let receiver = run.roster.name(name.to)
+      remark = Caption(
+        "Causal order violated: \(receiver) got a reaction to \(sender)'s news before the news itself",
+        or: "An effect arrived before its cause", state: .bad)
+    }
+    let headline = Headline(
+      "\(overtaken.count)",
+      inflected("effect before its cause", plural: "effects before their causes", for: overtaken.count),
+      detail: "among recent messages", state: overtaken.isEmpty ? .normal : .bad)
+    return Diagram(
+      headlines: [headline], SequenceFigure(lifelines, events: events, detail: .causality, remark: remark))
+  }
+
+  /// Labels each message that was overtaken by its own effect, and that effect. Returns the former.
+  private static func labelCausesAndEffects(in events: inout SequenceEvents) -> [SequenceEvents.Message] {
+    var causes: [SequenceEvents.Message] = []
+    for (index, message) in events.messages.enumerated() {
+      guard let effect = effect(overtaking: message, among: events.messages),
+        let effectIndex = events.messages.firstIndex(where: { $0.name == effect.name })
+      else { continue }
+      causes.append(message)
+      events.messages[index].hindsight = Caption(
+        "cause: arrives 2nd", or: "cause", state: .waiting)
+      events.messages[effectIndex].hindsight = Caption("effect: arrives 1st", or: "effect", state: .bad)
+    }
+    return causes
+  }
+
+  /// Returns the message that brought news of another to its receiver first, by way of a third node.
+  private static func effect(
+    overtaking message: SequenceEvents.Message, among messages: [SequenceEvents.Message]
+  )
+    -> SequenceEvents.Message?
+  {
+    guard !message.fate.isLost else { return nil }
+    let arrival = message.endIndex
+    let faster = messages.filter { other in
+      other.fate == .delivered && other.sent.index > message.sent.index
+        && other.endIndex < arrival
+    }
+    return faster.first { second in
+      second.name.to == message.name.to
+        && faster.contains { first in
+          first.name.from == message.name.from && first.name.to == second.name.from
+            && second.sent.index > first.endIndex
+        }
+    }
+  }
+
+  private static func lifeline(of replica: Replica<Member>, highestClock: Int, in run: Simulation<LamportClocks>)
+    -> SequenceFigure.Lifeline
+  {
+    let time = clock(of: replica)
+    let queue = (replica.process?.mutex.queue ?? []).prefix(3).map {
+      "\(run.roster.name($0.node))@\($0.time)"
+    }
+    var lines = [Card.Line("Lamport clock \(time)", or: "L=\(time)", state: .strong)]
+    if !queue.isEmpty {
+      let requests = queue.joined(separator: " ")
+      lines.append(Card.Line(Caption("lock queue \(requests)", or: requests, "", state: .muted)))
+    }
+    let lag = highestClock - time
+    let bar = Gauge.bar(Double(time) / Double(max(1, highestClock)), lag == 0 ? .strong : .normal)
+    let standing = Card.Line(lag == 0 ? "highest" : "\(lag) behind", or: "", state: .muted, gauge: bar)
+    // Every card has the same number of lines, so that the arrows below them hold still.
+    if queue.isEmpty { lines.append(standing.asHindsight) }
+    var status: Caption?
+    if replica.process?.mutex.isInCriticalSection == true {
+      status = Caption("holds the lock", or: "lock", state: .good)
+    } else if replica.process?.isWaitingForLock == true {
+      status = Caption("wants the lock", or: "waiting", state: .waiting)
+    }
+    var lifeline = SequenceFigure.Lifeline(
+      Card(replica.id, lines, state: status?.state ?? .normal), status: status)
+    if status?.state == .good,
+      run.replicas.count(where: { $0.process?.mutex.isInCriticalSection == true }) > 1
+    {
+      lifeline.hindsight = status?.with(.bad)
+    }
+    return lifeline
+  }
+
+  private static func lockRemark(in run: Simulation<LamportClocks>) -> Caption? {
+    let holders = run.replicas.filter { $0.process?.mutex.isInCriticalSection == true }
+    if holders.count > 1 {
+      let names = listed(holders.map { run.roster.name($0.id) })
+      return Caption("\(names) hold the lock at the same time", or: "Two lock holders", state: .bad)
+    }
+    guard let waiter = run.replicas.first(where: { $0.process?.isWaitingForLock == true }),
+      let mutex = waiter.process?.mutex
+    else { return nil }
+    let silent = run.system.entryRule == .whenHeard ? mutex.peersNotHeardFrom : []
+    let ahead = mutex.queue.prefix { $0.node != waiter.id }.map(\.node)
+    let blockers = silent + ahead
+    guard !blockers.isEmpty else { return nil }
+    let name = run.roster.name(waiter.id)
+    if let down = blockers.first(where: { run.condition(of: $0) == .down }) {
+      return Caption(
+        "\(name) can't take the lock until it hears from \(run.roster.name(down)), which is down",
+        or: "\(name) needs every node's ack", "\(name) is blocked", state: .bad)
+    }
+    let names = listed((silent.isEmpty ? ahead : silent).map(run.roster.name))
+    let need = silent.isEmpty ? "a release" : "a later timestamp"
+    return Caption("\(name) needs \(need) from \(names)", or: "\(name) is waiting", state: .waiting)
+  }
+
+  private static func clockRemark(in run: Simulation<LamportClocks>) -> Caption {
+    guard run.partitionSides.isEmpty else {
+      return Caption(
+        "No message crosses the partition, so new events on its sides are concurrent",
+        or: "The sides are concurrent",
+        state: .waiting)
+    }
+    return Caption(
+      "On receive: clock = max(own clock, message's timestamp) + 1", or: "receive: max(own, message) + 1",
+      state: .muted)
+  }
+}
+
+extension LamportClocks.Member {
+  fileprivate var isWaitingForLock: Bool { mutex.ownRequest != nil && !mutex.isInCriticalSection }
+}
+
+private struct ChatLabeler: SequenceLabeler {
+  typealias Process = LamportClocks.Member
+
+  let roster: Roster
+
+  func label(of message: Process.Message, named name: MessageName) -> Caption {
+    guard case .chat = message else { return Caption(name.kind) }
+    return Caption("\(roster.name(name.from)) tells \(roster.name(name.to))", or: "chat")
+  }
+
+  func annotations(for event: TraceEvent, content: TypedContent<Process>?) -> [LifelineAnnotation] { [] }
+}
+
+private struct ClockLabeler: SequenceLabeler {
+  typealias Process = LamportClocks.Member
+
+  let roster: Roster
+
+  /// The nodes whose clocks agree with the engine's, which don't start over when a disk is wiped.
+  let nodesMatchingTrace: [NodeID]
+
+  /// Each node's Lamport clock after its latest event, if it's known.
+  var clocks: [NodeID: Int] = [:]
+
+  /// The latest event's node's clock just before that event, if it's known.
+  var previousClock: Int?
+
+  /// Follows the nodes' own clocks. A message that a node sends shows what its clock is.
+  mutating func timestamp(of event: TraceEvent, content: TypedContent<Process>?) -> Int? {
+    guard let node = event.node, event.ticksLogicalClock else { return nil }
+    previousClock = clocks[node]
+    let stamp = content?.message?.header.time
+    let time: Int? =
+      switch (event.kind, content) {
+      case (.boot, _): event.time == .zero ? event.lamport : nil
+      case (.send, .message?): stamp
+      case (_, .reply?), (.send, _): previousClock
+      default: previousClock.map { max($0, stamp ?? 0) + 1 }
+      }
+    clocks[node] = time ?? (event.kind != .boot && nodesMatchingTrace.contains(node) ? event.lamport : nil)
+    return clocks[node]
+  }
+
+  func label(of message: Process.Message, named name: MessageName) -> Caption {
+    switch message {
+    case .chat(let header): Caption("L=\(header.time)")
+    // Each copy is sent at a later time, but it's the request's own timestamp that goes into the queues.
+    case .request(let header):
+      Caption("request \(roster.name(name.from))@\(header.requestTime ?? header.time)", or: "request")
+    case .ack(let header): Caption("ack, L=\(header.time)", or: "ack", state: .muted)
+    case .release(let header): Caption("release, L=\(header.time)", or: "release")
+    }
+  }
+
+  mutating func annotations(for event: TraceEvent, content: TypedContent<Process>?) -> [LifelineAnnotation] {
+    guard let node = event.node else { return [] }
+    if event.kind == .receive, let own = previousClock, case .chat(let header) = content?.message {
+      let rule = "max(\(own), \(header.time)) + 1"
+      let brief = "max(\(own),\(header.time))+1"
+      let jump = Caption("jump: \(rule)", or: rule, brief, state: .strong)
+      return [.mark(header.time > own ? jump : Caption(rule, or: brief, state: .muted))]
+    }
+    if event.kind == .timer || event.kind == .serve, let time = clocks[node] {
+      return [.mark(Caption("local event: \(time)", or: "local: \(time)", state: .muted))]
+    }
+    return switch content {
+    case .milestone(.requestedLock): [.beginSpan(Caption("waiting", state: .waiting))]
+    case .milestone(.entered): [.beginSpan(Caption("has the lock", or: "lock", state: .good))]
+    case .milestone(.left): [.endSpan]
+    default: event.kind == .boot ? [.endSpan] : []
+    }
+  }
+}

@@ -1,0 +1,418 @@
+import Engine
+
+/// Single-decree Paxos: proposers compete, and the acceptors choose at most one value, permanently.
+///
+/// The first two nodes are proposers and the rest are acceptors. A value is chosen once a majority of
+/// acceptors has accepted it in the same ballot. In phase 1, a proposer asks the acceptors to promise to
+/// ignore lower ballots, and each promise reports the last proposal that the acceptor accepted. With promises
+/// from a majority, the proposer starts phase 2 and asks them to accept a value. It must use the value of the
+/// highest-ballot proposal reported, and may use its own only if there was none. If too many acceptors reject
+/// the ballot, it tries a higher one, either immediately or after a random backoff.
+///
+/// Three settings turn on classic bugs. With `adopt off`, a proposer always proposes its own value. With
+/// `persists accepted`, an acceptor forgets its promise in a crash, and with `persists nothing` it also
+/// forgets what it accepted.
+///
+/// The two phases and the invariants P1a and P2c come from §2.2 and §2.5 of "Paxos Made Simple".
+struct Paxos: System {
+  /// How much of an acceptor's state survives a crash.
+  enum Persistence: String, CaseIterable, Sendable { case all, accepted, nothing }
+
+  var adopt = true
+  var persists = Persistence.all
+  var backoff = Duration.zero
+  var retry = Duration.milliseconds(500)
+
+  init() {}
+
+  static let description = SystemDescription(
+    name: "paxos", version: 3, title: "Single-decree Paxos",
+    summary: "p1 and p2 propose different values, and acceptors a1, a2 and a3 use Paxos to choose one.",
+    sources: [
+      "Lamport, The Part-Time Parliament, ACM Transactions on Computer Systems 16(2), 1998",
+      "Lamport, Paxos Made Simple, ACM SIGACT News 32(4), 2001",
+    ],
+    omissions: "separate learner nodes, and choosing more than one value (Multi-Paxos)",
+    nodes: ["p1", "p2", "a1", "a2", "a3"], examples: ["propose mia", "propose tom"],
+    epochField: "ballot", firstVoter: 2)
+
+  static let latency = Duration.milliseconds(50)
+
+  static let parameters: [Parameter<Self>] = [
+    .flag("adopt", \.adopt, "whether a proposer adopts the highest-ballot accepted value it hears about"),
+    .choice(
+      "persists", \.persists,
+      "what an acceptor remembers after a crash: everything, what it accepted, or nothing"),
+    .time(
+      "backoff", \.backoff, .zero...(.seconds(10)),
+      "the maximum random backoff before a rejected proposer's next ballot; 0s for none"),
+    .time(
+      "retry", \.retry, .milliseconds(10)...(.seconds(3_600)),
+      "how long a proposer waits before retrying acceptors that haven't replied"),
+  ]
+
+  static let tables: [Table<Self>] = [
+    Table(
+      "decisions", "every ballot whose value a majority of acceptors accepted",
+      [FieldSchema("ballot", .int, "the ballot"), FieldSchema("value", .text, "its value")]
+    ) { run in
+      run.witness(Tally.self).chosen.map { [.int($0.ballot), .text($0.value)] }
+    }
+  ]
+
+  static let witness: (any Witness<Server>)? = Tally()
+
+  static let invariants = [
+    Invariant<Server>("at most one value is chosen", monitor: Tally()),
+    Invariant<Server>("no two proposers learn different values") { servers in
+      let values = servers.compactMap(\.decision)
+      return values.allSatisfy { $0 == values[0] }
+    },
+  ]
+
+  static let eventualInvariants = [
+    Invariant<Server>("every proposer learns the chosen value") { servers in
+      servers.allSatisfy { !$0.isWaiting }
+    }
+  ]
+
+  static let defaultRecoveryTime = Duration.seconds(3)
+
+  static let proposerCount = 2
+
+  /// Counts the acceptors' votes as they're cast. A value stays chosen even if the acceptors forget it.
+  struct Tally: Witness, Monitor, Keyed {
+    private var voters: [Proposal: Set<NodeID>] = [:]
+
+    /// The proposals that a majority has accepted, in ballot order.
+    private(set) var chosen: [Proposal] = []
+    private(set) var highestBallot = 0
+
+    /// Whether an acceptor has rejected a ballot.
+    private(set) var hasRejection = false
+
+    var stateKey: [AnyHashable] { [voters] }
+
+    mutating func observe(_ step: Step<Server>) {
+      highestBallot = max(highestBallot, step.process.disk.ballot)
+      for case (.reject, _) in step.sentMessages { hasRejection = true }
+      for case (.accepted(let proposal), _) in step.sentMessages {
+        let isNewVote = voters[proposal, default: []].insert(step.node).inserted
+        guard isNewVote, voters[proposal]?.count == step.process.majority else { continue }
+        chosen.insert(proposal, at: chosen.partitioningIndex { $0.ballot > proposal.ballot })
+      }
+    }
+
+    mutating func accepts(_ step: Step<Server>) -> Bool {
+      observe(step)
+      return chosen.allSatisfy { $0.value == chosen[0].value }
+    }
+  }
+
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+    var disk = Server.Disk()
+    if case .restart(let savedDisk) = power { disk = savedDisk }
+    let isAcceptor = id.index >= Self.proposerCount
+    if isAcceptor, persists != .all { disk.ballot = 0 }
+    if isAcceptor, persists == .nothing { disk.accepted = nil }
+    return Server(
+      id: id, proposers: Array(nodes.prefix(Self.proposerCount)),
+      acceptors: Array(nodes.dropFirst(Self.proposerCount)), settings: self, disk: disk)
+  }
+
+  func reconfigure(_ node: inout Server) { node.settings = self }
+  func epoch(of node: Server) -> Int? { node.disk.ballot }
+
+  /// A ballot number and the value proposed in that ballot.
+  struct Proposal: Hashable, Sendable, CustomStringConvertible {
+    let ballot: Int
+    let value: String
+    var description: String { "\(ballot):\(value)" }
+  }
+
+  /// A client's request to get a value chosen.
+  enum Request: ClientRequest {
+    case propose(String)
+
+    static var usages: [Usage] {
+      [Usage("propose", ["VALUE"], "asks a proposer to propose this value; returns the chosen value")]
+    }
+
+    init?(words: [Word]) {
+      guard words.count == 2, words[0].text == "propose" else { return nil }
+      self = .propose(words[1].text)
+    }
+
+    var effect: Operation.Effect { .none }
+    var key: String? { nil }
+    var input: Value? { nil }
+  }
+
+  /// A proposer or an acceptor.
+  struct Server: Node, Keyed {
+    typealias Request = Paxos.Request
+
+    enum Message: Hashable, NamedKinds {
+      case prepare(ballot: Int)
+      /// The acceptor will ignore lower ballots from now on. `accepted` is the last proposal it accepted.
+      case promise(accepted: Proposal?, ballot: Int)
+      case accept(Proposal)
+      case accepted(Proposal)
+      /// The acceptor has already promised a higher ballot.
+      case reject(ballot: Int, promised: Int)
+    }
+
+    enum Timer: String, CaseIterable, NamedKinds { case retry, backoff }
+
+    enum Milestone: Sendable { case adopted(String), learned(String) }
+
+    /// The state that survives a crash.
+    struct Disk: Hashable, Sendable, Inspectable {
+      /// On a proposer, its latest ballot, so that it never reuses one. On an acceptor, the promised ballot.
+      fileprivate(set) var ballot = 0
+      fileprivate(set) var accepted: Proposal?
+
+      var fields: [Field] {
+        [
+          Field(name: "ballot", value: .int(ballot)),
+          Field(name: "accepted", value: accepted.map { .text("\($0)") } ?? .none),
+        ]
+      }
+    }
+
+    /// How far a proposer has gotten in its current ballot.
+    private enum Phase: Hashable, Sendable { case none, prepare, accept(Proposal) }
+
+    let id: NodeID
+    let proposers: [NodeID]
+    let acceptors: [NodeID]
+    fileprivate(set) var settings: Paxos
+    private(set) var disk: Disk
+    /// The value in the first client request that this proposer received.
+    private(set) var requestedValue: String?
+    /// The client requests that are waiting for a decision.
+    private var waitingCalls: [CallID] = []
+    private var phase = Phase.none
+    /// The acceptors that have promised or accepted in the current phase.
+    private var supporters: [NodeID] = []
+    /// The highest-ballot proposal reported in the promises so far.
+    private var highestAccepted: Proposal?
+    /// The acceptors that have rejected the current ballot.
+    private var rejecters: [NodeID] = []
+    /// The highest ballot reported in any rejection.
+    private var highestRivalBallot = 0
+    /// The chosen value, once this proposer has learned it.
+    private(set) var decision: String?
+
+    init(id: NodeID, proposers: [NodeID], acceptors: [NodeID], settings: Paxos, disk: Disk) {
+      self.id = id
+      self.proposers = proposers
+      self.acceptors = acceptors
+      self.settings = settings
+      self.disk = disk
+    }
+
+    var stateKey: [AnyHashable] {
+      [
+        disk, requestedValue, waitingCalls, phase, Set(supporters), highestAccepted, Set(rejecters),
+        highestRivalBallot, decision,
+      ]
+    }
+
+    var majority: Int { acceptors.count / 2 + 1 }
+    /// Whether this proposer has been asked to propose a value but hasn't learned the outcome yet.
+    var isWaiting: Bool { requestedValue != nil && decision == nil }
+
+    static let fields: [NodeField<Server>] = [
+      NodeField("ballot", .int, "a proposer's latest ballot, or the ballot an acceptor has promised") {
+        .int($0.disk.ballot)
+      },
+      NodeField("wants", .text, "the value a client asked this proposer for") {
+        $0.requestedValue.map(Value.text) ?? .none
+      },
+      NodeField("proposes", .text, "the value in a proposer's accept requests") {
+        ($0.proposal?.value).map(Value.text) ?? .none
+      },
+      NodeField(
+        "accepted", .text, "the last ballot and value an acceptor accepted, such as 1:red"
+      ) { node in node.disk.accepted.map { .text("\($0)") } ?? .none },
+      NodeField("knows", .text, "the value a proposer knows was chosen") {
+        $0.decision.map(Value.text) ?? .none
+      },
+    ]
+
+    var badge: Badge {
+      let label = String(badgeText.prefix(5))
+      if isWaiting { return Badge(label, tone: .waiting) }
+      return Badge(label, tone: decision == nil ? .plain : .strong)
+    }
+
+    /// The proposal that this node is asking acceptors to accept, or nil outside phase 2.
+    private var proposal: Proposal? { if case .accept(let proposal) = phase { proposal } else { nil } }
+
+    /// The badge's label. If the value is "red", the label is `=red` if this proposer knows it was chosen,
+    /// `1:red` if this acceptor accepted it in ballot 1, or `red?` if this proposer is proposing it.
+    private var badgeText: String {
+      if let decision { return "=\(decision)" }
+      if let accepted = disk.accepted { return "\(accepted)" }
+      if let proposal { return "\(proposal.value)?" }
+      return ""
+    }
+
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+      switch message {
+      case .prepare(let ballot): handlePrepare(ballot, from: sender, &io)
+      case .accept(let proposal): handleAccept(proposal, from: sender, &io)
+      case .promise(let accepted, let ballot):
+        guard case .prepare = phase, ballot == disk.ballot else { return }
+        updateHighestAccepted(with: accepted)
+        recordSupport(from: sender, &io)
+      case .accepted(let proposal):
+        guard case .accept(proposal) = phase else { return }
+        recordSupport(from: sender, &io)
+      case .reject(let ballot, let promised):
+        guard ballot == disk.ballot, !rejecters.contains(sender) else { return }
+        rejecters.append(sender)
+        highestRivalBallot = max(highestRivalBallot, promised)
+        if acceptors.count - rejecters.count < majority { abandonBallot(&io) }
+      }
+    }
+
+    // MARK: Acceptors
+
+    private mutating func handlePrepare(_ ballot: Int, from proposer: NodeID, _ io: inout Effects<Self>) {
+      guard ballot >= disk.ballot else {
+        reject(ballot, from: proposer, &io)
+        return
+      }
+      disk.ballot = ballot
+      io.send(.promise(accepted: disk.accepted, ballot: ballot), to: proposer)
+    }
+
+    private mutating func handleAccept(
+      _ proposal: Proposal, from proposer: NodeID, _ io: inout Effects<Self>
+    ) {
+      guard proposal.ballot >= disk.ballot else {  // P1a
+        reject(proposal.ballot, from: proposer, &io)
+        return
+      }
+      disk.ballot = proposal.ballot
+      disk.accepted = proposal
+      io.send(.accepted(proposal), to: proposer)
+    }
+
+    private func reject(_ ballot: Int, from proposer: NodeID, _ io: inout Effects<Self>) {
+      io.note("rejects ballot \(ballot): it has already promised ballot \(disk.ballot)")
+      io.send(.reject(ballot: ballot, promised: disk.ballot), to: proposer)
+    }
+
+    // MARK: Proposers
+
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+      guard proposers.contains(id), case .propose(let value) = request else {
+        io.reply(.none, to: call, .refused)
+        return
+      }
+      if let decision {
+        io.reply(.text(decision), to: call)
+        return
+      }
+      waitingCalls.append(call)
+      if requestedValue != nil { return }
+      requestedValue = value
+      startBallot(&io)
+    }
+
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+      switch timer {
+      case .backoff: startBallot(&io)
+      case .retry:
+        // After a rejection, resending may never reach a majority, because the silent acceptors may be down.
+        // Only a higher ballot can win over the acceptors that rejected this one.
+        if rejecters.isEmpty { sendRequests(&io) } else { abandonBallot(&io) }
+      }
+    }
+
+    /// Starts phase 1 with a ballot higher than any this node has seen.
+    ///
+    /// Proposers never share a ballot number: the first proposer uses odd numbers and the second uses even
+    /// ones.
+    private mutating func startBallot(_ io: inout Effects<Self>) {
+      let latestBallot = max(disk.ballot, highestRivalBallot)
+      let firstBallot = (proposers.firstIndex(of: id) ?? 0) + 1
+      if latestBallot < firstBallot {
+        disk.ballot = firstBallot
+      } else {
+        let roundCount = (latestBallot - firstBallot) / proposers.count + 1
+        disk.ballot = firstBallot + roundCount * proposers.count
+      }
+      phase = .prepare
+      supporters = []
+      rejecters = []
+      highestAccepted = nil
+      sendRequests(&io)
+    }
+
+    /// Sends the current phase's request to each acceptor that hasn't agreed yet, and schedules a retry in
+    /// case messages are lost.
+    private func sendRequests(_ io: inout Effects<Self>) {
+      let recipients = acceptors.filter { !supporters.contains($0) }
+      switch phase {
+      case .none: return
+      case .prepare: io.broadcast(.prepare(ballot: disk.ballot), to: recipients)
+      case .accept(let proposal): io.broadcast(.accept(proposal), to: recipients)
+      }
+      io.setTimer(.retry, after: settings.retry)
+    }
+
+    private mutating func updateHighestAccepted(with proposal: Proposal?) {
+      if let proposal, proposal.ballot > highestAccepted?.ballot ?? 0 { highestAccepted = proposal }
+    }
+
+    /// Records an acceptor's promise or acceptance, and moves on once a majority has agreed.
+    private mutating func recordSupport(from acceptor: NodeID, _ io: inout Effects<Self>) {
+      if !supporters.contains(acceptor) { supporters.append(acceptor) }
+      guard supporters.count >= majority else { return }
+      if case .accept(let proposal) = phase {
+        learn(proposal.value, &io)
+        return
+      }
+      let adoptedValue = settings.adopt ? highestAccepted?.value : nil  // P2c
+      guard let value = adoptedValue ?? requestedValue else { return }
+      if let proposal = highestAccepted, value != requestedValue {
+        io.note(
+          "adopts \(value): \(proposal) is the highest-ballot proposal in the promises",
+          marking: .adopted(value))
+      }
+      phase = .accept(Proposal(ballot: disk.ballot, value: value))
+      supporters = []
+      sendRequests(&io)
+    }
+
+    private mutating func learn(_ value: String, _ io: inout Effects<Self>) {
+      decision = value
+      phase = .none
+      io.cancel(.retry)
+      io.note("learns that \(value) was chosen", marking: .learned(value))
+      for call in waitingCalls { io.reply(.text(value), to: call) }
+      waitingCalls = []
+    }
+
+    /// Abandons a rejected ballot and starts a higher one, after a random backoff if one is configured.
+    private mutating func abandonBallot(_ io: inout Effects<Self>) {
+      if case .none = phase { return }
+      if settings.backoff == .zero {
+        startBallot(&io)
+        return
+      }
+      phase = .none
+      io.cancel(.retry)
+      io.setTimer(.backoff, after: io.random.duration(.zero...settings.backoff))
+    }
+  }
+}
+
+extension Paxos: Searchable {
+  static let searchDefaults = SearchDefaults(
+    requests: ["p1 propose mia", "p2 propose tom"], nodeCounts: 3...7, steps: 18, timers: 0)
+}

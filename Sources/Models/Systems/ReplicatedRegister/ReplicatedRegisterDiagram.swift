@@ -1,0 +1,110 @@
+import Engine
+import Figures
+
+extension ReplicatedRegister: Illustrated {
+  /// A page that asks only for `values` leaves it to the learner to judge the reads.
+  static func diagram(of run: Simulation<ReplicatedRegister>, topics: [String]) -> Diagram {
+    let replicas = run.replicas
+    let recent = RecentRequests(run)
+    let values = StampedValueRows(run, recent: recent)
+    let isLocal = run.system.mode == .local
+    let title = Caption("Replicated register", or: "Register")
+    var table = values.table(title, card: { Card($0, ["replica"]) }, stampText: { ", rev \($0.number)" })
+    if isLocal {
+      table.remark = Caption(
+        "Each running replica answers from its own copy, which may be stale",
+        or: "Each replica answers alone",
+        state: .muted)
+    } else {
+      let majority = replicas.count / 2 + 1
+      let quorums = LatestQuorums(merging: replicas.compactMap { $0.process?.quorums })
+      table.quorums = quorums.columns(w: majority, r: majority)
+      table.remark =
+        abandonment(among: quorums, majority: majority, in: run) ?? quorums.shortfall(
+          w: majority, r: majority)
+        ?? Caption(
+          "Every read and write waits for a majority of the replicas", or: "Majority quorums", state: .muted)
+    }
+    guard topics != ["values"] else { return unjudged(table, recent: recent, in: run) }
+    if isLocal, let read = recent.latestReadIfStale.map(recent.outcomeText) {
+      table.remark = Caption(
+        "Stale read: \(read) from a replica that lacked a newer write",
+        or: "Stale read: \(read)", state: .bad)
+    }
+    var consistency = recent.staleReadsHeadline
+    if consistency.state == .bad { consistency.detail = "not consistent" }
+    return Diagram(
+      headlines: [consistency, timeouts(among: recent, in: run)],
+      ReplicaRows([table], clients: recent.clients(stale: recent.staleReads)), ruler(of: recent, in: run))
+  }
+
+  /// Returns the diagram without anything that says which copies or reads are out of date.
+  private static func unjudged(_ table: ReplicaTable, recent: RecentRequests, in run: Simulation<ReplicatedRegister>)
+    -> Diagram
+  {
+    var table = table
+    if run.system.mode == .local { table.remark = nil }
+    table.rows = table.rows.map { row in
+      ReplicaTable.Row(
+        row.card, cells: row.cells.map { $0.map { ReplicaTable.Cell($0.caption.with(.normal)) } })
+    }
+    return Diagram(
+      headlines: [Headline(count: run.operationCount, "operation", "in the history")],
+      ReplicaRows([table], clients: recent.clients(), prefersBoxes: true))
+  }
+
+  /// Says that a replica still lacks a majority for a request whose client has stopped waiting.
+  private static func abandonment(among quorums: LatestQuorums, majority: Int, in run: Simulation<ReplicatedRegister>)
+    -> Caption?
+  {
+    let abandoned = [quorums.read, quorums.write].compactMap { $0 }.first {
+      !$0.isComplete && run.operation($0.callNumber).status == .timeout
+    }
+    return abandoned.map {
+      let client = run.roster.name(run.operation($0.callNumber).client)
+      let tally = "\($0.members.count) of the \(majority) replicas it needs"
+      return Caption(
+        "\(client) timed out: \(run.roster.name($0.coordinator)) has only \(tally)", or: "No majority",
+        state: .bad)
+    }
+  }
+
+  /// Returns each client's recent operations as spans of time, which is what consistency is judged by.
+  private static func ruler(of recent: RecentRequests, in run: Simulation<ReplicatedRegister>) -> TimeRuler {
+    let lanes = run.roster.ids.filter(run.roster.isClient).map { client in
+      var lane = TimeRuler.Lane(Card(client))
+      for operation in recent.operations where operation.client == client {
+        let isWrite = operation.effect == .write
+        let value = (isWrite ? operation.input : operation.output)?.unquotedText ?? "nothing"
+        let request = isWrite ? "write \(value)" : "read"
+        let label: Caption =
+          switch operation.status {
+          case .pending: Caption(request, state: .waiting)
+          case .ok where recent.staleReads.contains(operation):
+            Caption("stale read → \(value)", or: "stale \(value)", "stale", state: .bad)
+          case .ok: Caption(isWrite ? request : "read → \(value)", or: value, state: .muted)
+          default: Caption("\(request) timed out", or: "timed out", state: .bad)
+          }
+        let end = operation.returned ?? run.now
+        lane.periods.append(
+          TimeRuler.Period(
+            from: operation.invoked, to: end, texture: operation.isAcknowledged ? .solid : .hatched,
+            state: label.state))
+        let symbol: TimeRuler.Mark.Symbol =
+          operation.status == .timeout ? .failure : isWrite ? .write : .reply
+        lane.marks.append(TimeRuler.Mark(symbol, at: end, label, state: label.state))
+      }
+      return lane
+    }
+    return TimeRuler(accompanying: run, length: recent.timeSpan, lanes: lanes)
+  }
+
+  private static func timeouts(among recent: RecentRequests, in run: Simulation<ReplicatedRegister>) -> Headline {
+    let count = recent.operations.count { $0.status == .timeout }
+    // In CAP's sense, a replica that's down or never got the request doesn't make the system unavailable.
+    let isUnavailable = count > 0 && unansweredCount(in: run) > 0
+    return Headline(
+      count: count, "recent request", "timed out", detail: isUnavailable ? "not available" : "",
+      state: count == 0 ? .normal : .bad)
+  }
+}

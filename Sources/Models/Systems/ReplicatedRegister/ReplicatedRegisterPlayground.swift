@@ -1,0 +1,22 @@
+import Engine
+import Figures
+
+extension ReplicatedRegister: Playable {
+  static let playground = Playground(
+    slowdown: 10,
+    workload: [.requests(every: .milliseconds(200), ["west write phone v$n", "east read phone"])],
+    experiments: [
+      Experiment(
+        "Partition, and stay available",
+        watch: "n3 keeps answering from its own copy, so east reads stale values.",
+        steps: ["set mode local", "partition n1 n2 west mid | n3 east"]),
+      Experiment(
+        "Partition, and stay consistent",
+        watch: "n3 can't reach a majority, so east gets no answer at all.",
+        steps: ["set mode majority", "partition n1 n2 west mid | n3 east"]),
+      Experiment(
+        "Crash a replica",
+        watch: "The other two are a majority, so reads and writes carry on.",
+        steps: ["crash n2"]),
+    ])
+}

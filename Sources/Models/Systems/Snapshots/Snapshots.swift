@@ -1,0 +1,343 @@
+import Engine
+
+/// A bank whose branches keep sending each other coins while an audit counts them all.
+///
+/// With `audit markers`, the audit is a Chandy-Lamport snapshot. Each branch records its balance, sends a
+/// marker on every link before sending anything else, and counts the coins that arrive on each link until a
+/// marker arrives on that link. With `audit naive`, each branch just reports its balance when asked. That's
+/// the classic bug: coins in flight are counted twice or not at all.
+///
+/// The snapshot algorithm needs reliable FIFO links. Our links deliver in order as long as their delay is
+/// constant.
+///
+/// The snapshot follows §3.1 and §3.2 of Chandy & Lamport.
+struct Snapshots: System {
+  enum Rule: String, CaseIterable, Sendable { case markers, naive }
+
+  var auditRule = Rule.markers
+  var senderCount = 3
+  var transferInterval = Duration.milliseconds(300)
+
+  init() {}
+
+  static let description = SystemDescription(
+    name: "snapshots", version: 4, title: "Distributed snapshots",
+    summary: "oslo, bern and rome keep sending each other coins while an audit tries to count them all.",
+    sources: [
+      "Chandy & Lamport, Distributed Snapshots: Determining Global States of Distributed Systems, TOCS 3(1), "
+        + "1985"
+    ],
+    omissions: "links that drop, duplicate or reorder messages, and branches that crash during an audit",
+    nodes: ["oslo", "bern", "rome"],
+    clients: [Client(name: "auditor", near: "oslo", timeout: .seconds(5))],
+    examples: ["audit", "pay bern 50"], conservedQuantity: "coins")
+
+  static let latency = Duration.milliseconds(200)
+
+  static let parameters: [Parameter<Self>] = [
+    .choice(
+      "audit", \.auditRule, "how coins are counted: with markers, or by asking each branch what it holds"),
+    .count(
+      "senders", \.senderCount, 0...10, "how many branches send coins on their own, starting from the first"),
+    .time(
+      "every", \.transferInterval, .milliseconds(50)...(.seconds(60)),
+      "the average time between a branch's transfers, give or take 50%"),
+  ]
+
+  static let tables = [
+    Table<Self>(
+      "audits", "every audit and its count so far",
+      [
+        FieldSchema("rule", .symbol(Rule.allCases.map(\.rawValue)), "the counting method"),
+        FieldSchema("complete", .bool, "whether all branches have reported"),
+        FieldSchema("total", .int, "the total coins counted"),
+        FieldSchema("held", .int, "coins held by branches"),
+        FieldSchema("moving", .int, "coins in flight, which only markers can find"),
+      ]
+    ) { run in
+      run.replicas.flatMap { $0.disk?.audits ?? [] }.map { audit in
+        [
+          .text(audit.rule.rawValue), .bool(audit.isComplete), .int(audit.totalBalance + audit.coinsInFlight),
+          .int(audit.totalBalance), .int(audit.coinsInFlight),
+        ]
+      }
+    }
+  ]
+
+  static let invariants = [
+    Invariant<Branch>("a completed snapshot counts every coin exactly once") { branches in
+      branches.allSatisfy { branch in
+        branch.disk.audits.allSatisfy {
+          $0.rule == .naive || !$0.isComplete || $0.totalBalance + $0.coinsInFlight == branch.totalCoins
+        }
+      }
+    },
+    Invariant<Branch>("no branch creates coins") { branches in
+      branches.map(\.disk.coins).reduce(0, +) <= branches.first?.totalCoins ?? 0
+    },
+  ]
+
+  static let eventualInvariants = [
+    Invariant<Branch>("every audit finishes") { branches in
+      branches.allSatisfy { $0.pendingAuditCount == 0 }
+    }
+  ]
+
+  static let survives: [FaultKind] = [.freeze, .slow, .clog, .clock]
+
+  /// The first branch starts with 400 coins, and the others with 300.
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Branch.Disk>) -> Branch {
+    switch power {
+    case .first: Branch(id, nodes, self, Branch.Disk(coins: id == nodes.first ? 400 : 300))
+    case .wiped: Branch(id, nodes, self, Branch.Disk(coins: 0))
+    case .restart(let disk): Branch(id, nodes, self, disk)
+    }
+  }
+
+  func reconfigure(_ node: inout Branch) { node.settings = self }
+
+  enum Request: ClientRequest, Equatable {
+    case audit
+    case pay(peer: String, coins: Int)
+
+    static var usages: [Usage] {
+      [
+        Usage("audit", [], "counts the coins at all branches and returns the total"),
+        Usage("pay", ["BRANCH", "COINS"], "sends that many coins to that branch", mayBeRefused: true),
+      ]
+    }
+
+    init?(words: [Word]) {
+      switch (words.first?.text, words.count) {
+      case ("audit", 1): self = .audit
+      case ("pay", 3):
+        guard let coins = Int(words[2].text), coins > 0 else { return nil }
+        self = .pay(peer: words[1].text, coins: coins)
+      default: return nil
+      }
+    }
+
+    var effect: Operation.Effect { .none }
+    var key: String? { nil }
+    var input: Value? { nil }
+  }
+
+  /// A branch of the bank, which transfers coins and takes part in audits.
+  struct Branch: Node {
+    enum Message: NamedKinds {
+      case coins(Int)
+      /// Announces that the sender has recorded its balance. `by` is the branch that started the audit.
+      case marker(audit: Int, by: NodeID)
+      /// Asks for the receiver's balance, in a naive audit.
+      case request(audit: Int)
+      /// `held` is the sender's balance, and `moving` is the number of coins that it counted as in flight.
+      case report(audit: Int, held: Int, moving: Int)
+    }
+
+    enum Timer: String, CaseIterable, NamedKinds { case pay }
+
+    /// A branch's durable state. The inspector displays these property names.
+    struct Disk: Sendable {
+      fileprivate(set) var coins: Int
+      /// The audits that this branch started.
+      fileprivate(set) var audits: [Audit] = []
+      /// The call numbers of completed client payments, for detecting duplicates.
+      fileprivate(set) var paid: [Int] = []
+    }
+
+    /// An audit's running totals, kept by the branch that started the audit.
+    struct Audit: Sendable, CustomStringConvertible {
+      let call: CallID
+      let rule: Rule
+      /// The sum of the balances reported so far.
+      var totalBalance = 0
+      var coinsInFlight = 0
+      /// The number of branches that have not reported yet.
+      var missingReportCount: Int
+      var isComplete: Bool { missingReportCount == 0 }
+      var description: String { "\(totalBalance) + \(coinsInFlight)\(isComplete ? "" : " so far")" }
+    }
+
+    /// This branch's part of a snapshot.
+    struct LocalSnapshot: Sendable {
+      /// The call number of the request that started the audit.
+      let auditNumber: Int
+      let initiator: NodeID
+      let balance: Int
+      var coinsInFlight = 0
+      /// The peers whose marker hasn't arrived yet. Coins received from them count as in flight.
+      var awaitingMarkerFrom: [NodeID]
+    }
+
+    private let id: NodeID
+    private let peers: [NodeID]
+    /// The total number of coins that the bank started with.
+    let totalCoins: Int
+    fileprivate(set) var settings: Snapshots
+    private(set) var disk: Disk
+    private(set) var snapshots: [LocalSnapshot] = []
+    /// This branch's state when the latest naive audit asked for it. Only the diagram reads it.
+    private(set) var lastReport: (audit: Int, balance: Int, netSent: [NodeID: Int])?
+    /// The coins sent to each peer, minus those received from it.
+    private var netSent: [NodeID: Int] = [:]
+    private var isTransferScheduled = false
+
+    fileprivate init(_ id: NodeID, _ nodes: [NodeID], _ settings: Snapshots, _ disk: Disk) {
+      self.id = id
+      self.settings = settings
+      self.disk = disk
+      peers = nodes.filter { $0 != id }
+      totalCoins = 100 + 300 * nodes.count
+    }
+
+    fileprivate var pendingAuditCount: Int {
+      snapshots.count { !$0.awaitingMarkerFrom.isEmpty } + disk.audits.count { !$0.isComplete }
+    }
+
+    static let fields: [NodeField<Branch>] = [
+      NodeField("coins", .int, "the coins that this branch holds") { .int($0.disk.coins) },
+      NodeField("counting", .int, "how many audits are waiting here for a marker or a reply") {
+        .int($0.pendingAuditCount)
+      },
+    ]
+
+    var badge: Badge { pendingAuditCount > 0 ? Badge("COUNT", tone: .waiting) : Badge() }
+
+    mutating func start(_ io: inout Effects<Self>) { scheduleTransfer(&io) }
+
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+      isTransferScheduled = false
+      guard isSender else { return }
+      // Transfer multiples of ten, which are easier to follow on screen.
+      let maxTens = min(10, disk.coins / 10)
+      let peer = peers[Int(io.random.below(Int64(peers.count)))]
+      if maxTens > 0 { pay(10 * (1 + Int(io.random.below(Int64(maxTens)))), to: peer, &io) }
+      scheduleTransfer(&io)
+    }
+
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+      scheduleTransfer(&io)
+      switch request {
+      case .audit: startAudit(call, &io)
+      case .pay(let name, let coins):
+        guard let peer = io.node(named: name), peers.contains(peer) else {
+          io.reply(.text("no other branch is named \(name)"), to: call, .refused)
+          return
+        }
+        // Acknowledge a duplicate payment without making it again.
+        guard !disk.paid.contains(call.number) else {
+          io.reply(.none, to: call)
+          return
+        }
+        guard coins <= disk.coins else {
+          io.reply(.text("holds only \(disk.coins)"), to: call, .refused)
+          return
+        }
+        disk.paid.append(call.number)
+        pay(coins, to: peer, &io)
+        io.reply(.none, to: call)
+      }
+    }
+
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+      scheduleTransfer(&io)
+      switch message {
+      case .coins(let coins):
+        disk.coins += coins
+        netSent[sender, default: 0] -= coins
+        for index in snapshots.indices where snapshots[index].awaitingMarkerFrom.contains(sender) {
+          snapshots[index].coinsInFlight += coins
+        }
+      case .marker(let audit, let initiator):
+        receiveMarker(for: audit, startedBy: initiator, from: sender, &io)
+      case .request(let audit):
+        lastReport = (audit, disk.coins, netSent)
+        io.send(.report(audit: audit, held: disk.coins, moving: 0), to: sender)
+      case .report(let audit, let balance, let inFlight):
+        addReport(balance: balance, inFlight: inFlight, to: audit, &io)
+      }
+    }
+
+    // MARK: Coins
+
+    private var isSender: Bool { id.index < settings.senderCount && !peers.isEmpty }
+
+    private mutating func scheduleTransfer(_ io: inout Effects<Self>) {
+      guard isSender, !isTransferScheduled else { return }
+      isTransferScheduled = true
+      io.setTimer(
+        .pay, after: io.random.duration(settings.transferInterval / 2...settings.transferInterval * 3 / 2))
+    }
+
+    private mutating func pay(_ coins: Int, to peer: NodeID, _ io: inout Effects<Self>) {
+      disk.coins -= coins
+      netSent[peer, default: 0] += coins
+      io.send(.coins(coins), to: peer)
+    }
+
+    // MARK: Audits
+
+    private mutating func startAudit(_ call: CallID, _ io: inout Effects<Self>) {
+      // Ignore a client's retry of an audit that has already started.
+      if disk.audits.contains(where: { $0.call.number == call.number }) { return }
+      disk.audits.append(Audit(call: call, rule: settings.auditRule, missingReportCount: peers.count + 1))
+      switch settings.auditRule {
+      case .markers: recordState(for: call.number, startedBy: id, from: nil, &io)
+      case .naive:
+        lastReport = (call.number, disk.coins, netSent)
+        io.broadcast(.request(audit: call.number), to: peers)
+        addReport(balance: disk.coins, inFlight: 0, to: call.number, &io)
+      }
+    }
+
+    private mutating func receiveMarker(
+      for audit: Int, startedBy initiator: NodeID, from sender: NodeID, _ io: inout Effects<Self>
+    ) {
+      guard let index = snapshots.firstIndex(where: { $0.auditNumber == audit }) else {
+        recordState(for: audit, startedBy: initiator, from: sender, &io)
+        return
+      }
+      guard !snapshots[index].awaitingMarkerFrom.isEmpty else { return }
+      snapshots[index].awaitingMarkerFrom.removeAll { $0 == sender }
+      reportIfComplete(snapshots[index], &io)  // Marker-Receiving Rule, state already recorded
+    }
+
+    /// Records this branch's balance and sends its markers. `sender` is the peer whose marker triggered this,
+    /// or nil on the initiator. No coins count as in flight on that peer's link.
+    private mutating func recordState(
+      for audit: Int, startedBy initiator: NodeID, from sender: NodeID?, _ io: inout Effects<Self>
+    ) {
+      let snapshot = LocalSnapshot(
+        auditNumber: audit, initiator: initiator, balance: disk.coins,
+        awaitingMarkerFrom: peers.filter { $0 != sender })
+      snapshots.append(snapshot)  // Marker-Receiving Rule, state not yet recorded
+      io.broadcast(.marker(audit: audit, by: initiator), to: peers)  // Marker-Sending Rule
+      io.note("records its balance of \(.int(disk.coins))")
+      reportIfComplete(snapshot, &io)
+    }
+
+    private mutating func reportIfComplete(_ snapshot: LocalSnapshot, _ io: inout Effects<Self>) {
+      guard snapshot.awaitingMarkerFrom.isEmpty else { return }
+      if snapshot.initiator == id {
+        addReport(balance: snapshot.balance, inFlight: snapshot.coinsInFlight, to: snapshot.auditNumber, &io)
+        return
+      }
+      let report = Message.report(
+        audit: snapshot.auditNumber, held: snapshot.balance, moving: snapshot.coinsInFlight)
+      io.send(report, to: snapshot.initiator)
+    }
+
+    private mutating func addReport(balance: Int, inFlight: Int, to audit: Int, _ io: inout Effects<Self>) {
+      guard let index = disk.audits.firstIndex(where: { $0.call.number == audit }),
+        !disk.audits[index].isComplete
+      else { return }
+      disk.audits[index].totalBalance += balance
+      disk.audits[index].coinsInFlight += inFlight
+      disk.audits[index].missingReportCount -= 1
+      guard disk.audits[index].isComplete else { return }
+      let total = disk.audits[index].totalBalance + disk.audits[index].coinsInFlight
+      io.note("has counted \(.int(total)) coins")
+      io.reply(.int(total), to: disk.audits[index].call)
+    }
+  }
+}

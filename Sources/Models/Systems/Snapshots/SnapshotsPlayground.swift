@@ -1,0 +1,22 @@
+import Engine
+import Figures
+
+extension Snapshots: Playable {
+  static let playground = Playground(
+    slowdown: 2,
+    workload: [.timer("pay"), .requests(every: .seconds(2), ["auditor audit"])],
+    experiments: [
+      Experiment(
+        "Audit without a snapshot",
+        watch: "Coins in flight are missed or counted twice, so the total is wrong.",
+        steps: ["set audit naive", "op auditor audit"]),
+      Experiment(
+        "Take a consistent snapshot",
+        watch: "Markers catch the coins in flight, so the total is exact.",
+        steps: ["set audit markers", "op auditor audit"]),
+      Experiment(
+        "Crash a branch during an audit",
+        watch: "The snapshot can't finish without a marker from rome.",
+        steps: ["op auditor audit", "crash rome"]),
+    ])
+}

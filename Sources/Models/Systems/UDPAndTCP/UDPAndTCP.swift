@@ -1,0 +1,198 @@
+import Engine
+
+/// A stream of numbers that, with `transport tcp`, arrive in order and without duplicates within each
+/// connection.
+///
+/// n1 sends the numbers, and n2 records them as they arrive. With `transport datagram`, numbers can be lost,
+/// reordered or duplicated. The TCP-like protocol is in `Stream.swift`.
+struct UDPAndTCP: System {
+  enum Transport: String, CaseIterable, Sendable { case datagram, tcp }
+
+  var transport = Transport.datagram
+  var count = 5
+  var interval = Duration.milliseconds(100)
+  var rto = Duration.milliseconds(200)
+  var giveUpAfter = Duration.seconds(1)
+
+  init() {}
+
+  static let description = SystemDescription(
+    name: "udp-and-tcp", version: 2, title: "Datagrams and TCP",
+    summary: "n1 sends the numbers 1 to 5 to n2, which records them as they arrive.",
+    sources: [
+      "Postel, User Datagram Protocol, RFC 768 (1980)",
+      "Eddy (ed.), Transmission Control Protocol, RFC 9293 (2022)",
+      "Saltzer, Reed & Clark, End-to-End Arguments in System Design, TOCS 1984",
+    ],
+    omissions: "TCP's windows, congestion control and connection teardown, and corrupted messages",
+    nodes: ["n1", "n2"], stripField: "received")
+
+  static let latency = Duration.milliseconds(40)
+
+  static let parameters: [Parameter<UDPAndTCP>] = [
+    .choice("transport", \.transport, "raw datagrams, or a TCP-like stream on top of them"),
+    .count("count", \.count, 1...50, "how many numbers n1 sends"),
+    .time(
+      "interval", \.interval, .milliseconds(1)...(.seconds(10)), "the time between sends"),
+    .time(
+      "rto", \.rto, .milliseconds(1)...(.seconds(10)),
+      "with tcp: the retransmission timeout, which doubles on each retry"),
+    .time(
+      "give_up_after", \.giveUpAfter, .milliseconds(1)...(.seconds(600)),
+      "with tcp: how long n1 goes without an ack before it reconnects"),
+  ]
+
+  static let invariants = [
+    Invariant<Peer>("within a connection, n2 receives n1's data in order, with no duplicates") { peers in
+      guard let source = peers.first?.sendingEnd, let sink = peers.last?.receivingEnd,
+        sink.connection == source.connection, source.state == .open
+      else { return true }
+      return source.connectionData.starts(with: sink.delivered)
+    }
+  ]
+
+  static let witness: (any Witness<Peer>)? = Deliveries()
+
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Peer {
+    Peer(receiver: id == nodes.first ? nodes.dropFirst().first : nil, settings: self)
+  }
+
+  func reconfigure(_ node: inout Peer) { node.settings = self }
+
+  fileprivate var timeouts: (retransmit: Duration, giveUp: Duration) { (rto, giveUpAfter) }
+
+  /// Either the sender or the receiver.
+  struct Peer: Node {
+    typealias Request = Never
+    typealias Message = StreamMessage
+
+    enum Timer: String, CaseIterable, NamedKinds {
+      case next, retransmit
+      case giveUp = "give_up"
+    }
+
+    enum Milestone: Sendable { case read(Int), readAgain(Int), readLate(Int), reconnected }
+
+    /// The node to send numbers to, or nil on the receiver itself.
+    let receiver: NodeID?
+
+    fileprivate(set) var settings: UDPAndTCP {
+      didSet { sendingEnd?.timeouts = settings.timeouts }
+    }
+
+    private(set) var sent: [Int] = []
+    private(set) var received: [Int] = []
+    /// The sending end of the stream, or nil on the receiver.
+    private(set) var sendingEnd: StreamSender?
+    /// The receiving end of the stream, or nil on the sender.
+    private(set) var receivingEnd: StreamReceiver?
+
+    init(receiver: NodeID?, settings: UDPAndTCP) {
+      self.receiver = receiver
+      self.settings = settings
+      if receiver == nil {
+        receivingEnd = StreamReceiver()
+      } else {
+        sendingEnd = StreamSender(timeouts: settings.timeouts)
+      }
+    }
+
+    static let fields: [NodeField<Peer>] = [
+      NodeField("sent", .list(.int), "the numbers that this node has sent, in order") {
+        .list($0.sent.map(Value.int))
+      },
+      NodeField("received", .list(.int), "the numbers received, in arrival order") {
+        .list($0.received.map(Value.int))
+      },
+    ]
+
+    var badge: Badge {
+      if receiver == nil { return Badge("RECV") }
+      return sendingEnd?.state == .opening ? Badge("SYN", tone: .waiting) : Badge("SEND")
+    }
+
+    mutating func start(_ io: inout Effects<Self>) {
+      if receiver != nil { io.setTimer(.next, after: settings.interval) }
+    }
+
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+      switch timer {
+      case .next: sendNext(&io)
+      case .retransmit: perform(sendingEnd?.wake(.retransmit, &io.random), &io)
+      case .giveUp: perform(sendingEnd?.wake(.giveUp, &io.random), &io)
+      }
+    }
+
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+      if case .number(let number) = message {
+        deliver(number, &io)
+        return
+      }
+      perform(sendingEnd?.receive(message, &io.random), &io)
+      guard let (response, numbers) = receivingEnd?.receive(message) else { return }
+      for number in numbers { deliver(number, &io) }
+      if let response { io.send(response, to: sender) }
+    }
+
+    private mutating func sendNext(_ io: inout Effects<Self>) {
+      guard let receiver, sent.count < settings.count else { return }
+      sent.append(sent.count + 1)
+      switch settings.transport {
+      case .datagram: io.send(.number(sent.count), to: receiver)
+      case .tcp: perform(sendingEnd?.write(sent.count, &io.random), &io)
+      }
+      if sent.count < settings.count { io.setTimer(.next, after: settings.interval) }
+    }
+
+    private mutating func deliver(_ number: Int, _ io: inout Effects<Self>) {
+      if received.contains(number) {
+        io.note("reads \(number) again", marking: .readAgain(number))
+      } else if received.contains(where: { $0 > number }) {
+        io.note("reads \(number) out of order", marking: .readLate(number))
+      } else {
+        io.note("reads \(number)", marking: .read(number))
+      }
+      received.append(number)
+    }
+
+    private func perform(_ actions: [StreamSender.Action]?, _ io: inout Effects<Self>) {
+      guard let actions, let receiver else { return }
+      for action in actions {
+        switch action {
+        case .send(let message): io.send(message, to: receiver)
+        case .setTimer(let timer, let delay):
+          io.setTimer(timer == .retransmit ? .retransmit : .giveUp, after: delay)
+        case .cancelTimer(let timer): io.cancel(timer == .retransmit ? .retransmit : .giveUp)
+        case .reportReconnect(let note): io.note(note, marking: .reconnected)
+        }
+      }
+    }
+  }
+}
+
+extension UDPAndTCP {
+  /// What has been sent and delivered in the whole run, which both nodes forget when they crash.
+  struct Deliveries: Witness {
+    /// The highest number sent. A restarted sender begins again from 1.
+    private(set) var sentCount = 0
+    private(set) var received: [Int] = []
+    private(set) var usedDatagrams = false
+    private(set) var usedTCP = false
+    /// The latest number that a connection delivered although it had been delivered before.
+    private(set) var redelivered: Int?
+    private var countSinceRestart = 0
+
+    mutating func observe(_ step: Step<Peer>) {
+      sentCount = max(sentCount, step.process.sent.count)
+      for (message, _) in step.sentMessages {
+        if case .number = message { usedDatagrams = true } else { usedTCP = true }
+      }
+      guard step.node == NodeID(1) else { return }
+      for number in step.process.received.dropFirst(countSinceRestart) {
+        if case .message(.segment, _) = step.trigger, received.contains(number) { redelivered = number }
+        received.append(number)
+      }
+      countSinceRestart = step.process.received.count
+    }
+  }
+}

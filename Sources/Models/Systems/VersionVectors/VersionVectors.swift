@@ -1,0 +1,480 @@
+import Engine
+
+/// Three replicas that all accept writes. With `rule vectors`, a write replaces only the values its client
+/// has seen.
+///
+/// Any replica serves reads and writes at any time, and replicates writes to the others. Each response
+/// carries a context: the set of writes the client has now seen. The client includes that context in its next
+/// write, whichever replica the write goes to. With `rule vectors`, the write replaces the values in its
+/// context, and any others remain as siblings until a client reads and overwrites them. With `rule lamport`,
+/// only the value with the highest Lamport timestamp survives, with ties going to the higher-numbered
+/// replica. That's the classic bug, because it can discard a write that nobody has read.
+///
+/// The `merge` request reads all of a replica's values for a key and overwrites them.
+///
+/// Contexts, siblings and client-side merges follow §4.4 of the Dynamo paper.
+struct VersionVectors: System {
+  enum Rule: String, CaseIterable, Sendable { case vectors, lamport }
+
+  var rule = Rule.vectors
+  var syncInterval = Duration.seconds(1)
+
+  init() {}
+
+  static let description = SystemDescription(
+    name: "version-vectors", version: 4, title: "Version vectors",
+    summary: "A, B and C all accept writes, and version vectors determine which values supersede which.",
+    sources: [
+      "Parker et al., Detection of Mutual Inconsistency in Distributed Systems, IEEE TSE 1983",
+      "DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store, SOSP 2007",
+      "Preguiça et al., Dotted Version Vectors: Logical Clocks for Optimistic Replication, 2010",
+    ],
+    omissions: "version vector pruning",
+    nodes: ["A", "B", "C"],
+    clients: [Client(name: "ann", near: "A"), Client(name: "ben", near: "B")],
+    examples: ["read plan", "write plan tea", "write plan cake", "merge plan both"])
+
+  static let latency = Duration.milliseconds(30)
+  /// An acknowledged write may disappear only if a causally later write has replaced it.
+  static let keepsOnlyLastWrite = false
+  static let hasOrderedReads = false
+
+  static let parameters: [Parameter<VersionVectors>] = [
+    .choice(
+      "rule", \.rule, "which values are kept: all concurrent ones, or the one with the highest timestamp"),
+    .time(
+      "sync", \.syncInterval, .milliseconds(100)...(.seconds(60)),
+      "how long a replica waits before resending unacknowledged writes"),
+  ]
+
+  static let tables: [Table<VersionVectors>] = [
+    Table(
+      "siblings", "concurrent values of the same key on each replica",
+      [
+        FieldSchema("node", .node, "the replica"), FieldSchema("key", .text, "the key"),
+        FieldSchema("value", .text, "the value"),
+        FieldSchema("vector", .clock, "its version vector"),
+        FieldSchema("client", .node, "who wrote it"),
+      ]
+    ) { run in
+      rows(of: run) { id, keyState in
+        guard keyState.versions.count > 1 else { return [] }
+        return keyState.versions.map { version in
+          let client = run.operation(version.callNumber).client
+          return [
+            .node(id), .text(keyState.key), .text(version.value), .clock(version.clock.causalHistory.counts),
+            .node(client),
+          ]
+        }
+      }
+    },
+    Table(
+      "replicas", "every key on every replica",
+      [
+        FieldSchema("node", .node, "the replica"), FieldSchema("key", .text, "the key"),
+        FieldSchema("values", .int, "how many values it keeps"),
+        FieldSchema("vector", .clock, "how many writes it has seen from each replica"),
+      ]
+    ) { run in
+      rows(of: run) { id, keyState in
+        [[.node(id), .text(keyState.key), .int(keyState.versions.count), .clock(keyState.seenWrites.counts)]]
+      }
+    },
+    Table(
+      "writes", "every write a replica accepted",
+      [
+        FieldSchema("key", .text, "the key"), FieldSchema("value", .text, "what was written"),
+        FieldSchema("client", .node, "who wrote it"),
+        FieldSchema("node", .node, "the replica that accepted it"),
+        FieldSchema("vector", .clock, "its version vector"),
+        FieldSchema("merged", .bool, "whether it knowingly replaced two or more siblings"),
+      ]
+    ) { run in
+      run.replicas.flatMap { $0.disk?.acceptedWrites ?? [] }.map { write in
+        [
+          .text(write.key), .text(write.version.value), .node(run.operation(write.version.callNumber).client),
+          .node(write.version.clock.dot.node), .clock(write.version.clock.causalHistory.counts),
+          .bool(write.replacedCount > 1),
+        ]
+      }
+    },
+  ]
+
+  private static func rows(
+    of run: Simulation<VersionVectors>, _ body: (NodeID, Server.KeyState) -> [[Value]]
+  ) -> [[Value]] {
+    run.replicas.flatMap { replica in (replica.disk?.keyStates ?? []).flatMap { body(replica.id, $0) } }
+  }
+
+  static let invariants = [
+    Invariant<Server>("siblings are always concurrent") { servers in
+      servers.allSatisfy { server in
+        server.settings.rule == .lamport
+          || server.disk.keyStates.allSatisfy { $0.versions == $0.versions.withoutSuperseded }
+      }
+    },
+    Invariant<Server>("each dot identifies exactly one write") { servers in
+      servers.allSatisfy { server in
+        servers.allSatisfy { other in server.id >= other.id || server.disk.agrees(with: other.disk) }
+      }
+    },
+  ]
+
+  static let historyGuarantees = [HistoryGuarantee.lostAcked]
+
+  static let eventualInvariants = [
+    Invariant<Server>("all replicas hold the same values") { servers in
+      let first = servers.first?.disk.keyStates.sorted { $0.key < $1.key }.map(\.versions)
+      return servers.allSatisfy { $0.disk.keyStates.sorted { $0.key < $1.key }.map(\.versions) == first }
+    }
+  ]
+
+  static let witness: (any Witness<Server>)? = Ancestry()
+
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+    if case .restart(let disk) = power { return Server(id: id, nodes: nodes, settings: self, disk: disk) }
+    return Server(id: id, nodes: nodes, settings: self, disk: Server.Disk())
+  }
+
+  func reconfigure(_ node: inout Server) { node.settings = self }
+
+  /// A write survives as long as some replica holds it or a causally later value.
+  func survivingWrites(in run: Simulation<Self>) -> SurvivingWrites {
+    let lineages = run.witness(Ancestry.self).lineages
+    let versions = run.replicas.flatMap { $0.disk?.keyStates.flatMap(\.versions) ?? [] }
+    let current = versions.compactMap { lineages[$0.callNumber] }
+    return .writes { write in current.contains { $0.contains(write.number) } }
+  }
+
+  /// One value of a key.
+  struct Version: Versioned, CustomStringConvertible {
+    let value: String
+    let clock: DottedVersionVector
+    /// The Lamport timestamp: one more than the highest timestamp that the accepting replica had seen.
+    let lamportTime: Int
+    /// The call number of the request that wrote this version.
+    let callNumber: Int
+
+    private static func isOlder(_ a: Version, _ b: Version) -> Bool {
+      (a.lamportTime, a.clock.dot.node) < (b.lamportTime, b.clock.dot.node)
+    }
+
+    /// Returns the versions that survive under `rule`. The result doesn't depend on the order of `versions`.
+    static func survivors(of versions: [Version], under rule: Rule) -> [Version] {
+      if rule == .vectors { return versions.withoutSuperseded }
+      guard let winner = versions.max(by: isOlder) else { return [] }
+      return [winner]
+    }
+
+    var description: String { description(under: .vectors) }
+
+    /// Returns the value followed by its version vector or, under the `lamport` rule, its timestamp.
+    func description(under rule: Rule) -> String {
+      rule == .vectors ? "\(value) \(clock)" : "\(value) L\(lamportTime)"
+    }
+  }
+}
+
+extension VersionVectors {
+  enum Request: ClientRequest {
+    case read(key: String)
+    /// `context` is nil if the client hasn't yet received a response for this key.
+    case write(key: String, value: String, context: CausalContext?)
+    case merge(key: String, value: String, context: CausalContext?)
+
+    static var usages: [Usage] {
+      [
+        Usage("read", ["KEY"], "returns all of the key's values"),
+        Usage("write", ["KEY", "VALUE"], "overwrites the values this client has read or written"),
+        Usage("merge", ["KEY", "VALUE"], "reads, then overwrites all of this replica's values"),
+      ]
+    }
+
+    init?(words: [Word]) {
+      let texts = words.map(\.text)
+      let context = texts.count == 5 && texts[3] == Self.contextWord ? CausalContext(texts[4]) : nil
+      switch (texts.first, texts.count) {
+      case ("read", 2): self = .read(key: texts[1])
+      case ("write", 3), ("write", 5): self = .write(key: texts[1], value: texts[2], context: context)
+      case ("merge", 3), ("merge", 5): self = .merge(key: texts[1], value: texts[2], context: context)
+      default: return nil
+      }
+    }
+
+    /// The word that separates a write's value from its context.
+    private static let contextWord = "after"
+
+    fileprivate static func context(_ key: String, _ writes: CausalContext) -> ClientContext {
+      ClientContext(key: key, words: [Word(contextWord), Word(writes.description)])
+    }
+
+    var contextKey: String? { key }
+    var effect: Operation.Effect { if case .read = self { .read } else { .write } }
+
+    /// The key that the history checks see. It's nil for a read, because they would otherwise expect the read
+    /// to return every value ever written.
+    var key: String? {
+      switch self {
+      case .read: nil
+      case .write(let key, _, _), .merge(let key, _, _): key
+      }
+    }
+
+    var input: Value? {
+      switch self {
+      case .read: nil
+      case .write(_, let value, _), .merge(_, let value, _): .text(value)
+      }
+    }
+  }
+
+  /// One replica.
+  struct Server: Node {
+    typealias Request = VersionVectors.Request
+
+    enum Message: NamedKinds {
+      /// All versions of a key that the sender holds.
+      case replicate(key: String, versions: [Version])
+      /// Reports which writes the sender has seen.
+      case ack(key: String, vector: CausalContext)
+    }
+
+    enum Timer: String, CaseIterable, NamedKinds { case sync }
+
+    /// The state of one key on a replica.
+    struct KeyState: Sendable {
+      let key: String
+      var versions: [Version] = []
+      /// Every write that has reached this replica, plus the writes in their contexts.
+      var seenWrites: CausalContext
+    }
+
+    /// A write that this replica accepted. It's used for tables and checks, and to recognize duplicate
+    /// requests.
+    struct WriteRecord: Sendable {
+      let key: String
+      let version: Version
+      /// How many versions the write superseded.
+      let replacedCount: Int
+    }
+
+    struct Disk: Sendable, Inspectable {
+      var keyStates: [KeyState] = []
+      /// The key whose versions changed last.
+      var lastChangedKey = ""
+      /// The replica's Lamport clock.
+      var lamportTime = 0
+      var acceptedWrites: [WriteRecord] = []
+
+      /// Each key's versions and seen writes, followed by a summary of the writes that this replica accepted.
+      var fields: [Field] {
+        let keys = keyStates.map { keyState in
+          let values = keyState.versions.enumerated().map { index, version -> [Value] in
+            [.text(index == 0 ? "value" : "sibling"), .text(version.value), .text(version.clock.description)]
+          }
+          return Field(
+            name: keyState.key,
+            value: .table(values + [[.text("seen"), .text(keyState.seenWrites.description)]]))
+        }
+        let newest = acceptedWrites.last.map { Value.text("\($0.key)=\($0.version)") } ?? .none
+        return keys + [
+          Field(name: "count", value: .int(lamportTime)),
+          Field(name: "taken", value: .int(acceptedWrites.count)),
+          Field(name: "newest", value: newest),
+        ]
+      }
+
+      func versions(of key: String) -> [Version] { keyStates.first { $0.key == key }?.versions ?? [] }
+
+      /// Whether versions that share a dot are identical on both disks.
+      fileprivate func agrees(with other: Disk) -> Bool {
+        keyStates.allSatisfy { keyState in
+          let otherVersions = other.versions(of: keyState.key)
+          return keyState.versions.allSatisfy { version in
+            otherVersions.allSatisfy { $0.clock.dot != version.clock.dot || $0 == version }
+          }
+        }
+      }
+    }
+
+    let id: NodeID
+    let nodes: [NodeID]
+    fileprivate(set) var settings: VersionVectors
+    private(set) var disk: Disk
+    /// The writes that each node has acknowledged, by node index and then by key.
+    private var acknowledgedWrites: [[String: CausalContext]]
+    private var isSyncScheduled = false
+
+    init(id: NodeID, nodes: [NodeID], settings: VersionVectors, disk: Disk) {
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
+      self.disk = disk
+      acknowledgedWrites = nodes.map { _ in [:] }
+    }
+
+    private var peers: [NodeID] { nodes.filter { $0 != id } }
+
+    static let fields: [NodeField<Server>] = [
+      NodeField(
+        "value", .text, "the value of its most recently changed key, with its vector or timestamp"
+      ) { node in
+        node.lastChangedVersions.first.map { .text($0.description(under: node.settings.rule)) } ?? .none
+      },
+      NodeField("sibling", .text, "that value's siblings") { $0.siblingsValue },
+      NodeField("keys", .int, "how many keys it holds") { .int($0.disk.keyStates.count) },
+    ]
+
+    var badge: Badge {
+      let hasSiblings = disk.keyStates.contains { $0.versions.count > 1 }
+      if hasSiblings { return Badge("BOTH", tone: .waiting) }
+      return Badge(disk.keyStates.isEmpty ? "NONE" : "ONE")
+    }
+
+    private var lastChangedVersions: [Version] { disk.versions(of: disk.lastChangedKey) }
+
+    private var siblingsValue: Value {
+      let siblings = lastChangedVersions.dropFirst().map { $0.description(under: settings.rule) }
+      return siblings.isEmpty ? .none : .text(siblings.joined(separator: ", "))
+    }
+
+    mutating func start(_ io: inout Effects<Self>) { resendUnacknowledged(&io) }
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) { resendUnacknowledged(&io) }
+
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+      switch request {
+      case .read(let key):
+        let versions = disk.versions(of: key)
+        io.reply(
+          .list(versions.map { .text($0.value) }), to: call,
+          context: Request.context(key, knownWrites(in: versions)))
+      case .write(let key, let value, let context):
+        write(key, value, after: context ?? emptyContext, call, &io)
+      case .merge(let key, let value, let context):
+        var seenWrites = knownWrites(in: disk.versions(of: key))
+        if let context { seenWrites.formUnion(context) }
+        write(key, value, after: seenWrites, call, &io)
+      }
+    }
+
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+      switch message {
+      case .replicate(let key, let versions):
+        applyReplicated(versions, of: key, &io)
+        io.send(.ack(key: key, vector: writesSeen(for: key)), to: sender)
+      case .ack(let key, let vector):
+        let previous = acknowledgedWrites[sender.index][key]
+        acknowledgedWrites[sender.index][key] = previous?.union(vector) ?? vector
+        if isSyncScheduled, !hasUnacknowledgedWrites {
+          isSyncScheduled = false
+          io.cancel(.sync)
+        }
+      }
+    }
+
+    // MARK: Versions
+
+    private var emptyContext: CausalContext { CausalContext(nodeCount: nodes.count) }
+
+    /// Returns the context that a client gets by reading these versions.
+    private func knownWrites(in versions: [Version]) -> CausalContext {
+      versions.reduce(into: emptyContext) { $0.formUnion($1.clock.causalHistory) }
+    }
+
+    private func writesSeen(for key: String) -> CausalContext {
+      disk.keyStates.first { $0.key == key }?.seenWrites ?? emptyContext
+    }
+
+    /// Merges versions into a key's stored ones, dropping any that are superseded.
+    private mutating func store(_ versions: [Version], of key: String) {
+      let index = disk.keyStates.firstIndex { $0.key == key } ?? disk.keyStates.count
+      if index == disk.keyStates.count { disk.keyStates.append(KeyState(key: key, seenWrites: emptyContext)) }
+      disk.keyStates[index].seenWrites.formUnion(knownWrites(in: versions))
+      let survivors = Version.survivors(of: disk.keyStates[index].versions + versions, under: settings.rule)
+      if survivors != disk.keyStates[index].versions { disk.lastChangedKey = key }
+      disk.keyStates[index].versions = survivors
+    }
+
+    private mutating func write(
+      _ key: String, _ value: String, after context: CausalContext, _ call: CallID, _ io: inout Effects<Self>
+    ) {
+      // Acknowledge a duplicate request without applying it again.
+      if let original = disk.acceptedWrites.first(where: { $0.version.callNumber == call.number }) {
+        io.reply(.none, to: call, context: Request.context(key, original.version.clock.causalHistory))
+        return
+      }
+      disk.lamportTime += 1
+      let dot = Dot(node: id, number: writesSeen(for: key).maxNumber(of: id) + 1)
+      let clock = DottedVersionVector(dot: dot, context: context)
+      let version = Version(
+        value: value, clock: clock, lamportTime: disk.lamportTime, callNumber: call.number)
+      let replacedCount = disk.versions(of: key).count { context.contains($0.clock.dot) }
+      let record = WriteRecord(key: key, version: version, replacedCount: replacedCount)
+      disk.acceptedWrites.append(record)
+      store([version], of: key)
+      noteWrite(record, among: disk.versions(of: key), &io)
+      io.reply(.none, to: call, context: Request.context(key, clock.causalHistory))
+      for peer in peers { io.send(.replicate(key: key, versions: disk.versions(of: key)), to: peer) }
+      scheduleSync(&io)
+    }
+
+    private func noteWrite(_ record: WriteRecord, among versions: [Version], _ io: inout Effects<Self>) {
+      let text = record.version.description(under: settings.rule)
+      if versions.count > 1 {
+        io.note("keeps \(text) as a sibling of values its client hasn't read")
+      } else if record.replacedCount > 1 {
+        io.note("replaces \(record.replacedCount) siblings with \(text)")
+      }
+    }
+
+    private mutating func applyReplicated(_ versions: [Version], of key: String, _ io: inout Effects<Self>) {
+      let oldVersions = disk.versions(of: key)
+      let rule = settings.rule
+      disk.lamportTime = versions.map(\.lamportTime).reduce(disk.lamportTime, max)
+      store(versions, of: key)
+      let newVersions = disk.versions(of: key)
+      let lostVersions = (oldVersions + versions).filter { version in
+        !newVersions.contains { version.clock.isKnown(to: $0.clock) }
+      }
+      if let loser = lostVersions.first, let winner = newVersions.first {
+        let winnerText = winner.description(under: rule)
+        io.note("drops \(loser.description(under: rule)): \(winnerText) has the higher timestamp")
+      } else if newVersions != oldVersions, newVersions.count > 1 {
+        let siblings = listed(newVersions.map { $0.description(under: rule) })
+        io.note("keeps \(siblings): they're concurrent")
+      } else if newVersions != oldVersions, let version = newVersions.first {
+        let effect = oldVersions.isEmpty ? "" : ", which supersedes the stored value"
+        io.note("applies \(version.description(under: rule))\(effect)")
+      }
+    }
+
+    // MARK: Replication
+
+    /// Returns whether `peer` has yet to acknowledge a version that this replica wrote. The replica that
+    /// wrote a version resends it until every peer has acknowledged it.
+    private func needsResend(_ peer: NodeID, _ keyState: KeyState) -> Bool {
+      let peerWrites = acknowledgedWrites[peer.index][keyState.key] ?? emptyContext
+      return keyState.versions.contains { $0.clock.dot.node == id && !peerWrites.contains($0.clock.dot) }
+    }
+
+    private var hasUnacknowledgedWrites: Bool {
+      disk.keyStates.contains { keyState in peers.contains { needsResend($0, keyState) } }
+    }
+
+    private mutating func resendUnacknowledged(_ io: inout Effects<Self>) {
+      isSyncScheduled = false
+      for keyState in disk.keyStates {
+        for peer in peers where needsResend(peer, keyState) {
+          io.send(.replicate(key: keyState.key, versions: keyState.versions), to: peer)
+        }
+      }
+      scheduleSync(&io)
+    }
+
+    private mutating func scheduleSync(_ io: inout Effects<Self>) {
+      guard !isSyncScheduled, hasUnacknowledgedWrites else { return }
+      isSyncScheduled = true
+      io.setTimer(.sync, after: settings.syncInterval)
+    }
+  }
+}

@@ -1,0 +1,37 @@
+import Engine
+
+extension VersionVectors {
+  /// Remembers which writes each write replaced, even after the only replica that knew has been wiped.
+  struct Ancestry: Witness {
+    /// Each write's lineage, by call number.
+    private(set) var lineages: [Int: Lineage] = [:]
+
+    /// Whether a wiped replica has issued a dot again, so that a context can't say which write it covers.
+    private(set) var hasReusedDots = false
+
+    /// The latest write to have each dot, by key, oldest first.
+    private var writes: [String: [(dot: Dot, callNumber: Int)]] = [:]
+
+    mutating func observe(_ step: Step<Server>) {
+      guard case .request(_, let call) = step.trigger, let write = step.process.disk.acceptedWrites.last,
+        write.version.callNumber == call.number
+      else { return }
+      let clock = write.version.clock
+      var earlier = writes.removeValue(forKey: write.key) ?? []
+      var lineage = lineages[call.number] ?? Lineage(callNumber: call.number)
+      // The newest parents usually include all the others.
+      for parent in earlier.reversed() where !lineage.contains(parent.callNumber) {
+        guard clock.context.contains(parent.dot), let ancestors = lineages[parent.callNumber] else {
+          continue
+        }
+        lineage.formUnion(ancestors)
+      }
+      lineages[call.number] = lineage
+      if let index = earlier.lastIndex(where: { $0.dot == clock.dot }) {
+        if earlier.remove(at: index).callNumber != call.number { hasReusedDots = true }
+      }
+      earlier.append((clock.dot, call.number))
+      writes[write.key] = earlier
+    }
+  }
+}

@@ -1,0 +1,150 @@
+import Engine
+import Figures
+
+extension VersionVectors: Illustrated {
+  /// The most siblings of one key that get a column.
+  private static let maxSiblings = 4
+
+  /// How many of each replica's latest writes are drawn.
+  private static let recentWriteCount = 8
+
+  static func diagram(of run: Simulation<VersionVectors>, topics: [String]) -> Diagram {
+    let rule = run.system.rule
+    let recent = RecentRequests(run)
+    let disks = run.replicas.map { $0.disk ?? Server.Disk() }
+    let keys = Set(recent.operations.compactMap(\.key)).sorted()
+    // What each key will hold once the replicas have exchanged everything.
+    let outcomes = keys.map { key in
+      Version.survivors(of: disks.flatMap { $0.versions(of: key) }, under: rule)
+    }
+    let slotCounts = keys.map { key in
+      min(maxSiblings, max(1, disks.map { $0.versions(of: key).count }.max() ?? 0))
+    }
+    let rows = disks.enumerated().map { index, disk in
+      let cells = keys.indices.flatMap { column -> [ReplicaTable.Cell?] in
+        let versions = disk.versions(of: keys[column])
+        return (0..<slotCounts[column]).map { slot in
+          guard slot < versions.count else { return nil }
+          return cell(for: versions[slot], isSibling: versions.count > 1, outcome: outcomes[column], in: run)
+        }
+      }
+      let held = keys.map(disk.versions)
+      return ReplicaTable.Row(Card(NodeID(index), ["replica"]), cells: cells, remark: remark(held, outcomes))
+    }
+    let names = zip(keys, slotCounts).flatMap { key, count in
+      Array(repeating: Caption(key), count: count)
+    }
+    let focusKey = keys.firstIndex { $0 == recent.operations.last { $0.key != nil }?.key } ?? 0
+    var table = ReplicaTable(
+      rule == .vectors
+        ? Caption(
+          "Version vectors [writes at \(run.roster.nodes.joined(separator: ", "))]", or: "Version vectors",
+          "Vectors")
+        : Caption("Lamport timestamps", or: "Lamport"),
+      columns: .named(names.isEmpty ? ["value"] : names, focus: slotCounts.prefix(focusKey).reduce(0, +)),
+      rows: rows)
+    let conflicts = outcomes.filter { $0.count > 1 }
+    table.remark = explanation(of: conflicts.first, rule: rule, roster: run.roster)
+    let lost = run.lostWrites
+    let writes = disks.flatMap { $0.acceptedWrites.suffix(recentWriteCount) }
+    if !keys.isEmpty { table.versionTree = tree(of: keys[focusKey], on: disks, lost: lost, rule: rule) }
+    let conflictHeadline = Headline(
+      count: conflicts.count, "key", "in conflict",
+      state: conflicts.isEmpty ? .normal : .waiting)
+    var loss = recent.lostWritesHeadline(lost)
+    if run.witness(Ancestry.self).hasReusedDots { loss = loss.unknown("a wiped replica reused its dots") }
+    let captions = MessageCaptions.namingReceivers(in: run.roster) { view in
+      if case .replicate = message(in: view) { "update" } else { nil }
+    }
+    return Diagram(
+      headlines: rule == .vectors ? [conflictHeadline, loss] : [loss],
+      ReplicaRows([table], clients: recent.clients(lost: lost), prefersBoxes: true),
+      ruler(
+        of: writes.map(\.version), siblings: conflicts.flatMap { $0 }, lost: lost, span: recent.timeSpan,
+        in: run),
+      messages: captions)
+  }
+
+  /// Draws how a key's current versions are related, along with any that a timestamp has discarded.
+  private static func tree(of key: String, on disks: [Server.Disk], lost: [Operation], rule: Rule)
+    -> [Caption]
+  {
+    let current = disks.flatMap { $0.versions(of: key) }.withoutSuperseded
+    let recent = disks.flatMap { $0.acceptedWrites.suffix(recentWriteCount) }.filter { $0.key == key }
+      .map(\.version)
+    func isLost(_ version: Version) -> Bool { lost.contains { $0.number == version.callNumber } }
+    let leaves = (current + recent.filter(isLost).withoutSuperseded).sorted { $0.callNumber < $1.callNumber }
+    return VersionTree(leaves, after: recent).rows { version in
+      let text = version.description(under: rule)
+      if isLost(version) { return Caption("\(text) lost", or: "\(version.value) lost", "lost", state: .bad) }
+      return Caption(text, or: version.value, state: current.count > 1 ? .waiting : .strong)
+    }
+  }
+
+  /// Returns a space-time diagram of the recent writes, and of the updates that spread them.
+  private static func ruler(
+    of versions: [Version], siblings: [Version], lost: [Operation], span: Duration,
+    in run: Simulation<VersionVectors>
+  ) -> TimeRuler {
+    let lanes = run.replicas.map { replica in
+      var lane = TimeRuler.Lane(Card(replica.id))
+      lane.marks = versions.filter { $0.clock.dot.node == replica.id }.map { version in
+        let isLost = lost.contains { $0.number == version.callNumber }
+        let state: State = isLost ? .bad : siblings.contains(version) ? .waiting : .normal
+        let text = version.description(under: run.system.rule) + (isLost ? " lost" : "")
+        return TimeRuler.Mark(
+          .write, at: run.operation(version.callNumber).invoked,
+          Caption(text, or: version.value, state: state),
+          state: state)
+      }
+      return lane
+    }
+    var ruler = TimeRuler(accompanying: run, length: span, lanes: lanes)
+    ruler.arrows = run.transits(since: ruler.windows[0].lowerBound, inLast: 240).filter { transit in
+      if case .replicate = run.content(of: transit)?.message { true } else { false }
+    }.map { TimeRuler.Arrow($0) }
+    return ruler
+  }
+
+  private static func cell(
+    for version: Version, isSibling: Bool, outcome: [Version], in run: Simulation<VersionVectors>
+  )
+    -> ReplicaTable.Cell
+  {
+    let text = version.description(under: run.system.rule)
+    let isCurrent = outcome.contains(version)
+    let writer = run.roster.name(run.operation(version.callNumber).client)
+    return ReplicaTable.Cell(
+      Caption(text, or: text, version.value, state: isCurrent && !isSibling ? .normal : .waiting),
+      note: isCurrent ? "by \(writer)" : "outdated", isSettled: isCurrent)
+  }
+
+  /// Says what a replica is missing, or else that it holds siblings. Both arrays are indexed by key.
+  private static func remark(_ held: [[Version]], _ outcomes: [[Version]]) -> Caption? {
+    if let missing = zip(held, outcomes).flatMap({ own, all in all.filter { !own.contains($0) } }).first {
+      // The same value can be written twice, and only the version tells the two apart.
+      if held.joined().contains(where: { $0.value == missing.value }) {
+        return Caption(
+          "lacks a version of \(missing.value)", or: "lacks a version", "behind", state: .waiting)
+      }
+      return Caption("doesn't have \(missing.value)", or: "lacks \(missing.value)", "behind", state: .waiting)
+    }
+    guard let siblings = held.first(where: { $0.count > 1 }) else { return nil }
+    return Caption(
+      "conflict: \(siblings.count) siblings", or: "\(siblings.count) siblings", "conflict", state: .bad)
+  }
+
+  private static func explanation(of conflict: [Version]?, rule: Rule, roster: Roster) -> Caption {
+    if let conflict {
+      let vectors = "\(conflict[0].clock) and \(conflict[1].clock)"
+      return Caption(
+        "\(vectors) are concurrent: neither vector dominates", or: "Concurrent writes", state: .waiting)
+    }
+    let names = roster.nodes.joined(separator: " ")
+    return rule == .vectors
+      ? Caption(
+        "A version vector counts the writes at each replica: [\(names)]", or: "[\(names)]", state: .muted)
+      : Caption(
+        "The highest Lamport timestamp wins, even over an unseen write", or: "Highest wins", state: .muted)
+  }
+}

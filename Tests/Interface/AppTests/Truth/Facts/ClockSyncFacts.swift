@@ -1,0 +1,51 @@
+import Engine
+
+@testable import Systems
+
+extension ClockSync: Audited {
+  static var facts: [Fact] {
+    [
+      Fact("{time} clock error", .lasting) { $0.times[0].isRounded(from: max($1.error, .zero - $1.error)) },
+      Fact("{time} measured offset") { said, evidence in
+        evidence.running.contains(evidence.site) && evidence.pollsSinceResponse <= 1
+          && evidence.field("offset", of: evidence.site).time.map(said.times[0].isRounded) == true
+      },
+      Fact("give or take {time}") { $1.pollsSinceResponse <= 1 },
+      Fact("{n} polls timed out") { said, evidence in
+        // A slow server's responses come too late to count.
+        said.counts[0] == evidence.field("missed", of: evidence.site).int
+          && (evidence.pollsSinceResponse >= said.counts[0] || evidence.global("turnaround") != .time(.zero))
+      },
+      Fact("really {time} fast") { $0.times[0].isRounded(from: $1.error) },
+      Fact("asymmetric delays hide a {time} error") { said, evidence in
+        let error = max(evidence.error, .zero - evidence.error)
+        return error > said.times[0] / 2 && error < said.times[0] * 2
+      },
+      Fact("the lease expired {time} early") { said, evidence in
+        guard let lease = evidence.world.history.last, let length = lease.output?.time,
+          let end = lease.returned
+        else { return false }
+        return said.times[0].isRounded(from: lease.invoked + length - end)
+      },
+    ]
+  }
+
+  static var scripts: [[String]] {
+    let lease = ["wait 2s", "op site lease 10s", "wait 1s"]
+    return [
+      ["link site>server 250ms", "op site lease 10s", "wait 1500ms", "clock site +3s", "wait 10ms"],
+      ["set lease_by wall"] + lease + ["clock site +9s", "wait 600ms"],
+      lease + ["crash site", "wait 1s"],
+    ]
+  }
+}
+
+extension Evidence {
+  fileprivate var site: NodeID { nodes[1] }
+  fileprivate var error: Duration { world.node(site).clock - now }
+
+  fileprivate var pollsSinceResponse: Int {
+    let response = trace(.receive).last { $0.node == site }?.index ?? 0
+    return trace(.send).count { $0.node == site && $0.index > response }
+  }
+}
