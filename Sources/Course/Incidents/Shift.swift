@@ -45,7 +45,9 @@ package struct Shift: Sendable {
   package var isOver: Bool { phase != .quiet && phase != .open }
   /// The number of seconds since the page.
   package var second: Int { second(at: now) }
-  package var moves: [TimedAction] { actions.map { TimedAction(second: second(at: $0.start), action: $0.action.id) } }
+  package var moves: [TimedAction] {
+    actions.map { TimedAction(second: second(at: $0.start), action: $0.action.id) }
+  }
   /// The changes that have been made so far, newest first.
   package var recentChanges: [Change] { incident.changes.filter { $0.time <= now }.reversed() }
   /// The actions that have been started and haven't finished.

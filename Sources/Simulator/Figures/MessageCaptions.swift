@@ -20,7 +20,8 @@ public struct MessageCaptions: Sendable {
   public static let unlabeled = MessageCaptions(routine: { _ in .unlabeled })
 
   public init(
-    areShownWhilePlaying: Bool = false, caption: @escaping @Sendable (MessageSnapshot) -> Caption? = { _ in nil }
+    areShownWhilePlaying: Bool = false,
+    caption: @escaping @Sendable (MessageSnapshot) -> Caption? = { _ in nil }
   ) {
     self.caption = caption
     self.areShownWhilePlaying = areShownWhilePlaying

@@ -4,8 +4,9 @@
 @_exported import SystemPackage
 
 // On macOS, exporting the whole framework would make names such as `Operation` and `ProgressReporting`
-// ambiguous. On Linux, anything beyond the essentials would add 40 MB of ICU data. `Tests/Scripts/darwin-names`
-// checks that the two lists match, so that a build on Linux shows that the one for macOS is complete.
+// ambiguous. On Linux, anything beyond the essentials would add 40 MB of ICU data.
+// `Tests/Scripts/darwin-names` checks that the two lists match, so that a build on Linux shows that the one
+// for macOS is complete.
 #if canImport(Darwin)
   @_exported import struct Foundation.Data
   @_exported import struct Foundation.Date

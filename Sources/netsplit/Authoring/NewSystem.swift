@@ -151,7 +151,8 @@ struct SystemScaffold {
       let names = ((try? FileManager.default.subpathsOfDirectory(atPath: inCheckout(folder))) ?? []).sorted()
       for path in names.map({ "\(folder)/\($0)" }) where path.hasSuffix(".swift") {
         let text = try read(path)
-        let isInScope = ["Sources/Simulator/Engine/", "Sources/Models/Systems/"].contains(where: path.hasPrefix)
+        let isInScope = ["Sources/Simulator/Engine/", "Sources/Models/Systems/"].contains(
+          where: path.hasPrefix)
         guard isInScope || text.contains("import Systems\n"), text.contains(type) else { continue }
         for line in text.split(separator: "\n") {
           let code = line[..<(line.firstRange(of: "//")?.lowerBound ?? line.endIndex)]

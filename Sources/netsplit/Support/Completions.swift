@@ -8,7 +8,8 @@ import ModelChecking
 import Platform
 import Systems
 
-/// What the shell offers for the arguments that several subcommands share. `Tests/Scripts/completions` checks them.
+/// What the shell offers for the arguments that several subcommands share. `Tests/Scripts/completions` checks
+/// them.
 extension CompletionKind {
   /// The names of the systems. A `.list` would load the catalog whenever a command line is parsed.
   static var system: CompletionKind { .custom { _, _, _ in Catalog.netsplit.names } }

@@ -26,7 +26,10 @@ import Testing
 
   @Test(.long) func `the right fix doesn't count while requests are still being shed`() throws {
     let proof = IncidentProof(try incidents.incident(id: "bad-config", seed: 1))
-    #expect(!proof.isSolved(by: [TimedAction(second: 0, action: "admit 75"), TimedAction(second: 1, action: "rollback")]))
+    #expect(
+      !proof.isSolved(by: [
+        TimedAction(second: 0, action: "admit 75"), TimedAction(second: 1, action: "rollback"),
+      ]))
   }
 
   @Test(.long) func `restarting servers in turn doesn't hide a memory leak`() throws {

@@ -11,8 +11,8 @@ import Testing
 
 private let root = projectRoot
 
-/// Every error message of the lesson parser and checker is either in `Tests/Fixtures/Golden/lesson-errors.txt`, next
-/// to an input that causes it, or expected by another test.
+/// Every error message of the lesson parser and checker is either in
+/// `Tests/Fixtures/Golden/lesson-errors.txt`, next to an input that causes it, or expected by another test.
 @Suite struct ErrorMessageTests {
   /// Edits that each break the valid lesson, as pairs of old and new text.
   static let invalidEdits: [(String, String)] = [

@@ -69,7 +69,8 @@ import Testing
   }
 
   @Test func `a restarted monitor clears its suspicions but keeps their history`() throws {
-    let world = try play("failure-detector", "2s crash n1\n5s crash monitor\n5500ms restart monitor", until: "6s")
+    let world = try play(
+      "failure-detector", "2s crash n1\n5s crash monitor\n5500ms restart monitor", until: "6s")
     #expect(world.field("monitor", "suspects") == .list([]))
     #expect(world.column("until", of: "suspicions") == [.time(.milliseconds(5_500))], "\(world.traceDump)")
   }
@@ -93,7 +94,8 @@ import Testing
     var times: [Value] = []
     for timeout in ["300ms", "600ms", "1200ms", "5s"] {
       let world = try play(
-        "failure-detector", seed: 4, Self.lessonSetup + "\nset timeout \(timeout)\n59s crash n3", until: "70s")
+        "failure-detector", seed: 4, Self.lessonSetup + "\nset timeout \(timeout)\n59s crash n3", until: "70s"
+      )
       mistakeCounts.append(suspects(world, falsely: true).count)
       times += world.column("detect_time", of: "suspicions").suffix(1)
     }

@@ -5,8 +5,8 @@ import Testing
 
 /// Tests messaging, Lamport clocks and the happens-before relation. Source: Lamport 1978.
 @Suite struct LamportClocksTests {
-  /// A short version of Tests/Fixtures/Golden/runs/lamport-clocks.script, with loss, duplication, a partition, a crash
-  /// and clock drift.
+  /// A short version of Tests/Fixtures/Golden/runs/lamport-clocks.script, with loss, duplication, a
+  /// partition, a crash and clock drift.
   static let faultScript = """
     link all uniform 100ms 600ms loss 5% dup 10% reorder 10%
     1s op p lock

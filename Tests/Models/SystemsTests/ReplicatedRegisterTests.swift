@@ -4,8 +4,8 @@ import Sessions
 import Systems
 import Testing
 
-/// Tests `ReplicatedRegister` against the papers it cites. Replicas are 20 ms apart, and each client is 1 ms from its
-/// replica: west uses n1, mid uses n2, and east uses n3.
+/// Tests `ReplicatedRegister` against the papers it cites. Replicas are 20 ms apart, and each client is 1 ms
+/// from its replica: west uses n1, mid uses n2, and east uses n3.
 @Suite struct ReplicatedRegisterTests {
   private func world(_ script: String, until end: String = "10s") throws -> any World {
     try play("replicated-register", seed: 20, script, until: end)

@@ -36,11 +36,13 @@ import Testing
   )
     throws
   {
-    let world = try play("version-vectors", "0s partition A ann | B C ben\n1s op ann write plan tea\n" + script)
+    let world = try play(
+      "version-vectors", "0s partition A ann | B C ben\n1s op ann write plan tea\n" + script)
     #expect(world.rows(of: "lost_acked", columns: .all)?.count == count)
   }
 
-  private static func chaos(_ rule: VersionVectors.Rule = .vectors, until seconds: Int64 = 60) throws -> Chaos {
+  private static func chaos(_ rule: VersionVectors.Rule = .vectors, until seconds: Int64 = 60) throws -> Chaos
+  {
     let entry = try Catalog.netsplit.entry(named: "version-vectors")
     return Chaos(
       entry, until: Instant(microseconds: seconds * 1_000_000),
@@ -182,7 +184,8 @@ import Testing
       let records = run.replicas.compactMap(\.disk).flatMap(\.acceptedWrites)
       let versions = records.filter { $0.key == "plan" }.map(\.version)
       for rule in VersionVectors.Rule.allCases {
-        func merged(_ a: [VersionVectors.Version], _ b: [VersionVectors.Version]) -> [VersionVectors.Version] {
+        func merged(_ a: [VersionVectors.Version], _ b: [VersionVectors.Version]) -> [VersionVectors.Version]
+        {
           VersionVectors.Version.survivors(of: a + b, under: rule)
         }
         for _ in 0..<100 {

@@ -126,7 +126,8 @@ private struct Enumeration {
       let requests = ["op paris transfer 100", "op paris return 50", "op lyon balance"]
       try compareRandomWalks(of: TwoPhaseCommit.self, ["set mode \(mode)"] + requests)
     }
-    try compareRandomWalks(of: ReplicatedRegister.self, ["op n1 write k a", "op n2 write k b", "op n3 read k"])
+    try compareRandomWalks(
+      of: ReplicatedRegister.self, ["op n1 write k a", "op n2 write k b", "op n3 read k"])
     try compareRandomWalks(of: ReplicatedRegister.self, ["set write_back off"])
   }
 

@@ -2,7 +2,9 @@ import Testing
 
 /// Keeps the differences between Linux and macOS in one place.
 @Suite struct PortabilityTests {
-  private static let platformLayer = ["Sources/Support/Platform/", "Tests/Support/TestSupport/OperatingSystem.swift"]
+  private static let platformLayer = [
+    "Sources/Support/Platform/", "Tests/Support/TestSupport/OperatingSystem.swift",
+  ]
 
   private func filesOutsideThePlatformLayer() throws -> [SourceFile] {
     try SourceTree.swiftFiles().filter { !Self.platformLayer.contains(where: $0.path.hasPrefix) }

@@ -41,7 +41,8 @@ enum SourceTree {
 
   /// Returns the files under `folder` whose names end with `suffix`, sorted by path.
   static func files(in folder: String, suffix: String = ".swift") throws -> [SourceFile] {
-    let names = try FileManager.default.subpathsOfDirectory(atPath: projectRoot.appending(path: folder).path())
+    let names = try FileManager.default.subpathsOfDirectory(
+      atPath: projectRoot.appending(path: folder).path())
     return try names.filter { $0.hasSuffix(suffix) }.sorted().map { name in
       let path = "\(folder)/\(name)"
       let text = try text(path)

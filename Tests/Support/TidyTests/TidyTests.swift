@@ -158,7 +158,9 @@ import Testing
 
   @Test func `nothing reaches into a panel, and nothing reads the status back`() throws {
     let reaching = #/\wPanel\.self[^,]|as[?!] \w+Panel\b|(?:status|verdict)\.(?:has|contains)/#
-    for file in try SourceTree.files(in: "Sources/Interface/App") + SourceTree.files(in: "Sources/Interface/Panels") {
+    for file in try SourceTree.files(in: "Sources/Interface/App")
+      + SourceTree.files(in: "Sources/Interface/Panels")
+    {
       for (index, line) in file.code.enumerated() where line.contains(reaching) {
         Issue.record("\(file.path):\(index + 1): \(line)")
       }

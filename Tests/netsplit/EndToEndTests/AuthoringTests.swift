@@ -75,7 +75,10 @@ import Testing
     for (path, templatePath) in [
       ("Sources/Models/Systems/\(type).swift", "Sources/Models/Systems/TokenRing/TokenRing.swift"),
       ("Tests/Models/SystemsTests/\(type)Tests.swift", "Tests/Models/SystemsTests/TokenRingTests.swift"),
-      ("Tests/Interface/AppTests/Truth/Facts/\(type)Facts.swift", "Tests/Interface/AppTests/Truth/Facts/TokenRingFacts.swift"),
+      (
+        "Tests/Interface/AppTests/Truth/Facts/\(type)Facts.swift",
+        "Tests/Interface/AppTests/Truth/Facts/TokenRingFacts.swift"
+      ),
     ] {
       let generatedText = try text(path)
       let templateLines = try text(templatePath).split(separator: "\n")

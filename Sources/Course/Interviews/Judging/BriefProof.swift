@@ -15,7 +15,8 @@ package enum BriefProof {
       let exceptions = reports.filter { report in
         guard let id = example.breaks else { return !report.passes }
         // An overbuilt design has to work, so that its cost is the only thing wrong with it.
-        return !report.failures.contains { $0.id == id } || id == DesignReport.budgetID && !report.meetsRequirements
+        return !report.failures.contains { $0.id == id }
+          || id == DesignReport.budgetID && !report.meetsRequirements
       }
       let expectation = example.breaks.map { "breaks \($0)" } ?? "passes"
       return Claim(
@@ -37,8 +38,14 @@ package enum BriefProof {
     }
     let general = [
       ("at least three reference designs are substantially different", distinct.count >= 3),
-      ("a tempting design breaks a requirement", brief.temptations.contains { $0.breaks != DesignReport.budgetID }),
-      ("an overbuilt design breaks the budget", brief.temptations.contains { $0.breaks == DesignReport.budgetID }),
+      (
+        "a tempting design breaks a requirement",
+        brief.temptations.contains { $0.breaks != DesignReport.budgetID }
+      ),
+      (
+        "an overbuilt design breaks the budget",
+        brief.temptations.contains { $0.breaks == DesignReport.budgetID }
+      ),
       ("the starting design fails", fails(Design(), round)),
       (
         "each budget is at most 50% more than its reference designs cost",

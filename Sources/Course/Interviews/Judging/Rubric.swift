@@ -25,7 +25,8 @@ package struct Rubric: Sendable {
   ///   - curveball: The report on the test that counts in the curveball, if there was one.
   ///   - followUps: Whether each follow-up question was answered correctly.
   package init(
-    brief: Brief, asked: [String], guesses: [Double?], design: DesignReport?, curveball: DesignReport?, followUps: [Bool]
+    brief: Brief, asked: [String], guesses: [Double?], design: DesignReport?, curveball: DesignReport?,
+    followUps: [Bool]
   ) {
     let useful = brief.questions.filter(\.isUseful)
     let close = zip(brief.estimates, guesses).count { estimate, guess in guess.map(estimate.accepts) == true }

@@ -34,7 +34,8 @@ package struct LessonSearchPaths: Sendable {
   var courseFolder: String? {
     if let folder { return folder }
     if let override = environment["NETSPLIT_LESSONS"], !override.isEmpty { return override }
-    return LessonLibrary.isFolder(Self.joined(workingFolder, "Sources/Course/Embedding/LessonTexts")) ? localFolder : nil
+    return LessonLibrary.isFolder(Self.joined(workingFolder, "Sources/Course/Embedding/LessonTexts"))
+      ? localFolder : nil
   }
 
   /// The folders whose files are added to the course.

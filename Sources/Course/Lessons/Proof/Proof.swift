@@ -170,7 +170,8 @@ struct Prover {
   }
 
   /// Reports a callout whose target isn't on the stage.
-  private mutating func check(_ callout: Pause.Callout?, in world: any World, of step: LessonStep, line: Int) {
+  private mutating func check(_ callout: Pause.Callout?, in world: any World, of step: LessonStep, line: Int)
+  {
     guard let callout, let index = lesson.steps.firstIndex(where: { $0.id == step.id }),
       let problem = calloutJudge?(callout, world, lesson.layout(at: index).fields)
     else { return }

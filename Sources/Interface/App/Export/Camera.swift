@@ -151,7 +151,8 @@ package struct Camera: Sendable {
     var highlights = isOmniscient ? Highlight.all(in: play.session.worldAtEnd, during: range) : []
     highlights += footage.extraHighlights.filter { range.contains($0.instant) }
     highlights.sort { $0.instant < $1.instant }
-    let captions = footage.pauses.map(\.message) + [footage.note ?? play.controller.experiment?.prediction ?? ""]
+    let captions =
+      footage.pauses.map(\.message) + [footage.note ?? play.controller.experiment?.prediction ?? ""]
     let rows = captions.map { StatusBar(text: $0, theme: theme).preferredRows(width: size.width) }
     var viewfinder = Viewfinder(
       size: size, theme: theme, framing: framing, captionRows: min(rows.max() ?? 1, Self.maxCaptionRows))

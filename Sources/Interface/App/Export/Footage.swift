@@ -86,7 +86,8 @@ package struct Footage: Sendable {
     let watchingTime = play.world.playground.simulatedTime(in: Self.freePlayTime)
     let end = end ?? self.end + (play.session.scenario.workload.restartDelay ?? watchingTime)
     progress?.start("Simulating")
-    while play.controller.session.advance(to: end, maxEvents: RunController.maxEventsPerUpdate) == .inProgress {
+    while play.controller.session.advance(to: end, maxEvents: RunController.maxEventsPerUpdate) == .inProgress
+    {
       let fraction = Double(play.session.now.microseconds) / Double(max(1, end.microseconds))
       if progress?.report(fraction) == false { throw .canceled }
     }

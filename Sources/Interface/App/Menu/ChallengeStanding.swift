@@ -11,7 +11,8 @@ package struct ChallengeStanding: Sendable {
   }
 
   /// Returns the challenges that a run offers: its lesson's, or in free play, its system's.
-  static func all(for play: PlayScreen, in library: LessonLibrary, progress: CourseProgress) -> [ChallengeStanding]
+  static func all(for play: PlayScreen, in library: LessonLibrary, progress: CourseProgress)
+    -> [ChallengeStanding]
   {
     let challenges =
       play.lesson.map { library.challenges(ofLesson: $0.lesson.header.id) }

@@ -163,7 +163,9 @@ struct Prompt: Sendable {
       .filter { $0.hasPrefix(partialWord) && $0 != partialWord && seenWords.insert($0).inserted }
   }
 
-  private static func words(for continuation: Continuation, after prefix: String, in play: PlayScreen) -> [String] {
+  private static func words(for continuation: Continuation, after prefix: String, in play: PlayScreen)
+    -> [String]
+  {
     switch continuation {
     case .word(let word): [word]
     case .endpoint: play.roster.names

@@ -35,7 +35,8 @@ struct PlayUntilNotableEventCommand: UserCommand {
           return play.controller.pause(with: .stoppedInPlainMode(at: world.now))
         }
         if now >= end {
-          return play.controller.pause(with: .message("Nothing else of note up to \(stopwatchText(world.now))."))
+          return play.controller.pause(
+            with: .message("Nothing else of note up to \(stopwatchText(world.now))."))
         }
       }
       if now == start, play.world.eventCount == eventCount { play.controller.isPlaying = false }

@@ -254,7 +254,8 @@ struct Transcript: Sendable {
   private func describeOutcome(in play: PlayScreen, pageHasChanged: Bool) -> String? {
     switch play.lastOutcome {
     case nil: nil
-    case .describeCurrentEvent where narrator.endedWithLatestEvent && play.controller.audience == .everyone: nil
+    case .describeCurrentEvent where narrator.endedWithLatestEvent && play.controller.audience == .everyone:
+      nil
     case .describeCurrentEvent: "At \(timestampText(play.visibleWorld.now))s: \(play.status)"
     default: play.statusLine.repeatsPage && pageHasChanged ? nil : play.status
     }

@@ -227,7 +227,8 @@ package struct Review: Sendable {
     picture = nil
     guard let source = item?.source, source.hasScene else { return }
     let lesson = source.lesson
-    picture = PlayScreen(LessonRun(lesson, isPreview: true), LessonRun.makeSession(for: lesson), step: source.step)
+    picture = PlayScreen(
+      LessonRun(lesson, isPreview: true), LessonRun.makeSession(for: lesson), step: source.step)
     picture?.turnPage { $0.open(page: source.page, in: &$1) }
     picture?.size = size
   }

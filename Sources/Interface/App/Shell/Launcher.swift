@@ -18,7 +18,8 @@ package struct ProgramLaunch {
   ///
   /// - Parameter isIdle: Whether to open paused, instead of playing under the background workload.
   package init(_ scenario: Scenario, isIdle: Bool) {
-    var play = isIdle ? PlayScreen(Session(scenario)) : PlayScreen(playground: scenario.system, seed: scenario.seed)
+    var play =
+      isIdle ? PlayScreen(Session(scenario)) : PlayScreen(playground: scenario.system, seed: scenario.seed)
     play.refresh()
     launch = Launch(play: play, destination: .newFile(named: scenario.system.name))
   }

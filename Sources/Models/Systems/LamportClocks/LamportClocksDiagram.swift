@@ -91,7 +91,9 @@ extension LamportClocks: Illustrated {
     }
   }
 
-  private static func lifeline(of replica: Replica<Member>, highestClock: Int, in run: Simulation<LamportClocks>)
+  private static func lifeline(
+    of replica: Replica<Member>, highestClock: Int, in run: Simulation<LamportClocks>
+  )
     -> SequenceFigure.Lifeline
   {
     let time = clock(of: replica)

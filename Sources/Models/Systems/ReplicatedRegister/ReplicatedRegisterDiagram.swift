@@ -39,7 +39,9 @@ extension ReplicatedRegister: Illustrated {
   }
 
   /// Returns the diagram without anything that says which copies or reads are out of date.
-  private static func unjudged(_ table: ReplicaTable, recent: RecentRequests, in run: Simulation<ReplicatedRegister>)
+  private static func unjudged(
+    _ table: ReplicaTable, recent: RecentRequests, in run: Simulation<ReplicatedRegister>
+  )
     -> Diagram
   {
     var table = table
@@ -54,7 +56,9 @@ extension ReplicatedRegister: Illustrated {
   }
 
   /// Says that a replica still lacks a majority for a request whose client has stopped waiting.
-  private static func abandonment(among quorums: LatestQuorums, majority: Int, in run: Simulation<ReplicatedRegister>)
+  private static func abandonment(
+    among quorums: LatestQuorums, majority: Int, in run: Simulation<ReplicatedRegister>
+  )
     -> Caption?
   {
     let abandoned = [quorums.read, quorums.write].compactMap { $0 }.first {
@@ -99,7 +103,9 @@ extension ReplicatedRegister: Illustrated {
     return TimeRuler(accompanying: run, length: recent.timeSpan, lanes: lanes)
   }
 
-  private static func timeouts(among recent: RecentRequests, in run: Simulation<ReplicatedRegister>) -> Headline {
+  private static func timeouts(among recent: RecentRequests, in run: Simulation<ReplicatedRegister>)
+    -> Headline
+  {
     let count = recent.operations.count { $0.status == .timeout }
     // In CAP's sense, a replica that's down or never got the request doesn't make the system unavailable.
     let isUnavailable = count > 0 && unansweredCount(in: run) > 0

@@ -245,7 +245,9 @@ struct HostedProgram: Sendable {
   }
 
   /// Handles the reply to `init` or `topology`.
-  private mutating func finishSetup(_ requestID: Int, with reply: JSON, _ io: inout IO) throws(ProblemDescription) {
+  private mutating func finishSetup(_ requestID: Int, with reply: JSON, _ io: inout IO)
+    throws(ProblemDescription)
+  {
     let hasTopology = context.options.workload == .broadcast
     guard requestID == Self.initID || (requestID == Self.topologyID && hasTopology && isInitialized) else {
       throw .unexpectedReply(client: Self.setupClient, requestID: requestID)
@@ -280,7 +282,9 @@ struct HostedProgram: Sendable {
     record.stateReports.append(report)
   }
 
-  private mutating func report(_ diagnosis: ProblemDescription, line: String?, log: [String] = [], _ io: inout IO) {
+  private mutating func report(
+    _ diagnosis: ProblemDescription, line: String?, log: [String] = [], _ io: inout IO
+  ) {
     if diagnosis.kind.canSpoilReply { hasBrokenReply = true }
     guard record.problems.count(where: { $0.kind == diagnosis.kind }) < diagnosis.kind.maxReports else {
       return

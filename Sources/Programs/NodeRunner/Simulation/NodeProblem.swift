@@ -76,7 +76,9 @@ package struct NodeProblem: Equatable, Sendable {
   /// The last lines of standard error, if the program has ended.
   package let log: [String]
 
-  init(_ diagnosis: ProblemDescription, node: NodeID, name: String, time: Instant, line: String?, log: [String]) {
+  init(
+    _ diagnosis: ProblemDescription, node: NodeID, name: String, time: Instant, line: String?, log: [String]
+  ) {
     self.node = node
     nodeName = name
     self.time = time

@@ -106,7 +106,8 @@ struct ProblemDescription: Error {
 
   /// - Parameter flaw: What's wrong with the reply, in full sentences.
   static func malformedReply(_ flaw: String, to request: JSON) -> ProblemDescription {
-    ProblemDescription(.malformedReply, "sent a bad reply to \(request["type"]?.string ?? "a request")", fix: flaw)
+    ProblemDescription(
+      .malformedReply, "sent a bad reply to \(request["type"]?.string ?? "a request")", fix: flaw)
   }
 
   // MARK: Processes

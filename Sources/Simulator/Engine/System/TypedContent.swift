@@ -34,7 +34,9 @@ extension Simulation {
   }
 
   /// Returns what a message of this run holds, or nil if it's a request that doesn't parse.
-  public func content(of message: MessageSnapshot) -> TypedContent<N>? { content(ofMessage: Int(message.index)) }
+  public func content(of message: MessageSnapshot) -> TypedContent<N>? {
+    content(ofMessage: Int(message.index))
+  }
 
   private func content(ofMessage index: Int) -> TypedContent<N>? {
     switch messageStore.receivedContent(index) {

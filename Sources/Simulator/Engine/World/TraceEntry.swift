@@ -43,7 +43,8 @@ public struct TraceEntry: Equatable, Sendable {
   public var refusal: CommandError? { if case .refusal(let error, _) = content { error } else { nil } }
 }
 
-/// A trace record without its content. It's much cheaper than a `TraceEntry`, and enough for drawing diagrams.
+/// A trace record without its content. It's much cheaper than a `TraceEntry`, and enough for drawing
+/// diagrams.
 public struct TraceEvent: Equatable, Sendable {
   public let index: Int
   public let time: Instant

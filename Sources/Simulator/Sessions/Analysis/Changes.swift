@@ -180,7 +180,9 @@ extension Session {
   }
 
   /// Returns the last change between `snapshot` and `next`, or up to the playhead if `next` is nil.
-  private func change(of value: ObservedValue, from snapshot: WorldDriver, to next: WorldDriver?) -> ValueChange? {
+  private func change(of value: ObservedValue, from snapshot: WorldDriver, to next: WorldDriver?)
+    -> ValueChange?
+  {
     let commands = branches.commands
     let endEventCount = next?.world.eventCount ?? driver.world.eventCount
     var finder = ChangeFinder(value)

@@ -13,8 +13,8 @@ extension Observer {
   package var wantsPause: Bool { false }
 }
 
-/// Drives a world forward, applying a run's commands as they come due and notifying an observer. `WorldDriver`
-/// is a value type, so a copy serves as a snapshot.
+/// Drives a world forward, applying a run's commands as they come due and notifying an observer.
+/// `WorldDriver` is a value type, so a copy serves as a snapshot.
 ///
 /// Commands come from three sources. The scenario's script and its workload are stored here. The user's
 /// commands can change during a run, so the caller passes them to each method as `commands`.

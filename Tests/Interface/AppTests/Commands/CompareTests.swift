@@ -72,7 +72,8 @@ import Testing
     _ = play.run(line: "play")
     for _ in 0..<200 where play.controller.isPlaying { play.tick(.milliseconds(33)) }
     #expect(
-      play.controller.mode.comparison?.runs.now == play.controller.mode.comparison?.runs.firstDifference?.instant
+      play.controller.mode.comparison?.runs.now
+        == play.controller.mode.comparison?.runs.firstDifference?.instant
         && !play.controller.isPlaying)
   }
 
@@ -130,7 +131,10 @@ import Testing
   /// Code that animates by a message's progress has to go through `Motion`, or it would ignore the setting.
   @Test func `only Motion animates messages`() throws {
     var readers: Set<String> = []
-    for folder in ["Sources/Interface/App", "Sources/Interface/Panels", "Sources/Interface/Curses", "Sources/Interface/TUI"] {
+    for folder in [
+      "Sources/Interface/App", "Sources/Interface/Panels", "Sources/Interface/Curses",
+      "Sources/Interface/TUI",
+    ] {
       let files = try #require(
         FileManager.default.enumerator(
           at: projectRoot.appending(path: folder), includingPropertiesForKeys: nil))

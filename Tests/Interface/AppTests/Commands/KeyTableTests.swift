@@ -243,7 +243,8 @@ import Testing
   @Test(.long, arguments: SampleLesson.allCases)
   func `the footer shows no key that would be refused`(_ sample: SampleLesson) throws {
     for page in try Self.pages(sample) {
-      for (key, label) in PlayScreen(page.session, mode: .replay(mismatch: nil)).footer where !key.hasPrefix("1-") {
+      for (key, label) in PlayScreen(page.session, mode: .replay(mismatch: nil)).footer
+      where !key.hasPrefix("1-") {
         let binding = try #require(Key(key).flatMap { CommandTable.binding(for: $0, in: .diagram) })
         let recording = PlayScreen(page.session, mode: .replay(mismatch: nil))
         #expect(binding.refusal(in: recording) == nil, "\(key) \(label) in a recording")

@@ -204,7 +204,8 @@ import Testing
 
   @Test func `the clock keeps running in an idle system while a goal only needs time`() throws {
     let text = Self.text.replacing(/Get two primaries.*/, with: "Stay down: held(no(nodes where up), 2s)")
-    var play = PlayScreen(try Lesson.parse(text.replacing("lost: n1.down", with: "lost: false")), step: "puzzle")
+    var play = PlayScreen(
+      try Lesson.parse(text.replacing("lost: n1.down", with: "lost: false")), step: "puzzle")
     for line in ["crash n1", "crash n2", "crash n3", "play"] { _ = play.run(line: line) }
     for _ in 0..<200 { play.tick(.milliseconds(100)) }
     #expect(play.lesson?.taskState == .done)

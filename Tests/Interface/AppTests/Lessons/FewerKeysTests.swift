@@ -68,7 +68,9 @@ import Testing
 
   // MARK: Requests
 
-  private static func exercise() throws -> PlayScreen { try PlayScreen.reaching("act", of: .sample(.greeting)) }
+  private static func exercise() throws -> PlayScreen {
+    try PlayScreen.reaching("act", of: .sample(.greeting))
+  }
 
   private static func type(_ text: String, _ play: inout PlayScreen) {
     for key in text.unicodeScalars { _ = play.update(key == "\n" ? .enter : .character(key)) }

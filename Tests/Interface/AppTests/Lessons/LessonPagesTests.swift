@@ -22,7 +22,8 @@ import Testing
     #expect(play.status.contains("skipped") && play.lesson?.scoredPredictions == [])
     _ = play.run(line: "previous")
     _ = play.update(.character("R"))
-    #expect(play.lesson?.isReplayPage == true && play.controller.isPlaying && play.session.name == "half_second")
+    #expect(
+      play.lesson?.isReplayPage == true && play.controller.isPlaying && play.session.name == "half_second")
     _ = play.run(line: "next")
     #expect(play.lesson?.scoredPredictions.count == 1)
     _ = play.run(line: "next")
@@ -39,7 +40,8 @@ import Testing
   @Test func `a prediction starts the replay that scores it`() throws {
     var play = try PlayScreen.reaching("expire", of: .sample(.retry)) { $0.isQuestionOpen }
     play.answerCorrectly()
-    #expect(play.lesson?.isReplayPage == true && play.controller.isPlaying && play.session.name == "half_second")
+    #expect(
+      play.lesson?.isReplayPage == true && play.controller.isPlaying && play.session.name == "half_second")
   }
 
   @Test func `R on another page says whether the replay comes earlier or later`() throws {
@@ -64,7 +66,8 @@ import Testing
     _ = play.update(.character(" "))
     #expect(play.controller.isPlaying)
     play.tick(.seconds(600))
-    #expect(play.session.now == end && !play.controller.isPlaying && play.status.hasPrefix("This run ends here"))
+    #expect(
+      play.session.now == end && !play.controller.isPlaying && play.status.hasPrefix("This run ends here"))
   }
 
   @Test func `0 clears the labels but keeps the run, and z restores them`() throws {

@@ -112,7 +112,8 @@ import Testing
   {
     let parsed = LessonText.parse(Self.text, systems: .netsplit, panels: PanelInfo.lessonNames)
     let lesson = try #require(parsed.lesson, "\(parsed.problems)")
-    var play = PlayScreen(LessonRun(lesson, isPreview: isPreview), LessonRun.makeSession(for: lesson), step: nil)
+    var play = PlayScreen(
+      LessonRun(lesson, isPreview: isPreview), LessonRun.makeSession(for: lesson), step: nil)
     var output: [String] = []
     func type(_ line: String) {
       _ = play.run(line: line)

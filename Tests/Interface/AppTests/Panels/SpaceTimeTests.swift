@@ -130,7 +130,8 @@ import Workloads
   @Test(.long, arguments: ["heartbeat-failover", "replicated-kv", "raft-shaped"])
   func `causal order agrees with the engine's vector clocks`(_ name: String) throws {
     let entry =
-      try Catalog.netsplit[name] ?? #require(name == "raft-shaped" ? BenchmarkWorkload.raftShaped.system : nil)
+      try Catalog.netsplit[name] ?? #require(
+        name == "raft-shaped" ? BenchmarkWorkload.raftShaped.system : nil)
     let description = entry.schema.description
     var world = entry.makeWorld(
       Setup(seed: 3, roster: Roster(nodes: description.nodes, clients: description.clients)))

@@ -23,7 +23,8 @@ import Testing
 
   @Test(arguments: [
     ("raft", "servers 3"), ("raft", "servers 5"), ("raft", "servers 9"), ("raft", "servers 15"),
-    ("swim", "members 6"), ("swim", "members 24"), ("swim", "members 64"), ("byzantine-generals", "generals 4"),
+    ("swim", "members 6"), ("swim", "members 24"), ("swim", "members 64"),
+    ("byzantine-generals", "generals 4"),
   ])
   func `every member has a place, with and without partitions`(_ system: String, _ setting: String) throws {
     let names = try world(system, "set \(setting)").roster.nodes

@@ -41,7 +41,9 @@ import Testing
   @Test func `a sparkline shows nothing beyond the playhead`() throws {
     let rewound = try play(["seek 3s", "crash n1", "seek 5s", "seek 2s"])
     let calm = try play(["seek 5s", "seek 2s"])
-    let rows = { (play: PlayScreen) in play.renderScreen().cropped(to: Rect(x: 0, y: 1, width: 120, height: 4)) }
+    let rows = { (play: PlayScreen) in
+      play.renderScreen().cropped(to: Rect(x: 0, y: 1, width: 120, height: 4))
+    }
     #expect(rows(rewound).cells == rows(calm).cells)
     #expect(
       rows(calm).cells.contains {

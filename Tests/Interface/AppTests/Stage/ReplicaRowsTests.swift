@@ -10,7 +10,9 @@ import Testing
 
 /// The diagram that draws one row for each replica.
 @Suite struct ReplicaRowsTests {
-  private static let systems = ["kafka", "primary-backup", "quorum-kv", "replicated-register", "version-vectors", "crdt"]
+  private static let systems = [
+    "kafka", "primary-backup", "quorum-kv", "replicated-register", "version-vectors", "crdt",
+  ]
 
   private static func play(_ system: String, seed: UInt64 = 21, _ lines: [String]) throws -> PlayScreen {
     var play = try PlayScreen.free(system, seed: seed)
@@ -162,7 +164,8 @@ import Testing
 
   @Test func `a page on which the learner judges doesn't say which copy is stale`() throws {
     let play = try Self.play(
-      "replicated-register", ["set mode local", "partition n1 n2 west mid | n3 east", "op west write x 1", "seek +1s"])
+      "replicated-register",
+      ["set mode local", "partition n1 n2 west mid | n3 east", "op west write x 1", "seek +1s"])
     #expect(try Self.figure(of: play).tables[0].rows[2].remark != nil)
     #expect(try Self.figure(of: play, topics: ["values"]).tables[0].rows.allSatisfy { $0.remark == nil })
   }

@@ -53,7 +53,8 @@ import Testing
   }
 
   @Test func `the keys that move are those on the new server's arcs`() throws {
-    let world = try world("consistent-hashing", ["set virtual_nodes 200", "op admin join E"], pause: .seconds(5))
+    let world = try world(
+      "consistent-hashing", ["set virtual_nodes 200", "op admin join E"], pause: .seconds(5))
     let ring = try figure(RingFigure.self, of: world)
     guard case .hashed(let tokens, _) = ring.placement else { throw CancellationError() }
     #expect(tokens.count == 1_000)

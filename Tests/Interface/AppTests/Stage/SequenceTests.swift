@@ -35,7 +35,9 @@ import Testing
     try #require(play.world.declaredDiagram()?.figures.first as? SequenceFigure)
   }
 
-  private static func map(of play: PlayScreen, _ size: Size, audience: Audience = .everyone) throws -> StageMap {
+  private static func map(of play: PlayScreen, _ size: Size, audience: Audience = .everyone) throws
+    -> StageMap
+  {
     var options = StageOptions()
     options.audience = audience
     let run = VisibleRun(play.session, for: audience)

@@ -15,7 +15,8 @@ import Testing
   @Test(.long, arguments: systemsToCheck)
   func `headlines and captions are true under every disturbance`(_ name: String) throws {
     let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
-    let system = try #require(opening.world as? any AuditedWorld, "Add \(name) to Tests/Interface/AppTests/Truth/Facts")
+    let system = try #require(
+      opening.world as? any AuditedWorld, "Add \(name) to Tests/Interface/AppTests/Truth/Facts")
     var audit = DiagramAudit(system.facts)
     let lessons = try Self.lessons.get().filter { $0.scenario.system.name == name }
     var topicLists: [[String]] = [[]]

@@ -41,7 +41,8 @@ import Workloads
     .long,
     arguments: [
       Case("heartbeat-failover", ("rule", .text("majority"))), Case("replicated-kv"), Case("udp-and-tcp"),
-      Case("udp-and-tcp", ("transport", .text("tcp"))), Case("failure-detector"), Case("voting"), Case("forum"),
+      Case("udp-and-tcp", ("transport", .text("tcp"))), Case("failure-detector"), Case("voting"),
+      Case("forum"),
     ]) func `a system upholds its guarantees under every fault it claims to survive`(_ testCase: Case) throws
   {
     let chaos = try Self.chaos(testCase.system, testCase.settings)
@@ -72,7 +73,8 @@ import Workloads
     (Case("mvcc", ("isolation", .text("repeatable_read"))), nil),
     (Case("heartbeat-failover", ("rule", .text("majority"))), [.wipe]),
     (Case("failure-detector", ("take_back", .bool(false))), nil),
-    (Case("replicated-register", ("write_back", .bool(false))), nil), (Case("quorum-kv", ("r", .int(1))), nil),
+    (Case("replicated-register", ("write_back", .bool(false))), nil),
+    (Case("quorum-kv", ("r", .int(1))), nil),
     (Case("swim", ("refute", .bool(false))), nil),
     (Case("bank-broadcast", ("broadcast", .text("causal"))), nil),
   ]

@@ -6,9 +6,9 @@ import Systems
 import TestSupport
 import Testing
 
-/// Runs a fixed script on each system. `Tests/Fixtures/Golden/runs/SYSTEM.txt` lists the script's commands, what they
-/// changed, and the run's digest, which must be the same in every build, process and machine. Only a new
-/// version of a system or a deliberate change to the engine may alter it.
+/// Runs a fixed script on each system. `Tests/Fixtures/Golden/runs/SYSTEM.txt` lists the script's commands,
+/// what they changed, and the run's digest, which must be the same in every build, process and machine. Only
+/// a new version of a system or a deliberate change to the engine may alter it.
 @Suite struct TranscriptTests {
   private static let folder = GoldenFile.folder.appending(path: "runs")
 
@@ -31,7 +31,8 @@ import Testing
     #expect(transcript.count <= 60, "a longer transcript is too hard to review")
     try GoldenFile("runs/\(system).txt").check(
       transcript.joined(separator: "\n") + "\n",
-      hint: "reproduce: netsplit run \(system) --seed 21 --script Tests/Fixtures/Golden/runs/\(system).script")
+      hint: "reproduce: netsplit run \(system) --seed 21 --script Tests/Fixtures/Golden/runs/\(system).script"
+    )
   }
 
   private static func run(of system: String) throws -> Run {

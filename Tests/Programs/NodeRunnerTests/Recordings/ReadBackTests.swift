@@ -127,7 +127,8 @@ import Testing
       #expect(recording.bookmarks.map(\.name) == session.bookmarks.map(\.name))
       for (read, original) in zip(recording.bookmarks, session.bookmarks) {
         #expect(
-          RunDigest(of: WorldDriver(playing: read).world) == RunDigest(of: WorldDriver(playing: original).world))
+          RunDigest(of: WorldDriver(playing: read).world)
+            == RunDigest(of: WorldDriver(playing: original).world))
       }
       #expect(recording.viewedNode == play.controller.audience.node.map(play.roster.name))
       #expect(recording.claims.first == .note("at the start") && recording.claims == play.controller.claims)

@@ -57,7 +57,8 @@ final class LearnerShell {
     return result.output
   }
 
-  /// Returns a program in `Tests/Fixtures/Nodes`, for a test that runs it without going through the command line.
+  /// Returns a program in `Tests/Fixtures/Nodes`, for a test that runs it without going through the command
+  /// line.
   func program(_ file: String) throws -> NodeProgram {
     let path = "\(Self.nodes)/\(file)"
     let command: [String]

@@ -15,7 +15,9 @@ import Testing
   private static let sizes = [Size(80, 24), Size(120, 35), Size(200, 60)]
   private static let echo = "serve(lambda m, body: reply(m, echo=body['echo']))"
 
-  private func open(_ script: String, _ workload: Workload, nodes: Int, topology: Topology = .grid) -> PlayScreen {
+  private func open(_ script: String, _ workload: Workload, nodes: Int, topology: Topology = .grid)
+    -> PlayScreen
+  {
     var options = ClusterOptions(workload: workload, nodeCount: nodes)
     options.latency = workload.watchableLatency
     options.topology = topology

@@ -44,7 +44,9 @@ struct DeliverCommand: UserCommand {
   var selectsNext = false
   var simulationCommandName: String? { "deliver" }
 
-  func line(in play: PlayScreen) -> String? { messages.first.map { play.commandText.print(.fault(.deliver($0))) } }
+  func line(in play: PlayScreen) -> String? {
+    messages.first.map { play.commandText.print(.fault(.deliver($0))) }
+  }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     let outcome = play.controller.deliver(messages)
@@ -165,7 +167,8 @@ enum NetworkFaultKeys: CommandDefinition {
   ]
 
   private static func onLink(
-    _ key: String, _ help: String, example: String, fault: @escaping @Sendable (Direction, LinkSnapshot) -> Fault
+    _ key: String, _ help: String, example: String,
+    fault: @escaping @Sendable (Direction, LinkSnapshot) -> Fault
   ) -> KeyBinding {
     KeyBinding(key, help, example: example) { play in
       guard case .link(let direction) = play.selection else { return nil }

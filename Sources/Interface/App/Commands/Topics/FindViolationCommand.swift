@@ -16,7 +16,8 @@ enum FindViolationCommand: NamedCommand {
   static let name = "chaos"
   static let bindings = [
     KeyBinding.keyless(
-      "inject random faults to find a minimal violation", FindViolationCommand.search(planCount: defaultPlanCount))
+      "inject random faults to find a minimal violation",
+      FindViolationCommand.search(planCount: defaultPlanCount))
   ]
 
   var arguments: String {

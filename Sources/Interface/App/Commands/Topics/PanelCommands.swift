@@ -44,7 +44,9 @@ struct PanelEventCommand: UserCommand {
   private var isEnter: Bool { if case .key(.enter) = event { true } else { false } }
 
   /// Returns the intents that the panel would respond with, or nil if it wouldn't handle the event.
-  func preview(in play: PlayScreen) -> [Intent]? { play.workspace.preview(event, to: panel, in: play.context) }
+  func preview(in play: PlayScreen) -> [Intent]? {
+    play.workspace.preview(event, to: panel, in: play.context)
+  }
 
   func line(in play: PlayScreen) -> String? {
     switch preview(in: play)?.first {
@@ -89,7 +91,9 @@ protocol ForwardedCommand: NamedCommand {
 
 extension ForwardedCommand {
   var arguments: String { payload.arguments }
-  func run(in play: inout PlayScreen) -> CommandOutcome? { .redirect(ForwardToPanelCommand(payload: payload)) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    .redirect(ForwardToPanelCommand(payload: payload))
+  }
 }
 
 /// Zooms the time axis of the space-time diagram.

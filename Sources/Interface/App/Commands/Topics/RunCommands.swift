@@ -193,9 +193,13 @@ enum CompareCommand: NamedCommand {
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    guard case .runs(let leftName, let rightName) = self else { return Self.endComparison(in: &play.controller) }
+    guard case .runs(let leftName, let rightName) = self else {
+      return Self.endComparison(in: &play.controller)
+    }
     let runNames = play.controller.runNames
-    guard let left = play.controller.run(named: leftName) else { return .unknownRun(leftName, among: runNames) }
+    guard let left = play.controller.run(named: leftName) else {
+      return .unknownRun(leftName, among: runNames)
+    }
     guard let right = play.controller.run(named: rightName) else {
       return .unknownRun(rightName, among: runNames)
     }

@@ -300,7 +300,8 @@ struct SelectTargetCommand: UserCommand {
       isHeld ? ("release", "o releases") : ("hold", "o holds"),
     ]
     if play.world.isManualScheduling { moves.insert(("deliver", "Enter delivers"), at: 0) }
-    let keys = moves.filter { play.controller.refusal(traits: [], simulationCommandName: $0.0) == nil }.map(\.1)
+    let keys = moves.filter { play.controller.refusal(traits: [], simulationCommandName: $0.0) == nil }.map(
+      \.1)
     let line = StatusLine(
       text: "\(subject) \(message.deliveryState(at: play.world.now)).",
       hint: keys.isEmpty ? nil : keys.joined(separator: ", ") + " it.")

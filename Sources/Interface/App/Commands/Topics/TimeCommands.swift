@@ -39,7 +39,8 @@ struct PlayPauseCommand: SimpleCommand {
       play.turnPage { _ = $0.nextPage(in: &$1) }
       return play.lesson?.awaitsReplay == true || play.controller.isAtPlayEnd ? nil : play.controller.play()
     }
-    return play.controller.isAtPlayEnd ? play.controller.pause(with: play.controller.endOfRunOutcome) : play.controller.play()
+    return play.controller.isAtPlayEnd
+      ? play.controller.pause(with: play.controller.endOfRunOutcome) : play.controller.play()
   }
 }
 
