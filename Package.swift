@@ -121,12 +121,16 @@ let programs = [
 let course = [
   executable("Sources/Course/Embedding/lesson-embedder", uses: []),
   plugin("Sources/Course/Embedding/EmbedLessons", uses: ["lesson-embedder"]),
+  library("Sources/Course/Documents", uses: ["Conditions", "Engine", "Sessions"]),
   library("Sources/Course/Embedding/LessonTexts", uses: [], plugins: ["EmbedLessons"]),
-  library("Sources/Course/Lessons", uses: ["Conditions", "Engine", "LessonTexts", "Platform", "Sessions"]),
   library(
-    "Sources/Course/Labs", uses: ["Engine", "Lessons"], settings: unoptimized, resources: labResources),
-  library("Sources/Course/Incidents", uses: ["Conditions", "Engine", "Lessons", "Sessions"]),
-  library("Sources/Course/Interviews", uses: ["Engine", "Lessons"], settings: optimized),
+    "Sources/Course/Lessons",
+    uses: ["Conditions", "Documents", "Engine", "LessonTexts", "Platform", "Sessions"]),
+  library(
+    "Sources/Course/Labs", uses: ["Documents", "Engine", "Lessons"], settings: unoptimized,
+    resources: labResources),
+  library("Sources/Course/Incidents", uses: ["Conditions", "Documents", "Engine", "Lessons", "Sessions"]),
+  library("Sources/Course/Interviews", uses: ["Documents", "Engine", "Lessons"], settings: optimized),
 ]
 
 let interface = [
@@ -141,21 +145,22 @@ let interface = [
   library("Sources/Interface/Stage", uses: ["Engine", "Figures", "Lessons", "Sessions", "TUI"]),
   library(
     "Sources/Interface/Panels",
-    uses: ["Checkers", "Conditions", "Engine", "Figures", "Lessons", "Sessions", "Stage", "TUI"]),
+    uses: ["Checkers", "Conditions", "Documents", "Engine", "Figures", "Lessons", "Sessions", "Stage", "TUI"]),
   library(
-    "Sources/Interface/Export", uses: ["Engine", "Lessons", "Platform", "Sessions", "TUI"],
+    "Sources/Interface/Export", uses: ["Documents", "Engine", "Lessons", "Platform", "Sessions", "TUI"],
     resources: ["site.css", "site.js", "search.js"].map { "Site/Resources/\($0)" }
       + ["film.js", "screen.js", "player.js", "player.css", "player-page.css"].map { "Web/Resources/\($0)" }),
   library(
     "Sources/Interface/App",
     uses: [
-      "Checkers", "Conditions", "Engine", "Export", "Figures", "Labs", "Lessons", "Panels", "Platform",
-      "Sessions", "Stage", "TUI",
+      "Checkers", "Conditions", "Documents", "Engine", "Export", "Figures", "Labs", "Lessons", "Panels",
+      "Platform", "Sessions", "Stage", "TUI",
     ], settings: unoptimized),
   library(
     "Sources/Interface/Drills",
     uses: [
-      "Engine", "Figures", "Incidents", "Interviews", "Lessons", "OnlineShop", "Panels", "Stage", "TUI",
+      "Documents", "Engine", "Figures", "Incidents", "Interviews", "Lessons", "OnlineShop", "Panels", "Stage",
+      "TUI",
     ],
     settings: unoptimized),
   library(
@@ -166,9 +171,9 @@ let interface = [
 let netsplit = executable(
   "Sources/netsplit",
   uses: [
-    "App", "ArgumentParser", "CSupervisor", "Checkers", "Console", "Curses", "Drills", "Engine", "Export",
-    "Incidents", "Interviews", "Labs", "Lessons", "Maelstrom", "ModelChecking", "NodeRunner", "Panels",
-    "Platform", "Sessions", "Stage", "Systems", "TUI",
+    "App", "ArgumentParser", "CSupervisor", "Checkers", "Console", "Curses", "Documents", "Drills", "Engine",
+    "Export", "Incidents", "Interviews", "Labs", "Lessons", "Maelstrom", "ModelChecking", "NodeRunner",
+    "Panels", "Platform", "Sessions", "Stage", "Systems", "TUI",
   ])
 
 let testTargets = [
@@ -194,7 +199,10 @@ let testTargets = [
     ]),
   tests(
     "Tests/Course/LessonsTests",
-    uses: ["Conditions", "Engine", "Lessons", "Panels", "Sampling", "Sessions", "Systems", "TestSupport"]),
+    uses: [
+      "Conditions", "Documents", "Engine", "Lessons", "Panels", "Sampling", "Sessions", "Systems",
+      "TestSupport",
+    ]),
   tests(
     "Tests/Course/IncidentsTests",
     uses: ["Engine", "Incidents", "Lessons", "OnlineShop", "Sampling", "TestSupport"]),
@@ -217,8 +225,8 @@ let testTargets = [
   tests(
     "Tests/Interface/DrillsTests",
     uses: [
-      "App", "Drills", "Engine", "Incidents", "Interviews", "Lessons", "OnlineShop", "Panels", "Sampling",
-      "Stage", "Systems", "TUI", "TestSupport",
+      "App", "Documents", "Drills", "Engine", "Incidents", "Interviews", "Lessons", "OnlineShop", "Panels",
+      "Sampling", "Stage", "Systems", "TUI", "TestSupport",
     ]),
   tests(
     "Tests/netsplit/EndToEndTests",

@@ -1,12 +1,17 @@
 import Engine
 import Sessions
 
-/// A lesson file split into front matter, steps, paragraphs and fences (fenced code blocks). The text inside
+/// A document split into front matter, steps, paragraphs and fences (fenced code blocks). The text inside
 /// them is still unparsed.
-struct LessonSource {
-  struct Line: Equatable, Sendable {
-    let number: Int
-    let text: String
+package struct DocumentSource {
+  package struct Line: Equatable, Sendable {
+    package let number: Int
+    package let text: String
+
+    package init(number: Int, text: String) {
+      self.number = number
+      self.text = text
+    }
 
     /// Returns the line with `marker` replaced by spaces, which preserves column numbers, or nil if the line
     /// doesn't start with it.
@@ -17,27 +22,33 @@ struct LessonSource {
     }
   }
 
-  struct Fence {
+  package struct Fence {
     /// The words after the opening backticks, with their 1-based columns. The first is the fence's kind.
-    let words: [(text: String, column: Int)]
-    let line: Int
-    let lines: [Line]
-    var kind: String { words.first?.text ?? "" }
-    var id: String? { words.count > 1 ? words[1].text : nil }
+    package let words: [(text: String, column: Int)]
+    package let line: Int
+    package var lines: [Line]
+    package var kind: String { words.first?.text ?? "" }
+    package var id: String? { words.count > 1 ? words[1].text : nil }
+
+    package init(words: [(text: String, column: Int)], line: Int, lines: [Line]) {
+      self.words = words
+      self.line = line
+      self.lines = lines
+    }
   }
 
-  enum Part {
-    case paragraph([Line], Paragraph.Role)
+  package enum Part {
+    case paragraph([Line], ProseRole)
     case fence(Fence)
   }
 
-  struct Step {
-    let id: String
-    let title: String
-    let line: Int
-    var parts: [Part] = []
+  package struct Step {
+    package let id: String
+    package let title: String
+    package let line: Int
+    package var parts: [Part] = []
 
-    var hash: UInt64 {
+    package var hash: UInt64 {
       let lines = parts.flatMap { part -> [String] in
         switch part {
         case .paragraph(let lines, _): lines.map(\.text)
@@ -48,23 +59,32 @@ struct LessonSource {
     }
   }
 
-  private(set) var frontMatter: [Line] = []
-  var steps: [Step] = []
-  private(set) var problems: [Diagnostic] = []
+  package private(set) var frontMatter: [Line] = []
+  package var steps: [Step] = []
+  package private(set) var problems: [Diagnostic] = []
   private var isAllProse = false
   private var isChallenge = false
 
   /// The maximum number of errors reported for one file.
   static let maxProblems = 100
+  package static let maxBytes = 1 << 20
+  package static let maxSteps = 200
+  /// The maximum length of a paragraph, in characters.
+  package static let maxParagraphLength = 4_000
+
+  /// The id of a lesson's closing summary.
+  package static let recapID = "recap"
+  /// The id of a challenge's only step, which has no heading.
+  package static let challengeStepID = "challenge"
 
   /// - Parameters:
   ///   - isAllProse: Whether every step can have the headings, lists and code blocks of a recap.
   ///   - isChallenge: Whether the whole text is a single step, without a heading.
-  init(_ text: String, isAllProse: Bool = false, isChallenge: Bool = false) {
+  package init(_ text: String, isAllProse: Bool = false, isChallenge: Bool = false) {
     self.isAllProse = isAllProse
     self.isChallenge = isChallenge
-    guard text.utf8.count <= LessonLimits.maxBytes else {
-      report(1, 1, "this file is larger than \(LessonLimits.maxBytes >> 20) MiB, the limit for a lesson")
+    guard text.utf8.count <= Self.maxBytes else {
+      report(1, 1, "this file is larger than \(Self.maxBytes >> 20) MiB, the limit for a lesson")
       return
     }
     let lines = Self.lines(of: text)
@@ -76,7 +96,7 @@ struct LessonSource {
   }
 
   /// Reads only the front matter, which is enough to list the lesson.
-  init(headerOf lines: [String]) {
+  package init(headerOf lines: [String]) {
     let end = lines.dropFirst().firstIndex { $0.trimmed == "---" } ?? lines.count
     var rest = lines.prefix(end + 1).enumerated().map { Line(number: $0 + 1, text: $1) }[...]
     readFrontMatter(&rest)
@@ -128,7 +148,7 @@ struct LessonSource {
     var paragraph: [Line] = []
     var hasReportedPreamble = false
     if isChallenge {
-      steps = [Step(id: Challenge.stepID, title: "Challenge", line: lines.first?.number ?? 1)]
+      steps = [Step(id: Self.challengeStepID, title: "Challenge", line: lines.first?.number ?? 1)]
     }
     while let line = lines.popFirst() {
       let isFence = line.text.hasPrefix("```")
@@ -155,7 +175,7 @@ struct LessonSource {
     if steps.isEmpty, problems.isEmpty { report(1, 1, "a lesson needs at least one step: ## id · Title") }
   }
 
-  private var allowsRichText: Bool { isAllProse || steps.last?.id == LessonStep.recapID }
+  private var allowsRichText: Bool { isAllProse || steps.last?.id == Self.recapID }
 
   /// Reports text that comes before the first step, at most once per file.
   private mutating func reportPreamble(_ line: Int, _ hasReportedPreamble: inout Bool) {
@@ -194,11 +214,11 @@ struct LessonSource {
     }
   }
 
-  private mutating func add(_ paragraph: [Line], as role: Paragraph.Role) {
+  private mutating func add(_ paragraph: [Line], as role: ProseRole) {
     guard let first = paragraph.first, !steps.isEmpty else { return }
     let length = paragraph.reduce(0) { $0 + $1.text.count + 1 }
-    guard length <= LessonLimits.maxParagraphLength else {
-      report(first.number, 1, "this paragraph has more than \(LessonLimits.maxParagraphLength) characters")
+    guard length <= Self.maxParagraphLength else {
+      report(first.number, 1, "this paragraph has more than \(Self.maxParagraphLength) characters")
       return
     }
     steps[steps.count - 1].parts.append(.paragraph(paragraph, role))
@@ -230,8 +250,8 @@ struct LessonSource {
     if let duplicate = steps.first(where: { $0.id == id }) {
       report(line.number, column, "the step \"\(id)\" already exists on line \(duplicate.line)")
     }
-    guard steps.count < LessonLimits.maxSteps else {
-      let message = "more than \(LessonLimits.maxSteps) steps"
+    guard steps.count < Self.maxSteps else {
+      let message = "more than \(Self.maxSteps) steps"
       if problems.last?.message != message { report(line.number, 1, message) }
       return
     }
@@ -265,17 +285,17 @@ struct LessonSource {
 
 extension StringProtocol {
   /// The text without leading or trailing spaces and tabs.
-  var trimmed: String {
+  package var trimmed: String {
     var text = String(dropFirst(indent))
     while text.last == " " || text.last == "\t" { text.removeLast() }
     return text
   }
 
   /// The number of leading spaces and tabs.
-  var indent: Int { prefix { $0 == " " || $0 == "\t" }.count }
+  package var indent: Int { prefix { $0 == " " || $0 == "\t" }.count }
 
   /// The words separated by spaces or tabs, each with its 1-based column.
-  var words: [(text: String, column: Int)] {
+  package var words: [(text: String, column: Int)] {
     var words: [(text: String, column: Int)] = []
     var word = ""
     for (offset, character) in self.enumerated() {
@@ -292,7 +312,7 @@ extension StringProtocol {
 
   /// Whether the text is an ASCII letter followed by letters, digits or `_`, up to 64 characters in all. If
   /// `allowingDashes` is true, `-` is accepted too.
-  func isIdentifier(allowingDashes: Bool) -> Bool {
+  package func isIdentifier(allowingDashes: Bool) -> Bool {
     guard let first, count <= TextLimits.maxIdentifierLength, first.isASCII, first.isLetter else {
       return false
     }

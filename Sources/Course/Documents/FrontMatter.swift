@@ -1,12 +1,12 @@
 import Conditions
 import Engine
 
-/// Parses a lesson's front matter, whose lines have the form `key: scalar` or `key: [a, b]`.
+/// Parses a document's front matter, whose lines have the form `key: scalar` or `key: [a, b]`.
 ///
 /// This is a small subset of YAML that includes quotes, comments and `- item` lists. A full YAML library
 /// would pull in all of Foundation and add 40 MB to the executable.
-struct FrontMatter: ProblemCollector {
-  var problems: [Diagnostic] = []
+package struct FrontMatter: ProblemCollector {
+  package var problems: [Diagnostic] = []
   /// The values of the keys that lessons don't have.
   private(set) var extraFields: [String: String] = [:]
   private let extraKeys: [String]
@@ -27,7 +27,7 @@ struct FrontMatter: ProblemCollector {
   private static let maxLines = 50
   private static let maxLineLength = 1_000
 
-  init(_ lines: [LessonSource.Line], extraKeys: [String] = [], isChallenge: Bool = false) {
+  package init(_ lines: [DocumentSource.Line], extraKeys: [String] = [], isChallenge: Bool = false) {
     self.extraKeys = extraKeys
     keys = isChallenge ? Self.challengeKeys : Self.lessonKeys + extraKeys
     guard lines.count <= Self.maxLines, lines.allSatisfy({ $0.text.count <= Self.maxLineLength }) else {
@@ -48,7 +48,7 @@ struct FrontMatter: ProblemCollector {
     }
   }
 
-  private mutating func read(_ line: LessonSource.Line, continuedBy continuationLines: [String]) {
+  private mutating func read(_ line: DocumentSource.Line, continuedBy continuationLines: [String]) {
     let text = Self.strippingComment(line.text)
     let start = SourceLocation(line.number, text.indent + 1)
     guard let colon = text.firstIndex(of: ":"), !text[..<colon].trimmed.isEmpty else {
@@ -137,36 +137,27 @@ struct FrontMatter: ProblemCollector {
 
   /// Returns the header, or nil if a required key is missing or a value is invalid. See `problems` for the
   /// errors.
-  mutating func header(requiring keys: [String] = ["id", "title", "chapter", "minutes"]) -> LessonHeader? {
+  package mutating func header(requiring keys: [String] = ["id", "title", "chapter", "minutes"])
+    -> DocumentHeader?
+  {
     require(keys)
-    var header = LessonHeader(id: "", title: "", chapter: 0, minutes: 0)
+    var header = DocumentHeader(id: "", title: "", chapter: 0, minutes: 0)
     fill(&header)
     return problems.isEmpty ? header : nil
   }
 
-  /// Like `header()`, but for a challenge. The scenario, not the front matter, names its system.
-  mutating func challenge() -> Challenge? {
-    require(["id", "title", "summary", "par"])
-    var challenge = Challenge()
-    for case (let key, .scalar(let text), let location) in entries {
-      switch key {
-      case "id": challenge.id = parseIdentifier(text, location)
-      case "title": challenge.title = parseSingleLine(text, key, limit: 28, location)
-      case "summary": challenge.summary = parseSingleLine(text, key, limit: 240, location)
-      case "par": challenge.par = parseNumber(text, 1...30, key, location)
-      default: challenge.lesson = parseIdentifier(text, location)
-      }
-    }
-    return problems.isEmpty ? challenge : nil
+  /// The entries that aren't lists, in file order.
+  package var scalars: [(key: String, text: String, location: SourceLocation)] {
+    entries.compactMap { if case .scalar(let text) = $0.value { ($0.key, text, $0.location) } else { nil } }
   }
 
   /// Reports the keys that are missing, unless there's already an error that may be the reason.
-  private mutating func require(_ keys: [String]) {
+  package mutating func require(_ keys: [String]) {
     guard problems.isEmpty else { return }
     for key in keys where !hasKey(key) { report(SourceLocation(1, 1), "the front matter has no \"\(key)\"") }
   }
 
-  private mutating func fill(_ header: inout LessonHeader) {
+  private mutating func fill(_ header: inout DocumentHeader) {
     for (key, value, location) in entries {
       switch (key, value) {
       case ("id", .scalar(let text)): header.id = parseIdentifier(text, location)
@@ -187,14 +178,14 @@ struct FrontMatter: ProblemCollector {
 
   func hasKey(_ key: String) -> Bool { entries.contains { $0.key == key } }
 
-  private mutating func parseIdentifier(_ text: String, _ location: SourceLocation) -> String {
+  package mutating func parseIdentifier(_ text: String, _ location: SourceLocation) -> String {
     if !text.isIdentifier(allowingDashes: true) {
       report(location, "\(quotedForMessage(text)) is not an id (a letter, then letters, digits, -)")
     }
     return text
   }
 
-  private mutating func parseSingleLine(_ text: String, _ key: String, limit: Int, _ location: SourceLocation)
+  package mutating func parseSingleLine(_ text: String, _ key: String, limit: Int, _ location: SourceLocation)
     -> String
   {
     let length = text.count
@@ -211,7 +202,7 @@ struct FrontMatter: ProblemCollector {
     return text
   }
 
-  private mutating func parseNumber(
+  package mutating func parseNumber(
     _ text: String, _ range: ClosedRange<Int>, _ key: String, _ location: SourceLocation
   )
     -> Int

@@ -18,7 +18,7 @@ package enum Misconception {
   ]
 
   /// The codes `M1`, `M2` and so on, parallel to `texts`.
-  static let codes = texts.indices.map { "M\($0 + 1)" }
+  package static let codes = texts.indices.map { "M\($0 + 1)" }
 
   /// Returns the text for a code such as `M4`, or nil if the code is unknown.
   package static func text(_ code: String) -> String? { codes.firstIndex(of: code).map { texts[$0] } }

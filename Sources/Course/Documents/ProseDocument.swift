@@ -11,7 +11,7 @@ package struct ProseDocument {
     /// The number of the heading's line.
     package let line: Int
     /// The text, with its markup.
-    package let prose: [ReferenceCard.Line]
+    package let prose: [ProseLine]
     /// The fences other than `text`.
     package let fences: [Fence]
   }
@@ -27,7 +27,7 @@ package struct ProseDocument {
     package var words: [String] { lines.flatMap(\.text.words).map(\.text) }
   }
 
-  package let header: LessonHeader
+  package let header: DocumentHeader
   /// The values of the front matter's extra keys.
   package let fields: [String: String]
   package let sections: [Section]
@@ -36,7 +36,7 @@ package struct ProseDocument {
   ///
   /// - Throws: A `Diagnostic` for the first mistake.
   package init(parsing text: String, extraKeys: [String]) throws(Diagnostic) {
-    let source = LessonSource(text, isAllProse: true)
+    let source = DocumentSource(text, isAllProse: true)
     if let problem = source.problems.first { throw problem }
     var frontMatter = FrontMatter(source.frontMatter, extraKeys: extraKeys)
     guard let header = frontMatter.header(requiring: ["id", "title"]) else { throw frontMatter.problems[0] }
@@ -47,8 +47,8 @@ package struct ProseDocument {
 }
 
 extension ProseDocument.Section {
-  fileprivate init(_ step: LessonSource.Step) {
-    var paragraphs: [Paragraph] = []
+  fileprivate init(_ step: DocumentSource.Step) {
+    var paragraphs: [(role: ProseRole, lines: [String])] = []
     var fences: [ProseDocument.Fence] = []
     for part in step.parts {
       switch part {
@@ -57,13 +57,10 @@ extension ProseDocument.Section {
           ProseDocument.Fence(
             kind: fence.kind, arguments: fence.words.dropFirst().map(\.text), line: fence.line,
             lines: fence.lines.map { ($0.number, $0.text) }))
-      case .paragraph(let lines, .codeBlock): paragraphs.append(Paragraph(codeBlock: lines))
-      case .paragraph(let lines, let role):
-        let text = lines.map(\.text.trimmed).joined(separator: " ")
-        paragraphs.append(Paragraph(spans: [.plain(text)], wordCount: 0, role: role))
+      case .paragraph(let lines, let role): paragraphs.append((role, lines.map(\.text)))
       }
     }
-    let prose = ReferenceCard.lines(of: paragraphs) { $0.markup() }.map { $0 == .code("") ? .text("") : $0 }
+    let prose = ProseLine.lines(of: paragraphs).map { $0 == .code("") ? .text("") : $0 }
     self.init(id: step.id, title: step.title, line: step.line, prose: prose, fences: fences)
   }
 }

@@ -1,4 +1,5 @@
 import Conditions
+import Documents
 import Engine
 import Lessons
 import Sessions
@@ -84,7 +85,7 @@ package struct Incident: Sendable {
   package let best: Response
   package let tempting: [Response]
   /// The real outage that it's based on, and what our version leaves out.
-  package let story: [ReferenceCard.Line]
+  package let story: [ProseLine]
   /// The ids of the lessons to review.
   package let lessons: [String]
 }

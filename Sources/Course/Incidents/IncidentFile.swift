@@ -1,4 +1,5 @@
 import Conditions
+import Documents
 import Engine
 import Lessons
 import Sessions

@@ -1,9 +1,10 @@
+import Documents
 import Lessons
 
 /// A programming exercise: the learner writes a node, and `netsplit test` checks it in stages.
 package struct Lab: Equatable, Sendable {
   /// Formatted text, in the form that a reference card displays.
-  package typealias Prose = [ReferenceCard.Line]
+  package typealias Prose = [ProseLine]
 
   /// One test that the learner's node has to pass.
   package struct Stage: Equatable, Sendable {

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Console
+import Documents
 import Engine
 import Interviews
 import Lessons
@@ -58,7 +59,7 @@ struct ProveCommand: ParsableCommand {
         script = nil
       }
 
-      init(_ finding: Proof.Finding) {
+      init(_ finding: ProofFinding) {
         line = finding.line
         subject = finding.subject
         label = finding.label
@@ -133,7 +134,7 @@ struct ProveCommand: ParsableCommand {
     } catch { throw ExitStatus.usage.error("--seeds: \(error)") }
   }
 
-  private func print(_ file: String, _ findings: [Proof.Finding]) {
+  private func print(_ file: String, _ findings: [ProofFinding]) {
     for finding in findings {
       let verdict = finding.holds ? "ok      " : "FAILED  "
       printLine(verdict + "line \(finding.line)".padded(to: 10) + finding.text)

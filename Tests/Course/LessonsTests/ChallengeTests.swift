@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Foundation
 import Panels
@@ -17,7 +18,7 @@ import Testing
     return LessonText.parseChallenge(text, systems: .netsplit, panels: PanelInfo.lessonNames)
   }
 
-  private static func failures(_ edits: [String: String]) throws -> [Proof.Finding] {
+  private static func failures(_ edits: [String: String]) throws -> [ProofFinding] {
     let (lesson, problems) = parse(edits)
     return Proof.findings(for: try #require(lesson, "\(problems)"), seeds: 0..<10).filter { !$0.holds }
   }

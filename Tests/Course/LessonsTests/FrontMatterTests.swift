@@ -1,10 +1,11 @@
+import Documents
 import Testing
 
 @testable import Lessons
 
 @Suite struct FrontMatterTests {
-  private func header(_ lines: String) -> LessonHeader? {
-    let source = LessonSource("---\nid: toy\nchapter: 1\nminutes: 5\n\(lines)\n---\n## one · One\n")
+  private func header(_ lines: String) -> DocumentHeader? {
+    let source = DocumentSource("---\nid: toy\nchapter: 1\nminutes: 5\n\(lines)\n---\n## one · One\n")
     var frontMatter = FrontMatter(source.frontMatter)
     return frontMatter.header()
   }

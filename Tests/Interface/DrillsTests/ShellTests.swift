@@ -1,3 +1,4 @@
+import Documents
 import Foundation
 import Lessons
 import Panels
@@ -30,8 +31,8 @@ private struct Digits: Drill {
   func tick(_ elapsed: Duration) {}
   func doPendingWork() {}
   func draw(on canvas: inout Canvas, theme: Theme) {}
-  func introduce() -> [ReferenceCard.Line] { [] }
-  func respond(to line: String) -> (lines: [ReferenceCard.Line], request: DrillRequest?) { ([], nil) }
+  func introduce() -> [ProseLine] { [] }
+  func respond(to line: String) -> (lines: [ProseLine], request: DrillRequest?) { ([], nil) }
 }
 
 private struct DigitsSeries: DrillSeries {

@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Sessions
 
@@ -17,18 +18,37 @@ package struct Challenge: Equatable, Sendable {
   package var lesson: String?
 
   static let fileSuffix = ".challenge.md"
-  static let stepID = "challenge"
   /// The name of the learner's run.
   static let runName = "attempt"
   /// The name of the run that shows the best known solution. Reaching the goal in it earns no score.
   static let solutionRunName = "solution"
 
-  var header: LessonHeader { LessonHeader(id: id, title: title, chapter: 0, minutes: 0, summary: summary) }
+  var header: DocumentHeader {
+    DocumentHeader(id: id, title: title, chapter: 0, minutes: 0, summary: summary)
+  }
 
   /// Compares a number of moves with par, as in `4 moves, 1 over par`.
   package func score(moveCount: Int) -> String {
     let margin = moveCount > par ? "\(moveCount - par) over par" : "\(par - moveCount) under par"
     return "\(counted(moveCount, "move")), \(moveCount == par ? "right on par" : margin)"
+  }
+}
+
+extension Challenge {
+  /// Returns nil if the front matter has problems. The scenario, not the front matter, names the system.
+  init?(_ frontMatter: inout FrontMatter) {
+    self.init()
+    frontMatter.require(["id", "title", "summary", "par"])
+    for (key, text, location) in frontMatter.scalars {
+      switch key {
+      case "id": id = frontMatter.parseIdentifier(text, location)
+      case "title": title = frontMatter.parseSingleLine(text, key, limit: 28, location)
+      case "summary": summary = frontMatter.parseSingleLine(text, key, limit: 240, location)
+      case "par": par = frontMatter.parseNumber(text, 1...30, key, location)
+      default: lesson = frontMatter.parseIdentifier(text, location)
+      }
+    }
+    guard frontMatter.problems.isEmpty else { return nil }
   }
 }
 

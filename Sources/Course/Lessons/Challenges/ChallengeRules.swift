@@ -1,4 +1,5 @@
 import Conditions
+import Documents
 import Engine
 import Sessions
 
@@ -12,10 +13,10 @@ struct ChallengeRules: ProblemCollector {
   private static let fences = ["scenario", "show", "do", "goal", "hint", "watch", "solution"]
 
   /// Checks the fences before they're parsed, and adds the line that starts the learner's run.
-  mutating func prepare(_ step: inout LessonSource.Step) {
+  mutating func prepare(_ step: inout DocumentSource.Step) {
     var counts: [String: Int] = [:]
     for (index, part) in step.parts.enumerated() {
-      guard case .fence(let fence) = part, FenceKind.names.contains(fence.kind) else { continue }
+      guard case .fence(var fence) = part, FenceKind.names.contains(fence.kind) else { continue }
       counts[fence.kind, default: 0] += 1
       if !Self.fences.contains(fence.kind) {
         report(fence.line, 1, "a challenge can't have this fence; it uses \(listed(Self.fences))")
@@ -27,9 +28,8 @@ struct ChallengeRules: ProblemCollector {
         report(reset.location.line, 1, "a challenge always starts a fresh run, so leave out reset:")
         continue
       }
-      let reset = LessonSource.Line(number: fence.line, text: "reset: \(Challenge.runName)")
-      step.parts[index] = .fence(
-        LessonSource.Fence(words: fence.words, line: fence.line, lines: fence.lines + [reset]))
+      fence.lines.append(DocumentSource.Line(number: fence.line, text: "reset: \(Challenge.runName)"))
+      step.parts[index] = .fence(fence)
     }
     for kind in ["do", "goal", "hint"] where counts[kind] == nil {
       report(step.line, 1, "a challenge needs a \(kind) fence")

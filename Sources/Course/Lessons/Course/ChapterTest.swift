@@ -1,3 +1,5 @@
+import Documents
+
 /// The questions of the test that lets a learner skip a chapter. The test also has one of its challenges.
 ///
 /// It never shows the answers, can be taken once a day, and prefers questions that the learner hasn't seen,
@@ -24,7 +26,7 @@ package enum ChapterTest {
 extension LessonLibrary {
   /// Returns the lessons in the same chapter as the given one, in order. User-written lessons never share a
   /// chapter with the course's lessons.
-  package func chapter(of id: String) -> [LessonHeader] {
+  package func chapter(of id: String) -> [DocumentHeader] {
     guard let entry = entries.first(where: { $0.header?.id == id }), let header = entry.header else {
       return []
     }

@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import LessonTexts
 import Sessions
@@ -20,8 +21,8 @@ package enum LessonFile {
   }
 
   /// Reads the front matter of a lesson and ignores the rest of the file.
-  package static func header(of path: String) throws(LessonFileError) -> LessonHeader {
-    let source = LessonSource(headerOf: try firstLines(of: path))
+  package static func header(of path: String) throws(LessonFileError) -> DocumentHeader {
+    let source = DocumentSource(headerOf: try firstLines(of: path))
     guard source.problems.isEmpty else { throw .invalidLesson(path, source.problems) }
     var frontMatter = FrontMatter(source.frontMatter)
     let header = frontMatter.header()
@@ -32,10 +33,10 @@ package enum LessonFile {
   /// Reads a challenge's front matter and the name of its system, and ignores the rest of the file.
   static func challenge(at path: String) throws(LessonFileError) -> Challenge {
     let lines = try text(of: path, firstBytes: 65_536).lines
-    let source = LessonSource(headerOf: lines)
+    let source = DocumentSource(headerOf: lines)
     guard source.problems.isEmpty else { throw .invalidLesson(path, source.problems) }
     var frontMatter = FrontMatter(source.frontMatter, isChallenge: true)
-    guard var challenge = frontMatter.challenge() else { throw .invalidLesson(path, frontMatter.problems) }
+    guard var challenge = Challenge(&frontMatter) else { throw .invalidLesson(path, frontMatter.problems) }
     let systemLine = lines.drop { !$0.hasPrefix("```scenario") }.first { $0.words.first?.text == "system" }
     challenge.system = systemLine?.words.dropFirst().first?.text ?? ""
     return challenge

@@ -1,4 +1,5 @@
 import Platform
+import Documents
 import Engine
 import LessonTexts
 import Sessions
@@ -62,7 +63,7 @@ package struct LessonLibrary: Sendable {
   package struct Entry: Equatable, Sendable {
     package let path: String
     /// Nil if the front matter can't be read.
-    package let header: LessonHeader?
+    package let header: DocumentHeader?
     /// The first error in the front matter, as `file:line:column: message`.
     package let problem: String?
     /// Whether this is one of the user's own lessons rather than part of the course.

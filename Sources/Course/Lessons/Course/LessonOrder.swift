@@ -1,4 +1,5 @@
 import Platform
+import Documents
 import Engine
 import Sessions
 
@@ -49,7 +50,7 @@ package struct LessonOrder: Sendable {
   private func earlyTerms(in lesson: Lesson, at index: Int) -> [Diagnostic] {
     // What a user adds to the course can't make the course wrong.
     let later = entries[(index + 1)...].filter { $0.isUserLesson == entries[index].isUserLesson }
-    let passages = lesson.steps.filter { $0.id != LessonStep.recapID }.flatMap(\.blocks)
+    let passages = lesson.steps.filter { $0.id != DocumentSource.recapID }.flatMap(\.blocks)
       .flatMap { block in block.content.visibleText.map { (line: block.line, text: Passage($0)) } }
       .filter { $0.text.vocabulary.isDisjoint(with: Self.forwardPointers) }
     var seen: Set<String> = []

@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Sessions
 
@@ -40,7 +41,7 @@ package struct RecapIndex: Sendable {
   private static func recapParagraphs(in lines: [String]) -> [String] {
     var paragraphs = [""]
     var openFence: String?
-    for line in lines.drop(while: { !$0.hasPrefix("## \(LessonStep.recapID) ") }).dropFirst() {
+    for line in lines.drop(while: { !$0.hasPrefix("## \(DocumentSource.recapID) ") }).dropFirst() {
       if line.hasPrefix("```") {
         openFence = openFence == nil ? line : nil
       } else if let openFence {

@@ -1,23 +1,15 @@
 import Conditions
+import Documents
 import Engine
 import Sessions
 
 /// A summary of a finished lesson, generated from its text: the initial setup, the terms, the correct answers
 /// with their reasons, the goals with their solutions, and what else to try.
 package struct ReferenceCard: Equatable, Sendable {
-  package enum Line: Equatable, Sendable {
-    case heading(String)
-    /// Prose, which may contain Markdown emphasis.
-    case text(String)
-    case item(String)
-    /// A command or a line of a code block, shown verbatim.
-    case code(String)
-  }
-
   package let title: String
-  package private(set) var lines: [Line] = []
+  package private(set) var lines: [ProseLine] = []
 
-  package init(title: String, lines: [Line]) {
+  package init(title: String, lines: [ProseLine]) {
     self.title = title
     self.lines = lines
   }
@@ -59,7 +51,7 @@ package struct ReferenceCard: Equatable, Sendable {
     }
   }
 
-  private mutating func addSection(_ heading: String, _ sectionLines: [Line]) {
+  private mutating func addSection(_ heading: String, _ sectionLines: [ProseLine]) {
     guard !sectionLines.isEmpty else { return }
     lines.append(.heading(heading))
     lines += sectionLines
@@ -70,7 +62,7 @@ package struct ReferenceCard: Equatable, Sendable {
   private mutating func addSetup(_ lesson: Lesson) {
     let scenario = lesson.scenario
     let system = scenario.system.schema.description
-    var sectionLines: [Line] = [.text("\(system.title): \(system.summary)")]
+    var sectionLines: [ProseLine] = [.text("\(system.title): \(system.summary)")]
     let clients = scenario.roster.clients.map { "\($0.name) near \($0.nearestNode)" }
     let clientList = clients.isEmpty ? "" : "; clients: \(clients.joined(separator: ", "))"
     sectionLines.append(
@@ -96,7 +88,7 @@ package struct ReferenceCard: Equatable, Sendable {
   }
 
   private mutating func addQuestions(_ lesson: Lesson) {
-    let questions = lesson.blocks.flatMap { block -> [Line] in
+    let questions = lesson.blocks.flatMap { block -> [ProseLine] in
       switch block {
       case .predict(let question), .quiz(let question):
         let correctOptions = question.options.filter(\.isCorrect)
@@ -109,20 +101,20 @@ package struct ReferenceCard: Equatable, Sendable {
   }
 
   private mutating func addGoals(_ lesson: Lesson) {
-    var sectionLines: [Line] = []
+    var sectionLines: [ProseLine] = []
     for case .goal(let goal) in lesson.blocks {
       sectionLines += goal.parts.map { .item($0.label) }
       let solutions = lesson.solutions(of: goal.id)
       if !solutions.isEmpty { sectionLines.append(.text("One solution:")) }
       let lines = solutions.map { Self.lines(of: $0, in: lesson) }
-      sectionLines += lines.joined(separator: ["reset step"]).map(Line.code)
+      sectionLines += lines.joined(separator: ["reset step"]).map(ProseLine.code)
     }
     addSection("Goals", sectionLines)
   }
 
   /// Returns the `replay` command for a `contrast` block, which replays a run with one setting changed.
   /// Returns nil for any other block.
-  private static func replayLine(_ block: Block.Content, _ lesson: Lesson) -> Line? {
+  private static func replayLine(_ block: Block.Content, _ lesson: Lesson) -> ProseLine? {
     guard case .contrast(let replay) = block else { return nil }
     let command = CommandText(roster: lesson.scenario.roster).print(replay.command)
     return .code("replay \(replay.originalName) as \(replay.name) with \(command)")

@@ -1,4 +1,5 @@
 import Conditions
+import Documents
 import Engine
 import Sessions
 
@@ -41,7 +42,7 @@ extension LessonReader {
   }
 
   /// Returns a fence's nonblank lines, trimmed, with their locations.
-  func statements(_ fence: LessonSource.Fence) -> [(text: String, location: SourceLocation)] {
+  func statements(_ fence: DocumentSource.Fence) -> [(text: String, location: SourceLocation)] {
     fence.lines.compactMap { line in
       let text = line.text.trimmed
       return text.isEmpty ? nil : (text, SourceLocation(line.number, line.text.indent + 1))
@@ -59,7 +60,7 @@ extension LessonReader {
     return (text[..<colon].trimmed, rest.trimmed, SourceLocation(location.line, column))
   }
 
-  mutating func goal(_ fence: LessonSource.Fence) -> Goal? {
+  mutating func goal(_ fence: DocumentSource.Fence) -> Goal? {
     var parts: [Goal.Part] = []
     var assertions: [ImpossibilityAssertion] = []
     var failures: [Watch] = []
@@ -116,7 +117,7 @@ extension LessonReader {
     return pause(keyword + text, at: SourceLocation(location.line, location.column - keyword.count))
   }
 
-  mutating func watches(_ fence: LessonSource.Fence) -> [(line: Int, watch: Watch)] {
+  mutating func watches(_ fence: DocumentSource.Fence) -> [(line: Int, watch: Watch)] {
     var watches: [(line: Int, watch: Watch)] = []
     for (text, location) in statements(fence) {
       guard let (label, rest, start) = splitAtColon(text, at: location), !label.isEmpty else {
@@ -181,7 +182,7 @@ extension LessonReader {
     }
   }
 
-  mutating func hints(_ fence: LessonSource.Fence) -> Hints? {
+  mutating func hints(_ fence: DocumentSource.Fence) -> Hints? {
     var hints = Hints(condition: nil, texts: [])
     var hasCondition = false
     for (text, location) in statements(fence) {

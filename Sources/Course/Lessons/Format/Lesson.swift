@@ -1,10 +1,11 @@
 import Conditions
+import Documents
 import Engine
 import Sessions
 
 /// A parsed and validated lesson, with all names resolved and all conditions type-checked.
 package struct Lesson: Equatable, Sendable {
-  package var header: LessonHeader
+  package var header: DocumentHeader
   package var scenario: Scenario
   /// The steps in file order.
   package var steps: [LessonStep]
@@ -41,24 +42,6 @@ package struct Lesson: Equatable, Sendable {
       if case .solution(let solution) = block.content, solution.goalID == goal { solution } else { nil }
     }
   }
-}
-
-/// The front matter of a lesson.
-package struct LessonHeader: Equatable, Sendable {
-  package var id: String
-  package var title: String
-  package var chapter: Int
-  package var minutes: Int
-  /// The teaser shown with the title, such as "When is it safe to acknowledge a write?". May be empty.
-  package var subtitle = ""
-  /// What the learner will do, in a sentence or two. May be empty.
-  package var summary = ""
-  /// The ids of the lessons recommended first. The learner can take this lesson without them.
-  package var prerequisites: [String] = []
-  /// The codes of the misconceptions that the lesson corrects, such as `M4`.
-  package var misconceptions: [String] = []
-  /// The standard terms that the lesson teaches, such as `Lamport clock`. They double as search keywords.
-  package var concepts: [String] = []
 }
 
 /// A `##` section of a lesson, shown as one or more pages.
@@ -132,19 +115,11 @@ package struct Paragraph: Equatable, Sendable {
     case live(CheckedCondition)
   }
 
-  package enum Role: Equatable, Sendable {
-    case body
-    /// The `try:` line of a `do` fence, which names the keys to press.
-    case instruction
-    /// Only the recap has headings, list items and code blocks. Each line of a code block is a `code` span.
-    case heading, item, codeBlock
-  }
-
   package var spans: [Span]
   package var wordCount: Int
   /// The goal or replay that must be completed before the paragraph is shown, from a leading `[after NAME]`.
   package var requiredTask: String?
-  package var role = Role.body
+  package var role = ProseRole.body
 
   /// Returns the paragraph as text with inline markup.
   ///

@@ -1,4 +1,5 @@
 import Conditions
+import Documents
 import Engine
 
 /// The text of `netsplit help lesson`. It's generated from the same tables that the parser and type checker

@@ -1,15 +1,12 @@
 import Conditions
+import Documents
 import Engine
 import Sessions
 
 /// Limits that keep an untrusted lesson from exhausting memory or hanging the program. The error for
 /// exceeding a limit says which limit it was.
 package enum LessonLimits {
-  package static let maxBytes = 1 << 20
-  package static let maxSteps = 200
-
   // Maximum lengths of text, in characters.
-  package static let maxParagraphLength = 4_000
   static let maxQuestionLength = 600
   static let maxOptionLength = 200
   static let maxReasonLength = 400
@@ -29,7 +26,8 @@ package enum LessonLimits {
 
   /// The limits as `netsplit help lesson` prints them.
   package static let helpLines = [
-    "a lesson: \(maxBytes >> 20) MiB, \(maxSteps) steps, \(maxParagraphLength) characters in a paragraph, "
+    "a lesson: \(DocumentSource.maxBytes >> 20) MiB, \(DocumentSource.maxSteps) steps, "
+      + "\(DocumentSource.maxParagraphLength) characters in a paragraph, "
       + "\(maxWordsPerPage) words on a page",
     "a scenario: \(TextLimits.maxNodes) nodes, \(TextLimits.maxClients) clients, "
       + "\(TextLimits.maxGroups) regions and racks, \(TextLimits.maxCommands) commands",

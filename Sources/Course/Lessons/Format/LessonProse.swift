@@ -1,12 +1,13 @@
 import Conditions
+import Documents
 import Engine
 
 /// Parses prose paragraphs and multiple-choice questions.
 extension LessonReader {
   /// Parses prose with the markup `**term**`, `` `code` ``, `<kbd>key</kbd>` and `{expression}`. An
   /// expression in braces is a live value, which is evaluated in the simulation.
-  mutating func paragraph(_ lines: [LessonSource.Line], as role: Paragraph.Role) -> Paragraph? {
-    if role == .codeBlock { return Paragraph(codeBlock: lines) }
+  mutating func paragraph(_ lines: [DocumentSource.Line], as role: ProseRole) -> Paragraph? {
+    if role == .codeBlock { return Paragraph(spans: lines.map { .code($0.text) }, wordCount: 0, role: role) }
     var scanner = ProseScanner(lines)
     var spans: [Paragraph.Span] = []
     var wordCount = 0
@@ -63,7 +64,7 @@ extension LessonReader {
     var hasTruth = false
   }
 
-  mutating func question(_ fence: LessonSource.Fence) -> Question? {
+  mutating func question(_ fence: DocumentSource.Fence) -> Question? {
     var prompt: [String] = []
     var options: [OptionDraft] = []
     var isInReason = false
@@ -140,7 +141,7 @@ extension LessonReader {
     }
   }
 
-  private mutating func check(_ options: [OptionDraft], _ fence: LessonSource.Fence) {
+  private mutating func check(_ options: [OptionDraft], _ fence: DocumentSource.Fence) {
     guard (2...9).contains(options.count) else {
       report(fence.line, 1, "a question needs 2 to 9 options, found \(options.count)")
       return
@@ -164,12 +165,6 @@ extension LessonReader {
   }
 }
 
-extension Paragraph {
-  init(codeBlock lines: [LessonSource.Line]) {
-    self.init(spans: lines.map { .code($0.text) }, wordCount: 0, role: .codeBlock)
-  }
-}
-
 /// Splits a paragraph into plain text and marked-up spans. Line breaks count as spaces.
 struct ProseScanner {
   enum Kind: Equatable { case plain, term, code, key, live, unclosed(String) }
@@ -185,7 +180,7 @@ struct ProseScanner {
   private var locations: [SourceLocation] = []
   private var offset = 0
 
-  init(_ lines: [LessonSource.Line]) {
+  init(_ lines: [DocumentSource.Line]) {
     for line in lines {
       if !characters.isEmpty {
         characters.append(" ")

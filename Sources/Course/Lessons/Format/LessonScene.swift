@@ -1,4 +1,5 @@
 import Conditions
+import Documents
 import Engine
 import Sessions
 
@@ -93,12 +94,12 @@ extension Run {
 
 /// Parses the `scene` fence.
 extension LessonReader {
-  mutating func scene(_ fence: LessonSource.Fence) -> LessonScene? {
+  mutating func scene(_ fence: DocumentSource.Fence) -> LessonScene? {
     let problemCount = problems.count
     var earlierRun: LessonScene.Source?
     var settings: [Command] = []
     var callout: Pause.Callout?
-    var scriptLines: [LessonSource.Line] = []
+    var scriptLines: [DocumentSource.Line] = []
     for line in fence.lines where !line.text.trimmed.isEmpty {
       let text = line.text.trimmed
       let location = SourceLocation(line.number, line.text.indent + 1)
@@ -111,7 +112,7 @@ extension LessonReader {
     }
     var script: Script? = Script()
     if !scriptLines.isEmpty {
-      script = self.script(LessonSource.Fence(words: fence.words, line: fence.line, lines: scriptLines))
+      script = self.script(DocumentSource.Fence(words: fence.words, line: fence.line, lines: scriptLines))
     }
     if earlierRun != nil, !settings.isEmpty || !scriptLines.isEmpty {
       report(fence.line, 1, "a scene comes either from an earlier run or from its own script, but not both")

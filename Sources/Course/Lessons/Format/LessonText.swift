@@ -1,4 +1,5 @@
 import Conditions
+import Documents
 import Engine
 import Sessions
 
@@ -10,7 +11,7 @@ package enum LessonText {
   package static func parse(
     _ text: String, systems: Catalog, panels: [String]
   ) -> (lesson: Lesson?, problems: [Diagnostic]) {
-    let source = LessonSource(text)
+    let source = DocumentSource(text)
     guard source.problems.isEmpty || !source.steps.isEmpty else { return (nil, source.problems) }
     var frontMatter = FrontMatter(source.frontMatter)
     let header = frontMatter.header()
@@ -21,10 +22,10 @@ package enum LessonText {
   package static func parseChallenge(
     _ text: String, systems: Catalog, panels: [String]
   ) -> (lesson: Lesson?, problems: [Diagnostic]) {
-    var source = LessonSource(text, isChallenge: true)
+    var source = DocumentSource(text, isChallenge: true)
     guard !source.steps.isEmpty else { return (nil, source.problems) }
     var frontMatter = FrontMatter(source.frontMatter, isChallenge: true)
-    var challenge = frontMatter.challenge()
+    var challenge = Challenge(&frontMatter)
     var rules = ChallengeRules(problems: frontMatter.problems)
     rules.prepare(&source.steps[0])
     let result = parse(source, header: challenge?.header, rules.problems, systems: systems, panels: panels)
@@ -36,7 +37,7 @@ package enum LessonText {
   }
 
   private static func parse(
-    _ source: LessonSource, header: LessonHeader?, _ earlierProblems: [Diagnostic], systems: Catalog,
+    _ source: DocumentSource, header: DocumentHeader?, _ earlierProblems: [Diagnostic], systems: Catalog,
     panels: [String]
   ) -> (lesson: Lesson?, problems: [Diagnostic]) {
     var reader = LessonReader(source, panelNames: panels)
@@ -52,10 +53,10 @@ package enum LessonText {
   }
 }
 
-/// Builds the steps of a lesson from the paragraphs and fences (fenced code blocks) in a `LessonSource`,
+/// Builds the steps of a lesson from the paragraphs and fences (fenced code blocks) in a `DocumentSource`,
 /// collecting errors along the way.
 struct LessonReader: ProblemCollector {
-  private let source: LessonSource
+  private let source: DocumentSource
   let panelNames: [String]
   var problems: [Diagnostic]
   private(set) var scenario: Scenario?
@@ -74,13 +75,13 @@ struct LessonReader: ProblemCollector {
   /// The names of the goals and replays read so far, which `[after NAME]` can refer to.
   private(set) var tasksSoFar: [String] = []
 
-  init(_ source: LessonSource, panelNames: [String]) {
+  init(_ source: DocumentSource, panelNames: [String]) {
     self.source = source
     self.panelNames = panelNames
     problems = source.problems
   }
 
-  private var fences: [(fence: LessonSource.Fence, step: Int)] {
+  private var fences: [(fence: DocumentSource.Fence, step: Int)] {
     source.steps.enumerated().flatMap { index, step in
       step.parts.compactMap { part in
         if case .fence(let fence) = part { return (fence, index) }
@@ -165,7 +166,7 @@ struct LessonReader: ProblemCollector {
   }
 
   private mutating func validatedID(
-    _ fence: LessonSource.Fence, _ location: SourceLocation, allowingDashes: Bool
+    _ fence: DocumentSource.Fence, _ location: SourceLocation, allowingDashes: Bool
   ) -> String? {
     guard let id = fence.id else {
       report(fence.line, 1, "\"\(fence.kind)\" needs a name after it")
@@ -230,7 +231,7 @@ struct LessonReader: ProblemCollector {
     return steps
   }
 
-  private mutating func read(_ fence: LessonSource.Fence) -> [(line: Int, content: Block.Content)] {
+  private mutating func read(_ fence: DocumentSource.Fence) -> [(line: Int, content: Block.Content)] {
     let singleBlock = { (content: Block.Content?) in content.map { [(line: fence.line, content: $0)] } ?? [] }
     switch fence.kind {
     case "scenario": return singleBlock(.scenario)

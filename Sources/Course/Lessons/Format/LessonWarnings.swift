@@ -1,4 +1,5 @@
 import Conditions
+import Documents
 import Engine
 
 extension Lesson {
@@ -53,7 +54,7 @@ extension Lesson {
 
   private var missingRecapWarnings: [Diagnostic] {
     guard ReferenceCard(recapOf: self) == nil else { return [] }
-    let message = "this lesson has no recap; end it with a step ## \(LessonStep.recapID) · Recap"
+    let message = "this lesson has no recap; end it with a step ## \(DocumentSource.recapID) · Recap"
     return [Diagnostic(line: steps.last?.line ?? 1, column: 1, message)]
   }
 

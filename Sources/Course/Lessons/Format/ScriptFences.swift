@@ -1,21 +1,22 @@
 import Conditions
+import Documents
 import Engine
 import Sessions
 
 /// Parses the fences (fenced code blocks) that set up runs: `run`, `solution`, `do` and `contrast`.
 extension LessonReader {
-  mutating func scriptedRun(_ fence: LessonSource.Fence) -> ScriptedRun? {
+  mutating func scriptedRun(_ fence: DocumentSource.Fence) -> ScriptedRun? {
     guard let script = script(fence) else { return nil }
     return fence.id.map { ScriptedRun(name: $0, script: script) }
   }
 
-  mutating func solution(_ fence: LessonSource.Fence) -> Solution? {
+  mutating func solution(_ fence: DocumentSource.Fence) -> Solution? {
     guard let id = fence.id else { return nil }
     let problemCount = problems.count
     var viewCommands: [Timed<String>] = []
     var claims: [Timed<Claim>] = []
     var bookmarks: [Timed<String>] = []
-    var scriptLines: [LessonSource.Line] = []
+    var scriptLines: [DocumentSource.Line] = []
     for line in fence.lines {
       do {
         if let claim = try claim(line) {
@@ -31,7 +32,7 @@ extension LessonReader {
         report([error])
       }
     }
-    let script = script(LessonSource.Fence(words: fence.words, line: fence.line, lines: scriptLines))
+    let script = script(DocumentSource.Fence(words: fence.words, line: fence.line, lines: scriptLines))
     guard goalIDs.contains(id) else {
       let column = fence.words[1].column
       report(fence.line, column, "there is no goal \(quotedForMessage(id))\(didYouMean(id, among: goalIDs))")
@@ -45,18 +46,18 @@ extension LessonReader {
   }
 
   /// Returns the command name in a timed line, such as `bookmark` in `3s bookmark one`.
-  private func commandName(in line: LessonSource.Line) -> String? {
+  private func commandName(in line: DocumentSource.Line) -> String? {
     let words = line.text.words.map(\.text)
     return words.dropFirst(words.first == "at" ? 2 : 1).first
   }
 
   /// Whether a `solution` fence bookmarks its run.
-  func bookmarksRun(_ fence: LessonSource.Fence) -> Bool {
+  func bookmarksRun(_ fence: DocumentSource.Fence) -> Bool {
     fence.lines.contains { commandName(in: $0) == "bookmark" }
   }
 
   /// Parses a line such as `3s bookmark one`. Returns nil for any other line.
-  private func bookmark(_ line: LessonSource.Line) throws(Diagnostic) -> Timed<String>? {
+  private func bookmark(_ line: DocumentSource.Line) throws(Diagnostic) -> Timed<String>? {
     guard commandName(in: line) == "bookmark" else { return nil }
     var reader = try TokenReader(line.text, line: line.number)
     let position = try reader.position()
@@ -74,7 +75,7 @@ extension LessonReader {
 
   /// Parses a claim, which is a statement about the run, such as `3s label n1 3 n2 5 before`. Returns nil for
   /// any other line.
-  private func claim(_ line: LessonSource.Line) throws(Diagnostic) -> Timed<Claim>? {
+  private func claim(_ line: DocumentSource.Line) throws(Diagnostic) -> Timed<Claim>? {
     guard let name = commandName(in: line), Claim.commandNames.contains(name) else { return nil }
     var reader = try TokenReader(line.text, line: line.number)
     let position = try reader.position()
@@ -93,7 +94,7 @@ extension LessonReader {
   }
 
   /// Parses a timed line with a view command. Returns nil for any other line.
-  private func viewCommand(_ line: LessonSource.Line) throws(Diagnostic) -> Timed<String>? {
+  private func viewCommand(_ line: DocumentSource.Line) throws(Diagnostic) -> Timed<String>? {
     guard let first = line.text.words.first?.text, first == "at" || first.first?.isNumber == true,
       let name = commandName(in: line), Self.solutionViewCommands.contains(name)
     else { return nil }
@@ -117,7 +118,7 @@ extension LessonReader {
     return Timed(position, name.replacing("-", with: "_"))
   }
 
-  mutating func script(_ fence: LessonSource.Fence) -> Script? {
+  mutating func script(_ fence: DocumentSource.Fence) -> Script? {
     guard let commandText else { return nil }
     var reader = ScriptReader(commandText: commandText)
     let problemCount = problems.count
@@ -150,7 +151,7 @@ extension LessonReader {
   }
 
   /// Returns the run name from a `do` fence's `reset:` line, if it has one.
-  static func resetName(_ fence: LessonSource.Fence) -> (text: String, location: SourceLocation)? {
+  static func resetName(_ fence: DocumentSource.Fence) -> (text: String, location: SourceLocation)? {
     for line in fence.lines where line.text.trimmed.hasPrefix("reset:") {
       guard let word = line.text.words.last, word.text != "reset:" else { continue }
       let text = word.text.hasPrefix("reset:") ? String(word.text.dropFirst("reset:".count)) : word.text
@@ -159,7 +160,7 @@ extension LessonReader {
     return nil
   }
 
-  mutating func activity(_ fence: LessonSource.Fence) -> Activity? {
+  mutating func activity(_ fence: DocumentSource.Fence) -> Activity? {
     var activity = Activity()
     var seenKeys: [String] = []
     for (text, location) in statements(fence) {
@@ -248,9 +249,9 @@ extension LessonReader {
   /// Parses one line of a script, such as `every 500ms until 5m op client read greeting`.
   private mutating func workload(_ text: String, at start: SourceLocation) -> [Timed<Command>] {
     // Pad the line so that diagnostics report the right columns.
-    let line = LessonSource.Line(
+    let line = DocumentSource.Line(
       number: start.line, text: String(repeating: " ", count: start.column - 1) + text)
-    let fence = LessonSource.Fence(words: [("workload", 1)], line: start.line, lines: [line])
+    let fence = DocumentSource.Fence(words: [("workload", 1)], line: start.line, lines: [line])
     return script(fence)?.commands ?? []
   }
 
@@ -270,7 +271,7 @@ extension LessonReader {
   }
 
   /// Returns the name of the replay that a `contrast` fence creates, which is the word after `as`.
-  static func replayName(_ fence: LessonSource.Fence) -> String? {
+  static func replayName(_ fence: DocumentSource.Fence) -> String? {
     for line in fence.lines {
       let words = line.text.words.map(\.text)
       if words.count > 3, words[0] == "replay", words[2] == "as" { return words[3] }
@@ -280,7 +281,7 @@ extension LessonReader {
 
   /// Parses a `contrast` fence, which replays a run with one setting changed. An example is `replay alone as
   /// majority with set rule majority`.
-  mutating func contrast(_ fence: LessonSource.Fence) -> ReplayWithChange? {
+  mutating func contrast(_ fence: DocumentSource.Fence) -> ReplayWithChange? {
     let lines = statements(fence)
     guard let (text, location) = lines.first, lines.count == 1 else {
       report(fence.line, 1, "a contrast has one line: replay RUN as RUN with COMMAND")

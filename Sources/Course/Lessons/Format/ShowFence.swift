@@ -1,11 +1,12 @@
 import Conditions
+import Documents
 import Engine
 
 /// Parses the `show` fence, which chooses what's on screen.
 extension LessonReader {
   private static let showKeys = ["topology", "panel", "stamps", "events", "pair", "judge"]
 
-  mutating func layout(_ fence: LessonSource.Fence) -> Layout? {
+  mutating func layout(_ fence: DocumentSource.Fence) -> Layout? {
     var layout = Layout()
     for (text, location) in statements(fence) {
       guard let (key, rest, start) = splitAtColon(text, at: location), Self.showKeys.contains(key) else {

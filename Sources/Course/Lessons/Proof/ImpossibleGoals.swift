@@ -1,4 +1,5 @@
 import Conditions
+import Documents
 import Engine
 import Sessions
 
@@ -10,15 +11,6 @@ package struct ImpossibilityAssertion: Equatable, Sendable {
   /// The command as written in the lesson, with its whitespace normalized.
   package var text: String
   package var line: Int
-}
-
-/// A randomly generated script that reaches a goal. It either refutes an `impossible under:` line or reveals
-/// a solution that the author may not have intended.
-package struct UnexpectedWin: Equatable, Sendable {
-  /// The seed of the fault plan that produced the script.
-  package let seed: UInt64
-  /// The script's timed commands, shrunk to those that are needed.
-  package let lines: [String]
 }
 
 extension LessonReader {

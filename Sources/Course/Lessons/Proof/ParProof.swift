@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Sessions
 
@@ -27,7 +28,7 @@ struct ParProof {
   }
 
   /// Returns the results, or none if the solution doesn't win, which the goal's own findings report.
-  func findings(seeds: Range<UInt64>) -> [Proof.Finding] {
+  func findings(seeds: Range<UInt64>) -> [ProofFinding] {
     let attempt = play(solution, until: solutionEnd)
     guard let wonAt = attempt.wonAt else { return [] }
     let moveCount = attempt.moves.moveCount
@@ -45,7 +46,7 @@ struct ParProof {
   /// How long a shorter attempt gets, since it may take its time.
   private var patientEnd: Instant { .zero + (solutionEnd - .zero) * 2 }
 
-  private func proveIdleRunLoses() -> Proof.Finding {
+  private func proveIdleRunLoses() -> ProofFinding {
     let attempt = play([], until: .zero + max((solutionEnd - .zero) * 5, .seconds(60)))
     let time = (attempt.world.now - .zero).text
     if let wonAt = attempt.wonAt { return finding(false, "doing nothing wins at \((wonAt - .zero).text)") }
@@ -55,7 +56,7 @@ struct ParProof {
     return finding(true, "doing nothing doesn't win by \(time)")
   }
 
-  private func proveEveryMoveIsNeeded() -> Proof.Finding {
+  private func proveEveryMoveIsNeeded() -> ProofFinding {
     for index in solution.indices {
       var moves = solution
       let dropped = CommandText(roster: scenario.roster).print(moves.remove(at: index).content)
@@ -66,7 +67,7 @@ struct ParProof {
     return finding(true, "the solution needs every one of its moves")
   }
 
-  private func search(seeds: Range<UInt64>, actingUntil lastMoment: Instant) -> Proof.Finding {
+  private func search(seeds: Range<UInt64>, actingUntil lastMoment: Instant) -> ProofFinding {
     var attemptCount = 0
     for seed in seeds {
       var moves = RandomMoves(
@@ -147,7 +148,7 @@ struct ParProof {
     return attempt
   }
 
-  private func finding(_ holds: Bool, _ message: String) -> Proof.Finding {
-    Proof.Finding(line: line, subject: "par", label: nil, holds: holds, message: message)
+  private func finding(_ holds: Bool, _ message: String) -> ProofFinding {
+    ProofFinding(line: line, subject: "par", label: nil, holds: holds, message: message)
   }
 }

@@ -1,4 +1,5 @@
 import Conditions
+import Documents
 import Engine
 import Sessions
 
@@ -14,27 +15,6 @@ package enum Proof {
   /// Returns why a callout has nothing to point at in a world, or nil if it has. Only the views can tell.
   package typealias CalloutJudge = (Pause.Callout, any World, _ topics: [String]) -> String?
 
-  /// The result of one check.
-  package struct Finding: Equatable, Sendable {
-    /// The line in the lesson file that was checked.
-    package let line: Int
-    /// The part of the lesson that was checked, such as `goal g1`.
-    package let subject: String
-    /// The item within the subject, if any: the label of a goal part or watch, or the text of an option.
-    package let label: String?
-    /// Whether the check passed.
-    package let holds: Bool
-    /// A one-sentence description of the result.
-    package let message: String
-    /// A random script that reaches the goal, if the finding is about one.
-    package var counterexample: UnexpectedWin?
-
-    /// The finding on one line, such as `goal g1, "label": message`.
-    package var text: String {
-      subject + (label.map { ", " + quotedForMessage($0) } ?? "") + ": " + message
-    }
-  }
-
   /// Runs every check on a lesson and returns the findings in line order.
   ///
   /// - Parameters:
@@ -44,7 +24,7 @@ package enum Proof {
   package static func findings(
     for lesson: Lesson, eventLimit: Int = LessonLimits.maxEvents, seeds: Range<UInt64> = Proof.defaultSeeds,
     calloutJudge: CalloutJudge? = nil
-  ) -> [Finding] {
+  ) -> [ProofFinding] {
     var prover = Prover(lesson, PlayedRuns(eventLimit: eventLimit), seeds)
     prover.calloutJudge = calloutJudge
     prover.proveLesson()
@@ -69,7 +49,7 @@ struct Prover {
   let playedRuns: PlayedRuns
   let seeds: Range<UInt64>
   var calloutJudge: Proof.CalloutJudge?
-  private(set) var findings: [Proof.Finding] = []
+  private(set) var findings: [ProofFinding] = []
   private var pendingOptions: [PendingOption] = []
   /// The run that the learner would have on screen, and its final state.
   var current: (run: Run, world: any World)?
@@ -101,12 +81,12 @@ struct Prover {
     counterexample: UnexpectedWin? = nil
   ) {
     findings.append(
-      Proof.Finding(
+      ProofFinding(
         line: line, subject: subject, label: label, holds: holds, message: message,
         counterexample: counterexample))
   }
 
-  mutating func add(_ newFindings: [Proof.Finding]) { findings += newFindings }
+  mutating func add(_ newFindings: [ProofFinding]) { findings += newFindings }
 
   /// Records a check that passed.
   mutating func pass(_ subject: String, line: Int, _ message: String) {

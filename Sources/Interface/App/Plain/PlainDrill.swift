@@ -1,3 +1,4 @@
+import Documents
 import Lessons
 import Panels
 import Stage
@@ -51,9 +52,9 @@ package struct PlainDrill: PlainDialogue {
 
   /// Applies a change to the drill, carries out its request, and returns the lines to print.
   private mutating func update(
-    _ change: (inout any Drill) -> (lines: [ReferenceCard.Line], request: DrillRequest?)
+    _ change: (inout any Drill) -> (lines: [ProseLine], request: DrillRequest?)
   ) -> [String] {
-    var reply: (lines: [ReferenceCard.Line], request: DrillRequest?) = ([], nil)
+    var reply: (lines: [ProseLine], request: DrillRequest?) = ([], nil)
     app.updateDrill { reply = change(&$0) }
     let notices = [app.takeDrillNotice()].compactMap(\.self) + app.autosaver.takeSubmissionNotices()
     var output = formatter.lines(of: notices) + reply.lines.flatMap(format)
@@ -73,7 +74,7 @@ package struct PlainDrill: PlainDialogue {
     return output
   }
 
-  private func format(_ line: ReferenceCard.Line) -> [String] {
+  private func format(_ line: ProseLine) -> [String] {
     switch line {
     case .heading(let text): formatter.lines(of: ["", text])
     case .text(let text): formatter.lines(of: [text])

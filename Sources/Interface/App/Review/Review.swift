@@ -1,3 +1,4 @@
+import Documents
 import Lessons
 import Panels
 import Stage
@@ -32,13 +33,13 @@ package struct Review: Sendable {
     var retirement: CourseProgress.Change?
 
     var question: Question { source.question }
-    var lesson: LessonHeader { source.lesson.header }
+    var lesson: DocumentHeader { source.lesson.header }
   }
 
   /// A challenge, and the lesson that teaches what it takes.
   struct ChallengeItem: Sendable {
     let challenge: Challenge
-    let lesson: LessonHeader
+    let lesson: DocumentHeader
   }
 
   enum Stage: Equatable, Sendable {

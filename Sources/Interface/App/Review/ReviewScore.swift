@@ -1,3 +1,4 @@
+import Documents
 import Lessons
 
 /// How a review or a test is going.
@@ -11,7 +12,7 @@ struct ReviewScore: Sendable {
   /// Whether each challenge so far was won without help.
   private(set) var challengeResults: [Bool] = []
   /// The lesson of each wrong answer, and of each challenge that wasn't won.
-  private var missedLessons: [LessonHeader] = []
+  private var missedLessons: [DocumentHeader] = []
 
   init(questionCount: Int, challengeCount: Int) {
     self.questionCount = questionCount
@@ -25,17 +26,17 @@ struct ReviewScore: Sendable {
   var isPassing: Bool { hasEnoughAnswers && wonCount == challengeCount }
 
   /// The lessons with a miss, starting with those that had the most.
-  var lessonsToRevisit: [LessonHeader] {
+  var lessonsToRevisit: [DocumentHeader] {
     let firstMisses = missedLessons.indices.filter { missedLessons.firstIndex(of: missedLessons[$0]) == $0 }
     let sortKeys = firstMisses.map { index in (-missedLessons.count { $0 == missedLessons[index] }, index) }
     return sortKeys.sorted { $0 < $1 }.prefix(Self.maxLessonsToRevisit).map { missedLessons[$0.1] }
   }
 
-  mutating func recordAnswer(from lesson: LessonHeader, isCorrect: Bool) {
+  mutating func recordAnswer(from lesson: DocumentHeader, isCorrect: Bool) {
     if isCorrect { correctCount += 1 } else { missedLessons.append(lesson) }
   }
 
-  mutating func recordChallenge(from lesson: LessonHeader, isWon: Bool) {
+  mutating func recordChallenge(from lesson: DocumentHeader, isWon: Bool) {
     challengeResults.append(isWon)
     if !isWon { missedLessons.append(lesson) }
   }

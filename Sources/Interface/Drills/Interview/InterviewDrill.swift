@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Interviews
 import Lessons
@@ -286,7 +287,7 @@ struct InterviewDrill: Drill {
 
   // MARK: Plain mode
 
-  mutating func introduce() -> [ReferenceCard.Line] {
+  mutating func introduce() -> [ProseLine] {
     while script?.isEmpty == false { replayMove() }
     finishWork()
     let isUnderWay = script != nil || !interview.moves.isEmpty
@@ -294,7 +295,7 @@ struct InterviewDrill: Drill {
     return [.heading(title)] + (script != nil ? report.lines : plain.stage(withNotebook: isUnderWay))
   }
 
-  mutating func respond(to line: String) -> (lines: [ReferenceCard.Line], request: DrillRequest?) {
+  mutating func respond(to line: String) -> (lines: [ProseLine], request: DrillRequest?) {
     finishWork()
     switch PlainInterview(interview: interview).interpret(line) {
     case .say(let lines): return (lines, nil)

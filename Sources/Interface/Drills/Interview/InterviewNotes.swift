@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Interviews
 import Lessons
@@ -15,7 +16,7 @@ enum InterviewNote {
   /// A remark about the previous item.
   case detail(String)
 
-  var line: ReferenceCard.Line {
+  var line: ProseLine {
     switch self {
     case .heading(let text): .heading(text)
     case .text(let text, _), .detail(let text): .text(text)

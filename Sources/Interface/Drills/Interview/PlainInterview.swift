@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Interviews
 import Lessons
@@ -7,7 +8,7 @@ import Panels
 struct PlainInterview {
   enum Intent {
     case move(Interview.Move)
-    case say([ReferenceCard.Line])
+    case say([ProseLine])
     case request(DrillRequest)
   }
 
@@ -54,7 +55,7 @@ struct PlainInterview {
   }
 
   /// Describes the current stage.
-  func stage(withNotebook: Bool) -> [ReferenceCard.Line] {
+  func stage(withNotebook: Bool) -> [ProseLine] {
     var content = withNotebook && interview.stage == .estimate ? notes.notebook : []
     if interview.stage == .requirements { content = notes.exchanges.flatMap { $0 } }
     content += notes.conversation
@@ -64,7 +65,7 @@ struct PlainInterview {
   }
 
   /// Says what came of a move that was just made.
-  func response(to move: Interview.Move) -> [ReferenceCard.Line] {
+  func response(to move: Interview.Move) -> [ProseLine] {
     switch move {
     case .ask:
       let left = interview.questionsLeft
@@ -80,7 +81,7 @@ struct PlainInterview {
     }
   }
 
-  private var choices: [ReferenceCard.Line] {
+  private var choices: [ProseLine] {
     interview.round.choices.map { choice in
       let price = choice.price.isEmpty ? "" : " Price: \(choice.price)."
       return .item(
@@ -90,7 +91,7 @@ struct PlainInterview {
   }
 
   /// What the candidate can type now.
-  private var prompt: ReferenceCard.Line {
+  private var prompt: ProseLine {
     switch interview.stage {
     case .requirements where interview.questionsLeft > 0:
       .text("Type a question's number, or `next` to move on. Whatever you don't ask about still applies.")

@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Incidents
 import Lessons
@@ -196,7 +197,7 @@ struct Duty: Sendable {
 
   // MARK: Plain mode
 
-  mutating func introduce() -> [ReferenceCard.Line] {
+  mutating func introduce() -> [ProseLine] {
     while hasPendingWork { doPendingWork() }
     let next =
       shift.phase == .open ? "Time passes only when you type `wait`. Type `help` for the commands." : status
@@ -204,7 +205,7 @@ struct Duty: Sendable {
     return [.heading("On call: \(situation.alert.title)")] + plain.status + [.text(next)]
   }
 
-  mutating func respond(to line: String) -> (lines: [ReferenceCard.Line], request: DrillRequest?) {
+  mutating func respond(to line: String) -> (lines: [ProseLine], request: DrillRequest?) {
     while hasPendingWork { doPendingWork() }
     let (answer, order) = PlainConsole(situation: situation).respond(to: line)
     guard let order else { return (answer, nil) }

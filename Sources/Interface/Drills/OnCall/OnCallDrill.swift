@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Incidents
 import Lessons
@@ -116,25 +117,25 @@ struct OnCallDrill: Drill {
 
   // MARK: Plain mode
 
-  mutating func introduce() -> [ReferenceCard.Line] {
+  mutating func introduce() -> [ProseLine] {
     let opening = duty.introduce()
     startDebriefIfOver()
     return debrief?.introduce() ?? opening
   }
 
-  mutating func respond(to line: String) -> (lines: [ReferenceCard.Line], request: DrillRequest?) {
+  mutating func respond(to line: String) -> (lines: [ProseLine], request: DrillRequest?) {
     while hasPendingWork, debrief == nil { doPendingWork() }
     guard let reply = debrief?.respond(to: line) else {
       let (lines, request) = duty.respond(to: line)
       guard startDebriefIfOver() else { return (lines, request) }
-      let note = status.isEmpty ? [] : [ReferenceCard.Line.text(status)]
+      let note = status.isEmpty ? [] : [ProseLine.text(status)]
       return (lines + note + introduce(), request)
     }
     guard let wish = reply.request else { return (reply.lines, nil) }
     if case .showEvidence = wish { return duty.respond(to: line) }
     let request = grant(wish)
     guard case .branch = wish else { return (reply.lines, request) }
-    let note = ReferenceCard.Line.text(status)
+    let note = ProseLine.text(status)
     return ([note] + (debrief == nil ? duty.introduce() : []), request)
   }
 }

@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Lessons
 
@@ -80,7 +81,7 @@ package struct Article: Sendable {
     }
   }
 
-  let header: LessonHeader
+  let header: DocumentHeader
   let challenge: Challenge?
   let sections: [Section]
 

@@ -1,8 +1,9 @@
+import Documents
 import Lessons
 
 /// The pages that list the lessons and the challenges.
 struct CourseIndex {
-  let lessons: [LessonHeader]
+  let lessons: [DocumentHeader]
   let challenges: [Challenge]
 
   /// Returns the front page, which opens with a film that plays by itself.
@@ -73,7 +74,7 @@ struct CourseIndex {
       """
   }
 
-  private func item(number: Int, lesson: LessonHeader) -> HTML {
+  private func item(number: Int, lesson: DocumentHeader) -> HTML {
     """
     <li><a href="\(CourseSite.path(of: lesson))" data-page="\(lesson.id)">
     <span class="name"><span class="number">\(number)</span> \(lesson.title)</span>

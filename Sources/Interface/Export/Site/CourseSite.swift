@@ -1,3 +1,4 @@
+import Documents
 import Lessons
 
 /// The course as a static website: a page for each lesson and challenge, their lists, a glossary and search.
@@ -16,7 +17,7 @@ package struct CourseSite: Sendable {
     let searchEntries: [SiteSearch.Entry]
   }
 
-  private let lessons: [LessonHeader]
+  private let lessons: [DocumentHeader]
   private let challenges: [Challenge]
   private let projectURL: String?
   private let glossary: SiteGlossary
@@ -24,7 +25,7 @@ package struct CourseSite: Sendable {
   /// - Parameters:
   ///   - lessons: The site's lessons, in reading order.
   ///   - projectURL: Where visitors can get netsplit's source code.
-  package init(lessons: [LessonHeader], challenges: [Challenge] = [], projectURL: String? = nil) {
+  package init(lessons: [DocumentHeader], challenges: [Challenge] = [], projectURL: String? = nil) {
     self.lessons = lessons
     self.challenges = challenges
     self.projectURL = projectURL
@@ -85,7 +86,7 @@ package struct CourseSite: Sendable {
   }
 
   /// Returns the path of a lesson's page. An id is only letters, digits, `-` and `_`, so it's safe in a path.
-  static func path(of lesson: LessonHeader) -> String { "lessons/\(lesson.id).html" }
+  static func path(of lesson: DocumentHeader) -> String { "lessons/\(lesson.id).html" }
 
   static func path(of challenge: Challenge) -> String { "challenges/\(challenge.id).html" }
 
@@ -110,7 +111,7 @@ package struct CourseSite: Sendable {
     lessons.first { $0.id == id }.map { "<a href=\"../\(Self.path(of: $0))\">\($0.title)</a>" }
   }
 
-  private func introduction(of header: LessonHeader) -> HTML {
+  private func introduction(of header: DocumentHeader) -> HTML {
     let chapter = "Chapter \(header.chapter)" + (Chapter.title(header.chapter).map { ": \($0)" } ?? "")
     let links = header.prerequisites.compactMap(link(toLesson:))
     let prerequisites: HTML = " · Builds on \(HTML(joining: Array(links.flatMap { [", ", $0] }.dropFirst())))"
@@ -135,7 +136,7 @@ package struct CourseSite: Sendable {
       """
   }
 
-  private func challengeList(of lesson: LessonHeader) -> HTML? {
+  private func challengeList(of lesson: DocumentHeader) -> HTML? {
     let items = challenges.filter { $0.lesson == lesson.id }.map { CourseIndex.item($0, root: "../") }
     guard !items.isEmpty else { return nil }
     return "<section>\n<h2>Put it to use</h2>\n\(CourseIndex.list(items))\n</section>"

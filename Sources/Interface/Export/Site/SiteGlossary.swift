@@ -1,10 +1,11 @@
+import Documents
 import Lessons
 
 /// The glossary entries for the lessons on a site.
 struct SiteGlossary: Sendable {
   private struct Entry {
     let source: Glossary.Entry
-    let lesson: LessonHeader
+    let lesson: DocumentHeader
     let anchor: String
 
     /// The heading that the entry is listed under.
@@ -15,7 +16,7 @@ struct SiteGlossary: Sendable {
   /// The entries by each lowercase form of their term.
   private var entriesByName: [String: Entry] = [:]
 
-  init(lessons: [LessonHeader]) {
+  init(lessons: [DocumentHeader]) {
     var anchors: Set<String> = []
     for source in Glossary.all {
       guard let lesson = lessons.first(where: { $0.id == source.lesson }) else { continue }

@@ -1,3 +1,4 @@
+import Documents
 import Lessons
 import Stage
 import TUI
@@ -26,9 +27,9 @@ package protocol Drill: Sendable {
   func draw(on canvas: inout Canvas, theme: Theme)
 
   /// In plain mode, describes where the learner is and what they can type. It finishes any pending work.
-  mutating func introduce() -> [ReferenceCard.Line]
+  mutating func introduce() -> [ProseLine]
   /// In plain mode, handles a line of input. It finishes any pending work.
-  mutating func respond(to line: String) -> (lines: [ReferenceCard.Line], request: DrillRequest?)
+  mutating func respond(to line: String) -> (lines: [ProseLine], request: DrillRequest?)
 
   /// A written account to export, with only what the learner may know by now.
   var report: ReferenceCard { get }

@@ -1,4 +1,5 @@
 import Conditions
+import Documents
 import Engine
 import Lessons
 import Sessions
@@ -108,7 +109,7 @@ package struct LessonView: Equatable, Sendable {
   /// A paragraph that tells the learner what to try on this page.
   package var instruction: String?
   /// The lines of the lesson's closing recap, which the recap page shows instead of `prose`.
-  package var recap: [ReferenceCard.Line] = []
+  package var recap: [ProseLine] = []
   package var task: Page.Task = .read
   /// The task's question, if it has one.
   package var quiz: Quiz?

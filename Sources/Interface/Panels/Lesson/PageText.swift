@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Lessons
 import Stage
@@ -121,7 +122,7 @@ struct PageText {
 
   /// The recap's paragraphs. A heading is part of the paragraph after it, so that it never ends a sheet.
   private var recapBlocks: [Block] {
-    var groups: [[ReferenceCard.Line]] = [[]]
+    var groups: [[ProseLine]] = [[]]
     for line in view.recap {
       let followsHeading = if case .heading = groups.last?.last { true } else { false }
       switch line {

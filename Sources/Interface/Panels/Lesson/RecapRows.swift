@@ -1,10 +1,11 @@
+import Documents
 import Lessons
 import Stage
 import TUI
 
 extension TextRows {
   /// Adds the lines of a reference card or a recap.
-  package mutating func add(_ lines: [ReferenceCard.Line], theme: Theme) {
+  package mutating func add(_ lines: [ProseLine], theme: Theme) {
     for line in lines {
       switch line {
       case .heading(let text):

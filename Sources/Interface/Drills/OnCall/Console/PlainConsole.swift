@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Incidents
 import Lessons
@@ -5,7 +6,7 @@ import OnlineShop
 
 /// The console as a dialogue, with the same information and the same powers.
 struct PlainConsole {
-  typealias Line = ReferenceCard.Line
+  typealias Line = ProseLine
 
   let situation: Situation
 

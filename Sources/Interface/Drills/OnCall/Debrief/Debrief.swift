@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Incidents
 import Lessons
@@ -148,11 +149,11 @@ struct Debrief: Sendable {
 
   // MARK: Plain mode
 
-  private static let commands = ReferenceCard.Line.text(
+  private static let commands = ProseLine.text(
     "Type `show SECONDS` to see the true state that long after the page, `retry SECONDS` to try something "
       + "else from there, `review NUMBER` to open a lesson, or `next` for the same alert with a new cause.")
 
-  mutating func introduce() -> [ReferenceCard.Line] {
+  mutating func introduce() -> [ProseLine] {
     guard isDiagnosed else { return (form.answers.isEmpty ? [.text(findings.ending)] : []) + form.lines }
     postmortem.finish()
     return [.heading("Postmortem: \(shift.incident.title)")] + (findings.all + [review]).flatMap(\.lines)
@@ -161,7 +162,7 @@ struct Debrief: Sendable {
 
   /// During the diagnosis, returns `showEvidence` for a line that isn't an answer, so that the console can
   /// respond to it.
-  mutating func respond(to line: String) -> (lines: [ReferenceCard.Line], request: Request?) {
+  mutating func respond(to line: String) -> (lines: [ProseLine], request: Request?) {
     let words = line.lowercased().split(separator: " ").map(String.init)
     guard let command = words.first else { return (isDiagnosed ? [Self.commands] : form.lines, nil) }
     guard isDiagnosed else {

@@ -1,3 +1,4 @@
+import Documents
 import Incidents
 import Lessons
 import Panels
@@ -82,9 +83,9 @@ struct DiagnosisForm: Sendable {
 
   // MARK: Plain mode
 
-  var lines: [ReferenceCard.Line] {
+  var lines: [ProseLine] {
     let options = (question?.options ?? []).enumerated().map {
-      ReferenceCard.Line.text("\($0 + 1). \($1.text)")
+      ProseLine.text("\($0 + 1). \($1.text)")
     }
     let back = answers.isEmpty ? "" : ", or `back` to change your last answer"
     return [.heading(numberedPrompt)] + options

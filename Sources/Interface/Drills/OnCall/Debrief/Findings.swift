@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Incidents
 import Lessons
@@ -26,10 +27,10 @@ struct Findings {
       self.notes = notes
     }
 
-    var lines: [ReferenceCard.Line] {
+    var lines: [ProseLine] {
       guard !notes.isEmpty else { return [] }
       return [.heading(title)]
-        + notes.map { note -> ReferenceCard.Line in
+        + notes.map { note -> ProseLine in
           if note.isRow { return .code(note.text) }
           guard let mark = note.mark, mark != " " else { return .text(note.text) }
           return Int(mark) == nil ? .item(note.text) : .text("\(mark). \(note.text)")

@@ -1,0 +1,25 @@
+/// The front matter of a lesson. Other documents fill in the parts that apply to them.
+package struct DocumentHeader: Equatable, Sendable {
+  package var id: String
+  package var title: String
+  package var chapter: Int
+  package var minutes: Int
+  /// The teaser shown with the title, such as "When is it safe to acknowledge a write?". May be empty.
+  package var subtitle = ""
+  /// What the learner will do, in a sentence or two. May be empty.
+  package var summary = ""
+  /// The ids of the lessons recommended first. The learner can take this lesson without them.
+  package var prerequisites: [String] = []
+  /// The codes of the misconceptions that the lesson corrects, such as `M4`.
+  package var misconceptions: [String] = []
+  /// The standard terms that the lesson teaches, such as `Lamport clock`. They double as search keywords.
+  package var concepts: [String] = []
+
+  package init(id: String, title: String, chapter: Int, minutes: Int, summary: String = "") {
+    self.id = id
+    self.title = title
+    self.chapter = chapter
+    self.minutes = minutes
+    self.summary = summary
+  }
+}
