@@ -13,6 +13,8 @@ package struct CheckedCondition: Hashable, Sendable {
   /// The terms whose values depend on earlier events. Inner terms come first, because outer ones read their
   /// state.
   let temporalTerms: [TemporalTerm]
+  /// The names of the metrics that it reads from its own run, each once, in the order written.
+  package let metrics: [String]
   /// The names of the tables that it reads.
   package let tables: [String]
   /// The columns that it reads from each table, parallel to `tables`.

@@ -46,6 +46,8 @@ package struct ConditionChecker {
   /// The enclosing queries, outermost first.
   var frames: [Frame] = []
   var temporalTerms: [TemporalTerm] = []
+  /// Where each metric first appears. Operands aren't always checked from left to right.
+  var metrics: [String: SourceLocation] = [:]
   var tables: [String] = []
   var columns: [ColumnSet] = []
   var runs: [String] = []
@@ -67,6 +69,7 @@ package struct ConditionChecker {
     return CheckedCondition(
       text: expression.text, location: expression.location, type: root.type, root: root.term,
       temporalTerms: temporalTerms,
+      metrics: metrics.sorted { ($0.value, $0.key) < ($1.value, $1.key) }.map(\.key),
       tables: tables, columns: columns, runs: runs, readsOtherRuns: readsOtherRuns,
       comparesEvents: comparesEvents,
       readsLearnerState: readsLearnerState)

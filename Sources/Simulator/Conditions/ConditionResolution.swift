@@ -63,6 +63,7 @@ extension ConditionChecker {
       throw error(location, "\"\(name)\" is ambiguous; write \(a).\(name) or \(b).\(name)")
     }
     try recordLearnerAccess(first.meaning.term, name, at: location)
+    if case .global = first.meaning.term { metrics[name] = min(metrics[name] ?? location, location) }
     return first.meaning
   }
 

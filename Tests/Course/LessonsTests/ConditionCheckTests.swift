@@ -117,4 +117,13 @@ import Testing
     #expect(condition.needsTrace && condition.readsLearnerState)
     #expect(try !checkedCondition("count(ops) > 1").needsTrace)
   }
+
+  @Test(arguments: [
+    ("before(refused > 1, load > 0.5) or refused > 9", ["refused", "load"]),
+    ("\"load\" != \"rate\" and refused > 1", ["refused"]),
+    ("in_run(alone, refused) > load", ["load"]),
+  ])
+  func `a checked condition lists its metrics in the order written`(_ text: String, names: [String]) throws {
+    #expect(try checkedCondition(text).metrics == names)
+  }
 }

@@ -43,7 +43,7 @@ extension Shift {
   }
 
   /// The first metric that the alert's rule mentions.
-  package var signalName: String { metrics(in: incident.alert.firing.text).first ?? "success" }
+  package var signalName: String { incident.alert.firing.metrics.first ?? "success" }
 
   /// The damage that stands in the way of the goal, such as `3 missing orders`. So that it doesn't do the
   /// diagnosis, it's empty until an action has finished or the alert has stopped firing.
@@ -53,7 +53,7 @@ extension Shift {
       "lost_writes": "lost write", "missing_orders": "missing order", "overcharges": "unrefunded overcharge",
       "healthy_dead": "valid dead letter",
     ]
-    return metrics(in: incident.alert.recovered.text).compactMap { metric in
+    return incident.alert.recovered.metrics.compactMap { metric in
       guard let noun = nouns[metric], count(metric) > 0 else { return nil }
       return counted(count(metric), noun)
     }
@@ -61,10 +61,5 @@ extension Shift {
 
   private func count(_ metric: String) -> Int {
     if case .int(let count)? = world.global(metric) { count } else { 0 }
-  }
-
-  private func metrics(in condition: String) -> [String] {
-    let words = condition.split { !$0.isLetter && !$0.isNumber && $0 != "_" }
-    return words.map(String.init).filter { world.global($0) != nil }
   }
 }
