@@ -1,15 +1,18 @@
 import Engine
 
 /// A number that says how a system is doing, such as its p99 latency.
-public struct Headline: Equatable, Sendable {
-  /// The number, such as `1.6`. Digits, a point and a minus sign are drawn large if there's room.
-  public var value: String
+public struct Headline: Equatable, Identifiable, Sendable {
+  /// Identifies what's measured from one moment to the next: the label, in the singular if it has one.
+  public let id: String
 
-  /// What follows the number, such as `s`, `%` or `of 5`.
-  public var unit: String
+  /// The measurement, or nil if it's unknown.
+  public private(set) var value: Quantity?
+
+  /// What follows the number, such as `s`, `%` or `of 5`. It stays when the value becomes unknown.
+  public let unit: String
 
   /// What's measured, in lowercase, worded to follow the number and its unit: `uncommitted writes`.
-  public var label: String
+  public private(set) var label: String
 
   /// Some context, such as `p50 is 28 ms`. It's the first thing to go on a narrow screen.
   public var detail: String
@@ -19,64 +22,59 @@ public struct Headline: Equatable, Sendable {
   /// The node that knows this number by itself, or nil if it takes a global view.
   public var knownTo: NodeID?
 
+  /// How long a sample counts as recent.
+  public static let maxSampleAge = Duration.seconds(3)
+
+  /// Creates a headline whose label doesn't depend on its value.
   public init(
-    _ value: String, unit: String = "", _ label: String, detail: String = "", state: State = .normal,
-    knownTo: NodeID? = nil
+    _ value: Quantity?, _ label: String, detail: String = "", state: State = .normal, knownTo: NodeID? = nil
   ) {
+    id = label
+    unit = value?.unit ?? ""
     self.value = value
-    self.unit = unit
     self.label = label
     self.detail = detail
     self.state = state
     self.knownTo = knownTo
   }
 
-  /// The number with its unit: `1.6 s`, `87%`.
-  public var quantity: String { unit.isEmpty || unit == "%" ? value + unit : "\(value) \(unit)" }
-
-  var sentence: String { "\(quantity) \(label)\(detail.isEmpty ? "" : " (\(detail))")." }
-}
-
-extension Headline {
-  /// Creates a headline for a count of things, such as `2 seats sold twice`.
+  /// Creates a headline whose label agrees with a count, such as `2 seats sold twice`.
   ///
   /// - Parameters:
   ///   - noun: What's counted, in the singular: `seat`.
+  ///   - plural: The noun's plural, if it's irregular.
   ///   - ending: The rest of the label, which doesn't depend on the count: `sold twice`.
   public init(
-    count: Int, _ noun: String, _ ending: String = "", detail: String = "", state: State = .normal,
-    knownTo: NodeID? = nil
+    count: Int, _ noun: String, plural: String? = nil, _ ending: String = "", detail: String = "",
+    state: State = .normal, knownTo: NodeID? = nil
   ) {
-    let label = inflected(noun, for: count) + (ending.isEmpty ? "" : " " + ending)
-    self.init("\(count)", label, detail: detail, state: state, knownTo: knownTo)
+    let suffix = ending.isEmpty ? "" : " " + ending
+    self.init(.count(count), noun + suffix, detail: detail, state: state, knownTo: knownTo)
+    label = inflected(noun, plural: plural, for: count) + suffix
   }
-
-  /// Creates a headline for a share, such as `87% of requests succeed`.
-  public init(
-    _ share: Percentage, _ label: String, detail: String = "", state: State = .normal, knownTo: NodeID? = nil
-  ) {
-    self.init(share.number, unit: "%", label, detail: detail, state: state, knownTo: knownTo)
-  }
-
-  /// Creates a headline for a duration, in the most readable unit.
-  public init(_ duration: Duration, _ label: String, detail: String = "", state: State = .normal) {
-    let words = abbreviated(duration).split(separator: " ").map(String.init)
-    self.init(words[0], unit: words[1], label, detail: detail, state: state)
-  }
-}
-
-extension Headline {
-  private static let unknownValue = "?"
-
-  /// How long a sample counts as recent.
-  public static let maxSampleAge = Duration.seconds(3)
 
   /// Whether the headline has no number to show.
-  public var isUnknown: Bool { value == Self.unknownValue }
+  public var isUnknown: Bool { value == nil }
+
+  /// The number to plot, or nil if it's unknown.
+  public var number: Double? { value?.number }
+
+  /// The number as it's written, such as `1.6`, or a question mark.
+  public var numeral: String { value?.numeral ?? "?" }
+
+  /// The number with its unit: `1.6 s`, `87%`.
+  public var valueText: String { unit.isEmpty || unit == "%" ? numeral + unit : "\(numeral) \(unit)" }
+
+  /// The whole headline, for plain mode.
+  public var sentence: String { "\(valueText) \(label)\(detail.isEmpty ? "" : " (\(detail))")." }
 
   /// Returns the headline with a question mark for its number, and `reason` for its detail.
   public func unknown(_ reason: String) -> Headline {
-    Headline(Self.unknownValue, unit: unit, label, detail: reason, state: .muted, knownTo: knownTo)
+    var headline = self
+    headline.value = nil
+    headline.detail = reason
+    headline.state = .muted
+    return headline
   }
 
   /// Returns the headline if its newest sample is recent, and otherwise one that says that there are none.

@@ -43,7 +43,7 @@ public func percentText(ppm: Int) -> String { fixedPointText(ppm, scale: 10_000)
 /// A measured share in whole percent, such as `87%`.
 ///
 /// It's rounded down, so only everything is `100%`, and only nothing is `0%`: a tiny share is `<1%`.
-public struct Percentage: Sendable, CustomStringConvertible {
+public struct Percentage: Equatable, Sendable, CustomStringConvertible {
   /// The percentage, rounded down.
   public let whole: Int
   private let isZero: Bool
@@ -60,6 +60,9 @@ public struct Percentage: Sendable, CustomStringConvertible {
     whole = Int(fraction * 100 + 1e-9)
     isZero = fraction <= 0
   }
+
+  /// The whole percentage, or a tenth for `<1%`, which is more than zero but rounds to it.
+  public var approximation: Double { whole == 0 && !isZero ? 0.1 : Double(whole) }
 
   /// The number without its percent sign.
   public var number: String { whole == 0 && !isZero ? "<1" : String(whole) }

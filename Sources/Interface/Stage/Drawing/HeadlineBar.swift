@@ -70,7 +70,7 @@ struct HeadlineBar {
     func spans(_ headline: Headline, isDetailed: Bool) -> [Span] {
       let detail = isDetailed && !headline.detail.isEmpty ? "  \(headline.detail)" : ""
       return [
-        Span(headline.quantity, theme.style(headline.state).adding(.bold)), Span(" \(headline.label)"),
+        Span(headline.valueText, theme.style(headline.state).adding(.bold)), Span(" \(headline.label)"),
         Span(detail, theme.style(Role.muted)),
       ]
     }
@@ -96,10 +96,10 @@ struct HeadlineBar {
   private func drawLarge(_ headline: Headline, on board: inout Board, in rect: Rect) -> Int {
     let theme = board.theme
     let style = theme.style(headline.state == .normal ? .muted : headline.state)
-    let glyphs = headline.value.compactMap { Self.font[$0] }
+    let glyphs = headline.numeral.compactMap { Self.font[$0] }
     let digitsWidth = glyphs.reduce(0) { $0 + $1[0].columns + 1 }
     let textX = rect.x + digitsWidth + (headline.unit.isEmpty ? 1 : headline.unit.columns + 2)
-    guard glyphs.count == headline.value.count, textX + headline.label.columns <= rect.maxX else {
+    guard glyphs.count == headline.numeral.count, textX + headline.label.columns <= rect.maxX else {
       HeadlineBar(headlines: [headline]).drawRow([headline], on: &board, in: rect.inset(top: 1))
       return rect.x
     }

@@ -42,7 +42,7 @@ struct Sparkline {
         " \(abbreviated(history.end - .zero).replacing(".0 ", with: " "))",
         Spot(axis.maxX - 1, axis.y, .right)
       ),
-      (peak.map { " \(extreme): \($0.quantity) " } ?? "", Spot(centeredOn: axis, y: axis.y)),
+      (peak.map { " \(extreme): \($0.valueText) " } ?? "", Spot(centeredOn: axis, y: axis.y)),
     ]
     for (text, spot) in labels where now > .zero {
       board.label(Caption(text, state: .muted), at: [spot], within: axis)
@@ -56,7 +56,7 @@ struct Sparkline {
     let present = min(count - 1, Int(now.microseconds * Int64(count) / length))
     let past = (0..<present).map { part in
       history.headlines(at: Instant(microseconds: length * Int64(part) / Int64(count)))?
-        .first(where: headline.measuresSame)
+        .first { $0.id == headline.id }
     }
     return (past + [headline]).map { $0?.number == nil ? nil : $0 }
   }
@@ -72,9 +72,7 @@ struct Sparkline {
     if let lowest = numbers.min(), lowest < 0 {
       return (-roundedUp(-lowest), roundedUp(-lowest) + (peak > 0 ? roundedUp(peak) : 0))
     }
-    let whole =
-      headline.unit == "%" ? 100 : headline.unit.hasPrefix("of ") ? Double(headline.unit.dropFirst(3)) : nil
-    if let whole, whole > 0, peak <= whole { return (0, whole) }
+    if let whole = headline.value?.whole, whole > 0, peak <= whole { return (0, whole) }
     return (0, roundedUp(peak))
   }
 
@@ -97,24 +95,5 @@ struct Sparkline {
       }
       previousY = y
     }
-  }
-}
-
-extension Headline {
-  /// The size of each unit of time, in milliseconds.
-  private static let timeUnits: [String: Double] = ["ms": 1, "s": 1_000, "min": 60_000, "h": 3_600_000]
-
-  /// The number, in milliseconds if it's a duration, or nil if there is none.
-  var number: Double? {
-    guard let number = Double(value.filter { !",<".contains($0) }), number.isFinite else { return nil }
-    return number * (Self.timeUnits[unit] ?? 1)
-  }
-
-  /// Returns whether another headline is this one at another time. A count of 1 has a singular label, so
-  /// then only the start of each word has to match.
-  fileprivate func measuresSame(as other: Headline) -> Bool {
-    if label == other.label { return true }
-    let stems = [label, other.label].map { $0.split(separator: " ").map { $0.prefix(3) } }
-    return (value == "1") != (other.value == "1") && stems[0] == stems[1]
   }
 }

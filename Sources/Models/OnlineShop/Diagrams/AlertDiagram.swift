@@ -31,7 +31,7 @@ extension Shop {
     private var headlines: [Headline] {
       let rate = burnRate(over: monitoring.alert.window)
       let burn = Headline(
-        "\(Int(rate ?? 0))", unit: "×", "burn rate", detail: "pages above \(monitoring.alert.burnRate)×",
+        .factor(Int(rate ?? 0)), "burn rate", detail: "pages above \(monitoring.alert.burnRate)×",
         state: state(of: rate ?? 0))
       return [
         rate == nil ? burn.unsampled(since: nil) : burn.sampled(at: end, now: run.now),

@@ -42,7 +42,7 @@ extension Shop {
       let headlines = [
         Headline(
           count: strandedCount, "write", "left on the old shard", state: strandedCount > 0 ? .bad : .normal),
-        Headline(freezeTime, "of write freeze", state: freezeTime > .seconds(1) ? .bad : .normal),
+        Headline(.duration(freezeTime), "of write freeze", state: freezeTime > .seconds(1) ? .bad : .normal),
       ]
       return Diagram(headlines: headlines, figure, messages: .unlabeled)
     }

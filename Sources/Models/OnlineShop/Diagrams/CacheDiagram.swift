@@ -39,7 +39,8 @@ extension Shop {
       }
       let (hits, total) = run.latestShare { lookups.recentCounts(at: $0) }
       let ratio = Headline(
-        Percentage(hits, of: total), "of cache lookups hit", state: hits * 2 >= total ? .normal : .waiting)
+        .share(Percentage(hits, of: total)), "of cache lookups hit",
+        state: hits * 2 >= total ? .normal : .waiting)
       return [
         total == 0
           ? ratio.unsampled(since: lookups.lastTime) : ratio.sampled(at: lookups.lastTime, now: run.now),

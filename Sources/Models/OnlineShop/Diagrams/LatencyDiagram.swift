@@ -27,7 +27,7 @@ extension Shop {
     private func headline(_ name: String, _ statistic: (LatencyHistogram) -> Duration?) -> Headline {
       let value = statistic(Collector(run).latencies(of: run.topology.nodes(.users)))
       let headline = Headline(
-        value ?? .zero, "\(name) for users", detail: "over \(abbreviated(Collector.window))",
+        .duration(value ?? .zero), "\(name) for users", detail: "over \(abbreviated(Collector.window))",
         state: state(of: value ?? .zero))
       return value == nil
         ? headline.unsampled(since: nil) : headline.sampled(at: run.ledger.outcomes.lastTime, now: run.now)

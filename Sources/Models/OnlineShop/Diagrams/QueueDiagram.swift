@@ -26,7 +26,7 @@ extension Shop {
       let count = run.backlogs.reduce(0) { $0 + $1.count }
       return [
         Headline(count: count, "event", "in the backlog"),
-        Headline(wait, "longest wait for an order", state: state),
+        Headline(.duration(wait), "longest wait for an order", state: state),
       ]
     }
 

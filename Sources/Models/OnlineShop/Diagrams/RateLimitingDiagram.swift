@@ -32,8 +32,7 @@ extension Shop {
       let isLimited = limit.algorithm != .unlimited
       let detail = limit.algorithm == .bucket ? "burst + refill is \(ceiling)" : "the limit is \(ceiling)"
       let passed = Headline(
-        "\(count)", "let through in the last \(window)",
-        detail: isLimited ? detail : "no rate limit",
+        .count(count), "let through in the last \(window)", detail: isLimited ? detail : "no rate limit",
         state: isLimited && count > ceiling ? .bad : .normal)
       guard run.system.users.rate > 0 else { return [passed] }
       let failureCount = run.ledger.admissions.shopperFailureCount

@@ -20,12 +20,10 @@ extension Shop {
     private var headlines: [Headline] {
       let lostCount = run.lostWriteCount
       let downtime = run.ledger.recovery.downtime
-      let tenths = downtime.inMicroseconds / 100_000
       return [
         Headline(count: lostCount, "customer write", "lost", state: lostCount > 0 ? .bad : .normal),
         Headline(
-          "\(tenths / 10).\(tenths % 10)", unit: "s", "of downtime so far", state: tenths > 0 ? .bad : .normal
-        ),
+          .seconds(downtime), "of downtime so far", state: downtime >= .milliseconds(100) ? .bad : .normal),
       ]
     }
 

@@ -35,7 +35,7 @@ extension Shop {
 
       let hottestCount = witness.hottest?.count ?? 0
       let share = Headline(
-        Percentage(hottestCount, of: total), "of new orders on one shard",
+        .share(Percentage(hottestCount, of: total)), "of new orders on one shard",
         state: isHot(hottestCount) ? .bad : .normal)
       let fanOut = Headline(
         count: witness.fanOut ?? 0, "shard", "per order history",

@@ -127,7 +127,7 @@ extension Simulation<Shop> {
     let outcomes = ledger.outcomes
     let (succeeded, total) = latestShare { outcomes.counts(inLast: 3, at: $0) }
     let headline = Headline(
-      Percentage(succeeded, of: total), "of requests succeed", detail: "over the last 3 s",
+      .share(Percentage(succeeded, of: total)), "of requests succeed", detail: "over the last 3 s",
       state: succeeded * 100 >= total * 99 ? .normal : succeeded * 10 >= total * 9 ? .waiting : .bad)
     if total == 0 { return headline.unsampled(since: outcomes.lastTime) }
     return headline.sampled(at: outcomes.lastTime, now: now)

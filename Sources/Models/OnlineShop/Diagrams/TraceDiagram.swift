@@ -12,7 +12,7 @@ extension Shop {
       let root = isBusy ? collector.slowestRoot : collector.latestRoots(1).last
       let duration = root?.span.duration ?? .zero
       let headline = Headline(
-        duration, isBusy ? "in the slowest recent trace" : "in the latest trace",
+        .duration(duration), isBusy ? "in the slowest recent trace" : "in the latest trace",
         state: duration > run.system.monitoring.objective.latency ? .bad : .normal)
       let others = isBusy ? [dashboard.tail] : []
       guard let root else {

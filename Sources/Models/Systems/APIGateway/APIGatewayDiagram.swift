@@ -34,7 +34,7 @@ extension APIGateway: Illustrated {
       return [
         playbackHeadline,
         Headline(
-          "\(busy)", unit: "of \(settings.threadCount)", "threads busy",
+          .part(busy, of: settings.threadCount), "threads busy",
           state: busy >= settings.threadCount ? .bad : .normal, knownTo: gateway),
       ]
     }
@@ -45,7 +45,7 @@ extension APIGateway: Illustrated {
       let percent = isOutage ? 0 : server.playbackPercent(at: now)
       let state: State = percent ?? 0 < 50 ? .bad : percent ?? 0 < 85 ? .waiting : .normal
       let headline = Headline(
-        "\(percent ?? 0)", unit: "%", "playback success", state: state, knownTo: gateway)
+        .share(Percentage(percent ?? 0, of: 100)), "playback success", state: state, knownTo: gateway)
       if isOutage { return headline }
       return percent != nil && isUp ? headline : headline.unknown("no recent samples")
     }

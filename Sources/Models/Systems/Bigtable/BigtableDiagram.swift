@@ -66,8 +66,7 @@ private struct TabletAssignments {
   var headlines: [Headline] {
     let count = staleOwners.count
     let served = Headline(
-      "\(owners.count - offline.count)", unit: "of \(owners.count)",
-      "tablets served by owners",
+      .part(owners.count - offline.count, of: owners.count), "tablets served by owners",
       state: offline.isEmpty ? .normal : .bad)
     return [served, Headline(count: count, "stale owner", state: count > 0 ? .bad : .normal)]
   }

@@ -50,7 +50,7 @@ extension ByzantineGenerals: Illustrated {
     let attackers = generals.count { $0.decision == .attack }
     let retreaters = generals.count { $0.decision == .retreat }
     let undecided = loyalCount - attackers - retreaters
-    var headline = Headline("\(attackers)", unit: "of \(loyalCount)", "loyal generals attack")
+    var headline = Headline(.part(attackers, of: loyalCount), "loyal generals attack")
     if attackers > 0, retreaters > 0 {
       headline.detail = "no agreement"
       headline.state = .bad

@@ -68,7 +68,7 @@ private struct Delivery {
     let ratios = edges.compactMap { sites[$0]?.audience.recentHitPercent }
     let ratio = ratios.reduce(0, +) / max(1, ratios.count)
     let hits = Headline(
-      "\(ratio)", unit: "%", "cache hit ratio",
+      .share(Percentage(ratio, of: 100)), "cache hit ratio",
       detail: ratios.count == edges.count ? "recent viewers" : "at \(ratios.count) of \(edges.count) edges",
       state: Self.state(ofHitRatio: ratio))
     let hitRatio = ratios.isEmpty ? hits.unknown("no recent viewers") : hits
@@ -82,21 +82,21 @@ private struct Delivery {
   private var originLoad: Headline {
     let limit = run.system.bandwidth
     let headline = Headline(
-      "\(run.originLoad)", unit: "fetches/s", "at the origin", detail: "limit \(limit)",
+      .rate(run.originLoad, unit: "fetches/s"), "at the origin", detail: "limit \(limit)",
       state: isFlooded || run.originLoad > limit ? .bad : .normal)
     return sites[origin] == nil ? headline.unknown("") : headline
   }
 
   private var episodeWait: Headline {
     let wait = run.worstWait
-    let headline = Headline(wait, "longest wait for an episode", state: Self.state(ofWait: wait))
+    let headline = Headline(.duration(wait), "longest wait for an episode", state: Self.state(ofWait: wait))
     return wait > .zero ? headline : headline.unsampled(since: nil)
   }
 
   private var medianWait: Headline {
     let medians = edges.compactMap { sites[$0]?.audience.medianWait }
     let median = medians.max() ?? .zero
-    var headline = Headline(median, "wait in the worst city", state: Self.state(ofWait: median))
+    var headline = Headline(.duration(median), "wait in the worst city", state: Self.state(ofWait: median))
     if medians.count < edges.count { headline = headline.unknown("") }
     let wait = run.worstWait
     if wait > .zero {

@@ -35,8 +35,8 @@ extension CRDT: Illustrated {
     let count = states.count { $0 == merged }
     table.remark = remark(about: rows, merged: merged, likes: likes, in: run)
     let convergence = Headline(count, ofReplicas: states.count, "replicas have converged", in: run)
-    let noun = inflected("like", for: likes)
-    let truth = Headline("\(likes)", type == .pnCounter ? "\(noun), net of unlikes" : "\(noun) accepted")
+    let ending = type == .pnCounter ? ", net of unlikes" : " accepted"
+    let truth = Headline(count: likes, "like" + ending, plural: "likes" + ending)
     var clients = RecentRequests(run).clients()
     // A replica always answers at once, so the latency says nothing.
     for index in clients.indices { clients[index].card.lines = Array(clients[index].card.lines.prefix(1)) }

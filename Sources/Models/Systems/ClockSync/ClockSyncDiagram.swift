@@ -85,9 +85,10 @@ private struct SynchronizationPicture {
     }
     let error = worst.node.clockError
     let actual = Headline(
-      error.magnitude, "clock error", detail: error == .zero ? "" : error > .zero ? "fast" : "slow",
+      .duration(error.magnitude), "clock error",
+      detail: error == .zero ? "" : error > .zero ? "fast" : "slow",
       state: error.magnitude < .milliseconds(1) ? .normal : .waiting)
-    var measured = Headline(worst.peer.offset, "measured offset")
+    var measured = Headline(.duration(worst.peer.offset), "measured offset")
     measured.knownTo = worst.node.id
     guard worst.peer.currentSample != nil else { return [actual, measured.unsampled(since: nil)] }
     guard let bound = worst.bound else { return [actual, measured.unknown("no recent samples")] }

@@ -104,13 +104,13 @@ private struct Rebalancing {
     let count = moved.count + misplaced.count
     let share = Percentage(count, of: keyCount)
     let movement = Headline(
-      share, "of keys reassigned",
+      .share(share), "of keys reassigned",
       detail: count == 0 ? "" : "\(misplaced.isEmpty ? "moved" : "moving") \(count) of 1,000",
       state: share.whole > 50 ? .bad : misplaced.isEmpty ? .normal : .waiting)
     let fullest = stored.map(\.count).max() ?? 0
     let fairShare = keyCount / max(1, members.count)
     let load = Headline(
-      "\(fullest)", "keys on the fullest server", detail: "an even share is \(fairShare)",
+      .count(fullest), "keys on the fullest server", detail: "an even share is \(fairShare)",
       state: 2 * fullest > 3 * fairShare ? .waiting : .normal)
     return [movement, load]
   }

@@ -14,11 +14,10 @@ extension Durability: Illustrated {
     let nines = Int((run.estimate.nines * 10).rounded())
     let headlines = [
       Headline(
-        "\(lostCount)", unit: "of \(photos.count)", "photos lost",
-        detail: "in \(fixedPointText(years, places: 1)) years",
-        state: lostCount > 0 ? .bad : .normal),
+        .part(lostCount, of: photos.count), "photos lost",
+        detail: "in \(fixedPointText(years, places: 1)) years", state: lostCount > 0 ? .bad : .normal),
       Headline(
-        fixedPointText(nines, places: 1), "nines of annual durability", detail: scheme(run.system),
+        .decimal(Double(nines) / 10), "nines of annual durability", detail: scheme(run.system),
         state: nines < 50 ? .waiting : .normal),
     ]
     var figure = StorageSites(of: "photo", reader: usersCard(in: run), sites: sites)

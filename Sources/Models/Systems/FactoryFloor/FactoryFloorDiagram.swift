@@ -35,10 +35,10 @@ extension FactoryFloor: Illustrated {
 
     var headlines: [Headline] {
       let label = "of fire without a siren"
-      guard isOnFire else { return [losses, Headline("", label).unknown("there's no fire")] }
+      guard isOnFire else { return [losses, Headline(nil, label).unknown("there's no fire")] }
       let delay = run.alarmDelay
       let fire = Headline(
-        delay, label, detail: chronicle.firstSiren == nil ? "and counting" : "then it sounded",
+        .duration(delay), label, detail: chronicle.firstSiren == nil ? "and counting" : "then it sounded",
         state: isSirenOn && delay < .seconds(1) ? .normal : .bad)
       return [losses, fire]
     }
@@ -47,7 +47,7 @@ extension FactoryFloor: Illustrated {
     private var losses: Headline {
       let label = "sensor readings lost"
       guard let underway = run.undeliveredMessages else {
-        return Headline("", label).unknown("many are queued")
+        return Headline(nil, label).unknown("many are queued")
       }
       // Sensors send only frames. A frame has no ID, so the gateway takes a copy for a new reading, which
       // would hide a lost one.
@@ -58,7 +58,7 @@ extension FactoryFloor: Illustrated {
         default: false
         }
       }
-      if hasDuplicates { return Headline("", label).unknown("frames were duplicated") }
+      if hasDuplicates { return Headline(nil, label).unknown("frames were duplicated") }
       let uploadCount = underway.count { if case .upload = $0 { true } else { false } }
       let frameCount = underway.count { if case .frame = $0 { true } else { false } }
       let cloud = run.replicas.last?.disk ?? Device.Disk()
@@ -67,10 +67,10 @@ extension FactoryFloor: Illustrated {
       let forwarding = max(gateway.kept.count { $0.number > cloud.newest }, uploadCount)
       let safe = cloud.newest - cloud.missing + forwarding + frameCount
       let count = chronicle.readingCount - safe
-      guard count > 0 else { return Headline("0", label) }
+      guard count > 0 else { return Headline(.count(0), label) }
       let cause =
         gateway.rejected >= count ? "couldn't be parsed" : gateway.dropped >= count ? "buffer overflow" : ""
-      return Headline("\(count)", label, detail: cause, state: .bad)
+      return Headline(.count(count), label, detail: cause, state: .bad)
     }
 
     var flow: Flow {

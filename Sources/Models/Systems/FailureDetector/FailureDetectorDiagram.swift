@@ -45,17 +45,18 @@ private struct FailureDetectorPicture {
 
   var detection: Headline {
     let label = "to detect the last crash"
-    let setting = "\(rule.quantity) \(rule.label)"
+    let setting = "\(rule.valueText) \(rule.label)"
     guard let crash = run.crashes.last(where: { $0.node != monitor.id }), let node = crash.node,
       let delay = detectionTime(of: node, crashedAt: crash.start)
-    else { return Headline("", label).unknown(setting) }
-    return Headline(delay, label, detail: setting)
+    else { return Headline(nil, label).unknown(setting) }
+    return Headline(.duration(delay), label, detail: setting)
   }
 
   var rule: Headline {
     var rule =
       settings.detector == .fixed
-      ? Headline(settings.timeout, "timeout") : Headline("\(settings.threshold)", "is the phi threshold")
+      ? Headline(.duration(settings.timeout), "timeout")
+      : Headline(.count(settings.threshold), "is the phi threshold")
     rule.detail = "heartbeat every \(abbreviated(settings.heartbeatInterval))"
     rule.knownTo = monitor.id
     return rule

@@ -63,7 +63,7 @@ extension Forum: Illustrated {
       let broken = SessionCheck.guarantees.filter { anomalies?.map(\.guarantee).contains($0) == true }
       let isPartial = run.operationCount > SessionCheck.windowSize
       let headline = Headline(
-        "\(broken.count)", unit: "of \(SessionCheck.guarantees.count)", "session guarantees broken",
+        .part(broken.count, of: SessionCheck.guarantees.count), "session guarantees broken",
         detail: isPartial ? "in the last \(SessionCheck.windowSize) requests" : "",
         state: broken.isEmpty ? .normal : .bad)
       return anomalies == nil ? headline.unknown("too many repeated values") : headline

@@ -44,23 +44,22 @@ extension HeartbeatFailover: Illustrated {
 
   private static func leadership(of primaries: [Server], in run: Simulation<Self>) -> Headline {
     guard let primary = primaries.last else {
-      return Headline("0", "primaries", detail: "waiting for a failover", state: .bad)
+      return Headline(count: 0, "primary", detail: "waiting for a failover", state: .bad)
     }
     guard primaries.count > 1 else {
       return Headline(
-        "1", "primary", detail: "\(run.roster.name(primary.id)), in epoch \(primary.disk.epoch)")
+        count: 1, "primary", detail: "\(run.roster.name(primary.id)), in epoch \(primary.disk.epoch)")
     }
     guard run.system.rule == .majority else {
       let frozen = primaries.first { run.condition(of: $0.id) == .frozen }
       return Headline(
-        "\(primaries.count)", "primaries",
+        count: primaries.count, "primary",
         detail: "split brain: "
           + (frozen.map { "\(run.roster.name($0.id)) is frozen" } ?? "each accepts writes"), state: .bad)
     }
     let count = primaries.count { hasMajority($0, in: run) }
     let detail = count > 1 ? "\(count) have a majority" : "\(count == 1 ? "only one" : "none") has a majority"
-    return Headline(
-      "\(primaries.count)", "primaries", detail: detail, state: count == 1 ? .waiting : .bad)
+    return Headline(count: primaries.count, "primary", detail: detail, state: count == 1 ? .waiting : .bad)
   }
 
   /// Returns whether a primary can talk to a majority of nodes that haven't moved on to a later epoch.

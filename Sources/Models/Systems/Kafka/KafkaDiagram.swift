@@ -69,8 +69,7 @@ extension Kafka: Illustrated {
     let counts = partitions.map(\.inSyncCount)
     let inSync = counts.min() ?? 0
     var headline = Headline(
-      "\(inSync)", unit: "of \(brokers.count)", "replicas in sync",
-      detail: "min.insync.replicas is \(minInSync)",
+      .part(inSync, of: brokers.count), "replicas in sync", detail: "min.insync.replicas is \(minInSync)",
       state: inSync < minInSync ? .bad : inSync < brokers.count ? .waiting : .normal)
     let offlineCount = partitions.count { $0.activeLeader == nil }
     if offlineCount > 0 {
@@ -82,7 +81,7 @@ extension Kafka: Illustrated {
     } else if counts.max() != inSync {
       headline.detail = "in partition \(counts.firstIndex(of: inSync) ?? 0)"
     } else if case let lag = consumerLag(in: partitions), lag.state != .normal, inSync == brokers.count {
-      headline.detail = "\(lag.quantity) \(lag.label)"
+      headline.detail = "\(lag.valueText) \(lag.label)"
     }
     return headline
   }

@@ -34,7 +34,7 @@ private struct LastWriteWinsPicture {
       Headline(
         count: lost, "acknowledged write", "lost",
         detail: usesClocks ? "last write wins" : "highest version wins", state: lost > 0 ? .bad : .normal),
-      Headline(skew, "clock skew", state: skew > .zero && usesClocks ? .waiting : .normal),
+      Headline(.duration(skew), "clock skew", state: skew > .zero && usesClocks ? .waiting : .normal),
     ]
   }
 

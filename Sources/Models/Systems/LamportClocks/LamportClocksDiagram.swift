@@ -17,7 +17,7 @@ extension LamportClocks: Illustrated {
       detail: .lamportTimestamps, remark: lockRemark(in: run) ?? clockRemark(in: run))
     let waitingCount = run.replicas.count { $0.process?.isWaitingForLock == true }
     let headline = Headline(
-      "\(highest)", "highest Lamport timestamp (L)",
+      .count(highest), "highest Lamport timestamp (L)",
       detail: waitingCount > 0 ? "\(waitingCount) waiting for the lock" : "local events and sends each add 1")
     return Diagram(headlines: [headline], figure)
   }
@@ -48,8 +48,7 @@ extension LamportClocks: Illustrated {
         or: "An effect arrived before its cause", state: .bad)
     }
     let headline = Headline(
-      "\(overtaken.count)",
-      inflected("effect before its cause", plural: "effects before their causes", for: overtaken.count),
+      count: overtaken.count, "effect before its cause", plural: "effects before their causes",
       detail: "among recent messages", state: overtaken.isEmpty ? .normal : .bad)
     return Diagram(
       headlines: [headline], SequenceFigure(lifelines, events: events, detail: .causality, remark: remark))

@@ -29,9 +29,10 @@ private struct LeasePicture {
   var headlines: [Headline] {
     let holders = workers.count { participants[$0.index].holdsLock && run.condition(of: $0) != .down }
     let lost = run.lostWrites.count
-    let belief = inflected("worker thinks it has", plural: "workers think they have", for: holders)
     return [
-      Headline("\(holders)", "\(belief) the lock", state: holders > 1 ? .bad : .normal),
+      Headline(
+        count: holders, "worker thinks it has", plural: "workers think they have", "the lock",
+        state: holders > 1 ? .bad : .normal),
       Headline(
         count: lost, "lost update", detail: "fencing: \(run.system.fencing)",
         state: lost > 0 ? .bad : .normal),

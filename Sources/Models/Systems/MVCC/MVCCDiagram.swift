@@ -52,11 +52,11 @@ extension MVCC.Sessions {
       let reads = reads(of: all[1])
       let sum = reads.reduce(0, +)
       let headline = Headline(
-        "\(sum)", "dollars counted by the audit", detail: "the accounts hold \(total)",
+        .count(sum), "dollars counted by the audit", detail: "the accounts hold \(total)",
         state: sum == total ? .normal : .bad)
       return reads.count == 2 ? headline : headline.unknown("not finished")
-    case .deposits: return Headline("\(total)", "dollars in the account", state: state)
-    case .transfers: return Headline("\(total)", "dollars in the two accounts", state: state)
+    case .deposits: return Headline(.count(total), "dollars in the account", state: state)
+    case .transfers: return Headline(.count(total), "dollars in the two accounts", state: state)
     case .onCall: return Headline(count: total, "doctor", "on call", state: state)
     case .receipts:
       let report = reads(of: all[2])

@@ -54,7 +54,7 @@ private struct JobPicture {
     let expected = MapReduce.Index.expectedTotal
     let isWrong = index.totalCount > expected || (index.completionTime != nil && !index.isCorrect)
     let counted = Headline(
-      "\(index.totalCount)", unit: "of \(expected)", "words counted", detail: isWrong ? "wrong counts" : "",
+      .part(index.totalCount, of: expected), "words counted", detail: isWrong ? "wrong counts" : "",
       state: isWrong ? .bad : index.isCorrect ? .good : .normal, knownTo: machines.last?.id)
     let maps = TaskID.maps.count(where: completed.contains)
     let progress =
@@ -63,7 +63,7 @@ private struct JobPicture {
       : maps < TaskID.maps.count
         ? "\(maps) of \(TaskID.maps.count) map tasks done"
         : "\(completed.count - maps) of \(TaskID.reduces.count) reduce tasks done"
-    return [Headline((completionTime ?? run.now) - .zero, "elapsed", detail: progress), counted]
+    return [Headline(.duration((completionTime ?? run.now) - .zero), "elapsed", detail: progress), counted]
   }
 
   var ruler: TimeRuler {

@@ -45,11 +45,11 @@ extension Microservices: Illustrated {
       let servers = (isMonolith ? [.web] : Service.allCases).flatMap(nodes)
       let upCount = servers.count { run.condition(of: $0) != .down }
       let availability = Headline(
-        served, "availability", detail: isDegraded ? "degraded" : "",
+        .share(served), "availability", detail: isDegraded ? "degraded" : "",
         state: served.whole < 100 ? .bad : isDegraded ? .waiting : .normal)
       return [
         outcomes.isEmpty ? availability.unknown("no recent pages") : availability,
-        Headline("\(upCount)", unit: "of \(servers.count)", "servers up"),
+        Headline(.part(upCount, of: servers.count), "servers up"),
       ]
     }
 

@@ -31,7 +31,7 @@ extension Paxos: Illustrated {
         count: values.count, "value", "chosen",
         detail: values.isEmpty ? quorum : listed(values),
         state: values.count > 1 ? .bad : values.isEmpty ? .normal : .good),
-      Headline("\(tally.highestBallot)", "highest ballot"),
+      Headline(.count(tally.highestBallot), "highest ballot"),
     ]
     return Diagram(headlines: headlines, figure)
   }

@@ -31,12 +31,11 @@ extension QueueServer: Illustrated {
     var headlines: [Headline] {
       [
         Headline(
-          "\(goodput)", unit: "req/s", "goodput", detail: "answered in time",
+          .rate(goodput, unit: "req/s"), "goodput", detail: "answered in time",
           state: isStarved ? .bad : .normal, knownTo: clientsID),
         Headline(
-          "\(offered)", unit: "req/s", "offered load", detail: "capacity is \(settings.capacity)",
-          state: isOverloaded ? .waiting : .normal,
-          knownTo: clientsID),
+          .rate(offered, unit: "req/s"), "offered load", detail: "capacity is \(settings.capacity)",
+          state: isOverloaded ? .waiting : .normal, knownTo: clientsID),
       ]
     }
 

@@ -167,10 +167,10 @@ struct RaftOverview<S: RaftSystem> {
   private var throughput: Headline {
     let rate = commits.recentWrites.count(at: run.now.microseconds)
     guard let backlog = leaders.last.map(backlog) else {
-      return Headline("\(rate)", "commits/s", state: .waiting)
+      return Headline(.rate(rate), "commits/s", state: .waiting)
     }
     return Headline(
-      "\(rate)", "commits/s", detail: "backlog: \(backlog)", state: backlog > 10 ? .bad : .normal)
+      .rate(rate), "commits/s", detail: "backlog: \(backlog)", state: backlog > 10 ? .bad : .normal)
   }
 
   /// Counts the committed entries that some log still has, so that it agrees with the logs after a loss.

@@ -14,7 +14,7 @@ struct RaftReadsOverview {
   var headlines: [Headline] {
     let read = recent.operations.last { $0.effect == .read && $0.isAcknowledged }
     let latency = Headline(
-      read.map { ($0.returned ?? run.now) - $0.invoked } ?? .zero, "for the last read",
+      .duration(read.map { ($0.returned ?? run.now) - $0.invoked } ?? .zero), "for the last read",
       detail: read.map(recent.outcomeText) ?? "")
     return [recent.staleReadsHeadline, latency.sampled(at: read?.returned, now: run.now)]
   }

@@ -50,12 +50,12 @@ extension ReplicatedKV: Illustrated {
     let upCount = run.replicas.count { $0.process != nil }
     if upCount == count, let differingCount {
       return Headline(
-        "\(upCount)", unit: "of \(count)", "replicas up", detail: "\(count - differingCount) up to date",
+        .part(upCount, of: count), "replicas up", detail: "\(count - differingCount) up to date",
         state: differingCount > 0 ? .waiting : .normal)
     }
     let isAvailable = differingCount != nil && run.roster.ids.contains { canRead($0, in: run) }
     let detail = upCount == 0 ? "a total outage" : isAvailable ? "the data is still available" : ""
-    return Headline("\(upCount)", unit: "of \(count)", "replicas up", detail: detail, state: .bad)
+    return Headline(.part(upCount, of: count), "replicas up", detail: detail, state: .bad)
   }
 
   /// Returns whether a client's read would be answered, by a replica that has data.
@@ -117,7 +117,7 @@ extension ReplicatedKV: Illustrated {
     let label = "response time"
     let operations = run.latestOperations
     guard let operation = operations.first(where: { $0.status == .pending }) ?? operations.last else {
-      return Headline("", label).unsampled(since: nil)
+      return Headline(nil, label).unsampled(since: nil)
     }
     let isRetry = operation.attempts > 1
     let isPending = operation.status == .pending
@@ -130,7 +130,7 @@ extension ReplicatedKV: Illustrated {
       }
     let end = isPending ? run.now : operation.returned
     var headline = Headline(
-      (end ?? run.now) - operation.invoked, label,
+      .duration((end ?? run.now) - operation.invoked), label,
       detail: outcome + (isRetry ? ", retried on \(run.roster.name(operation.node))" : ""),
       state: isFailing ? .bad : isRetry || isPending ? .waiting : .normal)
     headline.knownTo = operation.client

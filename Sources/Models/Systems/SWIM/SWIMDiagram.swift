@@ -62,14 +62,14 @@ private struct MembershipOverview {
     guard let tally = tallies.first else {
       let isHealthy = members.count == run.roster.nodes.count
       return Headline(
-        "0", unit: "of \(members.count)", label,
+        .part(0, of: members.count), label,
         detail: isHealthy ? "nobody is suspected" : members.isEmpty ? "" : "none of them has noticed",
         state: isHealthy ? .normal : .waiting)
     }
     let subject = name(tally.subject)
     let isAlive = isUp(tally.subject)
     var headline = Headline(
-      "\(tally.total)", unit: "of \(members.count - (isAlive ? 1 : 0))", label,
+      .part(tally.total, of: members.count - (isAlive ? 1 : 0)), label,
       detail: "they suspect \(subject), \(isAlive ? "but it's alive" : "which has crashed")", state: .waiting)
     let wronglyDead = tallies.count { $0.dead > 0 && isUp($0.subject) }
     if wronglyDead > 1 {
@@ -88,11 +88,11 @@ private struct MembershipOverview {
   var load: Headline {
     if run.now < .zero + .seconds(1) {
       let probes = run.system.detector == .swim ? "pings" : "heartbeats"
-      return Headline("", "messages/s per member").unknown("\(abbreviated(SWIM.period)) between \(probes)")
+      return Headline(nil, "messages/s per member").unknown("\(abbreviated(SWIM.period)) between \(probes)")
     }
     let total = members.map(messagesInLastSecond).reduce(0, +)
     let rate = (total + members.count / 2) / max(1, members.count)
-    let headline = Headline("\(rate)", "messages/s per member", state: rate > 20 ? .waiting : .normal)
+    let headline = Headline(.rate(rate), "messages/s per member", state: rate > 20 ? .waiting : .normal)
     return members.isEmpty ? headline.unknown("none is up") : headline
   }
 

@@ -74,7 +74,7 @@ extension ScatterGather: Illustrated {
     /// What the aggregator knows about the latest search.
     var answers: Headline {
       let answered = Headline(
-        "\(servers.count - missing.count)", unit: "of \(servers.count)", "shards answered",
+        .part(servers.count - missing.count, of: servers.count), "shards answered",
         state: missing.isEmpty || missingState == .muted ? .normal : missingState, knownTo: node(.aggregator))
       return answered.sampled(at: search == nil ? nil : start, now: run.now)
     }
@@ -84,7 +84,7 @@ extension ScatterGather: Illustrated {
       let count = finished.count { !$0.isAcknowledged || ($0.returned ?? run.now) - $0.invoked > threshold }
       let share = Percentage(count, of: finished.count)
       var headline = Headline(
-        share, "slow searches", detail: "over \(abbreviated(threshold))",
+        .share(share), "slow searches", detail: "over \(abbreviated(threshold))",
         state: share.whole > 10 ? .waiting : .normal, knownTo: finished.last?.client)
       let recent = finished.filter { run.now - ($0.returned ?? .zero) <= .seconds(1) }
       let failedCount = recent.count { !$0.isAcknowledged }
@@ -100,7 +100,7 @@ extension ScatterGather: Illustrated {
       let longest = wait ?? delays.max() ?? .zero
       let answers = answers
       var headline = Headline(
-        longest, "for the slowest shard", detail: "\(answers.quantity) answered",
+        .duration(longest), "for the slowest shard", detail: "\(answers.valueText) answered",
         state: longest > Self.stragglerDelay ? .waiting : .normal)
       if answers.isUnknown { return headline.unknown(answers.detail) }
       guard wait == nil, !missing.isEmpty else { return headline }

@@ -52,7 +52,7 @@ extension ServiceIdentity: Illustrated {
           count: count, "credit card", "stolen",
           state: count > 0 ? .bad : .normal),
         Headline(
-          "\(checks.count)", unit: "of 4", "checks on each call", detail: checks.joined(separator: ", "),
+          .part(checks.count, of: 4), "checks on each call", detail: checks.joined(separator: ", "),
           state: run.system.checkLevel == .scoped ? .normal : .waiting),
       ]
     }

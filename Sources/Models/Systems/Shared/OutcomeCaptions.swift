@@ -15,9 +15,7 @@ extension OutcomeCounter {
   /// Returns the headline for the recent success rate, such as `65% of requests succeed`.
   func successHeadline(_ label: String, knownTo node: NodeID) -> Headline {
     Headline(
-      recentSuccess, label,
-      detail: failedCount > 0 ? "\(failedCount) failed so far" : "",
-      state: recentSuccess.whole < 100 ? .bad : .normal,
-      knownTo: node)
+      .share(recentSuccess), label, detail: failedCount > 0 ? "\(failedCount) failed so far" : "",
+      state: recentSuccess.whole < 100 ? .bad : .normal, knownTo: node)
   }
 }

@@ -161,7 +161,7 @@ extension Headline {
   init(_ count: Int, ofReplicas total: Int, _ label: String, in world: some World) {
     let downCount = (0..<total).count { world.condition(of: NodeID($0)) == .down }
     self.init(
-      "\(count)", unit: "of \(total)", label, detail: downCount == 0 ? "" : "\(downCount) down",
+      .part(count, of: total), label, detail: downCount == 0 ? "" : "\(downCount) down",
       state: downCount == total ? .bad : count < total ? .waiting : .normal)
   }
 }

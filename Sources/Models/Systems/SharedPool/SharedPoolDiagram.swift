@@ -55,16 +55,16 @@ extension SharedPool: Illustrated {
       // After the pool shrinks, the removed servers still finish their jobs.
       let busyCount = min(pool?.busyCount ?? 0, run.system.serverCount)
       let busy = Headline(
-        "\(busyCount)", unit: "of \(run.system.serverCount)", "servers busy",
+        .part(busyCount, of: run.system.serverCount), "servers busy",
         detail: "time of day \(hour(at: run.now.microseconds)):00", knownTo: poolID)
       return tenantIDs.prefix(1).map(latencyHeadline) + [outage(of: poolID).map(busy.unknown) ?? busy]
     }
 
     private func latencyHeadline(of tenant: NodeID) -> Headline {
       let label = "p99 latency for \(run.roster.name(tenant))"
-      if let p99 = p99(of: tenant) { return Headline(p99, label, state: state(ofLatency: p99)) }
+      if let p99 = p99(of: tenant) { return Headline(.duration(p99), label, state: state(ofLatency: p99)) }
       let isResponding = run.canTalk(tenant, poolID)
-      return Headline(.zero, label)
+      return Headline(.duration(.zero), label)
         .unknown(outage(of: tenant) ?? (isResponding ? "no recent samples" : "no responses"))
     }
 

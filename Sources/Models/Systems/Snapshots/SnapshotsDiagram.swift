@@ -28,7 +28,7 @@ extension Snapshots: Illustrated {
     {
       cluster.clients[index].card.lines = verdict(on: audit, in: run, expected: total)
     }
-    let money = Headline("\(coins ?? 0)", "coins in the bank", state: isIntact ? .normal : .bad)
+    let money = Headline(.count(coins ?? 0), "coins in the bank", state: isIntact ? .normal : .bad)
     let outcome =
       failure(among: requests, since: audit)
       ?? result(of: audit, in: run, expected: total, isIntact: isIntact)
@@ -100,26 +100,26 @@ extension Snapshots: Illustrated {
     guard let request = requests.last(where: { $0.status != .pending }),
       request.number > audit?.call.number ?? -1
     else { return nil }
-    return Headline("", auditLabel).unknown(request.isAcknowledged ? "its record is lost" : "no answer")
+    return Headline(nil, auditLabel).unknown(request.isAcknowledged ? "its record is lost" : "no answer")
   }
 
   private static func result(of audit: Branch.Audit?, in run: Simulation<Self>, expected: Int, isIntact: Bool)
     -> Headline
   {
-    guard let audit else { return Headline("", auditLabel).unknown("no audit yet") }
+    guard let audit else { return Headline(nil, auditLabel).unknown("no audit yet") }
     guard audit.isComplete else {
       let count = run.replicas.compactMap(\.process).count {
         $0.snapshots.last?.auditNumber == audit.call.number || $0.lastReport?.audit == audit.call.number
       }
       let progress = audit.rule == .markers ? "recorded" : "asked"
-      return Headline("", auditLabel).unknown("\(count) of \(run.roster.nodes.count) branches \(progress)")
+      return Headline(nil, auditLabel).unknown("\(count) of \(run.roster.nodes.count) branches \(progress)")
     }
     let count = audit.totalBalance + audit.coinsInFlight
     guard count != expected, isIntact else {
-      return Headline("\(count)", auditLabel, state: count == expected ? .good : .waiting)
+      return Headline(.count(count), auditLabel, state: count == expected ? .good : .waiting)
     }
     let error = "\(abs(count - expected)) \(count < expected ? "missed" : "counted twice")"
-    return Headline("\(count)", auditLabel, detail: "\(error): they moved while it ran", state: .bad)
+    return Headline(.count(count), auditLabel, detail: "\(error): they moved while it ran", state: .bad)
   }
 
   /// Returns the lines of the card of the client that asked for a finished audit.

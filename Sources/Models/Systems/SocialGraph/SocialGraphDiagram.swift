@@ -54,10 +54,9 @@ private struct ShardLoads {
 
   var headlines: [Headline] {
     let busiest = Headline(
-      "\(loads.max() ?? 0)", unit: "ops/s", "on the busiest shard", state: hotSpot == nil ? .normal : .bad)
-    var fanOut = Headline("", "shards per timeline read")
+      .rate(loads.max() ?? 0, unit: "ops/s"), "on the busiest shard", state: hotSpot == nil ? .normal : .bad)
+    var fanOut = Headline(run.shardsPerTimeline.map(Quantity.decimal), "shards per timeline read")
     if let shardCount = run.shardsPerTimeline, let wait = run.latency(percentile: 50) {
-      fanOut.value = "\(shardCount)"
       // The median leaves out the timelines that haven't loaded, which can be nearly all of them.
       fanOut.detail = stuckCount > 0 ? "\(stuckCount) still loading" : "median wait \(abbreviated(wait))"
       fanOut.state = stuckCount > 0 ? .bad : 2 * shardCount > Double(nodes.count) ? .waiting : .normal

@@ -33,8 +33,7 @@ extension StreamingService: Illustrated {
     var headlines: [Headline] {
       let share = audience.personalized.recentSuccess
       let picks = Headline(
-        share, "get personal picks", state: share.whole < 100 ? .waiting : .normal,
-        knownTo: viewers)
+        .share(share), "get personal picks", state: share.whole < 100 ? .waiting : .normal, knownTo: viewers)
       return [audience.plays.outcomes.successHeadline("of movies start", knownTo: viewers), picks]
         .map { run.current($0, measuredBy: [viewers]) }
     }

@@ -61,7 +61,7 @@ extension TrueTime: Illustrated {
     var headlines: [Headline] {
       let count = Shard.allCases.count - stalledShards.count
       let available = Headline(
-        "\(count)", unit: "of \(Shard.allCases.count)", "shards can commit",
+        .part(count, of: Shard.allCases.count), "shards can commit",
         state: count < Shard.allCases.count ? .bad : .normal)
       let anomalies = run.witness(Anomalies.self)
       let lostCount = run.lostCommitCount

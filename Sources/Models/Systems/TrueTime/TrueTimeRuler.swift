@@ -85,7 +85,7 @@ struct TrueTimeRuler {
 
   var headlines: [Headline] {
     let epsilon = sites.filter { $0.node.condition != .down }.map(\.epsilon).max()
-    var uncertainty = Headline(epsilon ?? .zero, "clock uncertainty", detail: "epsilon")
+    var uncertainty = Headline(.duration(epsilon ?? .zero), "clock uncertainty", detail: "epsilon")
     if epsilon == nil { uncertainty = uncertainty.unknown("no region is up") }
     // A frozen leader's wait has no end in sight, and a slow one can overshoot the end.
     let waits = transactions.filter { $0.isWaiting && $0.wait.upperBound > run.now }

@@ -33,7 +33,7 @@ extension TwoGenerals: Illustrated {
     if let dawn {
       let count = dawn.attackers.count
       return Headline(
-        "\(count)", unit: "of 2", "generals attack", detail: "it takes both to win",
+        .part(count, of: 2), "generals attack", detail: "it takes both to win",
         state: dawn.loneAttacker(at: run.now) != nil ? .bad : count > 1 ? .good : .normal)
     }
     let running = run.roster.ids.filter { run.condition(of: $0) == .up }
@@ -41,7 +41,7 @@ extension TwoGenerals: Illustrated {
     // The generals haven't set their timers yet when a run opens.
     let left = due.map { max(.zero, $0 - run.now) } ?? run.system.dawn
     let isDawnComing = due != nil || run.now == .zero
-    return Headline("", unit: "of 2", "generals attack")
+    return Headline(.part(0, of: 2), "generals attack")
       .unknown(isDawnComing ? "\(abbreviated(left)) until dawn" : "nobody is waiting for dawn")
   }
 
@@ -49,7 +49,7 @@ extension TwoGenerals: Illustrated {
     let campaign = run.campaign
     guard run.system.nights > 1 else {
       let delivered = campaign.exchange.deliveredCount
-      return Headline("\(delivered)", unit: "of \(max(delivered, run.system.k + 1))", "messages delivered")
+      return Headline(.part(delivered, of: max(delivered, run.system.k + 1)), "messages delivered")
     }
     let count = campaign.loneAttacks(at: run.now).count
     return Headline(

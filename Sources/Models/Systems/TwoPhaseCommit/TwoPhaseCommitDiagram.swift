@@ -36,7 +36,7 @@ extension TwoPhaseCommit: Illustrated {
     let isTemporary = run.permanentSurplus == 0
     let words = isTemporary ? ("in transit", "counted twice") : ("missing", "too many")
     let money = Headline(
-      "\(run.openingTotal + surplus)", "euros in total",
+      .count(run.openingTotal + surplus), "euros in total",
       detail: surplus == 0 ? "" : "\(abs(surplus)) \(surplus < 0 ? words.0 : words.1)",
       state: surplus == 0 ? .normal : isTemporary ? .waiting : .bad)
     let age = locked.compactMap(run.timeInDoubt).max() ?? .zero

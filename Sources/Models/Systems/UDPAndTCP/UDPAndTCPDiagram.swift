@@ -17,9 +17,9 @@ extension UDPAndTCP: Illustrated {
     ]
     let headlines = [
       Headline(
-        "\(Set(deliveries.received).count)", unit: "of \(deliveries.sentCount)", "messages received",
+        .part(Set(deliveries.received).count, of: deliveries.sentCount), "messages received",
         detail: "over \(listed(transports.compactMap(\.self)))"),
-      Headline("\(faultCount)", "out of sequence", state: faultCount > 0 ? .bad : .normal),
+      Headline(.count(faultCount), "out of sequence", state: faultCount > 0 ? .bad : .normal),
     ]
     return Diagram(headlines: headlines, SequenceFigure(lifelines, events: events, remark: remark))
   }

@@ -45,25 +45,27 @@ extension WebTiers: Illustrated {
     var headlines: [Headline] {
       let requiredTiers: [Tier] = [.users, .balancers, .web] + (settings.hasCache ? [] : [.databases])
       // The percentiles and the average cover the last five seconds, so they would hide an outage.
-      let noLatency = Headline("", "p99 latency")
+      let noLatency = Headline(nil, "p99 latency")
       guard let users, !requiredTiers.contains(where: isDead), !havePagesStopped else {
         let knownTo = havePagesStopped ? NodeID(0) : nil
         return [
           noLatency.unknown("no responses"),
-          Headline("0", unit: "req/s", "throughput", detail: "total outage", state: .bad, knownTo: knownTo),
+          Headline(
+            .rate(0, unit: "req/s"), "throughput", detail: "total outage", state: .bad, knownTo: knownTo),
         ]
       }
       guard let p99 = users.p99Latency, let median = users.medianLatency else {
         return [
           noLatency.unsampled(since: nil),
-          Headline("", unit: "req/s", "throughput").unknown("\(offeredLoad) offered"),
+          Headline(.rate(0, unit: "req/s"), "throughput").unknown("\(offeredLoad) offered"),
         ]
       }
       let latency = Headline(
-        .microseconds(p99), "p99 latency", detail: "p50 is \(abbreviated(Duration.microseconds(median)))",
+        .duration(.microseconds(p99)), "p99 latency",
+        detail: "p50 is \(abbreviated(Duration.microseconds(median)))",
         state: p99 >= 1_000_000 ? .bad : p99 >= 500_000 ? .waiting : .normal)
       let throughput = Headline(
-        "\(users.averagePagesPerSecond)", unit: "req/s", "throughput", detail: "of \(offeredLoad) offered",
+        .rate(users.averagePagesPerSecond, unit: "req/s"), "throughput", detail: "of \(offeredLoad) offered",
         state: users.averagePagesPerSecond * 100 < offeredLoad * 85 ? .waiting : .normal, knownTo: NodeID(0))
       // After a freeze, the users' five-second window still holds samples from before it. While they're
       // slowed, their seconds run long.

@@ -49,7 +49,7 @@ struct LiveCheck: Sendable {
 
   var headline: Headline? {
     failure.map {
-      Headline("1", "anomaly found", detail: "\($0.kind): press !", state: isCertain ? .bad : .waiting)
+      Headline(.count(1), "anomaly found", detail: "\($0.kind): press !", state: isCertain ? .bad : .waiting)
     }
   }
 

@@ -80,11 +80,10 @@ private struct ProgramOverview {
   private var availability: Headline {
     let (served, total) = observations.availability
     guard let time = observations.lastFinishTime else {
-      return Headline("0", unit: "%", "available").unsampled(since: nil)
+      return Headline(.share(Percentage(0, of: 100)), "available").unsampled(since: nil)
     }
     let headline = Headline(
-      Percentage(served, of: total), "available",
-      detail: "\(served) of the last \(total) served",
+      .share(Percentage(served, of: total)), "available", detail: "\(served) of the last \(total) served",
       state: served == total ? .normal : 2 * served >= total ? .waiting : .bad)
     return headline.sampled(at: time, now: run.now)
   }
@@ -92,28 +91,28 @@ private struct ProgramOverview {
   private var replyCount: Headline {
     let count = run.history.count(where: \.isAcknowledged)
     guard options.workload == .echo else { return Headline(count: count, "ID", "returned") }
-    return Headline("\(count)", inflected("echo", plural: "echoes", for: count) + " returned")
+    return Headline(count: count, "echo", plural: "echoes", "returned")
   }
 
   private var convergence: Headline {
     let readings = observations.readings
     guard let time = readings.values.map(\.time).max() else {
-      return Headline("0", "nodes behind").unknown("no reads yet")
+      return Headline(nil, "nodes behind").unknown("no reads yet")
     }
     let behind = peers.filter { readings[$0]?.shortfall != nil }
     let names = behind.count <= 3 ? behind.map { name($0) + ", " }.joined() : ""
     let unknown = readings.count < peers.count ? "; \(peers.count - readings.count) unknown" : ""
     let headline = Headline(
-      "\(behind.count)", unit: "of \(readings.count)", "nodes behind",
-      detail: "\(names)when last read\(unknown)", state: behind.isEmpty ? .normal : .waiting)
+      .part(behind.count, of: readings.count), "nodes behind", detail: "\(names)when last read\(unknown)",
+      state: behind.isEmpty ? .normal : .waiting)
     return headline.sampled(at: time, now: run.now, maxAge: ClientObservations.window)
   }
 
   private var messagesPerOperation: Headline {
-    guard run.operationCount > 0 else { return Headline("0", "messages per op").unknown("no requests yet") }
+    guard run.operationCount > 0 else { return Headline(nil, "messages per op").unknown("no requests yet") }
     let count = run.messageCounts.betweenServers
     let tenths = (10 * count + run.operationCount / 2) / run.operationCount
-    return Headline(fixedPointText(tenths, places: 1), "messages per op", detail: "\(count) between servers")
+    return Headline(.decimal(Double(tenths) / 10), "messages per op", detail: "\(count) between servers")
   }
 
   private var messageCount: Headline {
@@ -126,15 +125,15 @@ private struct ProgramOverview {
     let leaders = reports.filter { $0.role == "leader" }
     guard let leader = leaders.first else {
       let detail = reports.isEmpty ? "no node reports its state" : "waiting for an election"
-      return Headline("0", "leaders", detail: detail, state: .waiting)
+      return Headline(count: 0, "leader", detail: detail, state: .waiting)
     }
     func claim(_ report: StateReport) -> String {
       name(report.node) + (report.term.map { " in term \($0)" } ?? "")
     }
-    guard leaders.count > 1 else { return Headline("1", "leader", detail: claim(leader)) }
+    guard leaders.count > 1 else { return Headline(count: 1, "leader", detail: claim(leader)) }
     let isUnsafe = Set(leaders.map(\.term)).count < leaders.count
     return Headline(
-      "\(leaders.count)", isUnsafe ? "leaders, sharing a term" : "leaders at once",
+      count: leaders.count, "leader", plural: isUnsafe ? "leaders, sharing a term" : "leaders at once",
       detail: leaders.prefix(3).map(claim).joined(separator: ", "), state: isUnsafe ? .bad : .waiting)
   }
 

@@ -66,6 +66,6 @@ struct RaftFinding: Sendable {
   }
 
   var headline: Headline? {
-    failure.map { Headline("1", "Raft rule broken", detail: "\($0.kind.name): press !", state: .bad) }
+    failure.map { Headline(.count(1), "Raft rule broken", detail: "\($0.kind.name): press !", state: .bad) }
   }
 }

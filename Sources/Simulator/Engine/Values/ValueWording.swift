@@ -3,27 +3,11 @@
 
 /// Formats a duration with at most three significant digits: `0.04 ms`, `4.8 ms`, `61 ms`, `2.1 s`. This is
 /// the standard format for durations.
-public func abbreviated(_ time: Duration) -> String {
-  let microseconds = time.inMicroseconds
-  return switch microseconds.magnitude {
-  case ..<1_000: millisecondsText(microseconds) + " ms"
-  case ..<10_000: fixedPointText(microseconds / 100, scale: 10) + " ms"
-  case ..<1_000_000: "\(microseconds / 1_000) ms"
-  default: secondsText(time)
-  }
-}
+public func abbreviated(_ time: Duration) -> String { RoundedDuration(time).description }
 
 /// Formats a duration in seconds with one decimal place, such as `0.9 s`, for counters that keep running. It
 /// switches to whole seconds at 100 s, to minutes at 10 minutes, and to hours at 2 hours.
-public func secondsText(_ time: Duration) -> String {
-  let tenths = time.inMicroseconds / 100_000
-  return switch tenths.magnitude {
-  case ..<1_000: fixedPointText(tenths, places: 1) + " s"
-  case ..<6_000: "\(tenths / 10) s"
-  case ..<72_000: "\(tenths / 600) min"
-  default: fixedPointText(tenths / 3_600, places: 1) + " h"
-  }
-}
+public func secondsText(_ time: Duration) -> String { RoundedDuration(coarse: time).description }
 
 /// Formats a duration like `abbreviated`, but with millisecond precision between 1 s and 100 s, so that two
 /// similar durations don't look equal.

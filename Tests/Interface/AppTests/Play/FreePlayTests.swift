@@ -140,18 +140,18 @@ import Testing
     }
   }
 
-  @Test(arguments: [("token-ring", 2, 0, "2"), ("dynamo", 2, 1, "1")])
-  func `an experiment shows what it predicts`(_ name: String, number: Int, headline: Int, value: String)
+  @Test(arguments: [("token-ring", 2, 0, 2), ("dynamo", 2, 1, 1)])
+  func `an experiment shows what it predicts`(_ name: String, number: Int, headline: Int, count: Int)
     throws
   {
     var play = try open(name)
     play.perform(ExperimentCommand(number: number))
-    var values: [String?] = []
+    var values: [Quantity?] = []
     while play.controller.experiment?.caption(at: play.session) != nil {
       play.controller.session.advance(by: .milliseconds(50))
       values.append(play.world.declaredDiagram()?.headlines[headline].value)
     }
-    #expect(values.contains(value))
+    #expect(values.contains(.count(count)))
   }
 
   @Test func `an experiment doesn't inherit the previous one's number of nodes`() throws {

@@ -99,7 +99,7 @@ struct Viewing {
   }
 
   /// What the headlines measure, with one entry for each way in which they've been labeled.
-  var meanings: [[String]] { frames.map { $0.headlines.map { $0.meaning(in: opening.roster) } }.uniqued() }
+  var meanings: [[String]] { frames.map { $0.headlines.map(\.id) }.uniqued() }
 
   /// The nodes that move on a stage of some size, except for a partition or to make room for a new node.
   func restlessNodes(on size: Size) -> [String] {

@@ -90,7 +90,7 @@ struct FlowTests {
         "set workload off", "set protection plain", "op ana pay 100", "seek 1s", "op eve send", "seek 2s",
         "op eve flip 128", "op eve send", "seek 3s",
       ])
-    #expect(play.controller.session.world.declaredDiagram()?.headlines.first?.value == "2")
+    #expect(play.controller.session.world.declaredDiagram()?.headlines.first?.number == 2)
   }
 
   @Test(arguments: ["on", "off"]) func `the bracket spans what the MAC covers`(_ setting: String) throws {

@@ -54,7 +54,7 @@ import Testing
 
   @Test func `every chunk is under-replicated when every server is down`() throws {
     let world = try world("gfs", (1...6).map { "crash s\($0)" } + ["seek +100ms"])
-    #expect(world.diagram().headlines.first?.value == "24")
+    #expect(world.diagram().headlines.first?.number == 24)
   }
 
   @Test(arguments: ["on", "off"]) func `only a stale read is marked as wrong`(_ check: String) throws {

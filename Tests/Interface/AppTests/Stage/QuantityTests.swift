@@ -60,10 +60,28 @@ import Testing
     #expect(screen.rows.contains { $0.contains("highest") } && map?.defects == [])
   }
 
-  @Test func `durations are plotted in one unit`() {
-    #expect([Duration.milliseconds(746), .seconds(5)].map { Headline($0, "p99").number } == [746, 5_000])
-    #expect(Headline("-40", unit: "ms", "offset").number == -40)
-    #expect(Headline("3", "leaders").unknown("no samples").number == nil)
+  @Test func `a quantity is plotted as it's shown, and durations in one unit`() {
+    let examples: [(value: Quantity, text: String, number: Double)] = [
+      (.count(1_200), "1200", 1_200), (.part(2, of: 5), "2 of 5", 2), (.factor(14), "14 ×", 14),
+      (.rate(40, unit: "req/s"), "40 req/s", 40), (.decimal(3), "3.0", 3),
+      (.share(Percentage(7, of: 8)), "87%", 87), (.share(Percentage(1, of: 300)), "<1%", 0.1),
+      (.duration(.microseconds(40)), "0.04 ms", 0.04), (.duration(.microseconds(-4_890)), "-4.8 ms", -4.8),
+      (.duration(.milliseconds(2_040)), "2.0 s", 2_000), (.duration(.seconds(659)), "10 min", 600_000),
+      (.duration(.seconds(9_001)), "2.5 h", 9_000_000), (.seconds(.milliseconds(990)), "0.9 s", 900),
+    ]
+    for example in examples {
+      let headline = Headline(example.value, "measured")
+      #expect(headline.valueText == example.text && headline.number == example.number)
+    }
+  }
+
+  @Test func `a headline keeps its ID whatever its value, and doesn't share it with a similar label`() {
+    let one = Headline(count: 1, "node has", plural: "nodes have", "replied")
+    let two = Headline(count: 2, "node has", plural: "nodes have", "replied")
+    let unknown = two.unknown("no samples")
+    #expect(one.label != two.label && one.id == two.id)
+    #expect(unknown.id == one.id && unknown.number == nil)
+    #expect(Headline(count: 1, "reply").id != Headline(count: 2, "replica").id)
   }
 
   @Test(arguments: [1, 2])

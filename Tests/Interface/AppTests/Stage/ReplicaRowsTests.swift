@@ -159,7 +159,7 @@ import Testing
     for line in ["set check off", "heal", "seek +1s"] { _ = play.run(line: line) }
     let headline = try #require(play.world.declaredDiagram(topics: [])?.headlines.last)
     let length = try Self.figure(of: play).tables[0].length
-    #expect(!play.world.violations.isEmpty && headline.value == "\(length)")
+    #expect(!play.world.violations.isEmpty && headline.value == .count(length))
   }
 
   @Test func `a page on which the learner judges doesn't say which copy is stale`() throws {

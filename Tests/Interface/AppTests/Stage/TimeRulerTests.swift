@@ -64,7 +64,7 @@ import Testing
       ["clock A +1200ms", "op ann write title draft", "seek 20ms", "op ben write title final", "seek 1s"])
     let mark = try #require(try Self.lane("B", of: play).marks.last)
     #expect(mark.symbol == .failure && mark.time < Self.time(30))
-    #expect(play.world.declaredDiagram()?.headlines.first?.value == "1")
+    #expect(play.world.declaredDiagram()?.headlines.first?.number == 1)
   }
 
   @Test func `a frozen worker's belief outlasts the lease that the lock service granted`() throws {

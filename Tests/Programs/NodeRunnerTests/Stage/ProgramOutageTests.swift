@@ -24,14 +24,15 @@ import Testing
     try cluster.run("op c1 broadcast 1")
     try cluster.run("op c1 read", "op c2 read", "op c3 read")
     #expect(
-      try diagram(of: cluster).headlines[0].quantity == "0 of 3" && currentNodes(in: cluster) == [0, 1, 2])
+      try diagram(of: cluster).headlines[0].value == .part(0, of: 3)
+        && currentNodes(in: cluster) == [0, 1, 2])
     return cluster
   }
 
   @Test func `a reading says nothing about a node that has crashed since`() throws {
     var cluster = try convergedCluster()
     try cluster.run("crash n0")
-    #expect(try diagram(of: cluster).headlines[0].quantity == "0 of 2")
+    #expect(try diagram(of: cluster).headlines[0].value == .part(0, of: 2))
     try cluster.run("restart n0")
     #expect(try currentNodes(in: cluster) == [1, 2], "n0 has forgotten the value")
     try cluster.run("crash n0", "crash n1", "crash n2", for: .seconds(4))
@@ -51,11 +52,11 @@ import Testing
     var cluster = ScriptedCluster("serve(lambda m, body: reply(m, echo=body['echo']))")
     try cluster.run()
     try cluster.run("op c1 echo one")
-    #expect(try diagram(of: cluster).headlines[0].quantity == "100%")
+    #expect(try diagram(of: cluster).headlines[0].valueText == "100%")
     try cluster.run("crash n0", for: .seconds(6))
     #expect(try diagram(of: cluster).headlines[0].isUnknown)
     try cluster.run("op c1 echo two")
     while cluster.world.history.last?.status == .pending { try cluster.run() }
-    #expect(try diagram(of: cluster).headlines[0].quantity == "0%")
+    #expect(try diagram(of: cluster).headlines[0].valueText == "0%")
   }
 }

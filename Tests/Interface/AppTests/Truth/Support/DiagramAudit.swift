@@ -53,11 +53,11 @@ struct DiagramAudit {
     for topics in topicLists {
       guard let diagram = world.declaredDiagram(topics: topics) else { continue }
       let reproduction = topics.isEmpty ? steps : "\(steps) (fields: \(topics.joined(separator: " ")))"
-      for headline in diagram.headlines where !headline.isUnknown {
+      for headline in diagram.headlines {
         guard let problem = problem(with: headline, evidence) else { continue }
-        findings.add(problem, example: "\"\(headline.quantity) \(headline.label)\" after \(reproduction)")
+        findings.add(problem, example: "\"\(headline.valueText) \(headline.label)\" after \(reproduction)")
       }
-      let meaning = diagram.headlines.map { $0.meaning(in: world.roster) }
+      let meaning = diagram.headlines.map(\.id)
       if let earlier = meanings.updateValue(meaning, forKey: "\(topics) \(world.parameters.map(\.value))"),
         earlier != meaning
       {
@@ -66,8 +66,10 @@ struct DiagramAudit {
       for link in idleLinks(drawnWithTrafficIn: diagram, evidence) {
         findings.add("Traffic flows on an idle link", example: "\(link) after \(reproduction)")
       }
-      for sentence in diagram.sentences(in: world) where checkedSentences.insert(sentence).inserted {
-        for claim in claims(in: sentence, roster: world.roster) where checkedClaims.insert(claim).inserted {
+      for (sentence, headline) in statements(of: diagram, in: world) {
+        guard checkedSentences.insert(sentence).inserted else { continue }
+        for claim in claims(in: sentence, of: headline, roster: world.roster) {
+          guard checkedClaims.insert(claim).inserted else { continue }
           let fact = facts[claim.factIndex]
           usedPatterns.insert(fact.wording.pattern)
           if fact.holds(claim.match, evidence) { continue }
@@ -77,10 +79,18 @@ struct DiagramAudit {
     }
   }
 
-  private mutating func claims(in sentence: String, roster: Roster) -> [Claim] {
+  /// Returns a diagram's sentences, each with the headline that it comes from, if any.
+  private func statements(of diagram: Diagram, in world: any World) -> [(String, Headline?)] {
+    let captions = diagram.figures.flatMap { $0.sentences(in: world) }
+    return diagram.headlines.map { ($0.sentence, $0) } + captions.map { ($0, nil) }
+  }
+
+  private mutating func claims(in sentence: String, of headline: Headline?, roster: Roster) -> [Claim] {
     if roster != knownClaims.roster { knownClaims = (roster, [:]) }
     if let claims = knownClaims.bySentence[sentence] { return claims }
-    let words = WordPattern.words(in: sentence)
+    let words =
+      headline.map { WordPattern.words(of: $0) + WordPattern.words(in: $0.detail) }
+      ?? WordPattern.words(in: sentence)
     let claims = candidates(for: words).flatMap { index in
       facts[index].wording.matches(in: words, roster: roster).map { Claim(factIndex: index, match: $0) }
     }
@@ -89,25 +99,30 @@ struct DiagramAudit {
   }
 
   /// Returns the indices of the facts that could match some of the words, in order.
-  private func candidates(for words: [String]) -> [Int] {
-    let keywords = [WordPattern.anyKeyword] + words.map { $0.lowercased() }
+  private func candidates(for words: [WordPattern.Word]) -> [Int] {
+    let keywords = [WordPattern.anyKeyword] + words.map { $0.text.lowercased() }
     return Set(keywords.flatMap { factsByKeyword[$0] ?? [] }).sorted()
   }
 
   /// Applies the rules that hold for every headline, whatever its fact says.
   private mutating func problem(with headline: Headline, _ evidence: Evidence) -> String? {
-    let words = WordPattern.words(in: "\(headline.quantity) \(headline.label)")
+    guard let value = headline.value else { return nil }
+    let words = WordPattern.words(of: headline)
     let fact = candidates(for: words).map { facts[$0] }.first {
       $0.wording.match(words[...], roster: evidence.world.roster) != nil
     }
     guard let fact else { return "No fact checks this headline: \(headline.label)" }
-    let number = Double(headline.value.filter { $0 != "," }) ?? 0
+    let number = value.number
     switch fact.kind {
     case .total:
       let previous = totals.updateValue(number, forKey: fact.wording.pattern) ?? 0
       return number < previous ? "A total went down: \(fact.wording.pattern)" : nil
     case .live:
-      let isMeasurement = ["%", "ms", "s", "min", "h"].contains(headline.unit) || words.contains("s")
+      let isMeasurement =
+        switch value {
+        case .rate, .share, .duration, .seconds: true
+        case .count, .part, .factor, .decimal: false
+        }
       let looksHealthy = isMeasurement && number > 0 && headline.state != .bad
       return looksHealthy && isTotalOutage(evidence) ? "Healthy in an outage: \(fact.wording.pattern)" : nil
     case .lasting: return nil
@@ -128,15 +143,5 @@ struct DiagramAudit {
   private func isTotalOutage(_ evidence: Evidence) -> Bool {
     evidence.running.isEmpty
       && evidence.nodes.allSatisfy { evidence.now - evidence.world.node($0).since >= Self.outageLength }
-  }
-}
-
-extension Headline {
-  /// What's measured: the label without its numbers and names, and the same in the singular and the plural.
-  func meaning(in roster: Roster) -> String {
-    let ignored = roster.names + ["it", "its", "has", "they", "their", "have"]
-    return label.split(separator: " ").map(String.init)
-      .filter { !ignored.contains($0) && !$0.contains(where: \.isNumber) }
-      .map { String($0.reversed().drop(while: "iesy".contains).reversed()) }.joined(separator: " ")
   }
 }

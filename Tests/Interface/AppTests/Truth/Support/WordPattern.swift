@@ -1,4 +1,5 @@
 import Engine
+import Figures
 
 /// A pattern of words, such as `{n} of {n} server|servers up`. Case and punctuation don't matter.
 ///
@@ -16,20 +17,50 @@ struct WordPattern {
     var counts: [Int] { numbers.map { Int($0.rounded()) } }
   }
 
-  /// The number of microseconds in each unit.
-  private static let timeUnits = ["ms": 1e3, "s": 1e6, "min": 6e7, "h": 3.6e9]
+  /// A word, with its value if it's a number.
+  struct Word {
+    let text: String
+    var number: Double?
+    /// The duration that it makes with the next word, if that's a unit of time.
+    var time: Duration?
+  }
 
   let pattern: String
   private let parts: [[String]]
 
   init(_ pattern: String) {
     self.pattern = pattern
-    parts = Self.words(in: pattern).map { $0.split(separator: "|").map { $0.lowercased() } }
+    parts = Self.split(pattern).map { $0.split(separator: "|").map { $0.lowercased() } }
+  }
+
+  /// Returns the words of free text, such as a caption, whose numbers have to be parsed.
+  static func words(in text: String) -> [Word] {
+    let pieces = split(text)
+    return pieces.enumerated().map { index, piece in
+      guard let number = Self.number(piece) else { return Word(text: piece) }
+      let unit = pieces[ifPresent: index + 1].flatMap { RoundedDuration.Unit(rawValue: $0) }
+      let time = unit.map { Duration.microseconds(Int64((number * Double($0.microseconds)).rounded())) }
+      return Word(text: piece, number: number, time: time)
+    }
+  }
+
+  /// Returns the words of a headline without its detail. The leading numbers come from its typed value.
+  static func words(of headline: Headline) -> [Word] {
+    var unit = words(in: headline.unit)
+    let label = words(in: headline.label)
+    guard let value = headline.value else { return unit + label }
+    var first = Word(text: headline.numeral)
+    switch value {
+    case .duration, .seconds: first.time = .microseconds(Int64((value.number * 1_000).rounded()))
+    default: first.number = value.number
+    }
+    if case .part = value { unit[1].number = value.whole }
+    return [first] + unit + label
   }
 
   /// Splits text into words. A percent sign is a word of its own, and other symbols separate words.
   /// `<1%` counts as a number that rounds to zero.
-  static func words(in text: String) -> [String] {
+  private static func split(_ text: String) -> [String] {
     let pieces = text.replacing("<1%", with: "0.1%").replacing("%", with: " % ").split {
       !$0.isLetter && !$0.isNumber && !"%-_.,'|{}".contains($0)
     }
@@ -46,31 +77,28 @@ struct WordPattern {
   }
 
   /// Returns a match for each place where the pattern occurs in `words`.
-  func matches(in words: [String], roster: Roster) -> [Match] {
+  func matches(in words: [Word], roster: Roster) -> [Match] {
     words.indices.compactMap { match(words[$0...], roster: roster) }
   }
 
   /// Returns the match if `words` start with the pattern.
-  func match(_ words: ArraySlice<String>, roster: Roster) -> Match? {
+  func match(_ words: ArraySlice<Word>, roster: Roster) -> Match? {
     var rest = words
     var match = Match()
     for part in parts {
       guard let word = rest.popFirst() else { return nil }
       switch part[0] {
       case "{n}":
-        guard let number = Self.number(word) else { return nil }
+        guard let number = word.number else { return nil }
         match.numbers.append(number)
       case "{time}":
-        guard let number = Self.number(word), let unit = rest.popFirst().flatMap({ Self.timeUnits[$0] })
-        else {
-          return nil
-        }
-        match.times.append(.microseconds(Int64((number * unit).rounded())))
+        guard let time = word.time, rest.popFirst() != nil else { return nil }
+        match.times.append(time)
       case "{node}":
-        guard let node = roster.id(named: word) else { return nil }
+        guard let node = roster.id(named: word.text) else { return nil }
         match.nodes.append(node)
-      case "{word}": match.words.append(word)
-      default: guard part.contains(word.lowercased()) else { return nil }
+      case "{word}": match.words.append(word.text)
+      default: guard part.contains(word.text.lowercased()) else { return nil }
       }
     }
     return match
