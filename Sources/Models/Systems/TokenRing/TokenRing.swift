@@ -1,5 +1,4 @@
 import Engine
-import Figures
 
 /// Mutual exclusion with a token: at most one station holds it, and only the holder may use the shared
 /// resource.
@@ -158,91 +157,4 @@ struct TokenRing: System {
 /// Lets `netsplit search` try every schedule. The stations' `stateKey` has to list everything that changes.
 extension TokenRing: Searchable {
   static let searchDefaults = SearchDefaults(requests: [], nodeCounts: 2...7, steps: 30, timers: 6)
-}
-
-/// What the stage shows. A diagram only describes the state, and the views lay it out.
-extension TokenRing: Illustrated {
-  /// Counts the handoffs from outside the stations, so that the total survives the loss of a disk.
-  struct Handoffs: Witness {
-    private(set) var count = 0
-    private var heldNumbers: [NodeID: Int] = [:]
-
-    mutating func observe(_ step: Step<Station>) {
-      let held = step.process.disk.state == .holds ? step.process.disk.number : nil
-      if case .message = step.trigger, held != nil, held != heldNumbers[step.node] { count += 1 }
-      heldNumbers[step.node] = held
-    }
-  }
-
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
-    let stations = run.replicas
-    let cards = run.roster.ids.map { id in
-      stations.first { $0.id == id }?.disk.map { card(of: id, disk: $0) }
-        ?? Card(id, tag: run.roster.isClient(id) ? Caption("client", state: .muted) : nil)
-    }
-    var ring = RingFigure(
-      .cycle(stations.map(\.id)), members: cards.map { RingFigure.Member($0) },
-      inscription: [Caption("Token ring", state: .strong), "only the holder may use the resource"])
-    var carriers = stations.filter { hasToken($0, among: stations) }
-    // Without the check, resending an old token brings it back to life.
-    if carriers.isEmpty, !run.system.ignoresDuplicates {
-      carriers = stations.filter { $0.disk?.state == .passes }
-    }
-    let tokenCount = carriers.isEmpty && isTokenInFlight(in: run) ? 1 : carriers.count
-    ring.remark =
-      switch tokenCount {
-      case 0: Caption("The token is lost", state: .bad)
-      case 1: carriers.first.flatMap { obstacle(at: $0, in: run) }
-      default: Caption("The token was duplicated", state: .bad)
-      }
-    let passCount = run.witness(Handoffs.self).count
-    let tokens = Headline(
-      count: tokenCount, "token", "in the ring",
-      detail: tokenCount == 1 && ring.remark != nil ? "stuck" : "", state: ring.remark == nil ? .normal : .bad
-    )
-    let passes = Headline(count: passCount, "handoff", "so far")
-    let captions = MessageCaptions(areShownWhilePlaying: true, caption: caption)
-    return Diagram(headlines: [tokens, passes], ring, messages: captions)
-  }
-
-  @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
-    switch message(in: view) {
-    case .token: Caption("token", state: .good)
-    case .taken: Caption("ack", state: .muted)
-    case nil: Caption(view.isRequest ? "request" : "reply", state: .muted)
-    }
-  }
-
-  /// Returns whether a station holds the token, or is passing it to a successor that hasn't accepted it yet.
-  private static func hasToken(_ station: Replica<Station>, among stations: [Replica<Station>]) -> Bool {
-    guard let disk = station.process?.disk ?? station.disk, disk.state != .waits else { return false }
-    let successor = stations[(station.id.index + 1) % stations.count]
-    return disk.state == .holds || (successor.disk?.number ?? 0) <= disk.number
-  }
-
-  /// Returns whether a new token is on its way to a station, even if its sender has lost its disk since.
-  private static func isTokenInFlight(in run: Simulation<Self>) -> Bool {
-    run.inFlightMessages.contains { view in
-      guard case .token(let number) = message(in: view) else { return false }
-      return number > run.replicas[view.name.to.index].disk?.number ?? 0
-    }
-  }
-
-  private static func card(of id: NodeID, disk: Station.Disk) -> Card {
-    switch disk.state {
-    case .holds:
-      Card(id, [Card.Line("◆ holds token \(disk.number)", or: "◆ token", state: .good)], state: .good)
-    case .passes: Card(id, [Card.Line("◆ passing token", or: "◆ passing", state: .waiting)], state: .waiting)
-    case .waits: Card(id, [Card.Line("waiting its turn", state: .muted)])
-    }
-  }
-
-  /// Says what's keeping the token from moving on, if anything.
-  private static func obstacle(at station: Replica<Station>, in run: Simulation<Self>) -> Caption? {
-    let next = NodeID((station.id.index + 1) % run.roster.nodes.count)
-    let stuck = "The token is stuck at \(run.roster.name(station.id))"
-    if run.condition(of: station.id) != .up { return Caption(stuck, state: .bad) }
-    guard station.disk?.state == .passes, !run.canSend(from: station.id, to: next) else { return nil }
-    return Caption("\(stuck), which can't reach \(run.roster.name(next))", or: stuck, state: .bad)
-  }
 }
