@@ -73,19 +73,6 @@ func tests(_ path: String, uses names: [String]) -> Target {
     swiftSettings: [wholeModule, .unsafeFlags(["-index-ignore-system-modules"])] + unoptimized)
 }
 
-/// Each lab's text, and the pieces of the starter files: for each language, a library and the stubs.
-let labResources: [String] = {
-  let labs = [
-    "echo", "unique-ids", "broadcast", "counter", "kafka", "transactions", "election", "raft-log",
-    "raft-persistence", "lin-kv",
-  ]
-  let languages = [("Python", "py"), ("Go", "go"), ("JavaScript", "js"), ("Swift", "swift.txt")]
-  let starters = languages.flatMap { folder, suffix in
-    ["node", "stubs"].map { "Starters/\(folder)/\($0).\(suffix)" }
-  }
-  return labs.map { "Texts/\($0).md" } + starters
-}()
-
 // MARK: The layers
 
 // Each layer imports only itself and the layers before it, which `LayerTests` enforces.
@@ -127,8 +114,7 @@ let course = [
     "Sources/Course/Lessons",
     uses: ["Conditions", "Documents", "Engine", "LessonTexts", "Platform", "Sessions"]),
   library(
-    "Sources/Course/Labs", uses: ["Documents", "Engine", "Lessons"], settings: unoptimized,
-    resources: labResources),
+    "Sources/Course/Labs", uses: ["Documents", "Engine", "LessonTexts", "Lessons"], settings: unoptimized),
   library("Sources/Course/Incidents", uses: ["Conditions", "Documents", "Engine", "Lessons", "Sessions"]),
   library("Sources/Course/Interviews", uses: ["Documents", "Engine", "Lessons"], settings: optimized),
 ]

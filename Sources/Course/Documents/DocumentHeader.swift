@@ -1,7 +1,10 @@
 /// The front matter of a lesson. Other documents fill in the parts that apply to them.
 package struct DocumentHeader: Equatable, Sendable {
+  package static let chapterNumbers = 1...99
+
   package var id: String
   package var title: String
+  /// Zero if the front matter has none, until the library fills in the number of the folder.
   package var chapter: Int
   package var minutes: Int
   /// The teaser shown with the title, such as "When is it safe to acknowledge a write?". May be empty.

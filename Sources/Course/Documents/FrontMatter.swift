@@ -137,9 +137,7 @@ package struct FrontMatter: ProblemCollector {
 
   /// Returns the header, or nil if a required key is missing or a value is invalid. See `problems` for the
   /// errors.
-  package mutating func header(requiring keys: [String] = ["id", "title", "chapter", "minutes"])
-    -> DocumentHeader?
-  {
+  package mutating func header(requiring keys: [String] = ["id", "title", "minutes"]) -> DocumentHeader? {
     require(keys)
     var header = DocumentHeader(id: "", title: "", chapter: 0, minutes: 0)
     fill(&header)
@@ -164,7 +162,8 @@ package struct FrontMatter: ProblemCollector {
       case ("title", .scalar(let text)): header.title = parseSingleLine(text, key, limit: 80, location)
       case ("subtitle", .scalar(let text)): header.subtitle = parseSingleLine(text, key, limit: 80, location)
       case ("summary", .scalar(let text)): header.summary = parseSingleLine(text, key, limit: 240, location)
-      case ("chapter", .scalar(let text)): header.chapter = parseNumber(text, 1...99, key, location)
+      case ("chapter", .scalar(let text)):
+        header.chapter = parseNumber(text, DocumentHeader.chapterNumbers, key, location)
       case ("minutes", .scalar(let text)): header.minutes = parseNumber(text, 1...240, key, location)
       case ("needs", .list(let items)): header.prerequisites = items.map { parseIdentifier($0, location) }
       case ("breaks", .list(let items)):

@@ -1,4 +1,5 @@
 import Documents
+import LessonTexts
 import Lessons
 
 /// A programming exercise: the learner writes a node, and `netsplit test` checks it in stages.
@@ -43,18 +44,15 @@ package struct Lab: Equatable, Sendable {
 
 extension Lab {
   /// The labs' place in the course.
-  package static let chapter = (number: 13, title: "Labs", topics: "write your own nodes, in any language")
+  package static let chapter = CourseOutline.builtIn.chapters.first { !$0.labs.isEmpty }
 
   /// The built-in labs, in course order.
-  package static let all: [Lab] = [
-    PackageResources.echo_md, PackageResources.unique_ids_md, PackageResources.broadcast_md,
-    PackageResources.counter_md, PackageResources.kafka_md, PackageResources.transactions_md,
-    PackageResources.election_md, PackageResources.raft_log_md, PackageResources.raft_persistence_md,
-    PackageResources.lin_kv_md,
-  ].map { bytes in
+  package static let all: [Lab] = CourseOutline.builtIn.chapters.flatMap(\.labs).compactMap { id in
+    // The library reports a lab that's in the outline but has no file.
+    guard let text = LessonTexts.text(at: "labs/\(id).lab.md") else { return nil }
     do {
-      return try Lab(parsing: String(decoding: bytes, as: UTF8.self))
-    } catch { preconditionFailure("A built-in lab is malformed at \(error)") }
+      return try Lab(parsing: text)
+    } catch { preconditionFailure("The lab \(id) is malformed at \(error)") }
   }
 
   /// Returns the built-in lab with this ID, or nil if there is none.

@@ -1,7 +1,20 @@
+import LessonTexts
+
 /// A file to start a lab from: the protocol, handled without any dependencies, and a stub for each request.
 package struct Starter: Sendable {
   /// A language that has starter files.
-  package enum Language: String, CaseIterable, Sendable { case python, go, javascript, swift }
+  package enum Language: String, CaseIterable, Sendable {
+    case python, go, javascript, swift
+
+    fileprivate var fileExtension: String {
+      switch self {
+      case .python: "py"
+      case .go: "go"
+      case .javascript: "js"
+      case .swift: "swift"
+      }
+    }
+  }
 
   package let lab: Lab
   package let language: Language
@@ -12,14 +25,7 @@ package struct Starter: Sendable {
   }
 
   /// The file's name, such as `broadcast.py`.
-  package var fileName: String {
-    switch language {
-    case .python: "\(lab.id).py"
-    case .go: "\(lab.id).go"
-    case .javascript: "\(lab.id).js"
-    case .swift: "\(lab.id).swift"
-    }
-  }
+  package var fileName: String { "\(lab.id).\(language.fileExtension)" }
 
   /// The shell command that compiles the file, or nil if it's interpreted.
   package var buildCommand: String? {
@@ -46,14 +52,14 @@ package struct Starter: Sendable {
 
   /// The file's contents: the language's library, with the lab's stubs in place of its `{{lab}}` line.
   package var text: String {
-    lines(of: language.templates.library).map { $0.contains("{{lab}}") ? stubs : $0 + "\n" }.joined()
+    lines(ofTemplate: "node").map { $0.contains("{{lab}}") ? stubs : $0 + "\n" }.joined()
   }
 
   /// The lines under each heading that names the lab, in a comment such as `# ======== raft-log lin-kv`.
   private var stubs: String {
     var text = ""
     var isForThisLab = false
-    for line in lines(of: language.templates.stubs) {
+    for line in lines(ofTemplate: "stubs") {
       let words = line.split(separator: " ").map(String.init)
       if words.contains("========") {
         isForThisLab = words.contains(lab.id)
@@ -64,19 +70,10 @@ package struct Starter: Sendable {
     return text
   }
 
-  private func lines(of file: [UInt8]) -> [String] {
-    file.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).dropLast()
-      .map { String(decoding: $0, as: UTF8.self) }
-  }
-}
-
-extension Starter.Language {
-  fileprivate var templates: (library: [UInt8], stubs: [UInt8]) {
-    switch self {
-    case .python: (PackageResources.node_py, PackageResources.stubs_py)
-    case .go: (PackageResources.node_go, PackageResources.stubs_go)
-    case .javascript: (PackageResources.node_js, PackageResources.stubs_js)
-    case .swift: (PackageResources.node_swift_txt, PackageResources.stubs_swift_txt)
-    }
+  private func lines(ofTemplate name: String) -> [String] {
+    // SwiftPM would compile a template that ended in `.swift`.
+    let path = "labs/starters/\(name).\(language.fileExtension)" + (language == .swift ? ".txt" : "")
+    guard let text = LessonTexts.text(at: path) else { preconditionFailure("lessons/\(path) is missing") }
+    return text.split(separator: "\n", omittingEmptySubsequences: false).dropLast().map(String.init)
   }
 }

@@ -92,7 +92,7 @@ struct SystemScaffold {
     let facts = try read("\(Self.factsFolder)/\(Self.templateTypeName)Facts.swift")
     let catalog = try updatedCatalog()
     try requireUnusedName()
-    let lesson = LessonTemplate(id: name, system: Self.template, chapter: Self.chapter.number)
+    let lesson = LessonTemplate(id: name, system: Self.template)
     let files = [
       (path: inCheckout("Sources/Models/Systems/\(typeName).swift"), text: source),
       (path: inCheckout("Tests/Models/SystemsTests/\(typeName)Tests.swift"), text: tests),

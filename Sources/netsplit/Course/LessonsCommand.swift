@@ -40,16 +40,16 @@ struct LessonsCommand: ParsableCommand {
     /// Why the lesson can't be loaded, if it can't.
     let problem: String?
 
-    init(_ entry: LessonLibrary.Entry) {
+    init(_ entry: LessonLibrary.Entry, in outline: CourseOutline) {
       id = entry.header?.id
       path = entry.path
       title = entry.header?.title
       chapter = entry.header?.chapter
-      chapterTitle = entry.chapterTitle
+      chapterTitle = entry.header.map { outline.chapter($0.chapter).title }
       minutes = entry.header?.minutes
       needs = entry.header?.prerequisites ?? []
       concepts = entry.header?.concepts ?? []
-      isOnTrack = entry.header.map { FastTrack.ids.contains($0.id) } ?? false
+      isOnTrack = entry.header.map { outline.fastTrack.contains($0.id) } ?? false
       isOwn = entry.isUserLesson
       problem = entry.problem
     }
@@ -77,7 +77,7 @@ struct LessonsCommand: ParsableCommand {
       for line in PlainText().lines(of: paragraphs) { printLine(line) }
       return
     }
-    let allRows = (track ? library.fastTrack : library.entries).map(Row.init)
+    let allRows = (track ? library.fastTrack : library.entries).map { Row($0, in: library.outline) }
     let query = words.joined(separator: " ")
     let definitions = Glossary.entries(for: query, adding: library.ownTerms)
     let rows = allRows.filter { row in

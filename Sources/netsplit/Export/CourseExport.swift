@@ -75,7 +75,8 @@ struct CourseExport: ParsableArguments {
     let lessons = try concurrentMap(ids.count) { index in
       Result { try library.lesson(ids[index]) }
     }.map { try $0.get() }
-    let site = CourseSite(lessons: headers, challenges: library.challenges, projectURL: projectURL)
+    let site = CourseSite(
+      lessons: headers, challenges: library.challenges, outline: library.outline, projectURL: projectURL)
     let camera = SiteCamera()
     let results = ParallelResults(count: UInt64(lessons.count), jobs: nil) { index in
       site.page(of: Article(lessons[Int(index)]), film: camera.film(of:))

@@ -9,20 +9,16 @@ import Testing
 
 /// Checks the course's challenges as a whole. `Tests/run` proves each of them.
 @Suite struct CourseChallengeTests {
-  private static let library = LessonLibrary(
-    LessonSearchPaths(folder: lessonFolder.path(), environment: [:], workingFolder: "/"), systems: .netsplit,
-    panels: PanelInfo.lessonNames)
-
   @Test func `every system has a challenge`() {
-    let missing = Set(Catalog.netsplit.names).subtracting(Self.library.challenges.map(\.system))
+    let missing = Set(Catalog.netsplit.names).subtracting(courseLibrary.challenges.map(\.system))
     #expect(missing == [])
   }
 
   @Test func `every challenge is named after its file and belongs to a lesson`() throws {
     let files = try FileManager.default.contentsOfDirectory(atPath: lessonFolder.path() + "/challenges")
-    #expect(Self.library.problems == [])
-    #expect(Set(Self.library.challenges.map { $0.id + Challenge.fileSuffix }) == Set(files))
-    let lessonIDs = Self.library.entries.compactMap(\.header?.id)
-    #expect(Self.library.challenges.filter { !lessonIDs.contains($0.lesson ?? "") }.map(\.id) == [])
+    #expect(courseLibrary.problems == [])
+    #expect(Set(courseLibrary.challenges.map { $0.id + Challenge.fileSuffix }) == Set(files))
+    let lessonIDs = courseLibrary.entries.compactMap(\.header?.id)
+    #expect(courseLibrary.challenges.filter { !lessonIDs.contains($0.lesson ?? "") }.map(\.id) == [])
   }
 }

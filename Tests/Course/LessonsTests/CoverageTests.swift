@@ -78,8 +78,7 @@ import Testing
   }
 
   @Test func `every lesson that the program refers to exists`() {
-    let referencedIDs =
-      FastTrack.ids + Glossary.all.map(\.lesson) + courseLessons.flatMap(\.header.prerequisites)
+    let referencedIDs = Glossary.all.map(\.lesson) + courseLessons.flatMap(\.header.prerequisites)
     #expect(Set(referencedIDs + [FinalReview.lastLesson]).subtracting(courseLessons.map(\.header.id)) == [])
   }
 }

@@ -91,7 +91,6 @@ private func problems(_ text: String) -> [String] {
 
   /// Edits that each break the lesson: the old text, the new text and the expected errors.
   static let invalidEdits: [(String, String, [String])] = [
-    ("chapter: 1\n", "", ["1:1: the front matter has no \"chapter\""]),
     ("chapter: 1", "chapter: one", ["4:10: \"chapter\" must be a number from 1 to 99, found \"one\""]),
     (
       "needs: [hello]", "need: [hello]",
@@ -261,7 +260,7 @@ private func problems(_ text: String) -> [String] {
   }
 
   @Test func `unknown systems, commands and nodes are reported with their location`() {
-    let systemErrors = problems(validLesson.replacing("system udp-and-tcp", with: "system ping-steam"))
+    let systemErrors = problems(validLesson.replacing("system udp-and-tcp", with: "system udp-and-tpc"))
     #expect(systemErrors.first?.hasPrefix("14:8: ") == true)
     #expect(systemErrors.first?.hasSuffix("did you mean \"udp-and-tcp\"?") == true)
     let commandErrors = problems(

@@ -42,8 +42,14 @@ let allLessonPaths: [String] = {
   return files.filter { $0.hasSuffix(".lesson.md") }.map { String($0.dropLast(".lesson.md".count)) }.sorted()
 }()
 
+let courseLibrary = LessonLibrary(
+  LessonSearchPaths(folder: lessonFolder.path(), environment: [:], workingFolder: "/"), systems: .netsplit,
+  panels: PanelInfo.lessonNames)
+
 /// The course's lessons, parsed once for all the tests. `LessonFilesTests` checks that none is missing.
-let courseLessons = allLessonPaths.compactMap { try? parseLesson(lessonText($0)).lesson }
+let courseLessons = courseLibrary.entries.compactMap(\.header?.id).compactMap {
+  try? courseLibrary.lesson($0)
+}
 
 func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
   let end = script.until ?? Position(Instant.zero + .seconds(15))

@@ -35,8 +35,8 @@ import Testing
         "10-ten/1-a.lesson.md", "intro/x.lesson.md",
       ])
     #expect(shelf.problems == [])
-    #expect(shelf.entries.allSatisfy { $0.chapterTitle == Chapter.title(1) && $0.isUserLesson })
-    #expect(shelf.entries.allSatisfy { $0.chapterTitle != nil && $0.problem == nil })
+    #expect(shelf.entries.allSatisfy { $0.header?.chapter == 1 && $0.isUserLesson })
+    #expect(shelf.entries.allSatisfy { $0.problem == nil })
   }
 
   @Test func `a folder that is named replaces the course`() throws {
@@ -111,7 +111,7 @@ import Testing
       "here/lessons/1.lesson.md", header("long", chapter: 6) + String(repeating: "### `\n", count: 100_000))
     let entry = try #require(
       LessonLibrary(searchPaths(folder), systems: .netsplit, panels: PanelInfo.lessonNames).entries.first)
-    #expect(entry.header?.id == "long" && entry.chapterTitle == "Consensus" && entry.problem == nil)
+    #expect(entry.header?.id == "long" && entry.header?.chapter == 6 && entry.problem == nil)
   }
 
   @Test func `a symbolic link cycle doesn't cause an endless search`() throws {
@@ -164,9 +164,10 @@ import Testing
         && shelf.entries.map(\.isUserLesson) == allLessonPaths.map { _ in false } + [true])
     for (path, entry) in zip(allLessonPaths, shelf.entries) {
       let id = try #require(entry.header?.id)
-      let lesson = try #require(parseLesson(try lessonText(path)).lesson)
-      #expect(try shelf.lesson(id) == lesson)
+      var lesson = try #require(parseLesson(try lessonText(path)).lesson)
       #expect(try LessonFile.read(entry.path, systems: .netsplit, panels: PanelInfo.lessonNames) == lesson)
+      lesson.header.chapter = try #require(Int(path.prefix(2)))
+      #expect(try shelf.lesson(id) == lesson)
     }
     try folder.write("here/lessons/a.lesson.md", header("here"))
     try folder.write("here/Sources/Course/Embedding/LessonTexts/Texts.swift", "")

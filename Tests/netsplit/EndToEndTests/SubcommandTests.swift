@@ -25,9 +25,9 @@ import Testing
     let result = try Program().run("inspect", "udp-and-tcp")
     #expect(result.exitCode == 0 && result.output.contains("received"))
     #expect(result.output.contains("kind: none in this system"), "udp-and-tcp has no requests")
-    let typoResult = try Program().run("inspect", "ping-steam")
+    let typoResult = try Program().run("inspect", "udp-and-tpc")
     #expect(typoResult.exitCode == 64)
-    let message = "netsplit: no system \"ping-steam\"; did you mean \"udp-and-tcp\"?"
+    let message = "netsplit: no system \"udp-and-tpc\"; did you mean \"udp-and-tcp\"?"
     #expect(typoResult.errors.hasPrefix(message), "\(typoResult.errors)")
   }
 

@@ -6,11 +6,13 @@ import PackagePlugin
 /// The target contains a symbolic link to the lessons folder, so the build also notices when lessons are
 /// added or removed.
 @main
-
 struct EmbedLessons: BuildToolPlugin {
+  /// Markdown and the labs' starter files. The Swift starters end in `.txt`, or SwiftPM would compile them.
+  private static let extensions = ["md", "go", "js", "py", "txt"]
+
   func createBuildCommands(context: PluginContext, target: Target) async throws -> [Command] {
     guard let target = target.sourceModule else { return [] }
-    let lessonFiles = target.sourceFiles.map(\.url).filter { $0.pathExtension == "md" }
+    let lessonFiles = target.sourceFiles.map(\.url).filter { Self.extensions.contains($0.pathExtension) }
       .sorted { $0.path() < $1.path() }
     let folder = target.directoryURL.appending(path: "lessons")
     let output = context.pluginWorkDirectoryURL.appending(path: "AllTexts.swift")

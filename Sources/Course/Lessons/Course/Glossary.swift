@@ -31,7 +31,7 @@ package enum Glossary {
   package static func entry(of term: String) -> Entry? { all.first { $0.term == term } }
 
   /// The course's entries, in alphabetical order.
-  package static let all = parse(LessonTexts.all.first { $0.path == fileName }?.text ?? "").entries
+  package static let all = parse(LessonTexts.text(at: fileName) ?? "").entries
     .sorted { $0.term.lowercased() < $1.term.lowercased() }
 
   /// Parses lines such as `- **term** [other, forms]: Definition.`, grouped under `## lesson-id` headings.

@@ -60,7 +60,7 @@ package enum LessonFile {
         return try TextFile(readingHeadOf: path, maxBytes: firstBytes)
       }
       let name = String(path.dropFirst(builtInPrefix.count))
-      guard let bytes = LessonTexts.all.first(where: { $0.path == name })?.text.utf8 else {
+      guard let bytes = LessonTexts.text(at: name)?.utf8 else {
         throw .cannotOpen(path, reason: "no such built-in file")
       }
       guard let firstBytes else { return try TextFile(Array(bytes), path: path) }
@@ -110,36 +110,5 @@ package enum LessonFileError: Error, Equatable, Sendable {
   /// Whether the file couldn't be opened.
   package var isOpenFailure: Bool {
     if case .file(.cannotOpen) = self { true } else { false }
-  }
-}
-
-/// The chapters of the course, numbered from 1.
-package enum Chapter {
-  private static let all: [(title: String, topics: String)] = [
-    ("Networks and messages", "timeouts, retries, idempotency"),
-    ("Time and ordering", "clock skew, vector clocks"),
-    ("Partial failure", "leases, fencing, gossip"),
-    ("Scaling", "load balancing, sharding"),
-    ("Replication and consistency", "quorums, Dynamo, CRDTs, CAP"),
-    ("Consensus", "broadcast, Raft, Paxos"),
-    ("Transactions", "isolation, sagas, Spanner"),
-    ("Data at web scale", "GFS, MapReduce, S3, Kafka"),
-    ("Services at web scale", "CDNs, caching, rate limits"),
-    ("Security and heterogeneity", "TLS, Byzantine faults"),
-    ("Running in production", "deploys, chaos, testing"),
-    ("System design", "build your own"),
-  ]
-
-  /// A few popular topics, for the welcome message.
-  package static let highlights = "CAP, Raft, Kafka"
-
-  /// Returns a chapter's title, or nil if there's no such chapter.
-  package static func title(_ number: Int) -> String? { chapter(number)?.title }
-
-  /// Returns a chapter's best-known topics, short enough to follow its title in an 80-column menu.
-  package static func topics(_ number: Int) -> String? { chapter(number)?.topics }
-
-  private static func chapter(_ number: Int) -> (title: String, topics: String)? {
-    all.indices.contains(number - 1) ? all[number - 1] : nil
   }
 }

@@ -68,10 +68,11 @@ package struct LessonLibrary: Sendable {
     package let problem: String?
     /// Whether this is one of the user's own lessons rather than part of the course.
     package let isUserLesson: Bool
-    package var chapterTitle: String? { header.flatMap { Chapter.title($0.chapter) } }
   }
 
   package private(set) var entries: [Entry] = []
+  /// The outline in the course's folder, or else the built-in one.
+  package private(set) var outline = CourseOutline.builtIn
   /// The challenges in the order of their lessons, and then by par. Those without a lesson come last.
   package private(set) var challenges: [Challenge] = []
   /// Each challenge's file, by id.
@@ -116,6 +117,7 @@ package struct LessonLibrary: Sendable {
       }
     }
     if folder == nil, searchPaths.hasBuiltIn { add(LessonLibrary.builtIn, isUserLesson: false) }
+    readOutline()
     for own in searchPaths.ownFolders { add(LessonLibrary.files(in: own), isUserLesson: true) }
     for path in ownDocuments where path.hasSuffix("/" + Glossary.fileName) { addGlossary(at: path) }
     sortChallenges()
@@ -123,6 +125,9 @@ package struct LessonLibrary: Sendable {
     entries.removeAll { seeds[$0.header?.id ?? ""] == nil }
     challenges.removeAll { seeds[$0.id] == nil }
   }
+
+  /// The lessons on the fast track, in course order.
+  package var fastTrack: [Entry] { entries.filter { outline.fastTrack.contains($0.header?.id ?? "") } }
 
   /// Reads and validates the lesson or the challenge with this id.
   package func lesson(_ id: String) throws(LessonFileError) -> Lesson {
@@ -135,16 +140,19 @@ package struct LessonLibrary: Sendable {
     if current == nil, let path = challengePaths[id] {
       return try LessonFile.read(path, systems: systems, panels: panels)
     }
-    guard let entry = current else {
+    guard let entry = current, let header = entry.header else {
       throw .unknownLesson(id, known: entries.compactMap(\.header?.id))
     }
-    return try LessonFile.read(entry.path, systems: systems, panels: panels)
+    var lesson = try LessonFile.read(entry.path, systems: systems, panels: panels)
+    lesson.header.chapter = header.chapter
+    return lesson
   }
 
   private mutating func add(_ files: Files, isUserLesson: Bool) {
     for path in files.lessons {
       do {
-        let header = try LessonFile.header(of: path)
+        var header = try LessonFile.header(of: path)
+        if header.chapter == 0 { header.chapter = Self.chapter(ofFileAt: path) }
         if let other = self.path(of: header.id) {
           problems += LessonFileError.duplicate(header.id, at: path, of: other).lines
           continue
@@ -162,6 +170,20 @@ package struct LessonLibrary: Sendable {
   /// Returns the file of the lesson or challenge with this id.
   private func path(of id: String) -> String? {
     entries.first { $0.header?.id == id }?.path ?? challengePaths[id]
+  }
+
+  private mutating func readOutline() {
+    let name = CourseOutline.fileName
+    let path = folder.map { LessonSearchPaths.joined($0, name) } ?? LessonFile.builtInPrefix + name
+    guard otherPaths.contains(path) else { return }
+    let labs = documents(withSuffix: ".lab.md").compactMap { FilePath($0).stem?.replacing(".lab", with: "") }
+    do {
+      outline = CourseOutline(
+        parsing: try Self.text(at: path), lessons: entries.compactMap(\.header?.id), labs: labs)
+      problems += outline.problems.map { locatedMessage(path, $0) }
+    } catch {
+      problems += error.lines
+    }
   }
 
   private mutating func addGlossary(at path: String) {
@@ -235,7 +257,7 @@ package struct LessonLibrary: Sendable {
 
   /// The built-in documents.
   private static var builtIn: Files {
-    let paths = LessonTexts.all.map(\.path).sorted { first, second in
+    let paths = LessonTexts.all.map(\.path).filter { $0.hasSuffix(".md") }.sorted { first, second in
       let first = first.split(separator: "/")
       let second = second.split(separator: "/")
       guard let (a, b) = zip(first, second).first(where: { $0 != $1 }) else {
@@ -279,11 +301,24 @@ package struct LessonLibrary: Sendable {
     (try? FileManager.default.attributesOfItem(atPath: path))?[.type] as? FileAttributeType
   }
 
+  /// Returns the number that the name of a file's folder starts with, or 1 if that's not a chapter's number.
+  private static func chapter(ofFileAt path: String) -> Int {
+    let folder = path.trimmingPrefix(LessonFile.builtInPrefix).split(separator: "/").dropLast().last ?? ""
+    guard let number = leadingNumber(of: folder), DocumentHeader.chapterNumbers.contains(number) else {
+      return 1
+    }
+    return number
+  }
+
+  private static func leadingNumber(of name: some StringProtocol) -> Int? {
+    Int(name.prefix { $0.isASCII && $0.isNumber })
+  }
+
   /// Orders file names by their leading number, so that 2 precedes 10, and then bytewise. Numbered names come
   /// first.
   static func precedes(_ a: String, _ b: String) -> Bool {
-    let first = Int(a.prefix { $0.isASCII && $0.isNumber })
-    let second = Int(b.prefix { $0.isASCII && $0.isNumber })
+    let first = leadingNumber(of: a)
+    let second = leadingNumber(of: b)
     if let first, let second, first != second { return first < second }
     if (first == nil) != (second == nil) { return first != nil }
     return a.utf8.lexicographicallyPrecedes(b.utf8)

@@ -5,7 +5,6 @@ import Sessions
 /// so an author can replace it piece by piece.
 package struct LessonTemplate {
   private let id: String
-  private let chapter: Int
   private let schema: Schema
   private let scenario: Scenario
   /// The node that crashes. It's the last one, because the first is often the leader.
@@ -21,10 +20,9 @@ package struct LessonTemplate {
   /// characters in all.
   package static func isValidID(_ text: String) -> Bool { text.isIdentifier(allowingDashes: true) }
 
-  package init(id: String, system: SystemEntry, chapter: Int = 1) {
+  package init(id: String, system: SystemEntry) {
     schema = system.schema
     self.id = id
-    self.chapter = chapter
     let description = schema.description
     let roster = schema.roster()
     let commandText = CommandText(roster: roster, schema: schema)
@@ -72,7 +70,6 @@ package struct LessonTemplate {
       title: \(title.capitalizedFirst)
       subtitle: A few words that make people curious
       summary: Say in a sentence or two what the learner will do.
-      chapter: \(chapter)
       needs: []
       minutes: 5
       breaks: []

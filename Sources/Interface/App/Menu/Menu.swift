@@ -133,7 +133,7 @@ package struct Menu: Sendable {
     ("tab", "go to the next chapter"),
     ("/", "search lessons, recaps, terms and systems: linearizable, Lamport clock, etcd"),
     ("enter", "open the selection"),
-    ("f", "show only the \(FastTrack.ids.count) lessons and the briefs for a system design interview"),
+    ("f", "show only the lessons and the briefs for a system design interview"),
     ("r", "show the reference card for a finished lesson"),
     ("o", "take the chapter's test; if you pass, all of its lessons count as done"),
     ("v", "review the questions that are due"),
@@ -389,7 +389,7 @@ package struct Menu: Sendable {
     if update.showsHint { lab.scrollToLatestHint(on: size, theme: theme) }
     self.lab = lab
     status = update.problem ?? (update.showsHint ? lab.hintStatus : lab.instructions)
-    if let index = sections.firstIndex(where: { $0.title == Self.labsTitle }) {
+    if let index = sections.lastIndex(where: { $0.title == Self.labsTitle }) {
       sections[index] = Self.labsSection(update.progress, update.library)
     }
   }

@@ -28,14 +28,13 @@ extension Menu {
     var sections: [Section] = []
     let fastTrack = library.fastTrack
     for entry in library.entries {
-      let title =
-        entry.chapterTitle.map { "\(entry.header?.chapter ?? 0) \($0)" } ?? "Lessons that failed to load"
+      let chapter = entry.header.map { library.outline.chapter($0.chapter) }
+      let title = chapter?.heading ?? "Lessons that failed to load"
       let row = Self.row(of: entry, progress, library, fastTrack: fastTrack)
       if let index = sections.firstIndex(where: { $0.title == title }) {
         sections[index].rows.append(row)
       } else {
-        let topics = entry.header.flatMap { Chapter.topics($0.chapter) }
-        sections.append(Section(title: title, rows: [row], topics: topics ?? ""))
+        sections.append(Section(title: title, rows: [row], topics: chapter?.topics ?? ""))
       }
     }
     let problems = (library.problems + drillProblems).map {
@@ -67,7 +66,7 @@ extension Menu {
       select(next)
     }
     if progress.isEmpty && recordings.isEmpty {
-      welcome = "Take apart \(Chapter.highlights) and more"
+      welcome = "Take apart CAP, Raft, Kafka and more"
       status = "Press Enter to start. Preparing for a system design interview? Press f."
     }
     if let coursework {
@@ -128,13 +127,13 @@ extension Menu {
       isOnFastTrack: fastTrackIndex != nil)
   }
 
-  static let labsTitle = "\(Lab.chapter.number) \(Lab.chapter.title)"
+  static let labsTitle = Lab.chapter?.heading ?? "Labs"
 
   static func labsSection(_ progress: CourseProgress, _ library: LessonLibrary) -> Section {
     let rows = LabProgress.all(in: progress).map { labProgress in
       row(of: labProgress, advice: prerequisiteAdvice(labProgress.lab.prerequisites, progress, library))
     }
-    return Section(title: labsTitle, rows: rows, topics: Lab.chapter.topics)
+    return Section(title: labsTitle, rows: rows, topics: Lab.chapter?.topics ?? "")
   }
 
   private static func row(of progress: LabProgress, advice: String?) -> Row {

@@ -104,7 +104,7 @@ struct ReviewSchedule {
     guard questions.count >= ChapterTest.minQuestionCount, let chapter = headers.first?.chapter else {
       return Opening(message: "This chapter has too few questions for a test.")
     }
-    let purpose = Review.Purpose.chapterTest(title: Chapter.title(chapter) ?? "", lessons: ids)
+    let purpose = Review.Purpose.chapterTest(title: library.outline.chapter(chapter).title, lessons: ids)
     // A chapter's later lessons build on its earlier ones, so their challenges test the most.
     let challenges = challenge(from: ids.reversed(), turn: attemptDays.count)
     return Opening(review: Review(questions.map { item($0, .test) }, challenges: challenges, for: purpose))

@@ -21,8 +21,7 @@ package struct ProgressCard {
     for chapter in Set(headers.map(\.chapter)).sorted() {
       let ids = headers.filter { $0.chapter == chapter }.map(\.id)
       guard ids.contains(where: { progress.state(of: $0) != .notStarted }) else { continue }
-      let title = library.entries.first { $0.header?.chapter == chapter }?.chapterTitle ?? ""
-      lines.append("- \(chapter) \(title): \(summarize(ids))")
+      lines.append("- \(library.outline.chapter(chapter).heading): \(summarize(ids))")
     }
     let labs = LabProgress.all(in: progress)
     if labs.contains(where: \.isStarted) {

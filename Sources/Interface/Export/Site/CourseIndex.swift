@@ -5,6 +5,7 @@ import Lessons
 struct CourseIndex {
   let lessons: [DocumentHeader]
   let challenges: [Challenge]
+  let outline: CourseOutline
 
   /// Returns the front page, which opens with a film that plays by itself.
   func frontPage(opening film: Film?) -> HTML {
@@ -64,14 +65,13 @@ struct CourseIndex {
   }
 
   private func chapter(_ number: Int, items: [HTML]) -> HTML {
-    let title = Chapter.title(number)
-    return """
-      <section class="chapter" id="chapter-\(number)">
-      \(title == nil ? nil : "<p class=\"label\">Chapter \(number)</p>" as HTML)
-      <h2>\(title ?? "Chapter \(number)")</h2>
-      \(Self.list(items))
-      </section>
-      """
+    """
+    <section class="chapter" id="chapter-\(number)">
+    <p class="label">Chapter \(number)</p>
+    <h2>\(outline.chapter(number).title)</h2>
+    \(Self.list(items))
+    </section>
+    """
   }
 
   private func item(number: Int, lesson: DocumentHeader) -> HTML {

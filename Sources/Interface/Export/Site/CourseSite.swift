@@ -19,15 +19,20 @@ package struct CourseSite: Sendable {
 
   private let lessons: [DocumentHeader]
   private let challenges: [Challenge]
+  private let outline: CourseOutline
   private let projectURL: String?
   private let glossary: SiteGlossary
 
   /// - Parameters:
   ///   - lessons: The site's lessons, in reading order.
   ///   - projectURL: Where visitors can get netsplit's source code.
-  package init(lessons: [DocumentHeader], challenges: [Challenge] = [], projectURL: String? = nil) {
+  package init(
+    lessons: [DocumentHeader], challenges: [Challenge] = [], outline: CourseOutline = .builtIn,
+    projectURL: String? = nil
+  ) {
     self.lessons = lessons
     self.challenges = challenges
+    self.outline = outline
     self.projectURL = projectURL
     glossary = SiteGlossary(lessons: lessons)
   }
@@ -36,7 +41,7 @@ package struct CourseSite: Sendable {
   ///
   /// - Parameter film: What the front page opens with.
   package func files(with pages: [LessonPage], opening film: Film? = nil) -> [File] {
-    let index = CourseIndex(lessons: lessons, challenges: challenges)
+    let index = CourseIndex(lessons: lessons, challenges: challenges, outline: outline)
     var documents = [
       SitePage(
         path: "index.html", title: "Learn distributed systems by breaking them",
@@ -112,7 +117,7 @@ package struct CourseSite: Sendable {
   }
 
   private func introduction(of header: DocumentHeader) -> HTML {
-    let chapter = "Chapter \(header.chapter)" + (Chapter.title(header.chapter).map { ": \($0)" } ?? "")
+    let chapter = "Chapter \(header.chapter): \(outline.chapter(header.chapter).title)"
     let links = header.prerequisites.compactMap(link(toLesson:))
     let prerequisites: HTML = " · Builds on \(HTML(joining: Array(links.flatMap { [", ", $0] }.dropFirst())))"
     return """

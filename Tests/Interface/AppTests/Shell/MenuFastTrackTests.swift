@@ -18,14 +18,14 @@ import Testing
   @Test func `f toggles the fast track and selects its next lesson`() {
     let home = Home()
     var progress = CourseProgress()
-    let finishedID = FastTrack.ids[0]
+    let finishedID = CourseOutline.builtIn.fastTrack[0]
     progress.finish(finishedID)
     _ = home.files.createFolders()
     _ = home.files.progressFile.apply([.merge(progress)], fallingBackTo: CourseProgress())
     var menu = Self.menu(home)
     let allIDs = Self.lessons(menu)
     _ = menu.update(.character("f"))
-    #expect(Self.lessons(menu) == allIDs.filter(FastTrack.ids.contains))
+    #expect(Self.lessons(menu) == allIDs.filter(CourseOutline.builtIn.fastTrack.contains))
     #expect(!menu.rows.contains { if case .system = $0.item { true } else { false } })
     let tally = "1 of \(Self.lessons(menu).count) done."
     #expect(menu.status.hasPrefix("System design interview prep: \(tally)"))
@@ -33,7 +33,7 @@ import Testing
       Issue.record("no lesson is selected")
       return
     }
-    #expect(id == FastTrack.ids.first { allIDs.contains($0) && $0 != finishedID })
+    #expect(id == CourseOutline.builtIn.fastTrack.first { allIDs.contains($0) && $0 != finishedID })
     #expect(menu.update(.enter) == [.openLesson(id, step: nil)])
     _ = menu.update(.character("f"))
     #expect(Self.lessons(menu) == allIDs && menu.rows[menu.selectedIndex].item == .lesson(id: id))
@@ -45,7 +45,7 @@ import Testing
     for id in Self.lessons(app.menu) {
       let row = try #require(app.menu.rows.first { $0.item == .lesson(id: id) })
       let isMarked = row.view.details.contains { $0.hasPrefix("Interview prep: lesson ") }
-      #expect(isMarked == FastTrack.ids.contains(id), "\(id)")
+      #expect(isMarked == CourseOutline.builtIn.fastTrack.contains(id), "\(id)")
     }
     _ = app.update(.character("f"))
     _ = app.update(.enter)
@@ -54,7 +54,9 @@ import Testing
       return
     }
     for key in [Key.escape, .character("L")] { _ = app.update(key) }
-    #expect(app.menu.showsFastTrackOnly && Self.lessons(app.menu).allSatisfy(FastTrack.ids.contains))
+    #expect(
+      app.menu.showsFastTrackOnly
+        && Self.lessons(app.menu).allSatisfy(CourseOutline.builtIn.fastTrack.contains))
   }
 
   @Test func `the advice about prerequisites reflects the learner's progress`() throws {
