@@ -7,7 +7,7 @@ import Testing
 /// Tests the behavior documented on `FactoryFloor`.
 @Suite struct FactoryFloorTests {
   private func factory(_ lines: String..., until end: String = "8s") throws -> any World {
-    try play("factory", lines.joined(separator: "\n"), until: end)
+    try play("factory-floor", lines.joined(separator: "\n"), until: end)
   }
 
   @Test func `a gateway parses only its configured formats, and skips unknown fields if tolerant`() {
@@ -67,7 +67,7 @@ import Testing
     -> String?
   {
     let chaos = Chaos(
-      try Catalog.netsplit.entry(named: "factory"),
+      try Catalog.netsplit.entry(named: "factory-floor"),
       settings: settings.map { .set(parameter: $0.key, to: $0.value) })
     for seed in 0..<seeds {
       if let failure = try chaos.failure(of: seed) { return failure.violation.guarantee }
@@ -76,6 +76,6 @@ import Testing
   }
 
   @Test func `the guarantees hold under every fault the system claims to survive`() throws {
-    #expect(try firstViolation() == nil, "netsplit chaos factory --seeds 0...2")
+    #expect(try firstViolation() == nil, "netsplit chaos factory-floor --seeds 0...2")
   }
 }

@@ -12,7 +12,7 @@ private let safetyNames = RaftReconfig.Store.safetyInvariants.map(\.name)
   /// Runs a cluster that n1 leads, in which only the script starts elections.
   private func world(_ script: String, until end: String = "3s") throws -> any World {
     let start = "set timeout 30s\nset prevote off\nset check_quorum off\n100ms fire n1 election\n"
-    return try play("raft-reconfig", start + script, until: end)
+    return try play("raft-membership", start + script, until: end)
   }
 
   private func leaders(_ world: any World) -> [String] {
@@ -91,7 +91,7 @@ private let safetyNames = RaftReconfig.Store.safetyInvariants.map(\.name)
       3s op west remove n1 n2 n3
       5s op west read cart
       """
-    let world = try play("raft-reconfig", script)
+    let world = try play("raft-membership", script)
     #expect(world.history.map(\.status) == [.ok, .ok, .ok, .ok] && world.history[3].output == .text("book"))
     #expect(world.field("n4", "voters") == names("n4", "n5") && leaders(world).count == 1)
     #expect(world.violations == [])
@@ -104,7 +104,7 @@ private let safetyNames = RaftReconfig.Store.safetyInvariants.map(\.name)
     // The first requests arrive after the last step of the removal has begun, so they can't supersede it.
     let requests = stride(from: 1_025, to: 1_500, by: 10).map { "\($0)ms op \(server) \(request)" }
     let script = ["10ms fire n1 election", "1s op n1 remove n1"] + requests
-    let world = try play("raft-reconfig", script.joined(separator: "\n"), until: "4s")
+    let world = try play("raft-membership", script.joined(separator: "\n"), until: "4s")
     #expect(world.history.filter { $0.status != .ok }.map(\.invoked) == [])
     #expect(leaders(world).count == 1 && leaders(world) != ["n1"])
     #expect(RunVerdict(of: world, requiresProgress: false, requiresLinearizability: true).violations == [])
@@ -135,7 +135,7 @@ private let safetyNames = RaftReconfig.Store.safetyInvariants.map(\.name)
       600ms op west remove n3
       1s restart n3
       """
-    #expect(try (play("raft-reconfig", script).field("n1", "term") == .int(1)) == isProtected)
+    #expect(try (play("raft-membership", script).field("n1", "term") == .int(1)) == isProtected)
   }
 
   @Test(arguments: ["add n9", "remove n1 n2 n3"])
@@ -174,7 +174,7 @@ private let safetyNames = RaftReconfig.Store.safetyInvariants.map(\.name)
 
   private func nemesis(_ settings: String) -> RaftNemesis {
     RaftNemesis(
-      system: "raft-reconfig", nodes: ["n1", "n2", "n3", "n4", "n5"],
+      system: "raft-membership", nodes: ["n1", "n2", "n3", "n4", "n5"],
       settings: "set snapshot_after 8\n" + settings, changesMembership: true)
   }
 
@@ -202,10 +202,10 @@ private let safetyNames = RaftReconfig.Store.safetyInvariants.map(\.name)
     throws
   {
     let chaos = Chaos(
-      try Catalog.netsplit.entry(named: "raft-reconfig"),
+      try Catalog.netsplit.entry(named: "raft-membership"),
       settings: [.set(parameter: "change", to: .text(method))], requiresLinearizability: true)
     #expect(
       try chaos.failure(of: seed)?.violation.summary == nil,
-      "reproduce: netsplit chaos raft-reconfig --set change=\(method) --seeds \(seed) --linearizable")
+      "reproduce: netsplit chaos raft-membership --set change=\(method) --seeds \(seed) --linearizable")
   }
 }

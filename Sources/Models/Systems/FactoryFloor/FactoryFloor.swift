@@ -30,7 +30,7 @@ struct FactoryFloor: System {
   init() {}
 
   static let description = SystemDescription(
-    name: "factory", version: 3, title: "IoT sensors and edge computing",
+    name: "factory-floor", version: 3, title: "IoT sensors and edge computing",
     summary: "Old and new sensors report to the cloud through a gateway. The first oven will catch fire.",
     sources: [
       "Kleppmann, Designing Data-Intensive Applications, 2017, \"Encoding and Evolution\"",

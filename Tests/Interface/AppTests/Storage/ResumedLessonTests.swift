@@ -86,7 +86,7 @@ import Testing
     app.close()
     var resumedApp = home.sampleCourseApp()
     try resumedApp.resume(
-      try #require(home.files.listRecordings().first { $0.name.hasPrefix("gossip") }).path)
+      try #require(home.files.listRecordings().first { $0.name.hasPrefix("lamport-clocks") }).path)
     let play = try Self.play(resumedApp)
     #expect(play.controller.audience.node == NodeID(2) && play.lesson == nil)
   }
