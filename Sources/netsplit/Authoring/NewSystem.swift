@@ -10,7 +10,7 @@ import Systems
 struct NewSystem: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "system",
-    abstract: "Create a working system with a catalog entry, a test and a lesson.",
+    abstract: "Create a working system with a catalog entry, tests, a lesson and a challenge.",
     discussion: """
       The files go into a netsplit checkout and start as a copy of \(SystemScaffold.template.name), a ring \
       that passes a token around, with a setting that turns on a classic bug. Edit them to build your own \
@@ -33,19 +33,25 @@ struct NewSystem: ParsableCommand {
   }
 }
 
-/// Generates a new system's source file, tests, facts and lesson by copying and renaming a template system.
+/// Generates a new system's folder, tests, facts, lesson and challenge from a template system.
 ///
 /// The template is a real system in the catalog, so the test suite keeps it working.
 struct SystemScaffold {
   static let template = Catalog.template
   private static let templateTypeName = "TokenRing"
-  private static let templateSourcePath = "Sources/Models/Systems/TokenRing/TokenRing.swift"
-  private static let templateTestsPath = "Tests/Models/SystemsTests/TokenRingTests.swift"
-  private static let factsFolder = "Tests/Interface/AppTests/Truth/Facts"
+  /// The files to copy. Renaming a path gives the path of its copy.
+  private static let templatePaths = [
+    "Sources/Models/Systems/TokenRing/TokenRing.swift",
+    "Sources/Models/Systems/TokenRing/TokenRingDiagram.swift",
+    "Sources/Models/Systems/TokenRing/TokenRingPlayground.swift",
+    "Tests/Models/SystemsTests/TokenRingTests.swift",
+    "Tests/Interface/AppTests/Truth/Facts/TokenRingFacts.swift",
+  ]
+  private static let templateChallengeID = "one-token-too-many"
   private static let relativeCatalogPath = "Sources/Models/Systems/Catalog.swift"
   /// The chapter for contributed systems. New lesson files aren't numbered, so that authors don't have to
   /// coordinate.
-  private static let chapter = (number: 12, folder: "lessons/12-system-design")
+  private static let chapterFolder = "lessons/12-system-design"
 
   let name: String
   /// The name of the Swift type: `TrafficLight` for `traffic-light`.
@@ -62,7 +68,9 @@ struct SystemScaffold {
   }
 
   var catalogPath: String { inCheckout(Self.relativeCatalogPath) }
-  private var lessonPath: String { "\(Self.chapter.folder)/\(name).lesson.md" }
+  private var lessonPath: String { "\(Self.chapterFolder)/\(name).lesson.md" }
+  private var challengeID: String { "break-\(name)" }
+  private static func path(ofChallenge id: String) -> String { "lessons/challenges/\(id).challenge.md" }
   private func inCheckout(_ path: String) -> String { checkout == "." ? path : "\(checkout)/\(path)" }
 
   private func renamed(_ text: String) -> String {
@@ -76,7 +84,7 @@ struct SystemScaffold {
       "swift run netsplit play \(name)",
       "swift run netsplit chaos \(name) --set check=off --seeds 0...9",
       "swift run netsplit author \(lessonPath)",
-      "swift run netsplit prove \(lessonPath) --seeds 0...9",
+      "swift run netsplit prove \(lessonPath) \(Self.path(ofChallenge: challengeID)) --seeds 0...9",
       "NETSPLIT_LONG=1 swift test --filter \(typeName)Tests",
       "NETSPLIT_LONG=1 NETSPLIT_SYSTEMS=\(name) swift test --filter StatementTests",
     ]
@@ -87,25 +95,23 @@ struct SystemScaffold {
   ///
   /// - Returns: The paths of the new files.
   func write() throws(NewSystemError) -> [String] {
-    let source = try read(Self.templateSourcePath)
-    let tests = try read(Self.templateTestsPath)
-    let facts = try read("\(Self.factsFolder)/\(Self.templateTypeName)Facts.swift")
+    var files: [(path: String, text: String)] = []
+    for path in Self.templatePaths { files.append((inCheckout(renamed(path)), renamed(try read(path)))) }
+    let lesson = LessonTemplate(id: name, system: Self.template).text
+    files.append(
+      (inCheckout(lessonPath), lesson.replacing("system \(Self.template.name)\n", with: "system \(name)\n")))
+    files.append((inCheckout(Self.path(ofChallenge: challengeID)), try challenge()))
     let catalog = try updatedCatalog()
     try requireUnusedName()
-    let lesson = LessonTemplate(id: name, system: Self.template)
-    let files = [
-      (path: inCheckout("Sources/Models/Systems/\(typeName).swift"), text: source),
-      (path: inCheckout("Tests/Models/SystemsTests/\(typeName)Tests.swift"), text: tests),
-      (path: inCheckout("\(Self.factsFolder)/\(typeName)Facts.swift"), text: facts),
-      (path: inCheckout(lessonPath), text: lesson.text),
-    ]
     for file in files where FileManager.default.fileExists(atPath: file.path) {
       throw .file(.exists(file.path))
     }
     do {
-      try FileManager.default.createDirectory(
-        atPath: inCheckout(Self.chapter.folder), withIntermediateDirectories: true)
-      for file in files { try TextFile.create(file.path, renamed(file.text)) }
+      for file in files {
+        let folder = FilePath(file.path).removingLastComponent().string
+        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+        try TextFile.create(file.path, file.text)
+      }
       try catalog.write(toFile: catalogPath, atomically: true, encoding: .utf8)
     } catch let error as TextFileError {
       throw .file(error)
@@ -113,6 +119,13 @@ struct SystemScaffold {
       throw .file(.cannotWrite(checkout, reason: Errno.last.description))
     }
     return files.map(\.path)
+  }
+
+  /// Returns the template's challenge, for the new system and its lesson.
+  private func challenge() throws(NewSystemError) -> String {
+    renamed(try read(Self.path(ofChallenge: Self.templateChallengeID)))
+      .replacing(Self.templateChallengeID, with: challengeID)
+      .replacing(#/\nlesson: .*/#, with: "\nlesson: \(name)")
   }
 
   private func read(_ path: String) throws(NewSystemError) -> String {
@@ -135,9 +148,11 @@ struct SystemScaffold {
     if Catalog.netsplit[name] != nil { throw .nameTaken(name, by: "`netsplit systems` lists it") }
     let searchPaths = LessonSearchPaths(
       folder: inCheckout("lessons"), environment: [:], workingFolder: checkout)
-    let lessons = LessonLibrary(in: searchPaths).entries
-    if let lesson = lessons.first(where: { $0.header?.id == name }) {
-      throw .nameTaken(name, by: "\(printablePath(lesson.path)) is a lesson with that id")
+    let library = LessonLibrary(in: searchPaths)
+    for id in [name, challengeID] {
+      if let path = library.path(of: id) {
+        throw .nameTaken(name, by: "\(printablePath(path)) has the id \(id)")
+      }
     }
     if let path = try firstFile(using: typeName) {
       throw .nameTaken(name, by: "\(path) has something called \(typeName)")
@@ -145,13 +160,13 @@ struct SystemScaffold {
   }
 
   /// Returns the path of a file whose code already uses `type` as an identifier, which could clash with the
-  /// new type. Only the engine, the systems and the files that import `Systems` matter.
+  /// new type. Only the models, what they can import, and the files that import `Systems` matter.
   private func firstFile(using type: String) throws(NewSystemError) -> String? {
     for folder in ["Sources", "Tests"] {
       let names = ((try? FileManager.default.subpathsOfDirectory(atPath: inCheckout(folder))) ?? []).sorted()
       for path in names.map({ "\(folder)/\($0)" }) where path.hasSuffix(".swift") {
         let text = try read(path)
-        let isInScope = ["Sources/Simulator/Engine/", "Sources/Models/Systems/"].contains(
+        let isInScope = ["Sources/Support/Text/", "Sources/Simulator/", "Sources/Models/"].contains(
           where: path.hasPrefix)
         guard isInScope || text.contains("import Systems\n"), text.contains(type) else { continue }
         for line in text.split(separator: "\n") {

@@ -45,6 +45,7 @@ import Testing
     for path in [
       "Sources/Models/Systems", "Sources/Simulator/Engine", "Tests/Models/SystemsTests/TokenRingTests.swift",
       "Tests/Interface/AppTests/Truth/Facts/TokenRingFacts.swift",
+      "lessons/challenges/one-token-too-many.challenge.md",
     ] {
       let copy = folder.appending(path: path)
       try FileManager.default.createDirectory(
@@ -58,7 +59,8 @@ import Testing
   @Test(
     .long,
     arguments: [
-      ("ant", "Ant"), ("a-system-with-the-longest-of-ids", "ASystemWithTheLongestOfIds"),
+      ("ant", "Ant"), ("my-token-ring", "MyTokenRing"),
+      ("a-system-with-the-longest-of-ids", "ASystemWithTheLongestOfIds"),
     ])
   func `a new system is a renamed copy of the template`(_ name: String, _ type: String) throws {
     let program = try Program()
@@ -72,31 +74,36 @@ import Testing
       creation.exitCode == 0 && creation.output.contains("swift run netsplit play \(name)"),
       "\(creation.errors)")
 
-    for (path, templatePath) in [
-      ("Sources/Models/Systems/\(type).swift", "Sources/Models/Systems/TokenRing/TokenRing.swift"),
-      ("Tests/Models/SystemsTests/\(type)Tests.swift", "Tests/Models/SystemsTests/TokenRingTests.swift"),
-      (
-        "Tests/Interface/AppTests/Truth/Facts/\(type)Facts.swift",
-        "Tests/Interface/AppTests/Truth/Facts/TokenRingFacts.swift"
-      ),
+    let sources = "Sources/Models/Systems/TokenRing"
+    let templatePaths = try FileManager.default.contentsOfDirectory(atPath: "\(folder)/\(sources)").map {
+      "\(sources)/\($0)"
+    }
+    for templatePath in templatePaths + [
+      "Tests/Models/SystemsTests/TokenRingTests.swift",
+      "Tests/Interface/AppTests/Truth/Facts/TokenRingFacts.swift",
     ] {
+      let path = templatePath.replacing("TokenRing", with: type)
       let generatedText = try text(path)
-      let templateLines = try text(templatePath).split(separator: "\n")
       #expect(generatedText.split(separator: "\n").allSatisfy { $0.count <= 110 }, "\(path)")
-      #expect(!generatedText.contains("TokenRing") && generatedText.contains(type), "\(path)")
-      for (line, templateLine) in zip(generatedText.split(separator: "\n"), templateLines)
-      where line != templateLine {
-        #expect(line == templateLine.replacing("TokenRing", with: type).replacing("token-ring", with: name))
-      }
+      let expected = try text(templatePath).replacing("TokenRing", with: type).replacing(
+        "token-ring", with: name)
+      #expect(generatedText == expected)
     }
     let entry = "    SystemEntry(\(type).self),\n"
     #expect(try text("Sources/Models/Systems/Catalog.swift").replacing(entry, with: "") == catalog)
 
-    // The new system isn't compiled into this executable, so point its lesson at the template instead.
-    let lesson = try text("lessons/12-system-design/\(name).lesson.md")
-    let path = try program.write(
-      "new.lesson.md", lesson.replacing("system \(name)\n", with: "system token-ring\n"))
-    #expect(try program.run("check", path).exitCode == 0 && program.run("prove", path).exitCode == 0)
+    // The new system isn't compiled into this executable, so point its documents at the template instead.
+    for (place, id, kind) in [
+      ("12-system-design", name, "lesson"), ("challenges", "break-\(name)", "challenge"),
+    ] {
+      let document = try text("lessons/\(place)/\(id).\(kind).md")
+      #expect(document.contains("\nid: \(id)\n"))
+      #expect(document.contains("\nsystem \(name)\n"))
+      let path = try program.write(
+        "new.\(kind).md", document.replacing("system \(name)\n", with: "system token-ring\n"))
+      #expect(try program.run("check", path).exitCode == 0)
+      #expect(try program.run("prove", path, "--seeds", "0").exitCode == 0)
+    }
   }
 
   @Test(.long) func `a new system needs a checkout and a valid, unused name`() throws {
@@ -105,6 +112,7 @@ import Testing
     for (name, code, message) in [
       ("Raft", 64, "valid system name"), ("a--b", 64, "valid system name"),
       ("two-generals", 64, "`netsplit systems` lists it"), ("node", 64, "has something called Node"),
+      ("one-token-too-many", 64, "has the id"),
     ] {
       let result = try program.run("new", "system", name, "--in", folder)
       #expect(result.exitCode == Int32(code) && result.errors.contains(message), "\(result.errors)")
@@ -118,6 +126,6 @@ import Testing
       toFile: "\(folder)/Tests/Models/SystemsTests/LampTests.swift", atomically: true, encoding: .utf8)
     let conflict = try program.run("new", "system", "lamp", "--in", folder)
     #expect(conflict.exitCode == 66 && conflict.errors.contains("already exists"), "\(conflict.errors)")
-    #expect(!FileManager.default.fileExists(atPath: "\(folder)/Sources/Models/Systems/Lamp.swift"))
+    #expect(!FileManager.default.fileExists(atPath: "\(folder)/Sources/Models/Systems/Lamp"))
   }
 }

@@ -168,7 +168,7 @@ package struct LessonLibrary: Sendable {
   }
 
   /// Returns the file of the lesson or challenge with this id.
-  private func path(of id: String) -> String? {
+  package func path(of id: String) -> String? {
     entries.first { $0.header?.id == id }?.path ?? challengePaths[id]
   }
 
