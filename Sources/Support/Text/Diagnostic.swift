@@ -20,7 +20,12 @@ public struct Diagnostic: Error, Equatable, Sendable, CustomStringConvertible {
 
 /// Returns `; did you mean "X"?` for the candidate closest to `word`, or an empty string if none is close.
 public func didYouMean(_ word: String, among candidates: [String]) -> String {
-  guard word.unicodeScalars.count <= maxComparedLength else { return "" }
+  closestMatch(to: word, among: candidates).map { "; did you mean \"\($0)\"?" } ?? ""
+}
+
+/// Returns the candidate that `word` most likely misspells or abbreviates, or nil if none is close.
+public func closestMatch(to word: String, among candidates: [String]) -> String? {
+  guard word.unicodeScalars.count <= maxComparedLength else { return nil }
   let limit = max(1, word.unicodeScalars.count / 3)
   var best: (distance: Int, name: String)?
   for name in candidates {
@@ -32,7 +37,7 @@ public func didYouMean(_ word: String, among candidates: [String]) -> String {
   {
     best = (limit, name)
   }
-  return best.map { "; did you mean \"\($0.name)\"?" } ?? ""
+  return best?.name
 }
 
 /// The longest word that gets a typo suggestion, in Unicode scalars. The limit exists because computing the

@@ -2,6 +2,7 @@ import App
 import ArgumentParser
 import Console
 import Engine
+import Lessons
 import Maelstrom
 import Sessions
 import Systems
@@ -42,9 +43,12 @@ struct PlayCommand: ParsableCommand {
     guard cluster.commandWords.isEmpty else { return try playProgram() }
     if Catalog.netsplit[system] == nil, Workload(rawValue: system) != nil || isRecording {
       let example = "netsplit play \(shellQuoted(system)) -- python3 node.py"
-      let alternative =
+      var alternative =
         isRecording
         ? "To only watch it, use `netsplit replay`." : "`netsplit new node` writes a starter file."
+      if let lesson = try? LessonLibrary().lesson(system) {
+        alternative += "\nFor the lesson's system, use `netsplit play \(lesson.scenario.system.name)`."
+      }
       let problem = "\(printablePath(system)) needs the command that starts your node"
       throw ExitStatus.usage.error("\(problem), as in:\n  \(example)\n\(alternative)")
     }

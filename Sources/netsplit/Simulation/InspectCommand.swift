@@ -72,15 +72,6 @@ struct InspectCommand: ParsableCommand {
   }
 }
 
-/// Looks up a system in the catalog.
-///
-/// - Throws: A usage error that suggests the closest name.
-func find(system name: String) throws -> SystemEntry {
-  do {
-    return try Catalog.netsplit.entry(named: name)
-  } catch { throw ExitStatus.usage.error(error.description) }
-}
-
 extension Schema {
   /// The syntax of the optional faults that this system supports.
   fileprivate var extraFaults: [String] {

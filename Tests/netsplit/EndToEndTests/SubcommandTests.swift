@@ -31,6 +31,16 @@ import Testing
     #expect(typoResult.errors.hasPrefix(message), "\(typoResult.errors)")
   }
 
+  @Test(arguments: [
+    ("quorums", "quorum-kv"), ("split-brian", "heartbeat-failover"), ("generals", "byzantine-generals"),
+    ("broadcast", "bank-broadcast"), ("paxso", "paxos"),
+  ])
+  func `play suggests the system that a name stands for`(_ name: String, _ system: String) throws {
+    let result = try Program().run("play", name)
+    #expect(result.exitCode == 64)
+    #expect(result.errors.contains(system), "\(result.errors)")
+  }
+
   @Test func `lessons are listed in course order`() throws {
     let program = try Program()
     let result = try program.run("lessons", "--lessons", SampleCourse.folder)

@@ -1,0 +1,31 @@
+import Console
+import Engine
+import Lessons
+import Systems
+
+/// Looks up a system in the catalog.
+///
+/// - Throws: A usage error that suggests what the user may have meant.
+func find(system name: String) throws -> SystemEntry {
+  if let entry = Catalog.netsplit[name] { return entry }
+  let suggestion = suggestedSystems(for: name).map { "; did you mean \($0)?" } ?? ""
+  throw ExitStatus.usage.error("no system \(quotedForMessage(name))\(suggestion) (see `netsplit systems`)")
+}
+
+/// Guesses what a name stands for: a lesson's system, a word in some systems' names, or a typo.
+private func suggestedSystems(for name: String) -> String? {
+  let library = LessonLibrary()
+  func system(ofLesson id: String) -> String? {
+    guard let lesson = try? library.lesson(id) else { return nil }
+    let kind = lesson.challenge == nil ? "lesson" : "challenge"
+    return "\"\(lesson.scenario.system.name)\", which the \(kind) \(id) uses"
+  }
+
+  if let suggestion = system(ofLesson: name) { return suggestion }
+  let names = library.systems.names
+  let longerNames = names.filter { "-\($0)-".contains("-\(name.lowercased())-") }
+  if !longerNames.isEmpty { return alternatives(longerNames.map { "\"\($0)\"" }) }
+  let lessonIDs = library.entries.compactMap(\.header?.id)
+  guard let match = closestMatch(to: name, among: names + lessonIDs) else { return nil }
+  return names.contains(match) ? "\"\(match)\"" : system(ofLesson: match)
+}
