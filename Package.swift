@@ -78,7 +78,7 @@ func tests(_ path: String, uses names: [String]) -> Target {
 // Each layer imports only itself and the layers before it, which `LayerTests` enforces.
 
 let support = [
-  library("Sources/Support/Text", uses: [], settings: optimized),
+  library("Sources/Support/Text", uses: ["CPlatform"], settings: optimized),
   cLibrary("Sources/Support/CPlatform"),
   library("Sources/Support/Platform", uses: ["CPlatform", "SystemPackage"]),
 ]
@@ -120,7 +120,7 @@ let course = [
 ]
 
 let interface = [
-  library("Sources/Interface/TUI", uses: [], settings: optimized + inlinable),
+  library("Sources/Interface/TUI", uses: ["Text"], settings: optimized + inlinable),
   cLibrary(
     "Sources/Interface/CTerminal", uses: ["CPlatform"],
     linking: [
@@ -194,7 +194,7 @@ let testTargets = [
     uses: ["Engine", "Incidents", "Lessons", "OnlineShop", "Sampling", "TestSupport"]),
   tests(
     "Tests/Course/InterviewsTests", uses: ["Engine", "Interviews", "Lessons", "Sampling", "TestSupport"]),
-  tests("Tests/Interface/TUITests", uses: ["TUI"]),
+  tests("Tests/Interface/TUITests", uses: ["TUI", "Text"]),
   tests("Tests/Interface/CursesTests", uses: ["Curses", "TUI", "TestSupport", "terminal-probe"]),
   tests(
     "Tests/Interface/ExportTests",

@@ -305,13 +305,14 @@ void ct_put(int column, int row, const ct_cell *cells, int count) {
     bool has_same_style = i > 0 && cells[i].foreground == cells[i - 1].foreground &&
                           cells[i].background == cells[i - 1].background &&
                           cells[i].attributes == cells[i - 1].attributes;
-    if (has_same_style) {
+    if (has_same_style && !cells[i].marks && !cells[i - 1].marks) {
       row_buffer[i] = row_buffer[i - 1];
       row_buffer[i].chars[0] = (wchar_t)cells[i].scalar;
       continue;
     }
     int pair = pair_for(cells[i].foreground, cells[i].background);
-    wchar_t text[2] = {(wchar_t)cells[i].scalar, 0};
+    wchar_t text[5] = {(wchar_t)cells[i].scalar};
+    for (int mark = 0; mark < 3; mark++) text[1 + mark] = (wchar_t)(cells[i].marks >> (21 * mark) & 0x1FFFFF);
     set_cell(&row_buffer[i], text, curses_attributes(cells[i].attributes), pair);
   }
   mvadd_wchnstr(row, column, row_buffer, count);

@@ -222,30 +222,33 @@ package struct CursesTerminal: Terminal {
   /// Passes the changed cells of a row to ncurses.
   private mutating func updateRow(_ row: Int, of canvas: Canvas, width: Int) {
     let start = row * canvas.size.width
-    canvas.cells.withUnsafeBufferPointer { new in
+    canvas.visibleCells(inRow: row, width: width).withUnsafeBufferPointer { new in
       displayedCells.withUnsafeMutableBufferPointer { old in
         rowBuffer.withUnsafeMutableBufferPointer { buffer in
-          guard let newBase = new.baseAddress, let oldBase = old.baseAddress, width > 0 else { return }
-          var index = start
-          let end = start + width
+          guard let newBase = new.baseAddress, let oldBase = old.baseAddress else { return }
+          var x = 0
           let blockBytes = 8 * MemoryLayout<Cell>.stride
-          while index < end {
+          while x < width {
             // Most cells of a row are unchanged, so compare eight at a time.
-            if index + 8 <= end, memcmp(newBase + index, oldBase + index, blockBytes) == 0 {
-              index += 8
+            if x + 8 <= width, memcmp(newBase + x, oldBase + start + x, blockBytes) == 0 {
+              x += 8
               continue
             }
-            if new[index].bits == old[index].bits {
-              index += 1
+            if new[x] == old[start + x] {
+              x += 1
               continue
             }
-            let runStart = index
-            while index < end, new[index].bits != old[index].bits {
-              buffer[index - runStart] = Self.cursesCell(new[index])
-              old[index] = new[index]
-              index += 1
+            let runStart = x
+            var count = 0
+            while x < width, new[x] != old[start + x] {
+              if new[x].columns > 0 {
+                buffer[count] = Self.cursesCell(new[x])
+                count += 1
+              }
+              old[start + x] = new[x]
+              x += 1
             }
-            ct_put(Int32(runStart - start), Int32(row), buffer.baseAddress, Int32(index - runStart))
+            ct_put(Int32(runStart), Int32(row), buffer.baseAddress, Int32(count))
           }
         }
       }
@@ -261,7 +264,8 @@ package struct CursesTerminal: Terminal {
     if styleAttributes.contains(.underline) { attributes |= Int32(CT_UNDERLINE) }
     if styleAttributes.contains(.reverse) { attributes |= Int32(CT_REVERSE) }
     return ct_cell(
-      scalar: cell.scalar.value, foreground: style.foreground, background: style.background,
+      scalar: cell.scalar.value, marks: cell.marks, foreground: style.foreground,
+      background: style.background,
       attributes: UInt32(attributes))
   }
 

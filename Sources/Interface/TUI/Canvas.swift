@@ -1,54 +1,4 @@
-/// One character on the screen: a Unicode scalar and its style.
-package struct Cell: Hashable, Sendable {
-  /// The cell packed into one word, so that comparing and copying are fast. Starting at the low bit: the
-  /// scalar (32 bits), the foreground plus 1 (12), the background plus 1 (12), and the attributes (8).
-  package private(set) var bits: UInt64
-
-  package init(_ scalar: Unicode.Scalar, _ style: Style = .plain) {
-    bits = UInt64(scalar.value) | Self.bits(of: style)
-  }
-
-  package var scalar: Unicode.Scalar {
-    get { Unicode.Scalar(UInt32(truncatingIfNeeded: bits)) ?? "?" }
-    set { bits = bits & ~0xFFFF_FFFF | UInt64(newValue.value) }
-  }
-
-  package var style: Style {
-    get {
-      Style(
-        foreground: Int16(truncatingIfNeeded: bits >> 32 & 0xFFF) - 1,
-        background: Int16(truncatingIfNeeded: bits >> 44 & 0xFFF) - 1,
-        attributes: Style.Attributes(rawValue: UInt32(truncatingIfNeeded: bits >> 56)))
-    }
-    set { bits = bits & 0xFFFF_FFFF | Self.bits(of: newValue) }
-  }
-
-  private static func bits(of style: Style) -> UInt64 {
-    let foreground = style.foreground + 1
-    let background = style.background + 1
-    return (UInt64(truncatingIfNeeded: foreground) & 0xFFF) << 32
-      | (UInt64(truncatingIfNeeded: background) & 0xFFF) << 44
-      | (UInt64(style.attributes.rawValue) & 0xFF) << 56
-  }
-
-  /// What's drawn in place of this cell if its scalar isn't one column wide.
-  fileprivate var placeholder: Cell { Cell("?", style) }
-  package static let blank = Cell(" ")
-}
-
-/// A cell and the point where it should be drawn.
-package struct PlacedCell: Sendable {
-  package let point: Point
-  package let cell: Cell
-  /// Whether to draw the cell only if the canvas is blank at that point.
-  package let isUnderlay: Bool
-
-  package init(_ cell: Cell, at point: Point, isUnderlay: Bool) {
-    self.cell = cell
-    self.point = point
-    self.isUnderlay = isUnderlay
-  }
-}
+import Text
 
 /// An approximate set of row numbers, stored in 256 bits. Rows 256 apart share a bit, so `contains` can
 /// return a false positive, but never a false negative.
@@ -63,12 +13,9 @@ package struct RowSet: Sendable {
 }
 
 /// The grid of cells that everything is drawn on. Drawing outside the canvas or its `clip` has no effect.
-///
-/// A canvas replaces control characters, and any other scalar that isn't one column wide, with `?`. That way,
-/// untrusted text can't send an escape sequence to the terminal.
 package struct Canvas: Equatable, Sendable {
   package let size: Size
-  /// The cells in row-major order.
+  /// The cells in row-major order, as they were drawn. To display them, use `visibleCells`.
   package private(set) var cells: [Cell]
   /// The area that drawing is restricted to. Initially the whole canvas.
   package var clip: Rect { didSet { effectiveClip = clip.intersection(Rect(size)) } }
@@ -98,15 +45,14 @@ package struct Canvas: Equatable, Sendable {
     set {
       guard effectiveClip.contains(point) else { return }
       dirtyRows.insert(point.y)
-      cells[point.y * size.width + point.x] = newValue.scalar.isOneColumn ? newValue : newValue.placeholder
+      cells[point.y * size.width + point.x] = newValue
     }
   }
 
-  /// Writes `text` starting at `point`, one scalar per cell, and returns the column just past its end.
+  /// Writes `text` starting at `point`, and returns the column just past its end.
   @discardableResult
   package mutating func write(_ text: String, at point: Point, style: Style = .plain) -> Int {
     let bounds = effectiveClip
-    let blank = Cell(" ", style)
     var x = point.x
     guard point.y >= bounds.y, point.y < bounds.maxY else { return x + text.columns }
     dirtyRows.insert(point.y)
@@ -119,20 +65,14 @@ package struct Canvas: Equatable, Sendable {
       guard first < end else { return bytes.count }
       cells.withUnsafeMutableBufferPointer { cells in
         for index in first..<end {
-          var cell = blank
-          cell.scalar = (0x20...0x7E).contains(bytes[index]) ? Unicode.Scalar(bytes[index]) : "?"
-          cells[rowStart + x + index] = cell
+          cells[rowStart + x + index] = Cell(Unicode.Scalar(bytes[index]), style)
         }
       }
       return bytes.count
     }
     if case .some(.some(let count)) = asciiCount { return x + count }
-    for scalar in text.unicodeScalars {
-      if x >= bounds.x, x < bounds.maxX {
-        var cell = blank
-        cell.scalar = scalar.isOneColumn ? scalar : "?"
-        cells[rowStart + x] = cell
-      }
+    for cell in Cell.row(text, style) {
+      if x >= bounds.x, x < bounds.maxX { cells[rowStart + x] = cell }
       x += 1
     }
     return x
@@ -140,7 +80,6 @@ package struct Canvas: Equatable, Sendable {
 
   package mutating func fill(_ rect: Rect, with cell: Cell = .blank) {
     let rect = rect.intersection(effectiveClip)
-    let cell = cell.scalar.isOneColumn ? cell : cell.placeholder
     guard rect.width > 0 else { return }
     let width = size.width
     for y in rect.y..<rect.maxY { dirtyRows.insert(y) }
@@ -179,24 +118,6 @@ package struct Canvas: Equatable, Sendable {
     }
   }
 
-  /// Draws each cell at its point. Unlike the other drawing methods, this doesn't replace unsafe scalars, so
-  /// don't pass it untrusted text.
-  package mutating func put(_ placedCells: [PlacedCell]) {
-    let bounds = effectiveClip
-    let width = size.width
-    var dirtyRows = dirtyRows
-    cells.withUnsafeMutableBufferPointer { cells in
-      for index in placedCells.indices where bounds.contains(placedCells[index].point) {
-        let point = placedCells[index].point
-        let rowStart = point.y * width
-        if placedCells[index].isUnderlay, cells[rowStart + point.x].scalar != " " { continue }
-        cells[rowStart + point.x] = placedCells[index].cell
-        dirtyRows.insert(point.y)
-      }
-    }
-    self.dirtyRows = dirtyRows
-  }
-
   /// Calls `draw` with `clip` temporarily narrowed to `rect`.
   package mutating func withClip(to rect: Rect, _ draw: (inout Canvas) -> Void) {
     let previousClip = clip
@@ -205,10 +126,25 @@ package struct Canvas: Equatable, Sendable {
     clip = previousClip
   }
 
+  /// Returns the first `width` cells of a row, or all of them, as they should be displayed. If half of a
+  /// double-width character has been covered or cut off, the other half is blank.
+  package func visibleCells(inRow y: Int, width: Int = .max) -> [Cell] {
+    var row = Array(cells[y * size.width..<y * size.width + min(width, size.width)])
+    var x = 0
+    while x < row.count {
+      let cell = row[x]
+      if cell.columns == 2, x + 1 < row.count, row[x + 1].columns == 0, row[x + 1].scalar == cell.scalar {
+        row[x + 1] = cell.continuation
+      } else if cell.columns != 1 {
+        row[x].scalar = " "
+      }
+      x += row[x].columns
+    }
+    return row
+  }
+
   /// The text of each row, without styles.
   package var rows: [String] {
-    (0..<size.height).map { y in
-      String(String.UnicodeScalarView(cells[y * size.width..<(y + 1) * size.width].map(\.scalar)))
-    }
+    (0..<size.height).map { y in visibleCells(inRow: y).reduce(into: "") { $0 += $1.text } }
   }
 }

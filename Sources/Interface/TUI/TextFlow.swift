@@ -1,28 +1,4 @@
-extension String {
-  /// The number of cells that the string occupies on a canvas, which is one per scalar.
-  package var columns: Int {
-    // Every scalar has exactly one UTF-8 byte that isn't a continuation byte, so we can count without
-    // decoding.
-    let count = utf8.withContiguousStorageIfAvailable { bytes in
-      bytes.reduce(0) { $1 & 0xC0 != 0x80 ? $0 + 1 : $0 }
-    }
-    return count ?? unicodeScalars.count
-  }
-
-  /// Truncates the string to `width` columns, ending with `ellipsis` if anything was removed.
-  package func truncated(to width: Int, ellipsis: Unicode.Scalar = "…") -> String {
-    if columns <= width { return self }
-    guard width > 0 else { return "" }
-    var scalars = String.UnicodeScalarView(unicodeScalars.prefix(width - 1))
-    scalars.append(ellipsis)
-    return String(scalars)
-  }
-
-  /// Pads the string with trailing spaces to `width` columns.
-  package func padded(to width: Int) -> String {
-    self + String(repeating: " ", count: max(0, width - columns))
-  }
-}
+import Text
 
 /// Word-wrapped text, with support for `**strong**`, `` `code` `` and `<kbd>key</kbd>` markup.
 package struct TextFlow: Hashable, Sendable {
@@ -99,7 +75,7 @@ package struct TextFlow: Hashable, Sendable {
       }
       var remainder = word[...]
       let needsSpace = currentLine.contains { $0.scalar != " " }
-      if needsSpace, currentLine.count + 1 + remainder.count > width {
+      if needsSpace, columns(of: currentLine) + 1 + columns(of: word) > width {
         result.append(makeLine(currentLine))
         currentLine = blanks(indent)
       } else if needsSpace {
@@ -109,8 +85,10 @@ package struct TextFlow: Hashable, Sendable {
           currentLine.last?.emphasis == nextEmphasis && nextEmphasis != .key ? nextEmphasis : .none
         currentLine.append(StyledScalar(scalar: " ", emphasis: spaceEmphasis))
       }
-      while currentLine.count + remainder.count > width {  // break a word that's too long for one line
-        let room = max(1, width - currentLine.count)
+      while true {  // break a word that's too long for one line
+        let room = max(
+          1, remainder.prefix(fitting: width - columns(of: currentLine), by: \.scalar.columns).count)
+        guard room < remainder.count else { break }
         // A code span counts as one word, but it's better broken at one of its spaces.
         let space = remainder.prefix(room + 1).dropFirst().lastIndex { $0.scalar == " " }
         let prefixLength = space.map { $0 - remainder.startIndex } ?? room
@@ -135,6 +113,10 @@ package struct TextFlow: Hashable, Sendable {
       }
     }
     return previous != UInt8(ascii: " ")
+  }
+
+  private static func columns(of scalars: [StyledScalar]) -> Int {
+    scalars.reduce(0) { $0 + $1.scalar.columns }
   }
 
   private static func blanks(_ count: Int) -> [StyledScalar] {

@@ -2,7 +2,7 @@
 /// `TextFlow`.
 ///
 /// - Parameters:
-///   - width: The number of columns, including the indent. Each Unicode scalar takes one.
+///   - width: The number of columns, including the indent.
 ///   - indent: The number of spaces before every line.
 ///   - splitsWords: Whether a word that's too long for a line is split. If not, it sticks out so that it can
 ///     be copied, and text in backticks counts as one word.
@@ -15,8 +15,9 @@ public func wrapped(
   let spaces = scalars.indices.filter { index in scalars[index] == " " && !code.contains { $0 ~= index } }
   var lines: [ArraySlice<Unicode.Scalar>] = []
   var start = 0
-  while scalars.count - start > room {
-    let limit = start + room
+  while true {
+    let limit = max(start + 1, scalars[start...].prefix(fitting: room, by: \.columns).endIndex)
+    guard limit < scalars.count else { break }
     let overflowEnd = splitsWords ? limit : spaces.first { $0 > limit }
     guard let end = spaces.last(where: { $0 > start && $0 <= limit }) ?? overflowEnd else { break }
     lines.append(scalars[start..<end])

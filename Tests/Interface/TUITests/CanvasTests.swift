@@ -1,5 +1,6 @@
 import TUI
 import Testing
+import Text
 
 @Suite struct CanvasTests {
   @Test func `control characters never reach the canvas`() {
@@ -11,36 +12,45 @@ import Testing
     #expect(end == maliciousText.unicodeScalars.count)
     #expect(canvas.rows[0].hasPrefix("a?[2J?????????z"))
     #expect(canvas.rows[1].hasPrefix("??????  "))
-    #expect(canvas.cells.allSatisfy { $0.scalar.isOneColumn })
-  }
-
-  @Test func `every scalar that isn't one column wide is replaced`() {
-    var canvas = Canvas(Size(1, 1))
-    for value in UInt32(0)...0x10FFFF {
-      guard let scalar = Unicode.Scalar(value) else { continue }
-      canvas[Point(0, 0)] = Cell(scalar)
-      let stored = canvas.cells[0].scalar
-      guard stored == (scalar.isOneColumn ? scalar : "?"), stored.isOneColumn else {
-        Issue.record("\(scalar.debugDescription) became \(stored.debugDescription)")
-        return
-      }
-    }
   }
 
   @Test(
     arguments: [
-      "\u{0}", "\u{1B}", "\u{7F}", "\u{80}", "\u{9F}", "\u{AD}", "\u{300}", "\u{483}", "\u{200B}", "\u{200D}",
-      "\u{202E}", "\u{2028}", "\u{FE0F}", "\u{FEFF}", "漢", "ハ", "한", "😀", "⚡", "⌛", "◽", "◾", "\u{E000}",
+      "\u{0}", "\u{1B}", "\u{7F}", "\u{80}", "\u{9F}", "\u{AD}", "\u{300}", "\u{200B}", "\u{200D}",
+      "\u{202E}", "\u{2028}", "\u{FE0F}", "\u{FEFF}", "\u{FFFF}", "\u{1F3FD}",
     ] as [Unicode.Scalar])
-  func `wide, combining, invisible and bidi control scalars are rejected`(_ scalar: Unicode.Scalar) {
-    #expect(!scalar.isOneColumn)
+  func `a cell can't hold a control, an invisible scalar or a lone mark`(_ scalar: Unicode.Scalar) {
+    #expect(Cell(scalar) == Cell("?"))
   }
 
-  @Test(
-    arguments: ["a", " ", "~", "é", "ß", "λ", "Ж", "→", "─", "█", "■", "⠿", "×", "…", "€"] as [Unicode.Scalar]
-  )
-  func `common single-column scalars are accepted`(_ scalar: Unicode.Scalar) {
-    #expect(scalar.isOneColumn)
+  @Test(arguments: [("éλЖ→─⠿", 6), ("漢ハ한😀", 8), ("Vie\u{323}\u{302}t", 4), ("ที่นี่", 2), ("か\u{3099}", 2)])
+  func `text in any script is drawn whole, in the columns that it measures`(_ text: String, _ width: Int) {
+    var canvas = Canvas(Size(width, 1))
+    let end = canvas.write(text, at: Point(0, 0))
+    #expect(end == width)
+    #expect(text.columns == width)
+    #expect(canvas.rows == [text])
+  }
+
+  @Test func `half of a double-width character is shown as a blank`() {
+    var canvas = Canvas(Size(6, 3))
+    for y in 0..<2 { canvas.write("日本語", at: Point(0, y)) }
+    canvas.write("││", at: Point(1, 0))
+    canvas.write("中", at: Point(3, 1))
+    canvas.write("日本語版", at: Point(-1, 2))
+    #expect(canvas.rows == [" ││ 語", "日 中 ", " 本語 "])
+    #expect(canvas.visibleCells(inRow: 0, width: 5).last == .blank)
+  }
+
+  @Test(arguments: 2...12) func `wrapped and truncated text fits in any script`(_ width: Int) {
+    let text = "a日本語のログ ที่นี่ 한국어 e\u{301}nd"
+    for lines in [
+      TextFlow(text, width: width).lines.map(\.text), wrapped(text, width: width, splitsWords: true),
+    ] {
+      #expect(lines.allSatisfy { $0.columns <= width })
+      #expect(lines.joined().filter { $0 != " " } == text.filter { $0 != " " })
+    }
+    #expect((width - 1...width).contains(text.truncated(to: width).columns))
   }
 
   @Test func `drawing is clipped to the canvas and to the clip rectangle`() {

@@ -77,7 +77,7 @@ import Testing
       }
       for scalar in Glyph.allCases.map({ $0.scalar(for: level) }) + Glyph.sparklineBars(for: level) + borders
       {
-        #expect(scalar.isOneColumn)
+        #expect(scalar.printedWidth == 1)
         if level == .ascii { #expect(scalar.isASCII) }
       }
       #expect(Glyph.sparklineBars(for: level).count == 8)

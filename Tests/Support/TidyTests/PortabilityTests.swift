@@ -13,7 +13,9 @@ import Testing
   @Test func `only the platform layer imports system libraries`() throws {
     let modules = ["Glibc", "Musl", "Darwin", "FoundationEssentials", "SystemPackage", "CPlatform"]
     for file in try filesOutsideThePlatformLayer() {
-      for lineNumber in modules.flatMap({ file.lineNumbers(of: "import \($0)") }) {
+      // Text needs only `wcwidth`. Importing Platform would make the engine depend on Foundation.
+      let forbidden = modules.filter { $0 != "CPlatform" || file.path != "Sources/Support/Text/Widths.swift" }
+      for lineNumber in forbidden.flatMap({ file.lineNumbers(of: "import \($0)") }) {
         Issue.record("\(file.path):\(lineNumber): import Platform instead")
       }
     }

@@ -61,6 +61,7 @@ enum { CT_BOLD = 1, CT_DIM = 2, CT_UNDERLINE = 4, CT_REVERSE = 8 };
 
 typedef struct {
   uint32_t scalar;
+  uint64_t marks;     // up to three combining marks of 21 bits each, starting at the low bit
   int16_t foreground; // an index into xterm's 256-color palette, or -1 for the default color
   int16_t background; // likewise
   uint32_t attributes;
@@ -69,7 +70,7 @@ typedef struct {
 /// Whether the previous frame has been sent in full and the terminal is ready for more. If not, skip a frame.
 bool ct_is_writable(void);
 
-/// Draws `count` cells in `row`, starting at `column`. Nothing is sent until ct_present.
+/// Draws `count` characters of any width in `row`, starting at `column`. Nothing is sent until ct_present.
 void ct_put(int column, int row, const ct_cell *cells, int count);
 
 /// Clears every cell. Nothing is sent until ct_present.

@@ -80,7 +80,7 @@ package struct Asciicast {
       if run.origin != cursor { output += move(to: run.origin) }
       if run.style != style { output += select(run.style) }
       output += run.text
-      cursor = Point(run.origin.x + run.text.unicodeScalars.count, run.origin.y)
+      cursor = Point(run.origin.x + run.text.columns, run.origin.y)
       style = run.style
     }
     return style == .plain ? output : output + select(.plain)

@@ -69,7 +69,7 @@ package struct Film: Sendable {
   }
 }
 
-/// Adjacent cells in one row that have the same style. Each scalar of `text` is one column wide.
+/// Adjacent cells in one row that have the same style.
 package struct CellRun: Hashable, Sendable {
   package let origin: Point
   package let style: Style
@@ -82,9 +82,11 @@ extension Canvas {
     var runs: [CellRun] = []
     for row in 0..<size.height {
       var openStyle: Style?
+      let new = visibleCells(inRow: row)
+      let previous = old.visibleCells(inRow: row)
       for column in 0..<size.width {
-        let cell = cells[row * size.width + column]
-        guard cell != old.cells[row * size.width + column] else {
+        let cell = new[column]
+        guard cell != previous[column] else {
           openStyle = nil
           continue
         }
@@ -92,7 +94,7 @@ extension Canvas {
           runs.append(CellRun(origin: Point(column, row), style: cell.style, text: ""))
           openStyle = cell.style
         }
-        runs[runs.count - 1].text.unicodeScalars.append(cell.scalar)
+        runs[runs.count - 1].text += cell.text
       }
     }
     return runs

@@ -4,6 +4,6 @@ extension Film.Frame {
     let frameOverhead = 20
     let runOverhead = 5
     let bytesPerCell = 2
-    return changes.reduce(frameOverhead) { $0 + runOverhead + bytesPerCell * $1.text.unicodeScalars.count }
+    return changes.reduce(frameOverhead) { $0 + runOverhead + bytesPerCell * $1.text.columns }
   }
 }

@@ -2,7 +2,8 @@ import TUI
 
 /// What one layer of an image draws in a cell.
 struct Ink: Equatable {
-  let scalar: Unicode.Scalar
+  /// The character, in the plain style.
+  let glyph: Cell
   let color: String
   var isBold = false
   var isUnderlined = false
@@ -30,8 +31,8 @@ struct CellLayer {
     }
     for (number, frame) in film.frames.enumerated() {
       for run in frame.changes {
-        for (index, scalar) in zip((run.origin.y * width + run.origin.x)..., run.text.unicodeScalars) {
-          let new = ink(Cell(scalar, run.style))
+        for (index, cell) in zip((run.origin.y * width + run.origin.x)..., Cell.row(run.text, run.style)) {
+          let new = ink(cell)
           guard new != showing[index]?.ink else { continue }
           finish(index, before: number)
           showing[index] = new.map { ($0, number) }

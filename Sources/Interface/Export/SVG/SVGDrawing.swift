@@ -9,11 +9,11 @@ struct SVGDrawing {
     var subpaths: [[Point]] = []
   }
 
-  /// Characters in one row and style, with at most single spaces between them.
+  /// Characters of one row, style and width, with at most single spaces between them.
   private struct Phrase {
     let origin: Point
     let ink: Ink
-    var scalars: [Unicode.Scalar]
+    var text: String
   }
 
   private let metrics = CellMetrics.standard
@@ -23,8 +23,8 @@ struct SVGDrawing {
   /// - Parameter cells: The cells, in reading order.
   init(_ cells: [(point: Point, ink: Ink)]) {
     for (point, ink) in cells {
-      let shapes = CellShape.shapes(for: ink.scalar)
-      if shapes.isEmpty, ink.scalar != " " { addCharacter(ink, at: point) }
+      let shapes = CellShape.shapes(for: ink.glyph.scalar)
+      if shapes.isEmpty, ink.glyph.scalar != " ", ink.glyph.columns > 0 { addCharacter(ink, at: point) }
       for shape in shapes { add(shape, in: ink.color, at: point) }
       if ink.isUnderlined { add(.underline, in: ink.color, at: point) }
     }
@@ -34,16 +34,16 @@ struct SVGDrawing {
 
   private mutating func addCharacter(_ ink: Ink, at point: Point) {
     if let last = phrases.last, last.origin.y == point.y, last.ink.color == ink.color,
-      last.ink.isBold == ink.isBold
+      last.ink.isBold == ink.isBold, last.ink.glyph.columns == ink.glyph.columns
     {
-      let gap = point.x - last.origin.x - last.scalars.count
+      let gap = point.x - last.origin.x - last.text.columns
       // Renderers collapse longer gaps.
       if gap <= 1 {
-        phrases[phrases.count - 1].scalars += gap == 0 ? [ink.scalar] : [" ", ink.scalar]
+        phrases[phrases.count - 1].text += (gap == 0 ? "" : " ") + ink.glyph.text
         return
       }
     }
-    phrases.append(Phrase(origin: point, ink: ink, scalars: [ink.scalar]))
+    phrases.append(Phrase(origin: point, ink: ink, text: ink.glyph.text))
   }
 
   private mutating func add(_ shape: CellShape, in color: String, at point: Point) {
@@ -110,9 +110,9 @@ struct SVGDrawing {
     let x = phrase.origin.x * metrics.width
     let y = phrase.origin.y * metrics.height + metrics.baseline
     // A fixed length keeps the characters in their columns, however wide the reader's font is.
-    let length = phrase.scalars.count > 1 ? " textLength=\"\(phrase.scalars.count * metrics.width)\"" : ""
+    let length = phrase.text.columns > 1 ? " textLength=\"\(phrase.text.columns * metrics.width)\"" : ""
     let weight = phrase.ink.isBold ? " font-weight=\"bold\"" : ""
-    let text = String(String.UnicodeScalarView(phrase.scalars)).escapedForMarkup
+    let text = phrase.text.escapedForMarkup
     return "<text x=\"\(x)\" y=\"\(y)\" fill=\"\(phrase.ink.color)\"\(length)\(weight)>\(text)</text>"
   }
 }

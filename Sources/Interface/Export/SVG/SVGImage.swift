@@ -23,13 +23,15 @@ package struct SVGImage {
     // Backgrounds have their own layer, so that one doesn't break into pieces when the text on it changes.
     let backgrounds = CellLayer(film) { cell in
       let color = colors.appearance(of: cell.style).background
-      return color == plain.background ? nil : Ink(scalar: "█", color: color)
+      return color == plain.background ? nil : Ink(glyph: Cell("█"), color: color)
     }
     let foregrounds = CellLayer(film) { cell in
       let style = colors.appearance(of: cell.style)
       guard cell.scalar != " " || style.isUnderlined else { return nil }
+      var glyph = cell
+      glyph.style = .plain
       return Ink(
-        scalar: cell.scalar, color: style.foreground, isBold: style.isBold, isUnderlined: style.isUnderlined)
+        glyph: glyph, color: style.foreground, isBold: style.isBold, isUnderlined: style.isUnderlined)
     }
     let groups = backgrounds.groups + foregrounds.groups
     let cell = CellMetrics.standard

@@ -4,6 +4,7 @@ import TUI
 /// A film in the form that `film.js` reads.
 struct PlayerData: Encodable {
   struct Glyph: Encodable {
+    /// Empty for the right half of a double-width character.
     let text: String
     let shapes: [Shape]
   }
@@ -48,12 +49,12 @@ struct PlayerData: Encodable {
     var film = film
     if film.frames.isEmpty { film.append(film.lastScreen, showing: .zero, for: .zero) }
     let runs = film.frames.flatMap(\.changes)
-    let scalarTable = FrequencyTable(runs.flatMap(\.text.unicodeScalars), first: " ")
+    let glyphTable = FrequencyTable(runs.flatMap { Cell.row($0.text) }, first: .blank)
     let styleTable = FrequencyTable(runs.map(\.style), first: .plain)
     columns = film.size.width
     rows = film.size.height
-    glyphs = scalarTable.values.map {
-      Glyph(text: String($0), shapes: CellShape.shapes(for: $0).map(Shape.init))
+    glyphs = glyphTable.values.map {
+      Glyph(text: $0.text, shapes: CellShape.shapes(for: $0.scalar).map(Shape.init))
     }
     styles = styleTable.values.map(ColorScheme(isLight: film.isLight).appearance)
     markers = film.markers.filter { film.frames.indices.contains($0.frameIndex) }.map {
@@ -67,7 +68,7 @@ struct PlayerData: Encodable {
       var position = 0
       for run in frame.changes {
         let start = run.origin.y * film.size.width + run.origin.x
-        let indices = run.text.unicodeScalars.map(scalarTable.index)
+        let indices = Cell.row(run.text).map(glyphTable.index)
         numbers += [start - position, styleTable.index(of: run.style), indices.count] + indices
         position = start + indices.count
       }

@@ -60,12 +60,17 @@ package struct PromptPane: Pane {
     return text
   }
 
-  /// Returns how many characters of a long line have scrolled off to the left.
-  private func scrollOffset(width: Int) -> Int { max(0, cursor - max(0, width - 4)) }
+  private func columns(before offset: Int) -> Int {
+    // An error can point past the end of the line, at something that's missing.
+    String(text.prefix(max(0, offset))).columns + max(0, offset - text.count)
+  }
+
+  /// Returns how many columns of a long line have scrolled off to the left.
+  private func scrollOffset(width: Int) -> Int { max(0, columns(before: cursor) - max(0, width - 4)) }
 
   /// Returns the column at which the error starts after scrolling, relative to the pane's left edge.
   private func column(of problem: Problem, width: Int) -> Int {
-    2 + min(max(0, problem.offset - scrollOffset(width: width)), max(0, width - 4))
+    2 + min(max(0, columns(before: problem.offset) - scrollOffset(width: width)), max(0, width - 4))
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
@@ -74,10 +79,10 @@ package struct PromptPane: Pane {
       let y = rect.maxY - 1
       canvas.fill(Rect(x: rect.x, y: y, width: rect.width, height: 1))
       let scrollOffset = scrollOffset(width: rect.width)
-      let visibleText = String(text.dropFirst(scrollOffset).prefix(rect.width - 3))
+      let line = Rect(x: rect.x + 2, y: y, width: rect.width - 3, height: 1)
       canvas.write(":", at: Point(rect.x + 1, y), style: theme.style(.accent).adding(.bold))
-      canvas.write(visibleText, at: Point(rect.x + 2, y))
-      canvas.moveCursor(to: Point(rect.x + 2 + max(0, cursor - scrollOffset), y))
+      canvas.withClip(to: line) { $0.write(text, at: Point(line.x - scrollOffset, y)) }
+      canvas.moveCursor(to: Point(line.x + columns(before: cursor) - scrollOffset, y))
       if let problem {
         draw(problem, on: &canvas, above: y, in: rect)
       } else {

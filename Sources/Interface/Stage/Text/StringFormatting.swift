@@ -13,7 +13,7 @@ extension String {
       if self[index] == " ", bracketDepth == 0 { end = index }
       if "([".contains(self[index]) { bracketDepth += 1 }
       if ")]".contains(self[index]) { bracketDepth = max(0, bracketDepth - 1) }
-      column += 1
+      column += String(self[index]).columns
     }
     guard let end, end > startIndex else { return truncated(to: width) }
     let visiblePart = self[..<end]

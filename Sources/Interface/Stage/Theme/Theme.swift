@@ -67,16 +67,16 @@ package struct Theme: Equatable, Sendable {
     for y in rect.y..<rect.maxY {
       for x in rect.x..<rect.maxX {
         let cell = canvas[Point(x, y)]
-        if !cell.scalar.isASCII {
+        if !cell.scalar.isASCII || cell.marks != 0 {
           canvas[Point(x, y)] = Cell(Self.asciiFallback(for: cell.scalar), cell.style)
         }
       }
     }
   }
 
-  /// Returns an ASCII stand-in for a non-ASCII character, or `?` if there is none.
+  /// Returns an ASCII stand-in for a character, or `?` if there is none.
   package static func asciiFallback(for scalar: Unicode.Scalar) -> Unicode.Scalar {
-    asciiFallbacks[scalar] ?? "?"
+    scalar.isASCII ? scalar : asciiFallbacks[scalar] ?? "?"
   }
 
   private static let asciiFallbacks: [Unicode.Scalar: Unicode.Scalar] = {

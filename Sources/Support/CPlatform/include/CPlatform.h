@@ -8,6 +8,11 @@
 #include <stdio.h>
 #include <sys/types.h>
 
+// MARK: Characters.c
+
+/// Returns how many columns a Unicode scalar takes, whatever the user's locale, or -1 if it isn't printable.
+int platform_character_width(uint32_t scalar);
+
 // MARK: Coprocesses.c
 
 /// Starts a program whose standard input and output are a socket, and returns our end of it.

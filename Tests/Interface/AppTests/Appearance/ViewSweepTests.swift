@@ -98,16 +98,7 @@ import Testing
 
   private static let cache = ViewExampleCache()
 
-  @Test(.long) func `wcwidth agrees that every glyph on the screen is one column wide`() throws {
-    let symbol = try #require(dlsym(nil, "wcwidth"))
-    let columns = unsafeBitCast(symbol, to: (@convention(c) (Int32) -> Int32).self)
-    let locale = try #require(
-      newlocale(LC_CTYPE_MASK, "C.UTF-8", nil) ?? newlocale(LC_CTYPE_MASK, "en_US.UTF-8", nil))
-    let previousLocale = uselocale(locale)
-    defer {
-      uselocale(previousLocale)
-      freelocale(locale)
-    }
+  @Test(.long) func `every glyph on the screen is one column wide`() throws {
     var scalars: Set<Unicode.Scalar> = []
     for name in ViewExamples.names {
       let content = try Self.cache.value(name)
@@ -117,7 +108,7 @@ import Testing
     }
     #expect(scalars.count > 100)
     for scalar in scalars {
-      #expect(columns(Int32(scalar.value)) == 1, "U+\(String(scalar.value, radix: 16))")
+      #expect(scalar.printedWidth == 1, "U+\(String(scalar.value, radix: 16))")
     }
   }
 }

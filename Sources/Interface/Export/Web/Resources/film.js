@@ -59,6 +59,11 @@ class Film {
     return this.data.glyphs[cell & 0xffff];
   }
 
+  /** Returns whether the cell at an index is the right half of a double-width character. */
+  isContinuation(index) {
+    return index < this.cells.length && this.glyphOf(this.cells[index]).text === "";
+  }
+
   styleOf(cell) {
     return this.data.styles[cell >>> 16];
   }

@@ -47,18 +47,19 @@ class Screen {
   draw() {
     if (!this.painted) return;
     this.film.cells.forEach((cell, index) => {
-      if (cell !== this.painted[index]) this.drawCell(cell, this.boundsOf(index));
+      if (cell === this.painted[index] || this.film.isContinuation(index)) return;
+      this.drawCell(cell, this.boundsOf(index));
     });
     this.painted.set(this.film.cells);
   }
 
-  /** Returns a cell's edges, on whole pixels so that neighbors neither overlap nor leave a seam. */
+  /** Returns a character's edges, on whole pixels so that neighbors neither overlap nor leave a seam. */
   boundsOf(index) {
     const column = index % this.film.data.columns;
     const row = Math.floor(index / this.film.data.columns);
     const left = Math.round(column * this.cellWidth);
     const top = Math.round(row * this.cellHeight);
-    const right = Math.round((column + 1) * this.cellWidth);
+    const right = Math.round((column + (this.film.isContinuation(index + 1) ? 2 : 1)) * this.cellWidth);
     const bottom = Math.round((row + 1) * this.cellHeight);
     return { left, top, right, bottom, width: right - left, height: bottom - top };
   }
@@ -86,7 +87,8 @@ class Screen {
     const { fontSize, fontFamily, baseline } = this.metrics;
     const y = bounds.top + Math.round(baseline * this.scale);
     this.context.font = `${style.isBold ? "bold " : ""}${fontSize * this.scale}px ${fontFamily}`;
-    this.context.fillText(text, bounds.left + bounds.width / 2, y, Math.ceil(this.cellWidth));
+    const columns = Math.round(bounds.width / this.cellWidth);
+    this.context.fillText(text, bounds.left + bounds.width / 2, y, Math.ceil(columns * this.cellWidth));
   }
 
   drawShape({ pen, paths }, bounds) {
