@@ -83,9 +83,6 @@ struct ChallengesCommand: ParsableCommand {
       let challenge = standing.challenge
       return [challenge.id, challenge.system, "par \(challenge.par)", standing.result ?? "", challenge.title]
     }
-    let widths = (0..<4).map { column in rows.map { $0[column].count }.max() ?? 0 }
-    for row in rows {
-      printLine(zip(row, widths).filter { $1 > 0 }.map { $0.padded(to: $1 + 2) }.joined() + row[4])
-    }
+    for line in TextTable(rows).lines { printLine(line) }
   }
 }

@@ -102,18 +102,12 @@ struct LessonsCommand: ParsableCommand {
   }
 
   private func print(_ rows: [Row]) {
-    let idWidth = rows.map { ($0.id ?? "?").count }.max() ?? 0
-    let chapters = rows.map { row in
+    let cells = rows.map { row in
       let number = row.chapter.map { "\($0) " } ?? ""
-      return number + (row.chapterTitle ?? "")
-    }
-    let chapterWidth = chapters.map(\.count).max() ?? 0
-    for (row, chapter) in zip(rows, chapters) {
       let minutes = row.minutes.map { "\($0) min" } ?? ""
       let title = row.title ?? "cannot be read: \(printablePath(row.path))"
-      let id = row.id ?? "?"
-      printLine(
-        id.padded(to: idWidth + 2) + chapter.padded(to: chapterWidth + 2) + minutes.padded(to: 8) + title)
+      return [row.id ?? "?", number + (row.chapterTitle ?? ""), minutes, title]
     }
+    for line in TextTable(cells).lines { printLine(line) }
   }
 }

@@ -1,10 +1,10 @@
-import Platform
 import App
 import ArgumentParser
 import Console
 import Engine
 import Labs
 import Lessons
+import Platform
 import Sessions
 
 /// `netsplit progress`, which shows the learner's progress. Its subcommands export, import and reset it.
@@ -29,8 +29,7 @@ struct ProgressCommand: ParsableCommand {
     let startedCount = states.count { if case .inProgress = $0.state { true } else { false } }
     let answers = counted(progress.answers.count, "answer")
     printLine("\(counted(doneCount, "lesson")) done, \(startedCount) started, \(answers) given.")
-    let width = states.map(\.id.count).max() ?? 0
-    for (id, state) in states {
+    let rows = states.map { id, state in
       let retakeStep = progress.currentStep(in: id)
       let status =
         switch state {
@@ -38,8 +37,9 @@ struct ProgressCommand: ParsableCommand {
         case .inProgress(let step): (progress.isOnlyRead(id) ? "read, but not solved, " : "") + "at \(step)"
         case .done: retakeStep.map { "done, again at \($0)" } ?? "done"
         }
-      printLine("\(id.padded(to: width + 2))\(status)")
+      return [id, status]
     }
+    for line in TextTable(rows).lines { printLine(line) }
     for lab in labs { printLine("Lab \(lab.lab.id): \(lab.summary)") }
     if let summary = ChallengeStanding.summary(of: library, progress: progress) { printLine(summary) }
     let catalog = DrillCatalog(library: library)

@@ -1,6 +1,7 @@
 import App
 import ArgumentParser
 import Console
+import Engine
 import Lessons
 
 /// `netsplit progress stats`, which summarizes the learner's answers, confidence and use of hints.
@@ -85,21 +86,17 @@ struct StatsCommand: ParsableCommand {
     func name(_ question: AnswerStats.Question) -> String {
       "\(question.lesson) \(question.question)\(question.isReview ? ", in the review" : "")"
     }
-    let width = max(12, (stats.questions.map { name($0).count }.max() ?? 0) + 2)
-    var lines = ["question".padded(to: width) + "option  verdict  guess  think so  certain  unrated"]
+    var rows = [["question", "option", "verdict", "guess", "think so", "certain", "unrated"]]
     for question in stats.questions {
       for (index, option) in question.options.enumerated() {
         let title = index == 0 ? name(question) : ""
         let verdict = option.isCorrect ? "right" : "wrong"
-        let columns = [
-          rightAligned(option.option, width: 6), verdict.padded(to: 7),
-          rightAligned(option.countsByConfidence[0], width: 5),
-          rightAligned(option.countsByConfidence[1], width: 8),
-          rightAligned(option.countsByConfidence[2], width: 7), rightAligned(option.unratedCount, width: 7),
-        ]
-        lines.append(title.padded(to: width) + columns.joined(separator: "  "))
+        let counts = option.countsByConfidence + [option.unratedCount]
+        rows.append([title, "\(option.option)", verdict] + counts.map { "\($0)" })
       }
     }
+    var lines = TextTable(rows, columns: [.left(), .right(), .left()] + repeatElement(.right(), count: 4))
+      .lines
     let confidenceLabels = ["a guess", "\"I think so\"", "\"certain\""]
     lines.append("")
     for level in stats.calibration {
@@ -108,10 +105,5 @@ struct StatsCommand: ParsableCommand {
       lines.append("Given as \(confidenceLabels[level.confidence - 1]): \(accuracy)")
     }
     return lines
-  }
-
-  private func rightAligned(_ number: Int, width: Int) -> String {
-    let text = "\(number)"
-    return String(repeating: " ", count: max(0, width - text.count)) + text
   }
 }

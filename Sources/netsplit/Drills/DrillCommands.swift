@@ -110,11 +110,11 @@ struct DrillOptions: ParsableArguments {
   }
 
   private func printList(_ standings: [DrillStanding]) {
-    let width = standings.map(\.id.subject.count).max() ?? 0
-    for (number, standing) in zip(1..., standings) {
+    let rows = zip(1..., standings).map { number, standing in
       let title = standing.subject.title + (standing.summary.map { " (\($0))" } ?? "")
-      printLine(sanitizedForTerminal("\(number)  \(standing.id.subject.padded(to: width + 2))\(title)"))
+      return ["\(number)", standing.id.subject, title]
     }
+    for line in TextTable(rows).lines { printLine(sanitizedForTerminal(line)) }
   }
 }
 

@@ -1,5 +1,6 @@
 import Checkers
 import Console
+import Engine
 
 /// The result of checking one history, printed as text or as JSON.
 struct HistoryReport: Encodable {
@@ -141,23 +142,21 @@ extension HistoryReport.Finding {
       let lastOperations = linearization.order.suffix(maxOperations)
       lines.append(
         "    the longest valid order" + (lastOperations.count < linearization.order.count ? " ends" : ""))
-      let width = (lastOperations.map(\.text.count).max() ?? 0) + 2
-      for operation in lastOperations {
-        let state = shortened(operation.state ?? "", to: 40)
-        lines.append(
-          "      \(operation.location.padded(to: 11))\(operation.text.padded(to: width))then \(state)")
-      }
+      lines += table(
+        lastOperations.map { [$0.location, $0.text, "then \(shortened($0.state ?? "", to: 40))"] })
       lines.append("    can't be followed by")
-      lines.append("      \(linearization.stuck.location.padded(to: 11))\(linearization.stuck.text)")
+      lines += table([[linearization.stuck.location, linearization.stuck.text]])
     } else {
-      for call in calls.prefix(maxOperations) {
-        lines.append("      \(call.location.padded(to: 11))\(call.text)")
-      }
+      lines += table(calls.prefix(maxOperations).map { [$0.location, $0.text] })
     }
     for edge in cycle {
       lines.append("    \(edge.from.location) before \(edge.to.location) (\(edge.kind)): \(edge.reason)")
     }
     return lines
+  }
+
+  private func table(_ rows: [[String]]) -> [String] {
+    TextTable(rows, columns: [.left(9)]).lines.map { "      " + $0 }
   }
 }
 

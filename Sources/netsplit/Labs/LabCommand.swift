@@ -126,14 +126,10 @@ struct LabCommand: ParsableCommand {
 
   private func printList() {
     let labs = LabProgress.all(in: SavedProgress().current)
-    let idWidth = labs.map(\.lab.id.count).max() ?? 0
-    let titleWidth = labs.map(\.lab.title.count).max() ?? 0
-    for progress in labs {
-      let lab = progress.lab
-      printLine(
-        lab.id.padded(to: idWidth + 2) + lab.title.padded(to: titleWidth + 2)
-          + "\(lab.minutes) min".padded(to: 9) + (progress.isDone ? "done" : progress.summary))
+    let rows = labs.map {
+      [$0.lab.id, $0.lab.title, "\($0.lab.minutes) min", $0.isDone ? "done" : $0.summary]
     }
+    for line in TextTable(rows).lines { printLine(line) }
     guard let next = labs.first(where: { $0.isStarted && !$0.isDone }) ?? labs.first(where: { !$0.isDone })
     else { return }
     printLine("\nTo read a lab's brief: netsplit lab \(next.lab.id)")

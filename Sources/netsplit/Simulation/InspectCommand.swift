@@ -67,8 +67,7 @@ struct InspectCommand: ParsableCommand {
   private func printTable(_ title: String, _ rows: [(String, String)]) {
     guard !rows.isEmpty else { return }
     printLine("\n\(title)")
-    let width = rows.map(\.0.count).max() ?? 0
-    for (name, summary) in rows { printLine("  " + name.padded(to: width + 2) + summary) }
+    for line in TextTable(rows.map { [$0.0, $0.1] }).lines { printLine("  " + line) }
   }
 }
 

@@ -166,7 +166,7 @@ struct SearchCommand: ParsableCommand {
     printLine("The shortest run has \(counted(counterexample.steps.count, "step")), found after \(states):")
     for (index, commands) in counterexample.steps.enumerated() {
       let text = commands.map { commandText.print($0) }.joined(separator: ", then ")
-      printLine("  " + "\(index + 1).".padded(to: 4) + text)
+      printLine("  " + "\(index + 1). ".padded(to: 4) + text)
     }
     let file = try file ?? recordingFile("\(system)-counterexample.netsplit")
     let lines = [RecordingText.header] + RecordingText.lines(of: run)

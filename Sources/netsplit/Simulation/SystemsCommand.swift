@@ -26,12 +26,6 @@ struct SystemsCommand: ParsableCommand {
       try printJSON(rows)
       return
     }
-    let width = rows.map(\.name.count).max() ?? 0
-    for row in rows { printLine(row.name.padded(to: width + 2) + row.summary) }
+    for line in TextTable(rows.map { [$0.name, $0.summary] }).lines { printLine(line) }
   }
-}
-
-extension String {
-  /// Pads the string to `width` with trailing spaces. It always adds at least one, to keep columns apart.
-  func padded(to width: Int) -> String { self + String(repeating: " ", count: max(1, width - count)) }
 }

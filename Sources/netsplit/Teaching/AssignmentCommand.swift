@@ -85,9 +85,8 @@ struct AssignmentCommand: ParsableCommand {
       (id: $0.description, text: $1.isEmpty ? "not started yet" : $1)
     }
     rows += assignment.labs.map { (id: $0, text: "a lab: run `netsplit lab \($0)`, and hand in your code") }
-    let width = rows.map(\.id.count).max() ?? 0
     printLine("Assignment \(assignment.name), for \(graded.student):")
-    for row in rows { printLine("  " + row.id.padded(to: width + 2) + row.text) }
+    for line in TextTable(rows.map { [$0.id, $0.text] }).lines { printLine("  " + line) }
     for rejection in graded.rejections { printError("netsplit: solve this again: \(rejection.reason)") }
     printLine("Hand in \(graded.path). Keep its name, and don't edit it.")
   }

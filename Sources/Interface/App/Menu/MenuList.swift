@@ -114,7 +114,7 @@ struct MenuList: Pane {
     let muted = theme.style(.muted)
     let number = section.title.prefix(while: \.isNumber)
     let name = String(section.title.dropFirst(number.count).drop { $0 == " " })
-    let paddedNumber = String(repeating: " ", count: max(0, 2 - number.count)) + number
+    let paddedNumber = String(number).rightAligned(to: 2)
     let title = [
       Span((isRoomy ? " " : "") + paddedNumber + " ", muted),
       Span(name, (isExpanded ? .plain : muted).adding(.bold)),

@@ -46,28 +46,28 @@ struct OperationsTable: Pane {
   func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.drawHeading([Span("Operations", Style(attributes: .bold))], in: rect, theme: theme)
     let area = rect.inset(top: 1)
-    let nameWidth = max(9, blueprint.round.endpoints.map(\.name.columns).max() ?? 0) + 2
+    let rows = rows
+    let widths = traffic == nil ? [0, 8, 24, 19] : [0, 10, 10, 12, 10]
+    let table = TextTable(rows.map(\.cells), columns: widths.map { .left($0) })
     var text = TextRows(width: area.width, theme: theme)
-    func add(_ cells: [String], _ role: Role) {
-      let widths = [nameWidth] + (traffic == nil ? [10, 26, 19] : [12, 12, 14, 10])
-      text.addRow([Span(" " + zip(cells, widths).map { $0.padded(to: $1) }.joined(), theme.style(role))])
-    }
-    if let traffic {
-      add(["operation", "served/s", "failed/s", "sent to wait", "p95"], .muted)
-      for row in traffic {
-        let counts = [row.answered, row.failed, row.turnedAway].map { quantityText(Double($0)) }
-        add(
-          [row.endpoint] + counts + [row.latency.map { abbreviated($0) } ?? "-"],
-          row.failed > 0 ? .bad : .text)
-      }
-    } else {
-      add(["operation", "peak/s", "path", "consistency"], .muted)
-      for row in blueprint.operations {
-        let isSelected = ["path \(row.name)", "consistency \(row.name)"].contains(selection?.id ?? "")
-        add([row.name, row.rate, row.path, row.consistency], isSelected ? .selection : .text)
-      }
-    }
+    for (line, row) in zip(table.lines, rows) { text.addRow([Span(" " + line, theme.style(row.role))]) }
     text.drawMarkingOverflow(on: &canvas, in: area, theme: theme)
+  }
+
+  private var rows: [(cells: [String], role: Role)] {
+    guard let traffic else {
+      return [(["operation", "peak/s", "path", "consistency"], .muted)]
+        + blueprint.operations.map { row in
+          let isSelected = ["path \(row.name)", "consistency \(row.name)"].contains(selection?.id ?? "")
+          return ([row.name, row.rate, row.path, row.consistency], isSelected ? .selection : .text)
+        }
+    }
+    return [(["operation", "served/s", "failed/s", "sent to wait", "p95"], .muted)]
+      + traffic.map { row in
+        let counts = [row.answered, row.failed, row.turnedAway].map { quantityText(Double($0)) }
+        let latency = row.latency.map { abbreviated($0) } ?? "-"
+        return ([row.endpoint] + counts + [latency], row.failed > 0 ? .bad : .text)
+      }
   }
 }
 
@@ -86,7 +86,7 @@ struct TrialChart: Pane {
     if plot.height > 1 {
       canvas.write("0", at: Point(rect.x + 3, plot.maxY - 1), style: theme.style(Role.muted))
     }
-    let bars = Glyph.sparklineBars(for: theme.glyphs)
+    let scale = Plot(rows: plot.height, range: 0...1)
     for column in 0..<plot.width {
       // A column that covers several seconds shows the worst of them.
       let first = column * trial.secondCount / plot.width
@@ -95,9 +95,8 @@ struct TrialChart: Pane {
         continue
       }
       let style = theme.style(rate >= 0.99 ? Role.good : rate >= 0.9 ? .waiting : .bad)
-      let eighths = max(1, Int(rate * Double(plot.height * 8)))
-      for row in 0..<plot.height where eighths > row * 8 {
-        canvas[Point(plot.x + column, plot.maxY - 1 - row)] = Cell(bars[min(8, eighths - row * 8) - 1], style)
+      for (row, symbol) in scale.bar(for: rate, glyphs: theme.glyphs).enumerated() {
+        canvas[Point(plot.x + column, plot.maxY - 1 - row)] = Cell(symbol, style)
       }
     }
     let episodes = trial.run.episodes

@@ -151,7 +151,7 @@ struct BarsPanel: Panel {
 extension Value {
   /// The value as a number to plot, or nil if it isn't numeric. Times are in microseconds, and percentages in
   /// parts per million.
-  var amount: Double? {
+  package var amount: Double? {
     switch self {
     case .int(let number): Double(number)
     case .number(let number): number

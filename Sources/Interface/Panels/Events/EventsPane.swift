@@ -149,7 +149,7 @@ package struct EventsPane: Pane {
     let timestamp = timestampText(record.time)
     let isFailure = record.kind == .lost || record.kind == .violation
     let spans = [
-      Span(String(repeating: " ", count: max(0, 7 - timestamp.columns)) + timestamp, timeStyle),
+      Span(timestamp.rightAligned(to: 7), timeStyle),
       Span(" " + symbol(record.kind) + " ", isFailure ? theme.style(.bad) : timeStyle),
       Span(endpoints(record, width: endpointsWidth), isNow ? timeStyle : .plain),
     ]

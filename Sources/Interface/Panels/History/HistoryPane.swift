@@ -374,7 +374,7 @@ package struct HistoryPane: Pane {
     guard let counterexample else { return "" }
     if operation.number == counterexample.culprit { return " !! " }
     let position = counterexample.order.firstIndex(of: operation.number).map { "\($0 + 1)." } ?? ""
-    return String(repeating: " ", count: max(0, 3 - position.columns)) + position + " "
+    return position.rightAligned(to: 3) + " "
   }
 }
 

@@ -187,22 +187,9 @@ extension InspectorPane {
     guard case .table(let table) = field.value else {
       return [.init(.pair(field.name, text(field.value), style), subject)]
     }
-    let texts: [[String]] = table.map { $0.map(abbreviated) }
-    var widths: [Int] = []
-    for row in texts {
-      for (column, cell) in row.enumerated() {
-        if column == widths.count { widths.append(0) }
-        widths[column] = max(widths[column], cell.columns)
-      }
-    }
+    let lines = TextTable(table.map { $0.map(abbreviated) }, gap: 1).lines
     let header = InspectorRow(.pair(field.name, table.isEmpty ? "-" : "", style), subject)
-    let items = texts.map { row -> InspectorRow in
-      let cells = row.enumerated().map { column, cell in
-        column + 1 < row.count ? cell.padded(to: widths[column]) : cell
-      }
-      return InspectorRow(.item(cells.joined(separator: " ")), subject)
-    }
-    return [header] + items
+    return [header] + lines.map { InspectorRow(.item($0), subject) }
   }
 
   /// The maximum number of log entries to list.

@@ -14,7 +14,7 @@ struct SpaceTimeAxis {
 
   func draw(on canvas: inout Canvas) {
     let muted = pane.theme.style(.muted)
-    let step = Chart.ceiling(Int(scale.microsecondsPerCell) * (scale.isVertical ? 4 : 12))
+    let step = Plot.ceiling(Int(scale.microsecondsPerCell) * (scale.isVertical ? 4 : 12))
     let nowPosition = min(scale.timePosition(now), scale.isVertical ? scale.area.maxY - 1 : rect.maxX)
     let digits = step >= 1000 ? 3 : 6
     for instant in (scale.start...scale.end).multiples(ofMicroseconds: step) where instant < scale.end {

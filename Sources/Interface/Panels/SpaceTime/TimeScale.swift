@@ -151,7 +151,7 @@ struct TimeScale {
   }
 
   /// The times that a cell can cover, in microseconds: 1, 2, 5, 10, 20, 50 and so on, up to 5,000 seconds.
-  private static let zoomLevels = sequence(first: 1) { Chart.ceiling($0 + 1) }.prefix(30).map(Int64.init)
+  private static let zoomLevels = sequence(first: 1) { Plot.ceiling($0 + 1) }.prefix(30).map(Int64.init)
 
   /// Rounds up to a zoom level, and then moves `steps` levels further.
   private static func zoomedOut(_ microseconds: Int64, steps: Int) -> Int64 {

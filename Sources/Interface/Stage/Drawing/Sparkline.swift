@@ -15,13 +15,10 @@ struct Sparkline {
   func drawBars(on board: inout Board, in rect: Rect) {
     guard rect.width >= Self.minWidth, now > .zero else { return }
     let readings = readings(count: rect.width)
-    let axis = verticalAxis(for: readings)
-    let glyphs: GlyphLevel = board.theme.glyphs == .ascii ? .ascii : .plain
+    let plot = plot(of: readings, rows: 1)
     for (column, reading) in readings.enumerated() {
       guard let reading, let number = reading.number else { continue }
-      // The bottom of the axis gets the lowest bar, to tell it from a time without a number.
-      let height = Int(1_000 * (number - axis.bottom) / axis.span)
-      let bar = Chart.barSymbol(max(1, height), axisMax: 1_000, row: 0, rows: 1, glyphs)
+      let bar = plot.bar(for: number, glyphs: board.theme.glyphs)[0]
       let style = reading.state.isTroubled ? board.theme.style(reading.state) : board.theme.style(Role.faint)
       board.put(bar, style, at: Point(rect.x + column, rect.y))
     }
@@ -61,33 +58,19 @@ struct Sparkline {
     return (past + [headline]).map { $0?.number == nil ? nil : $0 }
   }
 
-  /// Returns the vertical axis. It starts at zero unless a reading is negative. Its top is the whole if the
-  /// number is a part of one, or else a round number above the peak.
-  private func verticalAxis(for readings: [Headline?]) -> (bottom: Double, span: Double) {
-    func roundedUp(_ number: Double) -> Double {
-      Double(Chart.ceiling(max(1, Int(min(max(0, number), 1e15).rounded(.up)))))
-    }
-    let numbers = readings.compactMap { $0?.number }
-    let peak = numbers.max() ?? 0
-    if let lowest = numbers.min(), lowest < 0 {
-      return (-roundedUp(-lowest), roundedUp(-lowest) + (peak > 0 ? roundedUp(peak) : 0))
-    }
-    if let whole = headline.value?.whole, whole > 0, peak <= whole { return (0, whole) }
-    return (0, roundedUp(peak))
+  private func plot(of readings: [Headline?], rows: Int) -> Plot {
+    Plot(rows: rows, fitting: readings.compactMap { $0?.number }, whole: headline.value?.whole)
   }
 
   private func drawLine(through readings: [Headline?], on board: inout Board, in rect: Rect) {
-    let axis = verticalAxis(for: readings)
+    let plot = plot(of: readings, rows: rect.height)
     var previousY: Int?
     for (index, reading) in readings.enumerated() {
       guard let reading, let number = reading.number else {
         previousY = nil
         continue
       }
-      // Round up, so that anything is more than nothing.
-      let dots = 4 * rect.height - 1
-      let height = min(dots, max(0, Int((Double(dots) * (number - axis.bottom) / axis.span).rounded(.up))))
-      let y = 4 * rect.maxY - 1 - height
+      let y = 4 * rect.y + plot.dotRow(for: number)
       let style = board.theme.style(reading.state.isTroubled ? reading.state : .muted)
       for y in min(y, previousY ?? y)...max(y, previousY ?? y) {
         let dot = Point(2 * rect.x + index, y)

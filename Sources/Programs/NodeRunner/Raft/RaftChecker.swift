@@ -258,11 +258,7 @@ package struct RaftChecker {
 
   /// Returns two reports' logs as indented lines.
   private func logs(of reports: StateReport...) -> String {
-    let labels = reports.map { "\(name($0)) at \(clock($0)):" }
-    let width = labels.map(\.count).max() ?? 0
-    let rows = zip(labels, reports).map { label, report in
-      "  " + label + String(repeating: " ", count: width + 1 - label.count) + (report.log?.text ?? "")
-    }
+    let rows = TextTable(reports.map { ["  \(name($0)) at \(clock($0)):", $0.log?.text ?? ""] }, gap: 1).lines
     let legend = rows.contains { $0.contains(" x") } ? ", where x6 would mean six in a row" : ""
     return (["These were the terms of the entries\(legend):"] + rows).joined(separator: "\n")
   }

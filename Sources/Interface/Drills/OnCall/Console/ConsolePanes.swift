@@ -58,16 +58,14 @@ struct ConsolePanes {
     let peak = columns.compactMap { $0 }.max() ?? 0
     // Headroom keeps a steady value from looking like one that's at its limit.
     let top = graph.signal.isPercentage ? 100 : max(1, peak + peak / 4)
-    let bars = Glyph.sparklineBars(for: theme.glyphs)
-    let plot = (0..<plotHeight).reversed().map { row in
-      columns.map { value -> Span in
-        guard let value else { return Span(row == 0 ? "·" : " ", theme.style(.faint)) }
-        let eighths = min(8, max(1, value * plotHeight * 8 / top) - row * 8)
-        let state = graph.state(of: value)
-        return Span(
-          eighths > 0 ? String(bars[eighths - 1]) : " ", state == .normal ? muted : theme.style(state))
-      }
+    let scale = Plot(rows: plotHeight, range: 0...Double(top))
+    let bars = columns.map { value -> [Span] in
+      guard let value else { return [Span("·", theme.style(.faint))] }
+      let state = graph.state(of: value)
+      let style = state == .normal ? muted : theme.style(state)
+      return scale.bar(for: Double(value), glyphs: theme.glyphs).map { Span(String($0), style) }
     }
+    let plot = (0..<plotHeight).reversed().map { row in bars.map { row < $0.count ? $0[row] : Span(" ") } }
     let value = graph.latestText.truncated(to: size.width)
     let titleWidth = size.width - value.columns
     let name = graph.signal.title
@@ -91,7 +89,7 @@ struct ConsolePanes {
   /// The names of the table's columns.
   var tableHeader: String {
     " name".padded(to: 11) + "version".padded(to: 9)
-      + Self.columns.map { aligned($0.title, $0.width) }.joined()
+      + Self.columns.map { $0.title.rightAligned(to: $0.width) }.joined()
   }
 
   private var services: TextRows {
@@ -105,8 +103,8 @@ struct ConsolePanes {
       for column in Self.columns {
         let graph = row[column.signal]
         let value = column.signal == .requests ? graph?.latest.map { "\($0)" } : graph?.latestText
-        cells.append(
-          (aligned(value ?? "", column.width), graph.map { theme.style($0.state(of: $0.latest)) } ?? muted))
+        let style = graph.map { theme.style($0.state(of: $0.latest)) } ?? muted
+        cells.append(((value ?? "").rightAligned(to: column.width), style))
       }
       let others = row.graphs.filter { graph in
         graph.signal != .calls && !Self.columns.contains { $0.signal == graph.signal }
@@ -125,8 +123,6 @@ struct ConsolePanes {
     [(" of ", "/"), ("top customer", "top"), ("dead letters", "dead"), (",", "")]
       .reduce(remark) { $0.replacing($1.0, with: $1.1) }
   }
-
-  private func aligned(_ text: String, _ width: Int) -> String { "".padded(to: width - text.columns) + text }
 
   // MARK: Lists
 

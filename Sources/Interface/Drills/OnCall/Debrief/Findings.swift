@@ -74,18 +74,18 @@ struct Findings {
 
   var impact: Section {
     let hasDamage = Self.runs.contains { postmortem.outcome(of: $0.plan)?.damagedRecords ?? 0 > 0 }
-    func row(_ name: String, _ cells: [String], role: Role) -> Note {
-      let columns = zip(cells, hasDamage ? [9, 8, 8] : [10, 10]).map {
-        String(repeating: " ", count: max(1, $1 - $0.count)) + $0
-      }
-      return Note(text: name.padded(to: 13) + columns.joined(), role: role, isRow: true)
-    }
-    var notes = [row("Response", ["restored", "failed", "damaged"], role: .muted)]
+    let columns: [TextTable.Column] =
+      hasDamage ? [.left(13), .right(8), .right(7), .right(7)] : [.left(13), .right(9), .right(9)]
+    var rows = [["Response", "restored", "failed", "damaged"]]
     for run in Self.runs {
       let cells = postmortem.outcome(of: run.plan).map {
         [$0.restoredSecond.map { "\($0) s" } ?? "no", "\($0.failedRequests)", "\($0.damagedRecords)"]
       }
-      notes.append(row(run.name.capitalizedFirst, cells ?? ["…", "…", "…"], role: run.role))
+      rows.append([run.name.capitalizedFirst] + (cells ?? ["…", "…", "…"]))
+    }
+    let table = TextTable(rows.map { Array($0.prefix(columns.count)) }, columns: columns, gap: 1)
+    var notes = zip(table.lines, [.muted] + Self.runs.map(\.role)).map {
+      Note(text: $0, role: $1, isRow: true)
     }
     let damage = hasDamage ? ", and records still damaged then" : ""
     notes.append(Note("Failed requests up to \(postmortem.horizon) s after the page\(damage).", role: .muted))

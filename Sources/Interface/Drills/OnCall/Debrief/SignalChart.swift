@@ -1,5 +1,6 @@
 import Engine
 import Incidents
+import Panels
 import Stage
 import TUI
 
@@ -20,17 +21,17 @@ struct SignalChart: Pane {
     let plot = rect.inset(top: 1, left: Self.labelWidth, bottom: 1 + labelRows, right: 1)
     drawHeading(on: &canvas, in: rect)
     let values = Findings.runs.flatMap { points(of: $0.plan).map(\.value) }
-    guard let largest = values.max(by: { $0.magnitude ?? 0 < $1.magnitude ?? 0 }) else { return }
+    guard let largest = values.max(by: { $0.amount ?? 0 < $1.amount ?? 0 }) else { return }
     let top: Value = if case .percent = largest { .percent(ppm: 1_000_000) } else { largest }
     let muted = theme.style(.muted)
     canvas.write([Span(abbreviated(top), muted)], at: Point(rect.x, plot.y), width: Self.labelWidth)
     canvas.write("0", at: Point(rect.x, plot.maxY - 1), style: muted)
+    let scale = Plot(rows: plot.height, range: 0...max(0, top.amount ?? 0))
     // Where lines meet, the one that's drawn first keeps its color.
     for run in Findings.runs {
       var line = DotCanvas(plot, glyphs: theme.glyphs)
       let dots = points(of: run.plan).map { second, value in
-        let height = (value.magnitude ?? 0) * (plot.height * 4 - 1) / max(1, top.magnitude ?? 0)
-        return Point(dotColumn(of: second, in: plot), plot.maxY * 4 - 1 - height)
+        Point(dotColumn(of: second, in: plot), plot.y * 4 + scale.dotRow(for: value.amount ?? 0))
       }
       for (start, end) in zip(dots, dots.dropFirst()) { line.addLine(from: start, to: end) }
       line.draw(on: &canvas, style: theme.style(run.role))
@@ -40,7 +41,7 @@ struct SignalChart: Pane {
 
   private func points(of plan: Postmortem.Plan) -> [(second: Int, value: Value)] {
     postmortem.signal(of: plan).enumerated().map { (second: $0 + 1 - postmortem.pageOffset, value: $1) }
-      .filter { playhead.range.contains($0.second) && $0.value.magnitude != nil }
+      .filter { playhead.range.contains($0.second) && $0.value.amount != nil }
   }
 
   private func dotColumn(of second: Int, in plot: Rect) -> Int {
@@ -82,17 +83,6 @@ struct SignalChart: Pane {
       guard let row = firstFree.firstIndex(where: { $0 <= min(x, plot.maxX - width) }) else { continue }
       let origin = Point(max(wanted, firstFree[row]), plot.maxY + 1 + row)
       firstFree[row] = canvas.write(marker.label, at: origin, style: style) + 2
-    }
-  }
-}
-
-extension Value {
-  /// The height to plot, or nil if the value isn't a quantity.
-  fileprivate var magnitude: Int? {
-    switch self {
-    case .int(let count), .percent(let count): count
-    case .time(let duration): Int(duration.inMicroseconds)
-    default: nil
     }
   }
 }

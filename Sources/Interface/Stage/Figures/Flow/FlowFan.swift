@@ -126,12 +126,10 @@ struct FlowFan {
     guard case .marks(let marks, _)? = CardView(station.card, on: board).lines.first?.gauge,
       let mark = marks.first
     else { return }
-    let glyphs: GlyphLevel = board.theme.glyphs == .ascii ? .ascii : .plain
     let cells = shaft.cells.filter(board.isFree).reversed()
-    for (row, cell) in cells.enumerated() {
-      let axisMax = marks.count + Self.marksAtHalfHeight
-      let symbol = Chart.barSymbol(marks.count, axisMax: axisMax, row: row, rows: cells.count, glyphs)
-      if symbol != " " { board.put(symbol, board.theme.style(mark.state), at: cell) }
+    let plot = Plot(rows: cells.count, range: 0...Double(marks.count + Self.marksAtHalfHeight))
+    for (cell, symbol) in zip(cells, plot.bar(for: Double(marks.count), glyphs: board.theme.glyphs)) {
+      board.put(symbol, board.theme.style(mark.state), at: cell)
     }
   }
 

@@ -22,7 +22,7 @@ struct RulerScale {
     /// Returns the round times that are at least `spacing` columns apart.
     func ticks(spacing: Int) -> [Instant] {
       let minStep = max(100, Int((columnDuration * Double(spacing)).rounded(.up)))
-      return window.multiples(ofMicroseconds: Chart.ceiling(minStep))
+      return window.multiples(ofMicroseconds: Plot.ceiling(minStep))
     }
   }
 
