@@ -158,8 +158,8 @@ let netsplit = executable(
   "Sources/netsplit",
   uses: [
     "App", "ArgumentParser", "CSupervisor", "Checkers", "Console", "Curses", "Documents", "Drills", "Engine",
-    "Export", "Incidents", "Interviews", "Labs", "Lessons", "Maelstrom", "ModelChecking", "NodeRunner",
-    "Panels", "Platform", "Sessions", "Stage", "Systems", "TUI",
+    "Export", "Incidents", "Interviews", "Labs", "LessonTexts", "Lessons", "Maelstrom", "ModelChecking",
+    "NodeRunner", "Panels", "Platform", "Sessions", "Stage", "Systems", "TUI",
   ])
 
 let testTargets = [
@@ -191,9 +191,10 @@ let testTargets = [
     ]),
   tests(
     "Tests/Course/IncidentsTests",
-    uses: ["Engine", "Incidents", "Lessons", "OnlineShop", "Sampling", "TestSupport"]),
+    uses: ["Documents", "Engine", "Incidents", "Lessons", "OnlineShop", "Sampling", "TestSupport"]),
   tests(
-    "Tests/Course/InterviewsTests", uses: ["Engine", "Interviews", "Lessons", "Sampling", "TestSupport"]),
+    "Tests/Course/InterviewsTests",
+    uses: ["Documents", "Engine", "Interviews", "Lessons", "Sampling", "TestSupport"]),
   tests("Tests/Interface/TUITests", uses: ["TUI", "Text"]),
   tests("Tests/Interface/CursesTests", uses: ["Curses", "TUI", "TestSupport", "terminal-probe"]),
   tests(

@@ -84,7 +84,7 @@ package struct DocumentSource {
     self.isAllProse = isAllProse
     self.isChallenge = isChallenge
     guard text.utf8.count <= Self.maxBytes else {
-      report(1, 1, "this file is larger than \(Self.maxBytes >> 20) MiB, the limit for a lesson")
+      report(1, 1, "this file is larger than \(Self.maxBytes >> 20) MiB, the limit for a document")
       return
     }
     let lines = Self.lines(of: text)
@@ -123,7 +123,7 @@ package struct DocumentSource {
       for (index, scalar) in line.text.unicodeScalars.enumerated() {
         guard isForbiddenInText(scalar), scalar != "\t" else { continue }
         let code = String(scalar.value, radix: 16, uppercase: true)
-        report(line.number, index + 1, "the invisible character U+\(code) isn't allowed in a lesson")
+        report(line.number, index + 1, "the invisible character U+\(code) isn't allowed here")
         break
       }
     }
@@ -131,7 +131,7 @@ package struct DocumentSource {
 
   private mutating func readFrontMatter(_ lines: inout ArraySlice<Line>) {
     guard let first = lines.first, first.text.trimmed == "---" else {
-      report(1, 1, "a lesson must begin with front matter between two --- lines")
+      report(1, 1, "the file must begin with front matter between two --- lines")
       return
     }
     let body = lines.dropFirst()
@@ -172,7 +172,7 @@ package struct DocumentSource {
       }
     }
     addProse(paragraph)
-    if steps.isEmpty, problems.isEmpty { report(1, 1, "a lesson needs at least one step: ## id · Title") }
+    if steps.isEmpty, problems.isEmpty { report(1, 1, "the file needs at least one heading: ## id · Title") }
   }
 
   private var allowsRichText: Bool { isAllProse || steps.last?.id == Self.recapID }

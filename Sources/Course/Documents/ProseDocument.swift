@@ -14,6 +14,12 @@ package struct ProseDocument {
     package let prose: [ProseLine]
     /// The fences other than `text`.
     package let fences: [Fence]
+
+    /// Returns the first fence of a kind, or throws if there is none.
+    package func fence(_ kind: String) throws(Diagnostic) -> Fence {
+      if let fence = fences.first(where: { $0.kind == kind }) { return fence }
+      throw Diagnostic(line: line, column: 1, "this section needs a \(kind) fence")
+    }
   }
 
   package struct Fence {
@@ -43,6 +49,12 @@ package struct ProseDocument {
     self.header = header
     fields = frontMatter.extraFields
     sections = source.steps.map(Section.init)
+  }
+
+  /// Returns the section with this id, or throws if there is none.
+  package func section(_ id: String) throws(Diagnostic) -> Section {
+    if let section = sections.first(where: { $0.id == id }) { return section }
+    throw Diagnostic(line: 1, column: 1, "this file needs a section that starts with ## \(id) · Title")
   }
 }
 

@@ -63,10 +63,16 @@ package struct Response: Sendable {
   package let moves: [TimedAction]
   /// Why it works, or why it doesn't.
   package let explanation: String
+  /// The line of its heading.
+  let line: Int
 }
 
 /// One cause of an alert, with the details that a seed has chosen.
 package struct Incident: Sendable {
+  /// The file that it was read from.
+  package let path: String
+  /// The line of the heading of the `fault` section.
+  let faultLine: Int
   package let alert: Alert
   package let seed: UInt64
   package let id: String

@@ -43,9 +43,10 @@ extension Incident {
   }
 
   /// Parses an `.incident.md` file, with the details that `seed` picks.
-  init(parsing template: String, alert: Alert, seed: UInt64) throws(Diagnostic) {
+  init(parsing template: String, at path: String, alert: Alert, seed: UInt64) throws(Diagnostic) {
     let text = try Self.substitutingVariables(in: template, seed: seed)
     let document = try ProseDocument(parsing: text, extraKeys: Self.extraKeys)
+    self.path = path
     self.alert = alert
     self.seed = seed
     id = document.header.id
@@ -71,7 +72,9 @@ extension Incident {
     // This stream ignores the cause, so the timing and the innocent changes say nothing about it.
     var random = Random(seed: seed, stream: "background of \(alert.id)")
     let start = Instant.zero + .seconds(45 + Int(random.below(16)))
-    var timelines = [(try Timeline(document.section("fault").fence("timeline"), in: alert.scenario), start)]
+    let fault = try document.section("fault")
+    faultLine = fault.line
+    var timelines = [(try Timeline(fault.fence("timeline"), in: alert.scenario), start)]
     var pool = alert.innocentChanges
     for _ in 0..<min(Self.innocentChangeCount, pool.count) {
       let timeline = pool.remove(at: Int(random.below(Int64(pool.count))))
@@ -118,7 +121,7 @@ extension Response {
       }
       moves.append(TimedAction(second: second, action: action))
     }
-    self.init(title: section.title, moves: moves, explanation: section.text)
+    self.init(title: section.title, moves: moves, explanation: section.text, line: section.line)
   }
 }
 
@@ -168,11 +171,6 @@ private func require(_ word: String, among known: [String]?, line: Int) throws(D
 }
 
 extension ProseDocument {
-  fileprivate func section(_ id: String) throws(Diagnostic) -> Section {
-    if let section = sections.first(where: { $0.id == id }) { return section }
-    throw Diagnostic(line: 1, column: 1, "this file needs a section that starts with ## \(id) · Title")
-  }
-
   /// Returns the words of a key in the front matter. There's at least one.
   fileprivate func list(_ key: String, among known: [String]? = nil) throws(Diagnostic) -> [String] {
     let words = (fields[key] ?? "").split { $0 == " " || $0 == "," }.map(String.init)
@@ -198,11 +196,6 @@ extension ProseDocument.Section {
     }
     for pair in pairs { try require(pair[0], among: known, line: line) }
     return pairs.map { ($0[0], $0[1]) }
-  }
-
-  fileprivate func fence(_ kind: String) throws(Diagnostic) -> ProseDocument.Fence {
-    if let fence = fences.first(where: { $0.kind == kind }) { return fence }
-    throw Diagnostic(line: line, column: 1, "this section needs a \(kind) fence")
   }
 }
 

@@ -1,19 +1,19 @@
+import Documents
 import Engine
 import Lessons
 
 /// The alerts and incidents that come with a library of lessons.
 package struct IncidentLibrary: Sendable {
-  package static let alertSuffix = ".alert.md"
-  package static let incidentSuffix = ".incident.md"
-
   package private(set) var alerts: [Alert] = []
   /// What's wrong with the files that couldn't be loaded.
   package private(set) var problems: [String] = []
   /// The path of each incident, by its id. The course comes first, so a user's file can't replace its own.
   private var paths: [String: String] = [:]
+  private let systems: Catalog
 
   /// - Parameter drafts: Files that an author is working on, which take precedence over the library's.
   package init(library: LessonLibrary, drafts: [String] = []) {
+    systems = library.systems
     func documents(_ suffix: String) -> [String] {
       drafts.filter { $0.hasSuffix(suffix) } + library.documents(withSuffix: suffix)
     }
@@ -29,13 +29,13 @@ package struct IncidentLibrary: Sendable {
       return true
     }
     var alertPaths: [String: String] = [:]
-    for path in documents(Self.alertSuffix) {
+    for path in documents(DocumentKind.alert.suffix) {
       do {
         let alert = try Self.alert(at: path, systems: library.systems)
         if try claim(alert.id, for: path, in: &alertPaths) { alerts.append(alert) }
       } catch { problems += error.lines }
     }
-    for path in documents(Self.incidentSuffix) {
+    for path in documents(DocumentKind.incident.suffix) {
       do {
         _ = try claim(Self.read(path, Incident.ids).incident, for: path, in: &paths)
       } catch { problems += error.lines }
@@ -48,7 +48,7 @@ package struct IncidentLibrary: Sendable {
   private mutating func removeBroken(among files: [String], alertPaths: [String: String]) {
     for (id, path) in paths.sorted(by: { $0.key < $1.key }) where files.contains(path) {
       do {
-        _ = try load(path, seed: 0)
+        _ = try load(path, of: nil, seed: 0)
       } catch {
         problems += error.lines
         paths[id] = nil
@@ -70,32 +70,40 @@ package struct IncidentLibrary: Sendable {
     try read(path) { (text) throws(Diagnostic) in try Alert(parsing: text, systems: systems) }
   }
 
-  /// Returns the incident for a seed. The subject is an alert's id, or the path of an incident's file.
+  /// Returns the incident for a seed. The subject is an alert's id, or the path of an alert or an incident.
   package func incident(subject: String, seed: UInt64) throws(IncidentError) -> Incident {
-    if subject.hasSuffix(Self.incidentSuffix) { return try incident(at: subject, seed: seed) }
-    guard let alert = alert(subject) else {
-      throw IncidentError(description: message(forUnknownAlert: subject))
+    let kind = DocumentKind(path: subject)
+    if kind == .incident { return try incident(at: subject, of: nil, seed: seed) }
+    var alert = alert(subject)
+    if kind == .alert {
+      do { alert = try Self.alert(at: subject, systems: systems) } catch { throw IncidentError(error) }
     }
-    return try incident(id: alert.cause(seed: seed), seed: seed)
+    guard let alert else { throw IncidentError(description: message(forUnknownAlert: subject)) }
+    return try incident(id: alert.cause(seed: seed), of: alert, seed: seed)
   }
 
   /// Returns a particular incident, whichever one the seed would have picked.
-  package func incident(id: String, seed: UInt64) throws(IncidentError) -> Incident {
+  ///
+  /// - Parameter alert: An alert that lists it as a cause, or nil for the one that the incident names.
+  package func incident(id: String, of alert: Alert? = nil, seed: UInt64) throws(IncidentError) -> Incident {
     guard let path = paths[id] else {
-      throw IncidentError(description: "no \(Self.incidentSuffix) file has the id \(quotedForMessage(id))")
+      throw IncidentError(
+        description: "no \(DocumentKind.incident.suffix) file has the id \(quotedForMessage(id))")
     }
-    return try incident(at: path, seed: seed)
+    return try incident(at: path, of: alert, seed: seed)
   }
 
-  private func incident(at path: String, seed: UInt64) throws(IncidentError) -> Incident {
-    do { return try load(path, seed: seed) } catch { throw IncidentError(error) }
+  private func incident(at path: String, of alert: Alert?, seed: UInt64) throws(IncidentError) -> Incident {
+    do { return try load(path, of: alert, seed: seed) } catch { throw IncidentError(error) }
   }
 
-  private func load(_ path: String, seed: UInt64) throws(LessonFileError) -> Incident {
+  private func load(_ path: String, of chosen: Alert?, seed: UInt64) throws(LessonFileError) -> Incident {
     let id = try Self.read(path, Incident.ids).alert
-    guard let alert = alert(id) else { throw .invalidField("alert", at: path, message(forUnknownAlert: id)) }
+    guard let alert = chosen ?? alert(id) else {
+      throw .invalidField("alert", at: path, message(forUnknownAlert: id))
+    }
     return try Self.read(path) { (text) throws(Diagnostic) in
-      try Incident(parsing: text, alert: alert, seed: seed)
+      try Incident(parsing: text, at: path, alert: alert, seed: seed)
     }
   }
 

@@ -1,14 +1,8 @@
+import Documents
 import Engine
 
 /// Checks, for one seed, that an incident is an outage, and that its responses do what their author says.
 package struct IncidentProof: Sendable {
-  package struct Finding: Sendable {
-    package let holds: Bool
-    package let text: String
-    /// The service's metrics every ten seconds, for tuning.
-    package var samples: [String] = []
-  }
-
   /// Something that an operator could do without looking at the evidence.
   package enum Routine: String, CaseIterable, Sendable {
     case restart = "restart everything"
@@ -46,7 +40,7 @@ package struct IncidentProof: Sendable {
 
   /// The shift at the moment of the page.
   private let paged: Shift
-  private let prelude: [Finding]
+  private let prelude: [ProofFinding]
 
   package init(_ incident: Incident) {
     var shift = Shift(incident)
@@ -60,26 +54,35 @@ package struct IncidentProof: Sendable {
     let trigger = abbreviated(incident.triggerTime - Instant.zero)
     let page =
       shift.pageTime.map { "pages \(abbreviated($0 - incident.triggerTime)) after" } ?? "no page after"
+    func finding(holds: Bool, _ message: String, samples: [String] = []) -> ProofFinding {
+      ProofFinding(
+        line: incident.faultLine, subject: incident.proofSubject, holds: holds, message: message,
+        samples: samples)
+    }
     var findings = [
-      Finding(holds: shift.phase == .open, text: "\(page) the trigger at \(trigger)", samples: samples)
+      finding(holds: shift.phase == .open, "\(page) the trigger at \(trigger)", samples: samples)
     ]
     if let falseAlarm {
       let time = abbreviated(falseAlarm - Instant.zero)
-      findings.append(Finding(holds: false, text: "the alert is firing at \(time), before the trigger"))
+      findings.append(finding(holds: false, "the alert is firing at \(time), before the trigger"))
     }
-    prelude = findings + shift.setbacks.map { Finding(holds: false, text: $0) }
+    prelude = findings + shift.setbacks.map { finding(holds: false, $0) }
     paged = shift
   }
 
   /// Plays every response, and returns what happened.
-  package func findings() -> [Finding] {
+  package func findings() -> [ProofFinding] {
     guard paged.phase == .open else { return prelude }
-    let best = paged.incident.best.moves
-    let late = best.map { TimedAction(second: $0.second + Self.lateness, action: $0.action) }
+    let best = paged.incident.best
+    let late = best.moves.map { TimedAction(second: $0.second + Self.lateness, action: $0.action) }
     return prelude + [
-      check("doing nothing", [], restores: false), check("the best response", best, restores: true),
-      check("the best response, \(Self.lateness) s late", late, restores: true),
-    ] + paged.incident.tempting.map { check(quotedForMessage($0.title), $0.moves, restores: false) }
+      check("doing nothing", [], line: paged.incident.faultLine, restores: false),
+      check("the best response", best.moves, line: best.line, restores: true),
+      check("the best response, \(Self.lateness) s late", late, line: best.line, restores: true),
+    ]
+      + paged.incident.tempting.map {
+        check(quotedForMessage($0.title), $0.moves, line: $0.line, restores: false)
+      }
   }
 
   package func isSolved(by routine: Routine) -> Bool {
@@ -91,14 +94,15 @@ package struct IncidentProof: Sendable {
     paged.phase == .open && play(moves).shift.phase != .escalated
   }
 
-  private func check(_ name: String, _ moves: [TimedAction], restores: Bool) -> Finding {
+  private func check(_ name: String, _ moves: [TimedAction], line: Int, restores: Bool) -> ProofFinding {
     let (shift, refusals, samples) = play(moves)
     var parts = ["\(name): never restored"]
     if case .restored(let second) = shift.phase { parts = ["\(name): restored after \(second) s"] }
     if case .int(let count)? = shift.world.global("failed") { parts.append(counted(count, "failed request")) }
-    return Finding(
+    return ProofFinding(
+      line: line, subject: paged.incident.proofSubject,
       holds: refusals.isEmpty && (shift.phase != .escalated) == restores,
-      text: (parts + refusals + shift.setbacks).joined(separator: "; "), samples: samples)
+      message: (parts + refusals + shift.setbacks).joined(separator: "; "), samples: samples)
   }
 
   private func play(_ moves: [TimedAction]) -> (shift: Shift, refusals: [String], samples: [String]) {
@@ -123,4 +127,8 @@ package struct IncidentProof: Sendable {
     let states = (shift.isFiring ? ["firing"] : []) + (shift.healthySeconds > 0 ? ["healthy"] : [])
     return [(["at \(second) s"] + values + states).joined(separator: "  ")]
   }
+}
+
+extension Incident {
+  fileprivate var proofSubject: String { "\(id), seed \(seed)" }
 }

@@ -1,24 +1,34 @@
 import App
 import ArgumentParser
+import Console
 import Lessons
+import Sessions
 
-/// `netsplit author`, which previews a lesson and reloads it whenever its file changes.
+/// `netsplit author`, which previews a document and reloads it whenever its file changes.
 struct AuthorCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "author", abstract: "Preview a lesson as you write it.",
+    commandName: "author", abstract: "Preview a lesson or another document as you write it.",
     discussion:
-      "Shows the lesson as a learner sees it, next to the page's conditions, and reloads it whenever you "
+      "Shows it as a learner sees it, with a lesson's conditions alongside, and reloads it whenever you "
       + "save. Errors appear with their location while the last good version stays on screen. Your "
       + "progress isn't affected. To start a lesson, run `netsplit new lesson ID`.")
 
-  @Argument(help: "A lesson file (*.lesson.md).", completion: .lessonFile) var file: String
+  @Argument(help: "A lesson, challenge, incident, alert or brief (ID.KIND.md).", completion: .lessonFile)
+  var file: String
   @OptionGroup var screen: ScreenOptions
 
   func run() throws {
+    let draft = try Draft(
+      at: file, among: [file], library: LessonLibrary(in: .current(folder: screen.lessons)))
     try screen.run { app in
-      do {
-        try app.previewLesson(at: file)
-      } catch let error as LessonFileError { throw ExitCode(error.report().rawValue) }
+      switch draft {
+      case .lesson: try app.previewLesson(at: file)
+      case .incidents: try app.previewDrill(.onCall, at: file)
+      case .brief: try app.previewDrill(.interview, at: file)
+      case .lab:
+        throw ExitStatus.usage.error(
+          "a lab runs in the shell; to read it as a learner would, run: netsplit lab \(shellQuoted(file))")
+      }
     }
   }
 }

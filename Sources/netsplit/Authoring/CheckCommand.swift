@@ -1,15 +1,14 @@
 import ArgumentParser
 import Console
-import Interviews
+import Documents
 import Lessons
 import Panels
 import Sessions
-import Systems
 
-/// `netsplit check`, which validates lessons without running them.
+/// `netsplit check`, which validates documents without running them.
 struct CheckCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "check", abstract: "Check lesson files for errors without running them.",
+    commandName: "check", abstract: "Check lessons and other documents without running them.",
     discussion:
       "Each problem is printed to standard error as file:line:column: message. A lesson that's in the "
       + "course, or in a folder that you pass, is also checked against the others: it can't need a later "
@@ -17,45 +16,38 @@ struct CheckCommand: ParsableCommand {
       + "simulation, use `netsplit prove`.")
 
   @Argument(
-    help: "Lessons (*.lesson.md), challenges (*.challenge.md), or folders.",
+    help: "Folders, or files named ID.KIND.md: lessons, challenges, incidents, alerts, briefs or labs.",
     completion: .lessonFile)
   var files: [String]
 
   func run() throws {
-    var worstStatus: ExitStatus?
+    var worstCode: Int32 = 0
     let library = LessonLibrary(in: .current())
     let checks = try files.flatMap { path in
       let order = LessonOrder(library, folder: LessonLibrary.isFolder(path) ? path : nil)
-      return try lessonFiles(at: path).map { (file: $0, order: order) }
+      return try documents(at: path).map { (file: $0, order: order) }
     }
     for (file, order) in checks {
-      if IncidentAuthoring.handles(file) {
-        if let status = IncidentAuthoring(files: checks.map(\.file)).check(file) {
-          worstStatus = ExitStatus.worse(worstStatus, status)
-        }
-        continue
-      }
-      do throws(LessonFileError) {
-        if file.hasSuffix(Brief.suffix) {
-          _ = try Brief(file: file)
-        } else {
-          let lesson = try LessonFile.read(file, systems: .netsplit, panels: PanelInfo.lessonNames)
+      do {
+        if case .lesson(let lesson) = try Draft(at: file, among: checks.map(\.file), library: library) {
           let warnings = lesson.warnings + PageBudget(lesson).warnings + order.problems(in: lesson, at: file)
-          guard warnings.isEmpty else { throw LessonFileError.invalidLesson(file, warnings) }
+          guard warnings.isEmpty else {
+            throw ExitCode(LessonFileError.invalidLesson(file, warnings).report().rawValue)
+          }
         }
         printLine("\(printablePath(file)): ok")
-      } catch { worstStatus = ExitStatus.worse(worstStatus, error.report()) }
+      } catch let code as ExitCode { worstCode = max(worstCode, code.rawValue) }
     }
-    if let worstStatus { throw ExitCode(worstStatus.rawValue) }
+    if worstCode != 0 { throw ExitCode(worstCode) }
   }
 
   /// Returns the files to check in a folder, or just `path` if it isn't a folder.
-  private func lessonFiles(at path: String) throws -> [String] {
+  private func documents(at path: String) throws -> [String] {
     guard LessonLibrary.isFolder(path) else { return [path] }
-    let paths = LessonLibrary.filePaths(in: path, suffixes: IncidentAuthoring.suffixes + [Brief.suffix])
+    let paths = LessonLibrary.filePaths(in: path, suffixes: DocumentKind.allCases.map(\.suffix))
     guard !paths.isEmpty else {
       throw ExitStatus.cannotOpen.error(
-        withLocation: "cannot open \(printablePath(path)): no *.lesson.md in this folder")
+        withLocation: "cannot open \(printablePath(path)): no *.lesson.md or other document in this folder")
     }
     return paths
   }
@@ -66,13 +58,5 @@ extension LessonFileError {
   func report() -> ExitStatus {
     for line in lines { printError(line) }
     return isOpenFailure ? .cannotOpen : .badInput
-  }
-}
-
-extension ExitStatus {
-  /// Combines the exit statuses of several files: the highest one wins.
-  static func worse(_ first: ExitStatus?, _ second: ExitStatus) -> ExitStatus {
-    guard let first, first.rawValue > second.rawValue else { return second }
-    return first
   }
 }

@@ -2,36 +2,35 @@ import ArgumentParser
 import Console
 import Documents
 import Engine
+import Incidents
 import Interviews
 import Lessons
-import Panels
 import Sessions
 import Stage
-import Systems
 
-/// `netsplit prove`, which runs a lesson's simulations to verify what the lesson claims about them.
+/// `netsplit prove`, which runs a document's simulations to verify what it claims about them.
 struct ProveCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "prove",
-    abstract: "Verify lessons by running their goals, solutions, answer keys and watches.",
+    abstract: "Verify what lessons and other documents claim, by simulation.",
     discussion:
       "Prints one line per claim, with ok or FAILED and what was measured. Failures also go to standard "
       + "error as file:line:column: message. Exits with status 1 if any claim fails.")
 
   @Argument(
-    help: "Lessons (*.lesson.md), challenges (*.challenge.md) or incidents (*.incident.md).",
+    help: "Files named ID.KIND.md: lessons, challenges, incidents, alerts or briefs.",
     completion: .lessonFile)
   var files: [String]
   @Option(
-    help: "The seeds for a goal's random scripts (default: 0...199), or for an incident (default: 1...3).")
+    help: "The seeds for a goal's random scripts (default: 0...199), or for an incident or a brief (1...3).")
   var seeds: String?
   @Flag(help: "For an incident, also print its metrics over time, and try fixes that need no diagnosis.")
   var verbose = false
   @Flag(help: "Print JSON.") var json = false
 
-  /// The output of `--json` for one lesson.
+  /// The output of `--json` for one file. An alert has one for each of its causes.
   struct Report: Encodable {
-    /// Something that the lesson asserts about a simulation, such as an answer key, and whether it holds.
+    /// Something that the document asserts about a simulation, such as an answer key, and whether it holds.
     struct Claim: Encodable {
       let line: Int
       let subject: String
@@ -49,16 +48,6 @@ struct ProveCommand: ParsableCommand {
         case message = "sentence"
       }
 
-      init(_ claim: BriefProof.Claim) {
-        line = claim.line
-        subject = "design"
-        holds = claim.holds
-        message = claim.text
-        label = nil
-        seed = nil
-        script = nil
-      }
-
       init(_ finding: ProofFinding) {
         line = finding.line
         subject = finding.subject
@@ -71,61 +60,65 @@ struct ProveCommand: ParsableCommand {
     }
 
     let file: String
-    let lesson: String
+    let id: String
     let holds: Bool
     let claims: [Claim]
   }
 
   func run() throws {
-    let range = try parseSeeds(or: "0...199")
+    let goalSeeds = try parseSeeds(or: "0...199")
     let drillSeeds = try parseSeeds(or: "1...3")
-    var worstStatus: ExitStatus?
+    let library = LessonLibrary()
+    var worstCode: Int32 = 0
     var reports: [Report] = []
     let start = ContinuousClock.now
     for file in files {
       defer { DebugBuildNotice.show(afterWaiting: .now - start) }
-      if IncidentAuthoring.handles(file) {
-        guard !json else { throw ExitStatus.usage.error("--json isn't available for incidents") }
-        let status = IncidentAuthoring(files: files).prove(file, seeds: drillSeeds, isVerbose: verbose)
-        if let status { worstStatus = ExitStatus.worse(worstStatus, status) }
-        continue
-      }
       do {
-        if file.hasSuffix(Brief.suffix) {
-          let report = prove(try Brief(file: file), in: file, seeds: drillSeeds)
-          reports.append(report)
-          if !report.holds { worstStatus = ExitStatus.worse(worstStatus, .checkFailed) }
-          continue
+        switch try Draft(at: file, among: files, library: library, seeds: drillSeeds) {
+        case .lesson(let lesson):
+          let findings = Proof.findings(for: lesson, seeds: goalSeeds, calloutJudge: CalloutCheck.problem)
+          reports.append(report(findings, in: file, id: lesson.header.id))
+        case .brief(let brief):
+          reports.append(report(BriefProof.findings(for: brief, seeds: drillSeeds), in: file, id: brief.id))
+        case .incidents(let incidents): reports += prove(incidents)
+        case .lab:
+          throw ExitStatus.usage.error(
+            "to prove a lab, run it on your solution: netsplit lab \(shellQuoted(file)) -- COMMAND")
         }
-        let lesson = try LessonFile.read(file, systems: .netsplit, panels: PanelInfo.lessonNames)
-        let findings = Proof.findings(for: lesson, seeds: range, calloutJudge: CalloutCheck.problem)
-        let holds = findings.allSatisfy(\.holds)
-        reports.append(
-          Report(
-            file: file, lesson: lesson.header.id, holds: holds, claims: findings.map(Report.Claim.init)))
-        if !json { print(file, findings) }
-        for finding in findings where !finding.holds {
-          printError(locatedMessage(file, Diagnostic(line: finding.line, column: 1, finding.text)))
-        }
-        if !holds { worstStatus = ExitStatus.worse(worstStatus, .checkFailed) }
-      } catch { worstStatus = ExitStatus.worse(worstStatus, error.report()) }
+      } catch let code as ExitCode { worstCode = max(worstCode, code.rawValue) }
     }
     if json { try printJSON(reports) }
-    if let worstStatus { throw ExitCode(worstStatus.rawValue) }
+    if worstCode != 0 { throw ExitCode(worstCode) }
+    if !reports.allSatisfy(\.holds) { throw ExitCode(ExitStatus.checkFailed.rawValue) }
   }
 
-  private func prove(_ brief: Brief, in file: String, seeds: Range<UInt64>) -> Report {
-    let claims = BriefProof.claims(for: brief, seeds: seeds)
-    for claim in claims {
-      if !json {
-        printLine((claim.holds ? "ok      " : "FAILED  ") + "line \(claim.line)".padded(to: 10) + claim.text)
-      }
-      if !claim.holds {
-        printError(locatedMessage(file, Diagnostic(line: claim.line, column: 1, claim.text)))
-      }
+  /// Returns one report per incident, which covers all of its seeds.
+  private func prove(_ incidents: [Incident]) -> [Report] {
+    let routines = verbose && !json ? IncidentProof.Routine.allCases : []
+    let results = concurrentMap(incidents.count) { index in
+      let proof = IncidentProof(incidents[index])
+      return (incident: incidents[index], findings: proof.findings(), fixes: routines.filter(proof.isSolved))
     }
-    return Report(
-      file: file, lesson: brief.id, holds: claims.allSatisfy(\.holds), claims: claims.map(Report.Claim.init))
+    return incidents.filter { $0.seed == incidents[0].seed }.map { cause in
+      let variants = results.filter { $0.incident.id == cause.id }
+      for (incident, _, fixes) in variants {
+        for fix in fixes {
+          printLine("note    \(cause.id), seed \(incident.seed): also solved by: \(fix.rawValue)")
+        }
+      }
+      return report(variants.flatMap(\.findings), in: cause.path, id: cause.id)
+    }
+  }
+
+  /// Prints a file's findings, and returns them in the form that `--json` needs.
+  private func report(_ findings: [ProofFinding], in file: String, id: String) -> Report {
+    if !json { print(file, findings) }
+    let failures = findings.filter { !$0.holds }
+    for failure in failures {
+      printError(locatedMessage(file, Diagnostic(line: failure.line, column: 1, failure.text)))
+    }
+    return Report(file: file, id: id, holds: failures.isEmpty, claims: findings.map(Report.Claim.init))
   }
 
   private func parseSeeds(or fallback: String) throws -> Range<UInt64> {
@@ -138,6 +131,7 @@ struct ProveCommand: ParsableCommand {
     for finding in findings {
       let verdict = finding.holds ? "ok      " : "FAILED  "
       printLine(verdict + "line \(finding.line)".padded(to: 10) + finding.text)
+      if verbose { for sample in finding.samples { printLine("          \(sample)") } }
       guard let counterexample = finding.counterexample else { continue }
       for line in counterexample.lines { printLine("          \(line)") }
       if !finding.holds {

@@ -176,7 +176,7 @@ private struct VerdictTally {
 
   mutating func addUnreadable(_ status: ExitStatus) {
     unreadableCount += 1
-    unreadableStatus = ExitStatus.worse(unreadableStatus, status)
+    if status.rawValue > unreadableStatus?.rawValue ?? 0 { unreadableStatus = status }
   }
 
   var text: String {

@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Lessons
 import TestSupport
@@ -8,7 +9,7 @@ import Testing
 @Suite struct IncidentFileTests {
   @Test func `every built-in incident belongs to its alert, and names real lessons`() throws {
     #expect(incidents.problems == [])
-    #expect(incidentIDs.count == course.documents(withSuffix: IncidentLibrary.incidentSuffix).count)
+    #expect(incidentIDs.count == course.documents(withSuffix: DocumentKind.incident.suffix).count)
     let lessons = course.entries.compactMap(\.header?.id)
     for alert in incidents.alerts {
       for id in alert.causes {
@@ -34,7 +35,7 @@ import Testing
     let path = "\(folder.path)/mine.incident.md"
     let error = #expect(throws: IncidentError.self) { try incidents.incident(subject: path, seed: 1) }
     #expect(error?.description.hasPrefix("\(path):\(index + 1):") == true)
-    #expect(LessonLibrary.filePaths(in: folder.path, suffixes: [IncidentLibrary.incidentSuffix]) == [path])
+    #expect(LessonLibrary.filePaths(in: folder.path, suffixes: [DocumentKind.incident.suffix]) == [path])
   }
 
   @Test func `seeds pick the causes evenly`() {

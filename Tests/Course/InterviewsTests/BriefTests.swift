@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Interviews
 import Lessons
@@ -9,7 +10,8 @@ let briefIDs = ["url-shortener", "news-feed", "ticket-sales", "payments-ledger"]
 
 func brief(_ id: String) throws -> Brief {
   let root = projectRoot.path
-  return try Brief(parsing: LessonLibrary.text(at: "\(root)/lessons/interviews/\(id)\(Brief.suffix)"))
+  return try Brief(
+    parsing: LessonLibrary.text(at: "\(root)/lessons/interviews/\(id)\(DocumentKind.brief.suffix)"))
 }
 
 extension Brief {
@@ -20,8 +22,28 @@ extension Brief {
 }
 
 @Suite struct BriefTests {
+  private func shortener(requiring line: String) throws -> Brief {
+    let text = try LessonLibrary.text(at: "\(projectRoot.path)/lessons/interviews/url-shortener.brief.md")
+    return try Brief(
+      parsing: text.replacing("```require\n", with: "```require\n\(line)\n", maxReplacements: 1))
+  }
+
+  @Test(arguments: [
+    ("latency save 1s", 1_000.0), ("staleness redirect 2m", 120), ("staleness redirect 500ms", 0.5),
+    ("latency\tsave 80ms  # a comment", 80),
+  ])
+  func `requirements are read like any other fence`(line: String, limit: Double) throws {
+    #expect(try shortener(requiring: line).round.requirements.first?.limit == limit)
+  }
+
+  @Test(arguments: [("latency svae 1s", 9), ("latency save 100", 14), ("durability save 1s", 17)])
+  func `a mistake is reported at its column`(line: String, column: Int) {
+    let error = #expect(throws: Diagnostic.self) { try shortener(requiring: line) }
+    #expect(error?.column == column)
+  }
+
   @Test(.long, arguments: briefIDs) func claimsHold(id: String) throws {
-    for claim in BriefProof.claims(for: try brief(id), seeds: 0..<(isSweep ? 10 : 1)) {
+    for claim in BriefProof.findings(for: try brief(id), seeds: 0..<(isSweep ? 10 : 1)) {
       #expect(claim.holds, "\(claim.text): netsplit prove lessons/interviews/\(id).brief.md")
     }
   }

@@ -186,7 +186,7 @@ private func problems(_ text: String) -> [String] {
     ("panel: messages", "panel: mesages", ["19:8: \"mesages\" is not a panel; did you mean \"messages\"?"]),
     (
       "Some **words**", "Some\u{1B}[2J **words**",
-      ["11:5: the invisible character U+1B isn't allowed in a lesson"]
+      ["11:5: the invisible character U+1B isn't allowed here"]
     ),
     ("```run first\n", "```run first second\n", ["21:14: expected only one name"]),
     ("until 3s\n```\n", "until 3s\n", ["21:1: this fence has no closing ```"]),
@@ -194,7 +194,7 @@ private func problems(_ text: String) -> [String] {
       "```scenario\nsystem udp-and-tcp\nnodes n1 n2\n```\n", "",
       ["1:1: a lesson needs a scenario: a fence that begins with system and its name"]
     ),
-    ("---\nid: toy", "--\nid: toy", ["1:1: a lesson must begin with front matter between two --- lines"]),
+    ("---\nid: toy", "--\nid: toy", ["1:1: the file must begin with front matter between two --- lines"]),
     (
       "\n## start · Begin here\n", "\n",
       [

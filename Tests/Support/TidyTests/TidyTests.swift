@@ -139,7 +139,7 @@ import Testing
   /// The only files in the deterministic modules that may use the file system or Foundation's JSON.
   private static let filesWithDiskAccess: Set = [
     "Sources/Course/Lessons/Course/LessonLibrary.swift", "Sources/Course/Lessons/Course/LessonOrder.swift",
-    "Sources/Course/Lessons/Learner/VersionedJSON.swift", "Sources/Simulator/Sessions/Files/TextFile.swift",
+    "Sources/Course/Lessons/Progress/VersionedJSON.swift", "Sources/Simulator/Sessions/Files/TextFile.swift",
   ]
 
   @Test(arguments: deterministicModules) func `deterministic modules import Platform only for file access`(

@@ -22,6 +22,20 @@ import Testing
     try text.replacing(old, with: new).write(toFile: path, atomically: true, encoding: .utf8)
   }
 
+  @Test func `saving reloads a brief, and an error keeps the last good version`() throws {
+    let home = try Home()
+    _ = try home.run(["new", "brief", "mine", "--in", home.folder])
+    let path = "\(home.folder)/mine.brief.md"
+    try edit(path, replacing: "\n```load", with: "\nOKAPI\n```load")
+    let pty = try home.launch(["author", path], size: Size(100, 30))
+    try pty.wait(forText: "OKAPI")
+    try edit(path, replacing: "OKAPI", with: "ZEBRA")
+    try pty.wait(forText: "ZEBRA")
+    try edit(path, replacing: "id: mine", with: "id: 9")
+    try pty.wait(forText: "2:5:")
+    pty.expect("ZEBRA")
+  }
+
   @Test(.long, arguments: [Size(80, 24), Size(100, 30), Size(140, 40)])
   func `saving reloads the lesson, and an error keeps the last good version`(_ size: Size) throws {
     let home = try Home()

@@ -67,7 +67,7 @@ import Testing
     _ = try program.write("2.lesson.md", try SampleCourse.text("split-brain"))
     let result = try program.run("lessons", "--lessons", program.folder)
     #expect(result.exitCode == 0 && result.outputLines.count == 2)
-    #expect(result.errors.hasPrefix("\(program.folder)/1.lesson.md:1:1: a lesson must begin"))
+    #expect(result.errors.hasPrefix("\(program.folder)/1.lesson.md:1:1: the file must begin"))
     #expect(try program.run("lessons", "--lessons", "\(program.folder)/none").exitCode == 66)
   }
 

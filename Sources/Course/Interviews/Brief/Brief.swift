@@ -31,8 +31,6 @@ package struct Brief: Sendable {
     package let solution: Example
   }
 
-  package static let suffix = ".brief.md"
-
   package let id: String
   package let title: String
   package let opening: [String]

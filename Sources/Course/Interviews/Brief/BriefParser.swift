@@ -27,7 +27,7 @@ extension Brief {
       Question(
         id: String(section.id.dropFirst("ask-".count)), text: section.title,
         answer: try round.prose(of: section), requirements: try round.requirements(in: section),
-        isUseful: section.firstFence("require") != nil)
+        isUseful: section.fences.contains { $0.kind == "require" })
     }
     guard let limit = Int(document.fields["questions"] ?? ""), limit > 0, limit <= questions.count else {
       throw Diagnostic(line: 1, column: 1, "`questions` must say how many of the ask- sections can be asked")
@@ -50,11 +50,6 @@ extension Brief {
 extension ProseDocument {
   fileprivate func sections(_ prefix: String) -> [Section] { sections.filter { $0.id.hasPrefix(prefix) } }
 
-  fileprivate func section(_ id: String) throws(Diagnostic) -> Section {
-    if let section = sections.first(where: { $0.id == id }) { return section }
-    throw Diagnostic(line: 1, column: 1, "a brief needs a section that starts with `## \(id) · Title`")
-  }
-
   /// Rejects sections and fences that would otherwise be ignored.
   fileprivate func checkNames() throws(Diagnostic) {
     let allowed: [(prefix: String, fences: [String])] = [
@@ -74,57 +69,50 @@ extension ProseDocument {
 }
 
 extension ProseDocument.Section {
-  fileprivate func firstFence(_ kind: String) -> ProseDocument.Fence? { fences.first { $0.kind == kind } }
-
-  fileprivate func statements(_ kind: String) -> [Statement] {
-    fences.filter { $0.kind == kind }.flatMap(\.lines)
-      .map { Statement(line: $0.number, words: $0.text.split(separator: " ").map(String.init)[...]) }
-      .filter { !$0.words.isEmpty }
+  /// Returns a reader for each line in the fences of one kind, except for blank lines and comments.
+  fileprivate func statements(_ kind: String) throws(Diagnostic) -> [TokenReader] {
+    try fences.filter { $0.kind == kind }.flatMap(\.lines)
+      .map { line throws(Diagnostic) in try TokenReader(line.text, line: line.number) }
+      .filter { !$0.isAtEnd }
   }
 }
 
-/// The unread words on one line of a fence.
-private struct Statement {
-  let line: Int
-  var words: ArraySlice<String>
-
-  func error(_ message: String) -> Diagnostic { Diagnostic(line: line, column: 1, message) }
-
-  mutating func word(_ expected: String) throws(Diagnostic) -> String {
-    guard let word = words.popFirst() else { throw error("expected \(expected) at the end of the line") }
-    return word
+extension TokenReader {
+  /// Reads one of the names that the load has declared so far, and returns its index.
+  fileprivate mutating func index(in names: [String]) throws(Diagnostic) -> Int {
+    if let index = names.firstIndex(where: { take(word: $0) }) { return index }
+    throw unexpected(
+      names.isEmpty ? "a name that was declared earlier" : alternatives(names), suggesting: names)
   }
 
-  /// Reads one of `names`, and returns its index.
-  mutating func index(in names: [String]) throws(Diagnostic) -> Int {
-    let expected = names.isEmpty ? "a name that was declared earlier" : alternatives(names)
-    let word = try word(expected)
-    if let index = names.firstIndex(of: word) { return index }
-    throw error("expected \(expected), not \(quotedForMessage(word))")
+  fileprivate mutating func name(in names: [String]) throws(Diagnostic) -> String {
+    names[try index(in: names)]
   }
 
-  mutating func name(in names: [String]) throws(Diagnostic) -> String { names[try index(in: names)] }
-
-  mutating func option<T: RawRepresentable<String> & CaseIterable>(_: T.Type) throws(Diagnostic) -> T {
-    Array(T.allCases)[try index(in: T.allCases.map(\.rawValue))]
-  }
-
-  mutating func number(in range: ClosedRange<Double>, unit: String = "") throws(Diagnostic) -> Double {
-    let bounds = "\(quantityText(range.lowerBound))\(unit) to \(quantityText(range.upperBound))\(unit)"
-    let word = try word("a number from \(bounds)")
-    guard word.hasSuffix(unit), let number = Estimate.number(String(word.dropLast(unit.count))),
+  /// Reads a number that may have a multiplier, such as `2.5k`, with `unit` right after it.
+  fileprivate mutating func number(in range: ClosedRange<Double>, unit: String = "") throws(Diagnostic)
+    -> Double
+  {
+    let expected =
+      "a number from \(quantityText(range.lowerBound))\(unit) to \(quantityText(range.upperBound))\(unit)"
+    let token = try unquotedToken(expected)
+    guard token.text.hasSuffix(unit), let number = Estimate.number(String(token.text.dropLast(unit.count))),
       range.contains(number)
-    else { throw error("expected a number from \(bounds), not \(quotedForMessage(word))") }
+    else { throw unexpected(expected, at: token) }
     return number
   }
 
-  mutating func number(after label: String, in range: ClosedRange<Double>) throws(Diagnostic) -> Double {
-    _ = try index(in: [label])
+  fileprivate mutating func number(after label: String, in range: ClosedRange<Double>) throws(Diagnostic)
+    -> Double
+  {
+    try expect(word: label)
     return try number(in: range)
   }
 
-  func end() throws(Diagnostic) {
-    if let word = words.first { throw error("unexpected \(quotedForMessage(word))") }
+  fileprivate mutating func remainingWords() -> [String] {
+    var words: [String] = []
+    while let token = take() { words.append(token.text) }
+    return words
   }
 }
 
@@ -135,10 +123,10 @@ extension Round {
   private static let maxRate = 1e8
 
   fileprivate mutating func read(_ section: ProseDocument.Section) throws(Diagnostic) {
-    for var statement in section.statements("load") {
-      switch try statement.name(in: ["region", "table", "operation", "scale", "failure", "budget"]) {
+    for var statement in try section.statements("load") {
+      switch try statement.choice(of: ["region", "table", "operation", "scale", "failure", "budget"]) {
       case "region":
-        let region = try statement.option(Region.self)
+        let region = try statement.choice(of: Region.self)
         if !regions.contains(region) { regions.append(region) }
         users[region] = try statement.number(in: 0...100, unit: "%")
       case "table": datasets.append(try Self.dataset(&statement))
@@ -152,9 +140,10 @@ extension Round {
         disruptions.insert(try disruption(&statement), at: index)
       default: budget = Int(try statement.number(in: 1...1e9))
       }
-      try statement.end()
+      try statement.expectEnd()
       guard endpoints.reduce(0, { $0 + $1.rate }) <= Self.maxRate else {
-        throw statement.error(
+        throw Diagnostic(
+          line: statement.line, column: 1,
           "this takes the load past \(quantityText(Self.maxRate)) requests a second; lower it")
       }
     }
@@ -168,28 +157,28 @@ extension Round {
     }
   }
 
-  private static func dataset(_ statement: inout Statement) throws(Diagnostic) -> Dataset {
-    let name = try statement.word("a name")
+  private static func dataset(_ statement: inout TokenReader) throws(Diagnostic) -> Dataset {
+    let name = try statement.unquotedToken("a name").text
     let rows = try statement.number(after: "rows", in: 1...1e13)
     let bytes = try statement.number(after: "bytes", in: 1...1e7)
     let active = try statement.number(after: "active", in: 1...1e9)
     var keys: [Dataset.Key] = []
     repeat {
-      _ = try statement.index(in: ["key"])
-      let key = try statement.word("a column")
-      let hasSkew = statement.words.first?.hasSuffix("%") == true
+      try statement.expect(word: "key")
+      let key = try statement.unquotedToken("a column").text
+      let hasSkew = statement.peek?.text.hasSuffix("%") == true
       keys.append(.init(name: key, skew: hasSkew ? try statement.number(in: 0...100, unit: "%") / 100 : 0))
-    } while !statement.words.isEmpty
+    } while !statement.isAtEnd
     return Dataset(name: name, rows: rows, rowBytes: bytes, activeRows: active, keys: keys)
   }
 
-  private func endpoint(_ statement: inout Statement) throws(Diagnostic) -> Endpoint {
+  private func endpoint(_ statement: inout TokenReader) throws(Diagnostic) -> Endpoint {
     var endpoint = Endpoint(
-      name: try statement.word("a name"), kind: try statement.option(Endpoint.Kind.self),
+      name: try statement.unquotedToken("a name").text, kind: try statement.choice(of: Endpoint.Kind.self),
       dataset: try statement.index(in: datasets.map(\.name)),
       rate: try statement.number(in: 1...Self.maxRate, unit: "/s"))
-    while !statement.words.isEmpty {
-      switch try statement.name(in: ["by", "skewed", "fan", "then", "may-wait"]) {
+    while !statement.isAtEnd {
+      switch try statement.choice(of: ["by", "skewed", "fan", "then", "may-wait"]) {
       case "by": endpoint.keys.append(try statement.name(in: datasets[endpoint.dataset].keys.map(\.name)))
       case "skewed": endpoint.isSkewed = true
       case "fan": endpoint.fan = try statement.number(in: 1...10_000)
@@ -202,13 +191,13 @@ extension Round {
     return endpoint
   }
 
-  private func disruption(_ statement: inout Statement) throws(Diagnostic) -> Mishap {
+  private func disruption(_ statement: inout TokenReader) throws(Diagnostic) -> Mishap {
     let faults: [(name: String, fault: Mishap)] = [
       ("web-crash", .webCrash), ("cache-crash", .cacheCrash), ("primary-crash", .primaryCrash),
       ("cache-flush", .cacheFlush), ("packet-loss", .packetLoss), ("partition", .partition),
       ("region-loss", .regionLoss),
     ]
-    let name = try statement.name(in: faults.map(\.name) + ["surge", "hot-key"])
+    let name = try statement.choice(of: faults.map(\.name) + ["surge", "hot-key"])
     if let match = faults.first(where: { $0.name == name }) { return match.fault }
     return .surge(
       endpoint: try statement.name(in: endpoints.map(\.name)),
@@ -262,8 +251,8 @@ extension Round {
 
   fileprivate func requirements(in section: ProseDocument.Section) throws(Diagnostic) -> [Requirement] {
     var requirements: [Requirement] = []
-    for var statement in section.statements("require") {
-      let kind = try statement.option(Requirement.Kind.self)
+    for var statement in try section.statements("require") {
+      let kind = try statement.choice(of: Requirement.Kind.self)
       let candidates = endpoints.filter { endpoint in
         switch kind {
         case .latency, .availability, .throughput: true
@@ -274,14 +263,15 @@ extension Round {
         }
       }
       let endpoint = try statement.name(in: candidates.map(\.name))
-      let units: [Requirement.Kind: String] = [
-        .latency: "ms", .availability: "%", .staleness: "s", .throughput: "/s",
-      ]
-      var limit = 0.0
-      if let unit = units[kind] {
-        limit = try statement.number(in: 0...(unit == "%" ? 100 : 1e8), unit: unit)
-      }
-      try statement.end()
+      let limit: Double =
+        switch kind {
+        case .latency: try Double(statement.time().inMicroseconds) / 1e3
+        case .staleness: try Double(statement.time().inMicroseconds) / 1e6
+        case .availability: try statement.number(in: 0...100, unit: "%")
+        case .throughput: try statement.number(in: 0...Self.maxRate, unit: "/s")
+        case .readYourWrites, .durability, .neverSoldTwice, .neverAppliedTwice: 0
+        }
+      try statement.expectEnd()
       requirements.append(Requirement(kind: kind, endpoint: endpoint, limit: limit))
     }
     return requirements
@@ -290,28 +280,28 @@ extension Round {
   fileprivate func estimate(_ section: ProseDocument.Section) throws(Diagnostic) -> Estimate {
     var value = 1.0
     var steps: [String] = []
-    for var statement in section.statements("estimate") {
-      let sign = steps.isEmpty ? "" : try statement.name(in: ["x", "/", "="])
+    for var statement in try section.statements("estimate") {
+      let sign = steps.isEmpty ? "" : try statement.choice(of: ["x", "/", "="])
       if sign == "=" {
-        let unit = statement.words.joined(separator: " ")
+        let unit = statement.remainingWords().joined(separator: " ")
         let working = (steps + ["=", quantityText(value), unit]).joined(separator: " ")
         return Estimate(question: section.title, unit: unit, value: value, working: working)
       }
-      let term = try statement.word("a number")
+      let term = try statement.unquotedToken("a number").text
       let number =
         if let number = Estimate.number(term) { number } else { try fact(term, line: statement.line) }
       value = sign == "/" ? value / number : value * number
-      guard value > 0, value < 1e18 else { throw statement.error("the result is zero or too large") }
+      guard value > 0, value < 1e18 else {
+        throw Diagnostic(line: statement.line, column: 1, "the result is zero or too large")
+      }
       if !steps.isEmpty { steps.append(sign == "/" ? "÷" : "×") }
-      steps += [quantityText(number)] + statement.words
+      steps += [quantityText(number)] + statement.remainingWords()
     }
     throw Diagnostic(line: section.line, column: 1, "expected an `estimate` fence that ends with `= unit`")
   }
 
   fileprivate func example(_ section: ProseDocument.Section) throws(Diagnostic) -> Brief.Example {
-    guard let fence = section.firstFence("design") else {
-      throw Diagnostic(line: section.line, column: 1, "this section needs a `design` fence")
-    }
+    let fence = try section.fence("design")
     var breaks: String?
     if section.id.hasPrefix("tempting-") {
       let ids = requirements.map(\.id) + [DesignReport.budgetID]

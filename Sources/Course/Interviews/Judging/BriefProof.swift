@@ -1,16 +1,11 @@
+import Documents
 import Engine
 
 /// Checks what a brief claims, by testing its designs.
 package enum BriefProof {
-  package struct Claim: Sendable {
-    package let line: Int
-    package let text: String
-    package let holds: Bool
-  }
-
-  package static func claims(for brief: Brief, seeds: Range<UInt64>) -> [Claim] {
+  package static func findings(for brief: Brief, seeds: Range<UInt64>) -> [ProofFinding] {
     let round = brief.round
-    func claim(_ example: Brief.Example, _ round: Round) -> Claim {
+    func finding(_ example: Brief.Example, _ round: Round) -> ProofFinding {
       let reports = seeds.map { example.design.test(round, seed: $0) }
       let exceptions = reports.filter { report in
         guard let id = example.breaks else { return !report.passes }
@@ -19,11 +14,10 @@ package enum BriefProof {
           || id == DesignReport.budgetID && !report.meetsRequirements
       }
       let expectation = example.breaks.map { "breaks \($0)" } ?? "passes"
-      return Claim(
-        line: example.line,
-        text: "\"\(example.title)\" \(expectation) on \(reports.count - exceptions.count) of "
-          + counted(reports.count, "seed") + ((exceptions.first ?? reports.first).map(summary) ?? ""),
-        holds: exceptions.isEmpty)
+      return ProofFinding(
+        line: example.line, subject: "design", label: example.title, holds: exceptions.isEmpty,
+        message: "\(expectation) on \(reports.count - exceptions.count) of "
+          + counted(reports.count, "seed") + ((exceptions.first ?? reports.first).map(summary) ?? ""))
     }
     func fails(_ design: Design, _ round: Round) -> Bool {
       seeds.allSatisfy { !design.test(round, seed: $0).passes }
@@ -57,9 +51,9 @@ package enum BriefProof {
         brief.references.contains { fails($0.design, brief.curveball.round) }
       ),
     ]
-    return (brief.references + brief.temptations).map { claim($0, round) }
-      + [claim(brief.curveball.solution, brief.curveball.round)]
-      + general.map { Claim(line: 1, text: $0, holds: $1) }
+    return (brief.references + brief.temptations).map { finding($0, round) }
+      + [finding(brief.curveball.solution, brief.curveball.round)]
+      + general.map { ProofFinding(line: 1, subject: "brief", holds: $1, message: $0) }
   }
 
   private static func summary(_ report: DesignReport) -> String {

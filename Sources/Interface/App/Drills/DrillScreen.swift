@@ -75,6 +75,21 @@ struct DrillScreen: Sendable {
     if coursework != nil, case .new = choice { drill.status = Self.practiceNotice }
   }
 
+  /// Rereads the drill's file and repeats the moves so far, or starts over if they no longer fit. If the file
+  /// has an error, the old version stays on screen.
+  mutating func reload(from catalog: DrillCatalog) {
+    let record = drill.record
+    let start = DrillRecord(record.kind, subject: record.subject, seed: record.seed)
+    do {
+      let series = try catalog.series(of: record.kind)
+      drill = try (try? series.resume(record)) ?? series.resume(start)
+      drill.status = "Reloaded."
+    } catch {
+      // The author knows the file's name, and the status line is short.
+      drill.status = "\(error)".replacing("\(record.subject):", with: "")
+    }
+  }
+
   /// What there is to save, or nil if nothing has changed.
   var unsaved: SavedDrill? {
     let current = SavedDrill(drill.record, result: drill.result)

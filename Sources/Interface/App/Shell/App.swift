@@ -29,7 +29,7 @@ package struct App {
   private var terminalTheme: Theme
   private var size = Size(80, 24)
   private var keyboard = Keyboard()
-  /// The lesson file that an author is previewing.
+  /// The file that an author is previewing.
   private var authoredFile: AuthoredFile?
 
   /// - Parameter problem: A problem with the configuration file, to show in the status line.
@@ -105,6 +105,12 @@ package struct App {
     let file = AuthoredFile(path)
     show(try launcher.preview(of: path))
     authoredFile = file
+  }
+
+  /// Opens an incident, an alert or a brief for its author. It reloads when the file changes.
+  package mutating func previewDrill(_ kind: DrillRecord.Kind, at path: String) throws {
+    authoredFile = AuthoredFile(path)
+    try open(.new(DrillRecord(kind, subject: path, seed: 1)))
   }
 
   /// Continues a recording where it stopped. If the file is malformed, the menu reports the error.
@@ -314,12 +320,12 @@ package struct App {
   /// Tells the run how long it's been since the last key.
   mutating func record(idleTime: Duration) { screen.updatePlay { $0.record(idleTime: idleTime) } }
 
-  /// Reloads the previewed lesson if its file has changed. Returns whether the file had changed.
+  /// Reloads the previewed document if its file has changed. Returns whether the file had changed.
   mutating func reloadAuthoredFile() -> Bool {
-    guard authoredFile?.pollForChange() == true, let path = authoredFile?.path, play != nil else {
-      return false
-    }
+    guard authoredFile?.pollForChange() == true, let path = authoredFile?.path else { return false }
     invalidateFrame()
+    screen.updateDrill { [drills] in $0.reload(from: drills) }
+    guard play != nil else { return true }
     do {
       let lesson = try LessonFile.read(path, systems: library.systems, panels: library.panels)
       _ = startPlayJob {

@@ -37,7 +37,7 @@ struct Autosaver {
   /// Saves whatever has changed on the screen.
   mutating func save(_ screen: inout Screen, isPreview: Bool) {
     screen.updatePlay { save(&$0, isPreview: isPreview) }
-    screen.updateDrill { save(&$0) }
+    if !isPreview { screen.updateDrill { save(&$0) } }
   }
 
   private mutating func save(_ screen: inout DrillScreen) {

@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Interviews
 import Lessons
@@ -11,7 +12,7 @@ package struct InterviewSeries: DrillSeries {
 
   package init(library: LessonLibrary) {
     var paths: [String: String] = [:]
-    for path in library.documents(withSuffix: Brief.suffix) {
+    for path in library.documents(withSuffix: DocumentKind.brief.suffix) {
       do throws(LessonFileError) {
         let brief = try Brief(file: path)
         if let other = paths[brief.id] { throw .duplicate(brief.id, at: path, of: other) }
@@ -35,7 +36,7 @@ package struct InterviewSeries: DrillSeries {
 
   /// Returns the brief with an ID, or at a path.
   func brief(_ subject: String) throws(DrillError) -> Brief {
-    if subject.hasSuffix(Brief.suffix) {
+    if subject.hasSuffix(DocumentKind.brief.suffix) {
       do { return try Brief(file: subject) } catch { throw DrillError(error.lines.joined(separator: "\n")) }
     }
     if let brief = briefs.first(where: { $0.id == subject }) { return brief }

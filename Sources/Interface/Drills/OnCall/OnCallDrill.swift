@@ -80,8 +80,8 @@ struct OnCallDrill: Drill {
     case .showEvidence: isShowingEvidence = true
     case .newCause:
       let incident = duty.shift.incident
-      return .open(
-        DrillRecord(.onCall, subject: incident.alert.id, seed: incident.alert.seed(after: incident.seed)))
+      let alert = DocumentKind(path: subject) == .alert ? subject : incident.alert.id
+      return .open(DrillRecord(.onCall, subject: alert, seed: incident.alert.seed(after: incident.seed)))
     case .branch where duty.isReplay: status = Duty.replayNotice
     case .branch(let shift):
       guard let finished = debrief.take() else { break }

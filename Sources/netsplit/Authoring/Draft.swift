@@ -1,0 +1,59 @@
+import ArgumentParser
+import Console
+import Documents
+import Engine
+import Incidents
+import Interviews
+import Labs
+import Lessons
+import Sessions
+
+/// A document of any kind that an author is working on.
+enum Draft {
+  /// A lesson or a challenge.
+  case lesson(Lesson)
+  /// An incident, or every cause of an alert, once per seed.
+  case incidents([Incident])
+  case brief(Brief)
+  case lab(Lab)
+
+  /// Reads a file as the kind that its name gives, or else as a lesson.
+  ///
+  /// - Parameters:
+  ///   - paths: Everything that the command was given, so that alerts and incidents find each other.
+  ///   - seeds: The seeds that fill in an incident's variables. The default is enough to try each value.
+  /// - Throws: An exit code, after printing the file's errors.
+  init(at path: String, among paths: [String], library: LessonLibrary, seeds: Range<UInt64> = 0..<20) throws {
+    let kind = DocumentKind(path: path)
+    do {
+      switch kind {
+      case .lesson, .challenge, nil:
+        self = .lesson(try LessonFile.read(path, systems: library.systems, panels: library.panels))
+      case .incident:
+        // A missing file has its own exit status, which an `IncidentError` doesn't keep.
+        _ = try LessonLibrary.text(at: path)
+        let incidents = IncidentLibrary(library: library, drafts: paths)
+        self = .incidents(try seeds.map { try incidents.incident(subject: path, seed: $0) })
+      case .alert:
+        let incidents = IncidentLibrary(library: library, drafts: paths)
+        let alert = try IncidentLibrary.alert(at: path, systems: library.systems)
+        self = .incidents(
+          try alert.causes.flatMap { id in
+            try seeds.map { try incidents.incident(id: id, of: alert, seed: $0) }
+          })
+      case .brief: self = .brief(try Brief(file: path))
+      case .lab: self = .lab(try Lab(readingFile: path))
+      }
+    } catch let error as IncidentError {
+      guard kind == .alert else { throw ExitStatus.badInput.error(withLocation: error.description) }
+      throw ExitCode(LessonFileError.invalidField("causes", at: path, error.description).report().rawValue)
+    } catch let error as LessonFileError {
+      let status = error.report()
+      if kind == nil, path.hasSuffix(".md"), !error.isOpenFailure {
+        let suffixes = alternatives(DocumentKind.allCases.map(\.suffix))
+        printError("\(printablePath(path)): this was read as a lesson; end its name in \(suffixes)")
+      }
+      throw ExitCode(status.rawValue)
+    }
+  }
+}
