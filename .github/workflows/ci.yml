@@ -16,7 +16,7 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
-      - run: Tests/run
+      - run: Tests/run --all
 
   macos:
     runs-on: macos-26

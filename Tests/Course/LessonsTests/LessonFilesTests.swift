@@ -74,7 +74,7 @@ func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
     }
   }
 
-  /// `Tests/run` proves the course's own lessons with `netsplit prove`.
+  /// `Tests/run --all` proves the course's own lessons with `netsplit prove`.
   @Test(.long, arguments: SampleLesson.allCases)
   func `the sample lessons prove, with findings for every goal and prediction`(_ sample: SampleLesson) throws
   {

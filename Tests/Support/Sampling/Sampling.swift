@@ -9,8 +9,8 @@ package let isSweep = environment["NETSPLIT_SWEEP"] != nil
 extension Trait where Self == ConditionTrait {
   /// Marks a test that takes more than about a second in the debug build.
   ///
-  /// `swift test` skips these tests, even with `--filter`, unless `NETSPLIT_LONG=1` is set. `Tests/run` and
-  /// `Tests/Scripts/sweep` include them.
+  /// `swift test` skips these tests, even with `--filter`, unless `NETSPLIT_LONG=1` is set. `Tests/run --all`
+  /// and `Tests/Scripts/sweep` include them.
   package static var long: Self {
     .enabled(if: isSweep || environment["NETSPLIT_LONG"] != nil, "a long test; set NETSPLIT_LONG=1 to run it")
   }

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Systems
 
-/// Compares the model with a real PostgreSQL server. `Tests/run` installs one.
+/// Compares the model with a real PostgreSQL server. `Tests/run --all` installs one.
 @Suite struct PostgresTests {
   private static let randomCount = isSweep ? 3_000 : 300
 
