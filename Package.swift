@@ -32,6 +32,7 @@ let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration:
 /// The package that each outside library comes from.
 let packages = [
   "ArgumentParser": "swift-argument-parser", "SystemPackage": "swift-system",
+  "DequeModule": "swift-collections", "OrderedCollections": "swift-collections",
 ]
 
 func dependencies(_ names: [String]) -> [Target.Dependency] {
@@ -85,21 +86,23 @@ let support = [
 
 let simulator = [
   library("Sources/Simulator/Engine", uses: ["Text"], settings: optimized + inlinable),
-  library("Sources/Simulator/Checkers", uses: ["Engine"]),
+  library("Sources/Simulator/Checkers", uses: ["Engine", "OrderedCollections"]),
   library("Sources/Simulator/Sessions", uses: ["Checkers", "Engine", "Platform"]),
   library("Sources/Simulator/Conditions", uses: ["Checkers", "Engine", "Sessions"]),
-  library("Sources/Simulator/ModelChecking", uses: ["Checkers", "Engine", "Sessions"], settings: optimized),
+  library(
+    "Sources/Simulator/ModelChecking", uses: ["Checkers", "Engine", "OrderedCollections", "Sessions"],
+    settings: optimized),
   library("Sources/Simulator/Figures", uses: ["Engine"]),
 ]
 
 let models = [
-  library("Sources/Models/OnlineShop", uses: ["Engine", "Figures"], settings: optimized),
-  library("Sources/Models/Systems", uses: ["Checkers", "Engine", "Figures", "OnlineShop"]),
+  library("Sources/Models/OnlineShop", uses: ["DequeModule", "Engine", "Figures"], settings: optimized),
+  library("Sources/Models/Systems", uses: ["Checkers", "DequeModule", "Engine", "Figures", "OnlineShop"]),
 ]
 
 let programs = [
   cLibrary("Sources/Programs/CSupervisor"),
-  library("Sources/Programs/Maelstrom", uses: ["Checkers", "Engine"]),
+  library("Sources/Programs/Maelstrom", uses: ["Checkers", "Engine", "OrderedCollections"]),
   library(
     "Sources/Programs/NodeRunner",
     uses: ["Checkers", "Engine", "Figures", "Maelstrom", "Platform", "Sessions"]),
@@ -116,7 +119,8 @@ let course = [
   library(
     "Sources/Course/Labs", uses: ["Documents", "Engine", "LessonTexts", "Lessons"], settings: unoptimized),
   library("Sources/Course/Incidents", uses: ["Conditions", "Documents", "Engine", "Lessons", "Sessions"]),
-  library("Sources/Course/Interviews", uses: ["Documents", "Engine", "Lessons"], settings: optimized),
+  library(
+    "Sources/Course/Interviews", uses: ["DequeModule", "Documents", "Engine", "Lessons"], settings: optimized),
 ]
 
 let interface = [
@@ -238,6 +242,7 @@ let package = Package(
   ],
   dependencies: [
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.6.0"),
+    .package(url: "https://github.com/apple/swift-collections", from: "1.1.0"),
     .package(url: "https://github.com/apple/swift-system", from: "1.4.0"),
   ],
   targets: [support, simulator, models, programs, course, interface, [netsplit], testTargets].flatMap { $0 },

@@ -1,5 +1,6 @@
 import Checkers
 import Engine
+import OrderedCollections
 
 /// Numbers the distinct histories of a search's requests, and checks each for linearizability once. The
 /// empty history is number 0.
@@ -21,7 +22,7 @@ struct HistoryModel {
   private let world: any World
   /// Each request, as an operation that has just started.
   private let requests: [Operation]
-  private var histories = Interner<[Event]>([[]])
+  private var histories = OrderedSet<[Event]>([[]])
   /// Indexed by the number of the history.
   private(set) var isLinearizable = [true]
 
@@ -34,13 +35,13 @@ struct HistoryModel {
   }
 
   mutating func history(_ history: Int, adding event: Event) -> Int {
-    var events = histories.elements[history]
+    var events = histories[history]
     // As in a simulation, only the first reply counts.
     if events.contains(where: { $0.request == event.request && !$0.isInvocation }) { return history }
     // The order of adjacent invocations, or of adjacent replies, makes no difference, so keep them sorted.
     let previous = events.lastIndex { $0.isInvocation != event.isInvocation || $0.request < event.request }
     events.insert(event, at: (previous ?? -1) + 1)
-    let number = histories.intern(events)
+    let number = histories.append(events).index
     if number == isLinearizable.count { isLinearizable.append(check(events, in: world)) }
     return number
   }

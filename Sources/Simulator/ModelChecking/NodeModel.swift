@@ -1,5 +1,6 @@
 import Checkers
 import Engine
+import OrderedCollections
 
 /// Something that happens to one node.
 enum NodeInput: Hashable {
@@ -69,10 +70,10 @@ final class SystemModel<S: Searchable>: NodeModel {
 
   private let system: S
   private let problem: SearchProblem
-  private(set) var states = Interner<NodeState>()
-  private var messages = Interner<Message>()
+  private(set) var states = OrderedSet<NodeState>()
+  private var messages = OrderedSet<Message>()
   private var steps: [Step<N>] = []
-  private var monitorKeys = Interner<[[AnyHashable]?]>()
+  private var monitorKeys = OrderedSet<[[AnyHashable]?]>()
   /// The invariants for each state of the monitors.
   private var invariants: [[Invariant<N>]] = []
   private(set) var initialStates: [Int] = []
@@ -87,7 +88,7 @@ final class SystemModel<S: Searchable>: NodeModel {
   }
 
   func transition(from state: Int, on input: NodeInput) -> Transition {
-    let node = states.elements[state]
+    let node = states[state]
     let timers = node.timers ?? []
     let trigger: Step<N>.Trigger
     switch input {
@@ -95,7 +96,7 @@ final class SystemModel<S: Searchable>: NodeModel {
       return Transition(target: boot(node.id, kind == .wipe ? .wiped : .restart(node.process.disk)))
     case .start: trigger = .start
     case .message(let number):
-      trigger = .message(messages.elements[number].content, from: messages.elements[number].from)
+      trigger = .message(messages[number].content, from: messages[number].from)
     case .timer(let index): trigger = .timer(timers[index])
     case .request(let index):
       guard case .call(_, let words) = problem.requests[index], let request = system.parseRequest(words)
@@ -121,7 +122,7 @@ final class SystemModel<S: Searchable>: NodeModel {
   }
 
   func violatedInvariant(nodes: ArraySlice<Int>, monitors: Int) -> String? {
-    let running = nodes.filter { timers[$0] != nil }.map { states.elements[$0].process }
+    let running = nodes.filter { timers[$0] != nil }.map { states[$0].process }
     return invariants[monitors].first { !$0.holds(running) }?.name
   }
 
@@ -130,13 +131,13 @@ final class SystemModel<S: Searchable>: NodeModel {
   }
 
   private func number(of state: NodeState) -> Int {
-    let number = states.intern(state)
+    let number = states.append(state).index
     if number == timers.count { timers.append(state.timers?.map { N.Timer.kinds[$0.kind] }) }
     return number
   }
 
   private func number(of message: Message) -> Int {
-    let number = messages.intern(message)
+    let number = messages.append(message).index
     if number == routes.count {
       let kind = N.Message.kinds[message.content.kind]
       routes.append(MessageName(from: message.from, to: message.to, kind: kind, number: 0))
@@ -145,7 +146,7 @@ final class SystemModel<S: Searchable>: NodeModel {
   }
 
   private func number(of monitored: [Invariant<N>]) -> Int {
-    let number = monitorKeys.intern(monitored.map(\.monitorKey))
+    let number = monitorKeys.append(monitored.map(\.monitorKey)).index
     if number == invariants.count { invariants.append(monitored) }
     return number
   }

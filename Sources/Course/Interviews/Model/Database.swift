@@ -1,3 +1,4 @@
+import DequeModule
 import Engine
 
 /// A database server's durable state. It's chunked because the engine copies it after every handler.

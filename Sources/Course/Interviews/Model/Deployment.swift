@@ -1,3 +1,4 @@
+import DequeModule
 import Engine
 
 /// When a disruption starts and ends.

@@ -1,3 +1,4 @@
+import DequeModule
 import Engine
 
 /// Tracks which machines are up, and promotes replicas. It stands for a service that spans the regions, so

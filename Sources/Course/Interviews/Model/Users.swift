@@ -1,3 +1,4 @@
+import DequeModule
 import Engine
 
 /// What one user saw of one request.

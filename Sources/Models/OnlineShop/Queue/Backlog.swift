@@ -1,3 +1,4 @@
+import DequeModule
 import Engine
 
 extension Shop {

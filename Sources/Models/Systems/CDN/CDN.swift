@@ -1,3 +1,4 @@
+import DequeModule
 import Engine
 
 /// A CDN whose edge caches serve most viewers, so that few have to wait for the distant origin and its

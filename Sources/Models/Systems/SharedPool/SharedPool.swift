@@ -1,3 +1,4 @@
+import DequeModule
 import Engine
 
 /// A pool of servers shared by several tenants. The tenants are rarely busy at the same time, so they need

@@ -1,5 +1,6 @@
 import Checkers
 import Engine
+import OrderedCollections
 
 /// Tracks when each element of a grow-only set was added, and which reads did and didn't include it.
 ///
@@ -43,7 +44,7 @@ struct ElementTimelines {
   }
 
   private let history: History
-  private var elementIndices = Interner<Value>()
+  private var elementIndices = OrderedSet<Value>()
   private var reads: [(call: Int, values: [Value])] = []
   /// The elements, in the order their first `add` was invoked.
   private(set) var elements: [Element] = []
@@ -64,7 +65,7 @@ struct ElementTimelines {
     let call = history.calls[index]
     switch (call.function, call.outcome, call.output) {
     case ("add", _, _):
-      let elementIndex = elementIndices.intern(call.input)
+      let elementIndex = elementIndices.append(call.input).index
       if elementIndex == elements.count {
         elements.append(Element(value: call.input, firstAttempt: call.invoked))
       }
@@ -81,18 +82,18 @@ struct ElementTimelines {
 
   /// Updates every element's timeline from the recorded reads.
   private mutating func processReads() {
-    var reportedDuplicates = Interner<Value>()
-    var reportedUnexpected = Interner<Value>()
+    var reportedDuplicates = OrderedSet<Value>()
+    var reportedUnexpected = OrderedSet<Value>()
     for (index, values) in reads {
       var isPresent = Array(repeating: false, count: elements.count)
       for value in values {
-        guard let elementIndex = elementIndices.find(value) else {
-          if reportedUnexpected.insert(value) {
+        guard let elementIndex = elementIndices.firstIndex(of: value) else {
+          if reportedUnexpected.append(value).inserted {
             unexpectedElements.append(Evidence(element: value, read: index))
           }
           continue
         }
-        if isPresent[elementIndex], reportedDuplicates.insert(value) {
+        if isPresent[elementIndex], reportedDuplicates.append(value).inserted {
           duplicates.append(Evidence(element: value, read: index))
         }
         isPresent[elementIndex] = true

@@ -1,5 +1,6 @@
 import Checkers
 import Engine
+import OrderedCollections
 
 /// Checks `broadcast` and `g-set`: a read may lag behind, but in the end every node must have every element.
 ///
@@ -76,7 +77,7 @@ struct SetChecker {
       read.elements?.contains { Value($0) == element.value } == true
     }
     func nodes(of reads: [Exchange]) -> [String] {
-      Interner(reads.sorted { $0.operation.node < $1.operation.node }.map(\.node)).elements
+      OrderedSet(reads.sorted { $0.operation.node < $1.operation.node }.map(\.node)).elements
     }
     let finalReads = exchanges.filter { $0.isFinal && $0.elements != nil }
     let holders = nodes(of: finalReads.filter(hasElement))

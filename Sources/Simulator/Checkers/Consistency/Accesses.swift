@@ -1,4 +1,5 @@
 import Engine
+import OrderedCollections
 
 /// The register accesses that every consistency check operates on.
 extension Consistency {
@@ -27,7 +28,7 @@ extension Consistency {
     /// The keys, in order of first appearance.
     var keys: [Value?] { keyIndices.elements }
 
-    private var keyIndices = Interner<Value?>()
+    private var keyIndices = OrderedSet<Value?>()
     /// The initial value of each key.
     private var initialValues: [Value] = []
     /// All accesses, in invocation order.
@@ -47,7 +48,7 @@ extension Consistency {
         guard isWrite || call.function == "read" || call.function == "get" else {
           throw .unsupportedOperation(function: call.function, callIndex: index)
         }
-        let key = keyIndices.intern(call.key)
+        let key = keyIndices.append(call.key).index
         if key == writesByKey.count {
           initialValues.append(initial(call.key))
           writesByKey.append([])

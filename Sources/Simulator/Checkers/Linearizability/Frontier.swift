@@ -1,4 +1,5 @@
 import Engine
+import OrderedCollections
 
 /// Checks linearizability incrementally by tracking every configuration the object could currently be in.
 ///
@@ -181,7 +182,7 @@ struct Frontier: Equatable, Sendable {
     into successors: inout [Configuration]
   ) -> Bool {
     var level = [start]
-    var visited = Interner([start])
+    var visited = OrderedSet([start])
     while !level.isEmpty {
       var nextLevel: [Configuration] = []
       for configuration in level {
@@ -192,13 +193,13 @@ struct Frontier: Equatable, Sendable {
           if isReadOnly { continue }
         }
         for update in pendingUpdates {
-          guard let successor = linearizing(update, in: configuration), visited.insert(successor) else {
+          guard let successor = linearizing(update, in: configuration), visited.append(successor).inserted else {
             continue
           }
           nextLevel.append(successor)
         }
       }
-      if visited.elements.count > Self.maxConfigurations { return false }
+      if visited.count > Self.maxConfigurations { return false }
       level = Self.pruned(nextLevel)
     }
     return true
@@ -228,7 +229,7 @@ struct Frontier: Equatable, Sendable {
   /// Removes duplicates and, unless there are too many to compare, any configuration that another subsumes.
   private static func pruned(_ configurations: [Configuration]) -> [Configuration] {
     guard configurations.count > 1 else { return configurations }
-    let distinctConfigurations = Interner(configurations).elements
+    let distinctConfigurations = OrderedSet(configurations).elements
     guard distinctConfigurations.count <= maxConfigurationsToPrune else { return distinctConfigurations }
     return distinctConfigurations.filter { configuration in
       !distinctConfigurations.contains { $0 != configuration && $0.subsumes(configuration) }

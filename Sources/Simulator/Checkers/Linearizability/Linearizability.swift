@@ -1,4 +1,5 @@
 import Engine
+import OrderedCollections
 
 /// Checks linearizability: every operation must appear to take effect at a single instant between its
 /// invocation and its response.
@@ -57,13 +58,13 @@ struct CheckDriver {
     _ history: History, _ runBatch: BatchRunner, _ makeModel: (Value?) -> Register
   ) throws(ModelError) -> Report {
     var subhistories: [Subhistory] = []
-    var keys = Interner<Value?>()
+    var keys = OrderedSet<Value?>()
     // Set aside operations with unknown effects. One that has no key could have affected any key.
     let unknownEffectCalls = history.calls.indices.filter { history.calls[$0].hasUnknownArgument }
     let isUnobservedAppend = makeModel(nil).unobservedAppends(in: history)
     for (index, call) in history.calls.enumerated()
     where !call.hasUnknownArgument && isUnobservedAppend?[index] != true {
-      let number = keys.intern(call.key)
+      let number = keys.append(call.key).index
       if number == subhistories.count {
         subhistories.append(Subhistory(key: call.key, model: makeModel(call.key)))
       }

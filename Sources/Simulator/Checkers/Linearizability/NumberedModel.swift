@@ -1,41 +1,42 @@
 import Engine
+import OrderedCollections
 
 /// A model whose states and actions are numbered in order of first appearance.
 ///
 /// This lets the search copy and compare plain integers. The initial state is number 0.
 struct NumberedModel: Sendable {
   let register: Register
-  private var actions = Interner<Register.Action>()
-  private var states: Interner<Value>
+  private var actions = OrderedSet<Register.Action>()
+  private var states: OrderedSet<Value>
 
   /// The approximate memory that the states take up.
   private(set) var byteCount = 0
 
   init(_ register: Register) {
     self.register = register
-    states = Interner([register.initial])
+    states = OrderedSet([register.initial])
   }
 
-  var actionCount: Int { actions.elements.count }
+  var actionCount: Int { actions.count }
 
   /// Returns the number of a call's action, or nil if the call doesn't constrain the order.
   mutating func action(of call: Call) throws(ModelError) -> Int32? {
-    try register.action(of: call).map { Int32(actions.intern($0)) }
+    try register.action(of: call).map { Int32(actions.append($0).index) }
   }
 
   /// Returns the state after an action, or -1 if the action is impossible in `state`.
   mutating func next(_ state: Int32, _ action: Int32) -> Int32 {
-    let oldState = states.elements[Int(state)]
-    guard let newState = register.step(oldState, actions.elements[Int(action)]) else { return -1 }
+    let oldState = states[Int(state)]
+    guard let newState = register.step(oldState, actions[Int(action)]) else { return -1 }
     if newState == oldState { return state }
-    let count = states.elements.count
-    let number = states.intern(newState)
+    let count = states.count
+    let number = states.append(newState).index
     if number == count { byteCount += MemoryLayout<Value>.stride * 2 + 64 + newState.heapBytes }
     return Int32(number)
   }
 
-  func isReadOnly(_ action: Int32) -> Bool { register.isReadOnly(actions.elements[Int(action)]) }
-  func describe(_ state: Int32) -> String { register.describe(states.elements[Int(state)]) }
+  func isReadOnly(_ action: Int32) -> Bool { register.isReadOnly(actions[Int(action)]) }
+  func describe(_ state: Int32) -> String { register.describe(states[Int(state)]) }
 }
 
 extension Value {

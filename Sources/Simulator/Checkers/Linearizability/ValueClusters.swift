@@ -1,4 +1,5 @@
 import Engine
+import OrderedCollections
 
 /// Tries to decide a register's linearizability without a search, using the values that were written only
 /// once.
@@ -91,12 +92,12 @@ struct ValueClusters: Sendable {
   /// Returns the verdict, or nil if it takes a search to decide.
   func proof() -> Proof? {
     // Values are numbered in order of their first write, and number 0 is the initial value.
-    var values = Interner([initial])
+    var values = OrderedSet([initial])
     var clusters = [Cluster()]
     var writeCounts = [0]
     for (index, access) in accesses.enumerated() {
       guard let value = access.writtenValue else { continue }
-      let number = values.intern(value)
+      let number = values.append(value).index
       if number == clusters.count {
         clusters.append(Cluster())
         writeCounts.append(0)
@@ -107,7 +108,7 @@ struct ValueClusters: Sendable {
     }
     for (index, access) in accesses.enumerated() {
       guard let value = access.readValue else { continue }
-      guard let number = values.find(value) else { return .violation(.thinAirRead(read: access.call)) }
+      guard let number = values.firstIndex(of: value) else { return .violation(.thinAirRead(read: access.call)) }
       if writeCounts[number] == 1, number > 0, let writer = clusters[number].writer,
         let response = access.returned,
         response < accesses[writer].invoked
@@ -262,7 +263,7 @@ enum DirectViolation {
         case newer?: ""
         case let older?: ", which is newer: \(summary(newer)) began after \(summary(older)) had ended"
         }
-      let witnesses = Interner([older, newer, predecessor].compactMap { $0 }.filter { $0 != read }).elements
+      let witnesses = OrderedSet([older, newer, predecessor].compactMap { $0 }.filter { $0 != read }).elements
       return finding(
         name, key, witnesses + [read],
         "\(summary(read)) began after \(summary(predecessor)) had ended\(evidence)")

@@ -23,13 +23,13 @@ extension Register {
   func unobservedAppends(in history: History) -> [Bool]? {
     guard name == .log else { return nil }
     let actions = history.calls.map { try? logAction(of: $0) }
-    var observedValues = Interner<Value>()
+    var observedValues = Set<Value>()
     for case .read(.list(let values))? in actions {
-      for value in values { _ = observedValues.intern(value) }
+      for value in values { observedValues.insert(value) }
     }
     return zip(history.calls, actions).map { call, action in
       guard call.outcome == .unknown, case .append(let value)? = action else { return false }
-      return observedValues.find(value) == nil
+      return !observedValues.contains(value)
     }
   }
 

@@ -69,10 +69,7 @@ extension EDN.Form: Hashable {
 
   /// Whether two arrays contain the same elements, in any order.
   private static func haveSameElements(_ a: [EDN], _ b: [EDN]) -> Bool {
-    let distinctA = Interner(a)
-    let distinctB = Interner(b)
-    return a.count == b.count && distinctA.elements.count == distinctB.elements.count
-      && distinctA.elements.allSatisfy { distinctB.find($0) != nil }
+    a.count == b.count && Set(a) == Set(b)
   }
 
   package func hash(into hasher: inout Hasher) {

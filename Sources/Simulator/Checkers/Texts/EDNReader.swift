@@ -181,8 +181,8 @@ package struct EDNReader {
   }
 
   private func rejectDuplicates(in elements: [EDN], message: String) throws(Diagnostic) {
-    var distinctElements = Interner<EDN>()
-    for element in elements where !distinctElements.insert(element) {
+    var distinctElements = Set<EDN>()
+    for element in elements where !distinctElements.insert(element).inserted {
       let first = elements.first { $0 == element }
       throw diagnostic(
         "\(message) \(quote(element)) already appears on line "

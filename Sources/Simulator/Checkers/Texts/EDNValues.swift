@@ -53,7 +53,7 @@ extension EDN {
     case .list(let values): self.init(.vector(values.map { EDN(value: $0) }))
     case .table(let rows):
       let entries = rows.compactMap { $0.count == 2 ? Entry(EDN(value: $0[0]), EDN(value: $0[1])) : nil }
-      let isMap = entries.count == rows.count && Interner(entries.map(\.key)).elements.count == rows.count
+      let isMap = entries.count == rows.count && Set(entries.map(\.key)).count == rows.count
       self.init(
         isMap ? .map(entries) : .vector(rows.map { row in EDN(.vector(row.map { EDN(value: $0) })) }))
     }

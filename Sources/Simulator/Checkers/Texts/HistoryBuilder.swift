@@ -1,10 +1,11 @@
 import Engine
+import OrderedCollections
 
 /// Builds a history by pairing each completion with its process's pending invocation.
 struct HistoryBuilder {
   private let source: SourceText
   private var history = History()
-  private var processes = Interner<String>()
+  private var processes = OrderedSet<String>()
   /// The index of each process's pending call, if it has one.
   private var pendingCalls: [Int?] = []
   private var nextPosition = 0
@@ -98,7 +99,7 @@ struct HistoryBuilder {
 
   /// Returns the process's index, registering it if it's new.
   private mutating func processIndex(of process: String) -> Int {
-    let index = processes.intern(process)
+    let index = processes.append(process).index
     if index == history.processes.count {
       history.processes.append(process)
       pendingCalls.append(nil)
@@ -107,7 +108,7 @@ struct HistoryBuilder {
   }
 
   private mutating func addCompletion(_ event: HistoryEvent, process name: String) throws(Diagnostic) {
-    guard let process = processes.find(name), let index = pendingCalls[process] else {
+    guard let process = processes.firstIndex(of: name), let index = pendingCalls[process] else {
       throw diagnostic(
         at: event,
         "\(name) completes \(event.function.map(quote) ?? "an operation"), but has no pending invocation; "

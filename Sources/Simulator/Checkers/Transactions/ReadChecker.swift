@@ -1,3 +1,5 @@
+import OrderedCollections
+
 /// Finds the anomalies that can be detected from reads alone, without knowing the order of each key's writes.
 /// See `Anomaly` for the definitions.
 struct ReadChecker {
@@ -106,7 +108,7 @@ struct ReadChecker {
 
   /// Finds two transactions that read the same version of a key and then both wrote to the key.
   private mutating func findLostUpdates() {
-    var versions = Interner<Version>()
+    var versions = OrderedSet<Version>()
     // For each version, the first transaction that read it and then wrote to its key, and that read's step.
     var firstUpdaters: [(transaction: Int, step: Int)] = []
     for transaction in history.acknowledgedTransactions {
@@ -123,7 +125,7 @@ struct ReadChecker {
         guard writtenKeys.insert(step.key).inserted, let read = firstReadByKey[step.key] else { continue }
         let version = Version(key: step.key, elements: steps[read].elements)
         guard isInstalled(version, for: transaction) else { continue }
-        let versionIndex = versions.intern(version)
+        let versionIndex = versions.append(version).index
         if versionIndex == firstUpdaters.count {
           firstUpdaters.append((transaction, read))
         } else {

@@ -1,4 +1,5 @@
 import Engine
+import OrderedCollections
 
 /// A validated history of transactions, with keys and values interned as integer indices.
 struct TransactionHistory {
@@ -43,8 +44,8 @@ struct TransactionHistory {
   var keys: [Value] { keyIndices.elements }
   private(set) var elements: [Element] = []
   private(set) var transactions: [Transaction] = []
-  private var keyIndices = Interner<Value>()
-  private var elementIndices = Interner<ElementKey>()
+  private var keyIndices = OrderedSet<Value>()
+  private var elementIndices = OrderedSet<ElementKey>()
 
   /// What uniquely identifies an element.
   private struct ElementKey: Hashable {
@@ -158,7 +159,7 @@ extension TransactionHistory {
     var steps: [Step] = []
     var lastWriteByKey: [Int: Int] = [:]
     for operation in try parseOperations(invocation.input, of: call) {
-      let key = keyIndices.intern(operation.key)
+      let key = keyIndices.append(operation.key).index
       guard operation.isWrite else {
         steps.append(Step(isWrite: false, key: key, elements: []))
         continue
@@ -206,7 +207,7 @@ extension TransactionHistory {
 
   /// Returns the index of the element with this key and value, registering it if it's new.
   private mutating func elementIndex(of value: Value, key: Int) -> Int {
-    let index = elementIndices.intern(ElementKey(key: key, value: value))
+    let index = elementIndices.append(ElementKey(key: key, value: value)).index
     if index == elements.count { elements.append(Element(key: key, value: value)) }
     return index
   }
