@@ -24,7 +24,7 @@ package struct Shift: Sendable {
   /// How many seconds after the page it has to be healthy by.
   package static let timeLimit = 240
 
-  package let incident: Incident
+  @Boxed package private(set) var incident: Incident
   package private(set) var phase = Phase.quiet
   package private(set) var pageTime: Instant?
   /// The actions that have been started, oldest first.

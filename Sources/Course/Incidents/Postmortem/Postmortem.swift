@@ -19,7 +19,7 @@ package struct Postmortem: Sendable {
   /// In seconds. A snapshot shares its trace with the next one, so it costs only the nodes' state.
   private static let snapshotInterval = 5
 
-  package let incident: Incident
+  @Boxed package private(set) var incident: Incident
   package let moves: [TimedAction]
   /// How many seconds into the simulation the page came.
   package let pageOffset: Int
@@ -29,15 +29,15 @@ package struct Postmortem: Sendable {
   private var signals: [Plan: [Value]] = [:]
   /// The learner's run, at regular intervals from the start of the simulation.
   private var snapshots: [Replay]
-  private var current: (plan: Plan, replay: Replay, atHorizon: Outcome?)?
+  @Boxed private var current: (plan: Plan, replay: Replay, atHorizon: Outcome?)?
 
   package init(_ shift: Shift) {
     incident = shift.incident
     moves = shift.moves
     pageOffset = Int((shift.pageTime ?? shift.now).microseconds / 1_000_000)
     // The best known response needs time to take effect, even if the learner was faster.
-    horizon = max(shift.second, (incident.best.moves.last?.second ?? 0) + 2 * Shift.holdTime)
-    snapshots = [Replay(incident, moves: moves)]
+    horizon = max(shift.second, (shift.incident.best.moves.last?.second ?? 0) + 2 * Shift.holdTime)
+    snapshots = [Replay(shift.incident, moves: moves)]
     current = (.yours, snapshots[0], nil)
   }
 

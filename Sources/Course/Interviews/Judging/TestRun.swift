@@ -36,7 +36,7 @@ package struct TestRun: Sendable {
   package let design: Design
   package let seed: UInt64
   let deployment: Deployment
-  private var simulation: Simulation<DesignedSystem>
+  @Boxed private var simulation: Simulation<DesignedSystem>
   /// The faults that have yet to be injected, latest first.
   private var agenda: [(time: Instant, fault: Fault)] = []
 

@@ -10,7 +10,7 @@ import Sessions
 /// This file has the mutating methods, and `LessonRunQueries.swift` has the read-only queries. The only side
 /// effects are on the session that a method receives. Nothing here reads a clock.
 package struct LessonRun: Sendable {
-  package let lesson: Lesson
+  @Boxed package private(set) var lesson: Lesson
   /// Whether to show every page and paragraph even after a skipped task, so that an author can proofread.
   package let isPreview: Bool
   package private(set) var isFinished = false
@@ -19,7 +19,7 @@ package struct LessonRun: Sendable {
   /// The maximum number of events in one run.
   let maxEvents: Int
   private(set) var stepState: StepState
-  private(set) var pageState = PageState(Page())
+  @Boxed private(set) var pageState = PageState(Page())
   private(set) var answerSheet = AnswerSheet()
   private(set) var tasks = LessonTaskProgress()
   private(set) var runs = PageRuns()
@@ -27,11 +27,12 @@ package struct LessonRun: Sendable {
   private(set) var idleTime = Duration.zero
 
   package init(_ lesson: Lesson, maxEvents: Int = LessonLimits.maxEvents, isPreview: Bool = false) {
-    self.lesson = lesson.withShuffledOptions
+    let lesson = lesson.withShuffledOptions
+    self.lesson = lesson
     self.isPreview = isPreview
     self.maxEvents = maxEvents
-    outline = LessonOutline(self.lesson)
-    stepState = StepState(0, of: self.lesson)
+    outline = LessonOutline(lesson)
+    stepState = StepState(0, of: lesson)
   }
 
   /// Creates a fresh session for a lesson.

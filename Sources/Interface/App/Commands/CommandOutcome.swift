@@ -4,7 +4,7 @@ import Sessions
 import TUI
 
 /// The result of a command. The full-screen interface and plain mode each word it differently.
-enum CommandOutcome: Sendable {
+indirect enum CommandOutcome: Sendable {
   /// A purely informational message. If code has to recognize an outcome, give it its own case instead.
   case status(StatusLine)
   /// The command had nothing to act on, and any explanation has already been shown.

@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Export
 import Lessons
@@ -100,7 +101,7 @@ extension ReferenceCard {
   /// The card as a Markdown document.
   package var markdown: String {
     var text = "# \(title)\n"
-    var previous: Line?
+    var previous: ProseLine?
     for line in lines {
       switch (previous, line) {
       case (.item?, .item), (.code?, .code): break

@@ -63,11 +63,11 @@ package struct Menu: Sendable {
   var search = MenuSearch()
   private var searchResults: [Section] = []
   /// The reference card that's open over the list, if any.
-  private(set) var card: OpenCard?
+  @Boxed private(set) var card: OpenCard?
   /// The lab that's open over the list, if any.
-  private(set) var lab: OpenLab?
+  @Boxed private(set) var lab: OpenLab?
   /// The live picture of the selected row, if it has one.
-  private(set) var preview: MenuPreview?
+  @Boxed private(set) var preview: MenuPreview?
   /// What the title bar says instead of the tagline, for first-time users.
   package internal(set) var welcome: String?
   /// The learner's overall progress, such as `2 of 44 lessons done`.

@@ -1,3 +1,4 @@
+import Engine
 import Lessons
 import Stage
 
@@ -6,7 +7,7 @@ import Stage
 /// It shares runs, recordings and progress with the full-screen interface. It doesn't depend on real time, so
 /// the same input always gives the same output.
 package struct PlainLesson: PlainDialogue {
-  package private(set) var app: App
+  @Boxed package private(set) var app: App
   package private(set) var isOver = false
   private var transcript: Transcript
   private let width: Int

@@ -1,3 +1,4 @@
+import Engine
 import Lessons
 import Stage
 import TUI
@@ -5,7 +6,7 @@ import TUI
 /// A review or a test in plain mode.
 package struct PlainReview: PlainDialogue {
   package private(set) var isOver = false
-  private var app: App
+  @Boxed private var app: App
   private let kind: Review.Kind
   private let width: Int
   /// The challenge or lesson that the learner has opened from the review, which then takes the input.

@@ -11,7 +11,7 @@ struct Transcript: Sendable {
   private let course: [(id: String, title: String)]
   private let commands: SuggestedCommands
   private var narrator = Narrator()
-  private var page: PageNarration?
+  @Boxed private var page: PageNarration?
   private var output: [String] = []
 
   init(course: [(id: String, title: String)], commands: SuggestedCommands = SuggestedCommands()) {

@@ -10,7 +10,7 @@ import TUI
 ///
 /// Keys, clicks and typed lines all become commands, and every command goes through `perform(_:)`.
 package struct PlayScreen: Sendable {
-  var controller: RunController
+  @Boxed var controller: RunController
   var selectionState: SelectionState
   var workspace = Workspace()
   var overlay: Overlay?

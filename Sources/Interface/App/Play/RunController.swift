@@ -16,7 +16,7 @@ struct RunController: Sendable {
   var session: Session
   var mode: Mode
   var isPlaying = false
-  var clock = PlaybackClock()
+  @Boxed var clock = PlaybackClock()
   /// The end of a script that's playing outside a lesson, which playback should reach in good time.
   var scriptEnd: Instant?
   /// Who is looking, which limits what's shown.
@@ -28,7 +28,7 @@ struct RunController: Sendable {
   /// The last client request on this page, which the request picker preselects.
   private(set) var lastRequest: Command?
   /// The last experiment, whose commands undo and redo treat as one action.
-  var experiment: ExperimentRun?
+  @Boxed var experiment: ExperimentRun?
   /// Why the test that made this recording failed, if one did.
   var testFailure: Notice?
   /// The notes and answers so far, for saving a run that has no lesson to keep track of them.
@@ -36,7 +36,7 @@ struct RunController: Sendable {
   /// The titles of the programs' problems that the learner has been told about.
   var reportedProblems: Set<String> = []
   /// The run and lesson state from before the last restart or `open(_:)`, so that undo can bring them back.
-  private var beforeRestart: (run: Run, lesson: LessonRun?)?
+  @Boxed private var beforeRestart: (run: Run, lesson: LessonRun?)?
 
   init(_ session: Session, mode: Mode) {
     self.session = session

@@ -1,4 +1,5 @@
 import Documents
+import Engine
 import Lessons
 import Panels
 import Stage
@@ -67,12 +68,12 @@ package struct Review: Sendable {
   /// The index of the visible sheet, on a page that doesn't fit on one.
   private(set) var sheet = 0
   /// The question's lesson, opened at its page, if that has a scene to show.
-  private(set) var picture: PlayScreen?
+  @Boxed private(set) var picture: PlayScreen?
   /// Whether the current challenge has been won without help. Rewinding afterward doesn't undo that.
   private var hasWonChallenge = false
   package var status = ""
   var size = Size(80, 24) {
-    didSet { picture?.size = size }
+    didSet { resizePicture(to: size) }
   }
 
   init(_ items: [Item], challenges: [ChallengeItem], for purpose: Purpose) {
@@ -231,8 +232,10 @@ package struct Review: Sendable {
     picture = PlayScreen(
       LessonRun(lesson, isPreview: true), LessonRun.makeSession(for: lesson), step: source.step)
     picture?.turnPage { $0.open(page: source.page, in: &$1) }
-    picture?.size = size
+    resizePicture(to: size)
   }
+
+  private mutating func resizePicture(to size: Size) { picture?.size = size }
 
   // MARK: Instructions
 

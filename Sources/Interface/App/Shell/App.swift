@@ -13,7 +13,7 @@ package struct App {
   package enum Outcome: Equatable, Sendable { case proceed, quit, repaint, suspend, copy(String) }
 
   /// The menu outlives the other screens, so that it remembers its selection and the fast-track filter.
-  package private(set) var menu: Menu
+  @Boxed package private(set) var menu: Menu
   package private(set) var settings: Settings
   /// A warning that the learner's files can't be written, or that one of them couldn't be read.
   package let notice: String?

@@ -14,7 +14,7 @@ struct Duty: Sendable {
 
   var status = ""
   private(set) var shift: Shift
-  private var situation: Situation
+  @Boxed private var situation: Situation
   private(set) var console = Console()
   /// What the learner has done. The shift catches up with it as pending work, or gradually in a replay.
   private(set) var attempt: Attempt

@@ -8,11 +8,11 @@ import TUI
 
 /// One incident: the console, then the diagnosis and the postmortem, and then any number of practice runs.
 struct OnCallDrill: Drill {
-  private(set) var duty: Duty
+  @Boxed private(set) var duty: Duty
   /// Nil until the shift is over.
-  private(set) var debrief: Debrief?
+  @Boxed private(set) var debrief: Debrief?
   /// The attempt that counts, once the learner has branched from it. Practice is never recorded.
-  private var first: (attempt: Attempt, debrief: Debrief)?
+  @Boxed private var first: (attempt: Attempt, debrief: Debrief)?
   /// The lines of a diagnosis that was made earlier, for the debrief to repeat.
   private var answers: [String]
   /// Whether the learner has gone back from the diagnosis to the console.

@@ -21,7 +21,7 @@ package struct Clip: Sendable {
 
   package let kind: Kind
   /// The end of the clip, which is all there is of a still.
-  package let end: Moment
+  @Boxed package private(set) var end: Moment
   /// The moments at which the lesson stops the run to point something out.
   package var pauses: [Moment] = []
   /// Whether the first frame must hide its captions and headlines, which could answer a prediction.

@@ -10,8 +10,8 @@ import TUI
 ///
 /// The run is already limited to what the audience knows, so a panel can show whatever it finds here.
 package struct ViewContext {
-  let run: VisibleRun
-  let lesson: LessonRun?
+  @Boxed private(set) var run: VisibleRun
+  @Boxed private(set) var lesson: LessonRun?
   let size: Size
   let progress: any ProgressReporting
   package var focus: PanelID

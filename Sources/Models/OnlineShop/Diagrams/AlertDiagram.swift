@@ -6,7 +6,7 @@ extension Shop {
   struct AlertDiagram: Picture {
     private static let length = Duration.seconds(56)
 
-    private let run: Simulation<Shop>
+    @Boxed private var run: Simulation<Shop>
     private let pager: Pager
     private let monitoring: Monitoring
 

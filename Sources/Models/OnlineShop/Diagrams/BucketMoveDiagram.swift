@@ -4,7 +4,7 @@ import Figures
 extension Shop {
   /// Which shard has which bucket during a move, and where each web server's map points.
   struct BucketMoveDiagram: Picture {
-    private let run: Simulation<Shop>
+    @Boxed private var run: Simulation<Shop>
     private let controller: NodeID
     /// The controller's map, and the move that it's running.
     private let map: ShardMap

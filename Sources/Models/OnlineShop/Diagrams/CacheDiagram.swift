@@ -8,7 +8,7 @@ extension Shop {
     private static let maxListedCount = 4
     private static let marksPerLine = 20
 
-    let run: Simulation<Shop>
+    @Boxed var run: Simulation<Shop>
 
     static func diagram(of run: Simulation<Shop>, topics: [String]) -> Diagram? {
       guard topics.contains("cached"), [Role.web, .cache, .database].allSatisfy(run.topology.has) else {

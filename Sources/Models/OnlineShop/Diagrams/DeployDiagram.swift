@@ -7,7 +7,7 @@ extension Shop {
     private static let secondCount = 10
     private static let historyLength = 30
 
-    private let run: Simulation<Shop>
+    @Boxed private var run: Simulation<Shop>
     private let tiers: Tiers
     private let showsFormat: Bool
 

@@ -4,7 +4,7 @@ import Figures
 extension Shop {
   /// Each service's recent latency by its own measurements: the mean for `mean`, and percentiles for `p50`.
   struct LatencyDiagram: Picture {
-    private let run: Simulation<Shop>
+    @Boxed private var run: Simulation<Shop>
     private let showsPercentiles: Bool
 
     init(_ run: Simulation<Shop>, showsPercentiles: Bool) {

@@ -4,7 +4,7 @@ import Figures
 extension Shop {
   /// The whole shop, with the one number that matters most for each component.
   struct Overview {
-    let run: Simulation<Shop>
+    @Boxed var run: Simulation<Shop>
     private var tiers: Tiers { Tiers(run) }
 
     var diagram: Diagram {

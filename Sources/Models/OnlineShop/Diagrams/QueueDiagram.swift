@@ -11,7 +11,7 @@ extension Shop {
     private static let pileSize = 20
     private static let poison = Mark(.bad, symbol: "!")
 
-    let run: Simulation<Shop>
+    @Boxed var run: Simulation<Shop>
 
     static func diagram(of run: Simulation<Shop>, topics: [String]) -> Diagram? {
       guard topics.contains("backlog"), [Role.web, .database, .queue, .worker].allSatisfy(run.topology.has)

@@ -5,7 +5,7 @@ extension Shop {
   /// One customer's allowance: the windows on a time axis for `limit_span`, and otherwise the count or the
   /// tokens at each place that keeps them.
   struct RateLimitingDiagram: Picture {
-    private let run: Simulation<Shop>
+    @Boxed private var run: Simulation<Shop>
     private let limit: RateLimit
     private let balancers: [NodeID]
     /// The customer's requests, for as far back as the picture goes.

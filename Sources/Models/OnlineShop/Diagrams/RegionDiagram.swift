@@ -4,7 +4,7 @@ import Figures
 extension Shop {
   /// Where the users' traffic goes, and how much of the primary's log would survive losing its region.
   struct RegionDiagram: Picture {
-    private let run: Simulation<Shop>
+    @Boxed private var run: Simulation<Shop>
     private let tiers: Tiers
     private let authorities: [Database]
 

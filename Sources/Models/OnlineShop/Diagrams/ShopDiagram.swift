@@ -23,7 +23,7 @@ extension Shop: Illustrated {
 
   /// The parts of a flow through the shop, which every picture can start from.
   struct Tiers {
-    let run: Simulation<Shop>
+    @Boxed var run: Simulation<Shop>
 
     init(_ run: Simulation<Shop>) { self.run = run }
 

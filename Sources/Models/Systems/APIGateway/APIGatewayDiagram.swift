@@ -10,7 +10,7 @@ extension APIGateway: Illustrated {
 
   /// Describes one moment of a run. Rates count the last second.
   private struct Picture {
-    let run: Simulation<APIGateway>
+    @Boxed var run: Simulation<APIGateway>
 
     /// The gateway.
     let server: Server

@@ -21,7 +21,7 @@ extension Bigtable: Illustrated {
 
 /// Who serves each tablet, compared with who's supposed to.
 private struct TabletAssignments {
-  private let run: Simulation<Bigtable>
+  @Boxed private var run: Simulation<Bigtable>
   private let replicas: [Replica<Bigtable.Server>]
   private let owners: [Bigtable.Owner]
   private let operations: [Operation]

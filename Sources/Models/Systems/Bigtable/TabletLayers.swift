@@ -4,7 +4,7 @@ import Figures
 /// Looks inside the tablet that the latest request was for: a row for its log, its memtable and each of its
 /// SSTables, and a column for each cell.
 struct TabletLayers {
-  private let run: Simulation<Bigtable>
+  @Boxed private var run: Simulation<Bigtable>
   private let operation: Operation?
   private let index: Int
   private let stored: Bigtable.StoredTablet

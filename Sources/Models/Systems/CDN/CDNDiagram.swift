@@ -34,7 +34,7 @@ private struct Delivery {
   /// A cached copy that has outlived its TTL or been purged.
   private static let expired = Mark(.waiting, symbol: "?")
 
-  private let run: Simulation<CDN>
+  @Boxed private var run: Simulation<CDN>
   private let origin = NodeID(0)
   private let edges: [NodeID]
 

@@ -44,7 +44,7 @@ private struct SynchronizationPicture {
     }
   }
 
-  private let run: Simulation<ClockSync>
+  @Boxed private var run: Simulation<ClockSync>
   private let server = NodeID(0)
   private let clients: [Client]
   private let lease: Lease?

@@ -24,7 +24,7 @@ private struct Rebalancing {
   private static let ringOrder = ConsistentHashing.keyPositions.enumerated()
     .map { (key: $0, position: HashRing.fraction(of: $1)) }.sorted { $0.position < $1.position }
 
-  private let run: Simulation<ConsistentHashing>
+  @Boxed private var run: Simulation<ConsistentHashing>
   private let servers: [ConsistentHashing.Server]
 
   /// A server with the newest membership list.

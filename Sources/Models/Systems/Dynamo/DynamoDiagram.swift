@@ -25,7 +25,7 @@ private struct FollowedCart {
   /// Where the key is drawn. The nodes follow it in preference order, without their other virtual nodes.
   private static let keyPosition = 0.75
 
-  private let run: Simulation<Dynamo>
+  @Boxed private var run: Simulation<Dynamo>
   private let key: String
   private let preferenceList: [NodeID]
 

@@ -9,7 +9,7 @@ extension FactoryFloor: Illustrated {
 
   /// Describes one moment of a run.
   private struct Picture {
-    let run: Simulation<FactoryFloor>
+    @Boxed var run: Simulation<FactoryFloor>
 
     private func devices(_ role: Device.Role) -> [Device] {
       run.replicas.compactMap { run.latestProcess(at: $0.id) }.filter { $0.role == role }

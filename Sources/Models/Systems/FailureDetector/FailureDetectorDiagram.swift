@@ -18,7 +18,7 @@ extension FailureDetector: Illustrated {
 
 /// The heartbeats that the monitor has received, the timeouts that it's counting down, and its suspicions.
 private struct FailureDetectorPicture {
-  private let run: Simulation<FailureDetector>
+  @Boxed private var run: Simulation<FailureDetector>
   private let monitor: NodeSnapshot
   private let watches: [FailureDetector.Peer.Watch]
   private let verdicts: [FailureDetector.Verdict]

@@ -32,7 +32,7 @@ extension Forum: Illustrated {
 
   /// What the replicas have, and what their clients have made of it.
   private struct Scene {
-    private let run: Simulation<Forum>
+    @Boxed private var run: Simulation<Forum>
     private let recent: RecentRequests
     private let lostWrites: [Operation]
     /// Sorted by key.

@@ -9,7 +9,7 @@ extension Kafka {
     /// The recent acknowledged writes that consumers will never see.
     private let lostWrites: [Operation]
 
-    private let run: Simulation<Kafka>
+    @Boxed private var run: Simulation<Kafka>
     private let number: Int
     private let replicas: [Replica<Server>]
     private var roster: Roster { run.roster }

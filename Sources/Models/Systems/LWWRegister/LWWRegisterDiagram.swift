@@ -10,7 +10,7 @@ extension LWWRegister: Illustrated {
 
 /// When the clients really wrote, against the timestamps that the replicas' clocks gave their writes.
 private struct LastWriteWinsPicture {
-  private let run: Simulation<LWWRegister>
+  @Boxed private var run: Simulation<LWWRegister>
   private let replicas: [LWWRegister.Register]
   private let operations: [Operation]
 

@@ -15,7 +15,7 @@ extension LeaseLock: Illustrated {
 
 /// The leases that the lock service grants, the workers' own beliefs, and the writes that reach storage.
 private struct LeasePicture {
-  let run: Simulation<LeaseLock>
+  @Boxed var run: Simulation<LeaseLock>
 
   /// Indexed by node. There are at least three.
   let participants: [LeaseLock.Participant]

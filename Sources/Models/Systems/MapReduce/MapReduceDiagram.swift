@@ -28,7 +28,7 @@ extension MapReduce: Illustrated {
 private struct JobPicture {
   private typealias TaskID = MapReduce.TaskID
 
-  private let run: Simulation<MapReduce>
+  @Boxed private var run: Simulation<MapReduce>
   private let machines: [MapReduce.Machine]
   private let attempts: [(worker: NodeID, attempt: MapReduce.Attempt)]
   private let index: MapReduce.Index

@@ -9,7 +9,7 @@ extension Microservices: Illustrated {
 
   /// Describes one moment of a run.
   private struct Picture {
-    let run: Simulation<Microservices>
+    @Boxed var run: Simulation<Microservices>
     let traffic: RecentTraffic
 
     private static let visitsPerSecond = Int(1_000_000 / visitInterval.inMicroseconds)

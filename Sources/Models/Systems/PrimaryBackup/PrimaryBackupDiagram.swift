@@ -46,7 +46,7 @@ extension PrimaryBackup: Illustrated {
     let sharedCount: Int
 
     private let authority: Server.Disk
-    private let run: Simulation<PrimaryBackup>
+    @Boxed private var run: Simulation<PrimaryBackup>
 
     init(_ run: Simulation<PrimaryBackup>) {
       self.run = run

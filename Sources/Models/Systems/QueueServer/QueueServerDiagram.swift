@@ -12,7 +12,7 @@ extension QueueServer: Illustrated {
 
   /// Describes one moment of a run. Rates count the last second.
   private struct Picture {
-    let run: Simulation<QueueServer>
+    @Boxed var run: Simulation<QueueServer>
     let clients: Clients
 
     private let clientsID = NodeID(0)

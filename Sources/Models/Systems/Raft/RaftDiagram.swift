@@ -78,7 +78,7 @@ extension Simulation where S: RaftSystem {
 struct RaftOverview<S: RaftSystem> {
   private typealias Server = RaftServer<S.Process>
 
-  private let run: Simulation<S>
+  @Boxed private var run: Simulation<S>
   private let commits: RaftCommits<S.Request>
   private let lostWrites: [Operation]
 

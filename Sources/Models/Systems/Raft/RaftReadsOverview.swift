@@ -3,7 +3,7 @@ import Figures
 
 /// What each Raft server would answer to a read, and why a leader believes that it may.
 struct RaftReadsOverview {
-  private let run: Simulation<Raft>
+  @Boxed private var run: Simulation<Raft>
   private let recent: RecentRequests
 
   init(_ run: Simulation<Raft>) {

@@ -33,7 +33,7 @@ private struct MembershipOverview {
   /// The longest membership list that fits on a card.
   private static let maxListLength = 12
 
-  private let run: Simulation<SWIM>
+  @Boxed private var run: Simulation<SWIM>
 
   /// The members that aren't down.
   private let members: [SWIM.Member]

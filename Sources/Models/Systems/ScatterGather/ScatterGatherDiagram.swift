@@ -15,7 +15,7 @@ extension ScatterGather: Illustrated {
   /// Describes one moment of a run. It follows the oldest search that's still waiting for a shard, or else
   /// the last one that finished.
   private struct Picture {
-    private let run: Simulation<ScatterGather>
+    @Boxed private var run: Simulation<ScatterGather>
     private let servers: [NodeID]
     private let search: ReplyTimes?
 

@@ -10,7 +10,7 @@ extension SecureChannel: Illustrated {
 
   /// Describes one moment of a run.
   private struct Picture {
-    let run: Simulation<SecureChannel>
+    @Boxed var run: Simulation<SecureChannel>
 
     private var ids: [NodeID] { run.replicas.map(\.id) }
     private var bankID: NodeID { NodeID(run.roster.nodes.count - 1) }
@@ -124,7 +124,7 @@ extension SecureChannel: Illustrated {
 private struct OrderVersions {
   private typealias Order = SecureChannel.Order
 
-  let run: Simulation<SecureChannel>
+  @Boxed var run: Simulation<SecureChannel>
 
   private var system: SecureChannel { run.system }
   private var isNumbered: Bool { system.protection == .numbered }

@@ -19,7 +19,7 @@ extension ServiceIdentity: Illustrated {
 
   /// Describes one moment of a run.
   private struct Picture {
-    let run: Simulation<ServiceIdentity>
+    @Boxed var run: Simulation<ServiceIdentity>
     let topics: [String]
 
     private func id(_ role: Role) -> NodeID { NodeID(Role.allCases.firstIndex(of: role) ?? 0) }

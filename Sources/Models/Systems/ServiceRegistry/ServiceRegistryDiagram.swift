@@ -9,7 +9,7 @@ extension ServiceRegistry: Illustrated {
 
   /// Describes one moment of a run.
   private struct Picture {
-    let run: Simulation<ServiceRegistry>
+    @Boxed var run: Simulation<ServiceRegistry>
 
     private var visitorsID: NodeID { NodeID(run.roster.nodes.count - 1) }
     private var registryID: NodeID { NodeID(max(0, visitorsID.index - 1)) }

@@ -81,7 +81,7 @@ struct StampedValueRows<S: System> where S.Process.Disk == StampedDisk {
     var isLost = false
   }
 
-  private let run: Simulation<S>
+  @Boxed private var run: Simulation<S>
 
   /// Indexed by node.
   private let disks: [StampedDisk]

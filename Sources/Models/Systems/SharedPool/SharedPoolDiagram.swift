@@ -9,7 +9,7 @@ extension SharedPool: Illustrated {
 
   /// Describes one moment of a run.
   private struct Picture {
-    let run: Simulation<SharedPool>
+    @Boxed var run: Simulation<SharedPool>
 
     private var poolID: NodeID { NodeID(run.roster.nodes.count - 1) }
     private var tenantIDs: [NodeID] { (0..<poolID.index).map(NodeID.init) }

@@ -14,7 +14,7 @@ private struct ShardLoads {
   /// The user whose fan-out is drawn when there's no celebrity: an ordinary resident of the first town.
   private static let sampleUser = FollowerGraph.townCount
 
-  private let run: Simulation<SocialGraph>
+  @Boxed private var run: Simulation<SocialGraph>
   private let nodes: [NodeID]
 
   private let running: [NodeID]

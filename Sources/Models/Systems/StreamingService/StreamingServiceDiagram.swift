@@ -11,7 +11,7 @@ extension StreamingService: Illustrated {
 
   /// Describes one moment of a run.
   private struct Picture {
-    let run: Simulation<StreamingService>
+    @Boxed var run: Simulation<StreamingService>
     let audience: Audience
     let traffic: RecentTraffic
 

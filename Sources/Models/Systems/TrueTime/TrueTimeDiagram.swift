@@ -46,7 +46,7 @@ extension TrueTime: Illustrated {
 
   /// The regions side by side, each with its replicas of both shards, and the app below them.
   private struct RegionsPicture {
-    let run: Simulation<TrueTime>
+    @Boxed var run: Simulation<TrueTime>
 
     /// The shards that have no leader that can reach a majority.
     private var stalledShards: [Shard] {

@@ -19,7 +19,7 @@ struct TrueTimeRuler {
     let isWaiting: Bool
   }
 
-  private let run: Simulation<TrueTime>
+  @Boxed private var run: Simulation<TrueTime>
   private let app = TrueTime.app
 
   /// The node whose knowledge the picture is limited to, if any.

@@ -9,7 +9,7 @@ extension WebTiers: Illustrated {
 
   /// Describes one moment of a run.
   private struct Picture {
-    let run: Simulation<WebTiers>
+    @Boxed var run: Simulation<WebTiers>
     let showsPrices: Bool
 
     private var settings: WebTiers { run.system }

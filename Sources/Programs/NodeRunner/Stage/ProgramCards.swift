@@ -4,7 +4,7 @@ import Maelstrom
 
 /// Writes the cards of a cluster's members: a node's own report if it makes one, and what its clients saw.
 struct ProgramCards {
-  let run: Simulation<ProgramSystem>
+  @Boxed var run: Simulation<ProgramSystem>
   let nodes: [ProgramNode]
   let observations: ClientObservations
 

@@ -41,7 +41,7 @@ private struct ProgramOverview {
   /// How long a request stays next to its node after it has been answered.
   private static let requestDisplayTime = Duration.milliseconds(300)
 
-  private let run: Simulation<ProgramSystem>
+  @Boxed private var run: Simulation<ProgramSystem>
   private let options: ClusterOptions
   private let nodes: [ProgramNode]
   private let observations: ClientObservations

@@ -23,8 +23,8 @@ struct Debrief: Sendable {
   /// The lessons to review.
   let lessons: [(id: String, title: String)]
   private(set) var form: DiagnosisForm
-  private(set) var postmortem: Postmortem
-  private(set) var playhead: Playhead
+  @Boxed private(set) var postmortem: Postmortem
+  @Boxed private(set) var playhead: Playhead
   private(set) var page = PostmortemScreen.Page.score
   /// How many rows of the page's text are scrolled out of sight.
   private(set) var scroll = 0
@@ -36,7 +36,8 @@ struct Debrief: Sendable {
       (id, library?.entries.first { $0.header?.id == id }?.header?.title ?? id)
     }
     form = DiagnosisForm(shift.incident.questions)
-    postmortem = Postmortem(shift)
+    let postmortem = Postmortem(shift)
+    self.postmortem = postmortem
     playhead = Playhead(postmortem)
   }
 
