@@ -179,7 +179,10 @@ let testTargets = [
     uses: ["Engine", "Lessons", "ModelChecking", "Sampling", "Sessions", "Systems", "TestSupport"]),
   tests(
     "Tests/Models/SystemsTests",
-    uses: ["Checkers", "Engine", "OnlineShop", "Sampling", "Sessions", "Systems", "TestSupport", "Workloads"]),
+    uses: [
+      "Checkers", "Conditions", "Engine", "OnlineShop", "Platform", "Sampling", "Sessions", "Systems",
+      "TestSupport", "Workloads",
+    ]),
   tests("Tests/Programs/MaelstromTests", uses: ["Engine", "Maelstrom", "Sampling"]),
   tests(
     "Tests/Programs/NodeRunnerTests",
@@ -217,7 +220,7 @@ let testTargets = [
     "Tests/Interface/DrillsTests",
     uses: [
       "App", "Documents", "Drills", "Engine", "Incidents", "Interviews", "Lessons", "OnlineShop", "Panels",
-      "Sampling", "Stage", "Systems", "TUI", "TestSupport",
+      "Sampling", "Sessions", "Stage", "Systems", "TUI", "TestSupport",
     ]),
   tests(
     "Tests/netsplit/EndToEndTests",

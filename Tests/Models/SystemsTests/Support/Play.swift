@@ -18,13 +18,8 @@ func play(
   for (index, text) in lines.enumerated() { try reader.read(text, line: index + 1) }
   let position = try Position(parsing: end)
   let run = try Run(name: "test", scenario: reader.finish(), branches: Branches(end: position))
-  let world = Playback(playing: run).world
-  if allowsIgnoredFaults { return world }
-  if let ignored = world.ignoredCommands.first(where: \.command.isMessageFault) {
-    let command = CommandText(roster: world.roster).print(ignored.command)
-    throw IgnoredFaultError(
-      description: "\(command) had no effect on \(system): \(ignored.explanation(in: world.roster))")
-  }
+  let world = WorldDriver(playing: run).world
+  if !allowsIgnoredFaults { try world.checkMessageFaults() }
   return world
 }
 
@@ -44,7 +39,14 @@ extension Command {
 }
 
 extension World {
-  func node(_ name: String) -> NodeView? { nodes.first { $0.name == name } }
+  /// - Throws: `IgnoredFaultError` if a message fault had no effect.
+  func checkMessageFaults() throws {
+    guard let ignored = ignoredCommands.first(where: \.command.isMessageFault) else { return }
+    let command = CommandText(roster: roster).print(ignored.command)
+    throw IgnoredFaultError(description: "\(command) had no effect: \(ignored.explanation(in: roster))")
+  }
+
+  func node(_ name: String) -> NodeSnapshot? { nodes.first { $0.name == name } }
 
   /// Returns a field's value as the inspector shows it, or nil if the node has no such field.
   func field(_ node: String, _ field: String) -> Value? { self.node(node)?.inspection?[field] }
