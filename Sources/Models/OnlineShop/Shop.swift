@@ -61,7 +61,6 @@ struct Shop: System {
 
   static let parameters = components.flatMap { $0.parameters } + Monitoring.parameters + Stalls.parameters
   static let metrics = components.flatMap { $0.metrics } + Monitoring.metrics + Complaints.metrics
-  static let series = components.flatMap { $0.series }
   static let tables = components.flatMap { $0.tables } + Monitoring.tables
   static let invariants = components.flatMap { $0.invariants }
   static let eventualInvariants = components.flatMap { $0.eventualInvariants }

@@ -52,7 +52,6 @@ struct InspectCommand: ParsableCommand {
     }
     printLine("Tolerates: " + guarantees.survives.map(\.rawValue).joined(separator: " "))
     printTable("Metrics", schema.globals.map { ("\($0.name): \($0.type.displayName)", $0.summary) })
-    printTable("Time series", schema.series.map { ("\($0.name) in \($0.chart)", $0.summary) })
     for table in schema.tables {
       printTable(
         "Table \(table.name): \(table.summary)",
@@ -99,7 +98,7 @@ extension ValueType {
 
 /// The output of `netsplit inspect --json`. The top-level property names are the JSON keys.
 private struct SchemaReport: Encodable {
-  /// A setting, request, metric, chart series or table column.
+  /// A setting, request, metric or table column.
   struct Item: Encodable {
     let name: String
     let type: String
@@ -139,7 +138,6 @@ private struct SchemaReport: Encodable {
   let faults: [String]
   /// The system's metrics.
   let globals: [Item]
-  let series: [Item]
   let tables: [Table]
   /// The system's guarantees.
   let promises: [String]
@@ -164,7 +162,6 @@ private struct SchemaReport: Encodable {
     promises = schema.guarantees.summaries
     survives = schema.guarantees.survives.map(\.rawValue)
     globals = schema.globals.map { Item(name: $0.name, type: $0.type.displayName, summary: $0.summary) }
-    series = schema.series.map { Item(name: $0.name, type: $0.chart, summary: $0.summary) }
     tables = schema.tables.map { table in
       Table(
         name: table.name, summary: table.summary,

@@ -131,7 +131,6 @@ extension ToyWorld {
   var operationCount: Int { 0 }
   func operation(_ number: Int) -> Engine.Operation { history[number] }
   func initialValue(of key: String) -> Value { .none }
-  func series(_ name: String) -> [Int] { [] }
 
   var eventCount: Int { 0 }
   var eventsAtNow: Int { 0 }

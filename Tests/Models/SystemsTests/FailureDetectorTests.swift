@@ -159,12 +159,9 @@ import Testing
     #expect(suspects(world, falsely: true).contains("n3"))
   }
 
-  // MARK: Charts
-
-  @Test func `the chart shows the longest gap in each second`() throws {
-    let world = try play("failure-detector", "2s freeze n2 for 3s", until: "8s")
-    let gaps = world.series("longest_gap")
-    #expect(gaps.prefix(5) == [200, 200, 200, 200, 200] && gaps[5] == 3_000, "\(gaps)")
-    #expect(world.series("suspected") == [0, 0, 0, 1])
+  @Test(arguments: [("2999ms", 0), ("4s", 1), ("8s", 1)])
+  func `a long pause raises one suspicion, after the timeout`(_ end: String, _ count: Int) throws {
+    let world = try play("failure-detector", "2s freeze n2 for 3s", until: end)
+    #expect(world.column("node", of: "suspicions").count == count)
   }
 }

@@ -18,7 +18,7 @@ import Testing
   /// Returns the seconds from the end of the stall until goodput stays at 60 or more for five seconds, or nil
   /// if it never does.
   private static func recoverySeconds(_ world: any World) -> Int? {
-    let goodput = world.series("goodput")
+    let goodput = world.series(\.goodput)
     return (13..<max(13, goodput.count - 5)).first { second in
       goodput[second..<second + 5].allSatisfy { $0 >= 60 }
     }.map { $0 - 13 }
@@ -33,8 +33,8 @@ import Testing
   @Test(.long) func `three immediate retries keep goodput at zero for the remaining 77 seconds`() throws {
     for seed in UInt64(1)...(isSweep ? 20 : 1) {
       let world = try Self.stalled(seed: seed, until: "90s")
-      let goodput = world.series("goodput")
-      let offered = world.series("offered")
+      let goodput = world.series(\.goodput)
+      let offered = world.series(\.offered)
       #expect(goodput.count >= 90 && goodput[13..<90].allSatisfy { $0 == 0 }, "seed \(seed): \(goodput)")
       #expect(goodput[2..<10].reduce(0, +) > 500, "seed \(seed): it should be healthy before the stall")
       // Every client sends four attempts.
@@ -46,9 +46,9 @@ import Testing
   @Test(.long) func `backoff with jitter is not enough to recover`() throws {
     for seed in UInt64(1)...(isSweep ? 20 : 1) {
       let world = try Self.stalled("backoff exponential", seed: seed, until: isSweep ? "90s" : "40s")
-      #expect(world.series("goodput")[13...].allSatisfy { $0 == 0 }, "seed \(seed)")
+      #expect(world.series(\.goodput)[13...].allSatisfy { $0 == 0 }, "seed \(seed)")
       // Backoff delays retries, but doesn't reduce their number.
-      let mean = world.series("offered")[25..<40].reduce(0, +) / 15
+      let mean = world.series(\.offered)[25..<40].reduce(0, +) / 15
       #expect((300...340).contains(mean), "seed \(seed): \(mean) per second")
     }
   }
@@ -78,9 +78,9 @@ import Testing
 
   @Test(.long) func `neither a longer queue nor a server restart helps`() throws {
     let longer = try Self.stalled("queue_cap 1000", until: "30s")
-    #expect(longer.series("goodput")[13...].allSatisfy { $0 == 0 })
+    #expect(longer.series(\.goodput)[13...].allSatisfy { $0 == 0 })
     let restarted = try Self.stalled(then: "20s crash server\n21s restart server", until: "35s")
-    #expect(restarted.series("goodput")[25...].allSatisfy { $0 == 0 })
+    #expect(restarted.series(\.goodput)[25...].allSatisfy { $0 == 0 })
   }
 
   @Test func `LIFO recovers immediately, and dropping late requests recovers within seconds`() throws {
@@ -101,13 +101,13 @@ import Testing
     // Without retries, every request is a new client, so the offered load must match second by second.
     let quiet = try play("queue-server", "set max_retries 0\nset queue_cap 0", until: "25s")
     let stalled = try Self.stalled("max_retries 0", "work fixed", "order lifo", until: "25s")
-    #expect(quiet.series("offered") == stalled.series("offered"))
+    #expect(quiet.series(\.offered) == stalled.series(\.offered))
   }
 
   @Test func `the server processes requests that clients have abandoned`() throws {
     let world = try Self.stalled("max_retries 0")
-    let goodput = world.series("goodput")
-    let wasted = world.series("wasted")
+    let goodput = world.series(\.goodput)
+    let wasted = world.series(\.wasted)
     #expect(goodput[13..<17].allSatisfy { $0 == 0 })
     #expect(wasted[13..<17].allSatisfy { $0 > 70 }, "\(wasted)")
     // The server still handles 100 requests per second, so from the inside it looks healthy.
@@ -117,7 +117,7 @@ import Testing
   @Test func `a client never exceeds its retry limit`() throws {
     for maxRetries in [0, 1, 3] {
       let world = try Self.stalled("max_retries \(maxRetries)", until: "18s")
-      let offered = world.series("offered").reduce(0, +)
+      let offered = world.series(\.offered).reduce(0, +)
       let retries = Self.metric("retries", world)
       #expect(retries <= (offered - retries) * maxRetries && (maxRetries == 0) == (retries == 0))
     }
@@ -125,31 +125,22 @@ import Testing
 
   @Test func `the budget allows one retry per ten calls`() throws {
     let world = try Self.stalled("budget on")
-    let offered = world.series("offered").reduce(0, +)
+    let offered = world.series(\.offered).reduce(0, +)
     let retries = Self.metric("retries", world)
     #expect(retries > 20 && retries * 10 <= offered - retries, "\(retries) of \(offered)")
   }
 
   @Test func `requests that arrive at a frozen server count as queued, during and after the stall`() throws {
-    let during = try Self.stalled("max_retries 0", until: "13s")
-    let offered = during.series("offered")
-    let queue = during.series("queue")
-    try #require(queue.count >= 13 && queue[12] > 200, "\(queue)")
+    var world = try Self.stalled("max_retries 0", until: "10s")
     for second in 10..<13 {
-      let arrivals = offered[second]
-      let growth = queue[second] - queue[second - 1]
+      let lengthBefore = Self.metric("queue", world)
+      world.run(until: world.now + .seconds(1))
+      let arrivals = world.series(\.offered)[second]
+      let growth = Self.metric("queue", world) - lengthBefore
       #expect(
         abs(growth - arrivals) <= 2, "second \(second): \(arrivals) arrived, but the queue grew by \(growth)")
     }
-    // The series recorded during the stall must not change once the stall ends.
-    let before = try play("queue-server", "set queue_cap 0\n10s freeze server for 3s", until: "12999ms")
-    let after = try play("queue-server", "set queue_cap 0\n10s freeze server for 3s", until: "15s")
-    let queueLength = Self.metric("queue", before)
-    let queueSeries = after.series("queue")
-    #expect(abs(queueLength - queueSeries[12]) <= 3, "\(queueLength) at 12.999 s, then \(queueSeries[12])")
-    // A request that arrives at the very end of a second may be counted in the next.
-    let differences = zip(queueSeries[..<12], before.series("queue")[..<12]).map { abs($0 - $1) }
-    #expect(differences.allSatisfy { $0 <= 1 }, "\(queueSeries) \(before.series("queue"))")
+    #expect(Self.metric("queue", world) > 200)
   }
 
   @Test(.long, arguments: ["crash server", "crash server wipe"])
@@ -158,16 +149,15 @@ import Testing
     let down = try Self.stalled(then: "20s \(crash)", until: "22s")
     let after = try Self.stalled(then: "20s \(crash)\n22s restart server", until: "25s")
     for world in [down, after] {
-      for name in ["offered", "goodput", "wasted", "queue"] {
+      for name in [\QueueServer.Clients.offered, \.goodput, \.wasted] {
         #expect(world.series(name)[..<20] == before.series(name)[..<20], "\(name)")
       }
     }
-    #expect(down.series("queue")[21] == 0 && after.series("queue")[21] == 0)
-    #expect(after.series("queue")[24] > 0 && Self.metric("queue", down) == 0)
-    #expect(Self.metric("wasted", after) == after.series("wasted").reduce(0, +))
+    #expect(Self.metric("queue", after) > 0 && Self.metric("queue", down) == 0)
+    #expect(Self.metric("wasted", after) == after.series(\.wasted).reduce(0, +))
     let clientRestart = try Self.stalled(then: "20s crash clients\n22s restart clients", until: "25s")
-    #expect(clientRestart.series("offered")[..<20] == before.series("offered")[..<20])
-    #expect(clientRestart.series("offered")[21] == 0 && clientRestart.series("offered")[23] > 0)
+    #expect(clientRestart.series(\.offered)[..<20] == before.series(\.offered)[..<20])
+    #expect(clientRestart.series(\.offered)[21] == 0 && clientRestart.series(\.offered)[23] > 0)
   }
 
   @Test func `the queue never exceeds its limit`() throws {
@@ -292,5 +282,12 @@ import Testing
     let unfinishedTime = times.arrivals.dropFirst(times.sojourns.count).reduce(0) { $0 + previousTime - $1 }
     #expect(times.sojourns.count > 1_000)
     #expect(area == times.sojourns.reduce(0, +) + unfinishedTime, "L = lambda W")
+  }
+}
+
+extension World {
+  /// Returns what the clients counted in each second.
+  fileprivate func series(_ counts: KeyPath<QueueServer.Clients, PerSecondSeries>) -> [Int] {
+    (self as? Simulation<QueueServer>)?.measuredClients?[keyPath: counts].series(until: now) ?? []
   }
 }

@@ -1,8 +1,9 @@
 import Engine
 import Sampling
 import Sessions
-import Systems
 import Testing
+
+@testable import Systems
 
 /// Tests the behavior described in `StreamingService`'s documentation. The first experiment starts at 1 s.
 @Suite struct StreamingServiceTests {
@@ -37,7 +38,12 @@ import Testing
       let tolerance = count / 10
       #expect(abs(metric(name, world) - count) <= tolerance, "\(name): \(metric(name, world))")
     }
-    #expect(world.series("starts")[3] >= 18 && world.violations.isEmpty)
+    let atRestart = try run(faults.joined(separator: "\n"), until: "3s")
+    let starts: [Int] = [atRestart, world].compactMap {
+      ($0 as? Simulation<StreamingService>)?.audience?.plays.outcomes.servedCount
+    }
+    #expect(starts[1] - starts[0] >= 18)
+    #expect(world.violations.isEmpty)
   }
 
   @Test(arguments: ["edge1", "edge2", "edge3"])

@@ -69,7 +69,14 @@ import Testing
     let world = try withDatabase("web 1", "queue_cap 5")
     // Serving six requests takes 120 ms on average.
     #expect(metric("latency_p99", world) < 400)
-    #expect(world.series("failed").dropFirst(2).allSatisfy { $0 > 80 })
+    var run = try #require(world as? Simulation<WebTiers>)
+    for _ in 0..<3 {
+      let before = try #require(run.latestProcess(at: NodeID(0))?.users)
+      run.run(until: run.now + .seconds(1))
+      let after = try #require(run.latestProcess(at: NodeID(0))?.users)
+      let failedCount = after.finishedCount - before.finishedCount - after.pagesLastSecond
+      #expect(failedCount > 80)
+    }
   }
 
   @Test func `one large web server costs more than small ones with the same capacity`() throws {
@@ -237,8 +244,13 @@ import Testing
     _ servers: Int, _ workers: Int, _ cost: Int
   ) throws {
     let script = "set rate 180\nset databases 0\nset web \(servers)\nset workers \(workers)\n3s crash web1"
-    let world = try play("web-tiers", script, until: "26s")
-    let throughput = world.series("pages")[5..<25].reduce(0, +) / 20
+    var world = try play("web-tiers", script, until: "5500ms")
+    var total = 0
+    for _ in 0..<4 {
+      world.run(until: world.now + .seconds(5))
+      total += metric("pages", world)
+    }
+    let throughput = total / 4
     let expected = min(180, (servers - 1) * workers * 50)
     #expect(abs(throughput - expected) <= expected / 15, "\(throughput), expected \(expected)")
     #expect(world.global("cost") == .int(cost))

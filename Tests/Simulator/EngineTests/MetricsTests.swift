@@ -26,9 +26,4 @@ import Testing
     #expect(world.schema.tables.last?.name == "disks")
   }
 
-  @Test func `a series has one value per completed second`() throws {
-    let world = try runScript("", until: "3s")
-    #expect(world.series("seconds") == [0, 1, 2] && world.series("hours").isEmpty)
-    #expect(world.schema.series.map(\.chart) == ["Time"])
-  }
 }

@@ -32,12 +32,6 @@ struct Puppet: System {
     ) { run in run.replicas.map { [.node($0.id), $0.disk.map(Value.int) ?? .none] } }
   ]
 
-  static let series: [Series<Puppet>] = [
-    Series("seconds", "which second it is", unit: .count, chart: "Time") { run in
-      Array(0..<Int(run.now.microseconds / 1_000_000))
-    }
-  ]
-
   static let latency = Duration.milliseconds(10)
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> PuppetNode {

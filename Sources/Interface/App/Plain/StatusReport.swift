@@ -32,7 +32,7 @@ struct StatusReport {
       output.append(describe(world.node(viewer)))
     } else {
       output += world.nodes.filter { !$0.isSpare }.map(describe)
-      output += network + settings + messagesInFlight + chartSummaries
+      output += network + settings + messagesInFlight
     }
     return output + play.workspace.describe(in: play.context) + goal
   }
@@ -111,23 +111,6 @@ struct StatusReport {
       return "- \(play.commandText.print(message.name)) \(state), says: \(message.payload.roundedText)"
     }
     return ["In flight:"] + lines
-  }
-
-  /// The latest per-second value of each of the system's own time series, one sentence per chart.
-  private var chartSummaries: [String] {
-    let completedSeconds = Int(world.now.microseconds / 1_000_000)
-    let allSeries = world.schema.series
-      .map { (schema: $0, values: world.series($0.name).prefix(completedSeconds)) }
-      .filter { !$0.values.isEmpty }
-    guard let latestSecond = allSeries.map(\.values.count).max() else { return [] }
-    var charts: [String] = []
-    for series in allSeries where !charts.contains(series.schema.chart) { charts.append(series.schema.chart) }
-    return charts.map { chart in
-      let values = allSeries.filter { $0.schema.chart == chart }.map { series in
-        "\(series.schema.name) \(series.values.last ?? 0)\(series.schema.unit == .milliseconds ? "ms" : "")"
-      }
-      return "\(chart) in second \(latestSecond): \(values.joined(separator: ", "))."
-    }
   }
 
   private var goal: [String] {

@@ -125,5 +125,4 @@ struct NodeKnowledge: WorldView {
 
   func rows(of table: String, columns: ColumnSet) -> [[Value]]? { nil }
   func global(_ name: String) -> Value? { nil }
-  func series(_ name: String) -> [Int] { [] }
 }

@@ -103,7 +103,6 @@ extension Shop {
     ]
 
     static var metrics: [Metric<Shop>] { Lookups.metrics + [StalePrices.metric] }
-    static var series: [Series<Shop>] { Lookups.series }
     static var invariants: [Invariant<Machine>] { [FillMonitor.invariant] }
     static var eventualInvariants: [Invariant<Machine>] { [StalePrices.invariant] }
 

@@ -3,8 +3,8 @@ import Engine
 extension Shop {
   /// The caches' hits and misses in each second of true time. Waiting for another reader's fill is one miss.
   struct Lookups: Sendable {
-    private var hits = PerSecondSeries()
-    private var misses = PerSecondSeries()
+    private(set) var hits = PerSecondSeries()
+    private(set) var misses = PerSecondSeries()
     private(set) var hitCount = 0
     private(set) var missCount = 0
     private(set) var lastTime: Instant?
@@ -20,15 +20,6 @@ extension Shop {
         let caches = run.topology.nodes(.cache).compactMap { run.latest(Cache.self, at: $0)?.host.telemetry }
         let samples: [Telemetry.Sample] = caches.flatMap { Array($0.samples) + [$0.current] }
         return .int(samples.reduce(0) { $0 + $1.cache.evictions })
-      },
-    ]
-
-    static let series: [Series<Shop>] = [
-      Series("hits", "cache lookups that hit", unit: .perSecond, chart: "Cache") {
-        $0.ledger.lookups.hits.series(until: $0.now)
-      },
-      Series("misses", "cache lookups that missed", unit: .perSecond, chart: "Cache") {
-        $0.ledger.lookups.misses.series(until: $0.now)
       },
     ]
 

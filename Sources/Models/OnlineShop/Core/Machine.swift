@@ -13,7 +13,6 @@ extension Shop {
     static var parameters: [Parameter<Shop>] { get }
     static var fields: [NodeField<Machine>] { get }
     static var metrics: [Metric<Shop>] { get }
-    static var series: [Series<Shop>] { get }
     static var tables: [Table<Shop>] { get }
     static var invariants: [Invariant<Machine>] { get }
     static var eventualInvariants: [Invariant<Machine>] { get }
@@ -163,7 +162,6 @@ extension Shop.Component {
   static var parameters: [Parameter<Shop>] { [] }
   static var fields: [NodeField<Shop.Machine>] { [] }
   static var metrics: [Metric<Shop>] { [] }
-  static var series: [Series<Shop>] { [] }
   static var tables: [Table<Shop>] { [] }
   static var invariants: [Invariant<Shop.Machine>] { [] }
   static var eventualInvariants: [Invariant<Shop.Machine>] { [] }

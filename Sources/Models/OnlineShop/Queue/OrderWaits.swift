@@ -14,9 +14,8 @@ extension Shop {
     private var unpublishedIDs: Set<Int> = []
     private var publishedIDs: Set<Int> = []
     private var fulfilledIDs: Set<Int> = []
-    /// For each queue, how many of its items have been read, and how many were pending.
-    private var queues: [NodeID: (itemCount: Int, backlog: Int)] = [:]
-    private var backlogs = PerSecondSeries()
+    /// For each queue, how many of its items have been read.
+    private var itemCounts: [NodeID: Int] = [:]
 
     /// How many accepted orders have yet to reach a queue.
     var unpublishedCount: Int { unpublishedIDs.count }
@@ -41,13 +40,6 @@ extension Shop {
       },
     ]
 
-    static let series: [Series<Shop>] = [
-      Series("backlog", "events that have yet to be acknowledged", unit: .count, chart: "Queue") {
-        let backlogs = $0.ledger.waits.backlogs
-        return backlogs.series(until: $0.now, padding: backlogs.values.last ?? 0)
-      }
-    ]
-
     mutating func observe(_ users: Users, at time: Instant) {
       for outcome in users.justFinished {
         let id = outcome.request.id
@@ -61,7 +53,7 @@ extension Shop {
 
     mutating func observe(_ broker: Broker, at time: Instant) {
       let items = broker.backlog.items
-      for item in items.dropFirst(queues[broker.host.id]?.itemCount ?? 0) {
+      for item in items.dropFirst(itemCounts[broker.host.id] ?? 0) {
         guard case .placed(let order) = item.event, !fulfilledIDs.contains(order.id) else { continue }
         publishedIDs.insert(order.id)
         unpublishedIDs.remove(order.id)
@@ -73,8 +65,7 @@ extension Shop {
         if !isDead { fulfilledIDs.insert(order.id) }
       }
       while let first = line.first, starts[first.id] != first.start { _ = line.popFirst() }
-      queues[broker.host.id] = (items.count, broker.backlog.count)
-      backlogs.setLevel(queues.values.reduce(0) { $0 + $1.backlog }, at: time.microseconds)
+      itemCounts[broker.host.id] = items.count
     }
 
     private mutating func startWait(of id: Int, at time: Instant) {

@@ -98,15 +98,6 @@ extension Shop {
       Metric("failed", .int, "how many requests have failed") { .int($0.ledger.outcomes.failureCount) },
     ]
 
-    static let series: [Series<Shop>] = [
-      Series("served", "requests that succeeded", unit: .perSecond, chart: "Users") {
-        $0.ledger.outcomes.successes.series(until: $0.now)
-      },
-      Series("failed", "requests that failed", unit: .perSecond, chart: "Users") {
-        $0.ledger.outcomes.failures.series(until: $0.now)
-      },
-    ]
-
     mutating func beginStep() { justFinished = [] }
 
     func report(_ step: Step<Machine>, to ledger: inout Ledger) { ledger.observe(self, after: step) }

@@ -57,30 +57,14 @@ struct APIGateway: System {
   ]
 
   static let metrics: [Metric<Self>] = [
-    Metric("plays_started", .int, "successful playback requests") { .int($0.tally(.started).total) },
+    Metric("plays_started", .int, "successful playback requests") { .int($0.tally(.started)) },
     Metric("plays_failed", .int, "playback requests that the gateway failed") {
-      .int($0.tally(.failed).total)
+      .int($0.tally(.failed))
     },
     Metric("popular_pages", .int, "requests for recs that got the fallback") {
-      .int($0.tally(.popular).total)
+      .int($0.tally(.popular))
     },
-    Metric("error_pages", .int, "requests for recs that got an error") { .int($0.tally(.error).total) },
-  ]
-
-  static let series: [Series<Self>] = [
-    Series("started", "movies that started", unit: .perSecond, chart: "Playback") {
-      $0.countsPerSecond(.started)
-    },
-    Series("failed", "movies that failed to start", unit: .perSecond, chart: "Playback") {
-      $0.countsPerSecond(.failed)
-    },
-    Series("personal", "personalized pages", unit: .perSecond, chart: "Pages") {
-      $0.countsPerSecond(.personal)
-    },
-    Series("popular", "pages with the fallback", unit: .perSecond, chart: "Pages") {
-      $0.countsPerSecond(.popular)
-    },
-    Series("error", "pages with an error", unit: .perSecond, chart: "Pages") { $0.countsPerSecond(.error) },
+    Metric("error_pages", .int, "requests for recs that got an error") { .int($0.tally(.error)) },
   ]
 
   static let invariants: [Invariant<Server>] = [
@@ -110,25 +94,16 @@ struct APIGateway: System {
 }
 
 extension Simulation<APIGateway> {
-  fileprivate func tally(_ outcome: APIGateway.Outcome) -> APIGateway.Tally {
+  fileprivate func tally(_ outcome: APIGateway.Outcome) -> Int {
     let gateway = replicas.count > 1 ? latestProcess(at: APIGateway.gateway) : nil
-    return gateway?.tallies[outcome.rawValue] ?? APIGateway.Tally()
+    return gateway?.tallies[outcome.rawValue] ?? 0
   }
 
-  fileprivate func countsPerSecond(_ outcome: APIGateway.Outcome) -> [Int] {
-    tally(outcome).perSecond.series(until: now)
-  }
 }
 
 extension APIGateway {
   /// The outcome of a request: `started` or `failed` for playback, and one of the other three for recs.
   fileprivate enum Outcome: Int, CaseIterable { case started, failed, personal, popular, error }
-
-  /// How often an outcome has occurred, in total and per second.
-  fileprivate struct Tally: Sendable {
-    var total = 0
-    var perSecond = PerSecondSeries()
-  }
 
   static let recs = NodeID(0)
   static let gateway = NodeID(1)
@@ -207,7 +182,7 @@ extension APIGateway {
     private var now: Int64 = 0
     private var playbackRequests = SlidingWindowCounter()
     private var playbackStarts = SlidingWindowCounter()
-    fileprivate private(set) var tallies = Outcome.allCases.map { _ in Tally() }
+    fileprivate private(set) var tallies = Outcome.allCases.map { _ in 0 }
 
     init(_ id: NodeID, _ nodeCount: Int, _ settings: APIGateway, calls: Int) {
       self.settings = settings
@@ -363,8 +338,7 @@ extension APIGateway {
         if succeeded { playbackStarts.record(now) }
       }
       if !succeeded { dependencies[index].recentFailures.record(now) }
-      tallies[outcome.rawValue].total += 1
-      tallies[outcome.rawValue].perSecond.increment(at: now)
+      tallies[outcome.rawValue] += 1
       guard let permit, settings.usesBreakers else { return }
       let previousState = dependencies[index].breaker.state
       dependencies[index].breaker.record(permit, succeeded: succeeded, at: now, settings.breakerSettings)

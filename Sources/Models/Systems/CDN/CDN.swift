@@ -72,15 +72,6 @@ struct CDN: System {
     },
   ]
 
-  static let series: [Series<Self>] = [
-    Series("hits", "served from a cache", unit: .perSecond, chart: "Viewers") {
-      $0.totalsPerSecond(\.hitsPerSecond)
-    },
-    Series("misses", "had to wait", unit: .perSecond, chart: "Viewers") {
-      $0.totalsPerSecond(\.missesPerSecond)
-    },
-  ]
-
   static let invariants = [
     Invariant<Site>("no edge serves a stale version for longer than the TTL") { sites in
       guard let replacementTimes = sites.first(where: \.isOrigin)?.disk else { return true }
@@ -130,11 +121,6 @@ extension Simulation<CDN> {
 
   fileprivate func total(_ count: (CDN.Audience) -> Int) -> Int { audiences.map(count).reduce(0, +) }
 
-  fileprivate func totalsPerSecond(_ counts: (CDN.Audience) -> PerSecondSeries) -> [Int] {
-    audiences.reduce(PerSecondSeries().series(until: now)) { sums, audience in
-      zip(sums, counts(audience).series(until: now)).map { $0 + $1 }
-    }
-  }
 }
 
 extension CDN {
@@ -384,12 +370,12 @@ extension CDN {
       let now = io.monotonic
       if let copy = cache[video], isFresh(copy, at: now) {
         cache.use(copy, capacity: settings.cacheCapacity)
-        audience.recordArrival(isHit: true, at: now)
+        audience.recordArrival(isHit: true)
         if video == .pilot { lastHit = (copy.version, now - settings.ttl) }
         play(copy, wait: .zero)
         return
       }
-      audience.recordArrival(isHit: false, at: now)
+      audience.recordArrival(isHit: false)
       // Only join a fetch from the last second, because an older one may have been lost.
       let cutoff: Instant = now - .seconds(1)
       let sharesFetch =

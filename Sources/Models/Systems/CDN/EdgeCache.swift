@@ -64,8 +64,6 @@ extension CDN {
     private(set) var viewerCount = 0
     private(set) var hitCount = 0
     private(set) var servedCount = 0
-    private(set) var hitsPerSecond = PerSecondSeries()
-    private(set) var missesPerSecond = PerSecondSeries()
     /// The number of viewers who gave up waiting for an episode.
     private(set) var abandonedCount = 0
     /// The longest wait for an episode.
@@ -94,16 +92,13 @@ extension CDN {
     }
     var recentHitPercent: Int? { hitBitCount == 0 ? nil : hitBits.nonzeroBitCount * 100 / hitBitCount }
 
-    mutating func recordArrival(isHit: Bool, at now: Instant) {
+    mutating func recordArrival(isHit: Bool) {
       viewerCount += 1
       hitBitCount = min(hitBitCount + 1, Self.windowSize)
       hitBits = hitBits * 2 % (1 << Self.windowSize)
       if isHit {
         hitCount += 1
         hitBits += 1
-        hitsPerSecond.increment(at: now.microseconds)
-      } else {
-        missesPerSecond.increment(at: now.microseconds)
       }
     }
 

@@ -93,17 +93,6 @@ struct ConsistentHashing: System {
     }
   ]
 
-  static let series = [
-    Series<ConsistentHashing>(
-      "arrived", "keys that moved to another server", unit: .perSecond, chart: "Keys on the move"
-    ) { run in
-      let countsByServer = run.servers.map(\.receivedPerSecond.values)
-      return (0..<(countsByServer.map(\.count).max() ?? 0)).map { second in
-        countsByServer.reduce(0) { $0 + ($1.indices.contains(second) ? $1[second] : 0) }
-      }
-    }
-  ]
-
   static let invariants = [
     Invariant<Server>("no key is lost") { servers in
       // While a server is down, the missing keys may be on its disk.
@@ -214,7 +203,6 @@ extension ConsistentHashing {
     private var outdatedPeers: [NodeID] = []
     /// The keys received from each server since the last membership change, by node index.
     fileprivate private(set) var receivedKeys: [KeySet]
-    fileprivate private(set) var receivedPerSecond = PerSecondSeries()
 
     fileprivate init(id: NodeID, nodes: [NodeID], settings: ConsistentHashing, _ power: PowerOn<Disk>) {
       self.id = id
@@ -234,7 +222,6 @@ extension ConsistentHashing {
 
     mutating func inheritStatistics(from previous: Server) {
       receivedKeys = previous.receivedKeys
-      receivedPerSecond = previous.receivedPerSecond
     }
 
     /// The keys that other servers have sent here since this one last changed its key map.
@@ -302,7 +289,7 @@ extension ConsistentHashing {
       case .keys(let keys, let batch, let list):
         // Merge the sender's list first. With an outdated list, this server could send the keys right back.
         mergeMembership(list)
-        store(keys, from: sender, at: io.monotonic)
+        store(keys, from: sender)
         io.send(.ack(batch: batch), to: sender)
       case .ack(let batch):
         guard let keys = unackedKeys, batch == disk.lastBatchNumber else { return }
@@ -364,12 +351,11 @@ extension ConsistentHashing {
 
     // MARK: Key handoff
 
-    private mutating func store(_ keys: KeySet, from sender: NodeID, at now: Instant) {
+    private mutating func store(_ keys: KeySet, from sender: NodeID) {
       var newKeys = keys
       newKeys.subtract(disk.keys)
       disk.keys.formUnion(newKeys)
       receivedKeys[sender.index].formUnion(newKeys)
-      for _ in 0..<newKeys.count { receivedPerSecond.increment(at: now.microseconds) }
     }
 
     /// Sends the next batch of keys to their owner, unless the previous batch is still unacknowledged.

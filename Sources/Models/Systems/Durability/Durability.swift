@@ -85,19 +85,6 @@ struct Durability: System {
 
   static let tables: [Table<Durability>] = [
     Table(
-      "odds", "durability for other numbers of copies",
-      [
-        FieldSchema("copies", .int, "the number of copies"),
-        FieldSchema("nines", .number, "nines of durability with that many copies"),
-      ]
-    ) { run in
-      (run.system.minFragments..<run.system.minFragments + 5).map { copies in
-        var settings = run.system
-        settings.copies = copies
-        return [.int(copies), .number(Estimate(of: settings, dataCenters: run.replicas.count - 1).nines)]
-      }
-    },
-    Table(
       "photos", "one symbol per photo: . all copies intact, a digit for the copies left, x lost",
       [
         FieldSchema("from", .int, "the number of the first photo in the row"),
@@ -108,7 +95,7 @@ struct Durability: System {
       return stride(from: 0, to: photos.count, by: 20).map { first in
         [.int(first + 1), .text((first..<first + 20).map(storedCopies.symbol).joined())]
       }
-    },
+    }
   ]
 
   static let invariants = [

@@ -106,34 +106,15 @@ struct FailureDetector: System {
     }
   ]
 
-  static let series = [
-    Series<FailureDetector>(
-      "longest_gap", "the longest heartbeat gap that ended in that second", unit: .milliseconds,
-      chart: "Longest gap"
-    ) { run in
-      run.replicas.first?.disk?.longestGaps ?? []
-    },
-    Series<FailureDetector>(
-      "suspected", "suspicions that began in that second", unit: .perSecond, chart: "Suspicions"
-    ) { run in
-      var counts: [Int] = []
-      for suspicion in run.witness(SuspicionLog.self).suspicions {
-        accumulate(1, at: suspicion.start, into: &counts, using: +)
-      }
-      return counts
-    },
-  ]
-
   static let witness: (any Witness<Peer>)? = SuspicionLog()
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Peer.Disk>) -> Peer {
-    let disk = if case .restart(let savedDisk) = power { savedDisk } else { Peer.Disk() }
     let isMonitor = id == nodes.first
     let watchedNodes = isMonitor ? Array(nodes.dropFirst()) : []
     return Peer(
       id: id, monitor: isMonitor ? nil : nodes.first, watchedNodes: watchedNodes,
       isLastNode: id == nodes.last,
-      settings: self, disk: disk)
+      settings: self)
   }
 
   func reconfigure(_ node: inout Peer) { node.settings = self }
@@ -156,17 +137,6 @@ struct FailureDetector: System {
     }
   }
 
-  /// Folds `value` into the entry for the second that contains `instant`. `values` has one entry per second,
-  /// and grows as needed.
-  static func accumulate(
-    _ value: Int, at instant: Instant, into values: inout [Int], using combine: (Int, Int) -> Int
-  ) {
-    let second = Int((instant - .zero).inMicroseconds / 1_000_000)
-    // Don't allocate a huge array when a clock has been set far ahead.
-    guard (0..<100_000).contains(second) else { return }
-    while values.count <= second { values.append(0) }
-    values[second] = combine(values[second], value)
-  }
 }
 
 extension FailureDetector {
@@ -181,17 +151,6 @@ extension FailureDetector {
     enum Timer: Hashable, NamedKinds {
       case beat
       case suspect(NodeID)
-    }
-
-    /// The monitor's history, which feeds a chart.
-    struct Disk: Sendable, Inspectable {
-      /// The longest gap between heartbeats that ended in each second, in milliseconds.
-      var longestGaps: [Int] = []
-
-      /// The most recent gaps.
-      var fields: [Field] {
-        [Field(name: "longest gaps", value: .list(longestGaps.suffix(8).map { .time(.milliseconds($0)) }))]
-      }
     }
 
     /// What the monitor knows about a node.
@@ -210,7 +169,6 @@ extension FailureDetector {
     /// Whether this is the last node, the only one whose heartbeats can be late or irregular.
     private let isLastNode: Bool
     fileprivate(set) var settings: FailureDetector
-    private(set) var disk: Disk
     /// On the monitor, the state of each node that it watches.
     private(set) var watches: [Watch] = []
     private var heartbeatsSent = 0
@@ -218,15 +176,13 @@ extension FailureDetector {
     private(set) var isBusy = false
 
     init(
-      id: NodeID, monitor: NodeID?, watchedNodes: [NodeID], isLastNode: Bool, settings: FailureDetector,
-      disk: Disk
+      id: NodeID, monitor: NodeID?, watchedNodes: [NodeID], isLastNode: Bool, settings: FailureDetector
     ) {
       self.id = id
       self.monitor = monitor
       self.watchedNodes = watchedNodes
       self.isLastNode = isLastNode
       self.settings = settings
-      self.disk = disk
     }
 
     static let fields: [NodeField<Peer>] = [
@@ -317,7 +273,6 @@ extension FailureDetector {
         watches[index].detector.resize(settings.windowSize)
         if watches[index].lastSequenceNumber > 0 { watches[index].detector.add(gap) }
       }
-      FailureDetector.accumulate(Int(gap / 1_000), at: io.clock, into: &disk.longestGaps, using: max)
       watches[index].lastSequenceNumber = sequenceNumber
       watches[index].lastHeartbeat = io.clock
       if watches[index].isSuspected {

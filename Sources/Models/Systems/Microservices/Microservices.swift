@@ -79,18 +79,6 @@ struct Microservices: System {
     }
   ]
 
-  static let series: [Series<Microservices>] = [
-    Series("full", "visitors who got a full page", unit: .perSecond, chart: "Pages") {
-      $0.visitsPerSecond(with: .full)
-    },
-    Series("degraded", "visitors who got the popular list", unit: .perSecond, chart: "Pages") {
-      $0.visitsPerSecond(with: .degraded)
-    },
-    Series("failed", "visitors who got nothing", unit: .perSecond, chart: "Pages") {
-      $0.visitsPerSecond(with: .failed)
-    },
-  ]
-
   static let invariants = [
     Invariant(
       "a page fails only if no database responds",
@@ -424,14 +412,4 @@ extension Simulation<Microservices> {
     return totalCount == 0 ? .none : .percent(ppm: matchCount * 1_000_000 / totalCount)
   }
 
-  fileprivate func visitsPerSecond(with outcome: Microservices.Outcome) -> [Int] {
-    var counts = Array(repeating: 0, count: Int(now.microseconds / 1_000_000) + 1)
-    for (_, visits) in visits {
-      for (index, visitOutcome) in visits.outcomes.enumerated() where visitOutcome == outcome {
-        let second = Int(Microservices.visitInterval.inMicroseconds) * (index + 1) / 1_000_000
-        if counts.indices.contains(second) { counts[second] += 1 }
-      }
-    }
-    return counts
-  }
 }

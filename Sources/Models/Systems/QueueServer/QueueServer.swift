@@ -81,21 +81,6 @@ struct QueueServer: System {
     },
   ]
 
-  static let series: [Series<QueueServer>] = [
-    Series("offered", "requests sent, including retries", unit: .perSecond, chart: "Offered") {
-      $0.measuredClients?.offered.series(until: $0.now) ?? []
-    },
-    Series("goodput", "on-time responses", unit: .perSecond, chart: "Responses") {
-      $0.measuredClients?.goodput.series(until: $0.now) ?? []
-    },
-    Series("wasted", "responses after the client gave up", unit: .perSecond, chart: "Responses") {
-      $0.measuredClients?.wasted.series(until: $0.now) ?? []
-    },
-    Series(
-      "queue", "requests queued at the server, even while it's frozen", unit: .count, chart: "Queue"
-    ) { $0.queueLengths },
-  ]
-
   static let invariants = [
     Invariant<Participant>("every client has a response, has given up, or is still trying") { nodes in
       nodes.compactMap(\.clients).allSatisfy { $0.callCount == $0.accountedCallCount }
@@ -199,7 +184,6 @@ struct QueueServer: System {
 
     mutating func start(_ io: inout Effects<Self>) {
       clients?.start(&disk, &io)
-      server?.start(io)
     }
 
     mutating func inheritStatistics(from previous: Participant) {
@@ -228,19 +212,4 @@ extension Simulation<QueueServer> {
   var measuredServer: QueueServer.Server? { latestProcess(at: serverID)?.server }
   var serverID: NodeID { NodeID(1) }
 
-  /// The queue length at the end of each second, including requests that arrived while the server was frozen.
-  fileprivate var queueLengths: [Int] {
-    var lengths = measuredServer?.queueLengths.series(until: now, padding: server?.queue.count ?? 0) ?? []
-    var arrivalsPerSecond = Array(repeating: 0, count: lengths.count)
-    for arrival in arrivalTimes(queuedAt: serverID) {
-      let second = Int(arrival.microseconds / 1_000_000)
-      if arrivalsPerSecond.indices.contains(second) { arrivalsPerSecond[second] += 1 }
-    }
-    var backlog = 0
-    for second in lengths.indices {
-      backlog += arrivalsPerSecond[second]
-      lengths[second] += backlog
-    }
-    return lengths
-  }
 }

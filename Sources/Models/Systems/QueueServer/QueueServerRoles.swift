@@ -22,13 +22,9 @@ extension QueueServer {
     private(set) var lastQueueTime: Int64 = 0
     private(set) var rejectedCount = 0
     private var isRejecting = false
-    /// The number of consecutive rejected requests that arrived while the server was frozen.
-    private var rejectedWhileFrozen = 0
     private var recentResponses = SlidingWindowCounter()
     /// This node's clock reading at its latest event, in microseconds.
     private var clock: Int64 = 0
-    /// The length of the queue over time.
-    private(set) var queueLengths = PerSecondSeries()
 
     init(_ settings: QueueServer) { self.settings = settings }
 
@@ -44,12 +40,7 @@ extension QueueServer {
       return isBusy ? Badge("BUSY", tone: .strong) : Badge("IDLE")
     }
 
-    mutating func start(_ io: Effects<Participant>) {
-      queueLengths.padWithZeros(until: io.clock.microseconds)
-    }
-
     mutating func inheritStatistics(from previous: Server) {
-      queueLengths = previous.queueLengths
       rejectedCount = previous.rejectedCount
     }
 
@@ -58,12 +49,7 @@ extension QueueServer {
     ) {
       guard case .request(let number, let timeout) = message else { return }
       clock = io.clock.microseconds
-      // A request that arrived while the server was frozen counts as queued since its arrival.
-      let arrival = clock - io.timeWaited.inMicroseconds
-      defer { queueLengths.setLevel(queue.count + rejectedWhileFrozen, at: arrival) }
-      if arrival == clock { rejectedWhileFrozen = 0 }
       if isFull {
-        if arrival < clock { rejectedWhileFrozen += 1 }
         if !isRejecting { io.note("starts rejecting requests: \(queue.count) are already queued") }
         isRejecting = true
         rejectedCount += 1
@@ -89,7 +75,6 @@ extension QueueServer {
       recentResponses.record(clock)
       currentJob = nil
       startNextJob(&io)
-      queueLengths.setLevel(queue.count, at: clock)
     }
 
     private mutating func startNextJob(_ io: inout Effects<Participant>) {

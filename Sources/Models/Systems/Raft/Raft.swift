@@ -97,45 +97,6 @@ struct Raft: RaftSystem {
         return [write.input ?? .none, .text(write.status.text), .int(commitFlags.count), .bool(isCommitted)]
       }
     },
-    Table(
-      "conflicts", "every index where two logs have entries from different terms",
-      [
-        FieldSchema("index", .int, "the index in both logs"), FieldSchema("a", .node, "one server"),
-        FieldSchema("b", .node, "the other server"),
-      ]
-    ) { run in
-      let logs = run.replicas.map { (id: $0.id, entries: $0.disk?.log.entries ?? []) }
-      var rows: [[Value]] = []
-      for first in logs {
-        for second in logs where first.id < second.id {
-          let sharedCount = min(first.entries.count, second.entries.count)
-          for offset in 0..<sharedCount where first.entries[offset].term != second.entries[offset].term {
-            rows.append([.int(offset + 1), .node(first.id), .node(second.id)])
-          }
-        }
-      }
-      return rows
-    },
-    Table(
-      "electable", "every server whose log is up to date enough to win an election",
-      [
-        FieldSchema("node", .node, "the server"),
-        FieldSchema("votes", .int, "how many servers could vote for it, including itself"),
-      ]
-    ) { run in
-      run.system.electable(among: run.replicas).map { [.node($0.replica.id), .int($0.votes)] }
-    },
-  ]
-
-  static let series: [Series<Raft>] = [
-    Series("elections", "elections started in that second", unit: .perSecond, chart: "Elections") { run in
-      let counts = run.replicas.compactMap { replica in
-        run.latestProcess(at: replica.id)?.raft.observations.elections.series(until: run.now)
-      }
-      return (0..<(counts.map(\.count).max() ?? 0)).map { second in
-        counts.reduce(0) { $0 + (second < $1.count ? $1[second] : 0) }
-      }
-    }
   ]
 
   static let invariants = Store.invariants

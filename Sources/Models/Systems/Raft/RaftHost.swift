@@ -26,7 +26,7 @@ struct RaftDisk<Command: CustomStringConvertible & Sendable>: Inspectable, Senda
   }
 }
 
-/// The history of one server, recorded for invariants and charts. The protocol never reads it.
+/// The history of one server, recorded for invariants and metrics. The protocol never reads it.
 struct RaftObservations: Sendable {
   /// The terms in which this server was elected leader.
   var termsWon: Set<Int> = []
@@ -38,8 +38,6 @@ struct RaftObservations: Sendable {
   /// The term that this server was in when it applied the last entry of `appliedPrefix`.
   var appliedTerm = 0
   var installedSnapshotCount = 0
-  /// How many elections this server started in each second.
-  var elections = PerSecondSeries()
 }
 
 extension RaftHost {

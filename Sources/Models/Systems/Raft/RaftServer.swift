@@ -196,7 +196,6 @@ struct RaftServer<Host: RaftHost>: Sendable {
     role = .candidate
     leader = nil
     votes = [id]
-    observations.elections.increment(at: io.monotonic.microseconds)
     resetElectionTimer(&io)
     if hasWonVote {
       becomeLeader(&io)

@@ -111,15 +111,6 @@ struct SWIM: System {
       ], rumorRows)
   ]
 
-  static let series = [
-    Series<SWIM>(
-      "sent", "average messages per member in that second", unit: .perSecond,
-      chart: "Messages per member"
-    ) { run in
-      messagesPerSecond(in: run).map { $0 / run.setup.roster.nodes.count }
-    }
-  ]
-
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Member {
     Member(id: id, nodes: nodes, settings: self)
   }

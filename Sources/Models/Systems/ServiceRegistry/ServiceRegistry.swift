@@ -90,15 +90,6 @@ struct ServiceRegistry: System {
     },
   ]
 
-  static let series: [Series<ServiceRegistry>] = [
-    Series("served", "visitors who got a page", unit: .perSecond, chart: "Visitors") {
-      $0.visitors?.outcomes.servedPerSecond.series(until: $0.now) ?? []
-    },
-    Series("errors", "visitors who got an error", unit: .perSecond, chart: "Visitors") {
-      $0.visitors?.outcomes.failedPerSecond.series(until: $0.now) ?? []
-    },
-  ]
-
   static let invariants = [
     Invariant("the registry never evicts a whole service", monitor: EvictionMonitor()),
     Invariant("one unresponsive instance causes no errors if another is listed", monitor: RetryMonitor()),

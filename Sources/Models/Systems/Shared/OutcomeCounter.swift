@@ -1,6 +1,6 @@
 import Engine
 
-/// Counts successful and failed requests, for display in the cluster diagram and in charts.
+/// Counts successful and failed requests, for display in diagrams.
 struct OutcomeCounter: Sendable {
   private static let maxRecentCount = 20
   /// After a longer gap, the earlier requests no longer count as recent.
@@ -8,8 +8,6 @@ struct OutcomeCounter: Sendable {
 
   private(set) var servedCount = 0
   private(set) var failedCount = 0
-  private(set) var servedPerSecond = PerSecondSeries()
-  private(set) var failedPerSecond = PerSecondSeries()
   /// Whether each recent request succeeded, oldest first.
   private(set) var recent: [Bool] = []
   private var lastTime = Instant.zero
@@ -25,10 +23,8 @@ struct OutcomeCounter: Sendable {
   mutating func record(succeeded: Bool, at time: Instant) {
     if succeeded {
       servedCount += 1
-      servedPerSecond.increment(at: time.microseconds)
     } else {
       failedCount += 1
-      failedPerSecond.increment(at: time.microseconds)
     }
     if time - lastTime > Self.maxGap { recent = [] }
     lastTime = time

@@ -64,22 +64,6 @@ struct SharedPool: System {
     },
   ]
 
-  static let series: [Series<SharedPool>] = [
-    Series("shop", "responses to the shop", unit: .perSecond, chart: "Responses") {
-      $0.responsesPerSecond(to: 0)
-    },
-    Series(
-      "reports",
-      "responses to the reporting service", unit: .perSecond, chart: "Responses"
-    ) { $0.responsesPerSecond(to: 1) },
-    Series("videos", "responses to the video studio", unit: .perSecond, chart: "Responses") {
-      $0.responsesPerSecond(to: 2)
-    },
-    Series("shop_p99", "the shop's p99 latency", unit: .milliseconds, chart: "Shop latency") {
-      $0.tenant(0)?.users.p99Series.series(until: $0.now) ?? []
-    },
-  ]
-
   static let invariants = [
     Invariant<Participant>("every request is served, timed out or still pending") { participants in
       participants.compactMap(\.tenant).allSatisfy(\.isAccountedFor)
@@ -138,10 +122,6 @@ extension Simulation<SharedPool> {
   /// Returns a tenant's last known state, even if its node is down.
   func tenant(_ index: Int) -> SharedPool.Tenant? {
     index < replicas.count ? latestProcess(at: NodeID(index))?.tenant : nil
-  }
-
-  fileprivate func responsesPerSecond(to index: Int) -> [Int] {
-    tenant(index)?.users.successes.series(until: now) ?? []
   }
 
   /// The share of server time spent idle, in parts per million, rounded down to a whole percent.
@@ -288,7 +268,6 @@ extension SharedPool {
     }
 
     fileprivate mutating func inheritStatistics(from previous: Tenant) {
-      users.inheritStatistics(from: previous.users)
       worstP99 = previous.worstP99
     }
 
@@ -308,8 +287,8 @@ extension SharedPool {
     fileprivate mutating func measure(at now: Int64, timeout: Int64) {
       let expiredCount = dispatcher.expireRequests(sentBefore: now - timeout)
       if expiredCount > 0 { lastSampleTime = Instant(microseconds: now) }
-      users.recordTimeouts(expiredCount, after: timeout, at: now)
-      users.measure(at: now)
+      users.recordTimeouts(expiredCount, after: timeout)
+      users.measure()
       worstP99 = max(worstP99, users.p99Latency ?? 0)
     }
   }

@@ -64,22 +64,6 @@ struct SocialGraph: System {
     },
   ]
 
-  static let tables: [Table<SocialGraph>] = [
-    Table(
-      "timelines", "the timelines that have loaded recently",
-      [
-        FieldSchema("town", .node, "the server where it was opened"),
-        FieldSchema("user", .int, "the user's number"),
-        FieldSchema("servers", .int, "how many servers contributed to it"),
-        FieldSchema("wait", .time, "how long it took"),
-      ]
-    ) { run in
-      run.recentTimelines.map {
-        [.node($0.town), .int($0.user), .int($0.serverCount), .time(.microseconds($0.latency))]
-      }
-    }
-  ]
-
   static let witness: (any Witness<Server>)? = PageLoads()
 
   static let invariants = [
@@ -220,8 +204,6 @@ extension SocialGraph {
 
     /// A timeline that has loaded, with the number of servers involved and the latency in microseconds.
     struct LoadedTimeline: Sendable {
-      let town: NodeID
-      let user: Int
       let serverCount: Int
       let latency: Int64
     }
@@ -342,7 +324,7 @@ extension SocialGraph {
       loadedCount += 1
       let latency = io.monotonic.microseconds - timeline.openedAt
       lastLoaded = LoadedTimeline(
-        town: id, user: timeline.user, serverCount: timeline.serverCount, latency: latency)
+        serverCount: timeline.serverCount, latency: latency)
     }
 
     // MARK: Writing

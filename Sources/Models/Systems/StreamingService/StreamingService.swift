@@ -109,12 +109,6 @@ struct StreamingService: System, Equatable {
     ) { $0.experiments.map(\.tableRow) }
   ]
 
-  static let series: [Series<StreamingService>] = [
-    Series("starts", "movies that started", unit: .perSecond, chart: "Starts") {
-      $0.audience?.plays.outcomes.servedPerSecond.series(until: $0.now) ?? []
-    }
-  ]
-
   static let invariants = [
     Invariant("once api has keys, a movie needs only playback and one edge", monitor: PlaybackMonitor())
   ]

@@ -91,18 +91,6 @@ struct WebTiers: System {
     Metric("cost", .int, "the price of all servers and the cache, in coins") { .int($0.system.cost) },
   ]
 
-  static let series: [Series<WebTiers>] = [
-    Series("pages", "users who got a page", unit: .perSecond, chart: "Users") {
-      $0.users?.successes.series(until: $0.now) ?? []
-    },
-    Series("failed", "users who were rejected or gave up", unit: .perSecond, chart: "Users") {
-      $0.users?.failures.series(until: $0.now) ?? []
-    },
-    Series("p99", "p99 latency", unit: .milliseconds, chart: "Latency") {
-      $0.users?.p99Series.series(until: $0.now) ?? []
-    },
-  ]
-
   static let invariants = [
     Invariant<Machine>("every request is served, failed or still pending") { machines in
       machines.allSatisfy { $0.areUsersAccountedFor }
@@ -275,10 +263,6 @@ extension WebTiers {
       }
     }
 
-    mutating func inheritStatistics(from previous: Machine) {
-      if let previousUsers = previous.users { users?.inheritStatistics(from: previousUsers) }
-    }
-
     mutating func start(_ io: inout Effects<Self>) {
       users?.start(&io.random)
       io.setTimer(.second, after: .seconds(1))
@@ -300,8 +284,8 @@ extension WebTiers {
         dispatcher.measure()
         let timeout = settings.timeout.inMicroseconds
         let expiredCount = dispatcher.expireRequests(sentBefore: now - timeout)
-        users?.recordTimeouts(expiredCount, after: timeout, at: now)
-        users?.measure(at: now)
+        users?.recordTimeouts(expiredCount, after: timeout)
+        users?.measure()
       case .check:
         io.setTimer(.check, after: .seconds(1))
         for server in dispatcher.rotateHealthChecks() { io.note("marks \(server) unhealthy: no response") }
@@ -355,7 +339,7 @@ extension WebTiers {
       if let server = dispatcher.forward(number, from: sender, policy: settings.policy, at: now, &io.random) {
         io.send(.request(dispatcher.forwardedCount), to: server)
       } else if sender == id {
-        users?.recordRejection(at: now)
+        users?.recordRejection()
       } else {
         io.send(.reject(number), to: sender)
       }
@@ -371,7 +355,7 @@ extension WebTiers {
       } else if succeeded {
         users?.recordSuccess(latency: now - request.sentAt, at: now)
       } else {
-        users?.recordRejection(at: now)
+        users?.recordRejection()
       }
     }
   }

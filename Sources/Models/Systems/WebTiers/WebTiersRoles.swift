@@ -217,21 +217,10 @@ extension WebTiers {
     private(set) var lastPageTime: Int64?
     /// How many users have arrived since then.
     private(set) var arrivalsSinceLastPage = 0
-    private(set) var successes = PerSecondSeries()
-    private(set) var failures = PerSecondSeries()
-    /// The 99th-percentile latency in each second, in milliseconds.
-    private(set) var p99Series = PerSecondSeries()
 
     /// Seeds the arrival stream.
     mutating func start(_ random: inout Random) {
       arrivalRandom = Random(state: (random.next(), random.next(), random.next(), random.next()))
-    }
-
-    /// Carries the chart data over from the process that ran here before a crash.
-    mutating func inheritStatistics(from previous: Users) {
-      successes = previous.successes
-      failures = previous.failures
-      p99Series = previous.p99Series
     }
 
     /// Returns the time until the next arrival, for a Poisson process with `rate` arrivals per second.
@@ -248,24 +237,21 @@ extension WebTiers {
       finishedCount += 1
       recentSeconds[recentSeconds.count - 1].latencies.append(latency)
       recentSeconds[recentSeconds.count - 1].pageCount += 1
-      successes.increment(at: now)
       lastPageTime = now
       arrivalsSinceLastPage = 0
     }
 
-    mutating func recordRejection(at now: Int64) {
+    mutating func recordRejection() {
       finishedCount += 1
-      failures.increment(at: now)
     }
 
-    mutating func recordTimeouts(_ count: Int, after timeout: Int64, at now: Int64) {
+    mutating func recordTimeouts(_ count: Int, after timeout: Int64) {
       finishedCount += count
       recentSeconds[recentSeconds.count - 1].latencies += Array(repeating: timeout, count: count)
-      for _ in 0..<count { failures.increment(at: now) }
     }
 
     /// Updates the statistics at the end of a second, and starts the next one.
-    mutating func measure(at now: Int64) {
+    mutating func measure() {
       func percentile(_ percent: Int, of sortedLatencies: [Int64]) -> Int64? {
         sortedLatencies.isEmpty ? nil : sortedLatencies[(sortedLatencies.count * percent + 99) / 100 - 1]
       }
@@ -276,7 +262,6 @@ extension WebTiers {
       pagesLastSecond = lastSecond.pageCount
       averagePagesPerSecond =
         (recentSeconds.reduce(0) { $0 + $1.pageCount } + recentSeconds.count / 2) / recentSeconds.count
-      p99Series.setLevel(Int((percentile(99, of: lastSecond.latencies.sorted()) ?? 0) / 1_000), at: now - 1)
       if recentSeconds.count == 5 { recentSeconds.removeFirst() }
       recentSeconds.append((latencies: [], pageCount: 0))
     }

@@ -133,7 +133,6 @@ public final class Schema: Sendable {
   public let globals: [FieldSchema]
   /// The built-in tables, followed by the system's own.
   public let tables: [TableSchema]
-  public let series: [SeriesSchema]
   /// Whether the system supports the `corrupt` command.
   public let modelsCorruption: Bool
   /// Whether the system supports `crash ... torn`, which leaves the last disk write incomplete.
@@ -149,7 +148,7 @@ public final class Schema: Sendable {
   public init(
     description: SystemDescription, parameters: [ParameterSchema], requests: [Usage], messageKinds: [String],
     timers: [String], nodeFields: [FieldSchema], globals: [FieldSchema], tables: [TableSchema],
-    series: [SeriesSchema] = [], modelsCorruption: Bool = false, modelsTornWrites: Bool = false,
+    modelsCorruption: Bool = false, modelsTornWrites: Bool = false,
     guarantees: Guarantees = Guarantees(), keepsOnlyLastWrite: Bool = true, hasOrderedReads: Bool = true,
     isExternal: Bool = false
   ) {
@@ -161,7 +160,6 @@ public final class Schema: Sendable {
     self.nodeFields = nodeFields
     self.globals = globals
     self.tables = tables
-    self.series = series
     self.modelsCorruption = modelsCorruption
     self.modelsTornWrites = modelsTornWrites
     self.guarantees = guarantees

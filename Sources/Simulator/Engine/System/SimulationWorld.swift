@@ -139,12 +139,9 @@ extension Simulation: World {
     return S.parameters[index - metrics.count].read(system)
   }
 
-  public func series(_ name: String) -> [Int] {
-    S.series.first { $0.schema.name == name }?.values(self) ?? []
-  }
 }
 
-/// Accessors for a system's metrics, tables and series.
+/// Accessors for a system's metrics and tables.
 extension Simulation {
   /// The in-memory state and disk of every node, ordered by ID.
   public var replicas: [Replica<N>] {

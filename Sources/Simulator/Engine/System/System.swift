@@ -22,9 +22,6 @@ public protocol System: Sendable {
   /// Tables that conditions and views can read, in addition to the built-in ones.
   static var tables: [Table<Self>] { get }
 
-  /// Per-second time series, which plain mode's status reports.
-  static var series: [Series<Self>] { get }
-
   /// The initial one-way delay of the links between nodes. The default is 10 ms.
   static var latency: Duration { get }
 
@@ -171,7 +168,6 @@ extension System {
   public static var parameters: [Parameter<Self>] { [] }
   public static var metrics: [Metric<Self>] { [] }
   public static var tables: [Table<Self>] { [] }
-  public static var series: [Series<Self>] { [] }
   public static var invariants: [Invariant<Process>] { [] }
   public static var witness: (any Witness<Process>)? { nil }
   public static var historyGuarantees: [HistoryGuarantee] { [] }

@@ -80,7 +80,6 @@ extension Schema {
       globals: CoreTables.globals + S.metrics.map(\.schema)
         + parameters.map { FieldSchema($0.name, $0.type, $0.summary) },
       tables: CoreTables.all(nodeFields: fields, requests: requests) + S.tables.map(\.schema),
-      series: S.series.map(\.schema),
       modelsCorruption: S.messageCorruption != nil, modelsTornWrites: S.tornWrite != nil,
       guarantees: Guarantees(
         invariants: S.invariants.map(\.name), historyGuarantees: S.historyGuarantees,

@@ -1,5 +1,4 @@
-/// A time series with one value per second, starting at second 0. A value is either a count of events or a
-/// level, such as a queue length. Times are in microseconds.
+/// Counts the events in each second, starting at second 0. Times are in microseconds.
 package struct PerSecondSeries: Sendable {
   package private(set) var values: [Int] = []
   /// The maximum number of seconds to append at once. After a larger clock jump, updates go to the last
@@ -10,23 +9,13 @@ package struct PerSecondSeries: Sendable {
 
   /// Increments the count for the second that contains `time`.
   package mutating func increment(at time: Int64) {
-    extend(to: time, with: 0)
+    extend(to: time)
     if !values.isEmpty { values[index(of: time)] += 1 }
   }
 
-  /// Sets the level from `time` onward. If it's set several times in one second, the last value wins.
-  package mutating func setLevel(_ level: Int, at time: Int64) {
-    extend(to: time, with: values.last ?? 0)
-    guard !values.isEmpty else { return }
-    for second in index(of: time)..<values.count { values[second] = level }
-  }
-
-  /// Appends zeros for the idle seconds up to `time`.
-  package mutating func padWithZeros(until time: Int64) { extend(to: time, with: 0) }
-
-  private mutating func extend(to time: Int64, with value: Int) {
+  private mutating func extend(to time: Int64) {
     let missingCount = Int(time / 1_000_000) + 1 - values.count
-    if (1...Self.maxJump).contains(missingCount) { values += Array(repeating: value, count: missingCount) }
+    if (1...Self.maxJump).contains(missingCount) { values += Array(repeating: 0, count: missingCount) }
   }
 
   private func index(of time: Int64) -> Int { min(max(0, Int(time / 1_000_000)), values.count - 1) }
@@ -38,8 +27,8 @@ package struct PerSecondSeries: Sendable {
   }
 
   /// Returns the values, padded so that every second completed by `now` has one.
-  package func series(until now: Instant, padding: Int = 0) -> [Int] {
+  package func series(until now: Instant) -> [Int] {
     let missingCount = Int(now.microseconds / 1_000_000) - values.count
-    return missingCount > 0 ? values + Array(repeating: padding, count: missingCount) : values
+    return missingCount > 0 ? values + Array(repeating: 0, count: missingCount) : values
   }
 }

@@ -117,7 +117,7 @@ public protocol HistorySource: ConfigurationSource {
   func initialValue(of key: String) -> Value
 }
 
-/// The tables, metrics and time series that a run's schema declares.
+/// The tables and metrics that a run's schema declares.
 public protocol MetricSource: ConfigurationSource {
   /// Returns a table's rows, or nil if there's no such table.
   ///
@@ -128,6 +128,4 @@ public protocol MetricSource: ConfigurationSource {
   /// Returns a run-wide value, such as a metric or parameter, or nil if the schema has none with this name.
   func global(_ name: String) -> Value?
 
-  /// Returns a time series, with one value for each completed second.
-  func series(_ name: String) -> [Int]
 }

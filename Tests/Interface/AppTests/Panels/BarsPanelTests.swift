@@ -78,7 +78,7 @@ import Testing
       _ = play.run(line: "seek 2s")
       return play
     }
-    let votes = try Self.panel(play("panel: bars electable votes"), .barChart)
-    #expect(votes[0].contains("electable: votes") && votes.contains { $0.contains("█ 5 ") }, "\(votes)")
+    let terms = try Self.panel(play("panel: bars nodes term"), .barChart)
+    #expect(terms[0].contains("nodes: term") && terms.contains { $0.contains("█ 1 ") }, "\(terms)")
   }
 }

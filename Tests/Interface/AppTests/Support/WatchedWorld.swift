@@ -109,7 +109,6 @@ struct WatchedWorld: World {
   var progressCounts: [Int] { inner.progressCounts }
   var traceBytes: Int { inner.traceBytes }
   func global(_ name: String) -> Value? { inner.global(name) }
-  func series(_ name: String) -> [Int] { inner.series(name) }
 
   mutating func apply(_ command: Command, by origin: Origin) throws(CommandError) {
     try inner.apply(command, by: origin)

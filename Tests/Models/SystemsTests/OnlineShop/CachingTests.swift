@@ -7,6 +7,8 @@ import Testing
 @testable import Systems
 
 @Suite struct CachingTests {
+  private typealias Series = KeyPath<Shop.Ledger, PerSecondSeries>
+
   /// Runs a shop that only serves product pages.
   private func shop(
     nodes: String = "web1 web2 cache1 db1a", seed: UInt64 = 1, _ script: [String], until end: String
@@ -22,11 +24,17 @@ import Testing
     integer(world.global(metric))
   }
 
+  /// Returns the total of one of the ledger's series over some seconds.
+  private func total(_ series: Series, in world: any World, during seconds: Range<Int>) -> Int {
+    guard let run = world as? Simulation<Shop> else { return 0 }
+    return run.ledger[keyPath: series].series(until: run.now)[seconds].reduce(0, +)
+  }
+
   /// Returns the total of one series as a percentage of the total of both, over some seconds.
-  private func percent(_ part: String, _ rest: String, in world: any World, during seconds: Range<Int>)
+  private func percent(_ part: Series, _ rest: Series, in world: any World, during seconds: Range<Int>)
     -> Double
   {
-    let totals: [Int] = [part, rest].map { world.series($0)[seconds].reduce(0, +) }
+    let totals: [Int] = [part, rest].map { total($0, in: world, during: seconds) }
     return 100 * Double(totals[0]) / Double(max(1, totals[0] + totals[1]))
   }
 
@@ -67,7 +75,7 @@ import Testing
 
     let settings = ["set rate 400", "set query_time 1ms", "set products \(productCount)"]
     let world = try shop(settings + ["set cache_size \(capacity)"], until: "22s")
-    #expect(abs(percent("hits", "misses", in: world, during: 2..<22) - expected) < 2)
+    #expect(abs(percent(\.lookups.hits, \.lookups.misses, in: world, during: 2..<22) - expected) < 2)
     #expect(world.field("cache1", "cache_keys") == .int(capacity))
     #expect(count("evictions", in: world) > count("cache_misses", in: world) * 9 / 10)
   }
@@ -168,8 +176,8 @@ import Testing
     let rates: [Double] = try seeds.map { seed in
       let script = Self.unprotected + opening + response.script
       let world = try shop(nodes: "lb1 web1 web2 web3 cache1 db1a", seed: seed, script, until: "125s")
-      #expect(percent("served", "failed", in: world, during: 3..<5) == 100)
-      return percent("served", "failed", in: world, during: 105..<125)
+      #expect(percent(\.outcomes.successes, \.outcomes.failures, in: world, during: 3..<5) == 100)
+      return percent(\.outcomes.successes, \.outcomes.failures, in: world, during: 105..<125)
     }
     let median = rates.sorted()[rates.count / 2]
     #expect(response.recovers ? median > 99 : median < 20, "\(response.script): \(rates)")
@@ -179,15 +187,15 @@ import Testing
   func `a brief stall starts a retry storm unless something stops it`(_ safeguard: String) throws {
     let script = ["set rate 40", "set web_tries 3", safeguard, "3s freeze db1a", "5s thaw db1a"]
     let world = try shop(nodes: "web1 db1a", Self.unprotected + script, until: "25s")
-    let success = percent("served", "failed", in: world, during: 20..<25)
+    let success = percent(\.outcomes.successes, \.outcomes.failures, in: world, during: 20..<25)
     #expect(safeguard.isEmpty ? success < 5 : success > 99)
   }
 
   @Test func `skipping expired queries keeps an overloaded database useful, and an idle one working`() throws
   {
     let overloaded = try shop(nodes: "web1 db1a", ["set rate 160", "set web_tries 1"], until: "6s")
-    #expect(overloaded.series("served")[2..<6].reduce(0, +) > 4 * 75)
+    #expect(total(\.outcomes.successes, in: overloaded, during: 2..<6) > 4 * 75)
     let slow = try shop(nodes: "web1 db1a", ["set query_time 500ms", "set rate 3"], until: "10s")
-    #expect(slow.series("served").reduce(0, +) > 10)
+    #expect(total(\.outcomes.successes, in: slow, during: 0..<10) > 10)
   }
 }

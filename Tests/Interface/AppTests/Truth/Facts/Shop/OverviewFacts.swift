@@ -9,18 +9,20 @@ enum OverviewFacts: PictureFacts {
       Fact("{n} % of requests succeed") { said, evidence in
         let end = Int(evidence.now.microseconds / 1_000_000)
         var window = max(0, end - 3)..<end
-        func total(_ series: String) -> Int {
-          evidence.world.series(series).dropFirst(window.lowerBound).prefix(window.count).reduce(0, +)
+        guard let outcomes = (evidence.world as? Simulation<Shop>)?.ledger.outcomes else { return false }
+        let (served, failed) = (outcomes.successes, outcomes.failures)
+        func total(_ series: PerSecondSeries) -> Int {
+          series.values.dropFirst(window.lowerBound).prefix(window.count).reduce(0, +)
         }
-        if total("served") + total("failed") == 0 { window = end..<end + 1 }
+        if total(served) + total(failed) == 0 { window = end..<end + 1 }
         let responseCount = evidence.messages(.receive, "response", inLast: .seconds(4)).count {
           $0.node.map(evidence.nodes(named: "users").contains) == true
         }
-        return total("served") <= responseCount && total("served") + total("failed") > 0
-          && said.counts[0] == total("served") * 100 / (total("served") + total("failed"))
+        return total(served) <= responseCount && total(served) + total(failed) > 0
+          && said.counts[0] == total(served) * 100 / (total(served) + total(failed))
       },
       Fact("{n} request|requests failed since the start", .total) { said, evidence in
-        said.counts[0] == evidence.world.series("failed").reduce(0, +)
+        said.counts[0] == (evidence.world as? Simulation<Shop>)?.ledger.outcomes.failures.values.reduce(0, +)
       },
       Fact("{node} {n} req s") { $1.isPlausibleRate($0.counts[0], at: $0.nodes[0]) },
       Fact("{node} {n} error|errors s") { said, evidence in
