@@ -96,8 +96,13 @@ let simulator = [
 ]
 
 let models = [
-  library("Sources/Models/OnlineShop", uses: ["DequeModule", "Engine", "Figures"], settings: optimized),
-  library("Sources/Models/Systems", uses: ["Checkers", "DequeModule", "Engine", "Figures", "OnlineShop"]),
+  library("Sources/Models/ServiceParts", uses: ["Engine"], settings: optimized + inlinable),
+  library(
+    "Sources/Models/OnlineShop", uses: ["DequeModule", "Engine", "Figures", "ServiceParts"],
+    settings: optimized),
+  library(
+    "Sources/Models/Systems",
+    uses: ["Checkers", "DequeModule", "Engine", "Figures", "OnlineShop", "ServiceParts"]),
 ]
 
 let programs = [
@@ -120,7 +125,9 @@ let course = [
     "Sources/Course/Labs", uses: ["Documents", "Engine", "LessonTexts", "Lessons"], settings: unoptimized),
   library("Sources/Course/Incidents", uses: ["Conditions", "Documents", "Engine", "Lessons", "Sessions"]),
   library(
-    "Sources/Course/Interviews", uses: ["DequeModule", "Documents", "Engine", "Lessons"], settings: optimized),
+    "Sources/Course/Interviews", uses: ["DequeModule", "Documents", "Engine", "Lessons", "ServiceParts"],
+    settings: optimized
+  ),
 ]
 
 let interface = [
@@ -180,8 +187,8 @@ let testTargets = [
   tests(
     "Tests/Models/SystemsTests",
     uses: [
-      "Checkers", "Conditions", "Engine", "OnlineShop", "Platform", "Sampling", "Sessions", "Systems",
-      "TestSupport", "Workloads",
+      "Checkers", "Conditions", "Engine", "OnlineShop", "Platform", "Sampling", "ServiceParts", "Sessions",
+      "Systems", "TestSupport", "Workloads",
     ]),
   tests("Tests/Programs/MaelstromTests", uses: ["Engine", "Maelstrom", "Sampling"]),
   tests(
@@ -214,7 +221,7 @@ let testTargets = [
     "Tests/Interface/AppTests",
     uses: [
       "App", "Checkers", "Conditions", "Engine", "Figures", "Lessons", "OnlineShop", "Panels", "Platform",
-      "Sampling", "Sessions", "Stage", "Systems", "TUI", "TestSupport", "Workloads",
+      "Sampling", "ServiceParts", "Sessions", "Stage", "Systems", "TUI", "TestSupport", "Workloads",
     ]),
   tests(
     "Tests/Interface/DrillsTests",

@@ -1,3 +1,5 @@
+import Engine
+
 /// Counts the events in each second, starting at second 0. Times are in microseconds.
 package struct PerSecondSeries: Sendable {
   package private(set) var values: [Int] = []

@@ -216,11 +216,8 @@ extension Aggregate {
     }
   }
 
-  /// Returns the percentile by the nearest-rank method.
   private static func percentile(_ percent: Int, of values: [Value]) -> Value {
-    guard !values.isEmpty else { return .none }
-    let sorted = values.sorted { $0.isLess(than: $1) }
-    return sorted[(values.count * percent + 99) / 100 - 1]
+    values.percentile(percent) { $0.isLess(than: $1) } ?? Value.none
   }
 }
 

@@ -1,5 +1,6 @@
 import Engine
 import Sampling
+import ServiceParts
 import Sessions
 import Testing
 

@@ -25,5 +25,4 @@ import Testing
       ])
     #expect(world.schema.tables.last?.name == "disks")
   }
-
 }

@@ -232,9 +232,3 @@ extension Visit {
     if case .version(let version) = answer { version < query.expectedVersion } else { false }
   }
 }
-
-extension [Duration] {
-  func percentile(_ percent: Int) -> Duration? {
-    isEmpty ? nil : .microseconds(map(\.inMicroseconds).sorted()[(count - 1) * percent / 100])
-  }
-}

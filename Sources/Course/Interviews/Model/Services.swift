@@ -1,5 +1,6 @@
 import DequeModule
 import Engine
+import ServiceParts
 
 /// Tracks which machines are up, and promotes replicas. It stands for a service that spans the regions, so
 /// it never fails, and it's always on the larger side of a partition.

@@ -1,4 +1,5 @@
 import Engine
+import ServiceParts
 
 extension Shop {
   /// An in-memory cache of prices, like memcached (Nishtala et al., "Scaling Memcache at Facebook", 2013).

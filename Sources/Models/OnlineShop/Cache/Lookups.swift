@@ -1,4 +1,5 @@
 import Engine
+import ServiceParts
 
 extension Shop {
   /// The caches' hits and misses in each second of true time. Waiting for another reader's fill is one miss.

@@ -1,4 +1,5 @@
 import Engine
+import ServiceParts
 
 extension Shop {
   /// What really happened, in true time, as seen from outside the nodes. Headlines come from here.

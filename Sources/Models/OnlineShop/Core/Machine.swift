@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import ServiceParts
 
 extension Shop {
   typealias IO = Effects<Machine>
@@ -43,7 +44,7 @@ extension Shop {
     /// The topology and the current settings.
     var shop: Shop
     var telemetry = Telemetry()
-    var retryBudget = RetryBudget()
+    var retryBudget = RetryBudget.full
     var directory = Directory()
 
     /// Returns the nodes with a role that this one should use: those in its region, if there are any.

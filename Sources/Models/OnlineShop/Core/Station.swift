@@ -1,5 +1,6 @@
 import DequeModule
 import Engine
+import ServiceParts
 
 extension Shop {
   /// A server's workers, and the queue of jobs that are waiting for one.

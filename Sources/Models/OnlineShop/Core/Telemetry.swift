@@ -12,7 +12,7 @@ extension Shop {
       /// How many requests ended, including those that failed.
       fileprivate(set) var requestCount = 0
       fileprivate(set) var errorCount = 0
-      fileprivate(set) var latencies = LatencyHistogram()
+      fileprivate(set) var latencies = LatencyHistogram(resolution: .coarse)
       /// How many calls this node made, by the node that was called.
       fileprivate(set) var callCounts: [NodeID: Int] = [:]
       /// Among the users, how many requests missed the `Objective`.
@@ -34,7 +34,7 @@ extension Shop {
       var balancer: LoadBalancer.Sample?
       var cache = Cache.Counts()
       var backlog: Backlog.Sample?
-      var retries = RetryBudget.Counts()
+      var retries = RetryCounts()
       /// On a database replica, how old the data that it serves is.
       var replicationLag: Duration?
     }
@@ -97,7 +97,7 @@ extension Shop {
     mutating func logStats(at time: Instant) {
       let period = 30
       guard samples.count % period == 0 else { return }
-      var latencies = LatencyHistogram()
+      var latencies = LatencyHistogram(resolution: .coarse)
       var errorCount = 0
       for sample in samples.suffix(period) {
         latencies.merge(sample.latencies)
@@ -149,47 +149,5 @@ extension Shop {
     /// On the caller's monotonic clock, so that its spans are in order.
     let end: Instant
     let answer: Answer
-  }
-
-  /// Latencies, rounded to two significant digits. Unlike percentiles, histograms can be added up.
-  struct LatencyHistogram: Sendable {
-    /// Ordered by latency, in microseconds.
-    private var buckets: [(latency: Int64, count: Int)] = []
-    private var sum: Int64 = 0
-    private(set) var count = 0
-
-    var mean: Duration? { count == 0 ? nil : .microseconds(sum / Int64(count)) }
-
-    mutating func record(_ latency: Duration) {
-      let exact = max(0, latency.inMicroseconds)
-      var unit: Int64 = 1
-      while exact >= 100 * unit { unit *= 10 }
-      add(1, to: (exact + unit / 2) / unit * unit)
-      sum += exact
-    }
-
-    mutating func merge(_ other: LatencyHistogram) {
-      for bucket in other.buckets { add(bucket.count, to: bucket.latency) }
-      sum += other.sum
-    }
-
-    /// Returns a percentile by the nearest-rank method, or nil if there are no samples.
-    func percentile(_ percent: Int) -> Duration? {
-      var remaining = (count * percent + 99) / 100
-      for bucket in buckets {
-        remaining -= bucket.count
-        if remaining <= 0 { return .microseconds(bucket.latency) }
-      }
-      return nil
-    }
-
-    private mutating func add(_ amount: Int, to latency: Int64) {
-      let index = buckets.partitioningIndex { $0.latency >= latency }
-      if index == buckets.count || buckets[index].latency != latency {
-        buckets.insert((latency, 0), at: index)
-      }
-      buckets[index].count += amount
-      count += amount
-    }
   }
 }

@@ -17,7 +17,7 @@ extension Shop {
 
     /// Returns the recent latencies of some nodes together, as they measured them.
     func latencies(of nodes: [NodeID]) -> LatencyHistogram {
-      var histogram = LatencyHistogram()
+      var histogram = LatencyHistogram(resolution: .coarse)
       for node in nodes {
         for sample in recentSamples(of: node) { histogram.merge(sample.latencies) }
       }

@@ -1,4 +1,5 @@
 import Engine
+import ServiceParts
 
 extension Shop {
   /// Another company's service, which keeps the true record of what customers have been charged.

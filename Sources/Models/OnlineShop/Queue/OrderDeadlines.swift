@@ -1,5 +1,6 @@
 import DequeModule
 import Engine
+import ServiceParts
 
 extension Shop {
   /// Whether people who try to buy something get it: their order has to be accepted, and then fulfilled in

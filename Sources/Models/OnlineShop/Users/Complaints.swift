@@ -1,4 +1,5 @@
 import Engine
+import ServiceParts
 
 extension Shop {
   /// The support tickets that customers file when a page contradicts what they know.

@@ -1,4 +1,5 @@
 import Engine
+import ServiceParts
 
 extension Shop {
   /// Runs a procedure again from the start if it fails, so that procedure has to be idempotent.
@@ -39,33 +40,15 @@ extension Shop {
     }
   }
 
-  /// Limits a server's retries to a tenth of its requests, plus a reserve for when there are few of those
-  /// (Beyer et al., "Site Reliability Engineering", chapter 21).
-  struct RetryBudget: Sendable {
-    /// What retrying adds to a second of telemetry.
-    struct Counts: Sendable {
-      var made = 0
-      /// The retries that the budget couldn't pay for.
-      var denied = 0
+  /// What retrying adds to a second of telemetry.
+  struct RetryCounts: Sendable {
+    var made = 0
+    /// The retries that the budget couldn't pay for.
+    var denied = 0
 
-      var logLine: Note? {
-        if denied > 0 { return "is over its retry budget: retried \(made), and gave up on \(denied)" }
-        return made > 0 ? "retried \(counted(made, "time")) in the last second" : nil
-      }
-    }
-
-    private static let requestsPerRetry = 10
-    private static let maxBalance = 10 * requestsPerRetry
-
-    private var balance = RetryBudget.maxBalance
-
-    mutating func deposit() { balance = min(Self.maxBalance, balance + 1) }
-
-    /// Pays for one retry, or returns false if it can't.
-    mutating func withdraw() -> Bool {
-      guard balance >= Self.requestsPerRetry else { return false }
-      balance -= Self.requestsPerRetry
-      return true
+    var logLine: Note? {
+      if denied > 0 { return "is over its retry budget: retried \(made), and gave up on \(denied)" }
+      return made > 0 ? "retried \(counted(made, "time")) in the last second" : nil
     }
   }
 }

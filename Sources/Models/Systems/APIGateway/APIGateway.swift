@@ -1,4 +1,5 @@
 import Engine
+import ServiceParts
 
 /// An API gateway in which one slow service can tie up every thread, causing even the requests for other
 /// services to fail.
@@ -98,7 +99,6 @@ extension Simulation<APIGateway> {
     let gateway = replicas.count > 1 ? latestProcess(at: APIGateway.gateway) : nil
     return gateway?.tallies[outcome.rawValue] ?? 0
   }
-
 }
 
 extension APIGateway {

@@ -1,5 +1,6 @@
 import DequeModule
 import Engine
+import ServiceParts
 
 /// A CDN whose edge caches serve most viewers, so that few have to wait for the distant origin and its
 /// limited bandwidth.
@@ -120,7 +121,6 @@ extension Simulation<CDN> {
   }
 
   fileprivate func total(_ count: (CDN.Audience) -> Int) -> Int { audiences.map(count).reduce(0, +) }
-
 }
 
 extension CDN {

@@ -1,4 +1,5 @@
 import Engine
+import ServiceParts
 
 /// The CDN's video catalog, edge cache and viewer statistics.
 extension CDN {
@@ -88,7 +89,8 @@ extension CDN {
     }
 
     var medianWait: Duration? {
-      sortedWaits.isEmpty ? nil : .milliseconds(sortedWaits[sortedWaits.count / 2])
+      guard !sortedWaits.isEmpty else { return nil }
+      return .milliseconds(sortedWaits[nearestRank(ofPercentile: 50, among: sortedWaits.count) - 1])
     }
     var recentHitPercent: Int? { hitBitCount == 0 ? nil : hitBits.nonzeroBitCount * 100 / hitBitCount }
 

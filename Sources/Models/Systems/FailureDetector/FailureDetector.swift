@@ -136,7 +136,6 @@ struct FailureDetector: System {
       return Verdict(suspicion: suspicion, downSince: hasRestarted ? nil : crash?.start)
     }
   }
-
 }
 
 extension FailureDetector {

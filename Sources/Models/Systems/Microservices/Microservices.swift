@@ -411,5 +411,4 @@ extension Simulation<Microservices> {
     }
     return totalCount == 0 ? .none : .percent(ppm: matchCount * 1_000_000 / totalCount)
   }
-
 }

@@ -211,5 +211,4 @@ extension Simulation<QueueServer> {
   /// The server's current state or, if it's down, its state when it crashed.
   var measuredServer: QueueServer.Server? { latestProcess(at: serverID)?.server }
   var serverID: NodeID { NodeID(1) }
-
 }

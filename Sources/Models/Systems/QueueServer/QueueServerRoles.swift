@@ -1,5 +1,6 @@
 import DequeModule
 import Engine
+import ServiceParts
 
 extension QueueServer {
   /// The server, which queues requests and processes them one at a time.
@@ -123,7 +124,7 @@ extension QueueServer {
     private var firstRequestNumber = 0
     /// Ordered by due time.
     private var scheduledRetries: [ScheduledRetry] = []
-    private(set) var retryBudget = RetryBudget()
+    private(set) var retryBudget = RetryBudget.empty
     private var isOutOfTokens = false
 
     private(set) var callCount = 0
@@ -306,24 +307,5 @@ extension QueueServer {
 
     /// The maximum backoff before the first retry, in microseconds. It doubles with each retry.
     private static let initialBackoff: Int64 = 1_000_000
-  }
-}
-
-/// A token bucket that limits retries. Each new call earns a tenth of a token, and each retry costs a whole
-/// one.
-struct RetryBudget: Sendable {
-  private var tenths = 0
-  /// The maximum balance, in tenths of a token.
-  private static let maxTenths = 100
-
-  var tokens: Int { tenths / 10 }
-
-  mutating func deposit() { tenths = min(tenths + 1, Self.maxTenths) }
-
-  /// Spends one token, or returns false if there isn't one.
-  mutating func withdraw() -> Bool {
-    guard tenths >= 10 else { return false }
-    tenths -= 10
-    return true
   }
 }

@@ -93,14 +93,14 @@ extension RaftSystem {
     let replicas = run.replicas
     let latestTerm = replicas.compactMap(\.disk?.currentTerm).max()
     let leaders = replicas.filter { $0.process?.raft.role == .leader && $0.disk?.currentTerm == latestTerm }
-    let holders = leaders.isEmpty ? electable(among: replicas).map(\.replica) : leaders
+    let holders = leaders.isEmpty ? electable(among: replicas) : leaders
     let logs = holders.compactMap(\.disk?.log)
     return .numbers(
       logs.flatMap { $0.snapshot.state.applyCounts.keys.sorted() + $0.entries.compactMap(\.serial) })
   }
 
-  /// Returns the servers whose logs would let them win an election, with the most votes that each could get.
-  func electable(among replicas: [Replica<Process>]) -> [(replica: Replica<Process>, votes: Int)] {
+  /// Returns the servers whose logs would let them win an election.
+  private func electable(among replicas: [Replica<Process>]) -> [Replica<Process>] {
     let logs = replicas.map { $0.disk?.log ?? RaftLog() }
     let initial = initialMembership(of: replicas.map(\.id))
     return zip(replicas, logs).compactMap { replica, log in
@@ -108,7 +108,7 @@ extension RaftSystem {
       let voters = membership.allVoters.filter {
         !config.electionRestriction || logs[$0.index].lastPosition <= log.lastPosition
       }
-      return membership.hasQuorum(where: voters.contains) ? (replica, voters.count) : nil
+      return membership.hasQuorum(where: voters.contains) ? replica : nil
     }
   }
 }

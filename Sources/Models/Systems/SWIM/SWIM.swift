@@ -1,4 +1,5 @@
 import Engine
+import ServiceParts
 
 /// SWIM group membership: every member learns who is up, at a cost per member that doesn't grow with the
 /// group.

@@ -1,5 +1,6 @@
 import DequeModule
 import Engine
+import ServiceParts
 
 /// A pool of servers shared by several tenants. The tenants are rarely busy at the same time, so they need
 /// fewer servers together than they would separately.

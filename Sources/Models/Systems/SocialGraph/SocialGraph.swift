@@ -435,9 +435,8 @@ extension Simulation<SocialGraph> {
     return counts.isEmpty ? nil : Double(counts.reduce(0, +) * 10 / counts.count) / 10
   }
 
-  /// Returns a percentile (from 0 to 99) of the latency of recent timelines, or nil if there are none.
+  /// Returns a percentile of the latency of recent timelines, or nil if there are none.
   func latency(percentile: Int) -> Duration? {
-    let latencies = recentTimelines.map(\.latency).sorted()
-    return latencies.isEmpty ? nil : .microseconds(latencies[latencies.count * percentile / 100])
+    recentTimelines.map(\.latency).percentile(percentile).map { .microseconds($0) }
   }
 }

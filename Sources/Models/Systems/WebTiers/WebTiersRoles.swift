@@ -1,5 +1,6 @@
 import DequeModule
 import Engine
+import ServiceParts
 
 extension WebTiers {
   /// A queueing station: a FIFO queue and the workers that serve it. Times are in microseconds.
@@ -252,13 +253,10 @@ extension WebTiers {
 
     /// Updates the statistics at the end of a second, and starts the next one.
     mutating func measure() {
-      func percentile(_ percent: Int, of sortedLatencies: [Int64]) -> Int64? {
-        sortedLatencies.isEmpty ? nil : sortedLatencies[(sortedLatencies.count * percent + 99) / 100 - 1]
-      }
-      let sortedLatencies = recentSeconds.map(\.latencies).joined().sorted()
+      let latencies = recentSeconds.flatMap(\.latencies)
       let lastSecond = recentSeconds[recentSeconds.count - 1]
-      medianLatency = percentile(50, of: sortedLatencies)
-      p99Latency = percentile(99, of: sortedLatencies)
+      medianLatency = latencies.percentile(50)
+      p99Latency = latencies.percentile(99)
       pagesLastSecond = lastSecond.pageCount
       averagePagesPerSecond =
         (recentSeconds.reduce(0) { $0 + $1.pageCount } + recentSeconds.count / 2) / recentSeconds.count

@@ -138,7 +138,6 @@ extension Simulation: World {
     if index < metrics.count { return metrics[index].value(self).resolvingNames(in: setup.roster) }
     return S.parameters[index - metrics.count].read(system)
   }
-
 }
 
 /// Accessors for a system's metrics and tables.

@@ -127,5 +127,4 @@ public protocol MetricSource: ConfigurationSource {
 
   /// Returns a run-wide value, such as a metric or parameter, or nil if the schema has none with this name.
   func global(_ name: String) -> Value?
-
 }

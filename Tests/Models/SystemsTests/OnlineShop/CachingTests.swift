@@ -1,6 +1,7 @@
 import Engine
 import Foundation
 import Sampling
+import ServiceParts
 import Testing
 
 @testable import OnlineShop

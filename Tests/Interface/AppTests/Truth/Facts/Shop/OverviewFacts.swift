@@ -1,4 +1,5 @@
 import Engine
+import ServiceParts
 
 @testable import OnlineShop
 
