@@ -77,7 +77,7 @@ extension Incident {
     var timelines = [(try Timeline(fault.fence("timeline"), in: alert.scenario), start)]
     var pool = alert.innocentChanges
     for _ in 0..<min(Self.innocentChangeCount, pool.count) {
-      let timeline = pool.remove(at: Int(random.below(Int64(pool.count))))
+      let timeline = pool.remove(at: random.integer(below: pool.count))
       // A change that has real effects needs time to finish.
       let offset = Int(random.below(timeline.commands.isEmpty ? 36 : 10)) - 30
       timelines.append((timeline, start + .seconds(offset)))
@@ -103,7 +103,7 @@ extension Incident {
         throw Diagnostic(
           line: line.number, column: 1, "give each name a value in each option, as in a b: 1 2 | 3 4")
       }
-      for (name, value) in zip(names, options[Int(random.below(Int64(options.count)))]) {
+      for (name, value) in zip(names, random.element(of: options)) {
         text = text.replacing("{\(name)}", with: value)
       }
     }

@@ -133,7 +133,7 @@ extension Alert {
   /// Returns the id of the incident that a seed picks.
   package func cause(seed: UInt64) -> String {
     var random = Random(seed: seed, stream: "cause of \(id)")
-    return causes[Int(random.below(Int64(causes.count)))]
+    return random.element(of: causes)
   }
 
   /// Returns the next seed that picks another cause, or just the next seed if there's only one cause.

@@ -112,7 +112,7 @@ private func cheapestDesign(for brief: Brief, without part: Part?, steps: Int) -
     for _ in 0..<steps * 50 where remaining > 0 {
       var design = best.design
       for _ in 0...random.below(3) {
-        let choice = choices[Int(random.below(Int64(choices.count)))]
+        let choice = random.element(of: choices)
         design.step(choice, by: [-2, -1, -1, 1, 1, 2][Int(random.below(6))])
       }
       design = allowed(design)

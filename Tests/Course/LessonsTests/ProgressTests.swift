@@ -118,7 +118,7 @@ import Testing
   /// Returns random progress, as months of lessons and reviews might leave it.
   static func randomProgress(_ seed: UInt64, changes: Int = 200) -> CourseProgress {
     var random = Random(seed: seed, stream: "progress")
-    func pick(_ words: [String]) -> String { words[Int(random.below(Int64(words.count)))] }
+    func pick(_ words: [String]) -> String { random.element(of: words) }
     var progress = CourseProgress()
     for day in 0..<changes {
       let lesson = pick(["a", "two-generals", "raft_log", "x9"])
@@ -129,7 +129,7 @@ import Testing
       case 2 where random.below(9) == 0: progress.apply(.forget(lesson))
       default:
         let kinds = CourseProgress.Occasion.Kind.allCases
-        let kind = kinds[Int(random.below(Int64(kinds.count)))]
+        let kind = random.element(of: kinds)
         let occasion = CourseProgress.Occasion(
           kind, day: 20_000 + day / 3, lessonsFinished: progress.finishedCount(excluding: lesson))
         progress.apply(

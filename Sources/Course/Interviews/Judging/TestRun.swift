@@ -197,7 +197,7 @@ extension Deployment {
   ) {
     func crashOne(of nodes: [NodeID]) -> ([Fault], [Fault]) {
       guard !nodes.isEmpty else { return ([], []) }
-      let victim = nodes[Int(random.below(Int64(nodes.count)))]
+      let victim = random.element(of: nodes)
       return ([.crash(victim, .plain)], [.restart(victim)])
     }
     func loss(ppm: Int) -> [Fault] {

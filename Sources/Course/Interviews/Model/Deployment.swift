@@ -92,7 +92,7 @@ final class Deployment: Sendable {
   func shard(of request: Query) -> Int {
     var hash = SplitMix64(state: UInt64(truncatingIfNeeded: request.placement))
     let skew = blueprint.shardKeys[round.endpoints[request.endpoint].dataset].skew
-    return hash.chance(ppm: Int(skew * 1e6)) ? 0 : Int(hash.below(Int64(shards.count)))
+    return hash.chance(ppm: Int(skew * 1e6)) ? 0 : hash.integer(below: shards.count)
   }
 }
 

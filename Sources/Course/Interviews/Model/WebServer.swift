@@ -98,7 +98,7 @@ struct WebServer: Sendable {
     for offset in 0..<shardCount {
       let shard = (home + offset) % primaries.count
       let copies = nearestCopies[shard]
-      let server = fromPrimary ? primaries[shard] : copies[Int(io.random.below(Int64(copies.count)))]
+      let server = fromPrimary ? primaries[shard] : io.random.element(of: copies)
       let cost = isTargeted ? rowCount / Double(shardCount) : rowCount
       io.send(.read(tag: tag, row, cost: cost), to: server)
     }

@@ -20,7 +20,7 @@ extension Question {
   fileprivate mutating func shuffleOptions(seed: UInt64, in lesson: String) {
     guard !refersToOptionOrder else { return }
     var random = Random(seed: seed, stream: "options \(lesson) \(id)")
-    options.permute(with: &random)
+    options = random.shuffled(options)
   }
 
   /// Returns the on-screen number of an answer's option, counting from 1, or nil if the option no longer
@@ -38,14 +38,4 @@ extension Question {
   }
 
   private static let positionWords: Set = ["former", "latter", "option", "options", "oben", "unten"]
-}
-
-extension Array {
-  /// Performs a Fisher-Yates shuffle. Unlike the standard library's, its results are the same in every Swift
-  /// version.
-  mutating func permute(with random: inout Random) {
-    for index in indices.dropFirst().reversed() {
-      swapAt(index, Int(random.below(Int64(index + 1))))
-    }
-  }
 }

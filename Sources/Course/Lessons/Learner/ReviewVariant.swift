@@ -13,14 +13,14 @@ extension Question {
   /// - Parameter round: How often the question has been asked. The same round always gives the same result.
   func variant(round: Int, in lesson: String) -> Question {
     var random = Random(seed: UInt64(round), stream: "review \(lesson) \(id)")
-    let substitutions = variants.isEmpty ? [] : variants[Int(random.below(Int64(variants.count)))]
+    let substitutions = variants.isEmpty ? [] : random.element(of: variants)
     var variant = self
     variant.prompt = prompt.applying(substitutions)
     for index in options.indices {
       variant.options[index].text = options[index].text.applying(substitutions)
       variant.options[index].reason = options[index].reason.applying(substitutions)
     }
-    if !refersToOptionOrder { variant.options.permute(with: &random) }
+    if !refersToOptionOrder { variant.options = random.shuffled(variant.options) }
     return variant
   }
 

@@ -96,25 +96,27 @@ struct ParProof {
     let start = Position(activity.start)
     func randomPosition() -> Position {
       let anyTime = Position(start.instant + moves.duration(upTo: lastMoment - start.instant))
-      return moves.flipCoin() ? anyTime : moves.pick([start] + solution.map(\.position)) ?? anyTime
+      return moves.random.flipCoin() ? anyTime : moves.pick([start] + solution.map(\.position)) ?? anyTime
     }
     var planned = solution
-    let keptCount = Int(moves.random.below(Int64(par)))
-    while planned.count > keptCount { planned.remove(at: Int(moves.random.below(Int64(planned.count)))) }
-    if moves.flipCoin() {
-      for index in planned.indices where moves.flipCoin() { planned[index].position = randomPosition() }
+    let keptCount = moves.random.integer(below: par)
+    while planned.count > keptCount { planned.remove(at: moves.random.integer(below: planned.count)) }
+    if moves.random.flipCoin() {
+      for index in planned.indices where moves.random.flipCoin() {
+        planned[index].position = randomPosition()
+      }
     }
     var improvised: [Timed<String>] = []
     let addedCount = par - 1 - planned.count
     // Try the same kind of move at the same time, but with another target or value.
-    if moves.flipCoin(), let index = moves.pick(Array(planned.indices)) {
+    if moves.random.flipCoin(), let index = moves.pick(Array(planned.indices)) {
       let move = planned.remove(at: index)
       improvised.append(Timed(move.position, move.content.name))
     }
     for _ in 0..<addedCount {
       let name = moves.commandName()
       // A setting at the very start may change the number of nodes, so it has to be known in advance.
-      if name == "set", moves.flipCoin(), let setting = moves.setting(in: scenario.system.schema) {
+      if name == "set", moves.random.flipCoin(), let setting = moves.setting(in: scenario.system.schema) {
         planned.append(Timed(start, setting))
       } else {
         improvised.append(Timed(randomPosition(), name))

@@ -12,10 +12,8 @@ struct RandomMoves {
   let longestDuration: Duration
 
   mutating func pick<Element>(_ elements: [Element]) -> Element? {
-    elements.isEmpty ? nil : elements[Int(random.below(Int64(elements.count)))]
+    elements.isEmpty ? nil : random.element(of: elements)
   }
-
-  mutating func flipCoin() -> Bool { random.below(2) == 0 }
 
   /// Returns a whole number of milliseconds, so that a script that uses it is easy to read.
   mutating func duration(upTo limit: Duration) -> Duration {
@@ -43,7 +41,7 @@ struct RandomMoves {
     }
     let value: Value? =
       switch (parameter.type, parameter.value) {
-      case (.bool, _): .bool(flipCoin())
+      case (.bool, _): .bool(random.flipCoin())
       case (.symbol(let words), _): pick(words).map(Value.text)
       case (_, .int(let number)): .int(Int(self.number(near: Int64(number), within: parameter.limits)))
       case (_, .time(let time)):
@@ -74,7 +72,7 @@ struct RandomMoves {
     let borrowed = solution.compactMap {
       if case .call(_, let words) = $0 { Command.call(id, words) } else { nil }
     }
-    return pick(borrowed.isEmpty || flipCoin() ? examples + borrowed : borrowed)
+    return pick(borrowed.isEmpty || random.flipCoin() ? examples + borrowed : borrowed)
   }
 
   /// Returns a fault of every form, aimed at a random node, link and message.
@@ -86,7 +84,7 @@ struct RandomMoves {
     let links = [LinkSet.one(from: node, to: other), .one(from: other, to: node), .both(node, other), .all]
     let link = pick(links) ?? .all
     let span = duration(upTo: longestDuration)
-    let side = [node] + ids.filter { $0 != node && flipCoin() }
+    let side = [node] + ids.filter { $0 != node && random.flipCoin() }
     var faults: [Fault] = [
       .crash(node, .plain), .crash(node, pick(CrashKind.allCases) ?? .wipe), .restart(node),
       .freeze(node, for: nil), .freeze(node, for: span), .thaw(node), .slow(node, times: 10),

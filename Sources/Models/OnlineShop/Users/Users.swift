@@ -116,7 +116,7 @@ extension Shop {
 
     mutating func wake(_ timer: Timer, _ io: inout IO) {
       if timer == .arrive {
-        begin(randomAction(), by: 1 + Int(traffic.below(Int64(settings.shopperCount))), call: nil, &io)
+        begin(randomAction(), by: 1 + traffic.integer(below: settings.shopperCount), call: nil, &io)
         scheduleArrival(&io)
       } else if timer == .heavy {
         let heavy = host.shop.balancer.heavyCustomer

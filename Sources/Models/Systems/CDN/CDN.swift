@@ -261,7 +261,7 @@ extension CDN {
         let isPeak = timeUntilPremiere(at: io.monotonic) + CDN.peakDuration > .zero
         scheduleViewer(.episode, perSecond: isPeak ? 60 : 6, &io)
       case .show:
-        let city = cities[Int(io.random.below(Int64(cities.count)))]
+        let city = io.random.element(of: cities)
         admit(viewerOf: .randomLocalShow(of: city, &io.random), &io)
         scheduleLocalViewer(&io)
       case .tick: tick(&io)

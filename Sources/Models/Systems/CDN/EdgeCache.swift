@@ -28,7 +28,7 @@ extension CDN {
 
     /// Picks uniformly among a city's local shows.
     static func randomLocalShow(of city: NodeID, _ random: inout Random) -> Video {
-      Video(index: localShows(of: city).lowerBound + Int(random.below(Int64(showsPerCity))))
+      Video(index: localShows(of: city).lowerBound + random.integer(below: showsPerCity))
     }
 
     /// Cumulative weights of a Zipf distribution with exponent 1.5. Real demand is flatter, but the steep
@@ -46,7 +46,7 @@ extension CDN {
 
     /// Picks episode 1 a quarter of the time. Otherwise, picks uniformly among all the episodes.
     static func randomEpisode(_ random: inout Random) -> Video {
-      random.below(4) == 0 ? pilot : Video(index: Int(random.below(Int64(episodeCount))))
+      random.below(4) == 0 ? pilot : Video(index: random.integer(below: episodeCount))
     }
   }
 

@@ -408,8 +408,8 @@ extension Durability {
         lose(disk, &io)
         return
       }
-      let copy = Int(io.random.below(Int64(settings.copies)))
-      let photo = Int(io.random.below(Int64(Durability.photos.count)))
+      let copy = io.random.integer(below: settings.copies)
+      let photo = io.random.integer(below: Durability.photos.count)
       let lostCopy = disk.intersection(KeySet([photo]), copy: copy)
       // The disk may be in another data center, or may have failed already.
       if lostCopy.isEmpty { return }

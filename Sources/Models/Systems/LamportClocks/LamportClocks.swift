@@ -191,7 +191,7 @@ struct LamportClocks: System {
       case .talk:
         isChatScheduled = false
         guard isSender else { return }
-        send(Message.chat, to: peers[Int(io.random.below(Int64(peers.count)))], &io)
+        send(Message.chat, to: io.random.element(of: peers), &io)
         scheduleChat(&io)
       case .retry:
         guard mutex.ownRequest != nil, !mutex.isInCriticalSection else { return }

@@ -329,15 +329,15 @@ struct SWIM: System {
     /// passes.
     private mutating func nextProbeTarget(_ io: inout Effects<Self>) -> NodeID {
       if settings.order == .random {
-        let index = Int(io.random.below(Int64(nodes.count - 1)))
+        let index = io.random.integer(below: nodes.count - 1)
         return nodes[index < id.index ? index : index + 1]
       }
       if probeIndex >= probeOrder.count {
         probeIndex = 0
         for index in probeOrder.indices.dropFirst() {
-          probeOrder.swapAt(index, Int(io.random.below(Int64(index + 1))))
+          probeOrder.swapAt(index, io.random.integer(below: index + 1))
         }
-        if !deadMembers.isEmpty { return deadMembers[Int(io.random.below(Int64(deadMembers.count)))] }
+        if !deadMembers.isEmpty { return io.random.element(of: deadMembers) }
       }
       probeIndex += 1
       return probeOrder[probeIndex - 1]
@@ -347,7 +347,7 @@ struct SWIM: System {
       guard let target = probeTarget, membership[target.index].state != .dead else { return }
       var candidates = probeOrder.filter { $0 != target }
       for _ in 0..<min(settings.indirect, candidates.count) {
-        let relay = candidates.remove(at: Int(io.random.below(Int64(candidates.count))))
+        let relay = candidates.remove(at: io.random.integer(below: candidates.count))
         send(.pingReq(about: target, round: round, makeGossip(for: relay)), to: relay, &io)
       }
     }
@@ -442,7 +442,7 @@ struct SWIM: System {
         }
       } else if oldState == .dead {
         // Insert it at a random position, so that the members don't all ping it next.
-        let index = Int(io.random.below(Int64(probeOrder.count + 1)))
+        let index = io.random.integer(below: probeOrder.count + 1)
         probeOrder.insert(member, at: index)
         if index < probeIndex { probeIndex += 1 }
       }

@@ -6,7 +6,7 @@ import Engine
 func bitFlipped(_ text: String, _ random: inout Random) -> String {
   var characters = Array(text)
   guard !characters.isEmpty else { return "?" }
-  let index = Int(random.below(Int64(characters.count)))
+  let index = random.integer(below: characters.count)
   let printable: ClosedRange<UInt8> = 0x20...0x7E
   if let ascii = characters[index].asciiValue, printable.contains(ascii ^ 1) {
     characters[index] = Character(Unicode.Scalar(ascii ^ 1))

@@ -210,8 +210,8 @@ struct Snapshots: System {
       guard isSender else { return }
       // Transfer multiples of ten, which are easier to follow on screen.
       let maxTens = min(10, disk.coins / 10)
-      let peer = peers[Int(io.random.below(Int64(peers.count)))]
-      if maxTens > 0 { pay(10 * (1 + Int(io.random.below(Int64(maxTens)))), to: peer, &io) }
+      let peer = io.random.element(of: peers)
+      if maxTens > 0 { pay(10 * (1 + io.random.integer(below: maxTens)), to: peer, &io) }
       scheduleTransfer(&io)
     }
 

@@ -132,7 +132,7 @@ struct FollowerGraph: Sendable {
       while people.count < Self.followsPerUser {
         // On average, 29 out of 30 follows are drawn from the user's own town.
         let isLocal = random.below(30) > 0
-        let randomUser = Int(random.below(Int64(Self.userCount)))
+        let randomUser = random.integer(below: Self.userCount)
         let person = isLocal ? randomUser / Self.townCount * Self.townCount + Self.town(of: user) : randomUser
         if person != user, !people.contains(person) { people.append(person) }
       }
@@ -304,7 +304,7 @@ extension SocialGraph {
 
     /// Opens the timeline of a random user in this town.
     private mutating func openTimeline(_ io: inout Effects<Self>) {
-      let resident = Int(io.random.below(Int64(FollowerGraph.userCount / FollowerGraph.townCount)))
+      let resident = io.random.integer(below: FollowerGraph.userCount / FollowerGraph.townCount)
       let user = resident * FollowerGraph.townCount + id.index % FollowerGraph.townCount
       let sources = settings.timelineServers(of: user, among: nodes)
       disk.opened += 1
@@ -348,7 +348,7 @@ extension SocialGraph {
     /// random one of `users`.
     private mutating func publishPost(_ io: inout Effects<Self>) {
       guard !users.isEmpty else { return }
-      let randomUser = users[Int(io.random.below(Int64(users.count)))]
+      let randomUser = io.random.element(of: users)
       let hostsCelebrity = settings.hasCelebrity && users.contains(FollowerGraph.celebrity)
       let author = hostsCelebrity ? FollowerGraph.celebrity : randomUser
       disk.written[author] += 1

@@ -125,7 +125,7 @@ extension StreamingService {
       case .nobody: return nil
       case .random:
         if remainingTargets.isEmpty { remainingTargets = dispensableServices }
-        return remainingTargets.remove(at: Int(random.below(Int64(remainingTargets.count))))
+        return remainingTargets.remove(at: random.integer(below: remainingTargets.count))
       default: return Target.allCases.firstIndex(of: target).map { NodeID($0) }
       }
     }

@@ -136,14 +136,14 @@ extension WebTiers {
 
     private mutating func pickServer(policy: Policy, _ random: inout Random) -> NodeID? {
       guard healthyServers.count > 1 else { return healthyServers.first }
-      let first = Int(random.below(Int64(healthyServers.count)))
+      let first = random.integer(below: healthyServers.count)
       switch policy {
       case .roundRobin:
         roundRobinIndex = (roundRobinIndex + 1) % healthyServers.count
         return healthyServers[roundRobinIndex]
       case .random: return healthyServers[first]
       case .twoChoices:
-        let second = (first + 1 + Int(random.below(Int64(healthyServers.count - 1)))) % healthyServers.count
+        let second = (first + 1 + random.integer(below: healthyServers.count - 1)) % healthyServers.count
         return leastLoaded(of: [healthyServers[first], healthyServers[second]])
       case .leastConnections:
         // Start the search at a random server, so that ties are broken at random.

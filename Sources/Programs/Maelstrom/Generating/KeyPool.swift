@@ -28,11 +28,3 @@ struct KeyPool: Sendable {
     return keys[slot]
   }
 }
-
-extension Random {
-  mutating func integer(in range: ClosedRange<Int>) -> Int {
-    range.lowerBound + Int(below(Int64(range.count)))
-  }
-
-  mutating func flipCoin() -> Bool { below(2) == 0 }
-}

@@ -150,7 +150,7 @@ private struct SequentialStore: Equatable {
   mutating func serve(_ request: KeyValueRequest, from client: String, random: inout Random) -> JSON {
     let oldest = newest - versions.count + 1
     let floor = max(oldest, seen[client] ?? 0)
-    let version = floor + Int(random.below(Int64(newest - floor + 1)))
+    let version = floor + random.integer(below: newest - floor + 1)
     let pastValue = versions[version - oldest][request.key]
     let past = request.outcome(given: pastValue)
     // A request that changes nothing can be ordered in the past without anyone noticing.

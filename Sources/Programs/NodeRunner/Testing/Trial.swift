@@ -51,7 +51,7 @@ private struct DisruptionGenerator {
     var start = Instant.zero + period()
     while start < end {
       let repairTime = min(start + period(), end)
-      let nemesis = nemeses[number(in: 0...nemeses.count - 1)]
+      let nemesis = random.element(of: nemeses)
       disruptions.append(Disruption(effect(of: nemesis), from: start, to: repairTime))
       start = repairTime + period()
     }
@@ -59,21 +59,17 @@ private struct DisruptionGenerator {
   }
 
   /// Returns between a tenth of the interval and almost twice as much. Whole tenths keep reports readable.
-  private mutating func period() -> Duration { interval * number(in: 1...19) / 10 }
-
-  private mutating func number(in range: ClosedRange<Int>) -> Int {
-    range.lowerBound + Int(random.below(Int64(range.count)))
-  }
+  private mutating func period() -> Duration { interval * random.integer(in: 1...19) / 10 }
 
   private mutating func effect(of nemesis: Nemesis) -> Disruption.Effect {
     switch nemesis {
     case .partition: partition()
     case .kill: .kill(minority())
     case .pause: .pause(minority())
-    case .loss: .loss(percent: 10 * number(in: 1...5))
-    case .duplicate: .duplicate(percent: 10 * number(in: 1...5))
-    case .oneWay: .oneWay(servers(1)[0], isOutgoing: number(in: 0...1) == 0)
-    case .messageType: .messageType(choice: number(in: 0...9_999), nil)
+    case .loss: .loss(percent: 10 * random.integer(in: 1...5))
+    case .duplicate: .duplicate(percent: 10 * random.integer(in: 1...5))
+    case .oneWay: .oneWay(servers(1)[0], isOutgoing: random.flipCoin())
+    case .messageType: .messageType(choice: random.integer(in: 0...9_999), nil)
     }
   }
 
@@ -82,7 +78,7 @@ private struct DisruptionGenerator {
     // A ring of three nodes is fully connected, and the engine allows 64 sides, one for each node.
     let allowsRing = (4...64).contains(serverCount)
     let minoritySizes = [1, max(1, (serverCount - 1) / 3), serverCount / 2]
-    let shape = number(in: 0...(allowsRing ? 3 : 2))
+    let shape = random.integer(in: 0...(allowsRing ? 3 : 2))
     guard shape < minoritySizes.count else {
       // With this reach in both directions, a node and its neighbors just make a majority.
       return .ring(servers(serverCount), reach: (serverCount / 2 + 1) / 2)
@@ -92,12 +88,12 @@ private struct DisruptionGenerator {
 
   /// Picks at least one server, but otherwise leaves a majority.
   private mutating func minority() -> [NodeID] {
-    servers(number(in: 1...max(1, (serverCount - 1) / 2))).sorted()
+    servers(random.integer(in: 1...max(1, (serverCount - 1) / 2))).sorted()
   }
 
   /// Picks distinct servers, in random order.
   private mutating func servers(_ count: Int) -> [NodeID] {
     var remaining = (0..<serverCount).map(NodeID.init)
-    return (0..<count).map { _ in remaining.remove(at: number(in: 0...remaining.count - 1)) }
+    return (0..<count).map { _ in remaining.remove(at: random.integer(below: remaining.count)) }
   }
 }

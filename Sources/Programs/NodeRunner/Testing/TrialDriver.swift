@@ -82,7 +82,7 @@ struct TrialDriver {
       time = time + .microseconds(random.microseconds(1, through: Int64(min(2_000_000 / plan.rate, 1e15))))
       guard time < end else { break }
       try advance(to: time)
-      let firstChoice = Int(random.below(Int64(outstanding.count)))
+      let firstChoice = random.integer(below: outstanding.count)
       if let client = freeClients.first(where: { $0 >= firstChoice }) ?? freeClients.first {
         try submit(generator.next(for: client), by: client)
       }

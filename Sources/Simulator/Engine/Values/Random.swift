@@ -85,6 +85,29 @@ extension RandomSource {
     Int64(bitPattern: next().multipliedFullWidth(by: UInt64(bitPattern: bound)).high)
   }
 
+  /// Returns a random integer in `0..<bound`.
+  public mutating func integer(below bound: Int) -> Int { Int(below(Int64(bound))) }
+
+  /// Returns a random integer in the range.
+  public mutating func integer(in range: ClosedRange<Int>) -> Int {
+    range.lowerBound + integer(below: range.count)
+  }
+
+  /// Returns true half of the time.
+  public mutating func flipCoin() -> Bool { below(2) == 0 }
+
+  /// Returns a random element of an array, which must not be empty.
+  public mutating func element<Element>(of elements: [Element]) -> Element {
+    elements[integer(below: elements.count)]
+  }
+
+  /// Returns the elements in random order, using a Fisher-Yates shuffle.
+  public mutating func shuffled<Element>(_ elements: [Element]) -> [Element] {
+    var elements = elements
+    for last in elements.indices.dropFirst().reversed() { elements.swapAt(last, integer(below: last + 1)) }
+    return elements
+  }
+
   /// Returns a uniform random number of microseconds in `low...high`.
   public mutating func microseconds(_ low: Int64, through high: Int64) -> Int64 {
     low + below(high - low + 1)

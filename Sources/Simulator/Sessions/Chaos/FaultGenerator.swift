@@ -82,8 +82,8 @@ struct FaultGenerator {
   private mutating func addClockFaults() {
     for episode in randomEpisodes() {
       let victim = randomNode()
-      let jump = chance(oneIn: 2) ? Duration.milliseconds(randomSign() * logUniform(1, 10_000)) : nil
-      let drift = jump == nil || chance(oneIn: 2) ? Int(randomSign() * logUniform(10, 200_000)) : nil
+      let jump = random.flipCoin() ? Duration.milliseconds(randomSign() * logUniform(1, 10_000)) : nil
+      let drift = jump == nil || random.flipCoin() ? Int(randomSign() * logUniform(10, 200_000)) : nil
       addFault(.clock(victim, jump: jump, driftPPM: drift), at: episode.start)
       if drift != nil { addFault(.clock(victim, jump: nil, driftPPM: 0), at: episode.end) }
     }
@@ -93,7 +93,7 @@ struct FaultGenerator {
 
   private mutating func addPartitions() {
     for episode in randomEpisodes() {
-      let shuffledNodes = inRandomOrder(nodes)
+      let shuffledNodes = random.shuffled(nodes)
       let half = nodes.count / 2
       let groupSize = 1 + randomBelow(nodes.count - 1)
       switch randomBelow(nodes.count > 2 ? 6 : 3) {
@@ -251,7 +251,7 @@ struct FaultGenerator {
 
   /// Returns a nonempty random subset, including each node with probability 1/2.
   private mutating func randomSubset(of nodes: [NodeID]) -> [NodeID] {
-    let subset = nodes.filter { _ in chance(oneIn: 2) }
+    let subset = nodes.filter { _ in random.flipCoin() }
     return subset.isEmpty ? [randomNode()] : subset
   }
 
@@ -260,13 +260,13 @@ struct FaultGenerator {
   private mutating func randomLink() -> LinkSet? {
     var endpoints: [NodeID]
     if !clients.isEmpty, nodes.count < 2 || chance(oneIn: 5) {
-      let client = clients[randomBelow(clients.count)]
+      let client = random.element(of: clients)
       endpoints = [client, roster.nearestNode(to: client) ?? NodeID(0)]
     } else {
       guard nodes.count > 1 else { return nil }
-      endpoints = Array(inRandomOrder(nodes)[..<2])
+      endpoints = Array(random.shuffled(nodes)[..<2])
     }
-    if chance(oneIn: 2) { endpoints.reverse() }
+    if random.flipCoin() { endpoints.reverse() }
     return chance(oneIn: 3) ? .both(endpoints[0], endpoints[1]) : .one(from: endpoints[0], to: endpoints[1])
   }
 
@@ -274,11 +274,11 @@ struct FaultGenerator {
     nodes.count > 1 && chance(oneIn: 3) ? .all : randomLink()
   }
 
-  private mutating func randomBelow(_ bound: Int) -> Int { Int(random.below(Int64(bound))) }
+  private mutating func randomBelow(_ bound: Int) -> Int { random.integer(below: bound) }
   private mutating func randomBelow(_ bound: Int64) -> Int64 { random.below(bound) }
   /// Returns true with probability `1 / count`.
   private mutating func chance(oneIn count: Int64) -> Bool { random.below(count) == 0 }
-  private mutating func randomSign() -> Int64 { chance(oneIn: 2) ? -1 : 1 }
+  private mutating func randomSign() -> Int64 { random.flipCoin() ? -1 : 1 }
 
   /// Returns a random number in `low...high`, such that each doubling of `low` is an equally likely range.
   private mutating func logUniform(_ low: Int64, _ high: Int64) -> Int64 {
@@ -286,12 +286,6 @@ struct FaultGenerator {
     while low << octaves <= high { octaves += 1 }
     let base = low << randomBelow(octaves)
     return min(high, base + randomBelow(base))
-  }
-
-  private mutating func inRandomOrder(_ nodes: [NodeID]) -> [NodeID] {
-    var nodes = nodes
-    for last in stride(from: nodes.count - 1, to: 0, by: -1) { nodes.swapAt(last, randomBelow(last + 1)) }
-    return nodes
   }
 
   private mutating func addFault(_ fault: Fault, at time: Int64) {

@@ -60,7 +60,7 @@ struct WorkloadGenerator {
     let operationCount = 20 << random.below(4)
     for _ in 0..<operationCount { times.append(100 + random.below(max(1, recoveredMilliseconds - 100))) }
     var steps = times.sorted().map { time in
-      let templateIndex = Int(random.below(Int64(templates.count)))
+      let templateIndex = random.integer(below: templates.count)
       return makeStep(template: templateIndex, by: randomCaller(), at: Instant(microseconds: time * 1_000))
     }
     // After recovery, send rounds of requests from every client and directly to every node. Some may be
@@ -77,7 +77,7 @@ struct WorkloadGenerator {
   private mutating func randomCaller() -> NodeID {
     let isNode = roster.clients.isEmpty || random.below(3) == 0
     let count = isNode ? roster.nodes.count : roster.clients.count
-    return NodeID((isNode ? 0 : roster.nodes.count) + Int(random.below(Int64(count))))
+    return NodeID((isNode ? 0 : roster.nodes.count) + random.integer(below: count))
   }
 
   private mutating func makeStep(template templateIndex: Int, by id: NodeID, at time: Instant) -> Timed<
@@ -87,7 +87,7 @@ struct WorkloadGenerator {
     for part in templates[templateIndex] {
       switch part {
       case .word(let word): words.append(word)
-      case .key: words.append(Word(keys[Int(random.below(Int64(keys.count)))]))
+      case .key: words.append(Word(random.element(of: keys)))
       case .value:
         valueCount += 1
         words.append(Word(usesNumericValues ? "\(valueCount)" : "v\(valueCount)"))
