@@ -21,8 +21,7 @@ package struct CheckedCondition: Hashable, Sendable {
   let columns: [ColumnSet]
   /// The names of the runs that it reads with `in_run`.
   package let runs: [String]
-  /// Whether it reads other runs, through either `in_run` or the `runs` table.
-  package let readsOtherRuns: Bool
+  package var readsOtherRuns: Bool { !runs.isEmpty }
   /// Whether it ranges over pairs of events, which takes quadratic time.
   package let comparesEvents: Bool
 
@@ -57,9 +56,6 @@ indirect enum Term: Hashable, Sendable {
   case query(Quantifier, RowSelection)
   /// `zero` is the result of a sum over no rows.
   case aggregate(Aggregate, Term, RowSelection, zero: Value)
-  /// Queries over the bookmarked runs. The inner conditions are evaluated in each run.
-  case queryRuns(Quantifier, filter: CheckedCondition?)
-  case aggregateRuns(Aggregate, CheckedCondition, filter: CheckedCondition?, zero: Value)
   /// The value of a temporal term, by its index in `CheckedCondition.temporalTerms`.
   case temporal(Int)
   case inRun(String, CheckedCondition)

@@ -39,7 +39,7 @@ package struct ConditionChecker {
   }
 
   let scope: ConditionScope
-  /// Whether the checker is inside `in_run` or a query over `runs`. The learner's state is unavailable there.
+  /// Whether the checker is inside `in_run`. The learner's state is unavailable there.
   var isInOtherRun = false
   /// The name of the innermost enclosing temporal operator, such as `ever`.
   var enclosingTemporalOperator: String?
@@ -51,7 +51,6 @@ package struct ConditionChecker {
   var tables: [String] = []
   var columns: [ColumnSet] = []
   var runs: [String] = []
-  var readsOtherRuns = false
   var readsLearnerState = false
   var comparesEvents = false
 
@@ -70,7 +69,7 @@ package struct ConditionChecker {
       text: expression.text, location: expression.location, type: root.type, root: root.term,
       temporalTerms: temporalTerms,
       metrics: metrics.sorted { ($0.value, $0.key) < ($1.value, $1.key) }.map(\.key),
-      tables: tables, columns: columns, runs: runs, readsOtherRuns: readsOtherRuns,
+      tables: tables, columns: columns, runs: runs,
       comparesEvents: comparesEvents,
       readsLearnerState: readsLearnerState)
   }
@@ -104,7 +103,7 @@ package struct ConditionChecker {
         ? try comparison(op, left, right, at: location) : try arithmetic(op, left, right, at: location)
     case .query(let quantifier, let source): return try query(quantifier, source)
     case .aggregate(let aggregate, let value, let source):
-      return try self.aggregate(aggregate, value, source, at: location)
+      return try self.aggregate(aggregate, value, source)
     case .temporal(let op, let inner): return try temporal(op, inner, at: location)
     case .held(let inner, let span):
       guard case .time(let duration) = span else { throw error(location, "\"held\" needs a time such as 2s") }

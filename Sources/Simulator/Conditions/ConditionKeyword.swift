@@ -203,11 +203,7 @@ package struct ConditionKeyword: Sendable {
       "in_run", .inRun, .runs, "in_run(name, c)",
       "The value of c at the end of the run bookmarked under that name; ever and held cover "
         + "that whole run.",
-      "in_run(alone, count(lost_acked) == 1)"),
-    ConditionKeyword(
-      "runs", .syntax, .runs, "any(runs where c)   max(x of runs)",
-      "All bookmarked runs; c and x are evaluated on each.", "count(runs where any(lost_acked)) >= 1"
-    ),
+      "in_run(alone, count(lost_acked) == 1)")
   ]
 
   private static let learner = [

@@ -229,10 +229,6 @@ extension ConditionChecker {
       case .count: .int
       case .any, .no: .bool
       }
-    if source.table == ConditionScope.runsTableName {
-      let (_, filter) = try bindRuns(nil, source)
-      return TypedTerm(.queryRuns(quantifier, filter: filter), type)
-    }
     let (rows, _) = try bind(source, value: nil)
     // The events table is append-only, so a filter that depends only on its rows can be evaluated
     // incrementally.
@@ -244,22 +240,12 @@ extension ConditionChecker {
   }
 
   mutating func aggregate(
-    _ aggregate: Aggregate, _ value: Expression, _ source: QuerySource, at location: SourceLocation
+    _ aggregate: Aggregate, _ value: Expression, _ source: QuerySource
   ) throws(Diagnostic) -> TypedTerm {
-    let typeError = { (type: ValueType) in
-      Diagnostic(
-        line: value.location.line, column: value.location.column,
-        "\"\(aggregate.rawValue)\" needs numbers, found \(type.diagnosticName)")
-    }
-    if source.table == ConditionScope.runsTableName {
-      let (runValue, filter) = try bindRuns(value, source)
-      guard let runValue else { throw error(location, "nothing is asked of the runs") }
-      guard let type = runValue.type.resultType(of: aggregate) else { throw typeError(runValue.type) }
-      return TypedTerm(.aggregateRuns(aggregate, runValue, filter: filter, zero: runValue.type.zero), type)
-    }
     let (rows, inner) = try bind(source, value: value)
     guard let inner, let type = inner.type.resultType(of: aggregate) else {
-      throw typeError(inner?.type ?? .any)
+      let found = (inner?.type ?? .any).diagnosticName
+      throw error(value.location, "\"\(aggregate.rawValue)\" needs numbers, found \(found)")
     }
     return TypedTerm(.aggregate(aggregate, inner.term, rows, zero: inner.type.zero), type)
   }
@@ -364,39 +350,11 @@ extension ConditionChecker {
       let suggestion = didYouMean(run, among: scope.runs)
       throw error(location, "no run \"\(run)\" is defined before this line\(suggestion)")
     }
-    let runCondition = try checkInOtherRun(inner, as: nil)
-    if !runs.contains(run) { runs.append(run) }
-    return TypedTerm(.inRun(run, runCondition), runCondition.type)
-  }
-
-  /// Checks an expression about another run. It uses a fresh checker, because the rows bound here aren't
-  /// visible there.
-  private mutating func checkInOtherRun(
-    _ inner: Expression, as type: ValueType?
-  ) throws(Diagnostic) -> CheckedCondition {
+    // This takes a fresh checker, because the rows bound here aren't visible in the other run.
     var checker = ConditionChecker(scope)
     checker.isInOtherRun = true
-    readsOtherRuns = true
-    let result = try checker.checkRoot(inner, as: type)
-    for run in result.runs where !runs.contains(run) { runs.append(run) }
-    return result
-  }
-
-  /// Checks the aggregated value and the filter of a query over `runs`. Either may be absent.
-  private mutating func bindRuns(
-    _ value: Expression?, _ source: QuerySource
-  ) throws(Diagnostic) -> (value: CheckedCondition?, filter: CheckedCondition?) {
-    guard source.variables.isEmpty else {
-      throw error(source.location, "runs cannot be named; write only \"runs\"")
-    }
-    if let outerOperator = enclosingTemporalOperator {
-      throw error(source.location, "\"runs\" can't be used inside \"\(outerOperator)\"")
-    }
-    readsOtherRuns = true
-    let runValue = try value.map { (value) throws(Diagnostic) in try checkInOtherRun(value, as: nil) }
-    let filter = try source.filter.map { (filter) throws(Diagnostic) in
-      try checkInOtherRun(filter, as: .bool)
-    }
-    return (runValue, filter)
+    let runCondition = try checker.checkRoot(inner, as: nil)
+    for name in runCondition.runs + [run] where !runs.contains(name) { runs.append(name) }
+    return TypedTerm(.inRun(run, runCondition), runCondition.type)
   }
 }

@@ -57,11 +57,8 @@ package struct ConditionScope: Sendable {
   /// Whether the table holds the learner's claims rather than simulation state.
   static func isClaimTable(_ table: String) -> Bool { claimTables.contains { $0.name == table } }
 
-  /// The name of the table of bookmarked runs. Any expression about a run can serve as one of its fields.
-  static let runsTableName = "runs"
-
   package func table(named name: String) -> TableSchema? { tables.first { $0.name == name } }
-  var tableNames: [String] { tables.map(\.name) + [Self.runsTableName] }
+  var tableNames: [String] { tables.map(\.name) }
 
   /// Narrows text fields that have a fixed vocabulary to a symbol type, so the checker can catch typos.
   private static func addingSymbolTypes(_ table: TableSchema, _ schema: Schema) -> TableSchema {

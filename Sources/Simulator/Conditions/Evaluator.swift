@@ -2,10 +2,8 @@ import Checkers
 import Engine
 import Sessions
 
-/// Provides a lesson's other runs to `in_run` and the `runs` table.
+/// Provides a lesson's other runs to `in_run`.
 package protocol RunProvider {
-  /// The names of the bookmarked runs, oldest first.
-  var names: [String] { get }
   /// Evaluates a condition over the named run and returns its final value, or nil if there's no such run.
   func finalValue(of condition: CheckedCondition, inRunNamed run: String) -> Value?
 }
@@ -285,7 +283,6 @@ struct Evaluation {
       var values: [Value] = []
       forEachMatch(in: selection) { values.append($0.value(inner)) }
       return aggregate.result(of: values, zero: zero)
-    case .queryRuns, .aggregateRuns: return queryRuns(term)
     case .temporal(let index):
       let kind = condition.temporalTerms[index].kind
       switch kind {
@@ -370,27 +367,6 @@ struct Evaluation {
       rows.removeLast()
     }
     return false
-  }
-
-  private func queryRuns(_ term: Term) -> Value {
-    guard let runs else { return .none }
-    let matchingRuns = { (filter: CheckedCondition?) -> [String] in
-      guard let filter else { return runs.names }
-      return runs.names.filter { runs.finalValue(of: filter, inRunNamed: $0) == .bool(true) }
-    }
-    switch term {
-    case .queryRuns(let quantifier, let filter):
-      let count = matchingRuns(filter).count
-      switch quantifier {
-      case .any: return .bool(count > 0)
-      case .no: return .bool(count == 0)
-      case .count: return .int(count)
-      }
-    case .aggregateRuns(let aggregate, let runValue, let filter, let zero):
-      let values = matchingRuns(filter).map { runs.finalValue(of: runValue, inRunNamed: $0) ?? .none }
-      return aggregate.result(of: values, zero: zero)
-    default: return .none
-    }
   }
 }
 

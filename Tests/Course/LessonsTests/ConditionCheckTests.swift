@@ -66,7 +66,7 @@ import Testing
     ("any(x in ops where any(ops where key == x.key and kind == read))", "nothing"),
     ("any(ops where status == refused) and refused == 3", "nothing"),
     ("rule == majority and n1.role == n2 and any(nodes where name == n2)", "nothing"),
-    ("distinct(load of runs where ever(n1.term > 1)) >= 1 and g1", "nothing"),
+    ("in_run(alone, ever(n1.term > 1)) and g1", "nothing"),
   ])
   func `unknown names and type errors are reported`(_ text: String, _ message: String) {
     if message == "verb" {

@@ -8,7 +8,6 @@ import Testing
 /// Fake runs, each consisting of just its final world.
 struct ToyRuns: RunProvider {
   var worlds: [(name: String, world: ToyWorld)]
-  var names: [String] { worlds.map(\.name) }
 
   func finalValue(of condition: CheckedCondition, inRunNamed run: String) -> Value? {
     guard let world = worlds.first(where: { $0.name == run })?.world else { return nil }
@@ -58,8 +57,7 @@ struct ToyRuns: RunProvider {
     ("any(labels where pair == \"n2 2 n1 1\") or any(labels where said == concurrent)", "off"),
     ("in_run(alone, load)", "0.25"), ("load > in_run(majority, load)", "off"),
     ("in_run(majority, n1.up)", "off"),
-    ("in_run(alone, ever(n1.up))", "on"), ("count(runs)", "2"), ("distinct(load of runs)", "2"),
-    ("max(load of runs where n1.up)", "0.25"), ("any(runs where load > 0.5)", "on"),
+    ("in_run(alone, ever(n1.up))", "on"), ("in_run(majority, load > 0.5)", "on"),
     ("true or n1.term == 2", "on"), ("9223372036 * 1000000000 * 10", "-"),
   ]
 
@@ -84,7 +82,6 @@ struct ToyRuns: RunProvider {
   @Test func `conditions on missing runs and tables don't hold`() throws {
     let world = ToyWorld()
     #expect(!Evaluator(try checkedCondition("in_run(alone, load) >= 0.0")).holds(in: world))
-    #expect(!Evaluator(try checkedCondition("any(runs)")).holds(in: world))
     #expect(!Evaluator(try checkedCondition("n1.up or not n1.up")).holds(in: world))
   }
 

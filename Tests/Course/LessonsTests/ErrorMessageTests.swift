@@ -60,8 +60,8 @@ private let root = projectRoot
   static let invalidConditions = [
     "-n1.role == 1", "n1.label == \"a\\b\"", "abs(1, 2) == 1", "abs(n1.up) == 1", "did(\"crash\")",
     "any(x in nodes where any(x in ops where x.acked))", "in_run(alone, any(labels))",
-    "any(a in runs where up)", "ever(any(runs where n1.up))", "n1. == 2", "any(a, b)", "linearizable(\"x\")",
-    "sum(up of runs) > 1", "rule", "any(nodes where n1)",
+    "n1. == 2", "any(a, b)", "linearizable(\"x\")",
+    "rule", "any(nodes where n1)",
     "any(a, b in ops where any(c, d in ops where a.attempts + b.attempts < c.attempts))",
   ]
 
@@ -122,7 +122,7 @@ private let root = projectRoot
   /// that the parser never builds.
   private static let unreachableMessages = [
     "this system has no links", "this system has no table of nodes", "\"held\" needs a time such as 2s",
-    "\"at\" needs a time such as 4s", "nothing is asked of the runs", "rename one of them",
+    "\"at\" needs a time such as 4s", "rename one of them",
     "\" has the wrong form",
     "a fence must begin with its type", "write an option as - [x] right",
   ]

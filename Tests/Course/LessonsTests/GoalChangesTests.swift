@@ -74,7 +74,7 @@ import Testing
       "any(faults where verb == heal) and count(lost_acked) >= 1", with: "any(nodes where not up)")
     let lesson = try #require(parseLesson(text).lesson)
     let part = try #require(LessonRun(lesson).changes(ofGoal: "g1", in: session)?.last)
-    #expect(!part.holds && part.queriedRuns == nil)
+    #expect(!part.holds && part.queriedRun == nil)
     let first = try #require(part.firstChange)
     let last = try #require(part.lastChange)
     #expect(first.holds && first.instant == Instant.zero + .seconds(1))
@@ -102,7 +102,7 @@ import Testing
   @Test func `a part that queries another run names that run`() throws {
     let (run, session) = try play(Self.splitBrainScript, until: .seconds(12))
     let parts = try #require(run.changes(ofGoal: "g2", in: session))
-    #expect(parts.map(\.queriedRuns) == [.run("majority"), .run("majority")])
+    #expect(parts.map(\.queriedRun) == ["majority", "majority"])
     #expect(parts.allSatisfy { !$0.holds && $0.lastChange == nil })
     #expect(run.changes(ofGoal: "g9", in: session) == nil)
   }

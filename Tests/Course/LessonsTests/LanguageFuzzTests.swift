@@ -57,9 +57,9 @@ import Testing
     ],
     "over": [
       "nodes", "ops where <c>", "<t> where <c>", "a, b in <t> where a.<f> <op> b.<f>", "x in <t> where x.<f>",
-      "runs where <c>", "<t>",
+      "<t>",
     ],
-    "t": ["nodes", "ops", "messages", "links", "events", "faults", "lost_acked", "labels", "runs"],
+    "t": ["nodes", "ops", "messages", "links", "events", "faults", "lost_acked", "labels"],
     "f": [
       "up", "role", "epoch", "log", "vector", "kind", "latency", "acked", "at", "lamport", "client", "eror",
     ],

@@ -3,7 +3,7 @@ let sampleConditions = #"""
   did(crash) and did(node_view) and did(step_back) and count(ops where kind == read and status == ok) >= \#
   2 and ever(count(messages) >= 2)
   n2.received == [1, 3, 2, 2, 5]
-  distinct(cause of runs) >= 4 and distinct(client_view of runs) == 1 and distinct(balance of runs) \#
+  distinct(cause of ops) >= 4 and distinct(client_view of ops) == 1 and distinct(balance of ops) \#
   == 2
   in_run(tuned, detect_time(n3) <= 2s and false_suspicions == 0) and in_run(pause, false_suspicions \#
   >= 1 and n3.up)
@@ -12,7 +12,7 @@ let sampleConditions = #"""
   status != ok))
   in_run(storm, ever(held(goodput == 0, 20s)) and not server.stalled) and in_run(fixed, retries > 0 \#
   and ever(held(goodput >= 70, 5s) and now >= 13s and now <= 40s))
-  distinct(k of runs where ever(g1.decision != g2.decision) and drops == 1) >= 3
+  distinct(k of ops where ever(g1.decision != g2.decision) and drops == 1) >= 3
   any(w1, w2 in ops where kind == write and w1.acked and w2.acked and w2.invoked > w1.returned and \#
   not w2.survives) and did(clock)
   abs(c.reported_offset) <= 1ms and abs(c.error) >= 25ms and s.error == 0ms and link(c, s).rtt <= \#

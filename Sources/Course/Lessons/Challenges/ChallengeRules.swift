@@ -54,7 +54,7 @@ struct ChallengeRules: ProblemCollector {
       case .hint(let hints) where hints.texts.contains { $0.hasPrefix(":") }:
         report(block.line, 1, "leave out the commands: after the last hint, learners can watch the solution")
       case .solution(let solution):
-        if !(solution.viewCommands.isEmpty && solution.claims.isEmpty && solution.bookmarks.isEmpty) {
+        if !(solution.viewCommands.isEmpty && solution.claims.isEmpty) {
           report(block.line, 1, "a challenge's solution has only moves: faults, requests and settings")
         }
         if solution.script.until == nil { report(block.line, 1, "end the solution with until and a time") }

@@ -104,10 +104,9 @@ package struct ReferenceCard: Equatable, Sendable {
     var sectionLines: [ProseLine] = []
     for case .goal(let goal) in lesson.blocks {
       sectionLines += goal.parts.map { .item($0.label) }
-      let solutions = lesson.solutions(of: goal.id)
-      if !solutions.isEmpty { sectionLines.append(.text("One solution:")) }
-      let lines = solutions.map { Self.lines(of: $0, in: lesson) }
-      sectionLines += lines.joined(separator: ["reset step"]).map(ProseLine.code)
+      guard let solution = lesson.solution(of: goal.id) else { continue }
+      sectionLines.append(.text("One solution:"))
+      sectionLines += Self.lines(of: solution, in: lesson).map(ProseLine.code)
     }
     addSection("Goals", sectionLines)
   }
@@ -127,7 +126,6 @@ package struct ReferenceCard: Equatable, Sendable {
       solution.script.commands.map { Timed($0.position, commandText.print($0.content)) }
       + solution.viewCommands.map { Timed($0.position, CommandNames.promptSpelling($0.content)) }
       + solution.claims.map { Timed($0.position, $0.content.text) }
-      + solution.bookmarks.map { Timed($0.position, "bookmark \($0.content)") }
     return sortedByPosition(commands).map { line($0, $0.content) }
   }
 

@@ -111,8 +111,7 @@ package struct FenceKind: Sendable {
         + "commands (2s node-view n3) and the learner's answers: how n1's third event relates to n2's "
         + "fifth (3s label n1 3 n2 5 before), the order in which operations took effect (3s order b a c, or "
         + "3s order impossible c), or a snapshot taken after one event on each node (3s snapshot n1 3 n2 5 "
-        + "n3 4). A solution with only such answers applies to the run on screen. A goal that queries "
-        + "bookmarked runs needs one solution per run, each of which bookmarks it: 3s bookmark one."),
+        + "n3 4). A solution with only such answers applies to the run on screen."),
   ]
 
   package static let names = all.map(\.name)

@@ -33,14 +33,12 @@ package struct Lesson: Equatable, Sendable {
     return nil
   }
 
-  /// Returns the solution that reaches the goal with this id. If the goal has several solutions, this is the
-  /// last, since the earlier ones only bookmark runs.
-  package func solution(of goal: String) -> Solution? { solutions(of: goal).last }
-
-  package func solutions(of goal: String) -> [Solution] {
-    steps.flatMap(\.blocks).compactMap { block in
-      if case .solution(let solution) = block.content, solution.goalID == goal { solution } else { nil }
+  /// Returns the solution that reaches the goal with this id.
+  package func solution(of goal: String) -> Solution? {
+    for block in steps.flatMap(\.blocks) {
+      if case .solution(let solution) = block.content, solution.goalID == goal { return solution }
     }
+    return nil
   }
 }
 
@@ -325,8 +323,7 @@ extension CommandText {
   }
 }
 
-/// Commands that reach a goal from the start of the scenario. A goal that queries bookmarked runs has one
-/// solution per run, and they're played in order.
+/// Commands that reach a goal from the start of the scenario.
 package struct Solution: Equatable, Sendable {
   package var goalID: String
   package var script: Script
@@ -334,13 +331,11 @@ package struct Solution: Equatable, Sendable {
   package var viewCommands: [Timed<String>] = []
   /// The answers that a learner would give about the run, such as the order of two events.
   package var claims: [Timed<Claim>] = []
-  /// When to bookmark the run, and under which names.
-  package var bookmarks: [Timed<String>] = []
 
-  /// When the last command, claim or bookmark happens.
+  /// When the last command or claim happens.
   var lastActionTime: Instant {
     let positions =
-      script.commands.map(\.position) + (viewCommands + bookmarks).map(\.position) + claims.map(\.position)
+      script.commands.map(\.position) + viewCommands.map(\.position) + claims.map(\.position)
     return positions.map(\.instant).max() ?? .zero
   }
 

@@ -152,7 +152,7 @@ struct LessonReader: ProblemCollector {
         if let name = Self.replayName(fence) { runs.append((name, step)) }
       case "solution":
         guard let id = validatedID(fence, location, allowingDashes: false) else { continue }
-        if solvedGoalIDs.contains(id), !bookmarksRun(fence) {
+        if solvedGoalIDs.contains(id) {
           report(location, "the goal \"\(id)\" already has a solution")
         }
         solvedGoalIDs.append(id)

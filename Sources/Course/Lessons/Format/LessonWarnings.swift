@@ -33,10 +33,6 @@ extension Lesson {
         let message =
           "this goal only confirms runs that were already played; ask a question about them instead"
         warnings.append(Diagnostic(line: part.line, column: 1, message))
-      } else if part.condition.runs.isEmpty {
-        let message =
-          "this goal counts only saved runs, so a right result can go unnoticed; use one goal per run"
-        warnings.append(Diagnostic(line: part.line, column: 1, message))
       }
     }
     return warnings

@@ -15,14 +15,11 @@ extension LessonReader {
     let problemCount = problems.count
     var viewCommands: [Timed<String>] = []
     var claims: [Timed<Claim>] = []
-    var bookmarks: [Timed<String>] = []
     var scriptLines: [DocumentSource.Line] = []
     for line in fence.lines {
       do {
         if let claim = try claim(line) {
           claims.append(claim)
-        } else if let bookmark = try bookmark(line) {
-          bookmarks.append(bookmark)
         } else if let command = try viewCommand(line) {
           viewCommands.append(command)
         } else {
@@ -41,30 +38,13 @@ extension LessonReader {
     guard problems.count == problemCount, let script else { return nil }
     return Solution(
       goalID: id, script: script, viewCommands: sortedByPosition(viewCommands),
-      claims: sortedByPosition(claims),
-      bookmarks: sortedByPosition(bookmarks))
+      claims: sortedByPosition(claims))
   }
 
-  /// Returns the command name in a timed line, such as `bookmark` in `3s bookmark one`.
+  /// Returns the command name in a timed line, such as `crash` in `3s crash n1`.
   private func commandName(in line: DocumentSource.Line) -> String? {
     let words = line.text.words.map(\.text)
     return words.dropFirst(words.first == "at" ? 2 : 1).first
-  }
-
-  /// Whether a `solution` fence bookmarks its run.
-  func bookmarksRun(_ fence: DocumentSource.Fence) -> Bool {
-    fence.lines.contains { commandName(in: $0) == "bookmark" }
-  }
-
-  /// Parses a line such as `3s bookmark one`. Returns nil for any other line.
-  private func bookmark(_ line: DocumentSource.Line) throws(Diagnostic) -> Timed<String>? {
-    guard commandName(in: line) == "bookmark" else { return nil }
-    var reader = try TokenReader(line.text, line: line.number)
-    let position = try reader.position()
-    try reader.expect(word: "bookmark")
-    let name = try reader.name("the name of a run", suggesting: [])
-    try reader.expectEnd()
-    return Timed(position, name.text)
   }
 
   /// The view commands that a solution can contain. They don't affect the run.

@@ -19,13 +19,8 @@ package struct GoalPartHistory: Equatable, Sendable {
   package let firstChange: GoalPartChange?
   /// The most recent event that changed the part, or nil if none did.
   package let lastChange: GoalPartChange?
-  /// The other runs that the part queries, if any. Events in this run can't change such a part.
-  package let queriedRuns: QueriedRuns?
-
-  /// Either one named run or all of the bookmarked runs.
-  package enum QueriedRuns: Equatable, Sendable {
-    case run(String), bookmarks
-  }
+  /// The other run that the part queries, if any. Events in this run can't change such a part.
+  package let queriedRun: String?
 }
 
 /// Evaluates the parts of a goal after every event and command, and records when each one changes.
@@ -113,15 +108,14 @@ extension LessonRun {
     let runs = BookmarkedRuns(runs: session.bookmarks)
     return goal.parts.indices.map { index in
       let part = goal.parts[index]
-      guard part.condition.readsOtherRuns else {
+      guard let queriedRun = part.condition.runs.first else {
         return GoalPartHistory(
           label: part.label, holds: finder.partResults[index], firstChange: finder.firstChanges[index],
-          lastChange: finder.lastChanges[index], queriedRuns: nil)
+          lastChange: finder.lastChanges[index], queriedRun: nil)
       }
       let holds = Evaluator(part.condition).holds(in: session.world, learnerState: learnerState, runs: runs)
-      let queriedRuns = part.condition.runs.first.map(GoalPartHistory.QueriedRuns.run) ?? .bookmarks
       return GoalPartHistory(
-        label: part.label, holds: holds, firstChange: nil, lastChange: nil, queriedRuns: queriedRuns)
+        label: part.label, holds: holds, firstChange: nil, lastChange: nil, queriedRun: queriedRun)
     }
   }
 }

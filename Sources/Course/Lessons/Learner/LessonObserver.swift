@@ -91,7 +91,6 @@ struct LessonObserver: Observer {
 /// Exposes a session's bookmarked runs to conditions. Every evaluation replays the run.
 struct BookmarkedRuns: RunProvider {
   let runs: [Run]
-  var names: [String] { runs.map(\.name) }
 
   func finalValue(of condition: CheckedCondition, inRunNamed name: String) -> Value? {
     runs.last { $0.name == name }?.finalValues(of: [condition], otherRuns: self).first

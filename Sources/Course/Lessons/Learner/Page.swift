@@ -186,7 +186,7 @@ extension Lesson {
     let runScripts = blocks.compactMap {
       if case .run(let run) = $0.content { run.script.commands } else { nil }
     }
-    let solutionScripts = goalIDs.flatMap(solutions).map(\.script.commands)
+    let solutionScripts = goalIDs.compactMap(solution).map(\.script.commands)
     let offers = Page.pages(of: steps[index]).flatMap { $0.activity?.offeredRequests ?? [] }
     let scripted = (solutionScripts + [scenario.script] + runScripts).joined().map(\.content)
     var operations: [Command] = []

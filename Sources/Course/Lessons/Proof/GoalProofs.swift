@@ -14,16 +14,11 @@ extension Prover {
     let subject = "goal \(goal.id)"
     let startsNewRun = activity?.newRunName != nil
     let startsUnmet = proveInitiallyUnmet(goal, line: line, subject: subject, startsNewRun: startsNewRun)
-    let solutions = lesson.solutions(of: goal.id)
-    if let finalSolution = solutions.last {
+    if let solution = lesson.solution(of: goal.id) {
       if startsUnmet, lesson.challenge == nil {
-        proveNeedsMoves(goal, solution: finalSolution, line: line, subject: subject)
+        proveNeedsMoves(goal, solution: solution, line: line, subject: subject)
       }
-      // Any earlier solutions only create the bookmarked runs that the goal queries.
-      for solution in solutions.dropLast() {
-        _ = playSolution(solution, to: goal, line: line, subject: subject, activity: activity)
-      }
-      let result = playSolution(finalSolution, to: goal, line: line, subject: subject, activity: activity)
+      let result = playSolution(solution, to: goal, line: line, subject: subject, activity: activity)
       if let result {
         reportParts(of: goal, subject: subject, driver: result.driver)
         finishRun(result.run, world: result.driver.world, shouldBookmark: startsNewRun)
@@ -84,17 +79,14 @@ extension Prover {
     case view(String)
     /// A statement about the run that the program checks, such as the order of two events.
     case claim(Claim)
-    /// Bookmarks the run so far under this name.
-    case bookmark(String)
   }
 
-  /// Merges a solution's commands, view changes, claims and bookmarks into one timeline.
+  /// Merges a solution's commands, view changes and claims into one timeline.
   private func timeline(of solution: Solution, commands: [Timed<Command>]) -> [Timed<Action>] {
     sortedByPosition(
       commands.map { Timed($0.position, Action.command($0.content)) }
         + solution.viewCommands.map { Timed($0.position, Action.view($0.content)) }
-        + solution.claims.map { Timed($0.position, Action.claim($0.content)) }
-        + solution.bookmarks.map { Timed($0.position, Action.bookmark($0.content)) })
+        + solution.claims.map { Timed($0.position, Action.claim($0.content)) })
   }
 
   /// Plays a solution to the end. Returns nil if the event budget runs out.
@@ -111,9 +103,6 @@ extension Prover {
     let scenario = existingRun?.scenario ?? solutionScenario
     var acceptedCommands: [Timed<Command>] = []
 
-    func makeRun(named name: String, until end: Position) -> Run {
-      Run(name: name, scenario: scenario, branches: Branches(commands: acceptedCommands, end: end))
-    }
     var driver = WorldDriver(scenario, observer: makeObserver(goal, learnerState))
     refresh(&driver)
     let printer = CommandText(roster: scenario.roster)
@@ -127,9 +116,6 @@ extension Prover {
       case .claim(let claim):
         commandName = claim.commandName
         submitClaim(claim, in: &driver, line: line, subject: subject, at: action.position)
-      case .bookmark(let name):
-        commandName = "bookmark"
-        playedRuns.add(makeRun(named: name, until: action.position), driver.world)
       case .command(let command):
         commandName = command.name
         if case .set(let name, _) = command, activity?.permitsSetting(name) == false {
@@ -144,7 +130,7 @@ extension Prover {
           fail(subject, line: line, "at \(action.position.text) its solution uses \(text), but \(reason)")
         }
       }
-      if let activity, commandName != "bookmark", !activity.permits(commandName) {
+      if let activity, !activity.permits(commandName) {
         fail(subject, line: line, "its solution uses \(commandName), which the step does not allow")
       }
       refresh(&driver, commandName: commandName)
@@ -152,7 +138,9 @@ extension Prover {
     guard playedRuns.advance(&driver, existingRun?.commands ?? [], to: Position(end)) else { return nil }
     refresh(&driver)
     recordFiredWatches(in: driver, context: "in the solution of \(subject)")
-    return (existingRun ?? makeRun(named: activity?.newRunName ?? "main", until: Position(end)), driver)
+    let branches = Branches(commands: acceptedCommands, end: Position(end))
+    let run = existingRun ?? Run(name: activity?.newRunName ?? "main", scenario: scenario, branches: branches)
+    return (run, driver)
   }
 
   /// Records a failure if a solution takes longer than the whole lesson is supposed to, or makes moves that

@@ -32,10 +32,9 @@ extension LessonReader {
   /// current run can't affect them.
   mutating func checkImpossibilityAssertions(of goal: Goal) {
     guard let assertion = goal.impossibleUnder.first,
-      let part = goal.parts.first(where: \.condition.readsOtherRuns)
+      let run = goal.parts.flatMap(\.condition.runs).first
     else { return }
-    let run = part.condition.runs.first.map { "the run \($0)" } ?? "the bookmarked runs"
-    report(assertion.line, 1, "this goal queries \(run), which random faults can't affect")
+    report(assertion.line, 1, "this goal queries the run \(run), which random faults can't affect")
   }
 }
 

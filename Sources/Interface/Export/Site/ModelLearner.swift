@@ -9,7 +9,6 @@ struct ModelLearner {
     /// The name of a command that changes only the view.
     case view(String)
     case claim(Claim)
-    case bookmark(String)
   }
 
   private(set) var run: LessonRun
@@ -38,21 +37,10 @@ struct ModelLearner {
     return true
   }
 
-  /// Plays the solutions of the page's goal, so that later pages can replay the run and quote its values.
+  /// Plays the solution of the page's goal, so that later pages can replay the run and quote its values.
   ///
-  /// - Returns: The moves of the last solution, which is the one that reaches the goal.
-  mutating func play(_ solutions: [Solution]) -> [Timed<String>] {
-    var moves: [Timed<String>] = []
-    for (index, solution) in solutions.enumerated() {
-      if index > 0 { run.restart(in: &session) }
-      moves = play(solution)
-    }
-    // The run was bookmarked when it reached the goal, but a lesson's claims are proved on all of it.
-    if run.page.activity?.newRunName != nil { session.bookmark(session.name) }
-    return moves
-  }
-
-  private mutating func play(_ solution: Solution) -> [Timed<String>] {
+  /// - Returns: The solution's moves.
+  mutating func play(_ solution: Solution) -> [Timed<String>] {
     pauses = []
     // A solution without commands makes claims about the run on screen, and must leave it as it is.
     let keepsRun = !run.hasOwnRun && solution.script.commands.isEmpty
@@ -65,7 +53,6 @@ struct ModelLearner {
     var actions = commands.map { Timed($0.position, Action.command($0.content)) }
     actions += solution.viewCommands.map { Timed($0.position, Action.view($0.content)) }
     actions += solution.claims.map { Timed($0.position, Action.claim($0.content)) }
-    actions += solution.bookmarks.map { Timed($0.position, Action.bookmark($0.content)) }
     var moves: [Timed<String>] = []
     for action in sortedByPosition(actions) {
       if !keepsRun { advance(to: action.position.instant) }
@@ -74,6 +61,8 @@ struct ModelLearner {
     }
     if !keepsRun { advance(to: solution.end.instant) }
     run.refresh(&session)
+    // The run was bookmarked when it reached the goal, but a lesson's claims are proved on all of it.
+    if run.page.activity?.newRunName != nil { session.bookmark(session.name) }
     return moves
   }
 
@@ -104,9 +93,6 @@ struct ModelLearner {
       if let checkedClaim = claim.checked(in: session.world) { run.record(checkedClaim) }
       run.record(commandName: claim.commandName, in: &session)
       return claim.text
-    case .bookmark(let name):
-      session.bookmark(name)
-      return "bookmark \(name)"
     }
   }
 

@@ -140,10 +140,9 @@ struct Walkthrough {
   /// Plays the goal's solution, if it has one, and adds it to the exercise.
   private mutating func reach(_ goal: Goal, for exercise: inout Article.Exercise) {
     followsGoal = true
-    let solutions = run.lesson.solutions(of: goal.id)
-    guard !solutions.isEmpty else { return }
-    exercise.moves = learner.play(solutions)
-    if run.hasOwnRun || solutions.last?.script.commands.isEmpty == false {
+    guard let solution = run.lesson.solution(of: goal.id) else { return }
+    exercise.moves = learner.play(solution)
+    if run.hasOwnRun || !solution.script.commands.isEmpty {
       exercise.solution = clip(.solution)
     }
     if run.hasOwnRun { solutionRuns.insert(session.name) }

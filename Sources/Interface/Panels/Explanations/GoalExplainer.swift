@@ -15,14 +15,14 @@ package struct GoalExplainer {
 
   /// Returns a shorter explanation than `explain(_:)`, for use in a list of all the goal's parts.
   package func summary(of part: GoalPartHistory) -> String {
-    if let runs = part.queriedRuns { return "checks \(describe(runs))" }
+    if let run = part.queriedRun { return "checks the run \(run)" }
     guard let last = part.lastChange else { return part.holds ? "since the start" : "not yet" }
     return "\(last.holds ? "since" : "false since") \(timestampText(last.instant)) s, \(cause(last))"
   }
 
   private func details(_ part: GoalPartHistory) -> String {
-    if let runs = part.queriedRuns {
-      return "\(part.holds ? "holds" : "does not hold"): it checks \(describe(runs)), not this one."
+    if let run = part.queriedRun {
+      return "\(part.holds ? "holds" : "does not hold"): it checks the run \(run), not this one."
     }
     guard let last = part.lastChange, let first = part.firstChange else {
       return part.holds ? "has held since the start." : "has not held so far."
@@ -31,13 +31,6 @@ package struct GoalExplainer {
     let earlier =
       first == last ? "" : " It first changed at \(timestampText(first.instant)) s, \(cause(first))."
     return (last.holds ? "has held since \(time)" : "stopped holding at \(time)") + earlier
-  }
-
-  private func describe(_ runs: GoalPartHistory.QueriedRuns) -> String {
-    switch runs {
-    case .run(let name): "the run \(name)"
-    case .bookmarks: "the bookmarked runs"
-    }
   }
 
   private func cause(_ change: GoalPartChange) -> String {

@@ -47,13 +47,10 @@ final class PlainLearner {
       let command = play?.commandText.print(contrast.command) ?? ""
       return ["replay \(contrast.originalName) as \(contrast.name) with \(command)", "next", "next"]
     case .goal(let goal):
-      let solutions = run.lesson.solutions(of: goal.id)
-      guard run.taskState == .open, !solutions.isEmpty
-      else {
+      guard run.taskState == .open, let solution = run.lesson.solution(of: goal.id) else {
         return ["", ""]
       }
-      // A goal about several runs has a solution for each of them.
-      return Array(solutions.map(input).joined(separator: ["reset step"])) + [""]
+      return input(solution) + [""]
     }
   }
 
@@ -74,8 +71,7 @@ final class PlainLearner {
       )
     }
     let claims = solution.claims.map { ($0.position.instant, $0.content.text) }
-    let bookmarks = solution.bookmarks.map { ($0.position.instant, "bookmark \($0.content)") }
-    let actions: [(time: Instant, line: String)] = commands + views + claims + bookmarks
+    let actions: [(time: Instant, line: String)] = commands + views + claims
     let orderedActions = actions.enumerated().sorted {
       ($0.element.time, $0.offset) < ($1.element.time, $1.offset)
     }
