@@ -248,7 +248,7 @@ import Testing
     var total = 0
     for _ in 0..<4 {
       world.run(until: world.now + .seconds(5))
-      total += metric("pages", world)
+      total += integer(world.global("pages"))
     }
     let throughput = total / 4
     let expected = min(180, (servers - 1) * workers * 50)
