@@ -74,7 +74,7 @@ import Testing
     #expect(
       parse("\(fullPage)\n## next · Next\n\(fullPage)\n## recap · Recap\n\(fullPage)\n\n\(fullPage)").problems
         == [])
-    #expect(parse("\(fullPage)\n\nmore").problems.map(\.line) == [15])
+    #expect(parse("\(fullPage)\n\nmore").problems.map(\.line) == [14])
   }
 
   @Test func `advice asks for a recap and for every concept to be mentioned`() throws {

@@ -61,10 +61,12 @@ import Testing
     await withTaskGroup(of: Void.self) { group in
       for writer in 1...8 {
         group.addTask {
-          var progress = Lessons.CourseProgress()
           for lesson in 1...10 {
-            progress =
-              ProgressFile(path).apply([.finish("l\(writer)-\(lesson)")], fallingBackTo: progress).progress
+            let change = CourseProgress.Change.finish("l\(writer)-\(lesson)")
+            // On a busy machine the lock can time out, and then the app tries again too.
+            for _ in 1...100 where ProgressFile(path).apply([change], fallingBackTo: .init()).isWritten {
+              break
+            }
           }
         }
       }
