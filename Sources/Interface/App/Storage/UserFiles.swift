@@ -184,7 +184,14 @@ package struct UserFiles: Sendable {
   }
 
   /// Sets the newest recording aside if it's too damaged for the menu to offer, and says so.
+  /// The same goes for a file that's in the folder's place.
   func checkNewestRecording(systems: Catalog) -> String? {
+    if FilePath(recordingsPath).metadata?.isRegularFile == true {
+      let problem = "\(printablePath(recordingsPath)) isn't a folder"
+      let file = UnreadableFile.setAside(recordingsPath, holding: "Your recordings", because: problem)
+      _ = createFolders()
+      return file.notice
+    }
     guard let path = listRecordings().first?.path, RecordingSummary(reading: path) == nil else { return nil }
     do {
       _ = try readRecording(path, systems: systems)
