@@ -23,7 +23,7 @@ package struct ProgressFile: Sendable {
   /// Reads the progress. If the file is unreadable, moves it to a backup and returns empty progress.
   package func read() -> Outcome {
     guard exists else { return Outcome(progress: Lessons.CourseProgress()) }
-    return withLock { load(fallingBackTo: Lessons.CourseProgress()) }
+    return withLock(on: path) { load(fallingBackTo: Lessons.CourseProgress()) }
       ?? lockTimeoutOutcome(Lessons.CourseProgress())
   }
 
@@ -38,11 +38,11 @@ package struct ProgressFile: Sendable {
 
   /// Applies changes on top of the file's current contents, which other processes may have updated.
   ///
-  /// - Parameter fallback: The progress to start from if the file has become unreadable.
+  /// - Parameter fallback: The progress before `changes`, in case the file is now missing or unreadable.
   package func apply(
     _ changes: [Lessons.CourseProgress.Change], fallingBackTo fallback: Lessons.CourseProgress
   ) -> Outcome {
-    let outcome: Outcome? = withLock {
+    let outcome: Outcome? = withLock(on: path) {
       var outcome = load(fallingBackTo: fallback)
       for change in changes { outcome.progress.apply(change) }
       // Never overwrite an unreadable file that couldn't be backed up.
@@ -60,7 +60,7 @@ package struct ProgressFile: Sendable {
   ///
   /// - Returns: The outcome, and the path of the backup if one was made.
   package func reset(lesson: String? = nil) -> (outcome: Outcome, backupPath: String?) {
-    let result: (Outcome, String?)? = withLock {
+    let result: (Outcome, String?)? = withLock(on: path) {
       guard exists else { return (Outcome(progress: Lessons.CourseProgress(), isWritten: true), nil) }
       var outcome = Outcome(progress: Lessons.CourseProgress())
       if let lesson {
@@ -92,10 +92,10 @@ package struct ProgressFile: Sendable {
     } catch { throw StoreError(message: "\(printablePath(path)): \(error)") }
   }
 
-  /// Reads the file while the lock is held. If the file is unreadable, moves it to a backup and returns
-  /// `fallback`.
+  /// Reads the file while the lock is held. Returns `fallback` if it's missing, or if it's unreadable and has
+  /// to be set aside.
   private func load(fallingBackTo fallback: Lessons.CourseProgress) -> Outcome {
-    guard exists else { return Outcome(progress: Lessons.CourseProgress()) }
+    guard exists else { return Outcome(progress: fallback) }
     do {
       return Outcome(progress: try peek())
     } catch {
@@ -118,30 +118,6 @@ package struct ProgressFile: Sendable {
   }
 
   // MARK: Locking
-
-  /// How long to wait for the lock. Other processes normally hold it for a few milliseconds.
-  private static let lockTimeoutMilliseconds = 1000
-
-  /// Runs `body` while holding the lock. Returns nil on timeout, such as when the holder has been suspended.
-  ///
-  /// If locking isn't available, `body` runs anyway, since the atomic replace still prevents corruption.
-  private func withLock<Value>(_ body: () -> Value) -> Value? {
-    let lockFile = try? FileDescriptor.open(
-      path + ".lock", .readWrite, options: [.create, .closeOnExec, .noFollow], permissions: .ownerReadWrite)
-    guard let lockFile else { return body() }
-    defer { try? lockFile.close() }
-    for _ in 0..<ProgressFile.lockTimeoutMilliseconds {
-      do {
-        try lockFile.lock()
-        return body()
-      } catch .wouldBlock, .interrupted {
-        sleepThread(for: .milliseconds(1))
-      } catch {
-        return body()
-      }
-    }
-    return nil
-  }
 
   /// Returns the outcome of a lock timeout. Its progress is the file's contents if they're readable, and
   /// `fallback` otherwise.

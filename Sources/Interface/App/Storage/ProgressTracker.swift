@@ -11,6 +11,8 @@ struct ProgressTracker {
   private let files: UserFiles
   /// Why nothing can be saved; nil if the files are writable.
   private let storageProblem: String?
+  /// The progress without `unsavedChanges`.
+  private var savedProgress: CourseProgress
   /// Changes that couldn't be written. They're retried with the next change.
   private var unsavedChanges: [CourseProgress.Change] = []
   /// The open lesson's answers and hints that have already been recorded.
@@ -20,6 +22,7 @@ struct ProgressTracker {
   /// - Parameter storageProblem: Why nothing can be saved; nil if the files are writable.
   init(_ progress: CourseProgress, files: UserFiles, storageProblem: String?) {
     self.progress = progress
+    savedProgress = progress
     self.files = files
     self.storageProblem = storageProblem
   }
@@ -77,6 +80,7 @@ struct ProgressTracker {
     // Stages are passed in a shell, so the file is often ahead of us.
     if storageProblem == nil, unsavedChanges.isEmpty, let saved = try? files.progressFile.peek() {
       progress = saved
+      savedProgress = saved
     }
     let labProgress = LabProgress(of: lab, in: progress)
     let hint = withHint ? labProgress.currentStage.flatMap(labProgress.revealingHint) : nil
@@ -106,6 +110,7 @@ struct ProgressTracker {
   /// Erases all progress, keeping a backup of the file.
   mutating func reset() -> String {
     progress = CourseProgress()
+    savedProgress = progress
     unsavedChanges = []
     recordedAnswers = []
     guard storageProblem == nil else { return "Progress has been reset." }
@@ -116,9 +121,12 @@ struct ProgressTracker {
   }
 
   private mutating func write() -> String? {
-    let outcome = files.progressFile.apply(unsavedChanges, fallingBackTo: progress)
+    let outcome = files.progressFile.apply(unsavedChanges, fallingBackTo: savedProgress)
     progress = outcome.progress
-    if outcome.isWritten { unsavedChanges = [] }
+    if outcome.isWritten {
+      savedProgress = progress
+      unsavedChanges = []
+    }
     failure = outcome.isWritten ? nil : outcome.problem
     return outcome.problem
   }

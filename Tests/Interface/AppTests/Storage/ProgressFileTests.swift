@@ -184,4 +184,17 @@ import Testing
       #expect(home.files.progressFile.read().progress.answers.count == count)
     }
   }
+
+  @Test func `progress outlives its file, and a retried change counts once`() throws {
+    let folder = try Folder()
+    let files = UserFiles(environment: ["HOME": folder.path])
+    try #require(files.createFolders())
+    var tracker = ProgressTracker(CourseProgress(), files: files, storageProblem: nil)
+    #expect(tracker.apply([.finish("a")]) == nil)
+    try FileManager.default.removeItem(atPath: folder.path)
+    #expect(tracker.apply([.hint("b")]) != nil)
+    try #require(files.createFolders())
+    tracker.retryWrites()
+    #expect(try files.progressFile.peek() == CourseProgress().applying([.finish("a"), .hint("b")]))
+  }
 }
