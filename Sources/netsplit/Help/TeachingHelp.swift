@@ -91,7 +91,8 @@ enum TeachingHelp {
       """
       `netsplit on-call --list` and `netsplit interview --list` show what you can assign. Each student gets \
       their own seed, which picks an incident's cause. Their actions are replayed, and the column says \
-      "passed" or "not passed" with a summary, "unfinished" or nothing. Only the first attempt is handed in.
+      "passed" or "not passed" with a summary, "unfinished" or nothing. Practice after the postmortem isn't \
+      handed in. But a student can start over on another computer, and merging keeps the better result.
       """)
     page.addParagraph(
       """

@@ -249,4 +249,22 @@ import Testing
       #expect(damage.kind != .truncated || progress == Self.sample, "\(damage)")
     }
   }
+
+  @Test(arguments: [
+    (["reached 5"], ["reached 90"], true),
+    (["at 1 a", "reached 5", "advice 1"], ["at 1 a", "at 6 b", "reached 9", "advice 2"], true),
+    (["next", "set web 2"], ["next", "set web 3", "test"], true),
+    (["set web 2"], ["set cache 3", "test"], false),
+    (["set web 2"], ["set web 3"], false),
+    (["at 1 a", "reached 5"], ["at 1 b", "at 2 c", "reached 9"], false),
+    (["reached 5", "advice 1"], ["reached 9"], false),
+  ]) func `merging drops an attempt only for its continuation`(
+    _ old: [String], _ new: [String], isDropped: Bool
+  ) {
+    let copies = [old, new].map { CourseProgress().applying([Self.attempt("x", lines: $0)]) }
+    let expected: Set<[String]> = isDropped ? [new] : [old, new]
+    for (here, there) in zip(copies, copies.reversed()) {
+      #expect(Set(here.applying([.merge(there)]).drills.attempts.map(\.drill.record.lines)) == expected)
+    }
+  }
 }

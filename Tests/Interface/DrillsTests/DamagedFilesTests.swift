@@ -21,7 +21,9 @@ import Testing
   private static let catalog = DrillCatalog([InterviewSeries(library: DrillHome().library())])
   private static let seeds: [UInt64] =
     ProcessInfo.processInfo.environment["DAMAGE_SEED"].flatMap { UInt64($0) }.map { [$0] }
-    ?? Array(0..<UInt64(Damage.Kind.allCases.count * (isSweep ? 100 : 5)))
+    ?? Array(
+      0..<UInt64(
+        sampleSize(quick: 2, long: Damage.Kind.allCases.count * 2, sweep: Damage.Kind.allCases.count * 100)))
 
   private let home = DrillHome()
   private var files: UserFiles { home.files }
@@ -73,13 +75,13 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: SavedFile.allCases, seeds)
+  @Test(arguments: SavedFile.allCases, seeds)
   func `a damaged file is kept and reported, and the learner can carry on`(_ file: SavedFile, seed: UInt64)
     throws
   {
     let damage = Damage(seed: seed)
     let hint: Comment =
-      "\(damage.kind): DAMAGE_SEED=\(seed) NETSPLIT_LONG=1 swift test --filter DamagedFilesTests"
+      "\(damage.kind): DAMAGE_SEED=\(seed) swift test --filter DamagedFilesTests"
     let path = try create(file)
     try #require(isReadable(file, at: path))
     let bytes = Data(damage.applied(to: Array(try Data(contentsOf: URL(filePath: path)))))
@@ -119,7 +121,9 @@ import Testing
     try Data("mine".utf8).write(to: stray)
     var app = launch()
     try work(in: &app)
-    #expect(app.finishSaving() == nil || app.notice != nil)
+    #expect(app.finishSaving() == nil)
+    #expect(try files.progressFile.peek().answers.count == 1)
+    #expect(!files.listRecordings().isEmpty)
     do {
       _ = try files.saveFailure("", named: "seed-1")
     } catch { #expect(!error.message.contains("Cocoa")) }

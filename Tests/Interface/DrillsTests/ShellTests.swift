@@ -40,7 +40,11 @@ private struct DigitsSeries: DrillSeries {
   let problems: [String] = []
   let subjects = [DrillSubject(id: "digits", title: "Digits", summary: "Type three.")]
 
-  func resume(_ record: DrillRecord) -> any Drill { Digits(record: record) }
+  func resume(_ record: DrillRecord) throws(DrillError) -> any Drill {
+    guard record.lines.allSatisfy({ Int($0) != nil }) else { throw DrillError("That isn't a digit.") }
+    return Digits(record: record)
+  }
+
   func replay(_ record: DrillRecord) -> any Drill { Digits(record: record) }
 }
 
@@ -71,6 +75,18 @@ final class DrillHome {
   private let home = DrillHome()
   private let catalog = DrillCatalog([DigitsSeries()])
   private let id = DrillID(.onCall, "digits")
+
+  private func makeAssignment() throws -> Assignment {
+    try Assignment(
+      parsing: [Assignment.header, "name week", "on-call digits"], library: home.library(), knownLabs: [],
+      drillJudge: catalog)
+  }
+
+  private func assign() throws -> Coursework {
+    Coursework(
+      try makeAssignment(), student: "ada", seeds: [], handInPath: home.folder + "/ada.submission",
+      command: "")
+  }
 
   @discardableResult
   private func type(_ keys: String, coursework: Coursework? = nil) throws -> App {
@@ -114,12 +130,9 @@ final class DrillHome {
     #expect(try String(contentsOfFile: stem + ".md", encoding: .utf8) == "# Digits\n\n- 1\n- 2\n")
   }
 
-  @Test func `only a student's own first attempt counts`() throws {
-    let assignment = try Assignment(
-      parsing: [Assignment.header, "name week", "on-call digits"], library: home.library(), knownLabs: [],
-      drillJudge: catalog)
-    let coursework = Coursework(
-      assignment, student: "ada", seeds: [], handInPath: home.folder + "/ada.submission", command: "")
+  @Test func `practice, edits and copies don't count`() throws {
+    let coursework = try assign()
+    let assignment = try makeAssignment()
     try type("12", coursework: coursework)
     try type("3r111", coursework: coursework)
     let honest = try Submission(reading: coursework.handInPath)
@@ -138,5 +151,28 @@ final class DrillHome {
     var forged = Submission(assignment: "week", student: "ada")
     forged.record(SavedDrill(honest.drills[0].record, result: DrillResult(isPassed: true, summary: "all")))
     #expect(GradedSubmission(forged, path: "ada", for: assignment).drillResults == own.drillResults)
+  }
+
+  @Test(arguments: [nil, DrillResult(isPassed: true, summary: "")])
+  func `an assigned drill that no longer resumes is kept, and starts again`(_ result: DrillResult?) throws {
+    let coursework = try assign()
+    var record = try #require(try type("1", coursework: coursework).drill?.record)
+    record.lines.append("renamed")
+    var old = Submission(assignment: "week", student: "ada")
+    old.record(SavedDrill(record, result: result))
+    try old.text.write(toFile: coursework.handInPath, atomically: true, encoding: .utf8)
+    #expect(try type("", coursework: coursework).drill?.status.contains("isn't a digit") == true)
+    try type("12", coursework: coursework)
+    #expect(try type("", coursework: coursework).drill?.record.lines == ["1", "2"])
+    #expect(try Submission(reading: coursework.handInPath + ".kept") == old)
+  }
+
+  @Test func `the best result needn't be the latest`() {
+    let record = DrillRecord(.onCall, subject: "digits", seed: 1)
+    let results = [1, 3, 2].map { DrillResult(isPassed: true, summary: "\($0)", score: [$0]) }
+    let standing = DrillStanding(
+      id: id, subject: DigitsSeries().subjects[0], attempts: results.map { SavedDrill(record, result: $0) },
+      isAssigned: false)
+    #expect(standing.summary == results[1].text)
   }
 }

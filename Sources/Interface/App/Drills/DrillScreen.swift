@@ -25,7 +25,7 @@ struct DrillScreen: Sendable {
     case submission
   }
 
-  static let practiceNotice = "This is practice. Only your first attempt counts in the assignment."
+  static let practiceNotice = "This is practice. It doesn't count in the assignment."
 
   var drill: any Drill
   var destination = Destination.progress(attemptID: UUID().uuidString)
@@ -33,6 +33,8 @@ struct DrillScreen: Sendable {
   var saved: SavedDrill
   /// A problem with the learner's saved work that plain mode has yet to print.
   var notice: String?
+  /// The earlier attempt that this one replaces, because it no longer fits its incident or brief.
+  private(set) var unresumable: SavedDrill?
   private var keyboard = Keyboard()
 
   init(
@@ -40,6 +42,7 @@ struct DrillScreen: Sendable {
     coursework: Coursework?
   ) throws(DrillError) {
     var attempt: DrillHistory.Attempt?
+    var submitted: SavedDrill?
     switch choice {
     case .new(let record): saved = SavedDrill(record)
     case .replay(let record):
@@ -52,20 +55,21 @@ struct DrillScreen: Sendable {
       let seed = coursework?.drillSeeds[id] ?? id.kind.freshSeed()
       saved = SavedDrill(DrillRecord(id.kind, subject: id.subject, seed: seed))
       if let coursework {
-        if let earlier = SubmissionFile(coursework, files: files).submission.drill(id) { saved = earlier }
+        submitted = SubmissionFile(coursework, files: files).submission.drill(id)
         destination = .submission
       } else {
         attempt = history.unfinished { DrillID(of: $0) == id }
       }
     }
-    if let attempt {
+    if let earlier = submitted ?? attempt?.drill {
       do {
-        let resumed = try catalog.series(of: attempt.drill.record.kind).resume(attempt.drill.record)
-        saved = attempt.drill
-        destination = .progress(attemptID: attempt.id)
+        let resumed = try catalog.series(of: earlier.record.kind).resume(earlier.record)
+        saved = earlier
+        if let attempt { destination = .progress(attemptID: attempt.id) }
         drill = resumed
         return
       } catch {
+        unresumable = earlier
         notice = "Your last attempt is still saved, but can't be resumed (\(error)). This is a new one."
       }
     }

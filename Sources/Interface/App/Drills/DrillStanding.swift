@@ -31,11 +31,7 @@ package struct DrillStanding: Sendable {
   package var isUnfinished: Bool { isTried && attempts[0].result == nil }
   package var isPassed: Bool { best?.isPassed == true }
 
-  /// The latest pass, or else the latest result.
-  private var best: DrillResult? {
-    let results = attempts.compactMap(\.result)
-    return results.first(where: \.isPassed) ?? results.first
-  }
+  private var best: DrillResult? { attempts.max { $1.isBetter(than: $0) }?.result }
 
   /// How it has gone so far, such as `passed: restored in 70 s`, or nil if it hasn't been tried.
   package var summary: String? {

@@ -45,9 +45,11 @@ struct Autosaver {
     var failure: String?
     switch screen.destination {
     case .nowhere: break
-    case .submission: failure = submissionFile?.record(unsaved)
+    case .submission:
+      if let unresumable = screen.unresumable { submissionFile?.abandon(unresumable) }
+      failure = submissionFile?.record(unsaved, replacing: screen.saved)
     case .progress(let id):
-      // The tracker retries by itself, so a failure isn't one of ours.
+      // The tracker retries a failed write by itself, so we only have to report it.
       let wasFailing = tracker.failure != nil
       let message = tracker.apply([.drill(.init(id: id, drill: unsaved), replacing: screen.saved)])
       if let message, !wasFailing {

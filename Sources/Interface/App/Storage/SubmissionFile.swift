@@ -14,6 +14,10 @@ package struct SubmissionFile {
   private let coursework: Coursework
   private let copies: [(path: String, subject: String)]
   private var notices: [String] = []
+  /// Attempts that can't be resumed, and so give way to any other.
+  private var abandonedDrills: Set<SavedDrill> = []
+  /// Attempts that need no backup, because they have one or the student has played on from them.
+  private var replaceableDrills: Set<SavedDrill> = []
   /// The win that was looked at last, since the same one stays on the screen for many frames.
   private var lastWin: (lesson: String, goal: String, position: Position, generation: Int)?
 
@@ -24,7 +28,8 @@ package struct SubmissionFile {
       (files.submissionPath, "The saved copy of your work"), (coursework.handInPath, "Your submission"),
     ]
     submission = Submission(assignment: coursework.assignment, student: coursework.student)
-    for copy in copies {
+    // The file to hand in wins a tie, so a student can choose an attempt by putting its file there.
+    for copy in copies.reversed() {
       if let work = try? read(copy.path) { submission.merge(work, for: coursework) }
     }
   }
@@ -60,22 +65,37 @@ package struct SubmissionFile {
   }
 
   /// Saves the student's attempt at a drill. Returns a message if it can't be saved.
-  mutating func record(_ drill: SavedDrill) -> String? {
+  mutating func record(_ drill: SavedDrill, replacing previous: SavedDrill) -> String? {
+    replaceableDrills.insert(previous)
     submission.record(drill)
     return save()
+  }
+
+  /// Makes way for a new attempt. The next save keeps the old one in a backup.
+  mutating func abandon(_ drill: SavedDrill) {
+    abandonedDrills.insert(drill)
+    submission = submission.removing(abandonedDrills)
   }
 
   /// Writes both copies, keeping whatever has been added to them. Returns a message if one of them had to be
   /// set aside, or can't be written.
   @discardableResult
   package mutating func save() -> String? {
+    let timeout = "Another netsplit has locked your work on the assignment, so it can't be saved yet."
+    let (failures, warnings) = withLock(on: copies[0].path) { mergeAndWrite() } ?? ([timeout], [])
+    failure = failures.isEmpty ? nil : failures.joined(separator: " ")
+    let problems = failures + warnings
+    return problems.isEmpty ? nil : announce(problems.joined(separator: " "))
+  }
+
+  private mutating func mergeAndWrite() -> (failures: [String], warnings: [String]) {
     var warnings: [String] = []
     var failures: [String] = []
     var targets: [(path: String, contents: Submission?)] = []
     for (path, subject) in copies {
       do {
         let work = try read(path)
-        if let work { submission.merge(work, for: coursework) }
+        if let work { submission.merge(work.removing(abandonedDrills), for: coursework) }
         targets.append((path, work))
       } catch {
         let file = UnreadableFile.setAside(path, holding: subject, because: error.message)
@@ -92,13 +112,24 @@ package struct SubmissionFile {
         "If work from another computer is missing, open the assignment there, and copy its file again.")
     }
     for (path, contents) in targets where contents != submission {
+      let dropped = (contents?.drills ?? []).filter { old in
+        !replaceableDrills.contains(old) && !submission.drills.contains { $0.record.continues(old.record) }
+      }
+      if !dropped.isEmpty {
+        guard let backup = copyToBackup(path) else {
+          failures.append("Your work wasn't saved to \(printablePath(path)), which couldn't be backed up.")
+          continue
+        }
+        replaceableDrills.formUnion(dropped)
+        let names = dropped.map { DrillID(of: $0.record).description }.joined(separator: ", ")
+        warnings.append(
+          "Only one attempt at \(names) can be handed in. The other was kept in \(printablePath(backup)).")
+      }
       do {
         try OutputFile(path, replacing: .anything, inputs: []).write(submission.text)
       } catch { failures.append("Your work on the assignment couldn't be saved: \(error).") }
     }
-    failure = failures.isEmpty ? nil : failures.joined(separator: " ")
-    let problems = failures + warnings
-    return problems.isEmpty ? nil : announce(problems.joined(separator: " "))
+    return (failures, warnings)
   }
 
   private mutating func announce(_ message: String) -> String {

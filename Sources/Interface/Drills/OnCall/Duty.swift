@@ -52,7 +52,7 @@ struct Duty: Sendable {
     targetSecond = earlier.second
     isRunning = false
     console = Console()
-    status = "Practice from \(earlier.second) s after the page. Only your first attempt counts."
+    status = "Practice from \(earlier.second) s after the page. It won't change your result."
     refresh()
   }
 

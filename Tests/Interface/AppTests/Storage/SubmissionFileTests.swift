@@ -1,5 +1,6 @@
 import Foundation
 import Panels
+import Sampling
 import Stage
 import Systems
 import TestSupport
@@ -82,7 +83,7 @@ import Testing
     work.markRead("failover")
     let record = DrillRecord(.onCall, subject: "slow", seed: 12, lines: ["at 3 restart db", "reached 40"])
     work.record(SavedDrill(record, result: DrillResult(isPassed: true, summary: "restored", score: [3])))
-    for damage in (0..<140).map(Damage.init) {
+    for damage in (0..<UInt64(sampleSize(quick: 4, long: 28, sweep: 140))).map(Damage.init) {
       removeFiles()
       let bytes = damage.applied(to: Array(work.text.utf8))
       try write(bytes, to: paths[index])
@@ -146,9 +147,43 @@ import Testing
       return work
     }
     try expectBetterIsKept([
-      work(moves: 1), work(moves: 9), work(moves: 8, isPassed: false),
-      work(moves: 7, isPassed: false, score: 5),
-      work(moves: 6, isPassed: true), work(moves: 5, isPassed: true, score: 1),
+      work(moves: 1), work(moves: 9), work(moves: 9, isPassed: false),
+      work(moves: 9, isPassed: false, score: 5),
+      work(moves: 9, isPassed: true), work(moves: 9, isPassed: true, score: 1),
     ])
+  }
+
+  private func unfinished(_ lines: String...) -> Submission {
+    var work = empty
+    work.record(SavedDrill(DrillRecord(.onCall, subject: "slow", seed: 1, lines: lines)))
+    return work
+  }
+
+  @Test func `an unfinished drill gives way to its continuation`() throws {
+    try expectBetterIsKept([unfinished("reached 5"), unfinished("reached 90")])
+  }
+
+  @Test func `a diverged drill is backed up once, and can be brought back`() throws {
+    let attempts = [unfinished("at 1 a"), unfinished("at 1 b", "at 2 c")]
+    for (work, path) in zip(attempts, paths) { try write(work.text.utf8, to: path) }
+    #expect(try save(expecting: attempts[0])?.contains(paths[1] + ".kept") == true)
+    #expect(try save(expecting: attempts[0]) == nil)
+    try write(Submission(reading: paths[1] + ".kept").text.utf8, to: paths[0])
+    #expect(try save(expecting: attempts[1]) != nil)
+  }
+
+  @Test func `changing a choice again needs no backup`() throws {
+    let drills = (1...3).flatMap { unfinished("set web \($0)").drills }
+    var file = SubmissionFile(coursework, files: files)
+    for (old, new) in zip(drills, drills.dropFirst()) { #expect(file.record(new, replacing: old) == nil) }
+    #expect(try Submission(reading: paths[0]).drills == [drills[2]])
+  }
+
+  @Test(.long) func `nothing is written while another process is saving`() {
+    var file = SubmissionFile(coursework, files: files)
+    _ = withLock(on: files.submissionPath) { file.save() }
+    #expect(file.failure != nil && !FileManager.default.fileExists(atPath: paths[0]))
+    file.save()
+    #expect(file.failure == nil && FileManager.default.fileExists(atPath: paths[0]))
   }
 }

@@ -48,12 +48,19 @@ package struct Submission: Equatable, Sendable {
 
   package func drill(_ id: DrillID) -> SavedDrill? { drills.first { DrillID(of: $0.record) == id } }
 
-  /// Adds or updates a drill. A finished incident is never replaced, because its postmortem names the cause.
+  /// Adds or updates a drill. It doesn't replace a finished incident, whose postmortem names the cause.
   package mutating func record(_ new: SavedDrill) {
     guard let index = drills.firstIndex(where: { DrillID(of: $0.record) == DrillID(of: new.record) }) else {
       return drills.append(new)
     }
     if new.record.kind != .onCall || drills[index].result == nil { drills[index] = new }
+  }
+
+  /// Returns the same work without some attempts.
+  package func removing(_ attempts: Set<SavedDrill>) -> Submission {
+    var work = self
+    work.drills.removeAll(where: attempts.contains)
+    return work
   }
 
   package mutating func markRead(_ lesson: String) {

@@ -39,7 +39,7 @@ package struct DrillHistory: Codable, Hashable, Sendable {
   }
 
   private static func isOutdated(_ old: Attempt, by new: Attempt) -> Bool {
-    old.id == new.id && old.drill.result == nil && new.drill.isFurtherAlong(than: old.drill)
+    old.id == new.id && old.drill.result == nil && new.drill.record.continues(old.drill.record)
   }
 }
 

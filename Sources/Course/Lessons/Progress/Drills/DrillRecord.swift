@@ -21,6 +21,32 @@ package struct DrillRecord: Codable, Hashable, Sendable {
     self.seed = seed
     self.lines = lines
   }
+
+  /// Whether this has everything that the learner did in `earlier`, and possibly more.
+  package func continues(_ earlier: DrillRecord) -> Bool {
+    guard (kind, subject, seed) == (earlier.kind, earlier.subject, earlier.seed),
+      Self.counters.allSatisfy({ value(of: $0) >= earlier.value(of: $0) })
+    else { return false }
+    if moves.starts(with: earlier.moves) { return true }
+    // An interview rewrites a final `set` when the same choice changes again.
+    guard let last = earlier.moves.last, last.first == "set", moves.count > earlier.moves.count else {
+      return false
+    }
+    return moves.starts(with: earlier.moves.dropLast())
+      && moves[earlier.moves.count - 1].starts(with: last.dropLast())
+  }
+
+  /// The starts of the lines that an incident rewrites with a higher number as it goes on.
+  private static let counters = ["reached ", "advice "]
+
+  /// The words of each line that isn't a counter.
+  private var moves: [[Substring]] {
+    lines.filter { line in !Self.counters.contains { line.hasPrefix($0) } }.map { $0.split(separator: " ") }
+  }
+
+  private func value(of counter: String) -> Int {
+    lines.last { $0.hasPrefix(counter) }.flatMap { Int($0.dropFirst(counter.count)) } ?? 0
+  }
 }
 
 /// How a finished drill went.

@@ -11,16 +11,14 @@ package struct SavedDrill: Codable, Hashable, Sendable {
     self.result = result
   }
 
-  /// Whether this has the better result or, unless both are finished, is further along.
-  func isBetter(than other: SavedDrill) -> Bool {
-    guard let result, let rival = other.result else { return isFurtherAlong(than: other) }
+  /// Whether this has the better result or, if neither is finished, takes the other one further.
+  package func isBetter(than other: SavedDrill) -> Bool {
+    guard let rival = other.result else {
+      return result != nil || (self != other && record.continues(other.record))
+    }
+    guard let result else { return false }
     guard result.isPassed == rival.isPassed else { return result.isPassed }
     return rival.score.lexicographicallyPrecedes(result.score)
-  }
-
-  /// Whether this is finished and the other isn't, or else has more in its record.
-  func isFurtherAlong(than other: SavedDrill) -> Bool {
-    (result == nil) == (other.result == nil) ? record.lines.count > other.record.lines.count : result != nil
   }
 }
 
