@@ -42,3 +42,15 @@ extension StringProtocol {
   /// The text with its first letter in uppercase.
   public var capitalizedFirst: String { prefix(1).uppercased() + dropFirst() }
 }
+
+/// Quotes a word for the shell, if it needs quotes.
+package func shellQuoted(_ text: String) -> String {
+  let isSafe = text.unicodeScalars.allSatisfy { scalar in
+    switch scalar {
+    case "0"..."9", "A"..."Z", "a"..."z": true
+    default: "_-=.,%+:/@".unicodeScalars.contains(scalar)
+    }
+  }
+  if isSafe, !text.isEmpty { return text }
+  return "'" + text.replacing("'", with: "'\\''") + "'"
+}

@@ -1,3 +1,4 @@
+import Engine
 import App
 import ArgumentParser
 import Console

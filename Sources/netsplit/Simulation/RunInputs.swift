@@ -93,15 +93,3 @@ func parseFaultKinds(_ text: String) throws -> [FaultKind] {
   }
   return FaultKind.allCases.filter(kinds.contains)
 }
-
-/// Quotes a word for the shell, if it needs quotes.
-func shellQuoted(_ text: String) -> String {
-  let isSafe = text.unicodeScalars.allSatisfy { scalar in
-    switch scalar {
-    case "0"..."9", "A"..."Z", "a"..."z": true
-    default: "_-=.,%+:/@".unicodeScalars.contains(scalar)
-    }
-  }
-  if isSafe, !text.isEmpty { return text }
-  return "'" + text.replacing("'", with: "'\\''") + "'"
-}

@@ -64,7 +64,7 @@ struct AssignmentCommand: ParsableCommand {
 
   /// Brings both copies of the work up to date, and prints any problems.
   ///
-  /// - Parameter beforeOpeningScreen: Whether they're about to be covered, and so have to be read first.
+  /// - Parameter beforeOpeningScreen: Whether to wait for Enter, since the screen would hide the problems.
   @discardableResult
   private func save(_ coursework: Coursework, files: UserFiles, beforeOpeningScreen: Bool) -> SubmissionFile {
     var work = SubmissionFile(coursework, files: files)

@@ -175,4 +175,8 @@ final class DrillHome {
       isAssigned: false)
     #expect(standing.summary == results[1].text)
   }
+
+  @Test func `a suggested command quotes a path`() {
+    #expect(SuggestedCommands().drill(DrillID(.onCall, "my $1.md")) == "netsplit on-call 'my $1.md' --plain")
+  }
 }

@@ -1,3 +1,4 @@
+import Engine
 import Lessons
 
 /// The shell commands that plain mode suggests. They stay in plain mode, in the same course, and in the
@@ -27,8 +28,8 @@ struct SuggestedCommands: Sendable {
   }
 
   private func opening(_ id: String, with subcommand: String, isAssigned: Bool) -> String {
-    guard isAssigned, let coursework else { return plain("netsplit \(subcommand) \(id)") }
-    return plain("\(coursework.command) \(id)")
+    guard isAssigned, let coursework else { return plain("netsplit \(subcommand) \(shellQuoted(id))") }
+    return plain("\(coursework.command) \(shellQuoted(id))")
   }
 
   private func plain(_ command: String) -> String { withOptions(command + " --plain") }

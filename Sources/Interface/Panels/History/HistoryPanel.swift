@@ -67,7 +67,7 @@ struct HistoryPanel: Panel {
     let canSend =
       !context.isReplay && !context.world.schema.requests.isEmpty
       && context.lesson?.refusalMessage(for: "op") == nil
-    return canSend && !isScriptedRun ? "Press i to send one." : ""
+    return canSend && !isScriptedRun ? "Press i to send a request." : ""
   }
 
   /// Returns whether the checker's result is shown. It's hidden while the learner does the ordering exercise,
@@ -200,7 +200,9 @@ struct HistoryPanel: Panel {
     let culprit = counterexample(in: context)?.culprit
     let numbers = context.world.history.filter { !isOrdering || context.world.interpreted($0).canBeOrdered }
       .map(\.number)
-    guard let newest = numbers.last else { return .showMessage("The history is empty. Press i to send one.") }
+    guard let newest = numbers.last else {
+      return .showMessage("The history is empty. \(emptyHint(in: context))")
+    }
     let order = (culprit.map { [$0] } ?? []) + numbers.filter { $0 != culprit }
     guard let current = operationUnderCursor(in: context).flatMap({ order.firstIndex(of: $0.number) }) else {
       return .status(select(isOrdering ? order[0] : (culprit ?? newest), in: context))
