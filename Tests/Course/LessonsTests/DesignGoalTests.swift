@@ -7,7 +7,7 @@ import Testing
 
 /// Checks that the course's design puzzles agree with the advice in their recaps.
 @Suite struct DesignGoalTests {
-  @Test(.long, arguments: [3, 4, 6, 9, 12, 16, 25, 32, 47, 64])
+  @Test(.long, arguments: Array(3...17) + [25, 47, 64])
   func `any bucket count wins if it spreads well enough`(_ count: Int) throws {
     let lesson = try #require(parseLesson(lessonText("09-services-at-web-scale/57-resharding")).lesson)
     let goal = try #require(lesson.steps.flatMap(Page.pages).first { $0.goalID == "spread" }?.goal)
@@ -17,14 +17,22 @@ import Testing
     attempt.make(Timed(Position(.zero), .set(parameter: "buckets", to: .int(count))))
     attempt.advance(to: Position(end))
     #expect(attempt.moves.count == 2)
-    #expect(count >= 12 ? attempt.wonAt != nil : attempt.isLost)
+    let spreadsWell = [3, 4].allSatisfy { shardCount in
+      let mostBuckets = (count + shardCount - 1) / shardCount
+      return mostBuckets * shardCount * 100 <= count * 120
+    }
+    #expect(spreadsWell ? attempt.wonAt != nil : attempt.isLost)
   }
 
   /// `RegionFailoverTests` checks the recap's other claim, that such a pair never loses a write.
   @Test(.long) func `failover between two copies wins, and its lesson proves what it can't survive`() throws {
-    let lesson = try #require(parseLesson(lessonText("11-running-in-production/66-region-failover")).lesson)
+    let text = try lessonText("11-running-in-production/66-region-failover")
+    let lesson = try #require(parseLesson(text).lesson)
     let findings = Proof.findings(for: lesson, seeds: 0..<1)
     #expect(findings.filter { !$0.holds }.map(\.text) == [])
     #expect(Set(findings.map(\.subject)).isSuperset(of: ["goal ready", "predict p2"]))
+    // The goal is won without a third party, so the recap may only require one for what p2 shows.
+    let claims = text.split(separator: ".").filter { $0.contains("third party") }
+    #expect(!claims.isEmpty && claims.allSatisfy { $0.contains("either region") }, "\(claims)")
   }
 }

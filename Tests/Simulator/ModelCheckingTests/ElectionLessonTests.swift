@@ -37,9 +37,11 @@ import Testing
   @Test(
     .long,
     arguments: [
-      ("save the term and the vote to disk\n    lower:", "lower:"),
-      ("save the term and the vote to disk\n    restart", "restart"),
+      ("save the term and the vote in one atomic write\n    lower:", "lower:"),
+      ("save the term and the vote in one atomic write\n    restart", "restart"),
       ("save the vote to disk, then grant it", "grant it, then save the vote to disk"),
+      // A split write, in which the vote reaches the disk before the term.
+      ("save the term and", "save the vote to disk, then save the term and"),
       ("load the term and the vote from disk", ""),
       ("ignore it if it's a reply", ""),
     ])

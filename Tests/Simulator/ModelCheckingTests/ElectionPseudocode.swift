@@ -25,7 +25,7 @@ struct ElectionPseudocode {
     case voteForSelf = "vote for self"
     case voteForSender = "vote for the candidate"
     case clearVote = "clear the vote"
-    case saveTermAndVote = "save the term and the vote to disk"
+    case saveTermAndVote = "save the term and the vote in one atomic write"
     case saveVote = "save the vote to disk"
     case load = "load the term and the vote from disk"
     case requestVotes = "send RequestVote(term, last log index, last log term) to all"
