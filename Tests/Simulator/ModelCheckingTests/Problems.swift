@@ -27,10 +27,15 @@ func problem(
 }
 
 /// Finishes a search, and checks that any counterexample happens in the real simulation.
-func solve(_ problem: SearchProblem) -> (counterexample: ModelChecking.Counterexample?, stateCount: Int) {
+///
+/// Bounds that are too short to mean anything fail the test, unless `mayBeTooShort` is set.
+func solve(_ problem: SearchProblem, mayBeTooShort: Bool = false) -> (
+  counterexample: ModelChecking.Counterexample?, stateCount: Int
+) {
   var search = Search(problem)
   switch search.run() {
-  case .holds, .tooShort: break
+  case .holds: break
+  case .tooShort(let shortfall): #expect(mayBeTooShort, "\(shortfall)")
   case .violated(let counterexample):
     #expect(counterexample.run != nil, "\(counterexample.steps)")
     return (counterexample, search.stateCount)

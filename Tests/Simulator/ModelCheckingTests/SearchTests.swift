@@ -71,7 +71,7 @@ private struct Enumeration {
       for guarantee in problem.guarantees {
         var narrowed = problem
         narrowed.guarantees = [guarantee]
-        let length = solve(narrowed).counterexample?.steps.count
+        let length = solve(narrowed, mayBeTooShort: true).counterexample?.steps.count
         #expect(length == enumeration.shortest[guarantee], "case \(index): \(guarantee)")
       }
     }

@@ -73,9 +73,11 @@ extension Evidence {
   fileprivate func isPlausibleRate(_ rate: Int, at node: NodeID) -> Bool {
     guard running.contains(node) else { return false }
     guard ["lb", "web", "cache", "db", "payments"].contains(where: world.roster.name(node).hasPrefix) else {
+      // A call ends with a response, unless it times out, which leaves no message to count.
+      let responseCount = messages(.receive, "response", inLast: .seconds(1)).count { $0.node == node }
       let machine = (world as? Simulation<Shop>)?.latestProcess(at: node)
-      return rate <= field("rps", of: node).int ?? 0
-        || rate == machine?.component.host.telemetry.current.requestCount
+      let failureCount = machine?.component.host.telemetry.current.errorCount ?? 0
+      return rate <= max(field("rps", of: node).int ?? 0, responseCount + failureCount)
     }
     let latestCount = messages(.send, "response", inLast: .seconds(1)).count { $0.node == node }
     return rate * 9 <= max(lastSecond(of: node, .send, "response").count, latestCount) * 10
