@@ -35,9 +35,7 @@ struct ScreenOptions: ParsableArguments {
 
   /// The options that another command needs to find the same lessons, quoted for the shell.
   private var courseOptions: [String] {
-    [("--lessons", lessons), ("--lang", language.lang)].compactMap { name, value in
-      value.map { "\(name) \(shellQuoted($0))" }
-    }
+    lessons.map { ["--lessons", shellQuoted($0)] } ?? []
   }
 
   /// Opens the terminal, runs the app until the user quits, and restores the terminal.

@@ -86,7 +86,7 @@ private struct Enumeration {
     for seed in 0..<UInt64(isSweep ? 2_000 : 100) {
       var random = Random(seed: seed, stream: "walk")
       var state = space.initialState
-      var actions: [Action] = []
+      var actions: [SearchStep] = []
       var requestCount = 0
       var violation: String?
       while actions.count < 40, violation == nil {
