@@ -64,6 +64,7 @@ struct ScenarioRun {
 
   private func values(of subject: String) -> [String]? {
     if subject == "broken invariants" { return world.violations }
+    if subject == "unmet eventual invariants" { return world.unmetEventualInvariants }
     if subject == "violations" {
       return RunVerdict(of: world, requiresProgress: false).violations.map(\.guarantee)
     }
@@ -84,6 +85,8 @@ struct ScenarioRun {
     let output = operation.output.map { [$0.description] } ?? []
     switch name {
     case "status": return ["\(operation.status)"]
+    case "attempts": return ["\(operation.attempts)"]
+    case "latency": return operation.returned.map { [($0 - operation.invoked).text] }
     case "output": return output
     case "result": return ["\(operation.status)"] + output
     default: return nil
