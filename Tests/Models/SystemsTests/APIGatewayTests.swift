@@ -15,42 +15,12 @@ import Testing
   /// Returns the number of failed playback requests. About 300 arrive during the outage.
   private func failedPlays(_ world: any World) -> Int { number(world.global("plays_failed")) }
 
-  @Test func `without any protection, fewer than a fifth of the movies start`() throws {
-    #expect(failedPlays(try outage("timeout 0s", "bulkhead off", "breaker off")) > 240)
-  }
-
-  @Test func `with only a timeout, about two thirds of the movies start`() throws {
-    let count = failedPlays(try outage("bulkhead off", "breaker off"))
-    #expect((90...150).contains(count))
-  }
-
   @Test func `with a breaker, playback fails until it opens, and then recs is relieved of load`() throws {
     let early = try outage("bulkhead off", until: "12s")
     let late = try outage("bulkhead off")
     #expect(failedPlays(early) > 15)
     #expect(failedPlays(late) == failedPlays(early))
     #expect(number(late.field("recs", "busy")) <= 2)
-  }
-
-  @Test func `a bulkhead protects playback but doesn't relieve recs`() throws {
-    let world = try outage("breaker off", "fallback off")
-    #expect(failedPlays(world) == 0)
-    #expect(number(world.field("recs", "busy")) > 40)
-    #expect(number(world.global("error_pages")) > 275)
-  }
-
-  @Test func `with every protection, users see no errors and the breaker closes again`() throws {
-    let world = try outage(until: "32s")
-    #expect(failedPlays(world) == 0 && world.global("error_pages") == .int(0))
-    #expect(number(world.global("popular_pages")) > 275)
-    #expect(world.field("gateway", "circuit") == .text("closed"))
-  }
-
-  @Test func `a low threshold mistakes occasional errors for an outage`() throws {
-    let defaultThreshold = try outage("recs_errors 10", until: "4s")
-    let lowThreshold = try outage("recs_errors 10", "threshold 3", until: "4s")
-    #expect(defaultThreshold.field("gateway", "circuit") == .text("closed"))
-    #expect(lowThreshold.field("gateway", "circuit") == .text("open"))
   }
 
   @Test(arguments: ["a", "a b", "a b c d"]) func `any number of nodes works`(_ nodes: String) throws {

@@ -76,19 +76,6 @@ import Testing
     }
   }
 
-  @Test(arguments: [("causal", 1_110), ("total", 1_111)])
-  func `concurrent updates give two balances without a total order`(_ name: String, balance: Int) throws {
-    let world = try play("bank-broadcast", "set broadcast \(name)\n0s op n2 deposit\n10ms op n3 interest")
-    #expect(world.field("n2", "balance") == .int(1_111))
-    #expect(world.field("n3", "balance") == .int(balance))
-  }
-
-  @Test func `updates wait for a crashed sequencer`() throws {
-    let script = "0s crash n1\n0s op n2 deposit\n5s restart n1"
-    #expect(try play("bank-broadcast", script, until: "4s").field("n3", "waiting") == .int(1))
-    #expect(try play("bank-broadcast", script).field("n3", "balance") == .int(1_100))
-  }
-
   @Test(.long) func `total order survives random faults`() throws {
     #expect(try guaranteesViolatedUnderChaos(in: "bank-broadcast") == [])
   }

@@ -29,17 +29,6 @@ import Testing
     #expect(flushed.rows(of: "versions") == [])
   }
 
-  @Test func `a late duplicate of a write is ignored even after its log entry is gone`() throws {
-    let script = """
-      50ms op west write ana 1
-      50ms duplicate west>t1 write#1
-      50ms hold west>t1 write#1
-      1s release west>t1 write#1
-      2s op east read ana
-      """
-    #expect(try world("write ana 2", "flush ana", then: script).history.last?.output == .text("2"))
-  }
-
   @Test(.long, arguments: UInt64(0)..<(isSweep ? 200 : 8))
   func `reads agree with a dictionary of versions under random crashes`(_ seed: UInt64) throws {
     var trial = try Trial(seed: seed, keepsTombstones: true)

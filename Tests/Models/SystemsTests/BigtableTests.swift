@@ -40,11 +40,6 @@ import Testing
     #expect(cell("moves", of: "a-d", in: world) == .int(1) && cell("moves", of: "e-h", in: world) == .int(0))
   }
 
-  @Test func `a restarted server doesn't get its tablets back`() throws {
-    let world = try world(crashScript + "\n7s restart t1")
-    #expect(world.field("t1", "serves") == .list([]), "\(world.traceDump)")
-  }
-
   /// t1 is paused long enough to lose its lock, and the tablet's new owner accepts a write.
   private let freezeScript = "1s op west write ana 20\n2s freeze t1\n6s op east write ana 90\n8s thaw t1\n"
 

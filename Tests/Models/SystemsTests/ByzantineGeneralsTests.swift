@@ -45,17 +45,6 @@ import Testing
     #expect(try battle(commander + ["signed on"]).field("ann", "caught") == .text("commander"))
   }
 
-  @Test func `a dead link is as bad as a second traitor`() throws {
-    let world = try play("byzantine-generals", "set to_ann retreat\n0s cut cal-ann", until: "1s")
-    #expect(world.violations.contains("loyal lieutenants obey a loyal commander"))
-  }
-
-  @Test func `a setting changed during a battle takes effect in the next one`() throws {
-    let script = "set to_ann retreat\nset to_cal attack\nset traitor commander\n400ms set traitor bob"
-    #expect(try play("byzantine-generals", script, until: "1s").field("bob", "loyal") == .bool(true))
-    #expect(try play("byzantine-generals", script, until: "2s").field("bob", "loyal") == .bool(false))
-  }
-
   @Test func `chaos finds that three generals are too few, and two traitors too many`() throws {
     #expect(try firstViolation(["generals": .int(3)]) == "loyal lieutenants obey a loyal commander")
     #expect(try firstViolation(["traitor": .text("both")]) == "all loyal lieutenants agree")

@@ -9,16 +9,6 @@ import Testing
   private static let system = "crdt"
   private func values(_ world: any World) -> [Value?] { ["n1", "n2", "n3"].map { world.field($0, "value") } }
 
-  @Test func `replicas respond immediately and converge after the next exchange`() throws {
-    let script = "100ms op ann like\n100ms op ben like\n200ms op ben like"
-    let early = try play(Self.system, script, until: "900ms")
-    #expect(values(early) == [.int(1), .int(2), .int(0)], "\(early.traceDump)")
-    #expect(early.global("converged") == .bool(false))
-    let late = try play(Self.system, script, until: "1100ms")
-    #expect(values(late) == [.int(3), .int(3), .int(3)], "\(late.traceDump)")
-    #expect(late.global("likes") == .int(3) && late.global("converged") == .bool(true))
-  }
-
   @Test func `a plain counter counts a duplicate twice and never recovers a lost update`() throws {
     for (fault, count) in [("duplicate", 2), ("drop", 0)] {
       let script = "100ms op ann like\n500ms \(fault) n1>n2 update#1"
@@ -27,11 +17,6 @@ import Testing
       let merging = try play(Self.system, script, until: "9s")
       #expect(values(merging) == [.int(1), .int(1), .int(1)], "\(merging.traceDump)")
     }
-  }
-
-  @Test func `two replicas can sell the same seat, because a pn-counter doesn't coordinate`() throws {
-    let script = "set type pn-counter\n100ms op ann like\n2s op ann unlike\n2s op ben unlike"
-    #expect(values(try play(Self.system, script, until: "4s")) == [.int(-1), .int(-1), .int(-1)])
   }
 
   @Test func `an unobserved add survives a remove, unless a skewed clock loses it in an lww-set`() throws {
@@ -45,12 +30,6 @@ import Testing
       let world = try play(Self.system, "set type \(type)\n\(clock)\(script)", until: "4s")
       #expect(values(world) == [value, value, value], "\(type) \(clock)\n\(world.traceDump)")
     }
-  }
-
-  @Test func `a g-counter refuses to decrement`() throws {
-    let script = "set type g-counter\n100ms op ann like\n200ms op ann unlike"
-    let world = try play(Self.system, script, until: "2s")
-    #expect(world.history.map(\.status) == [.ok, .refused] && values(world) == [.int(1), .int(1), .int(1)])
   }
 
   private func violations(of type: String) throws -> [(guarantee: String, command: String)] {

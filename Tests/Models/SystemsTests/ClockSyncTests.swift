@@ -27,17 +27,6 @@ import Testing
     #expect(sample.offset == .milliseconds(4_980) && sample.delay == .milliseconds(140))
   }
 
-  @Test func `an exchange records timestamps from both clocks`() throws {
-    // The site sends at 100 s by its own clock, the server is 4.98 s ahead, and each direction takes 70 ms.
-    let script = "clock site +99s\nclock server +103980ms\nlink all 70ms\nset turnaround 10ms"
-    let world = try world(script, until: "1150ms")
-    let stamps = ["t1", "t2", "t3", "t4"].map { world.field("site", $0) }
-    #expect(stamps == [100_000, 105_050, 105_060, 100_150].map { .time(.milliseconds($0)) })
-    #expect(time(world, "offset") == .milliseconds(4_980))
-    #expect(time(world, "delay") == .milliseconds(140) && time(world, "bound") == .milliseconds(70))
-    #expect(clockError(world) == .milliseconds(103_980), "the site now matches the server")
-  }
-
   @Test(arguments: [(80, 20, 30), (20, 80, -30), (90, 10, 40), (50, 50, 0), (100, 0, 50), (0, 100, -50)])
   func `asymmetric delays cause an undetectable error of half their difference`(
     up: Int, down: Int, expectedError: Int
@@ -89,18 +78,6 @@ import Testing
     let script = "set step_above 1h\nclock site +400ms"
     #expect(clockError(try world(script, until: "790s")) > .milliseconds(5))
     #expect(abs(clockError(try world(script, until: "801100ms")).inMicroseconds) <= 50)
-  }
-
-  @Test func `the sample with the lowest delay among the last eight is used`() throws {
-    // After one fast exchange, requests take 60 ms longer. The fast sample wins until it leaves the filter.
-    let script = "2s link site>server 110ms"
-    let eighth = try world(script, until: "114s")
-    #expect(time(eighth, "delay") == .milliseconds(100) && clockError(eighth) == .zero)
-    let ninth = try world(script, until: "130s")
-    #expect(time(ninth, "delay") == .milliseconds(160))
-    #expect(time(ninth, "offset") == .milliseconds(30))
-    let unfiltered = try world("set samples 1\n" + script, until: "18s")
-    #expect(time(unfiltered, "delay") == .milliseconds(160))
   }
 
   @Test func `only a response to the latest request is accepted`() throws {

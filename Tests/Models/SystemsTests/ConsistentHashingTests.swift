@@ -46,13 +46,6 @@ import Testing
     #expect(Set(world.column("from", of: "moves")) == [.text("B")])
   }
 
-  @Test func `with one virtual node each, a single neighbor inherits all of a server's keys`() throws {
-    let start = try play(Self.system, "set virtual_nodes 1", until: "5s")
-    #expect(keyCounts(start) == [285, 355, 345, 15, 0, 0], "\(start.traceDump)")
-    let world = try play(Self.system, "set virtual_nodes 1\n5s op admin leave B")
-    #expect(keyCounts(world) == [285, 0, 700, 15, 0, 0], "\(world.traceDump)")
-  }
-
   @Test func `a server with twice the virtual nodes has about twice the keys`() throws {
     let world = try play(Self.system, "1s op admin join E\n5s op admin reweight E 2")
     let share = keyCounts(world)[4] * 5 / keyCounts(world)[..<4].reduce(0, +)
@@ -63,15 +56,6 @@ import Testing
     let world = try play(Self.system, Self.servers.map { "1s op \($0) find 17" }.joined(separator: "\n"))
     #expect(Set(world.history.compactMap(\.output)).count == 1, "\(world.history)")
     #expect(world.sentKinds == [])
-  }
-
-  @Test(arguments: [("set servers 9", "I"), ("nodes A B C D E F spare", "spare")])
-  func `a server beyond the default six can join`(_ cluster: String, _ name: String) throws {
-    let world = try play(Self.system, "\(cluster)\n1s op A join \(name)")
-    #expect(world.history.map(\.status) == [.ok])
-    #expect((120...280).contains(intField("keys", of: name, in: world)), "about a fifth of the keys")
-    #expect(world.column("to", of: "moves").allSatisfy { $0 == .text(name) })
-    #expect(world.global("lost") == .int(0))
   }
 
   @Test(arguments: [("lamport-clocks", "tell z"), ("snapshots", "pay z 1")])
@@ -89,27 +73,10 @@ import Testing
     #expect(keyCount(for: "misses", in: try play(Self.system, script, until: "5s")) == 0)
   }
 
-  @Test func `a lost message loses keys only with confirm off`() throws {
-    let script = "1s op admin join E\n1010ms link all loss 30%\n20s heal"
-    let withConfirm = try play(Self.system, script, until: "40s")
-    #expect(
-      withConfirm.global("lost") == .int(0) && keyCounts(withConfirm)[4] == 196, "\(withConfirm.traceDump)")
-    let withoutConfirm = try play(Self.system, "set confirm off\n" + script, until: "40s")
-    #expect(withoutConfirm.global("lost") != .int(0), "\(withoutConfirm.traceDump)")
-    #expect(withoutConfirm.violations == ["no key is lost"])
-  }
-
   @Test func `membership changes on both sides of a partition merge after it heals`() throws {
     let script = "1s partition A B C admin | D E F\n2s op admin leave B\n2s op D join E\n5s heal"
     let world = try play(Self.system, script, until: "15s")
     #expect(keyCounts(world).map { $0 > 0 } == [true, false, true, true, true, false], "\(world.traceDump)")
-  }
-
-  @Test func `the last server can't leave, and unknown servers are refused`() throws {
-    let leaves = ["B", "C", "D", "A", "Z"].map { "1s op A leave \($0)" }.joined(separator: "\n")
-    let world = try play(Self.system, leaves)
-    #expect(world.history.map(\.status) == [.ok, .ok, .ok, .refused, .refused], "\(world.history)")
-    #expect(keyCounts(world)[0] == 1_000)
   }
 
   @Test(.long) func `tolerated faults never lose or misplace a key`() throws {

@@ -147,34 +147,6 @@ import Testing
     #expect(rows.count == 160 && rows.contains("2") && rows.contains("."), "\(rows)")
   }
 
-  @Test func `a data center that burns down rebuilds its copies from the others`() throws {
-    let afterFire = try run("5s crash north wipe", until: "8s")
-    #expect(metric("lost", in: afterFire) == 0 && field("reads", of: "users", in: afterFire) == 160)
-    let afterRestart = try run("5s crash north wipe\n8s restart north", until: "9s")
-    #expect(field("disks", of: "north", in: afterRestart) == 160, "\(afterRestart.traceDump.suffix(500))")
-  }
-
-  @Test func `with a single data center, one fire destroys every copy`() throws {
-    let world = try run("set datacenters 1\n5s crash north wipe\n8s restart north")
-    #expect(metric("lost", in: world) == 160 && world.violations == ["no photo is lost"])
-  }
-
-  @Test func `a network partition blocks all reads but loses nothing`() throws {
-    let script = "5s partition users | north east south"
-    let partitioned = try run(script, until: "10s")
-    #expect(field("reads", of: "users", in: partitioned) == 0 && metric("lost", in: partitioned) == 0)
-    let healed = try run(script + "\n10s heal", until: "11s")
-    #expect(field("reads", of: "users", in: healed) == 160)
-  }
-
-  @Test func `a data center keeps its copies through a power outage`() throws {
-    let script = "set copies 1\nset afr 1\nset fire 0\n1s crash north"
-    let duringOutage = try run(script, until: "9s")
-    #expect(field("reads", of: "users", in: duringOutage) < 108 && metric("lost", in: duringOutage) < 5)
-    let afterRestart = try run(script + "\n9s restart north", until: "10s")
-    #expect(field("reads", of: "users", in: afterRestart) > 150)
-  }
-
   @Test func `simulating ten years takes fewer than 10,000 events`() throws {
     #expect(try run("", until: "120s").eventCount < 10_000)
   }

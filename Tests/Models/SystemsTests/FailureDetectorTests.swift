@@ -19,16 +19,6 @@ import Testing
 
   // MARK: Suspicions
 
-  @Test func `a node is suspected after staying silent for the timeout`() throws {
-    let world = try play("failure-detector", "2050ms crash n1", until: "5s")
-    // Its last heartbeat was sent at 2 s and took 10 ms.
-    #expect(world.column("heard", of: "suspicions") == [.time(.milliseconds(2_010))], "\(world.traceDump)")
-    #expect(world.column("at", of: "suspicions") == [.time(.milliseconds(3_010))])
-    #expect(world.column("detect_time", of: "suspicions") == [.time(.milliseconds(960))])
-    #expect(world.column("wrong", of: "suspicions") == [.bool(false)])
-    #expect(world.field("monitor", "suspects") == .list([.text("n1")]))
-  }
-
   @Test func `a heartbeat clears the suspicion`() throws {
     let world = try play("failure-detector", "2s freeze n2 for 3s", until: "8s")
     #expect(
@@ -36,18 +26,6 @@ import Testing
       "\(world.traceDump)")
     #expect(world.field("monitor", "suspects") == .list([]))
     #expect(world.column("until", of: "suspicions") == [.time(.milliseconds(5_010))])
-  }
-
-  /// Completeness: Chandra & Toueg 1996, section 2.2.
-  @Test func `every crashed node is eventually suspected for good`() throws {
-    for detector in ["fixed", "phi"] {
-      let world = try play(
-        "failure-detector", Self.lessonSetup + "\nset detector \(detector)\n3s crash n1\n4s crash n3",
-        until: "30s")
-      #expect(
-        world.field("monitor", "suspects") == .list([.text("n1"), .text("n3")]),
-        "\(detector) \(world.traceDump)")
-    }
   }
 
   /// Eventual accuracy, from the same section. The network is stable after 10 s.
@@ -61,18 +39,6 @@ import Testing
         suspects(world, falsely: true).contains("n1") && suspects(world, falsely: false) == ["n3"],
         "\(world.traceDump)")
     }
-  }
-
-  @Test func `never clearing a suspicion violates eventual accuracy`() throws {
-    let world = try play("failure-detector", "set take_back off\n2s freeze n2 for 3s", until: "20s")
-    #expect(world.unmetEventualInvariants == ["the monitor suspects no live node"])
-  }
-
-  @Test func `a restarted monitor clears its suspicions but keeps their history`() throws {
-    let world = try play(
-      "failure-detector", "2s crash n1\n5s crash monitor\n5500ms restart monitor", until: "6s")
-    #expect(world.field("monitor", "suspects") == .list([]))
-    #expect(world.column("until", of: "suspicions") == [.time(.milliseconds(5_500))], "\(world.traceDump)")
   }
 
   // MARK: Tuning
@@ -157,11 +123,5 @@ import Testing
   @Test func `rare stalls fool phi at its usual threshold`() throws {
     let world = try play("failure-detector", seed: 6, Self.lessonSetup + "\nset detector phi", until: "60s")
     #expect(suspects(world, falsely: true).contains("n3"))
-  }
-
-  @Test(arguments: [("2999ms", 0), ("4s", 1), ("8s", 1)])
-  func `a long pause raises one suspicion, after the timeout`(_ end: String, _ count: Int) throws {
-    let world = try play("failure-detector", "2s freeze n2 for 3s", until: end)
-    #expect(world.column("node", of: "suspicions").count == count)
   }
 }

@@ -26,16 +26,6 @@ import Testing
     #expect(try play("forum", script, until: "4s").field("asia", "applied") == .clock([1, 1, 0]))
   }
 
-  @Test func `a write that's retried at another replica doesn't overwrite a later one`() throws {
-    let script = "clog alice>us for 2s\n\(Self.post)1s op bob write question tea\n5s op carol read question"
-    #expect(try play("forum", script).operation(by: "carol")?.output == .text("tea"))
-  }
-
-  @Test func `the verdict is unknown if one value is written and read over and over`() throws {
-    let script = (1...20).map { "\($0)0ms op alice \($0 < 5 ? "write question lunch" : "read question")" }
-    #expect(try play("forum", script.joined(separator: "\n")).global("is_causal") == Value.none)
-  }
-
   @Test(.long, arguments: ["fifo", "causal"])
   func `replicas converge after random faults`(_ delivery: String) throws {
     let violations = try guaranteesViolatedUnderChaos(

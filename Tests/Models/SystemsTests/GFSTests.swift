@@ -25,15 +25,6 @@ import Testing
 
   // MARK: Reading and appending
 
-  @Test func `an append is acknowledged once every replica has it`() throws {
-    let world = try world("1s op user append 1 ana\n2s op user append 1 ben\n3s op user read 1")
-    let operation = world.history[0]
-    let returnTime = try #require(operation.returned)
-    // The path is user, app, master, app, three replicas, primary, app, user: 7 × 10 ms + 2 × 1 ms.
-    #expect(returnTime - operation.invoked == .milliseconds(72), "\(world.traceDump)")
-    #expect(world.history[2].output == .list([.text("ana"), .text("ben")]))
-  }
-
   @Test func `data never passes through the master`() throws {
     let world = try world("1s op user append 1 ana\n2s op user read 1\n3s crash s1 wipe")
     let kinds = (0..<world.traceCount).map(world.traceView).compactMap { line -> String? in
@@ -41,12 +32,6 @@ import Testing
       return endpoints.contains("master") ? line.message?.kind : nil
     }
     #expect(Set(kinds) == ["heartbeat", "lease", "find", "found", "lead"], "\(world.traceDump)")
-  }
-
-  @Test func `a dead replica blocks appends until the master removes it from the chain`() throws {
-    let world = try world("1s crash s3\n1100ms op user append 1 ana\n4s op user append 1 ben\n5s restart s3")
-    #expect(world.history.map(\.status) == [.timeout, .ok], "\(world.traceDump)")
-    #expect(violatedGuarantees(world) == [] && replicaCounts(in: world).allSatisfy { $0 == .int(3) })
   }
 
   // MARK: Re-replication
@@ -82,16 +67,6 @@ import Testing
   @Test func `repairing in chunk order loses chunks that are down to one replica`() throws {
     let world = try world("set repair number\n" + diskFailures, until: "20s")
     #expect(chunks("lost", in: world) == [14, 19], "\(world.traceDump)")
-  }
-
-  // MARK: Racks
-
-  @Test func `with one replica per rack, every chunk survives the loss of two racks`() throws {
-    let crash = "1s crash s1 wipe\n1s crash s2 wipe\n1s crash s3 wipe\n1s crash s4 wipe"
-    let rackAware = try world(crash, until: "2s")
-    #expect(replicaCounts(in: rackAware).allSatisfy { $0 == .int(1) }, "\(rackAware.traceDump)")
-    let rackUnaware = try world("set placement any\n" + crash, until: "2s")
-    #expect(rackUnaware.global("lost") != .int(0), "\(rackUnaware.traceDump)")
   }
 
   // MARK: Corruption

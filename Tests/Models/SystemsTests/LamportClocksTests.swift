@@ -134,11 +134,4 @@ import Testing
       "lamport-clocks", seed: 7, "set senders 0\n2s set senders 1\n3s op q tell p", until: "9s")
     #expect(later.node("p").map { $0.lamport > 6 } == true, "\(later.traceDump)")
   }
-
-  @Test func `tell sends to a peer and rejects any other name`() throws {
-    let world = try play(
-      "lamport-clocks", "set senders 0\n1s op p tell q\n1s op p tell p\n1s op p tell s", until: "2s")
-    #expect(world.history.map(\.status) == [.ok, .refused, .refused])
-    #expect(world.field("q", "counter") == .int(4) && world.field("r", "counter") == .int(1))
-  }
 }

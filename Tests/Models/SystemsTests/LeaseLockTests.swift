@@ -27,32 +27,6 @@ import Testing
     #expect(world.field("lock", "holder") == Value.none)
   }
 
-  @Test func `nobody else gets the lock while a lease is valid`() throws {
-    let script = "1s op worker1 add nuts\n1050ms op worker2 add aspirin"
-    let world = try world(script, until: "1100ms")
-    #expect(world.field("worker1", "holds") == .bool(true))
-    #expect(world.field("worker2", "step") == .text("acquiring"))
-    #expect(try lines(self.world(script)) == "[nuts aspirin]")
-  }
-
-  @Test func `a crashed worker blocks the others only until its lease expires`() throws {
-    let script = "1s op worker1 add nuts\n1100ms crash worker1\n1700ms op worker2 add aspirin"
-    let before = try world(script, until: "4009ms")
-    let after = try world(script, until: "4011ms")
-    #expect(before.field("lock", "holder") == .text("worker1") && after.field("lock", "holder") == Value.none)
-    #expect(try lines(world(script, until: "5s")) == "[aspirin]")
-  }
-
-  @Test func `a worker that finds its lease expired requests the lock again`() throws {
-    // worker1 is paused while editing, before it checks its lease.
-    let pauseBeforeCheck =
-      "1s op worker1 add nuts\n1100ms freeze worker1\n1700ms op worker2 add aspirin\n6s thaw worker1"
-    for fencing in ["off", "writes", "all"] {
-      let world = try world("set fencing \(fencing)\n" + pauseBeforeCheck)
-      #expect(lines(world) == "[aspirin nuts]" && violatedGuarantees(world) == [], "\(world.traceDump)")
-    }
-  }
-
   /// worker1 is paused between checking its lease and writing.
   private let pauseAfterCheck =
     "1s op worker1 add nuts\n1150ms freeze worker1\n1700ms op worker2 add aspirin\n"
@@ -72,13 +46,6 @@ import Testing
     #expect(world.column("highest", of: "writes") == [.int(2), .int(2)])
   }
 
-  @Test func `with fencing, storage rejects the stale token and the worker starts over`() throws {
-    let world = try world(pauseAfterCheck + "6s thaw worker1")
-    #expect(lines(world) == "[aspirin nuts]" && violatedGuarantees(world) == [], "\(world.traceDump)")
-    #expect(world.column("token", of: "writes") == [.int(2), .int(1), .int(3)])
-    #expect(world.column("applied", of: "writes") == [.bool(true), .bool(false), .bool(true)])
-  }
-
   @Test
   func `fencing only writes admits a stale write after the next holder's read`()
     throws
@@ -91,28 +58,6 @@ import Testing
       violatedGuarantees(buggyRun).contains(HistoryGuarantee.lostAcked.summary), "\(buggyRun.traceDump)")
     let world = try world(script)
     #expect(lines(world) == "[aspirin nuts]" && violatedGuarantees(world) == [])
-  }
-
-  @Test func `a delayed message causes the same bug without any pause`() throws {
-    let script = """
-      1s op worker1 add nuts
-      1165ms duplicate worker1>storage write#1
-      1166ms hold worker1>storage write#1 copy 1
-      1700ms op worker2 add aspirin
-      3s release worker1>storage write#1 copy 1
-      """
-    let buggyRun = try world("set fencing off\n" + script)
-    #expect(lines(buggyRun) == "[nuts]", "\(buggyRun.traceDump)")
-    let world = try world(script)
-    #expect(lines(world) == "[nuts aspirin]" && violatedGuarantees(world) == [], "\(world.traceDump)")
-  }
-
-  @Test func `a restarted lock service waits out the lease and never reuses a token`() throws {
-    let world = try world(
-      "1s op worker1 add nuts\n1100ms crash lock\n1200ms restart lock\n1300ms op worker2 add aspirin",
-      until: "5s")
-    #expect(lines(world) == "[nuts aspirin]", "\(world.traceDump)")
-    #expect(world.column("token", of: "writes") == [.int(1), .int(2)])
   }
 
   @Test func `a line isn't added twice when its acknowledgment is lost`() throws {

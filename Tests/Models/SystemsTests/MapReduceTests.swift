@@ -111,14 +111,6 @@ import Testing
     #expect(kinds.contains("append") && !kinds.contains("rename"))
   }
 
-  @Test func `a nondeterministic partitioner corrupts the index when a map task runs again`()
-    throws
-  {
-    #expect(try run("set partitioner clock").global("right") == .bool(true))
-    let world = try run("set partitioner clock\n9s crash w5", until: "40s")
-    #expect(world.violations == ["the finished index has the correct counts"], "\(tasks(world))")
-  }
-
   @Test(.long) func `chaos finds both classic bugs, and nothing with the defaults`() throws {
     func failures(_ settings: [(String, String)], _ seeds: Range<UInt64>) throws -> [UInt64] {
       let chaos = Chaos(

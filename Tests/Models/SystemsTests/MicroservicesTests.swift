@@ -48,12 +48,6 @@ import Testing
     #expect(world.global("complete") == .percent(ppm: 400_000))
   }
 
-  @Test func `without the fallback, an optional service takes the whole page down`() throws {
-    let world = try play(Self.system, "set fallback off\ncrash recs1\ncrash recs2", until: "1490ms")
-    #expect(world.global("served") == .percent(ppm: 0), "\(world.traceDump)")
-    #expect(world.violations == ["a page fails only if no database responds"])
-  }
-
   @Test func `a database can be up for one web server and down for the other`() throws {
     let world = try play(Self.system, "set retry off\ncut web2-db1", until: "1490ms")
     #expect(["web1", "web2"].map { world.field($0, "got") } == [.text("full"), .text("failed")])

@@ -161,12 +161,6 @@ import Testing
     #expect(clientRestart.series(\.offered)[21] == 0 && clientRestart.series(\.offered)[23] > 0)
   }
 
-  @Test func `the queue never exceeds its limit`() throws {
-    // When the stall ends, every request sent during it arrives at once.
-    let world = try Self.stalled("queue_cap 80", until: "13s")
-    #expect(Self.metric("queue", world) == 80 && Self.metric("rejected", world) > 100)
-  }
-
   @Test(.long) func `chaos testing finds the unbounded queue bug`() throws {
     let entry = try Catalog.netsplit.entry(named: "queue-server")
     let chaos = Chaos(

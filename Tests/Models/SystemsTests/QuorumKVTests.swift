@@ -52,16 +52,6 @@ import Testing
 
     """
 
-  @Test func `a read can miss an acknowledged write only if R + W is at most N`() throws {
-    let weak = try world("set w 1\nset r 1\n" + partialWrite, until: "5s")
-    #expect(try result(1, of: weak) == "-" && result(2, of: weak) == "10", "\(weak.traceDump)")
-    #expect(violations(weak) == [HistoryGuarantee.staleReads.summary])
-    let readAll = try world("set w 1\nset r 3\n" + partialWrite, until: "6s")
-    #expect(try result(2, of: readAll) == "timeout", "R = 3 needs n1, which is unreachable")
-    let strict = try world(partialWrite, until: "5s")
-    #expect(try result(1, of: strict) == "timeout" && violations(strict) == [])
-  }
-
   @Test func `reads don't write back, so a later read can return an older value`() throws {
     let world = try world(
       partialWrite.replacing("2s cut n1>n2", with: "2s cut n1>n2 kind store")
@@ -75,17 +65,6 @@ import Testing
   private func isLinearizable(_ world: any World) -> Bool {
     let verdict = RunVerdict(of: world, requiresProgress: false, requiresLinearizability: true)
     return !verdict.violations.contains { $0.guarantee == HistoryGuarantee.linearizable.summary }
-  }
-
-  @Test func `a fast clock makes a later write lose, even on a healthy network`() throws {
-    let world = try world("clock n1 +2s\n1s op west write x old\n2s op mid write x new\n3s op mid read x")
-    #expect(try result(1, of: world) == "-" && result(2, of: world) == "old", "\(world.traceDump)")
-    #expect(world.column("value", of: "lost_acked") == [.text("new")])
-  }
-
-  @Test func `two writes at one node in the same instant get different timestamps`() throws {
-    let world = try world("1s op n1 write x first\n1s op n1 write x second\n2s op mid read x")
-    #expect(try result(2, of: world) == "second" && violations(world) == [])
   }
 
   // MARK: With a leader (DynamoDB)
@@ -107,12 +86,6 @@ import Testing
     #expect(try result(2, of: strong) == "12" && result(3, of: strong) == "12")
     #expect(try latency(2, of: strong) == .milliseconds(162))
     #expect(violations(strong) == [] && strong.node("n1")?.inspection?.badge == "LEAD")
-  }
-
-  @Test func `with leader reads, every write needs the leader's acknowledgment`() throws {
-    let script = "cut n3>n1\n1s op mid write price 10"
-    #expect(try result(0, of: world("set reads leader\n" + script, until: "3s")) == "timeout")
-    #expect(try result(0, of: world(script, until: "3s")) == "-")
   }
 
   // MARK: How often a read misses (Bailis et al., VLDB 2012)

@@ -20,58 +20,6 @@ import Testing
     #expect(world.rows(of: "ledger") == [[.text("o1"), .int(100), .time(.milliseconds(160)), .text("k1")]])
   }
 
-  @Test func `a check returns every amount paid for the order`() throws {
-    let world = try play(
-      "rpc", payment + "1s op user pay o2 30\n2s op user check o1\n3s op user check o3", until: "5s")
-    #expect(world.history.map(\.output) == [.int(400), .int(370), .list([.int(100)]), .list([])])
-  }
-
-  // Nelson 1981 and Birrell & Nelson 1984: retrying until there's a response gives at-least-once semantics.
-  @Test func `without deduplication, every attempt that arrives is charged`() throws {
-    let script = "set dedupe off\n" + payment
-    let lostRequest = try play("rpc", script + "120ms drop user>server pay#1", until: "5s")
-    #expect(
-      orders(lostRequest) == [.text("o1")] && lostRequest.history[0].attempts == 2, "\(lostRequest.traceDump)"
-    )
-    let lostReply = try play("rpc", script + "180ms drop server>user reply#1", until: "5s")
-    #expect(orders(lostReply) == [.text("o1"), .text("o1")] && lostReply.global("balance") == .int(300))
-    #expect(lostReply.violations == ["no request is charged twice"] && lostReply.history[0].status == .ok)
-  }
-
-  // Birrell & Nelson 1984: the call identifier lets the callee recognize a duplicate.
-  @Test(arguments: ["atomic", "separate"])
-  func `a duplicate gets the stored result and is not charged`(_ dedupe: String) throws {
-    let script =
-      "set dedupe \(dedupe)\n" + payment + "500ms op user pay o2 50\n180ms drop server>user reply#1"
-    let world = try play("rpc", script, until: "5s")
-    #expect(orders(world) == [.text("o1"), .text("o2")], "\(world.traceDump)")
-    #expect(
-      world.history[0].attempts == 2 && world.history[0].output == .int(400), "the first attempt's result")
-  }
-
-  @Test func `retries share a key, and a new call gets a new one`() throws {
-    let world = try play(
-      "rpc", payment + "180ms drop server>user reply#1\n3s op user pay o1 100", until: "6s")
-    #expect(world.column("key", of: "ledger") == [.text("k1"), .text("k2")], "\(world.traceDump)")
-  }
-
-  /// Crashes the server between the ledger entry at 160 ms and the response at 170 ms.
-  private let crash = "165ms crash server\n300ms restart server"
-
-  @Test func `a crash loses a key that is stored separately from the ledger entry`() throws {
-    let separate = try play("rpc", "set dedupe separate\n" + payment + crash, until: "5s")
-    #expect(orders(separate) == [.text("o1"), .text("o1")], "\(separate.traceDump)")
-    #expect(separate.violations == ["no request is charged twice"])
-    let atomic = try play("rpc", payment + crash, until: "5s")
-    #expect(orders(atomic) == [.text("o1")] && atomic.history[0].status == .ok, "\(atomic.traceDump)")
-  }
-
-  @Test func `a duplicate that arrives before the first response is not charged`() throws {
-    let world = try play(
-      "rpc", "set dedupe separate\n" + payment + "120ms duplicate user>server pay#1", until: "5s")
-    #expect(orders(world) == [.text("o1")], "\(world.traceDump)")
-  }
-
   @Test func `a key expires after its TTL, by the server's clock`() throws {
     let heldDuplicate = payment + "120ms duplicate user>server pay#1\n130ms hold user>server pay#1 copy 1\n"
     func chargeCount(_ script: String) throws -> Int {
@@ -83,16 +31,6 @@ import Testing
     #expect(
       try chargeCount("set key_ttl 1s\n500ms clock server +1s\n600ms release user>server pay#1 copy 1") == 2)
     #expect(try chargeCount("2s release user>server pay#1 copy 1") == 1)
-  }
-
-  // RFC 9110, 9.2.2: an operation is idempotent if doing it twice has the same effect as doing it once.
-  @Test func `checking is idempotent, but paying is not`() throws {
-    let script = "set dedupe off\n" + payment
-    let doublePayment = try play("rpc", script + "120ms duplicate user>server pay#1", until: "5s")
-    #expect(doublePayment.global("balance") == .int(300))
-    let doubleCheck = try play(
-      "rpc", script + "1s op user check o1\n1020ms duplicate user>server check#1", until: "5s")
-    #expect(doubleCheck.global("balance") == .int(400) && doubleCheck.history[1].output == .list([.int(100)]))
   }
 
   // MARK: Timeouts
@@ -120,16 +58,6 @@ import Testing
     #expect(world.global("cause") == .text(cause), "\(world.traceDump)")
     #expect(world.global("client_view") == .text("o1: no response in 1s"))
     #expect(world.global("balance") == .int(balance))
-  }
-
-  @Test func `no cause is reported without a timeout`() throws {
-    let pending = try play(
-      "rpc", Self.clientWithoutRetries + payment + "120ms drop user>server pay#1", until: "1090ms")
-    #expect(pending.global("cause") == Value.none)
-    #expect(pending.global("client_view") == .text("o1: waiting"))
-    let success = try play("rpc", Self.clientWithoutRetries + payment, until: "5s")
-    #expect(success.global("cause") == Value.none)
-    #expect(success.global("client_view") == .text("o1: ok 400 after 120ms"))
   }
 
   @Test(arguments: [

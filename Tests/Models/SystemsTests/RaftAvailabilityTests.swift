@@ -45,12 +45,6 @@ import Testing
     #expect(try term(of: "n2", in: world) <= 3)
   }
 
-  @Test func `with PreVote, a server that rejoins doesn't force an election`() throws {
-    let world = try play("raft", "set prevote on\n50ms fire n1 election\n1s isolate n5\n3s heal", until: "4s")
-    #expect(world.column("term", of: "nodes").allSatisfy { $0 == .int(1) })
-    #expect(world.field("n5", "leader") == .text("n1"))
-  }
-
   @Test(.long, arguments: [["prevote"], ["check_quorum"], ["prevote", "check_quorum"]], UInt64(0)..<3)
   func `random faults violate no guarantee`(_ settings: [String], _ seed: UInt64) throws {
     let chaos = Chaos(

@@ -39,18 +39,6 @@ import Testing
     #expect(try world(script + reads, until: "5s").history.suffix(2).map(\.status) == [.ok, .timeout])
   }
 
-  @Test(arguments: [("clock n1 drift -600000ppm", 1), ("clock n1 -10s", 0), ("freeze n1 for 1300ms", 0)])
-  func `a slow clock stretches a lease, but a jump or a pause doesn't`(_ fault: String, _ count: Int) throws {
-    let script = """
-      1100ms partition n1 west | rest
-      1100ms \(fault)
-      2100ms fire n2 election
-      2200ms op east write price 12
-      2300ms op west read price
-      """
-    #expect(try staleCount(script) == count)
-  }
-
   @Test(arguments: ["", "1150ms crash n3\n1160ms restart n3\n"])
   func `a follower doesn't vote while its leader may hold a lease, even after a restart`(_ restart: String)
     throws

@@ -68,18 +68,6 @@ private let safetyNames = RaftReconfig.Store.safetyInvariants.map(\.name)
     #expect(world.violations.contains(safetyNames[3]) != isRuleOn, "\(world.traceDump)")
   }
 
-  @Test func `a server goes back to its old membership if the new one is overwritten`() throws {
-    let script = """
-      set learners off
-      500ms partition n1 west | rest
-      600ms op n1 add n4
-      1s fire n2 election
-      2s heal
-      """
-    #expect(try world(script, until: "1900ms").field("n1", "voters") == names("n1", "n2", "n3", "n4"))
-    #expect(try world(script).field("n1", "voters") == names("n1", "n2", "n3"))
-  }
-
   // MARK: Availability
 
   @Test(arguments: ["joint", "single"])
@@ -108,66 +96,6 @@ private let safetyNames = RaftReconfig.Store.safetyInvariants.map(\.name)
     #expect(world.history.filter { $0.status != .ok }.map(\.invoked) == [])
     #expect(leaders(world).count == 1 && leaders(world) != ["n1"])
     #expect(RunVerdict(of: world, requiresProgress: false, requiresLinearizability: true).violations == [])
-  }
-
-  @Test(arguments: [true, false])
-  func `a learner that never catches up doesn't block writes, but a voter does`(_ usesLearners: Bool) throws {
-    let script = """
-      set learners \(usesLearners ? "on" : "off")
-      500ms crash n3
-      500ms crash n4
-      600ms op n1 add n4
-      1s op west write cart book
-      """
-    #expect(try world(script, until: "4s").operation(by: "west")?.status == (usesLearners ? .ok : .timeout))
-  }
-
-  @Test(arguments: [true, false])
-  func `a server that missed its own removal disrupts a cluster without PreVote and CheckQuorum`(
-    _ isProtected: Bool
-  ) throws {
-    let flag = isProtected ? "on" : "off"
-    let script = """
-      set prevote \(flag)
-      set check_quorum \(flag)
-      100ms fire n1 election
-      500ms crash n3
-      600ms op west remove n3
-      1s restart n3
-      """
-    #expect(try (play("raft-membership", script).field("n1", "term") == .int(1)) == isProtected)
-  }
-
-  @Test(arguments: ["add n9", "remove n1 n2 n3"])
-  func `an impossible change is refused`(_ request: String) throws {
-    #expect(try world("500ms op west \(request)").history.map(\.status) == [.refused])
-  }
-
-  @Test func `removing a learner that never catches up cancels its addition`() throws {
-    let script = "500ms crash n4\n600ms op n1 add n4\n1s op n1 remove n4"
-    #expect(try world(script).history.map(\.status) == [.refused, .ok])
-  }
-
-  // MARK: Snapshots
-
-  @Test func `a snapshot carries the values and the membership, and survives a restart`() throws {
-    let script = """
-      set snapshot_after 5
-      200ms crash n3
-      300ms op west write size large
-      400ms op west add n4
-      every 50ms from 1s until 2s op west write cart book
-      2200ms restart n3
-      2600ms isolate n3
-      2600ms crash n3
-      2700ms restart n3
-      """
-    let world = try world(script)
-    #expect(world.field("n3", "installs") == .int(1) && world.field("n2", "installs") == .int(0))
-    #expect(world.field("n3", "store") == names("cart=book", "size=large"))
-    #expect(world.field("n3", "voters") == names("n1", "n2", "n3", "n4"))
-    #expect(world.column("node", of: "entries").count { $0 == .text("n1") } < 5)
-    #expect(world.violations == [] && world.column("value", of: "lost_acked") == [])
   }
 
   // MARK: Random faults

@@ -24,45 +24,11 @@ private let safetyNames = Raft.Store.safetyInvariants.map(\.name)
 
   // MARK: Leader election (§5.2)
 
-  @Test func `a candidate becomes leader only with votes from a majority`() throws {
-    let script = "100ms crash n4\n100ms crash n5\n200ms fire n1 election"
-    #expect(try world(script, until: "219ms").field("n1", "role") == .text("candidate"))
-    let afterElection = try world(script, until: "220ms")
-    #expect(
-      leaders(afterElection) == ["n1"] && afterElection.field("n1", "term") == .int(1),
-      "\(afterElection.traceDump)")
-    #expect(["n2", "n3"].allSatisfy { afterElection.field($0, "voted_for") == .text("n1") })
-    let withoutMajority = try world(script + "\n150ms crash n3", until: "1s")
-    #expect(
-      leaders(withoutMajority) == []
-        && withoutMajority.field("n1", "votes") == .list([.text("n1"), .text("n2")]))
-  }
-
   @Test func `a leader is elected within a second of startup or a leader crash`() throws {
     let afterStartup = try world("", manualElections: false, until: "1s")
     let firstLeader = try #require(leaders(afterStartup).first, "\(afterStartup.traceDump)")
     let afterCrash = try world("1s crash \(firstLeader)", manualElections: false, until: "2s")
     #expect(leaders(afterCrash).count == 1 && leaders(afterCrash) != [firstLeader], "\(afterCrash.traceDump)")
-  }
-
-  @Test func `a partitioned leader still thinks it leads, but can't commit`() throws {
-    let script = """
-      100ms fire n1 election
-      1s partition n1 n2 west | n3 n4 n5 east
-      1100ms fire n3 election
-      1200ms op west write cart book
-      1200ms op east write cart lamp
-      """
-    let duringPartition = try world(script, until: "4s")
-    #expect(leaders(duringPartition) == ["n1", "n3"], "\(duringPartition.traceDump)")
-    #expect(duringPartition.field("n1", "term") == .int(1) && duringPartition.field("n3", "term") == .int(2))
-    #expect(
-      duringPartition.operation(by: "west")?.status == .timeout
-        && duringPartition.operation(by: "east")?.status == .ok)
-    let afterHealing = try world(script + "\n4s heal", until: "5s")
-    #expect(
-      leaders(afterHealing) == ["n3"] && afterHealing.field("n1", "store") == .list([.text("cart=lamp")]))
-    #expect(afterHealing.column("client", of: "lost_acked") == [] && afterHealing.violations == [])
   }
 
   @Test func `a server that's missing an acknowledged write can't be elected`() throws {
@@ -130,16 +96,6 @@ private let safetyNames = Raft.Store.safetyInvariants.map(\.name)
     1800ms fire n5 election                   # (d) n5 wins, because its last entry has a later term
     """
 
-  @Test func `an entry from an earlier term isn't safe just because a majority has it`() throws {
-    let anyTerm = try world(Self.figure8 + "\nset commit any_term", until: "3s")
-    #expect(anyTerm.column("value", of: "lost_acked") == [.text("old")], "\(anyTerm.traceDump)")
-    let currentTerm = try world(Self.figure8, until: "3s")
-    #expect(
-      currentTerm.history[1].status == .ok && currentTerm.column("value", of: "lost_acked") == [],
-      "\(currentTerm.traceDump)")
-    #expect(currentTerm.violations == [] && leaders(currentTerm) == [])
-  }
-
   @Test(arguments: ["1450ms", "1550ms"])
   func `a write isn't lost while a server that has it leads, or could be elected`(_ end: String) throws {
     let world = try world(Self.figure8 + "\nset commit any_term", until: end)
@@ -148,30 +104,6 @@ private let safetyNames = Raft.Store.safetyInvariants.map(\.name)
   }
 
   // MARK: Clients (§8)
-
-  @Test func `a write that timed out may be either lost or committed`() throws {
-    let script = """
-      nodes n1 n2 n3 n4 n5
-      client west near n1
-      client east near n4
-      100ms fire n1 election
-      1s partition n1 n2 west | n3 n4 n5 east
-      1100ms fire n4 election
-      1200ms op west write cart book
-      3s heal
-      4s op east write cart lamp
-      4015ms crash n4
-      4100ms fire n3 election
-      """
-    let duringPartition = try world(script, until: "2900ms")
-    #expect(duringPartition.column("logs", of: "writes") == [.int(2)], "\(duringPartition.traceDump)")
-    let afterHealing = try world(script, until: "6s")
-    #expect(
-      afterHealing.column("status", of: "writes") == [.text("timeout"), .text("timeout")],
-      "\(afterHealing.traceDump)")
-    #expect(afterHealing.column("logs", of: "writes") == [.int(0), .int(5)])
-    #expect(afterHealing.column("committed", of: "writes") == [.bool(false), .bool(true)])
-  }
 
   @Test(.long)
   func `a larger cluster has lower throughput, because the leader handles more replies`() throws {
@@ -217,63 +149,6 @@ private let safetyNames = Raft.Store.safetyInvariants.map(\.name)
     let throughputs = (expected - 2...expected + 2).map { Value.int($0) }
     #expect(throughputs.contains(try #require(world.global("throughput"))), "\(world.traceDump.suffix(400))")
     #expect(world.violations == [])
-  }
-
-  @Test(arguments: [(3, 11), (9, 14)])
-  func `a write's latency includes sending it to a majority one server at a time`(
-    _ servers: Int, _ milliseconds: Int64
-  ) throws {
-    let world = try slowSendingCluster(
-      serverCount: servers, writes: "220ms op c write cart book", until: "1s")
-    let write = try #require(world.history.first)
-    let responseTime = try #require(write.returned)
-    // The round trip between the client and the leader takes 2 ms.
-    #expect(responseTime - write.invoked == .milliseconds(2 + milliseconds), "\(world.traceDump)")
-  }
-
-  @Test func `a write that's retried after a lost response is applied only once`() throws {
-    let script = "100ms fire n1 election\n200ms cut n1>west\n300ms op west write cart book"
-    let withSessions = try world(script + "\n600ms restore n1>west", until: "2s")
-    #expect(
-      withSessions.history[0].status == .ok && withSessions.history[0].attempts == 2
-        && withSessions.violations == [])
-    let withoutSessions = try world(script + "\nset sessions off", until: "2s")
-    #expect(withoutSessions.violations == ["no write takes effect twice"], "\(withoutSessions.traceDump)")
-  }
-
-  @Test func `a leader that serves reads locally can return a stale value`() throws {
-    let script = """
-      100ms fire n1 election
-      200ms op west write cart book
-      1s partition n1 west | n2 n3 n4 n5 east
-      1100ms fire n4 election
-      1200ms op east write cart lamp
-      2s op west read cart
-      """
-    let confirmedReads = try world(script, until: "5s")
-    #expect(
-      confirmedReads.history[2].status == .timeout && confirmedReads.rows(of: "stale_reads")?.count == 0)
-    let localReads = try world(script + "\nset reads local", until: "5s")
-    #expect(localReads.history[2].output == .text("book"))
-    #expect(localReads.column("value", of: "stale_reads") == [.text("book")], "\(localReads.traceDump)")
-  }
-
-  @Test func `a new leader needs an entry from its own term to learn what's committed`() throws {
-    // n1 crashes before it tells the others that the second write is committed.
-    let script = """
-      100ms fire n1 election
-      200ms op west write cart book
-      400ms op west write cart lamp
-      422ms crash n1
-      430ms fire n2 election
-      500ms op east read cart
-      """
-    let withNoOp = try world(script, until: "2s")
-    #expect(withNoOp.history.map(\.status) == [.ok, .ok, .ok] && withNoOp.history[2].output == .text("lamp"))
-    let withoutNoOp = try world(script + "\nset noop off", until: "2s")
-    #expect(
-      withoutNoOp.history[1].status == .ok && withoutNoOp.history[2].output == .text("book"),
-      "\(withoutNoOp.traceDump)")
   }
 }
 

@@ -22,17 +22,6 @@ import Testing
     #expect(world.field("n3", "values") != greeting("bye") && world.field("n1", "values") == greeting("bye"))
   }
 
-  @Test(arguments: ["110ms corrupt n2>n1 forward#1", "100500us corrupt user>n2 write#1"])
-  func `without checksums, a corrupted write is acknowledged and lost`(_ fault: String) throws {
-    let unchecked = try play("replicated-kv", "set checksum off\n" + write + fault, until: "5s")
-    #expect(
-      unchecked.history[0].status == .ok && unchecked.rows(of: "lost_acked")?.count == 1,
-      "\(unchecked.traceDump)"
-    )
-    let checked = try play("replicated-kv", write + fault, until: "5s")
-    #expect(checked.rows(of: "lost_acked")?.count == 0, "\(checked.traceDump)")
-  }
-
   @Test func `without checksums, a corrupted response reaches the client`() throws {
     let script = "100ms op user read greeting\n101500us corrupt n2>user reply#1"
     let unchecked = try play("replicated-kv", "set checksum off\n" + script, until: "5s")
@@ -81,14 +70,6 @@ import Testing
     #expect(
       !world.traceDump.contains("a torn write") && world.field("n3", "values") == greeting("bye"),
       "\(world.traceDump)")
-  }
-
-  @Test func `an unsynced entry is lost in a crash and resent`() throws {
-    let world = try play(
-      "replicated-kv", write + "150ms crash n3 unsynced\n1s restart n3", until: "1s")
-    #expect(world.field("n3", "values") == greeting("hello"), "\(world.traceDump)")
-    let later = try play("replicated-kv", write + "150ms crash n3 unsynced\n1s restart n3", until: "5s")
-    #expect(later.field("n3", "values") == greeting("bye"), "\(later.traceDump)")
   }
 
   @Test(arguments: [

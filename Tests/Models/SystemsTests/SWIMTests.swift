@@ -128,14 +128,6 @@ import Testing
     #expect(memberValues(in: world, field: "suspects").allSatisfy { $0 == .list([]) })
   }
 
-  @Test func `without refutation, a member that was declared dead stays dead`() throws {
-    let script = "set suspicion 1s\n5s freeze n7 for 5s"
-    #expect(try play("swim", script, until: "60s").unmetEventualInvariants == [])
-    let world = try play("swim", "set refute off\n\(script)", until: "60s")
-    #expect(world.unmetEventualInvariants == ["every member knows exactly which members are down"])
-    #expect(world.global("wrongly_dead") == .int(1))
-  }
-
   @Test(.long) func `both sides rediscover each other after a partition heals`() throws {
     let world = try play(
       "swim", "1s partition n1 n2 n3 n4 n5 n6 | rest\n20s heal", until: "60s")

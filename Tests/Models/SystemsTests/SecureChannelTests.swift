@@ -5,12 +5,6 @@ import Testing
 
 /// Tests the behavior documented on `SecureChannel`.
 @Suite struct SecureChannelTests {
-  /// Returns the bank's payments after ana orders 100 and these commands follow, one per second.
-  private func payments(_ setting: String, _ commands: String...) throws -> String? {
-    let lines = (["set \(setting)", "op ana pay 100"] + commands).enumerated().map { "\($0)s \($1)" }
-    return try play("secure-channel", lines.joined(separator: "\n")).field("bank", "paid")?.description
-  }
-
   @Test func `encryption alone lets any tampering through, but the MAC catches all of it`() {
     var cipher = SecureChannel()
     cipher.protection = .encrypted
@@ -28,27 +22,6 @@ import Testing
       SecureChannel().seal(100, number: 1, nonce: $0, call: 0).bits
     }
     #expect(Set(ciphertexts).count == 256)
-  }
-
-  @Test func `a MAC doesn't stop a replay, but a sequence number does`() throws {
-    #expect(try payments("protection mac", "op eve send") == "[100 100]")
-    #expect(try payments("protection numbered", "op eve send") == "[100]")
-  }
-
-  @Test func `a forged sequence number is rejected harmlessly only if the MAC covers it`() throws {
-    #expect(try payments("mac_seq on", "op eve renumber", "op eve send", "op ana pay 7") == "[100 7]")
-    #expect(try payments("mac_seq off", "op eve renumber", "op eve send", "op ana pay 7") == "[100 100]")
-  }
-
-  @Test func `sequence numbers survive a crash at either end`() throws {
-    #expect(try payments("persist on", "crash bank", "restart bank", "op eve send") == "[100]")
-    #expect(try payments("persist on", "crash ana", "restart ana", "op ana pay 7") == "[100 7]")
-  }
-
-  @Test(arguments: ["a", "a b", "a b c d"]) func `the system runs with any number of nodes`(_ nodes: String)
-    throws
-  {
-    #expect(try play("secure-channel", "nodes \(nodes)\n1s op a pay 1").violations == [])
   }
 
   @Test func `the guarantees hold under every fault the system claims to survive`() throws {

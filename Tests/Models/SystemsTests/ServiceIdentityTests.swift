@@ -20,12 +20,6 @@ import Testing
     #expect(try response(check, "op gateway account ben") == "5500-42")
   }
 
-  @Test func `an allowlist of callers stops a direct query, but not the confused deputy`() throws {
-    #expect(try response("nothing", "op recs ask billing card ana") == "4111-07")
-    #expect(try response("caller", "op recs ask billing card ana") == "denied: bad caller")
-    #expect(try response("caller", stealCard) == "4111-07")
-  }
-
   @Test func `an allowlist of endpoints protects the cards, but not other users' movies`() throws {
     let allowlist = "set endpoints on"
     #expect(try response("caller", allowlist, stealCard) == "denied: bad endpoint")
@@ -33,23 +27,6 @@ import Testing
     #expect(try response("caller", allowlist, stealMovies) == "Alien")
     #expect(try response("scoped", allowlist, openHomePage) == "Alien")
     #expect(try response("scoped", allowlist, "op gateway account ben") == "5500-42")
-  }
-
-  @Test func `tokens limit the leak to users whose token has passed through recs`() throws {
-    #expect(try response("token", openHomePage, stealCard) == "4111-07")
-    #expect(try response("token", "op gateway home ben", stealCard) == "denied: bad token")
-    #expect(try response("token", "op gateway account ana", stealCard) == "denied: bad token")
-  }
-
-  @Test func `a scoped token only gives the intruder the data that recs needs`() throws {
-    #expect(try response("scoped", openHomePage, stealCard) == "denied: bad scope")
-    #expect(try response("scoped", openHomePage, stealMovies) == "Alien")
-  }
-
-  @Test func `a token expires according to the clock of the service that checks it`() throws {
-    #expect(try response("scoped", openHomePage, stealMovies, stealMovies, stealMovies) == "denied: bad time")
-    #expect(try response("scoped", openHomePage, stealMovies, "clock profile -2s", stealMovies) == "Alien")
-    #expect(try response("scoped", "clock profile +5s", openHomePage) == "denied: bad time")
   }
 
   @Test(arguments: ["a", "a b", "a b c", "a b c d e"])

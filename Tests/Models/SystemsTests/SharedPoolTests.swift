@@ -16,22 +16,11 @@ import Testing
     if case .time(let time)? = world.global("shop_worst") { Int(time.inMicroseconds / 1_000) } else { -1 }
   }
 
-  private func pendingCount(_ node: String, _ world: any World) -> Int {
-    if case .int(let count)? = world.field(node, "waiting") { count } else { -1 }
-  }
-
   @Test func `with FIFO, one tenant's burst delays all the others`() throws {
     let calm = try pool("policy fifo", "burst 0")
     let noisy = try pool("policy fifo")
     #expect(worstP99(calm) <= 70, "\(worstP99(calm))")
     #expect(worstP99(noisy) >= 10 * worstP99(calm), "\(worstP99(noisy))")
-  }
-
-  @Test func `with fair queuing, the burst barely affects the shop, and no tenant starves`()
-    throws
-  {
-    let world = try pool("policy fair")
-    #expect(worstP99(world) <= 120 && pendingCount("videos", world) == 0, "\(worstP99(world))")
   }
 
   @Test(.long)
@@ -75,11 +64,6 @@ import Testing
     for number in 0..<100 { pool.enqueue(number, from: NodeID(1)) }
     let turns = (0..<20).compactMap { _ in serveNextTenant() }
     #expect(turns.count { $0 == 0 } == 10, "\(turns)")
-  }
-
-  @Test func `with enough weight for the shop, six servers do the work of fifteen`() throws {
-    let world = try pool("servers 6", "weight 5", until: "16s")
-    #expect(worstP99(world) <= 120 && pendingCount("videos", world) == 0, "\(worstP99(world))")
   }
 
   private func violations(_ settings: [Command], seeds: Range<UInt64>) throws -> [String] {

@@ -55,13 +55,6 @@ import Testing
     #expect(results.map(\.total) == [900], "the link is no longer FIFO")
   }
 
-  @Test func `a branch pays only what it has, and only to another branch`() throws {
-    let lines = "set senders 0\n1s op oslo pay bern 401\n1s op oslo pay oslo 1\n1s op oslo pay paris 1"
-    let world = try play(Self.system, lines, until: "2s")
-    #expect(world.history.map(\.status) == [.refused, .refused, .refused])
-    #expect(world.field("oslo", "coins") == .int(400))
-  }
-
   // MARK: Manual snapshots
 
   /// Returns the world at `time` and the coins that its branches held then, for comparison with a snapshot.

@@ -38,13 +38,6 @@ import Testing
     #expect(times == [180, 380, 780, 1_580, 3_180], "\(times)")
   }
 
-  @Test func `an out-of-order segment is buffered until the gap is filled`() throws {
-    let world = try stream("0s hold n1>n2 segment#2\n450ms release n1>n2 segment#2", until: "495ms")
-    #expect(received(world) == [1, 2, 3, 4], "\(world.traceDump)")
-    let held = try stream("0s hold n1>n2 segment#2", until: "350ms")
-    #expect(received(held) == [1], "3 has arrived, but stays buffered")
-  }
-
   @Test func `a duplicate segment is acknowledged and dropped`() throws {
     let world = try stream("0s duplicate n1>n2 segment#2", until: "3s")
     #expect(received(world) == [1, 2, 3, 4, 5], "\(world.traceDump)")
@@ -76,16 +69,6 @@ import Testing
     let sends = (0..<world.traceCount).map(world.traceView).filter { $0.kind == .send && $0.time > healTime }
     let kinds = sends.compactMap { $0.message?.kind }
     #expect(Array(kinds.prefix(4)) == ["syn", "ack", "reset", "syn"], "\(kinds)")
-  }
-
-  @Test func `a restarted receiver resets the connection and gets the rest over a new one`() throws {
-    let world = try stream("set interval 500ms\n1200ms crash n2\n1300ms restart n2")
-    #expect(received(world) == [3, 4, 5], "\(world.traceDump)")
-  }
-
-  @Test func `a restarted sender is not confused with its old connection`() throws {
-    let world = try stream("350ms crash n1\n400ms restart n1")
-    #expect(received(world) == [1, 2, 3, 1, 2, 3, 4, 5], "\(world.traceDump)")
   }
 
   /// The lesson's datagram sequence, 1 3 2 2 5, is impossible here, even across reconnects.

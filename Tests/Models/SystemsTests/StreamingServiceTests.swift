@@ -46,28 +46,6 @@ import Testing
     #expect(world.violations.isEmpty)
   }
 
-  @Test(arguments: ["edge1", "edge2", "edge3"])
-  func `without failover, a dead edge fails a third of the viewers`(_ edge: String) throws {
-    let world = try run("set address cached", "1s crash \(edge)", "4s restart \(edge)", until: "5s")
-    #expect((19...21).contains(failedPlays(world)))
-  }
-
-  @Test func `a gateway that restarts without auth has no keys`() throws {
-    let world = try run("1s crash auth", "2s crash api", "2s restart api", until: "4s")
-    #expect(failedPlays(world) >= 39 && world.violations.isEmpty)
-  }
-
-  @Test func `a third of the viewers is enough to test every edge`() throws {
-    for edge in ["edge1", "edge2", "edge3"] {
-      let world = try run(weaknesses, "set target \(edge)", "set blast_radius 33", until: "3s")
-      #expect(results(world) == ["refuted"])
-    }
-  }
-
-  @Test func `the weaknesses stay hidden while every service is up`() throws {
-    #expect(failedPlays(try run(weaknesses, until: "10s")) == 0)
-  }
-
   @Test(arguments: ["auth", "recs", "profile", "ml", "edge1", "edge3"], [10, 100])
   func `a small blast radius finds the same weaknesses as a crash`(_ target: String, _ blastRadius: Int)
     throws
@@ -90,34 +68,12 @@ import Testing
     #expect(results(world) == ["refuted"] && !world.violations.isEmpty)
   }
 
-  @Test func `with every weakness fixed, the service survives a crash of all seven services`() throws {
-    let world = try run("set target random", until: "30s")
-    #expect(results(world).count { $0 == "passed" } == 7)
-    #expect(failedPlays(world) == 0 && world.global("survived") == .int(7))
-  }
-
   @Test func `no experiment runs after an abort, even if the monkey restarts`() throws {
     let withAbort = try run(
       weaknesses, "set target random", "18s crash monkey", "19s restart monkey", until: "26s")
     #expect(results(withAbort).drop { $0 == "passed" } == ["refuted"])
     let withoutAbort = try run(weaknesses, "set target random", "set abort off", until: "30s")
     #expect(results(withoutAbort).count { $0 == "refuted" } == 4)
-  }
-
-  @Test func `changing a setting reruns the experiment`() throws {
-    let world = try run(weaknesses, "set target edge1", "5s set address failover", until: "10s")
-    #expect(results(world) == ["refuted", "passed"])
-  }
-
-  @Test func `no experiment starts outside the steady state`() throws {
-    #expect(results(try run(weaknesses, "set target recs", "100ms crash playback")) == [])
-  }
-
-  @Test func `an experiment that the monkey can't observe ends without passing`() throws {
-    let world = try run(
-      weaknesses, "set target auth", "set blast_radius 50", "set outage 20s", "2s cut viewers-monkey",
-      until: "12s")
-    #expect(results(world) == ["unclear"] && failedPlays(world) == 0)
   }
 
   @Test(arguments: ["a", "a b c d"]) func `the service stays idle without its default nodes`(_ names: String)

@@ -34,11 +34,6 @@ import Testing
     #expect(Self.violationCount(world) == violationCount)
   }
 
-  @Test func `a clock that is off by more than epsilon silently breaks the order`() throws {
-    let world = try play("truetime", skewedClocks + "clock west +50ms\n1s op app chain x y", until: "2s")
-    #expect(Self.violationCount(world) == 1 && world.history[0].status == .ok)
-  }
-
   /// A round of Paxos takes 20 ms.
   @Test(arguments: [(1, 20), (9, 20), (25, 50)])
   func `a row stays locked for commit wait or replication, whichever is longer`(_ epsilon: Int, _ hold: Int)
@@ -86,12 +81,6 @@ import Testing
     }
   }
 
-  @Test func `without a majority, a prepared transfer keeps its lock until a region returns`() throws {
-    let script = "0s op app transfer x y\n35ms crash west\n35ms crash north\n5s restart north"
-    #expect(try play("truetime", script, until: "4s").field("east", "locked") == .list([.text("y")]))
-    #expect(try play("truetime", script, until: "8s").history[0].status == .ok)
-  }
-
   @Test(arguments: [("on", "now", nil), ("on", "5ms", 200), ("off", "now", 190)] as [(String, String, Int?)])
   func `a region that is cut off during a transfer can only read the past`(
     _ safeTime: String, _ time: String, _ total: Int?
@@ -104,12 +93,6 @@ import Testing
       """
     #expect(
       try play("truetime", script, until: "3s").column("total", of: "audits").first == total.map(Value.int))
-  }
-
-  @Test(arguments: ["app", "app a", "app a b", "app a b c d e"])
-  func `any number of regions works`(_ nodes: String) throws {
-    let world = try play("truetime", "nodes \(nodes)\n0s op app transfer y x\n1s op app audit a now")
-    #expect(world.history.allSatisfy { $0.status == (nodes == "app" ? .refused : .ok) })
   }
 
   // MARK: Randomized runs

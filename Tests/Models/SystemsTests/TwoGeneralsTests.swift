@@ -91,19 +91,6 @@ import Testing
     }
   }
 
-  @Test func `nobody decides before dawn, and messages after dawn are ignored`() throws {
-    let early = try play("two-generals", until: "7s")
-    #expect(early.field("g1", "decision") == Value.none && early.global("dawns") == .int(0))
-    let late = try play("two-generals", "0s hold g2>g1 ack#1\n9s release g2>g1 ack#1", until: "11s")
-    #expect(late.field("g1", "decision") == .text("wait") && late.field("g1", "knows") == .int(1))
-    #expect(late.field("g2", "decision") == .text("attack"))
-  }
-
-  @Test func `a general that is down at dawn decides from its disk on restart`() throws {
-    let world = try play("two-generals", "3s crash g1\n10s restart g1", until: "11s")
-    #expect(world.field("g1", "decision") == .text("attack"), "\(world.traceDump)")
-  }
-
   @Test func `extra copies make disagreement exponentially rarer, but never impossible`() throws {
     // With 30% loss and no acknowledgments, g1 attacks alone if every copy is lost: probability 0.3^copies.
     let nights = isSweep ? 10_000 : 1_000

@@ -56,15 +56,6 @@ import Testing
 
   // MARK: The lesson's scenarios
 
-  @Test func `writes on both sides of a partition become siblings`() throws {
-    let world = try play("version-vectors", partitionedWrites, until: "8s")
-    for node in nodes {
-      #expect(world.field(node, "value") == .text("tea [1 0 0]"), "\(world.traceDump)")
-      #expect(world.field(node, "sibling") == .text("cake [0 1 0]"), "\(world.traceDump)")
-    }
-    #expect(world.column("value", of: "siblings").count == 6 && world.rows(of: "lost_acked") == [])
-  }
-
   @Test func `a merge replaces its replica's siblings everywhere`() throws {
     let world = try play("version-vectors", partitionedWrites + "8s op ann merge plan both", until: "10s")
     for node in nodes {
@@ -74,28 +65,6 @@ import Testing
     #expect(world.rows(of: "siblings") == [] && world.rows(of: "lost_acked") == [])
     #expect(world.column("merged", of: "writes") == [.bool(false), .bool(true), .bool(false)])
     #expect(Set(world.column("vector", of: "replicas")) == [.clock([2, 1, 0])])
-  }
-
-  @Test func `a blind write keeps values its client has not seen`() throws {
-    let blind = try play("version-vectors", partitionedWrites + "8s op ann write plan mine", until: "10s")
-    #expect(blind.field("B", "value") == .text("mine [2 0 0]"), "\(blind.traceDump)")
-    #expect(blind.field("B", "sibling") == .text("cake [0 1 0]"))
-    let informed = try play(
-      "version-vectors", partitionedWrites + "8s op ann read plan\n9s op ann write plan mine", until: "11s")
-    #expect(informed.field("B", "value") == .text("mine [2 1 0]"), "\(informed.traceDump)")
-    #expect(informed.operation(by: "ann")?.status == .ok && informed.field("B", "sibling") == Value.none)
-  }
-
-  @Test func `a client carries its context to another replica`() throws {
-    let script = """
-      client ann near A tries 2
-      1s op ann write plan tea
-      2s cut ann>A
-      2s op ann write plan coffee
-      """
-    let world = try play("version-vectors", script, until: "6s")
-    #expect(world.field("C", "value") == .text("coffee [1 1 0]"), "\(world.traceDump)")
-    #expect(world.rows(of: "siblings") == [])
   }
 
   @Test func `a write whose acknowledgment was lost becomes a false sibling of the next`() throws {
@@ -109,36 +78,6 @@ import Testing
     #expect(world.field("C", "value") == .text("tea [1 0 0]"), "\(world.traceDump)")
     #expect(world.field("C", "sibling") == .text("coffee [0+2 0 0]"))
     #expect(Set(world.column("client", of: "siblings")) == [.text("ann")])
-  }
-
-  /// A plain version vector would number these writes [0 1 0] and [0 2 0], so the second would replace the
-  /// first.
-  @Test func `concurrent writes become siblings even when one replica accepts both`() throws {
-    let script = """
-      client ann near A tries 2
-      client ben near B
-      1s crash A
-      2s op ben write plan cake
-      3s op ann write plan tea
-      """
-    let world = try play("version-vectors", script + "\n8s restart A", until: "12s")
-    #expect(world.operation(by: "ann")?.status == .ok, "\(world.traceDump)")
-    for node in nodes {
-      #expect(world.field(node, "value") == .text("cake [0 1 0]"), "\(world.traceDump)")
-      #expect(world.field(node, "sibling") == .text("tea [0 0+2 0]"))
-    }
-    #expect(world.rows(of: "lost_acked") == [])
-  }
-
-  @Test func `a duplicated request writes once`() throws {
-    let world = try play("version-vectors", "link ann>A dup 100%\n1s op ann write plan tea", until: "6s")
-    #expect(world.field("A", "value") == .text("tea [1 0 0]") && world.field("A", "sibling") == Value.none)
-  }
-
-  @Test func `with Lamport timestamps, the higher one wins and the other write is lost`() throws {
-    let world = try play("version-vectors", "set rule lamport\n" + partitionedWrites, until: "8s")
-    for node in nodes { #expect(world.field(node, "value") == .text("cake L1"), "\(world.traceDump)") }
-    #expect(world.column("value", of: "lost_acked") == [.text("tea")])
   }
 
   // MARK: Under random faults

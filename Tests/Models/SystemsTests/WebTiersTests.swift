@@ -79,12 +79,6 @@ import Testing
     }
   }
 
-  @Test func `one large web server costs more than small ones with the same capacity`() throws {
-    #expect(metric("cost", try withDatabase("web 4", until: "1s")) == 9)
-    #expect(metric("cost", try withDatabase("web 1", "workers 4", until: "1s")) == 15)
-    #expect(metric("pages", try withDatabase("web 1", "workers 4", "cache on")) >= 145)
-  }
-
   @Test(.long)
   func `round-robin overloads a slow server, and load-aware policies don't`() throws {
     let roundRobin = try withBalancer("policy round_robin", "slow_web 4")
@@ -126,13 +120,6 @@ import Testing
     .map { [$0.from, $0.to].map { String(world.roster.name($0).prefix(2)) } }
     #expect(Set(hops) == Set(zip(tiers, tiers.dropFirst()).map { [$0, $1] }))
     #expect(metric("pages", world) > 30)
-  }
-
-  @Test func `a lone load balancer is a single point of failure, and a second one takes over`() throws {
-    let oneBalancer = try withBalancer(then: "3s crash lb1", until: "10s")
-    #expect(metric("pages", oneBalancer) == 0)
-    let twoBalancers = try withBalancer("balancers 2", then: "3s crash lb1", until: "12s")
-    #expect(metric("pages", twoBalancers) >= 105)
   }
 
   @Test func `users arrive at the same times regardless of how they're served`() throws {

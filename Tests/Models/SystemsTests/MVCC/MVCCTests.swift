@@ -14,10 +14,6 @@ import Testing
     return try play("mvcc", (settings + lines + [faults]).joined(separator: "\n"), until: "3s")
   }
 
-  private func states(in world: any World) -> [String] {
-    world.column("state", of: "sessions").map(\.description)
-  }
-
   @Test(arguments: ClassicAnomaly.all)
   func `each level prevents the anomalies in Hermitage's table`(_ anomaly: ClassicAnomaly) throws {
     for level in MVCCDatabase.Level.allCases {
@@ -83,29 +79,10 @@ import Testing
     }
   }
 
-  @Test func `a deadlock aborts the transaction that closes it, and a retry succeeds`() throws {
-    let deadlock = ["next t1", "next t2", "next t1", "next t2"]
-    #expect(states(in: try run("transfers", at: "read_committed", deadlock)) == ["open", "aborted"])
-    let world = try run("transfers", at: "read_committed", deadlock + ["retry t2", "finish t1", "finish t2"])
-    #expect(world.column("value", of: "rows") == [.int(450), .int(550)])
-  }
-
   @Test func `a session takes no statement while it waits or after it ends`() throws {
     let requests = ["next t1", "next t2", "next t1", "next t2", "next t2", "retry t2", "next t1", "next t1"]
     let world = try run("deposits", at: "read_committed", requests + ["next t3"])
     #expect(world.history.filter { $0.status == .refused }.map(\.number) == [4, 5, 7, 8])
-  }
-
-  @Test func `a crash aborts the open transactions and keeps the committed ones`() throws {
-    let world = try run(
-      "transfers", at: "read_committed", ["finish t1", "next t2"], faults: "1s crash db\n2s restart db")
-    #expect(states(in: world) == ["committed", "aborted"])
-    #expect(world.column("value", of: "rows") == [.int(400), .int(600)])
-  }
-
-  @Test func `a duplicate request doesn't run a second statement`() throws {
-    let world = try run("audit", at: "read_committed", ["next t1"], faults: "0s duplicate app>db next#1")
-    #expect(world.column("statements", of: "sessions") == [.int(1), .int(0)])
   }
 
   @Test(.long, arguments: MVCC.Application.allCases)

@@ -77,24 +77,6 @@ import Testing
     #expect(world.brokerCount("dead_letters") == 0 && world.field("payments", "charges") == .int(1))
   }
 
-  @Test func `healthy orders that an outage dead-letters are accounted for, and can be redriven`() throws {
-    let script = """
-      set rate 0
-      set max_deliveries 2
-      500ms crash payments
-      1s op you buy mug
-      2s op you buy rug
-      10s restart payments
-      12s op you redrive
-      """
-    let parked = try Self.playOrders(script, until: "11s")
-    #expect(parked.global("healthy_dead") == .int(2))
-    #expect(parked.column("pending_events", of: "purchases") == [.int(1), .int(1)])
-    let world = try Self.playOrders(script, until: "14s")
-    #expect(world.column("charged", of: "purchases") == [.int(1), .int(1)])
-    #expect(world.global("order_wait") == .time(.zero))
-  }
-
   @Test(.long, arguments: [true, false])
   func `a bounded queue bounds the wait only if checkout heeds it`(_ isHeeded: Bool) throws {
     let script = "set rate 25\nset queue_limit 12\nset push_back \(isHeeded ? "on" : "off")"

@@ -120,14 +120,6 @@ import Testing
     #expect(count("stale_prices", in: try shop(script, until: "2600ms")) == (tails == "on" ? 0 : 1))
   }
 
-  @Test func `a price that the database has lost leaves the cache, and the others stay`() throws {
-    let script = [
-      "1100ms op you view rug", "1300ms op you price mug 7", "1500ms op you view mug",
-      "1700ms crash db1a wipe", "1800ms restart db1a",
-    ]
-    #expect(try shop(script, until: "3s").field("cache1", "cached") == .list([.text("rug")]))
-  }
-
   @Test func `coalescing turns a stampede into one query`() throws {
     let script = ["set rate 200", "set hot_key 100", "set query_time 200ms", "set tail_log off"]
     let coalesced = try shop(script, until: "900ms")

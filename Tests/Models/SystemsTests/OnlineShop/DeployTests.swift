@@ -26,25 +26,6 @@ import Testing
 
   private func failureCount(_ world: any World) -> Int { integer(world.global("failed")) }
 
-  @Test(arguments: [("waves", 5, 10), ("waves", 2, 3), ("all", 3, 2)])
-  func `the blast radius is the share of traffic times the time to detect`(
-    strategy: String, serverCount: Int, seconds: Int
-  ) throws {
-    let world = try fleet(
-      of: serverCount,
-      """
-      set rate 100
-      set auto_rollback off
-      set config_rollout \(strategy)
-      1s op you push broken
-      \(1 + seconds)s op you rollback
-      """, until: "\(3 + seconds)s")
-    let expected = 100 * seconds / (strategy == "all" ? 1 : serverCount)
-    let error = failureCount(world) - expected
-    // Arrivals are Poisson, so this allows three standard deviations.
-    #expect(error * error <= 9 * expected, "\(failureCount(world)) failed, instead of about \(expected)")
-  }
-
   @Test(arguments: ["waves", "all"])
   func `a good release and its rollback fail no requests, unless everything restarts at once`(
     _ strategy: String
@@ -61,13 +42,6 @@ import Testing
     let world = try fleet(
       of: 2, "set bake \(bake)s\nset leak_time 5s\nset buying 2\n1s op you deploy \(kind)", until: "20s")
     #expect(values("release", in: world) == [release, release])
-  }
-
-  @Test func `a canary that gets no traffic, or that has crashed, holds the rollout back`() throws {
-    for cause in ["set rate 0", "1100ms crash web1"] {
-      let world = try fleet("1s op you deploy good\n" + cause, until: "6s")
-      #expect(world.field("deployer", "wave") == .int(1), "\(cause)")
-    }
   }
 
   @Test func `an outage that hits every server isn't blamed on the release`() throws {

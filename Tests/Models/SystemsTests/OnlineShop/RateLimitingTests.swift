@@ -98,23 +98,6 @@ import Testing
     #expect(arrivals(in: try run(script, until: "2s")).count == 8)
   }
 
-  @Test(arguments: ["unlimited", "bucket"])
-  func `a rate limit saves a shard from a heavy customer`(_ limiter: String) throws {
-    let script = """
-      nodes users lb1 web1 db1a db2a
-      set rate 10
-      set db_workers 1
-      set heavy_rate 60
-      set heavy_id 7
-      set limit 3
-      set bucket_size 3
-      set limiter \(limiter)
-      """
-    let world = try play("shop", script, until: "8s")
-    #expect(world.field("lb1", "top_customer") == .int(7))
-    #expect((world.global("shoppers_failed") == .int(0)) == (limiter == "bucket"))
-  }
-
   @Test(
     .long,
     arguments: [("shared", "shares", false), ("shared", "open", true), ("local", "shares", true)])

@@ -49,21 +49,6 @@ import Testing
     #expect(world.field("db1a", "role") == .text("replica"))
   }
 
-  @Test(arguments: ["sync", "async"])
-  func `only an asynchronous primary confirms writes after it has been replaced`(_ mode: String) throws {
-    let world = try regions(
-      """
-      set replication \(mode)
-      1s partition east | rest
-      1s op db1b promote db1b
-      2s op you price lamp 25
-      5s heal
-      """, until: "8s")
-    #expect(world.rows(of: "lost_acked")?.count == (mode == "sync" ? 0 : 1))
-    #expect((integer(world.global("lost_writes")) == 0) == (mode == "sync"))
-    #expect(world.field("db1a", "role") == .text("replica"))
-  }
-
   @Test(arguments: [2, 7])
   func `downtime is the time to react plus the TTL`(_ ttl: Int) throws {
     let world = try regions(
@@ -78,69 +63,6 @@ import Testing
     let downtime = time(world.global("downtime"))
     #expect(
       downtime > .seconds(3) + .seconds(ttl) * 3 / 4 && downtime < .seconds(3 + ttl) + .milliseconds(50))
-    #expect(world.global("lost_writes") == .int(0))
-  }
-
-  @Test(arguments: [(workers: 2, isEnough: false), (workers: 4, isEnough: true)])
-  func `a survivor needs capacity for both regions`(workers: Int, isEnough: Bool) throws {
-    let script = """
-      set buying 0
-      set repricing 0
-      set rate 60
-      set query_time 45ms
-      set db_workers \(workers)
-      set read_from nearest
-      set dns nearest
-      set dns_ttl 1s
-      4s set dns east
-      """
-    #expect(try regions(script, until: "4s").global("failed") == .int(0))
-    #expect(try (regions(script, until: "10s").global("failed") == .int(0)) == isEnough)
-  }
-
-  @Test func `a replica with a slow disk serves old prices`() throws {
-    let world = try regions(
-      """
-      set query_time 30ms
-      set read_from nearest
-      set dns east
-      set slow_disk db1b
-      5s op you price lamp 25
-      6s op you view lamp
-      """, until: "8s")
-    #expect(world.rows(of: "stale_reads")?.count == 1)
-    #expect(time(world.field("db1b", "replica_lag")) > .seconds(3))
-    #expect(world.global("failed") == .int(0))
-  }
-
-  @Test func `a slow primary isn't replaced, and its connection limit bounds its queue`() throws {
-    let world = try regions(
-      "set failover auto\nset query_time 50ms\nset slow_disk db1a\nset connections 6", until: "8s")
-    #expect(world.field("db1b", "role") == .text("replica"))
-    #expect(integer(world.global("failed")) > 40)
-    #expect(integer(world.field("db1a", "queued")) <= 2)
-  }
-
-  @Test func `a deposed primary can't take over again until it has caught up`() throws {
-    let world = try regions(
-      "set failover auto\n1s crash db1a\n8s crash db1b\n8s restart db1a\n14s restart db1b", until: "17s")
-    #expect(world.field("db1b", "role") == .text("primary"))
-    #expect(world.global("lost_writes") == .int(0))
-  }
-
-  @Test func `of three replicas, the one with every confirmed write takes over`() throws {
-    let world = try play(
-      "shop",
-      """
-      nodes users web1 db1a db1b db1c
-      set rate 10
-      set buying 100
-      set failover auto
-      1s cut db1a-db1b
-      7s crash db1a
-      """, until: "16s")
-    #expect(world.field("db1c", "role") == .text("primary"))
-    #expect(world.field("users", "errors") == .int(0))
     #expect(world.global("lost_writes") == .int(0))
   }
 

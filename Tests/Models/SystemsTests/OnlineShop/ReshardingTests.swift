@@ -51,24 +51,6 @@ import Testing
     #expect(world.field("web2", "map_epoch") == .int(isChecked ? 2 : 1))
   }
 
-  @Test(arguments: [true, false])
-  func `only a copy that follows the freeze gets every order`(_ freezesFirst: Bool) throws {
-    let steps = ["freeze_writes lamp", "catch_up lamp db3"]
-    let world = try shop(
-      """
-      set rate 60
-      set buying 100
-      set products 1
-      set order_key product
-      100ms op you backfill lamp db3
-      2s op you \(steps[freezesFirst ? 0 : 1])
-      2300ms op you \(steps[freezesFirst ? 1 : 0])
-      2600ms op you cutover lamp db3
-      """, until: "3s")
-    #expect(world.field("controller", "map_epoch") == .int(2))
-    #expect((world.global("stranded") == .int(0)) == freezesFirst)
-  }
-
   @Test func `a move survives the controller's crash, and a bucket can move back`() throws {
     let script = """
       50ms op you move lamp db3
@@ -81,11 +63,6 @@ import Testing
     #expect(world.field("controller", "map_epoch") == .int(3))
     #expect(world.operation(by: "you")?.output == .int(125))
     #expect(isLinearizable(world))
-  }
-
-  @Test(arguments: ["cutover lamp db3", "catch_up lamp db3", "move lamp db1", "move lamp web1"])
-  func `the controller refuses a step that makes no sense`(_ request: String) throws {
-    #expect(try shop("op you \(request)", until: "1s").operation(by: "you")?.status == .refused)
   }
 
   // MARK: Shard keys

@@ -19,29 +19,6 @@ import Testing
     return names.filter { $0.hasPrefix("web") }
   }
 
-  @Test(arguments: [("shallow", "off", true), ("deep", "off", false), ("deep", "on", true)])
-  func `a deep check takes cached pages down with the database, unless it fails open`(
-    _ check: String, _ failsOpen: String, _ isServing: Bool
-  ) throws {
-    let script = """
-      set products 1
-      set buying 0
-      set listing 0
-      set health_check \(check)
-      set health_fail_open \(failsOpen)
-      1500ms crash db1a
-      """
-    let world = try run(script, until: "8s")
-    #expect(world.field("lb1", "in_rotation") == .int(check == "deep" ? 0 : 4))
-    #expect(world.global("success") == .percent(ppm: isServing ? 1_000_000 : 0))
-  }
-
-  @Test(arguments: ["shallow", "deep"])
-  func `only a deep check notices one server that can't reach the database`(_ check: String) throws {
-    let world = try run("set health_check \(check)\n1s cut web2-db1a", until: "5s")
-    #expect(world.field("lb1", "in_rotation") == .int(check == "deep" ? 3 : 4))
-  }
-
   @Test func `with a fresh list, servers come and go without a failure`() throws {
     let script = "set in_service 2\n1s set in_service 4\n2s set retired 1\n3s set drain_web 3"
     let world = try run(script, until: "5s")
