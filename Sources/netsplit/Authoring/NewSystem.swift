@@ -46,6 +46,7 @@ struct SystemScaffold {
     "Sources/Models/Systems/TokenRing/TokenRingPlayground.swift",
     "Tests/Models/SystemsTests/TokenRingTests.swift",
     "Tests/Interface/AppTests/Truth/Facts/TokenRingFacts.swift",
+    "Tests/Fixtures/Scenarios/token-ring.txt",
   ]
   private static let templateChallengeID = "one-token-too-many"
   private static let relativeCatalogPath = "Sources/Models/Systems/Catalog.swift"
@@ -85,7 +86,7 @@ struct SystemScaffold {
       "swift run netsplit chaos \(name) --set check=off --seeds 0...9",
       "swift run netsplit author \(lessonPath)",
       "swift run netsplit prove \(lessonPath) \(Self.path(ofChallenge: challengeID)) --seeds 0...9",
-      "NETSPLIT_LONG=1 swift test --filter \(typeName)Tests",
+      "NETSPLIT_LONG=1 swift test --filter \(typeName)Tests --filter ScenarioFileTests",
       "NETSPLIT_LONG=1 NETSPLIT_SYSTEMS=\(name) swift test --filter StatementTests",
     ]
   }

@@ -44,7 +44,7 @@ import Testing
     let folder = URL(fileURLWithPath: program.folder).appending(path: "checkout")
     for path in [
       "Sources/Models/Systems", "Sources/Simulator/Engine", "Tests/Models/SystemsTests/TokenRingTests.swift",
-      "Tests/Interface/AppTests/Truth/Facts/TokenRingFacts.swift",
+      "Tests/Interface/AppTests/Truth/Facts/TokenRingFacts.swift", "Tests/Fixtures/Scenarios/token-ring.txt",
       "lessons/challenges/one-token-too-many.challenge.md",
     ] {
       let copy = folder.appending(path: path)
@@ -80,9 +80,9 @@ import Testing
     }
     for templatePath in templatePaths + [
       "Tests/Models/SystemsTests/TokenRingTests.swift",
-      "Tests/Interface/AppTests/Truth/Facts/TokenRingFacts.swift",
+      "Tests/Interface/AppTests/Truth/Facts/TokenRingFacts.swift", "Tests/Fixtures/Scenarios/token-ring.txt",
     ] {
-      let path = templatePath.replacing("TokenRing", with: type)
+      let path = templatePath.replacing("TokenRing", with: type).replacing("token-ring", with: name)
       let generatedText = try text(path)
       #expect(generatedText.split(separator: "\n").allSatisfy { $0.count <= 110 }, "\(path)")
       let expected = try text(templatePath).replacing("TokenRing", with: type).replacing(
