@@ -17,7 +17,7 @@ package struct App {
   package private(set) var settings: Settings
   /// A warning that the learner's files can't be written, or that one of them couldn't be read.
   package let notice: String?
-  package private(set) var library: LessonLibrary
+  @Boxed package private(set) var library: LessonLibrary
   var autosaver: Autosaver
   var jobs = JobRunner()
 

@@ -1,6 +1,6 @@
 /// A type-erased system: its schema and a way to simulate it.
 public struct SystemEntry: Sendable {
-  @Boxed public private(set) var schema: Schema
+  public let schema: Schema
   /// Creates a new simulation of the system with its default settings.
   public let makeWorld: @Sendable (Setup) -> any World
   /// The output of the system's programs, or nil unless the system is external.
