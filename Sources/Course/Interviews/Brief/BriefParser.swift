@@ -27,7 +27,7 @@ extension Brief {
       Question(
         id: String(section.id.dropFirst("ask-".count)), text: section.title,
         answer: try round.prose(of: section), requirements: try round.requirements(in: section),
-        isUseful: section.fences.contains { $0.kind == "require" })
+        isUseful: (try? section.fence("require")) != nil)
     }
     guard let limit = Int(document.fields["questions"] ?? ""), limit > 0, limit <= questions.count else {
       throw Diagnostic(line: 1, column: 1, "`questions` must say how many of the ask- sections can be asked")
