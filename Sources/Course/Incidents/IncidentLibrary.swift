@@ -99,11 +99,11 @@ package struct IncidentLibrary: Sendable {
 
   private func load(_ path: String, of chosen: Alert?, seed: UInt64) throws(LessonFileError) -> Incident {
     let id = try Self.read(path, Incident.ids).alert
-    guard let alert = chosen ?? alert(id) else {
+    guard let named = chosen?.id == id ? chosen : alert(id) else {
       throw .invalidField("alert", at: path, message(forUnknownAlert: id))
     }
     return try Self.read(path) { (text) throws(Diagnostic) in
-      try Incident(parsing: text, at: path, alert: alert, seed: seed)
+      try Incident(parsing: text, at: path, alert: chosen ?? named, seed: seed)
     }
   }
 

@@ -48,11 +48,8 @@ extension Lab {
 
   /// The built-in labs, in course order.
   package static let all: [Lab] = CourseOutline.builtIn.chapters.flatMap(\.labs).compactMap { id in
-    // The library reports a lab that's in the outline but has no file.
-    guard let text = LessonTexts.text(at: "labs/\(id).lab.md") else { return nil }
-    do {
-      return try Lab(parsing: text)
-    } catch { preconditionFailure("The lab \(id) is malformed at \(error)") }
+    // The library reports a lab that has no file, and `netsplit check` reports a malformed one.
+    LessonTexts.text(at: "labs/\(id).lab.md").flatMap { try? Lab(parsing: $0) }
   }
 
   /// Returns the built-in lab with this ID, or nil if there is none.

@@ -85,7 +85,7 @@ struct LabCommand: ParsableCommand {
   func run() throws {
     guard let name = self.lab else { return printList() }
     let file = name.hasSuffix(".md") || name.contains("/") ? name : nil
-    let lab = try file.map { try Lab(readingFile: $0) } ?? find(lab: name)
+    let lab = try file.map { try Lab(readingFile: $0, distinctFrom: Lab.all) } ?? find(lab: name)
     let chosenStage = try chosenStage(in: lab)
     let stages = chosenStage.map { [$0] } ?? lab.stages
     let test = LabTest(lab: lab, command: command, seeds: try seedRange())

@@ -9,21 +9,22 @@ extension Lab {
   /// Reads a lab that a teacher wrote, and checks every stage's options, so that no mistake waits until a
   /// student gets that far.
   ///
+  /// - Parameter reserved: The labs whose saved progress this one mustn't share.
   /// - Throws: An exit code, after printing `file:line:column: message`.
-  init(readingFile path: String) throws {
+  init(readingFile path: String, distinctFrom reserved: [Lab] = []) throws {
     let file = try readTextFile(path)
     do throws(Diagnostic) {
       let lab = try Lab(parsing: file.text)
-      try lab.check(against: file.lines)
+      try lab.check(against: file.lines, distinctFrom: reserved)
       self = lab
     } catch { throw ExitStatus.badInput.error(withLocation: locatedMessage(path, error)) }
   }
 
-  private func check(against lines: [String]) throws(Diagnostic) {
+  private func check(against lines: [String], distinctFrom reserved: [Lab]) throws(Diagnostic) {
     func error(atKey key: String, _ message: String) -> Diagnostic {
       Diagnostic(line: (lines.firstIndex { $0.hasPrefix("\(key):") } ?? 0) + 1, column: 1, message)
     }
-    if let builtIn = Lab.named(id), builtIn != self {
+    if reserved.contains(where: { $0.id == id && $0 != self }) {
       throw error(atKey: "id", "a built-in lab saves its progress under the id \"\(id)\"; choose another")
     }
     guard let workload = Workload(rawValue: workload) else {

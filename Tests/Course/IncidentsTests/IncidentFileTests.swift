@@ -56,4 +56,17 @@ import Testing
     }
     #expect(newest.count { innocent.contains($0.text) } >= 2)
   }
+
+  @Test func `an unknown alert is reported even if another alert lists the incident`() throws {
+    let alert = try incidents.incident(id: "cold-cache", seed: 1).alert
+    let source = try #require(course.documents(withSuffix: "/cold-cache.incident.md").first)
+    let text = try LessonLibrary.text(at: source).replacing("alert: \(alert.id)", with: "alert: gremlins")
+    let folder = try TemporaryFolder()
+    try folder.write("mine.incident.md", text)
+    let drafts = IncidentLibrary(library: course, drafts: ["\(folder.path)/mine.incident.md"])
+    let error = #expect(throws: IncidentError.self) {
+      try drafts.incident(id: "cold-cache", of: alert, seed: 1)
+    }
+    #expect(error?.description.contains("gremlins") == true)
+  }
 }

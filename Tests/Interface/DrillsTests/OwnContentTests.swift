@@ -94,4 +94,23 @@ import Testing
     #expect(help?.filter == term)
     #expect(help?.rows(in: play).contains { $0.teachingLesson != nil } == true)
   }
+
+  @Test(arguments: [true, false])
+  func `saving a previewed incident returns to it from a lesson or another incident`(opensLesson: Bool) throws
+  {
+    let path = "\(home.folder)/lessons/own.incident.md"
+    try copy(".incident.md", "id: my-incident")
+    var app = home.app(catalog)
+    try app.previewDrill(.onCall, at: path)
+    if opensLesson {
+      try app.open(lesson: "broadcast")
+    } else {
+      let alert = try #require(catalog.ids.first { $0.kind == .onCall })
+      try app.open(.new(DrillRecord(.onCall, subject: alert.subject, seed: 2)))
+    }
+    #expect(app.drill?.record.subject != path)
+    try copy(".incident.md", "id: my-edited-incident")
+    let hasChanged = app.reloadAuthoredFile()
+    #expect(hasChanged && app.drill?.record.subject == path)
+  }
 }

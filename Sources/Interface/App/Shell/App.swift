@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Figures
 import Lessons
@@ -324,8 +325,25 @@ package struct App {
   mutating func reloadAuthoredFile() -> Bool {
     guard authoredFile?.pollForChange() == true, let path = authoredFile?.path else { return false }
     invalidateFrame()
-    screen.updateDrill { [drills] in $0.reload(from: drills) }
-    guard play != nil else { return true }
+    switch DocumentKind(path: path) {
+    case .incident, .alert: reloadDrill(.onCall, at: path)
+    case .brief: reloadDrill(.interview, at: path)
+    default: reloadLesson(at: path)
+    }
+    return true
+  }
+
+  /// Reloads the author's drill, or returns to it if they've moved on to a lesson or another incident.
+  private mutating func reloadDrill(_ kind: DrillRecord.Kind, at path: String) {
+    if drill?.record.subject == path {
+      screen.updateDrill { [drills] in $0.reload(from: drills) }
+    } else {
+      do { try previewDrill(kind, at: path) } catch { report("\(error)") }
+    }
+  }
+
+  private mutating func reloadLesson(at path: String) {
+    guard play != nil else { return }
     do {
       let lesson = try LessonFile.read(path, systems: library.systems, panels: library.panels)
       _ = startPlayJob {
@@ -337,7 +355,6 @@ package struct App {
       screen.updatePlay { $0.authoring?.problems = Authoring.messages(for: error) }
       report(error.lines.first ?? "")
     }
-    return true
   }
 
   /// Saves the new lines of the recording, and the learner's progress in the lesson.

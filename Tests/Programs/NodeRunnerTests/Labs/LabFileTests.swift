@@ -78,4 +78,9 @@ import Testing
       """)
     #expect(try shell.require("netsplit lab lab.md").contains("2 of 2"))
   }
+
+  @Test func `an edit to one of the course's labs can be checked`() throws {
+    let shell = try shell(with: Self.lab.replacing("id: mine", with: "id: echo"))
+    try shell.require("mv lab.md echo.lab.md && netsplit check echo.lab.md")
+  }
 }

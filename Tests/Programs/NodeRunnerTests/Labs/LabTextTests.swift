@@ -108,4 +108,8 @@ import Testing
     #expect(merged.isDone && lab.stages.map(merged.hintCount) == [0, 0, lab.stages[2].hints.count, 0])
     #expect(here.finishedCount(excluding: "") == 1)
   }
+
+  @Test func `every lab in the outline loads`() {
+    #expect(Lab.all.map(\.id) == CourseOutline.builtIn.chapters.flatMap(\.labs))
+  }
 }
