@@ -84,8 +84,9 @@ package struct Cell: Hashable, Sendable {
   }
 
   private mutating func add(mark: Unicode.Scalar) {
-    // In some terminals, a variation selector changes the width of its character.
-    guard !mark.properties.isVariationSelector, let shift = Self.markShifts.first(where: { marks >> $0 == 0 })
+    // In some terminals, a variation selector or a joiner changes the width of its character.
+    guard !mark.properties.isVariationSelector, !mark.properties.isJoinControl,
+      let shift = Self.markShifts.first(where: { marks >> $0 == 0 })
     else { return }
     marks |= UInt64(mark.value) << shift
   }

@@ -7,7 +7,8 @@ extension Unicode.Scalar {
   /// The number of columns that a terminal gives the scalar: 0 for a combining mark, and 2 for most of
   /// Chinese, Japanese and Korean. It's nil if the scalar isn't safe to print.
   public var printedWidth: Int? {
-    if isForbiddenInText(self) { return nil }
+    // Persian, Indic scripts and emoji use the zero-width joiner and non-joiner in ordinary text.
+    if isForbiddenInText(self) { return properties.isJoinControl ? 0 : nil }
     if isASCII { return 1 }
     let width =
       value < Self.commonWidths.count ? Self.commonWidths[Int(value)] : platform_character_width(value)

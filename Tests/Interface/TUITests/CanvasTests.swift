@@ -32,6 +32,12 @@ import Text
     #expect(canvas.rows == [text])
   }
 
+  @Test(arguments: ["a\u{200C}b", "a\u{200D}b", "\u{200D}ab"])
+  func `a joiner takes no room and never reaches the terminal`(_ text: String) {
+    #expect(text.columns == 2)
+    #expect(Cell.row(text) == Cell.row("ab"))
+  }
+
   @Test func `half of a double-width character is shown as a blank`() {
     var canvas = Canvas(Size(6, 3))
     for y in 0..<2 { canvas.write("日本語", at: Point(0, y)) }

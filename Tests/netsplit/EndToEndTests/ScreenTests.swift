@@ -123,7 +123,7 @@ import Testing
     let pty = try Home().launch(["play", "udp-and-tcp", "--idle"])
     try pty.type(":", until: "Tab completes")
     pty.send("e\u{301}\u{301}xyz\u{1F1E9}\u{1F1EA}\u{7F}\u{7F}\u{200D}x")
-    try pty.wait(forText: "xy?x")
+    try pty.wait(forText: "xyx")
     try pty.type("\u{15}pause\r", until: "Paused.")
   }
 
