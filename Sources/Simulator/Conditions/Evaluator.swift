@@ -377,15 +377,11 @@ extension [Evaluator] {
   }
 }
 
-/// An observer that keeps several conditions up to date over one run.
+/// An observer that keeps a condition up to date over one run.
 package struct ConditionObserver: Observer {
-  package private(set) var evaluators: [Evaluator]
-  package var learnerState: LearnerState
+  package private(set) var evaluator: Evaluator
 
-  package init(_ conditions: [CheckedCondition], learnerState: LearnerState = LearnerState()) {
-    evaluators = conditions.map(Evaluator.init)
-    self.learnerState = learnerState
-  }
+  package init(_ condition: CheckedCondition) { evaluator = Evaluator(condition) }
 
-  package mutating func observe(_ world: any World) { evaluators.observe(world, learnerState: learnerState) }
+  package mutating func observe(_ world: any World) { evaluator.observe(world, learnerState: LearnerState()) }
 }

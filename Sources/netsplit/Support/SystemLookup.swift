@@ -8,8 +8,7 @@ import Systems
 /// - Throws: A usage error that suggests what the user may have meant.
 func find(system name: String) throws -> SystemEntry {
   if let entry = Catalog.netsplit[name] { return entry }
-  let suggestion = suggestedSystems(for: name).map { "; did you mean \($0)?" } ?? ""
-  throw ExitStatus.usage.error("no system \(quotedForMessage(name))\(suggestion) (see `netsplit systems`)")
+  throw ExitStatus.usage.error(UnknownSystem(name: name, suggestion: suggestedSystems(for: name)).description)
 }
 
 /// Guesses what a name stands for: a lesson's system, a word in some systems' names, or a typo.

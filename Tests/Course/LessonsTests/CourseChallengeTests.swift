@@ -17,7 +17,7 @@ import Testing
   @Test func `every challenge is named after its file and belongs to a lesson`() throws {
     let files = try FileManager.default.contentsOfDirectory(atPath: lessonFolder.path() + "/challenges")
     #expect(courseLibrary.problems == [])
-    #expect(Set(courseLibrary.challenges.map { $0.id + Challenge.fileSuffix }) == Set(files))
+    #expect(Set(courseLibrary.challenges.map { $0.id + ".challenge.md" }) == Set(files))
     let lessonIDs = courseLibrary.entries.compactMap(\.header?.id)
     #expect(courseLibrary.challenges.filter { !lessonIDs.contains($0.lesson ?? "") }.map(\.id) == [])
   }

@@ -22,15 +22,13 @@ import Testing
         ConditionText.parse(text, at: SourceLocation(1, 1)), as: .bool,
         in: ConditionScope(schema, roster: roster))
     }
-    let driver = WorldDriver(playing: run, observer: ConditionObserver(conditions))
-    let observer = try #require(driver.observer as? ConditionObserver)
-    for (evaluator, condition) in zip(observer.evaluators, conditions) {
+    return try conditions.map { condition in
+      let driver = WorldDriver(playing: run, observer: ConditionObserver(condition))
+      let value = try #require(driver.observer as? ConditionObserver).evaluator.value(in: driver.world)
       // An evaluator that didn't observe the run must get the same result by scanning the whole history.
-      #expect(
-        Evaluator(condition).value(in: driver.world) == evaluator.value(in: driver.world)
-          || condition.text.contains("ever"))
+      #expect(Evaluator(condition).value(in: driver.world) == value || condition.text.contains("ever"))
+      return value
     }
-    return observer.evaluators.map { $0.value(in: driver.world) }
   }
 
   private let splitBrainScript = [

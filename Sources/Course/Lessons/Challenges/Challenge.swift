@@ -17,7 +17,6 @@ package struct Challenge: Equatable, Sendable {
   /// The id of the lesson that teaches what it takes to win.
   package var lesson: String?
 
-  static let fileSuffix = DocumentKind.challenge.suffix
   /// The name of the learner's run.
   static let runName = "attempt"
   /// The name of the run that shows the best known solution. Reaching the goal in it earns no score.

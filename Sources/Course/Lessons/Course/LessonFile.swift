@@ -13,7 +13,7 @@ package enum LessonFile {
   {
     let text = try text(of: path).text
     let (lesson, problems) =
-      path.hasSuffix(Challenge.fileSuffix)
+      DocumentKind(path: path) == .challenge
       ? LessonText.parseChallenge(text, systems: systems, panels: panels)
       : LessonText.parse(text, systems: systems, panels: panels)
     guard let lesson else { throw .invalidLesson(path, problems) }

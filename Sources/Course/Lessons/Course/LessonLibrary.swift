@@ -176,7 +176,10 @@ package struct LessonLibrary: Sendable {
     let name = CourseOutline.fileName
     let path = folder.map { LessonSearchPaths.joined($0, name) } ?? LessonFile.builtInPrefix + name
     guard otherPaths.contains(path) else { return }
-    let labs = documents(withSuffix: ".lab.md").compactMap { FilePath($0).stem?.replacing(".lab", with: "") }
+    let suffix = DocumentKind.lab.suffix
+    let labs = documents(withSuffix: suffix).compactMap {
+      FilePath($0).lastComponent?.string.replacing(suffix, with: "")
+    }
     do {
       outline = CourseOutline(
         parsing: try Self.text(at: path), lessons: entries.compactMap(\.header?.id), labs: labs)
@@ -237,12 +240,10 @@ package struct LessonLibrary: Sendable {
     private static let maxCount = 5_000
 
     mutating func add(_ path: String) {
-      if path.hasSuffix(".lesson.md") {
-        if lessons.count < Self.maxCount { lessons.append(path) }
-      } else if path.hasSuffix(Challenge.fileSuffix) {
-        if challenges.count < Self.maxCount { challenges.append(path) }
-      } else if others.count < Self.maxCount {
-        others.append(path)
+      switch DocumentKind(path: path) {
+      case .lesson: if lessons.count < Self.maxCount { lessons.append(path) }
+      case .challenge: if challenges.count < Self.maxCount { challenges.append(path) }
+      default: if others.count < Self.maxCount { others.append(path) }
       }
     }
   }

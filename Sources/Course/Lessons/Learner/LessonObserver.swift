@@ -93,25 +93,16 @@ struct BookmarkedRuns: RunProvider {
   let runs: [Run]
 
   func finalValue(of condition: CheckedCondition, inRunNamed name: String) -> Value? {
-    runs.last { $0.name == name }?.finalValues(of: [condition], otherRuns: self).first
+    guard let run = runs.last(where: { $0.name == name }) else { return nil }
+    // Replays are faster without an observer, and only conditions that depend on the run's history need one.
+    let observer = condition.needsTrace ? ConditionObserver(condition) : nil
+    let driver = WorldDriver(playing: run, observer: observer)
+    let evaluator = (driver.observer as? ConditionObserver)?.evaluator ?? Evaluator(condition)
+    return evaluator.value(in: driver.world, learnerState: run.learnerState(for: [condition]), runs: self)
   }
 }
 
 extension Run {
-  /// Replays the run and returns the final value of each condition.
-  ///
-  /// - Parameter runs: The other runs that the conditions may query.
-  func finalValues(
-    of conditions: [CheckedCondition], otherRuns runs: (any RunProvider)? = nil, maxEvents: Int = .max
-  ) -> [Value] {
-    // Replays are faster without an observer, and only conditions that depend on the run's history need one.
-    let observer = conditions.contains(where: \.needsTrace) ? ConditionObserver(conditions) : nil
-    let driver = WorldDriver(playing: self, maxEvents: maxEvents, observer: observer)
-    let evaluators = (driver.observer as? ConditionObserver)?.evaluators ?? conditions.map(Evaluator.init)
-    let state = learnerState(for: conditions)
-    return evaluators.map { $0.value(in: driver.world, learnerState: state, runs: runs) }
-  }
-
   /// Returns the learner state implied by the run's commands, or an empty state if no condition reads it.
   func learnerState(for conditions: [CheckedCondition]) -> LearnerState {
     LearnerState(commandNames: conditions.contains(where: \.readsLearnerState) ? commandNames : [])

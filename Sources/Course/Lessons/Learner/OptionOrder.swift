@@ -37,5 +37,5 @@ extension Question {
     return words.contains(where: Self.positionWords.contains) || words.contains(["the", "above"])
   }
 
-  private static let positionWords: Set = ["former", "latter", "option", "options", "oben", "unten"]
+  private static let positionWords: Set = ["former", "latter", "option", "options"]
 }

@@ -45,11 +45,11 @@ final class PlayedRuns {
     var world = runs[index].world
     var evaluator = Evaluator(condition)
     if condition.needsTrace {
-      guard let driver = play(runs[index].run, ConditionObserver([condition])),
+      guard let driver = play(runs[index].run, ConditionObserver(condition)),
         let observer = driver.observer as? ConditionObserver
       else { return .none }
       world = driver.world
-      evaluator = observer.evaluators[0]
+      evaluator = observer.evaluator
     }
     let value = evaluator.value(in: world, runs: visibleRuns)
     if !condition.readsOtherRuns { cache[CacheKey(index: index, condition: condition)] = value }

@@ -129,12 +129,12 @@ struct ArticleHTML {
 
   // MARK: Exercises
 
-  /// Returns an exercise and its solution. The script folds away what follows a required goal.
+  /// Returns an exercise and its solution. The script folds away what follows it.
   private func task(_ exercise: Article.Exercise, step: String) -> HTML {
     let card = self.card(exercise, step: step)
     guard let id = exercise.id else { return card }
     return """
-      <div class="goal required" id="goal.\(id)">
+      <div class="goal" id="goal.\(id)">
       \(card)
       \(solution(of: exercise))
       </div>

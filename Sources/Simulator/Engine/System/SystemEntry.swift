@@ -45,7 +45,9 @@ public struct Catalog: Sendable {
 
   /// Returns the system with the given name, or throws an error that suggests the closest match.
   public func entry(named name: String) throws(UnknownSystem) -> SystemEntry {
-    guard let entry = self[name] else { throw UnknownSystem(name: name, knownNames: names) }
+    guard let entry = self[name] else {
+      throw UnknownSystem(name: name, suggestion: closestMatch(to: name, among: names).map { "\"\($0)\"" })
+    }
     return entry
   }
 }
@@ -53,11 +55,17 @@ public struct Catalog: Sendable {
 /// The error thrown when a name doesn't match any system in the catalog.
 public struct UnknownSystem: Error, Hashable, Sendable, CustomStringConvertible {
   public let name: String
-  public let knownNames: [String]
+  /// What the user may have meant, with its quotation marks.
+  public let suggestion: String?
+
+  public init(name: String, suggestion: String?) {
+    self.name = name
+    self.suggestion = suggestion
+  }
 
   public var description: String {
-    "no system \(quotedForMessage(name))\(didYouMean(name, among: knownNames)) "
-      + "(systems: \(knownNames.joined(separator: ", ")))"
+    let question = suggestion.map { "; did you mean \($0)?" } ?? ""
+    return "no system \(quotedForMessage(name))\(question) (see `netsplit systems`)"
   }
 }
 

@@ -60,7 +60,7 @@
       this.article = article;
       this.progress = new Progress(article.dataset.page);
       this.questions = [...article.querySelectorAll(".question")];
-      this.tasks = [...article.querySelectorAll(".question, .goal.required")];
+      this.tasks = [...article.querySelectorAll(".question, .goal")];
       /** The tasks that don't fold anything during this visit, because the reader asked for what follows. */
       this.bypassed = new Set();
       this.bar = makeElement("div", "fold", "");
