@@ -61,7 +61,7 @@ public struct Percentage: Equatable, Sendable, CustomStringConvertible {
     isZero = fraction <= 0
   }
 
-  /// The whole percentage, or a tenth for `<1%`, which is more than zero but rounds to it.
+  /// The percentage to plot. `<1%` counts as 0.1, so that a chart can tell it from zero.
   public var approximation: Double { whole == 0 && !isZero ? 0.1 : Double(whole) }
 
   /// The number without its percent sign.

@@ -41,6 +41,6 @@ import Testing
   ])
   func `watches and hints can't query other runs`(_ fence: String, _ body: String) {
     let messages = parseLesson(text(fence: fence, body)).problems.map(\.message)
-    #expect(messages == ["a \(fence) can't query other runs with in_run or runs"])
+    #expect(messages == ["a \(fence) can't query other runs with in_run"])
   }
 }

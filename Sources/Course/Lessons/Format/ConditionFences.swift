@@ -142,7 +142,7 @@ extension LessonReader {
     in condition: CheckedCondition, of fenceName: String, at location: SourceLocation
   ) {
     if condition.readsOtherRuns {
-      report(location, "a \(fenceName) can't query other runs with in_run or runs")
+      report(location, "a \(fenceName) can't query other runs with in_run")
     }
   }
 

@@ -16,7 +16,8 @@ package struct SubmissionFile {
   private var notices: [String] = []
   /// Attempts that can't be resumed, and so give way to any other.
   private var abandonedDrills: Set<SavedDrill> = []
-  /// Attempts that need no backup, because they have one or the student has played on from them.
+  /// Attempts that a save may overwrite: those already copied to a backup, and earlier states of an attempt
+  /// that the student has since continued.
   private var replaceableDrills: Set<SavedDrill> = []
   /// The win that was looked at last, since the same one stays on the screen for many frames.
   private var lastWin: (lesson: String, goal: String, position: Position, generation: Int)?

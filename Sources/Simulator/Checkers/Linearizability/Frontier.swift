@@ -193,7 +193,8 @@ struct Frontier: Equatable, Sendable {
           if isReadOnly { continue }
         }
         for update in pendingUpdates {
-          guard let successor = linearizing(update, in: configuration), visited.append(successor).inserted else {
+          guard let successor = linearizing(update, in: configuration), visited.append(successor).inserted
+          else {
             continue
           }
           nextLevel.append(successor)

@@ -108,7 +108,9 @@ struct ValueClusters: Sendable {
     }
     for (index, access) in accesses.enumerated() {
       guard let value = access.readValue else { continue }
-      guard let number = values.firstIndex(of: value) else { return .violation(.thinAirRead(read: access.call)) }
+      guard let number = values.firstIndex(of: value) else {
+        return .violation(.thinAirRead(read: access.call))
+      }
       if writeCounts[number] == 1, number > 0, let writer = clusters[number].writer,
         let response = access.returned,
         response < accesses[writer].invoked

@@ -41,7 +41,7 @@ public protocol Node: Sendable {
   /// handler.
   mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>)
 
-  /// Called after a restart to copy statistics from the crashed process, so that charts have no gaps.
+  /// Called after a restart to copy statistics from the crashed process, so that its totals carry on.
   ///
   /// A real node would have lost this data, so it must never affect the node's behavior.
   mutating func inheritStatistics(from previous: Self)

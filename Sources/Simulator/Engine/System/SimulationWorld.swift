@@ -111,7 +111,7 @@ extension Simulation: World {
     return S.eventualInvariants.filter { !$0.holds(running) }.map(\.name)
   }
 
-  // MARK: Conditions and charts
+  // MARK: Parameters, fields and tables
 
   public var parameters: [ParameterSchema] {
     S.parameters.map { $0.schema(of: system, nodeCount: setup.roster.nodes.count) }

@@ -17,7 +17,7 @@ package struct GradedGoal: Sendable {
   private let entry: LessonOutline.Entry
   private var activity: Activity { entry.page.activity ?? Activity() }
 
-  /// Fails unless the page has a required goal, which either has a run of its own or asks about an earlier
+  /// Fails unless the page has a goal, which either has a run of its own or asks about an earlier
   /// one. Any other goal depends on what the learner did on other pages.
   init?(_ entry: LessonOutline.Entry, of lesson: Lesson) {
     guard let goal = entry.page.goal,

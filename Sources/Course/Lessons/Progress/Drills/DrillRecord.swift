@@ -28,7 +28,8 @@ package struct DrillRecord: Codable, Hashable, Sendable {
       Self.counters.allSatisfy({ value(of: $0) >= earlier.value(of: $0) })
     else { return false }
     if moves.starts(with: earlier.moves) { return true }
-    // An interview rewrites a final `set` when the same choice changes again.
+    // An interview rewrites a final `set` when the same choice changes again. Only a further move shows which
+    // version came later: without one, each record would seem to continue the other.
     guard let last = earlier.moves.last, last.first == "set", moves.count > earlier.moves.count else {
       return false
     }
