@@ -23,9 +23,7 @@ struct AuthorCommand: ParsableCommand {
       at: file, among: [file], library: LessonLibrary(in: .current(folder: screen.lessons)))
     try screen.run { app in
       switch draft {
-      case .lesson: try app.previewLesson(at: file)
-      case .incidents: try app.previewDrill(.onCall, at: file)
-      case .brief: try app.previewDrill(.interview, at: file)
+      case .lesson, .incidents, .brief: try app.preview(file)
       case .lab:
         throw ExitStatus.usage.error(
           "a lab runs in the shell; to read it as a learner would, run: netsplit lab \(shellQuoted(file))")

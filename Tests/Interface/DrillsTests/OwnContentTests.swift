@@ -101,7 +101,7 @@ import Testing
     let path = "\(home.folder)/lessons/own.incident.md"
     try copy(".incident.md", "id: my-incident")
     var app = home.app(catalog)
-    try app.previewDrill(.onCall, at: path)
+    try app.preview(path)
     if opensLesson {
       try app.open(lesson: "broadcast")
     } else {

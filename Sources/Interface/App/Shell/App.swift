@@ -1,4 +1,3 @@
-import Documents
 import Engine
 import Figures
 import Lessons
@@ -101,17 +100,11 @@ package struct App {
     _ = finishUpdate([], previousEnd: previousEnd)
   }
 
-  /// Previews a lesson file while it's being written. Neither runs nor progress are saved.
-  package mutating func previewLesson(at path: String) throws {
+  /// Opens a lesson or a drill for its author, and reloads it when the file changes. Progress isn't saved.
+  package mutating func preview(_ path: String) throws {
     let file = AuthoredFile(path)
-    show(try launcher.preview(of: path))
+    if let start = file.drill { try open(.new(start)) } else { show(try launcher.preview(of: path)) }
     authoredFile = file
-  }
-
-  /// Opens an incident, an alert or a brief for its author. It reloads when the file changes.
-  package mutating func previewDrill(_ kind: DrillRecord.Kind, at path: String) throws {
-    authoredFile = AuthoredFile(path)
-    try open(.new(DrillRecord(kind, subject: path, seed: 1)))
   }
 
   /// Continues a recording where it stopped. If the file is malformed, the menu reports the error.
@@ -325,36 +318,25 @@ package struct App {
   mutating func reloadAuthoredFile() -> Bool {
     guard authoredFile?.pollForChange() == true, let path = authoredFile?.path else { return false }
     invalidateFrame()
-    switch DocumentKind(path: path) {
-    case .incident, .alert: reloadDrill(.onCall, at: path)
-    case .brief: reloadDrill(.interview, at: path)
-    default: reloadLesson(at: path)
-    }
-    return true
-  }
-
-  /// Reloads the author's drill, or returns to it if they've moved on to a lesson or another incident.
-  private mutating func reloadDrill(_ kind: DrillRecord.Kind, at path: String) {
     if drill?.record.subject == path {
       screen.updateDrill { [drills] in $0.reload(from: drills) }
-    } else {
-      do { try previewDrill(kind, at: path) } catch { report("\(error)") }
-    }
-  }
-
-  private mutating func reloadLesson(at path: String) {
-    guard play != nil else { return }
-    do {
-      let lesson = try LessonFile.read(path, systems: library.systems, panels: library.panels)
-      _ = startPlayJob {
-        $0.reload(lesson)
-      } then: { _, _, _ in
-        .proceed
+    } else if let start = authoredFile?.drill {
+      // The author has moved on to a lesson or another incident.
+      do { try open(.new(start)) } catch { report("\(error)") }
+    } else if play != nil {
+      do {
+        let lesson = try LessonFile.read(path, systems: library.systems, panels: library.panels)
+        _ = startPlayJob {
+          $0.reload(lesson)
+        } then: { _, _, _ in
+          .proceed
+        }
+      } catch {
+        screen.updatePlay { $0.authoring?.problems = Authoring.messages(for: error) }
+        report(error.lines.first ?? "")
       }
-    } catch {
-      screen.updatePlay { $0.authoring?.problems = Authoring.messages(for: error) }
-      report(error.lines.first ?? "")
     }
+    return true
   }
 
   /// Saves the new lines of the recording, and the learner's progress in the lesson.

@@ -1,8 +1,9 @@
+import Documents
 import Platform
 import Sessions
 import Lessons
 
-/// A lesson file that's polled for changes while its author previews it.
+/// A file that's polled for changes while its author previews it.
 struct AuthoredFile: Sendable {
   /// The file attributes that change when an editor saves the file.
   private struct Fingerprint: Equatable {
@@ -17,6 +18,15 @@ struct AuthoredFile: Sendable {
   init(_ path: String) {
     self.path = path
     fingerprint = Self.fingerprint(of: path)
+  }
+
+  /// A new attempt at the drill in the file, or nil if it isn't a drill.
+  var drill: DrillRecord? {
+    switch DocumentKind(path: path) {
+    case .incident, .alert: DrillRecord(.onCall, subject: path, seed: 1)
+    case .brief: DrillRecord(.interview, subject: path, seed: 1)
+    default: nil
+    }
   }
 
   /// Returns whether the file has been saved since the last call. A missing file doesn't count as a change,

@@ -47,7 +47,7 @@ import Testing
   @Test func `an author's preview doesn't lead to another lesson`() throws {
     var app = AppFlowTests.Home().app()
     let first = try #require(app.library.entries.first)
-    try app.previewLesson(at: first.path)
+    try app.preview(first.path)
     #expect(app.play?.lesson != nil && app.play?.nextLesson == nil)
   }
 }
