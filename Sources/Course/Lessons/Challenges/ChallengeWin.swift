@@ -50,7 +50,7 @@ extension LessonRun {
 
   /// Whether the learner may watch the best known solution, which takes a win or reading every hint.
   package var offersSolution: Bool {
-    challenge != nil && (tasks.isCompleted(page, at: position) || !hasMoreHints)
+    challenge != nil && (tasks.isCompleted(page) || !hasMoreHints)
   }
 
   /// Returns whether the run on the screen is a challenge's best known solution.

@@ -103,7 +103,7 @@ package struct LessonRun: Sendable {
     let hadChangedRun = pageState.hasChangedRun
     stepState.pageIndex = min(max(0, index), pages.count - 1)
     pageState = PageState(page, answers: answerSheet, tasks: tasks)
-    if !tasks.isCompleted(page, at: position) { answerSheet.reopenPredictions(at: position, in: outline) }
+    if !tasks.isCompleted(page) { answerSheet.reopenPredictions(at: position, in: outline) }
     if !restartingRun, page.runName != nil, let run = runs[position] {
       reopen(run, in: &session)
     } else if case .run(let run) = page.task {

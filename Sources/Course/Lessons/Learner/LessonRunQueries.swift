@@ -140,7 +140,7 @@ extension LessonRun {
   /// Whether the step ends early at the page with this index, because its task wasn't completed. The step's
   /// pages after a goal or replay discuss its outcome, so skipping the task skips them too.
   func stepEndsEarly(at index: Int) -> Bool {
-    !isPreview && !tasks.isCompleted(pages[index], at: PagePosition(step: stepIndex, page: index))
+    !isPreview && !tasks.isCompleted(pages[index])
   }
 
   /// Whether the page has nothing to show and should be passed over.
@@ -271,7 +271,7 @@ extension LessonRun {
   /// and stays unmarked if that run is skipped.
   package func hasVerdict(on question: String) -> Bool {
     !unscoredPredictions.contains(question)
-      && outline.entries(testing: question).allSatisfy { tasks.isCompleted($0.page, at: $0.position) }
+      && outline.entries(testing: question).allSatisfy { tasks.isCompleted($0.page) }
   }
 
   // MARK: Hints
@@ -310,7 +310,7 @@ extension LessonRun {
   /// there's none.
   package var unsolvedStep: String? {
     let entry = outline.entries.first { entry in
-      entry.page.goal != nil && !tasks.isCompleted(entry.page, at: entry.position)
+      entry.page.goal != nil && !tasks.isCompleted(entry.page)
     }
     return entry.map { lesson.steps[$0.position.step].id }
   }
@@ -336,6 +336,6 @@ extension LessonRun {
   /// Returns the number of goals that the learner has reached, and the total.
   package var goalCount: (reached: Int, total: Int) {
     let goals = outline.entries.filter { $0.page.goal != nil }
-    return (goals.count { tasks.isCompleted($0.page, at: $0.position) }, goals.count)
+    return (goals.count { tasks.isCompleted($0.page) }, goals.count)
   }
 }

@@ -17,16 +17,16 @@ struct LessonTaskProgress: Sendable {
   private(set) var hintCount = 0
 
   /// Whether a page's task was ever completed, during this visit or an earlier one. A page without a goal or
-  /// replay counts as completed unless it was skipped.
-  func isCompleted(_ page: Page, at position: PagePosition) -> Bool {
-    guard let id = page.taskID else { return !skippedPages.contains(position) }
+  /// replay counts as completed.
+  func isCompleted(_ page: Page) -> Bool {
+    guard let id = page.taskID else { return true }
     return reachedGoals.contains(id) || finishedReplays.contains(id) || previouslyCompletedIDs.contains(id)
   }
 
   /// Like `isCompleted`, but false if the page is in `skippedPages`. A task that was completed on an earlier
   /// visit can be skipped on this one, in which case its run doesn't exist.
   func isCompletedAndNotSkipped(_ page: Page, at position: PagePosition) -> Bool {
-    isCompleted(page, at: position) && !skippedPages.contains(position)
+    isCompleted(page) && !skippedPages.contains(position)
   }
 
   /// Records that a page's goal was reached, or that its replay was played to the end.

@@ -31,7 +31,7 @@ struct ProseFilter {
     guard let runIndex = earlierPages.lastIndex(where: { runs[$0.position]?.name == session.name }) else {
       return earlierPages.allSatisfy { $0.page.runName == nil }
     }
-    return tasks.isCompleted(earlierPages[runIndex].page, at: earlierPages[runIndex].position)
+    return tasks.isCompleted(earlierPages[runIndex].page)
       && !earlierPages[runIndex...].contains { tasks.skippedPages.contains($0.position) }
   }
 }
