@@ -75,20 +75,16 @@ import Testing
         && layout.timestamps == TimestampKind.none)
   }
 
-  @Test func `highlighted events apply only to their own step`() throws {
-    let (lesson, problems) = Self.lesson(["panel: space-time", "events: n1 3, c 2"], ["stamps: none"])
+  @Test func `pairs of events apply only to their own step`() throws {
+    let (lesson, problems) = Self.lesson(["panel: space-time", "pair: n1 3, c 2"], ["stamps: none"])
     let first = try #require(lesson?.layout(at: 0), "\(problems)")
-    #expect(first.events.map(\.text) == ["n1 3", "c 2"])
-    #expect(lesson?.layout(at: 1).events == [] && lesson?.layout(at: 1).panels == ["space-time"])
+    #expect(first.pairs.joined().map(\.text) == ["n1 3", "c 2"])
+    #expect(lesson?.layout(at: 1).pairs == [] && lesson?.layout(at: 1).panels == ["space-time"])
   }
 
   @Test(arguments: [
     ("stamps: hybrid", "\"hybrid\" is not one of none, lamport, vector", 9),
-    ("events: n1", "", 11), ("events: n1 0", "", 12), ("events: n1 3, n9 2", "", 15),
-    (
-      "events: n1 1, n1 2, n1 3, n1 4, n1 5, n1 6, n1 7, n1 8, n1 9, n1 10",
-      "space-time marks 9 events at most", 9
-    ),
+    ("pair: n1 3, c 2, n1", "", 20), ("pair: n1 3, c 2, n1 0", "", 21), ("pair: n1 3, c 2, n9 2", "", 18),
     ("pair: n1 3", "a pair is two different events, as in pair: n1 3, n2 5", 7),
     ("panel: eventz", "\"eventz\" is not a panel; did you mean \"events\"?", 8),
     (
@@ -99,7 +95,7 @@ import Testing
     (
       "screen: wide",
       "write a show line as topology: fields, panel: names, stamps: lamport, "
-        + "events: n1 3, n2 5, or judge: learner", 1
+        + "pair: n1 3, n2 5, or judge: learner", 1
     ),
   ])
   func `an invalid line is reported with its location`(_ line: String, _ message: String, _ column: Int)

@@ -151,17 +151,14 @@ package struct Layout: Equatable, Sendable {
   package var panelArguments: [String: String] = [:]
   /// The logical timestamps shown in the space-time diagram, or nil to let the learner choose.
   package var timestamps: TimestampKind?
-  /// The events that the space-time diagram labels a, b and so on. The labels apply only to this step.
-  package var events: [EventName] = []
-  package static let maxEvents = 9
   /// The pairs of events that the space-time diagram asks the learner to order, one pair at a time. They
   /// apply only to this step.
   package var pairs: [[EventName]] = []
   /// Who decides whether the clients' history is consistent. Defaults to the program.
   package var judge: Judge?
 
-  /// Returns this layout updated by a later `show` fence, which overrides only what it mentions. `events` and
-  /// `pairs` are always replaced.
+  /// Returns this layout updated by a later `show` fence, which overrides only what it mentions. The pairs
+  /// are always replaced.
   func updated(by later: Layout) -> Layout {
     var layout = self
     if !later.fields.isEmpty { layout.fields = later.fields }
@@ -172,7 +169,6 @@ package struct Layout: Equatable, Sendable {
     }
     if let timestamps = later.timestamps { layout.timestamps = timestamps }
     if let judge = later.judge { layout.judge = judge }
-    layout.events = later.events
     layout.pairs = later.pairs
     return layout
   }

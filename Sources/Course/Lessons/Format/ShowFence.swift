@@ -4,7 +4,7 @@ import Engine
 
 /// Parses the `show` fence, which chooses what's on screen.
 extension LessonReader {
-  private static let showKeys = ["topology", "panel", "stamps", "events", "pair", "judge"]
+  private static let showKeys = ["topology", "panel", "stamps", "pair", "judge"]
 
   mutating func layout(_ fence: DocumentSource.Fence) -> Layout? {
     var layout = Layout()
@@ -13,7 +13,7 @@ extension LessonReader {
         report(
           location,
           "write a show line as topology: fields, panel: names, stamps: lamport, "
-            + "events: n1 3, n2 5, or judge: learner")
+            + "pair: n1 3, n2 5, or judge: learner")
         continue
       }
       switch key {
@@ -21,11 +21,6 @@ extension LessonReader {
         layout.showsCluster = rest.trimmed != "none"
         if rest.trimmed != "none" { layout.fields += cardFields(rest, at: start) }
       case "panel": readPanels(rest, at: start, into: &layout)
-      case "events":
-        layout.events += eventNames(rest, at: start)
-        if layout.events.count > Layout.maxEvents {
-          report(start, "space-time marks \(Layout.maxEvents) events at most")
-        }
       case "pair":
         let names = eventNames(rest, at: start)
         if names.count == 2, names[0] != names[1] {

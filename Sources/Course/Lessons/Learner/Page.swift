@@ -221,11 +221,9 @@ extension Lesson {
     return names
   }
 
-  /// Returns the layout in effect at a step. Everything but the labeled events carries over from earlier
-  /// steps.
+  /// Returns the layout in effect at a step. Everything but the pairs carries over from earlier steps.
   func layout(at step: Int) -> Layout {
     var layout = steps[...step].compactMap(\.layout).reduce(Layout()) { $0.updated(by: $1) }
-    layout.events = steps[step].layout?.events ?? []
     layout.pairs = steps[step].layout?.pairs ?? []
     return layout
   }

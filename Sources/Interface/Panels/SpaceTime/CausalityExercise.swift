@@ -125,17 +125,7 @@ struct CausalityExercise: Sendable {
     let reason = reason(for: actualOrder, picks, causality, stamps: stamps, in: context)
     if isQuiz { return intents + [.showMessage("\(isSolved ? "Right" : "No"): \(reason)")] }
     guard isSolved else { return intents + [.showMessage("No: \(reason)", hint: StatusHint.labelAgain)] }
-    let remark = matchesLesson(picks, in: context) ? "" : " The page asks about other events."
-    return intents + [.showMessage("Right: \(reason)\(remark)")]
-  }
-
-  /// Returns whether each pick has the same node and time as an event that the page asks about. Returns true
-  /// if the page doesn't ask about any.
-  private func matchesLesson(_ picks: [TraceEvent], in context: ViewContext) -> Bool {
-    let names = context.lesson?.layout.events ?? []
-    let events = names.compactMap(context.world.event)
-    return names.isEmpty
-      || picks.allSatisfy { pick in events.contains { $0.node == pick.node && $0.time == pick.time } }
+    return intents + [.showMessage("Right: \(reason)")]
   }
 
   private func reason(

@@ -20,8 +20,6 @@ struct SpaceTimePane: Pane {
   /// The node to center on if not all lanes fit.
   var node: NodeID?
   var scaleOptions = TimeScale.Options()
-  /// The events that the lesson asks about, labeled a, b and so on. An entry is nil if it isn't visible.
-  var lessonEvents: [TraceEvent?] = []
   /// The snapshot that the learner has drawn, if any.
   var snapshot: DrawnSnapshot?
   /// Whether the page asks for a snapshot, in which case causal cones aren't shown.

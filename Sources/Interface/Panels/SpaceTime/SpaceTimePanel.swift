@@ -94,13 +94,12 @@ struct SpaceTimePanel: Panel {
     pane.timestampKind = timestampKind
     pane.timestampLog = timestampLog
     if conesGeneration == context.generation { pane.cachedCones = cones }
-    pane.lessonEvents = (context.lesson?.layout.events ?? []).map(world.event)
     pane.snapshot = snapshotExercise.validSnapshot(in: world)
     pane.isSnapshotMode = SnapshotExercise.isPageAboutSnapshots(in: context)
     pane.scaleOptions.isTurned = isTurned
     pane.isQuiz = CausalityExercise.isQuiz(in: context)
     let pairedEvents = (context.lesson?.layout.pairs ?? []).joined().map(world.event)
-    pane.scaleOptions.earliest = (pane.lessonEvents + pairedEvents).compactMap { $0?.time }.min()
+    pane.scaleOptions.earliest = pairedEvents.compactMap { $0?.time }.min()
     pane.scaleOptions.zoomOutSteps = zoomOutSteps
     if playheadAtSelection == Playhead(world) { pane.scaleOptions.anchor = selected?.time }
     return pane

@@ -194,15 +194,7 @@ struct SpaceTimePicture {
 
   /// Returns the letter for an event that the learner has picked or the lesson asks about.
   private func letter(_ index: Int) -> Cell? {
-    if let pick = pane.picks.firstIndex(of: index) {
-      return Cell(pick == 0 ? "A" : "B", theme.style(.selection))
-    }
-    guard let position = pane.lessonEvents.firstIndex(where: { $0?.index == index }), position < 26,
-      let letter = Unicode.Scalar(UInt32(UInt8(ascii: "a")) + UInt32(position))
-    else { return nil }
-    let isSelected = index == pane.selectedEvent?.index
-    return Cell(
-      letter, isSelected ? theme.style(.selection) : theme.fill(.waiting).adding([.bold, .underline]))
+    pane.picks.firstIndex(of: index).map { Cell($0 == 0 ? "A" : "B", theme.style(.selection)) }
   }
 
   private func priority(_ index: Int) -> Priority {

@@ -86,19 +86,15 @@ import Testing
     #expect(play.lesson?.taskState == .done)
   }
 
-  @Test func `feedback mentions Lamport timestamps only when shown, and points out unrelated events`() throws
-  {
+  @Test func `feedback mentions Lamport timestamps only when shown`() throws {
     var play = try Self.labelingExercise()
     _ = play.run(line: "label q 2 r 3 before")
     #expect(play.status.hasPrefix("No: A and B are concurrent") && !play.status.contains("Lamport"))
     _ = play.run(line: "set stamps lamport")
     _ = play.run(line: "label q 2 r 3 before")
     #expect(play.status.contains("in Lamport time"))
-    // A timer and the send that it triggers are drawn as one dot.
     _ = play.run(line: "label p 2 q 2 before")
-    #expect(play.status.hasPrefix("Right: ") && !play.status.contains("other events"), "\(play.status)")
-    _ = play.run(line: "label p 4 q 2 concurrent")
-    #expect(play.status.hasSuffix("The page asks about other events."), "\(play.status)")
+    #expect(play.status.hasPrefix("Right: "), "\(play.status)")
   }
 
   @Test(arguments: [Size(80, 24), Size(100, 30)])

@@ -297,37 +297,25 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: [Size(80, 24), Size(100, 30), Size(140, 40)], ["see", "label", "three-more"])
-  func `the events that the happens-before lesson asks about are visible and lettered`(
-    _ size: Size, _ step: String
-  ) throws {
-    let lesson = try Lesson.sample("happens-before")
-    let moment = LessonMoment(
-      id: "happens-before", step: "see", run: "talk",
-      time: "7300ms")
-    var play = try moment.play(lesson, size)
-    for _ in 0..<30 where play.lesson?.step.id != step {
-      _ = play.run(line: "answer 2 sure 3")
-      for label in ["p 3 q 2 before", "q 2 r 3 concurrent", "p 3 r 6 before"] {
-        if play.lesson?.goal?.id == "g1" { _ = play.run(line: "label \(label)") }
-      }
-      _ = play.update(.enter)
+  @Test(.long, arguments: [Size(80, 24), Size(100, 30), Size(140, 40)])
+  func `the events that a lesson asks about are visible`(_ size: Size) throws {
+    let pair = try ["p 4", "q 11"].map { text in
+      var reader = try TokenReader(text, line: 1, column: 1)
+      return try EventName(&reader)
     }
-    #expect(play.lesson?.step.id == step)
-    let questionEvents = play[SpaceTimePanel.self].pane(in: play.context, Theme()).lessonEvents
-    let names = try #require(play.lesson?.layout.events)
-    #expect(!names.isEmpty && questionEvents.compactMap { $0 }.count == names.count)
+    var lesson = try Lesson.sample("happens-before")
+    let step = try #require(lesson.steps.firstIndex { $0.id == "label" })
+    for (index, block) in lesson.steps[step].blocks.enumerated() {
+      guard case .show(var layout) = block.content else { continue }
+      layout.pairs = [pair]
+      lesson.steps[step].blocks[index].content = .show(layout)
+    }
+    var play = try PlayScreen.reaching("label", of: lesson)
+    play.size = size
     let scale = try Self.scale(play)
-    let canvas = play.renderScreen()
-    #expect(!scale.isVertical && scale.contains(play.world.now))
-    for (index, event) in questionEvents.enumerated() {
-      let event = try #require(event)
-      let letter = Unicode.Scalar(97 + UInt8(index))
-      let node = try #require(event.node)
-      let point = scale.cell(event.time, try #require(scale.lane(of: node)))
-      // Letters that share a cell are drawn side by side.
-      let isMarked = (-2...2).contains { canvas[Point(point.x + $0, point.y)].scalar == letter }
-      #expect(scale.contains(event.time) && isMarked, "\(names[index].text)\n\(Golden.text(canvas))")
+    for name in pair {
+      let event = try #require(play.world.event(name))
+      #expect(scale.contains(event.time), "\(name.text)")
     }
   }
 }
