@@ -17,7 +17,7 @@ extension Catalog {
     SystemEntry(ClockSync.self),
     SystemEntry(LamportClocks.self),
     SystemEntry(VersionVectors.self),
-    SystemEntry(Snapshots.self),
+    SystemEntry(ChandyLamport.self),
     SystemEntry(TrueTime.self),
     SystemEntry(Microservices.self),
     SystemEntry(ServiceRegistry.self),

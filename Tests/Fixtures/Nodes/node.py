@@ -1,1 +1,1 @@
-../../Sources/Labs/Starters/Python/node.py
+../../../lessons/labs/starters/node.py

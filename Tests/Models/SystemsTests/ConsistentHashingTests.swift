@@ -58,7 +58,7 @@ import Testing
     #expect(world.sentKinds == [])
   }
 
-  @Test(arguments: [("lamport-clocks", "tell z"), ("snapshots", "pay z 1")])
+  @Test(arguments: [("lamport-clocks", "tell z"), ("chandy-lamport", "pay z 1")])
   func `other systems also find nodes by their names in the run`(_ system: String, _ request: String) throws {
     let world = try play(system, "nodes x y z\n1ms op x \(request)", until: "1s")
     #expect(world.history.map(\.status) == [.ok], "\(world.traceDump)")

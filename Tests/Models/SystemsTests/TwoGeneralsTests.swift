@@ -9,7 +9,7 @@ import Testing
   /// Returns how scripts refer to the nth message of the exchange.
   private static func name(of message: Int) -> String {
     if message == 1 { return "g1>g2 plan#1" }
-    return message % 2 == 0 ? "g2>g1 ack \(message / 2)" : "g1>g2 ack \(message / 2)"
+    return message % 2 == 0 ? "g2>g1 ack#\(message / 2)" : "g1>g2 ack#\(message / 2)"
   }
 
   /// Returns whether each general attacks at dawn when the given message, if any, is dropped.

@@ -235,8 +235,8 @@ import Testing
     #expect(files.map(\.path) == [])
   }
 
-  @Test func `Play and its extensions stay under 900 lines`() throws {
-    let openings: Set = ["package struct Play: Sendable {", "extension Play {"]
+  @Test func `PlayScreen and its extensions stay under 900 lines`() throws {
+    let openings: Set = ["package struct PlayScreen: Sendable {", "extension PlayScreen {"]
     var lineCounts: [Int] = []
     for file in try SourceTree.files(in: "Sources") {
       for start in file.lines.indices where openings.contains(file.lines[start]) {

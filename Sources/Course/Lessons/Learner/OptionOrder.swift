@@ -20,7 +20,7 @@ extension Question {
   fileprivate mutating func shuffleOptions(seed: UInt64, in lesson: String) {
     guard !refersToOptionOrder else { return }
     var random = Random(seed: seed, stream: "options \(lesson) \(id)")
-    options = random.shuffled(options)
+    options = random.permutation(of: options)
   }
 
   /// Returns the on-screen number of an answer's option, counting from 1, or nil if the option no longer

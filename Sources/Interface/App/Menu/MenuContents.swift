@@ -66,7 +66,7 @@ extension Menu {
       select(next)
     }
     if progress.isEmpty && recordings.isEmpty {
-      welcome = "Take apart CAP, Raft, Kafka and more"
+      welcome = "Take distributed systems apart"
       status = "Press Enter to start. Preparing for a system design interview? Press f."
     }
     if let coursework {

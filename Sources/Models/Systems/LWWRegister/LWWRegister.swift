@@ -148,7 +148,7 @@ struct LWWRegister: System {
       NodeField("title", .text, "this replica's value for the key title") { node in
         node.titleVersion.map { .text($0.value) } ?? .none
       },
-      NodeField("stamp", .text, "that value's timestamp or version, and who wrote it") {
+      NodeField("stamp", .list(.text), "that value's timestamp or version, and who wrote it") {
         $0.titleVersion.map($0.stampValue) ?? .none
       },
       NodeField("held", .list(.text), "all values that it holds") { node in

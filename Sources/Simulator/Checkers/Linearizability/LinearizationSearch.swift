@@ -40,7 +40,7 @@ struct LinearizationSearch {
   /// linearization.
   private(set) var stuckCall: Int?
 
-  private let actions: [TimedAction]
+  private let actions: [TimedOperation]
 
   /// The forward links of the circular list, with `previous` holding the backward links. Entry 0 is the head,
   /// and entries 1 through 2n are the events in real-time order.
@@ -63,7 +63,7 @@ struct LinearizationSearch {
   /// The operations lifted so far, each as its invocation entry and the state before it.
   private var stack: [(entry: Int32, state: Int32)] = []
 
-  init(_ actions: [TimedAction]) {
+  init(_ actions: [TimedOperation]) {
     self.actions = actions
     let events = Self.sortedEvents(of: actions)
     let size = Int32(events.count)
@@ -79,7 +79,8 @@ struct LinearizationSearch {
     visited = VisitedConfigurations(callCount: actions.count)
   }
 
-  private static func findPreviousDuplicates(of actions: [TimedAction], in events: [CallEvent]) -> [Int32] {
+  private static func findPreviousDuplicates(of actions: [TimedOperation], in events: [CallEvent]) -> [Int32]
+  {
     var duplicates = Array(repeating: Int32(-1), count: actions.count)
     var lastCallForAction: [Int32: Int32] = [:]
     for event in events where !event.isResponse && actions[Int(event.call)].returned == nil {
@@ -92,7 +93,7 @@ struct LinearizationSearch {
   /// Returns all invocations and responses, sorted by position. In a tie the invocation comes first, because
   /// operations that meet at a position overlap. An operation that never completed gets a response at the
   /// very end.
-  private static func sortedEvents(of actions: [TimedAction]) -> [CallEvent] {
+  private static func sortedEvents(of actions: [TimedOperation]) -> [CallEvent] {
     var events: [CallEvent] = []
     for (index, action) in actions.enumerated() {
       events.append(CallEvent(position: action.invoked, isResponse: false, call: Int32(index)))
@@ -211,7 +212,7 @@ struct LinearizationSearch {
 }
 
 /// An action, identified by its number, with the positions of its invocation and response.
-struct TimedAction {
+struct TimedOperation {
   var actionNumber: Int32
   var invoked: Int
 

@@ -11,7 +11,7 @@ struct Subhistory: Sendable {
   private(set) var calls: [Int] = []
 
   /// The actions that constrain the order.
-  private(set) var actions: [TimedAction] = []
+  private(set) var actions: [TimedOperation] = []
 
   /// The calls with unknown effects that may have touched this object, as indices into `History.calls`.
   var unknownEffectCalls: [Int] = []
@@ -24,7 +24,7 @@ struct Subhistory: Sendable {
   mutating func append(_ call: Call, index: Int) throws(ModelError) {
     guard let actionNumber = try model.action(of: call) else { return }
     calls.append(index)
-    actions.append(TimedAction(actionNumber: actionNumber, invoked: call.invoked, returned: call.returned))
+    actions.append(TimedOperation(actionNumber: actionNumber, invoked: call.invoked, returned: call.returned))
   }
 
   /// Looks for a direct proof, which is a verdict that needs no search. Returns nil if there is none.

@@ -98,7 +98,7 @@ struct ViolationExplainer {
 
   /// Searches for an order of the operations in their current roles.
   private mutating func search(invokingStuckCallFirst: Bool = false) -> LinearizationSearch.Result {
-    var actions: [TimedAction] = []
+    var actions: [TimedOperation] = []
     for (call, role) in roles.enumerated() where role != .removed {
       var action = subhistory.actions[call]
       // An operation that returned after the stuck one is equivalent to one that never returned.

@@ -102,7 +102,7 @@ extension RandomSource {
   }
 
   /// Returns the elements in random order, using a Fisher-Yates shuffle.
-  public mutating func shuffled<Element>(_ elements: [Element]) -> [Element] {
+  public mutating func permutation<Element>(of elements: [Element]) -> [Element] {
     var elements = elements
     for last in elements.indices.dropFirst().reversed() { elements.swapAt(last, integer(below: last + 1)) }
     return elements

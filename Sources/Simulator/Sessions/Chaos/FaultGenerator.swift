@@ -93,7 +93,7 @@ struct FaultGenerator {
 
   private mutating func addPartitions() {
     for episode in randomEpisodes() {
-      let shuffledNodes = random.shuffled(nodes)
+      let shuffledNodes = random.permutation(of: nodes)
       let half = nodes.count / 2
       let groupSize = 1 + randomBelow(nodes.count - 1)
       switch randomBelow(nodes.count > 2 ? 6 : 3) {
@@ -264,7 +264,7 @@ struct FaultGenerator {
       endpoints = [client, roster.nearestNode(to: client) ?? NodeID(0)]
     } else {
       guard nodes.count > 1 else { return nil }
-      endpoints = Array(random.shuffled(nodes)[..<2])
+      endpoints = Array(random.permutation(of: nodes)[..<2])
     }
     if random.flipCoin() { endpoints.reverse() }
     return chance(oneIn: 3) ? .both(endpoints[0], endpoints[1]) : .one(from: endpoints[0], to: endpoints[1])

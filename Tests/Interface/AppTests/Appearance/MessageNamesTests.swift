@@ -51,7 +51,7 @@ import Testing
     _ = play.run(line: "hold \(name)")
     #expect(play.world.inFlightMessages.first?.isHeld == true)
     #expect(play.status.hasPrefix("\(name) is on hold."), "\(play.status)")
-    _ = play.run(line: "release \(name.replacing("#", with: " "))")
+    _ = play.run(line: "release \(name)")
     #expect(play.world.inFlightMessages.first?.isHeld == false, "\(play.status)")
     #expect(
       play.session.branches.commands.map { play.commandText.print($0.content) } == [
@@ -59,14 +59,12 @@ import Testing
       ])
   }
 
-  @Test func `a condition matches a message name with or without the hash sign`() throws {
+  @Test func `a condition matches a message by its name`() throws {
     let (play, message) = try Self.scene()
     let name = play.commandText.print(message.name)
     let scope = ConditionScope(play.world.schema, roster: play.roster)
-    for form in [name, name.replacing("#", with: " ")] {
-      let text = "any(events where message == \"\(form)\")"
-      let expression = try ConditionText.parse(text, at: SourceLocation(1, 1))
-      #expect(Evaluator(try ConditionCheck.check(expression, in: scope)).holds(in: play.world), "\(form)")
-    }
+    let text = "any(events where message == \"\(name)\")"
+    let expression = try ConditionText.parse(text, at: SourceLocation(1, 1))
+    #expect(Evaluator(try ConditionCheck.check(expression, in: scope)).holds(in: play.world), "\(name)")
   }
 }

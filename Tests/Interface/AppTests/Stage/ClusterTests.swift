@@ -86,7 +86,7 @@ import Testing
   }
 
   @Test func `redrawing only the messages gives the same frame as drawing everything`() throws {
-    var world = try world("snapshots", "seek 1s")
+    var world = try world("chandy-lamport", "seek 1s")
     let size = Size(80, 20)
     let stage = backdrop(world, size)
     let cache = DiagramCache()

@@ -118,7 +118,7 @@ import Workloads
     "udp-and-tcp": ("transport", ["tcp"]), "mapreduce": ("output", ["append"]),
     "seat-booking": ("mode", ["per_region"]), "social-graph": ("fanout", ["write"]),
     "two-phase-commit": ("mode", ["naive", "replicated", "saga"]),
-    "swim": ("detector", ["all_to_all"]), "snapshots": ("audit", ["naive"]),
+    "swim": ("detector", ["all_to_all"]), "chandy-lamport": ("audit", ["naive"]),
   ]
 
   /// Scripts for the messages that take an operator, bad luck, or nodes that a system lacks by default.

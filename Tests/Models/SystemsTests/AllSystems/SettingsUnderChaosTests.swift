@@ -23,7 +23,7 @@ import Testing
       ("shared-pool weight=1 timeout=45687862us", 621),
       ("clock-sync poll=52044929us slew=685", 392),
       ("queue-server max_retries=4 queue_cap=64 population=2", 416),
-      ("snapshots senders=1", 368),
+      ("chandy-lamport senders=1", 368),
     ])
   func `behavior that the settings call for isn't reported as a violation`(
     _ specification: String, _ seed: UInt64

@@ -2,7 +2,7 @@ import Engine
 
 @testable import Systems
 
-extension Snapshots: Audited {
+extension ChandyLamport: Audited {
   static var facts: [Fact] {
     [
       Fact("{n} coins in the bank") { said, evidence in

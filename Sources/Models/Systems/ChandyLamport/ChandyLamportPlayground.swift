@@ -1,7 +1,7 @@
 import Engine
 import Figures
 
-extension Snapshots: Playable {
+extension ChandyLamport: Playable {
   static let playground = Playground(
     slowdown: 2,
     workload: [.timer("pay"), .requests(every: .seconds(2), ["auditor audit"])],

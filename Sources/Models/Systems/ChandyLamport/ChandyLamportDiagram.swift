@@ -1,7 +1,7 @@
 import Engine
 import Figures
 
-extension Snapshots: Illustrated {
+extension ChandyLamport: Illustrated {
   private static let auditLabel = "coins in the audit"
 
   static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {

@@ -3,9 +3,9 @@ import Sessions
 import Systems
 import Testing
 
-/// Checks the behavior described in `Snapshots`'s documentation. Source: Chandy & Lamport 1985.
-@Suite struct SnapshotsTests {
-  private static let system = "snapshots"
+/// Checks the behavior described in `ChandyLamport`'s documentation. Source: Chandy & Lamport 1985.
+@Suite struct ChandyLamportTests {
+  private static let system = "chandy-lamport"
 
   /// Returns each audit's status and counts.
   private func audits(_ world: any World) -> [(isComplete: Bool, total: Int, inFlight: Int)] {

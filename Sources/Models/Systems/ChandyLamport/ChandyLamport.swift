@@ -11,7 +11,7 @@ import Engine
 /// constant.
 ///
 /// The snapshot follows §3.1 and §3.2 of Chandy & Lamport.
-struct Snapshots: System {
+struct ChandyLamport: System {
   enum Rule: String, CaseIterable, Sendable { case markers, naive }
 
   var auditRule = Rule.markers
@@ -21,10 +21,10 @@ struct Snapshots: System {
   init() {}
 
   static let description = SystemDescription(
-    name: "snapshots", version: 4, title: "Distributed snapshots",
+    name: "chandy-lamport", version: 4, title: "Distributed snapshots",
     summary: "oslo, bern and rome keep sending each other coins while an audit tries to count them all.",
     sources: [
-      "Chandy & Lamport, Distributed Snapshots: Determining Global States of Distributed Systems, TOCS 3(1), "
+      "Chandy & Lamport, Distributed ChandyLamport: Determining Global States of Distributed Systems, TOCS 3(1), "
         + "1985"
     ],
     omissions: "links that drop, duplicate or reorder messages, and branches that crash during an audit",
@@ -173,7 +173,7 @@ struct Snapshots: System {
     private let peers: [NodeID]
     /// The total number of coins that the bank started with.
     let totalCoins: Int
-    fileprivate(set) var settings: Snapshots
+    fileprivate(set) var settings: ChandyLamport
     private(set) var disk: Disk
     private(set) var snapshots: [LocalSnapshot] = []
     /// This branch's state when the latest naive audit asked for it. Only the diagram reads it.
@@ -182,7 +182,7 @@ struct Snapshots: System {
     private var netSent: [NodeID: Int] = [:]
     private var isTransferScheduled = false
 
-    fileprivate init(_ id: NodeID, _ nodes: [NodeID], _ settings: Snapshots, _ disk: Disk) {
+    fileprivate init(_ id: NodeID, _ nodes: [NodeID], _ settings: ChandyLamport, _ disk: Disk) {
       self.id = id
       self.settings = settings
       self.disk = disk
