@@ -11,7 +11,8 @@ import Testing
   func `any bucket count wins if it spreads well enough`(_ count: Int) throws {
     let lesson = try #require(parseLesson(lessonText("09-services-at-web-scale/57-resharding")).lesson)
     let goal = try #require(lesson.steps.flatMap(Page.pages).first { $0.goalID == "spread" }?.goal)
-    let end = Instant.zero + .seconds(6)
+    // With ten buckets, one shard's share is 40%, and chance keeps it over the limit for a few more seconds.
+    let end = Instant.zero + .seconds(9)
     var attempt = ChallengeAttempt(goal, in: lesson.scenario(of: goal), until: end, maxEvents: 100_000)
     attempt.make(Timed(Position(.zero), .set(parameter: "order_key", to: .text("customer"))))
     attempt.make(Timed(Position(.zero), .set(parameter: "buckets", to: .int(count))))

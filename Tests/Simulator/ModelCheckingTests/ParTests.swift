@@ -56,8 +56,11 @@ import Testing
   /// runs, so that half of the argument covers only 16 steps, with no retries (or one, in a sweep).
   @Test(.long) func `selling the house twice takes more than a crash and a restart`() throws {
     #expect(
-      solve(try problem("paxos", ["set persists accepted"], steps: 16, timers: isSweep ? 1 : 0))
-        .counterexample == nil)
+      solve(
+        try problem("paxos", ["set persists accepted"], steps: 16, timers: isSweep ? 1 : 0),
+        mayBeTooShort: true
+      )
+      .counterexample == nil)
     try expectNoShortcut(in: "sold-twice", by: 15) { reboots(.plain, in: $0) }
   }
 

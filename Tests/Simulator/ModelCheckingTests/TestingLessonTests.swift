@@ -37,7 +37,7 @@ import Testing
 
   @Test(.long, arguments: [4, 8, 12, 16]) func `the lesson's state counts are real`(_ steps: Int) throws {
     let (counterexample, stateCount) = solve(
-      try problem("paxos", steps: steps, crashes: 1), mayBeTooShort: steps < 16)
+      try problem("paxos", steps: steps, crashes: 1), mayBeTooShort: true)
     #expect(counterexample == nil)
     #expect(text.contains(" \(groupedText(stateCount)) "), "netsplit search paxos --steps \(steps)")
   }

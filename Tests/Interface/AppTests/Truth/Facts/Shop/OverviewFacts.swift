@@ -72,7 +72,8 @@ extension Evidence {
   /// A server responds to each request that it counts. Other nodes count the calls that they've finished.
   fileprivate func isPlausibleRate(_ rate: Int, at node: NodeID) -> Bool {
     guard running.contains(node) else { return false }
-    guard ["lb", "web", "cache", "db", "payments"].contains(where: world.roster.name(node).hasPrefix) else {
+    let servers = ["lb", "web", "cache", "db", "payments", "warehouse"]
+    guard servers.contains(where: world.roster.name(node).hasPrefix) else {
       // A call ends with a response, unless it times out, which leaves no message to count.
       let responseCount = messages(.receive, "response", inLast: .seconds(1)).count { $0.node == node }
       let machine = (world as? Simulation<Shop>)?.latestProcess(at: node)
