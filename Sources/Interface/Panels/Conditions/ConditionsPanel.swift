@@ -33,6 +33,8 @@ struct ConditionsPane: Pane {
   var theme: Theme
   var isFocused: Bool
 
+  // The optimizer in Swift 6.3 crashes if it inlines this into the panel.
+  @inline(never)
   func draw(on canvas: inout Canvas, in rect: Rect) {
     guard rect.width >= 2, rect.height >= 2 else { return }
     canvas.withClip(to: rect) { canvas in
