@@ -17,7 +17,7 @@ def setUpModule():
     lessons.mkdir()
     for pattern in ["*/*-unreliable-networks.lesson.md", "*/*-split-brain.lesson.md"]:
         shutil.copy(next(COURSE.glob(pattern)), lessons)
-    shutil.copy(COURSE.parents[1] / "lessons" / "challenges" / "lose-a-write.challenge.md", lessons)
+    shutil.copy(COURSE.parents[2] / "lessons" / "challenges" / "lose-a-write.challenge.md", lessons)
     netsplit("export", "--course", SITE, "--lessons", lessons)
 
 

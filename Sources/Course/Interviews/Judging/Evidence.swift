@@ -227,8 +227,7 @@ struct Evidence {
       + (waits ? ", and then wait for a majority of the copies." : ".")
   }
 
-  private func anomalyCause(_ kind: Requirement.Kind, endpoint: Int, during disruption: Mishap?) -> String
-  {
+  private func anomalyCause(_ kind: Requirement.Kind, endpoint: Int, during disruption: Mishap?) -> String {
     let route = blueprint.routes[endpoint]
     let dataset = blueprint.round.endpoints[endpoint].dataset
     let isQueued = zip(blueprint.round.endpoints, blueprint.routes).contains {
