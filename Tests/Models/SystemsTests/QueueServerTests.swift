@@ -131,7 +131,7 @@ import Testing
     #expect(retries > 20 && retries * 10 <= offered - retries, "\(retries) of \(offered)")
   }
 
-  @Test func `requests that arrive at a frozen server count as queued, during and after the stall`() throws {
+  @Test func `requests that arrive at a frozen server count as queued`() throws {
     var world = try Self.stalled("max_retries 0", until: "10s")
     for second in 10..<13 {
       let lengthBefore = Self.metric("queue", world)

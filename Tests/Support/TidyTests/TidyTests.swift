@@ -103,7 +103,8 @@ import Testing
   /// The modules in which wall clocks, hash order or unseeded randomness would make runs nondeterministic.
   private static let deterministicModules = [
     "Engine", "Checkers", "Text", "Systems", "Sessions", "Conditions", "Lessons", "Stage", "Panels", "TUI",
-    "Figures", "Maelstrom", "OnlineShop", "Incidents", "Interviews", "ModelChecking", "Documents",
+    "Figures", "ServiceParts", "Maelstrom", "OnlineShop", "Incidents", "Interviews", "ModelChecking",
+    "Documents",
   ]
 
   /// The files of the modules that hold systems, or are built on one.

@@ -22,14 +22,16 @@ import Testing
       let text = try String(contentsOfFile: "\(Program.lessonsFolder)/\(path)", encoding: .utf8)
       commands.formUnion(text.matches(of: #/[`\n]netsplit ([a-z-]+ [^`\n]+)/#).map { String($0.1) })
     }
-    return commands
+    // This is only the name of a subcommand.
+    return commands.subtracting(["history check"])
   }
 
   private func run(_ command: String) throws -> ProcessRun {
     let program = try Program()
     var arguments = command.components(separatedBy: " ")
     if arguments[0] == "search" { arguments += ["--output", "\(program.folder)/found.netsplit"] }
-    if arguments[0] == "play" { arguments.append("--plain") }
+    // `run` takes the same systems as `play`, and needs no terminal.
+    if arguments[0] == "play" { arguments[0] = "run" }
     return try program.run(arguments)
   }
 

@@ -95,6 +95,7 @@ import Testing
     let before = try shell("ls -A").output
     // A node needs room for its copy of the folder, but its recording takes more than a block.
     let limit = writer.hasPrefix("test") ? 1 : 0
+    if limit > 0 { _ = try shell("rm state/netsplit/progress") }
     let result = try shell("ulimit -f \(limit); netsplit " + writer.replacing("OUT", with: "out --force"))
     #expect(result.errors.contains("File too large"), "\(result.errors)")
     #expect(try read("out") == "precious" && shell("ls -A").output == before)

@@ -24,7 +24,7 @@ struct ChandyLamport: System {
     name: "chandy-lamport", version: 4, title: "Distributed snapshots",
     summary: "oslo, bern and rome keep sending each other coins while an audit tries to count them all.",
     sources: [
-      "Chandy & Lamport, Distributed ChandyLamport: Determining Global States of Distributed Systems, TOCS 3(1), "
+      "Chandy & Lamport, Distributed Snapshots: Determining Global States of Distributed Systems, TOCS 3(1), "
         + "1985"
     ],
     omissions: "links that drop, duplicate or reorder messages, and branches that crash during an audit",

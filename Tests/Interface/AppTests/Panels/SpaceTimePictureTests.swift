@@ -313,6 +313,7 @@ import Testing
     var play = try PlayScreen.reaching("label", of: lesson)
     play.size = size
     let scale = try Self.scale(play)
+    #expect(!scale.isVertical && scale.contains(play.world.now))
     for name in pair {
       let event = try #require(play.world.event(name))
       #expect(scale.contains(event.time), "\(name.text)")
