@@ -74,9 +74,12 @@ import Testing
     case 4...6:
       let symbol = Operator.allCases[pick(Operator.allCases.count, &random)]
       form = .binary(symbol, inner(&random), inner(&random))
-    case 7: form = .query(Quantifier.allCases[pick(4, &random)], source)
-    case 8: form = .aggregate(Aggregate.allCases[pick(8, &random)], inner(&random), source)
-    case 9: form = .temporal(TemporalOperator.allCases[pick(4, &random)], inner(&random))
+    case 7: form = .query(Quantifier.allCases[pick(Quantifier.allCases.count, &random)], source)
+    case 8:
+      form = .aggregate(Aggregate.allCases[pick(Aggregate.allCases.count, &random)], inner(&random), source)
+    case 9:
+      form = .temporal(
+        TemporalOperator.allCases[pick(TemporalOperator.allCases.count, &random)], inner(&random))
     case 10: form = .held(inner(&random), for: .time(.seconds(2)))
     case 11: form = .list([inner(&random)])
     case 12: form = .member(inner(&random), "term", arguments: pick(2, &random) == 0 ? nil : [inner(&random)])

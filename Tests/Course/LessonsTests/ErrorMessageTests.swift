@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Foundation
 import Sampling
@@ -8,8 +9,6 @@ import Testing
 
 @testable import Conditions
 @testable import Lessons
-
-private let root = projectRoot
 
 /// Every error message of the lesson parser and checker is either in
 /// `Tests/Fixtures/Golden/lesson-errors.txt`, next to an input that causes it, or expected by another test.
@@ -104,6 +103,32 @@ private let root = projectRoot
   }
 
   @Test(arguments: [
+    ("", "list the chapters under ## Chapters"),
+    ("Basics", "write a chapter as 1. Title: topics"),
+    ("2. A\n1. B", "this chapter follows chapter 2, so give it a higher number"),
+    ("1. A\n-echo", "write a lab as - lab-id"),
+    ("1. A\n- kafka", "no lab \"kafka\" in this course"),
+    ("1. A\n- echo\n- echo", "\"echo\" is already listed; remove this line"),
+  ])
+  func `a mistake in an outline is explained`(chapters: String, message: String) {
+    let outline = CourseOutline(parsing: "## Chapters\n" + chapters, labs: ["echo"])
+    #expect(outline.problems.map(\.message) == [message])
+  }
+
+  @Test(arguments: [
+    ("title: A\n", "", "the front matter has no \"title\""),
+    ("## start", "## other", "this file needs a section that starts with ## start · Title"),
+    ("```load", "```text", "this section needs a load fence"),
+  ])
+  func `a missing part of a document is named`(old: String, new: String, message: String) {
+    let text = "---\nid: a\ntitle: A\n---\n\n## start · Start\n\nWords.\n\n```load\nx\n```\n"
+    let problem = #expect(throws: Diagnostic.self) {
+      try ProseDocument(parsing: text.replacing(old, with: new), extraKeys: []).section("start").fence("load")
+    }
+    #expect(problem?.message == message)
+  }
+
+  @Test(arguments: [
     ("{1,2}", true), ("{1} and {}", true), ("{n1} or {n1, n2}", true), ("{milk}", true), ("a {", true),
     ("{1,2} at {now}", false), ("{n2.dwon}", false), ("{count(nodes) + 1}", false),
   ])
@@ -132,7 +157,7 @@ private let root = projectRoot
     let testLiterals = try Self.literals(in: "Tests/Course/LessonsTests").joined(separator: "\n")
     let expectations = golden + testLiterals
     var uncovered: [String] = []
-    let folders = ["Sources/Course/Lessons", "Sources/Simulator/Conditions"]
+    let folders = ["Sources/Course/Documents", "Sources/Course/Lessons", "Sources/Simulator/Conditions"]
     for message in try folders.flatMap({ try Self.literals(in: $0, onlyDiagnostics: true) }) {
       let fragments = message.split(separator: "\u{0}").map(String.init)
       guard message.count >= 12, !Self.unreachableMessages.contains(where: message.contains) else { continue }
@@ -154,7 +179,7 @@ private let root = projectRoot
   /// - Parameter onlyDiagnostics: Whether to return only the literals inside `report(...)`, `error(...)` and
   ///   `Diagnostic(...)`.
   private static func literals(in folder: String, onlyDiagnostics: Bool = false) throws -> [String] {
-    let directory = root.appending(path: folder)
+    let directory = projectRoot.appending(path: folder)
     var literals: [String] = []
     for name in try FileManager.default.subpathsOfDirectory(atPath: directory.path).sorted()
     where name.hasSuffix(".swift") {

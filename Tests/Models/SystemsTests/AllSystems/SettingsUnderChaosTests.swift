@@ -41,7 +41,7 @@ import Testing
       ("queue-server queue_cap=128 timeout=927432us", 687, "takes longer to drain"),
       ("queue-server rate=300", 0, "requests arrive faster"),
       ("quorum-kv r=1 w=1", 0, "R + W"),
-      ("generals generals=3", 0, "four generals"),
+      ("byzantine-generals generals=3", 0, "four generals"),
       ("service-registry retries=0", 0, "without a retry"),
     ])
   func `settings with an unmet assumption really do violate a guarantee`(

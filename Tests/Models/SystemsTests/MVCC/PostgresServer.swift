@@ -12,8 +12,8 @@ final class PostgresServer {
   private let psqlCommand: [String]
 
   init() throws {
-    let tests = GoldenFile.folder.deletingLastPathComponent()
-    script = try Coprocess([tests.appending(path: "temporary-postgres").path(percentEncoded: false)])
+    let scripts = projectRoot.appending(path: "Tests/Scripts")
+    script = try Coprocess([scripts.appending(path: "temporary-postgres").path(percentEncoded: false)])
     let program = try script.readLine()
     guard program.hasSuffix("/psql") else { throw PostgresFailure(description: program) }
     let options = ["--no-psqlrc", "--quiet", "--tuples-only", "--no-align", "--username=postgres"]
