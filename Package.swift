@@ -7,12 +7,8 @@ let oneJob = ["-whole-module-optimization", "-disable-batch-mode", "-num-threads
 
 /// Compiles a module in one piece, with nothing for a debugger, which shortens the first build.
 let wholeModule = SwiftSetting.unsafeFlags(
-  oneJob + ["-no-emit-module-separately-wmo", "-Xfrontend", "-gnone"],
+  oneJob + ["-no-emit-module-separately-wmo", "-Xfrontend", "-gnone", "-index-ignore-system-modules"],
   .when(configuration: .debug, traits: ["WholeModule"]))
-
-/// Editors build an index of their own. SwiftPM only needs one for test targets, to find their tests.
-let unindexed = SwiftSetting.unsafeFlags(
-  ["-index-store-path", ""], .when(configuration: .debug, traits: ["WholeModule"]))
 
 /// For the modules in which a simulation spends most of its time. They're optimized even in a debug build.
 let optimized: [SwiftSetting] = [
@@ -48,7 +44,7 @@ func library(
 ) -> Target {
   .target(
     name: name(of: path), dependencies: dependencies(names), path: path,
-    resources: resources.map(Resource.embedInCode), swiftSettings: [wholeModule, unindexed] + settings,
+    resources: resources.map(Resource.embedInCode), swiftSettings: [wholeModule] + settings,
     plugins: plugins)
 }
 
@@ -61,7 +57,7 @@ func cLibrary(_ path: String, uses names: [String] = [], linking libraries: [Lin
 func executable(_ path: String, uses names: [String]) -> Target {
   .executableTarget(
     name: name(of: path), dependencies: dependencies(names), path: path,
-    swiftSettings: [wholeModule, unindexed] + unoptimized)
+    swiftSettings: [wholeModule] + unoptimized)
 }
 
 func plugin(_ path: String, uses names: [String]) -> Target {
@@ -71,7 +67,7 @@ func plugin(_ path: String, uses names: [String]) -> Target {
 func tests(_ path: String, uses names: [String]) -> Target {
   .testTarget(
     name: name(of: path), dependencies: dependencies(names), path: path,
-    swiftSettings: [wholeModule, .unsafeFlags(["-index-ignore-system-modules"])] + unoptimized)
+    swiftSettings: [wholeModule] + unoptimized)
 }
 
 // MARK: The layers
