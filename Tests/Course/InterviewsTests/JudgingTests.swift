@@ -124,13 +124,73 @@ extension DesignReport {
     }
   }
 
-  @Test func `lost writes are the rate times the lag`() throws {
+  @Test(arguments: 0..<UInt64(isSweep ? 20 : 2))
+  func `lost writes are the rate times the lag`(seed: UInt64) throws {
     let ledger = try brief("payments-ledger")
-    let measured = try ledger.design(changing: "replication: async")
-      .test(ledger.round.with(only: .regionLoss), seed: 0).finding("durability pay").measured
-    let lost = try #require(Double(measured.filter(\.isNumber)))
-    // Writes are shipped every 50 ms once they're 200 ms old, so the lag is 225 ms on average.
-    #expect(abs(lost / (2_000 * 0.225) - 1) < 0.35, "\(measured)")
+    let finding = try ledger.design(changing: "replication: async")
+      .test(ledger.round.with(only: .regionLoss), seed: seed).finding("durability pay")
+    let lost = try #require(Double(finding.measured.filter(\.isNumber)))
+    // Writes are shipped every 50 ms once they're 200 ms old, so the lag depends on when the region is lost.
+    let lag = 0.2 + Double(try #require(finding.moment).microseconds % 50_000) / 1e6
+    // Each simulated payment stands for 20, and one can fall on either side of each end of the lag.
+    #expect(abs(lost - 2_000 * lag) <= 2 * 20, "\(finding.measured) in \(lag) s")
+  }
+
+  @Test(.long) func `a shortener's limits still hold after a failover to its only replica, in Asia`() throws {
+    let shortener = try brief("url-shortener")
+    let design = try shortener.design(changing: "replicas us-east: 0", "replicas europe: 0")
+    var run = TestRun(design, round: shortener.round.with(only: .primaryCrash, .nothing, .nothing), seed: 0)
+    #expect(run.finish().passes)
+    let later = run.visits.filter { $0.start.second >= 20 }
+    for requirement in shortener.round.requirements where requirement.kind == .latency {
+      let endpoint = shortener.round.endpointIndex(requirement.endpoint)
+      for region in shortener.round.regions {
+        let p95 = later.filter { $0.region == region && $0.query.endpoint == endpoint }.p95(of: \.latency)
+        #expect(try #require(p95) < .milliseconds(requirement.limit))
+      }
+    }
+  }
+
+  /// Each active link misses about once per TTL, and Asia has 12,000 redirects a second.
+  @Test(.long, arguments: [(10_000.0, "30s", true), (10_000, "10s", false), (30_000, "30s", false)])
+  func `a region needs a replica if over 5% of its reads miss`(links: Double, ttl: String, passes: Bool)
+    throws
+  {
+    let shortener = try brief("url-shortener")
+    var round = shortener.round
+    let table = round.datasets[0]
+    round.datasets[0] = Dataset(
+      name: table.name, rows: table.rows, rowBytes: table.rowBytes, activeRows: links, keys: table.keys)
+    let design = try shortener.design(changing: "replicas asia: 0", "ttl: \(ttl)")
+    for seed in 0..<UInt64(isSweep ? 20 : 1) {
+      #expect(try design.test(round, seed: seed).finding("latency redirect").passes == passes, "seed \(seed)")
+    }
+  }
+
+  @Test func `a small region's only cache is the one that's lost`() throws {
+    let shortener = try brief("url-shortener")
+    let design = try shortener.design(changing: "cache asia: 1")
+    let report = design.test(shortener.round.with(only: .cacheCrash), seed: 0)
+    #expect(try !report.finding("availability redirect").passes)
+  }
+
+  @Test func `primaries in a region with no users don't hide a shortage of web servers`() throws {
+    let tickets = try brief("ticket-sales")
+    let design = try tickets.design(
+      changing: "primary: europe", "replicas us-east: 1", "replicas us-west: 1", "web us-west: 1",
+      "cache us-west: 2")
+    let report = design.test(tickets.curveball.round.with(only: .regionLoss), seed: 0)
+    #expect(try !report.finding("availability browse").passes)
+  }
+
+  @Test(arguments: [Mishap.nothing, .replicaCrash, .primaryCrash])
+  func `a counter stalls once its commits have to cross an ocean`(mishap: Mishap) throws {
+    let shortener = try brief("url-shortener")
+    let finding = try shortener.design(
+      changing: "codes save: counter", "replication: sync", "replicas asia: 0"
+    )
+    .test(shortener.round.with(only: mishap), seed: 0).finding("availability save")
+    #expect(mishap == .nothing ? finding.passes : finding.reason.contains("counter"))
   }
 
   @Test func `a minority is never promoted`() throws {

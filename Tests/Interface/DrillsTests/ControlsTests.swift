@@ -32,7 +32,7 @@ import Testing
     }
     var app = makeApp()
     try app.open(.new(DrillRecord(.onCall, subject: "errors", seed: try #require(seed))))
-    catchUp(&app)
+    app.catchUp()
     return app
   }
 
@@ -44,18 +44,6 @@ import Testing
     return app
   }
 
-  /// Leaves out the postmortem's replays, which are slow.
-  private func catchUp(_ app: inout App) {
-    while app.hasPendingWork, (app.drill as? OnCallDrill)?.debrief == nil { app.doPendingWork() }
-  }
-
-  private func press(_ keys: String, _ app: inout App) throws {
-    for name in keys.split(separator: " ") {
-      _ = app.update(try #require(Key(String(name))))
-      catchUp(&app)
-    }
-  }
-
   /// Clicks the lowest occurrence of each text on the screen.
   private func click(_ texts: String..., in app: inout App) throws {
     for text in texts {
@@ -64,7 +52,7 @@ import Testing
         rows.lastIndex { $0.contains(text) }, "\(text) in\n\(rows.joined(separator: "\n"))")
       let start = try #require(rows[y].firstRange(of: text)).lowerBound
       let x = String(rows[y][..<start]).columns
-      try press("click-\(x)-\(y) release-\(x)-\(y)", &app)
+      try app.press("click-\(x)-\(y) release-\(x)-\(y)")
     }
   }
 
@@ -81,14 +69,14 @@ import Testing
       #expect(copy.review?.stage == app.review?.stage, "\(name) turned the page")
     }
     var copy = app
-    try press("? q u o r u m", &copy)
+    try copy.press("? q u o r u m")
     #expect(copy.frame(Self.size).rows.contains { $0.contains("glossary") })
   }
 
   @Test func `no core key has another meaning in the menu or a review`() throws {
     var app = makeApp()
     for keys in ["", "/", "esc home o", "enter"] {
-      try press(keys, &app)
+      try app.press(keys)
       try checkCoreKeys(app)
     }
     #expect(app.review?.question != nil)
@@ -97,7 +85,7 @@ import Testing
   @Test func `no core key has another meaning on call`() throws {
     var app = try openIncident()
     for keys in ["", "a", "esc down", "tab", "g enter", "tab", "esc 1 enter 1 enter 1", "enter enter"] {
-      try press(keys, &app)
+      try app.press(keys)
       try checkCoreKeys(app)
     }
     #expect(app.drill?.result != nil)
@@ -109,7 +97,7 @@ import Testing
       "", "enter n enter", "s enter enter", "enter", "n enter", "enter n enter", "1 enter", "enter n enter",
     ]
     for keys in stages {
-      try press(keys, &app)
+      try app.press(keys)
       try checkCoreKeys(app)
     }
     #expect(app.drill?.result != nil)
@@ -118,52 +106,52 @@ import Testing
   @Test func `an action can be undone until the clock moves`() throws {
     var app = try openIncident()
     var idle = app
-    try press("c down c z z .", &app)
-    try press(".", &idle)
+    try app.press("c down c z z .")
+    try idle.press(".")
     #expect(app.drill?.record == idle.drill?.record && app.drill?.report == idle.drill?.report)
-    try press("c . z", &app)
+    try app.press("c . z")
     #expect((app.drill as? OnCallDrill)?.duty.shift.moves.count == 1)
   }
 
   @Test func `undo takes back one change to a design at a time`() throws {
     var app = try openInterview()
-    try press("n enter s enter enter i", &app)
+    try app.press("n enter s enter enter i")
     let report = app.drill?.report
-    try press("i down i z", &app)
+    try app.press("i down i z")
     #expect(app.drill?.report != report)
-    try press("z", &app)
+    try app.press("z")
     #expect(app.drill?.report == report)
   }
 
   @Test func `giving up and starting over ask first`() throws {
     var app = try openIncident()
-    try press("c", &app)
+    try app.press("c")
     let record = app.drill?.record
-    try press("g g esc 0 0 esc", &app)
+    try app.press("g g esc 0 0 esc")
     #expect(app.drill?.record == record)
-    try press("0 enter", &app)
+    try app.press("0 enter")
     #expect(app.drill?.record == record?.start.adding([.repeated]))
   }
 
   @Test func `a seed that has been played is marked as a repeat, however it's reopened`() throws {
     var app = try openIncident()
     let start = try #require(app.drill?.record)
-    try press(".", &app)
+    try app.press(".")
     var first = app
     try app.open(.new(start))
-    catchUp(&app)
-    try press("g enter 1 enter 1 enter 1 enter enter", &first)
-    try press("g enter 1 enter 1 enter 1 enter enter", &app)
+    app.catchUp()
+    try first.press("g enter 1 enter 1 enter 1 enter enter")
+    try app.press("g enter 1 enter 1 enter 1 enter enter")
     #expect(first.drill?.result?.summary.contains("repeat") == false)
     #expect(app.drill?.result?.summary.contains("repeat") == true)
   }
 
   @Test func `nothing stops a live clock`() throws {
     var app = try openIncident()
-    try press("c", &app)
+    try app.press("c")
     let before = try #require(app.drill?.record)
     for keys in ["l enter", "space", "a", "esc /", "esc ?", "esc g"] {
-      try press(keys, &app)
+      try app.press(keys)
       #expect(app.isAnimating, "\(keys)")
     }
     #expect(app.drill?.record.flags == [.live] && app.drill?.record.continues(before) == true)
@@ -171,16 +159,16 @@ import Testing
 
   @Test func `typing a search makes no move`() throws {
     var app = try openIncident()
-    try press("/ c q 0 . g enter", &app)
+    try app.press("/ c q 0 . g enter")
     let drill = try #require(app.drill as? OnCallDrill)
     #expect(drill.record.lines.isEmpty && drill.duty.console.browser.query == "cq0.g")
   }
 
   @Test func `starting over once the cause is known is only practice`() throws {
     var app = try openIncident()
-    try press("c . g enter 1 enter 1 enter 1 enter enter", &app)
+    try app.press("c . g enter 1 enter 1 enter 1 enter enter")
     let record = app.drill?.record
-    try press("0 down r . 0 enter", &app)
+    try app.press("0 down r . 0 enter")
     #expect(app.drill?.record == record && (app.drill as? OnCallDrill)?.duty.shift.moves == [])
   }
 
@@ -203,11 +191,25 @@ import Testing
   @Test func `an interview can be passed with only the mouse and typed numbers`() throws {
     var app = try openInterview()
     try click("What color", "ask", "ask", "continue", in: &app)
-    try press("9 0", &app)
+    try app.press("9 0")
     try click("answer", "continue", "database", "web ×1", "Increase", "►", in: &app)
     try click("test", "move on", "Move on", "continue", in: &app)
     try click("test", "move on", "Move on", in: &app)
     for _ in 0..<2 { try click(" 1  ", "answer", "continue", in: &app) }
     #expect(app.drill?.result?.isPassed == true && app.drill?.record.lines.first == "ask color")
+  }
+}
+
+extension App {
+  /// Does the pending work, apart from a postmortem's replays, which are slow.
+  fileprivate mutating func catchUp() {
+    while hasPendingWork, (drill as? OnCallDrill)?.debrief == nil { doPendingWork() }
+  }
+
+  mutating func press(_ keys: String) throws {
+    for name in keys.split(separator: " ") {
+      _ = update(try #require(Key(String(name))))
+      catchUp()
+    }
   }
 }

@@ -25,16 +25,9 @@ import Testing
     return app
   }
 
-  private func press(_ keys: String, _ app: inout App) throws {
-    for name in keys.split(separator: " ") {
-      _ = app.update(try #require(Key(String(name))))
-      while app.hasPendingWork { app.doPendingWork() }
-    }
-  }
-
   private func type(_ command: String, _ app: inout App) throws {
     for key in [Key.character(":"), .paste(command)] { _ = app.update(key) }
-    try press("enter", &app)
+    try app.press("enter")
   }
 
   private func primaries(_ app: App) -> [String] {
@@ -47,7 +40,7 @@ import Testing
   @Test func `a primary can be crashed, cut off and rewound, and the interview loses nothing`() throws {
     var app = try open(Self.replicated)
     let before = app.frame(Size(80, 24)).rows
-    try press("t c", &app)
+    try app.press("t c")
     #expect(app.play != nil && primaries(app) == [] && writeShare(app) == 100)
     try type("seek +2s", &app)
     #expect(try #require(writeShare(app)) < 100)
@@ -56,18 +49,18 @@ import Testing
     #expect(app.frame(Size(80, 24)).rows.contains { $0.contains("took over") })
     try type("seek -7s", &app)
     #expect(primaries(app) == ["db1a"])
-    try press("z 1 p enter", &app)
+    try app.press("z 1 p enter")
     try type("seek +3s", &app)
     #expect(primaries(app).count == 2)
     try type("save-run \(home.folder)/run.netsplit", &app)
     #expect(app.play?.lastOutcome?.isFailure == true)
-    try press("q", &app)
+    try app.press("q")
     #expect(app.frame(Size(80, 24)).rows == before)
 
     // The interview's recording goes on, and it's the only one, even after quitting in a run.
-    try press("z", &app)
+    try app.press("z")
     let record = app.drill?.record
-    try press("t c", &app)
+    try app.press("t c")
     app.close()
     let paths = home.files.listRecordings().map(\.path)
     try #require(paths.count == 1)
@@ -80,7 +73,7 @@ import Testing
   @Test func `a failure opens the run that was judged, at its moment`() throws {
     var app = try open(["test"])
     let interview = try #require(app.drill as? InterviewDrill).interview
-    try press("w", &app)
+    try app.press("w")
     var session = try #require(app.play).session
     #expect(session.now - InterviewDrill.symptomDelay == interview.timedFailures.first?.moment)
     #expect(session.world.nodes.contains { $0.condition == .down })

@@ -11,10 +11,14 @@ import Testing
     let series = InterviewSeries(library: DrillHome().library())
     var interview = Interview(try series.brief(#require(series.subjects.first).id), seed: 1)
     for move in [Interview.Move.next, .next, .test] { try interview.make(move) }
+    let untested = interview.digest
     while interview.progress < 0.5 { interview.doPendingWork() }
-    let halfway = interview.digest
+    // The candidate sees nothing of a test until it's over, so nothing of it is in the digest.
+    #expect(interview.isBehind && interview.digest == untested)
     while interview.isBehind { interview.doPendingWork() }
-    #expect(halfway != interview.digest && interview.digestsSoFar.contains(halfway))
+    #expect(untested != interview.digest && interview.digestsSoFar == [untested, interview.digest])
+    for move in [Interview.Move.set(choice: "shards", option: "2"), .test] { try interview.make(move) }
+    #expect(!interview.digestsSoFar.contains(untested))
   }
 
   @Test(arguments: DrillRecord.Kind.allCases)

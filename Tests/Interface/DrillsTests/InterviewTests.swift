@@ -76,7 +76,17 @@ import Testing
     let curious = try #require(open(["ask uptime"] + rounds).result)
     #expect(silent.score.lexicographicallyPrecedes(curious.score))
     #expect(try open(["ask color", "ask uptime"] + rounds).result == curious)
-    #expect(try open(rounds).interview.rubric.rows.map(\.skippedCount) == [1, 1, 0, 0, 2])
+    #expect(try open(rounds).interview.rubric.rows.map(\.skippedCount) == [1, 1, 0, 0, 0, 2])
+  }
+
+  @Test func `trial and error passes with a lower score, but refining a pass costs nothing`() throws {
+    func result(trying counts: Int...) throws -> DrillResult {
+      let tests = counts.flatMap { ["set web us-east \($0)", "test"] }
+      return try #require(open(["next", "next"] + tests + ["next", "next", "test", "next", "next"]).result)
+    }
+    let (direct, retried) = (try result(trying: 3), try result(trying: 1, 3))
+    #expect(retried.isPassed && retried.score.lexicographicallyPrecedes(direct.score))
+    #expect(try result(trying: 4, 1, 3).score == direct.score)
   }
 
   @Test func `neither pressing Enter nor giving up passes`() throws {

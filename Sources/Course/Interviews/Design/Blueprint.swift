@@ -52,14 +52,14 @@ package struct Blueprint: Sendable {
   }
 
   package let round: Round
-  package let webServers: [Region: Int]
-  package let caches: [Region: Int]
+  package var webServers: [Region: Int]
+  package var caches: [Region: Int]
   package let cacheLifetime: Duration
   package let shardCount: Int
   /// The key of each of the round's datasets.
   package let shardKeys: [Dataset.Key]
   /// Where each shard's copies are, starting with the primary.
-  package let copies: [Region]
+  package var copies: [Region]
   package let isSynchronous: Bool
   package let hasFailover: Bool
   package let workerCount: Int
@@ -115,9 +115,12 @@ package struct Blueprint: Sendable {
     round.disruptions.filter { $0 == .cacheCrash ? cacheCount > 0 : $0 != .replicaCrash || copies.count > 1 }
   }
 
-  /// How many updates one row can take per second. Each holds the row's lock until it's committed.
-  var rowRate: Double {
-    let delay = copies.map(home.delay).sorted()[isSynchronous ? copies.count / 2 : 0]
+  /// How many updates one row can take per second, with every copy up.
+  var rowRate: Double { rowRate(at: home, among: copies) }
+
+  /// Returns that rate for a primary that's one of the `live` copies. An update locks until it's committed.
+  func rowRate(at primary: Region, among live: [Region]) -> Double {
+    let delay = live.map(primary.delay).sorted()[isSynchronous ? min(copies.count / 2, live.count - 1) : 0]
     return min(Hardware.rowRate, Double(1_000_000 / (2 * delay)))
   }
 
@@ -157,7 +160,16 @@ package struct Blueprint: Sendable {
 
   /// The region that a test takes away: one that the design can't do without, or else the primaries'.
   var weakestRegion: Region {
-    ([home] + round.regions).first { webServers[$0] == webServerCount || lacksQuorum(without: $0) } ?? home
+    let regions = [home] + round.regions
+    return regions.first { webServers[$0] == webServerCount || lacksQuorum(without: $0) }
+      ?? regions.first { region in highestLoad { $0.webServers[region] = 0 } > 1 } ?? home
+  }
+
+  /// Returns the busiest tier's demand as a fraction of its capacity, once some machines are lost.
+  func highestLoad(after loss: (inout Blueprint) -> Void) -> Double {
+    var rest = self
+    loss(&rest)
+    return CapacityPlan(rest, during: nil).demands.map(\.load).max() ?? 0
   }
 
   /// Returns whether synchronous writes stop when a region is gone. A pair's replica can take over alone.
@@ -180,9 +192,10 @@ package struct Blueprint: Sendable {
     routes[read].path == .cache && caches.contains { $1 > 0 && trafficShare(of: $0) > 0 }
   }
 
-  /// Returns whether a read can go to a cache, or to a copy that writes don't wait for.
-  func mayLag(_ read: Int) -> Bool {
-    isCached(read) || routes[read].path != .primary && copies.count > (isSynchronous ? 2 : 1)
+  /// Returns whether a read can go to a cache, or to a list or a copy that writes don't wait for.
+  package func mayLag(_ read: Int) -> Bool {
+    isCached(read) || fanOut(for: read) != nil
+      || routes[read].path != .primary && copies.count > (isSynchronous ? 2 : 1)
   }
 
   func rowsPerRead(_ read: Int) -> Double {

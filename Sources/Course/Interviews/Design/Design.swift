@@ -56,8 +56,8 @@ package struct Design: Hashable, Sendable {
 package struct DesignChoice: Equatable, Sendable {
   /// The name in a design's text form, such as `web europe`.
   package let id: String
-  /// A heading that adjacent choices share.
-  package let group: String
+  /// A heading that adjacent choices share, or nil if the choice is about one operation.
+  package let group: String?
   package let label: String
   package let options: [String]
   package let initial: String
@@ -66,8 +66,11 @@ package struct DesignChoice: Equatable, Sendable {
   /// Such as `$300 each`, or empty if the choice is free.
   package let price: String
 
+  /// A name that makes sense without the group's.
+  package var title: String { group == nil ? label : id.capitalizedFirst }
+
   fileprivate init(
-    _ id: String, _ group: String, _ label: String, _ options: [some CustomStringConvertible],
+    _ id: String, _ group: String?, _ label: String, _ options: [some CustomStringConvertible],
     initial: String? = nil, price: String = "", _ meaning: String
   ) {
     self.id = id
@@ -116,42 +119,42 @@ extension Round {
     func choice(_ id: String, _ label: String, _ options: [String], initial: String? = nil, _ meaning: String)
       -> DesignChoice
     {
-      DesignChoice("\(id) \(endpoint.name)", "The hard part", label, options, initial: initial, meaning)
+      DesignChoice("\(id) \(endpoint.name)", nil, label, options, initial: initial, meaning)
     }
     return switch endpoint.kind {
     case .read, .write: []
     case .create:
       [
         choice(
-          "codes", "codes", Blueprint.Codes.allCases.map(\.rawValue),
+          "codes", "Codes", Blueprint.Codes.allCases.map(\.rawValue),
           "Hash the link (checked: again if the code is taken), or use a counter row, "
             + "for each link or for a range of a million.")
       ]
     case .post:
       [
         choice(
-          "delivery", "delivery", Blueprint.Delivery.allCases.map(\.rawValue),
+          "delivery", "Delivery", Blueprint.Delivery.allCases.map(\.rawValue),
           "Pull reads everyone you follow. Push has workers copy a post to each follower. "
             + "Hybrid pulls only celebrities, in one more read.")
       ]
     case .claim:
       [
         choice(
-          "hold", "hold a seat for", ["none", "1m", "5m", "10m", "15m", "forever"],
+          "hold", "Hold a seat for", ["none", "1m", "5m", "10m", "15m", "forever"],
           "How long a seat is kept for a buyer who's paying. In a test, each minute takes a second."
         ),
         choice(
-          "consistency", "after payment", ["atomic", "trust-hold"], initial: "trust-hold",
+          "consistency", "After payment", ["atomic", "trust-hold"], initial: "trust-hold",
           "Atomic sells a seat if nobody else has it, or else refunds. Trust-hold just marks it sold."),
       ]
     case .transfer:
       [
         choice(
-          "transfer", "transfers", Blueprint.Transfer.allCases.map(\.rawValue),
+          "transfer", "Transfers", Blueprint.Transfer.allCases.map(\.rawValue),
           "Debit and then credit; use two-phase commit (three writes); "
             + "or save the credit with the debit, and deliver it from that outbox."),
         choice(
-          "merchant", "big merchants", Blueprint.Merchant.allCases.map(\.rawValue), initial: "one-row",
+          "merchant", "Big merchants", Blueprint.Merchant.allCases.map(\.rawValue), initial: "one-row",
           "An update locks its row until it commits. "
             + "Split a balance into subaccounts, add an outbox's credits 500 at a time, or do neither."),
       ]
@@ -227,7 +230,8 @@ extension Round {
   private var readChoices: [DesignChoice] {
     endpoints.filter { $0.kind == .read }.flatMap { endpoint in
       func choice(_ kind: String, _ options: [String], _ meaning: String) -> DesignChoice {
-        DesignChoice("\(kind) \(endpoint.name)", "Reads", "\(endpoint.name) \(kind)", options, meaning)
+        DesignChoice(
+          "\(kind) \(endpoint.name)", nil, "\(endpoint.name.capitalizedFirst) \(kind)", options, meaning)
       }
       let path = choice(
         "path", ["primary", "cache", "replica"],

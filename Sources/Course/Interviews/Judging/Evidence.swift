@@ -209,17 +209,19 @@ struct Evidence {
       return visit.answer != .waitingRoom && visit.start < end && !isExcused
     }
     func wait(_ visit: Visit) -> Duration { (visit.end ?? run.now) - visit.start }
-    let regions = run.blueprint.round.regions.compactMap { region -> (region: Region, latency: Duration)? in
-      calm.filter { $0.region == region }.p95(of: wait).map { (region, $0) }
+    // A surge of cache hits mustn't hide how slow an ordinary day is.
+    let surges = run.episodes.filter { if case .surge = $0.disruption { true } else { false } }
+    let ordinary = calm.filter { visit in !surges.contains { $0.affects(visit) } }
+    let samples = run.blueprint.round.regions.flatMap { region in
+      [calm, ordinary].map { $0.filter { $0.region == region } }
     }
-    guard let worst = regions.max(by: { $0.latency < $1.latency }) else {
+    let results = samples.compactMap { sample in sample.p95(of: wait).map { (sample: sample, p95: $0) } }
+    guard let (sample, p95) = results.max(by: { $0.p95 < $1.p95 }) else {
       return Measurement(text: "nothing served", passes: false, offenders: visits)
     }
-    let sample = calm.filter { $0.region == worst.region }
     return blaming(
       sample.filter { wait($0) > limit }, among: sample,
-      text: "\((worst.latency.inMicroseconds + 999) / 1_000) ms in \(worst.region.rawValue)",
-      passes: worst.latency <= limit)
+      text: "\((p95.inMicroseconds + 999) / 1_000) ms in \(sample[0].region.rawValue)", passes: p95 <= limit)
   }
 
   /// Measures, at the 99th percentile of the reads of rows that have changed, for how long the result had

@@ -89,9 +89,14 @@ struct FailureAnalysis {
 
   private var overload: String? {
     let updates = CapacityPlan(blueprint, during: result.episode?.disruption).rowUpdates
-    if updates > blueprint.rowRate, route.codes == .counter || route.merchant != nil {
+    let survivors = Array(blueprint.copies.dropFirst())
+    let lacksCopy = [.replicaCrash, .primaryCrash, .regionLoss].contains(result.episode?.disruption)
+    let reducedRate = lacksCopy ? survivors.map { blueprint.rowRate(at: $0, among: survivors) }.max() : nil
+    let rate = min(blueprint.rowRate, reducedRate ?? .infinity)
+    if updates > rate, route.codes == .counter || route.merchant != nil {
       return "The \(route.codes == .counter ? "counter" : "biggest merchant's balance") is one row. It got "
-        + "\(quantityText(updates)) updates a second and can take \(quantityText(blueprint.rowRate)), "
+        + "\(quantityText(updates)) updates a second and can take \(quantityText(rate))"
+        + (rate < blueprint.rowRate ? " with a copy down, " : ", ")
         + "however many shards there are, since each holds its lock until it commits."
     }
     let deployment = run.deployment

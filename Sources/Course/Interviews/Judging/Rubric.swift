@@ -20,9 +20,12 @@ package struct Rubric: Sendable {
   ///   - asked: The IDs of the questions that the candidate asked.
   ///   - guesses: The answer to each of the brief's estimates, or nil if it was skipped.
   ///   - reports: The report on the test that counts in each round, if there was one.
+  ///   - firstReports: The report on the first test of each round that had one.
   ///   - followUps: Whether each follow-up that was answered was right.
-  package init(brief: Brief, asked: [String], guesses: [Double?], reports: [DesignReport?], followUps: [Bool])
-  {
+  package init(
+    brief: Brief, asked: [String], guesses: [Double?], reports: [DesignReport?], firstReports: [DesignReport],
+    followUps: [Bool]
+  ) {
     let found: [Bool?] = brief.questions.flatMap { question in
       question.requirements.map { _ in asked.isEmpty ? nil : asked.contains(question.id) }
     }
@@ -32,12 +35,13 @@ package struct Rubric: Sendable {
         name: name, comment: "requirements met, counting the budget",
         marks: report?.findings.map { $0.passes } ?? [nil])
     }
+    let firstTests = Row(name: "First tests", comment: "passed", marks: firstReports.map { $0.passes })
     let answers = brief.followUps.indices.map { followUps.dropFirst($0).first }
     let all =
       [
         Row(name: "Questions", comment: "requirements found by asking", marks: found),
         Row(name: "Estimates", comment: "within a factor of three", marks: close),
-      ] + rounds + [Row(name: "Follow-ups", comment: "right", marks: answers)]
+      ] + rounds + [firstTests, Row(name: "Follow-ups", comment: "right", marks: answers)]
     rows = all.filter { $0.maximum > 0 }
   }
 

@@ -103,21 +103,27 @@ extension Deployment {
       }
   }
 
+  /// Ranks how much a machine would be missed. A web server with no replacement nearby comes first, and then
+  /// whatever leaves a tier busiest. The traffic that its neighbors would get breaks a tie.
+  private func strain(without node: NodeID) -> (load: Double, traffic: Double) {
+    let (role, site) = (machines[node.index].role, region(of: node))
+    let detour = nodes(role).filter { $0 != node }.map { site.delay(to: region(of: $0)) }.min() ?? 0
+    let isTooFar = round.requirements.contains { $0.kind == .latency && $0.limit * 1e3 < Double(2 * detour) }
+    if role == .web, isTooFar, round.share(of: site) > 0 { return (.infinity, 0) }
+    let load = blueprint.highestLoad { rest in
+      if role == .web { rest.webServers[site]? -= 1 }
+      if role == .cache { rest.caches[site]? -= 1 }
+      rest.copies = shards[0].filter { $0 != node }.map(region)
+    }
+    return (load, blueprint.trafficShare(of: site) / max(0.5, Double(nodes(role, in: site).count - 1)))
+  }
+
   /// Returns the faults that start and end a disruption.
   private func faults(for disruption: Mishap) -> (start: [Fault], end: [Fault]) {
-    func destroy(_ victim: NodeID?) -> ([Fault], [Fault]) {
-      victim.map { ([.crash($0, .wipe)], [.restart($0)]) } ?? ([], [])
-    }
-    // We crash the machine that would be missed most, so that no design passes by luck. That's a web server
-    // with no replacement nearby, or else the machine whose neighbors would be busiest without it.
-    func strain(without node: NodeID) -> Double {
-      let (role, site) = (machines[node.index].role, region(of: node))
-      let detour = nodes(role).filter { $0 != node }.map { site.delay(to: region(of: $0)) }.min() ?? 0
-      let isTooFar = round.requirements.contains {
-        $0.kind == .latency && $0.limit * 1e3 < Double(2 * detour)
-      }
-      if role == .web, isTooFar, round.share(of: site) > 0 { return .infinity }
-      return blueprint.trafficShare(of: site) / max(0.5, Double(nodes(role, in: site).count - 1))
+    // We crash the machine that would be missed most, so that no design passes by luck.
+    func destroy(oneOf candidates: some Sequence<NodeID>) -> ([Fault], [Fault]) {
+      let victim = candidates.max { strain(without: $0) < strain(without: $1) }
+      return victim.map { ([.crash($0, .wipe)], [.restart($0)]) } ?? ([], [])
     }
     func loss(ppm: Int) -> [Fault] {
       lastMile.map { .link(.one(from: $1, to: $0), LinkChange(lossPPM: ppm)) }
@@ -127,11 +133,10 @@ extension Deployment {
       region(of: $0) == target && ![.users, .monitor].contains(machines[$0.index].role)
     }
     switch disruption {
-    case .webCrash, .cacheCrash:
-      return destroy(
-        nodes(disruption == .webCrash ? .web : .cache).max { strain(without: $0) < strain(without: $1) })
-    case .replicaCrash: return destroy(shards[0][1])
-    case .primaryCrash: return destroy(shards[0][0])
+    case .webCrash: return destroy(oneOf: nodes(.web))
+    case .cacheCrash: return destroy(oneOf: nodes(.cache))
+    case .replicaCrash: return destroy(oneOf: shards[0].dropFirst())
+    case .primaryCrash: return destroy(oneOf: shards[0].prefix(1))
     case .packetLoss: return (loss(ppm: 50_000), loss(ppm: 0))
     case .regionLoss: return (inTarget.map { .crash($0, .wipe) }, [])
     case .surge, .celebrity: return ([], [])

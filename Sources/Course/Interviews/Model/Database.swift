@@ -54,6 +54,8 @@ struct Database: Sendable {
   private let shard: Int
   private let deployment: Deployment
   private(set) var storage: Storage
+  /// How many updates one row can take per second, given which copies are up.
+  private(set) var rowRate: Double
   private var contents: ShardContents
   private var primaries: [NodeID]
   private var followers: [Follower] = []
@@ -70,6 +72,7 @@ struct Database: Sendable {
     self.deployment = deployment
     let topology = ClusterMap(deployment)
     primaries = topology.primaries
+    rowRate = deployment.blueprint.rowRate
     contents = ShardContents(deployment)
     switch power {
     case .restart(.database(let saved)): storage = saved
@@ -86,6 +89,8 @@ struct Database: Sendable {
 
   mutating func adopt(_ topology: ClusterMap) {
     primaries = topology.primaries
+    let live = deployment.shards[shard].filter { $0 == id || topology.isUp[$0.index] }
+    rowRate = deployment.blueprint.rowRate(at: deployment.region(of: id), among: live.map(deployment.region))
     if topology.terms[shard].follows(storage.term) { enter(topology.terms[shard]) }
   }
 

@@ -69,7 +69,7 @@ struct DesignDiagram {
     let place = deployment.machines[node.index]
     guard let machine = run.latestProcess(at: node) else { return Flow.Station(Card(node)) }
     let work = machine.capacity.demand.dropFirst(max(0, machine.lastWake.second - 1)).first ?? 0
-    let load = Percentage(Int(work), of: 1_000_000)
+    let load = Percentage(run.condition(of: node) == .up ? Int(work) : 0, of: 1_000_000)
     let state: State = load.whole > 100 ? .bad : load.whole > 85 ? .waiting : .normal
     var card = Card(node, [Card.Line("\(load) busy", or: "\(load)", state: state)])
     switch place.role {
@@ -82,8 +82,7 @@ struct DesignDiagram {
       return Flow.Station(Card(node, visits.isEmpty ? ["idle", ""] : lines))
     case .monitor:
       let count = machine.topology?.isUp.enumerated().count { $0 != node.index && !$1 } ?? 0
-      return Flow.Station(
-        Card(node, [count == 0 ? "all up" : Card.Line("\(count) silent", or: "\(count) out", state: .bad)]))
+      return Flow.Station(Card(node, [count == 0 ? "all up" : Card.Line("\(count) out", state: .bad)]))
     case .queue where machine.queue?.backlog ?? 0 >= 1_000:
       let backlog = "\((machine.queue?.backlog ?? 0) / 1_000)k"
       card.lines = [Card.Line("\(backlog) queued", or: backlog, state: .waiting)]

@@ -164,10 +164,9 @@ struct Machine: Node {
     case .lookUp(_, _, let weight): work = weight / Hardware.cacheRate
     case .read(_, _, let weight): work = weight / Hardware.databaseRate
     case .write(_, let write):
-      if write.row.kind == .contended {
+      if write.row.kind == .contended, let rowRate = database?.rowRate {
         guard rowLockedUntil < io.monotonic + .milliseconds(500) else { return }
-        let lockTime = Duration.seconds(write.weight / deployment.blueprint.rowRate)
-        rowLockedUntil = max(rowLockedUntil, io.monotonic) + lockTime
+        rowLockedUntil = max(rowLockedUntil, io.monotonic) + .seconds(write.weight / rowRate)
       }
       work = write.weight * Hardware.writeCost / Hardware.databaseRate
     default: return handle(message, from: sender, &io)

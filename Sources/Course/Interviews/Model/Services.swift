@@ -103,7 +103,10 @@ struct Cache: Sendable {
       entries.use(entry, for: row)
       io.send(.response(tag: tag, .version(entry.version)), to: sender)
     case .fill(let row, let version):
-      entries.use((version, io.monotonic + lifetime), for: row)
+      // A cache that has been running for a while has entries of every age, which don't expire together.
+      let isOld = io.monotonic < Deployment.warmUp && entries[row] == nil
+      let remaining = isOld ? io.random.duration(.zero...lifetime) : lifetime
+      entries.use((version, io.monotonic + remaining), for: row)
       entries.trim(to: size)
     case .invalidate(let row): entries.remove(row)
     default: break

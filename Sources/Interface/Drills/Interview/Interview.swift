@@ -35,7 +35,9 @@ struct Interview: Sendable {
     /// The number of the test that counts, starting from 1.
     var number: Int { designs.lastIndex { $0 == design }.map { $0 + 1 } ?? 0 }
     var report: DesignReport? { design.flatMap { reports[$0] } }
-    var awaitsReport: Bool { design != nil && report == nil }
+    var firstReport: DesignReport? { designs.first.flatMap { reports[$0] } }
+    /// A design whose report the scorecard still needs.
+    var pending: Design? { [design, designs.first].compactMap(\.self).first { reports[$0] == nil } }
 
     mutating func test(_ new: Design) {
       designs.append(new)
@@ -96,6 +98,7 @@ struct Interview: Sendable {
   var rubric: Rubric {
     Rubric(
       brief: brief, asked: asked, guesses: guesses, reports: attempts.map(\.report),
+      firstReports: attempts.compactMap(\.firstReport),
       followUps: zip(followUps, answers).map { $0.options[$1].isRight })
   }
 
@@ -201,16 +204,15 @@ struct Interview: Sendable {
   // MARK: Simulation
 
   /// Whether the interview can't go on until more has been simulated.
-  var isBehind: Bool { attempts.contains(where: \.awaitsReport) }
+  var isBehind: Bool { attempts.contains { $0.pending != nil } }
 
   /// How much of the current test has been simulated, from 0 to 1.
   var progress: Double { run.map { ($0.now - Instant.zero) / ($0.end - Instant.zero) } ?? 0 }
 
   /// Simulates one second of a test.
   mutating func doPendingWork() {
-    guard let index = attempts.firstIndex(where: \.awaitsReport), let design = attempts[index].design else {
-      return
-    }
+    guard let index = attempts.firstIndex(where: { $0.pending != nil }), let design = attempts[index].pending
+    else { return }
     var test = run.take() ?? TestRun(design, round: round(at: index), seed: seed)
     test.advance(by: .seconds(1))
     if test.isFinished { attempts[index].reports[design] = test.finish() } else { run = test }

@@ -64,11 +64,12 @@ struct InterviewNotes {
     .item("**Requirements.** Ask all you like. What you don't ask about still applies."),
     .item("**Estimate.** Size the problem, to within a factor of three."),
     .item("**Design.** Choose the components, and each operation's path through them."),
-    .item("**Test.** Peak traffic and failures hit your design. Retest all you like."),
+    .item("**Test.** Peak traffic and failures hit your design. You can retest."),
     .item("**Try it out.** Run your design, crash it, partition it and rewind. None of that counts."),
     .item("**Curveball.** The requirements change, and your design has to follow."),
     .item("**Follow-ups.** Reason about the trade-offs."),
     .text("To pass, meet every requirement within the budget, before and after the curveball."),
+    .text("The scorecard also counts whether each round's first test passed."),
     .text("Your last test counts, unless you change back to a design that you tested earlier."),
   ]
 
@@ -325,7 +326,8 @@ extension Estimate {
 extension Blueprint {
   /// Each operation and how it's served, in words.
   var operations: [(name: String, rate: String, path: String, consistency: String)] {
-    zip(round.endpoints, routes).map { endpoint, route in
+    round.endpoints.enumerated().map { index, endpoint in
+      let route = routes[index]
       let path =
         switch route.path {
         case .primary: (["primary"] + route.techniques).joined(separator: ", ")
@@ -333,14 +335,15 @@ extension Blueprint {
         case .cache: "cache, then nearest copy"
         case .fanOut: "primary, \(route.techniques.joined()) fan-out"
         }
-      return (endpoint.name, quantityText(endpoint.rate.rounded()), path, consistency(of: endpoint, route))
+      return (endpoint.name, quantityText(endpoint.rate.rounded()), path, consistency(of: index))
     }
   }
 
-  private func consistency(of endpoint: Endpoint, _ route: Route) -> String {
-    switch endpoint.kind {
-    case .read: route.isStrict ? "read-your-writes" : route.path == .primary ? "latest write" : "eventual"
-    case .claim: route.isStrict ? "atomic" : "trusts the hold"
+  private func consistency(of endpoint: Int) -> String {
+    switch round.endpoints[endpoint].kind {
+    case .read where routes[endpoint].isStrict: "read-your-writes"
+    case .read: routes[endpoint].path == .primary && !mayLag(endpoint) ? "latest write" : "eventual"
+    case .claim: routes[endpoint].isStrict ? "atomic" : "trusts the hold"
     case .write, .create, .post, .transfer: "acknowledged by \(isSynchronous ? copies.count / 2 + 1 : 1)"
     }
   }

@@ -17,9 +17,7 @@ struct ChoiceList: Pane {
       let value = design[choice]
       let isFirst = index == 0 || choices[index - 1].group != choice.group || index == offset(in: rect)
       // A choice about an operation has long options, which take the room of its group's name.
-      let group =
-        choice.isAboutOperation
-        ? "" : (isFirst ? choice.group : "").padded(to: 12)
+      let group = choice.group.map { (isFirst ? $0 : "").padded(to: 12) } ?? ""
       let left = isSelected && value != choice.options.first ? "◄ " : "  "
       let control = left + value + (isSelected && value != choice.options.last ? " ►" : "  ")
       let width = max(0, rect.width - group.columns - control.columns)
@@ -49,12 +47,6 @@ struct ChoiceList: Pane {
   }
 }
 
-extension DesignChoice {
-  fileprivate var isAboutOperation: Bool { ["Reads", "The hard part"].contains(group) }
-  /// A name that makes sense without the group's.
-  var title: String { isAboutOperation ? label : id }
-}
-
 /// A table of the operations, and how each one is served.
 struct OperationsTable: Pane {
   let blueprint: Blueprint
@@ -76,7 +68,7 @@ struct OperationsTable: Pane {
   private var rows: [(cells: [String], role: Role)] {
     [(["operation", "peak/s", "path", "consistency"], .muted)]
       + blueprint.operations.map { row in
-        let isSelected = selection.map { $0.isAboutOperation && $0.id.hasSuffix(" " + row.name) } ?? false
+        let isSelected = selection.map { $0.group == nil && $0.id.hasSuffix(" " + row.name) } ?? false
         return ([row.name, row.rate, row.path, row.consistency], isSelected ? .selection : .text)
       }
   }

@@ -248,7 +248,7 @@ struct InterviewScreen {
   private func drawEditor(on canvas: inout Canvas, in rect: Rect) {
     let (blueprint, list, areas) = (interview.blueprint, choiceList, editorAreas)
     let choice = list.choices[list.selection]
-    let title = choice.title.capitalizedFirst + (choice.price.isEmpty ? "" : ": \(choice.price)")
+    let title = choice.title + (choice.price.isEmpty ? "" : ": \(choice.price)")
     var advice: [InterviewNote] = [.heading(title), .text(choice.meaning, .muted)]
     advice += blueprint.warnings.map { InterviewNote.item($0, mark: "!", .waiting) }
     if isWide {
