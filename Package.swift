@@ -208,7 +208,10 @@ let testTargets = [
     ]),
   tests(
     "Tests/Course/InterviewsTests",
-    uses: ["Documents", "Engine", "Interviews", "Lessons", "Sampling", "Sessions", "Systems", "TestSupport"]),
+    uses: [
+      "Documents", "Engine", "Figures", "Interviews", "Lessons", "Sampling", "Sessions", "Systems",
+      "TestSupport",
+    ]),
   tests("Tests/Interface/TUITests", uses: ["TUI", "Text"]),
   tests("Tests/Interface/CursesTests", uses: ["TUI", "TestSupport", "terminal-probe"]),
   tests(
