@@ -17,6 +17,16 @@ import Testing
     }
   }
 
+  @Test func `the MAC depends on the sequence number only once orders are numbered`() {
+    var unnumbered = SecureChannel()
+    unnumbered.protection = .mac
+    let macs = [unnumbered, SecureChannel()].map { channel in
+      Set([1, 2].map { channel.seal(100, number: $0, nonce: 7, call: 0).mac })
+    }
+    #expect(macs.map(\.count) == [1, 2])
+    #expect(macs[0].isDisjoint(with: macs[1]))
+  }
+
   @Test func `an amount can encrypt to any ciphertext`() {
     let ciphertexts = (UInt64(0)..<4_000).map {
       SecureChannel().seal(100, number: 1, nonce: $0, call: 0).bits

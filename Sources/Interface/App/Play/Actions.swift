@@ -137,7 +137,11 @@ struct Actions {
     guard let first = numbers.first, let last = numbers.last, let key = Key("\(first)") else {
       return buttons
     }
-    let cap = first == last ? nil : "\(first)-\(last)"
+    // Typing two digits reaches n10 and up.
+    let lastTyped = play.selectableNodes.last {
+      $0.index >= 9 && play.roster.name($0) == "n\($0.index + 1)" && !legalMoves.moves(on: $0).isEmpty
+    }
+    let cap = first == last ? nil : "\(first)-\(lastTyped.map { $0.index + 1 } ?? last)"
     return buttons + [.init(key, hasMoves ? "Nodes" : "Select a node", cap: cap)]
   }
 

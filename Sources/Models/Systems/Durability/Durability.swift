@@ -51,10 +51,11 @@ struct Durability: System {
   static let latency = Duration.microseconds(100)
 
   static let parameters: [Parameter<Durability>] = [
-    .count("copies", \.copies, 1...9, "how many copies or fragments each photo has"),
     .count(
-      "min_fragments", \.minFragments, 1...6,
-      "how many fragments it takes to recover a photo; with 5, each is a fifth of its size"),
+      "copies", label: "Copies/fragments", \.copies, 1...9, "how many copies or fragments each photo has"),
+    .count(
+      "min_fragments", label: "Fragments needed", \.minFragments, 1...6,
+      "how many fragments it takes to rebuild a photo; 1 means whole copies"),
     .count(
       "datacenters", label: "Data centers", \.dataCenterCount, 1...3,
       "how many data centers a photo's copies are spread across"),

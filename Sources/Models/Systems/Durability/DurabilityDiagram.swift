@@ -36,9 +36,9 @@ extension Durability: Illustrated {
         } else if settings.copies == 1 {
           "each had one copy, on a disk that failed"
         } else if settings.dataCenterCount == 1, lostCount == photos.count {
-          "every copy was in the same data center"
+          "every disk was in the same data center"
         } else {
-          "copies failed faster than they were rebuilt"
+          "disks failed faster than they were rebuilt"
         }
       return Caption("\(brief): \(cause)", or: brief, state: .bad)
     }

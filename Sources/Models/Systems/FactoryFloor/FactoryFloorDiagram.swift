@@ -95,7 +95,8 @@ extension FactoryFloor: Illustrated {
         : Caption("format \(version)", or: version, state: .identity(sensor.disk.version))
       let frame = sensor.lastFrame.map { frame in
         let meaning = Int(frame, radix: 16).map { " (\($0) °C)" } ?? ""
-        return Card.Line(Caption("sends \(frame)\(meaning)", or: "sends \(frame)", frame, version))
+        let reading = meaning.isEmpty ? "\(frame.drop { !$0.isNumber }.prefix(while: \.isNumber))°" : frame
+        return Card.Line(Caption("sends \(frame)\(meaning)", or: "sends \(frame)", frame, reading))
       }
       let line =
         sensor.isInstalling ? Card.Line("offline to upgrade", or: "offline", state: .waiting) : frame ?? ""

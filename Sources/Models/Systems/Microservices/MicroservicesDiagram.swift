@@ -64,7 +64,7 @@ extension Microservices: Illustrated {
           nodes(of: .db).map(backend),
           title: isMonolith ? nil : Caption("database (required)", or: "database"), textWidth: 10),
         Flow.Tier(
-          web.map(webServer), title: isMonolith ? "monolith" : "web servers", textWidth: 14, labelWidth: 6),
+          web.map(webServer), title: isMonolith ? "monolith" : "web servers", textWidth: 19, labelWidth: 6),
         Flow.Tier(
           nodes(of: .recs).map(backend), title: isMonolith ? nil : recsTitle, textWidth: 10, labelWidth: 6),
       ]
@@ -161,11 +161,12 @@ extension Microservices: Illustrated {
 }
 
 extension Microservices.Outcome {
+  /// Speaks only of the last page, since the next one may already be waiting for a dead server.
   fileprivate var caption: Caption {
     switch self {
-    case .full: Caption("full pages", or: "ok", state: .good)
-    case .degraded: Caption("degraded pages", or: "degraded", state: .waiting)
-    case .failed: Caption("error pages", or: "errors", state: .bad)
+    case .full: Caption("last page: full", or: "was ok", state: .good)
+    case .degraded: Caption("last page: degraded", or: "degraded", state: .waiting)
+    case .failed: Caption("last page: failed", or: "failed", state: .bad)
     }
   }
 }

@@ -241,10 +241,10 @@ extension ScatterGather {
     var pendingCount: Int { jobs.count + partialResults.count + (frontEnd?.pendingSearches.count ?? 0) }
 
     static let fields: [NodeField<Machine>] = [
-      NodeField("pages", .int, "on an index server: how many pages it has") {
+      NodeField("indexed_pages", .int, "on an index server: how many pages it has") {
         $0.role == nil ? .int($0.pageCount) : .none
       },
-      NodeField("open", .int, "its pending searches") { .int($0.pendingCount) },
+      NodeField("pending_searches", .int, "how many searches it's working on") { .int($0.pendingCount) },
       NodeField("waits_for", .list(.node), "on root: the servers the oldest search is still waiting for") {
         $0.role == .aggregator ? .list($0.awaitedServers.map(Value.node)) : .none
       },

@@ -25,7 +25,7 @@ struct SecureChannel: System {
   init() {}
 
   static let description = SystemDescription(
-    name: "secure-channel", version: 3, title: "Secure channels",
+    name: "secure-channel", version: 4, title: "Secure channels",
     summary: "ana sends payment orders to her bank through eve, who can read, modify and replay them.",
     sources: [
       "Dolev & Yao, On the Security of Public Key Protocols, IEEE Trans. Inf. Theory 29(2), 1983",
@@ -41,7 +41,7 @@ struct SecureChannel: System {
     .choice("protection", \.protection, "how orders are protected; each level includes those before it"),
     .flag(
       "mac_seq", label: "Sequence in MAC", \.macCoversNumber,
-      "whether the MAC also covers the sequence number"),
+      "whether the MAC of a numbered order also covers its sequence number"),
     .flag(
       "persist", label: "Save to disk", \.persistsNumber,
       "whether the bank stores the highest sequence number on disk"),
@@ -143,7 +143,7 @@ extension SecureChannel {
   }
 
   func mac(of order: Order) -> UInt64 {
-    let number = macCoversNumber ? UInt64(order.sequenceNumber) : 0
+    let number = protection == .numbered && macCoversNumber ? UInt64(order.sequenceNumber) : 0
     return Self.hash([order.nonce ?? 0, UInt64(order.bits), number], key: Self.macKey)
   }
 

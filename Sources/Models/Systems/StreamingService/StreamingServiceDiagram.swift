@@ -6,7 +6,7 @@ extension StreamingService: Illustrated {
     guard let audience = run.audience else { return Diagram(Flow(listing: run.roster)) }
     let picture = Picture(
       run: run, audience: audience, traffic: RecentTraffic(run), isInvestigation: topics.contains("result"))
-    return Diagram(headlines: picture.headlines, picture.flow, messages: .routine)
+    return Diagram(headlines: picture.headlines, picture.flow, messages: .unlabeled)
   }
 
   /// Describes one moment of a run.

@@ -4,7 +4,7 @@ import Figures
 extension WebTiers: Illustrated {
   static func diagram(of run: Simulation<WebTiers>, topics: [String]) -> Diagram {
     let picture = Picture(run: run, showsPrices: topics.contains("price"))
-    return Diagram(headlines: picture.headlines, picture.flow, messages: .routine)
+    return Diagram(headlines: picture.headlines, picture.flow, messages: .unlabeled)
   }
 
   /// Describes one moment of a run.

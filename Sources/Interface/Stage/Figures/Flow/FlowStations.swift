@@ -92,10 +92,14 @@ struct FlowStations {
 
   /// Says what the stacks are in a tier whose stations have one row each, and so room for only a count.
   private func labelQueues(of column: FlowBand.Column, on board: inout Board) {
-    guard column.queueWidth > 0, let frame = column.frames.first, frame.height == 1,
-      column.tier.stations.contains(where: { $0.queue?.length ?? 0 > 0 && !board.scene.isDown($0.node) })
-    else { return }
-    let spots = [column.top - 1, column.bottom].map { Spot(frame.x - 2, $0, .right) }
+    guard column.queueWidth > 0, column.frames.first?.height == 1 else { return }
+    let occupied = zip(column.tier.stations, column.frames).filter { station, _ in
+      station.queue?.length ?? 0 > 0 && !board.scene.isDown(station.node)
+    }
+    // The word makes sense only right above or below a stack.
+    let spots = [-1, 1].flatMap { offset in
+      occupied.map { _, frame in Spot(frame.x - 2, frame.y + offset, .right) }
+    }
     board.label(Caption("queued", state: .muted), at: spots, over: .background)
   }
 

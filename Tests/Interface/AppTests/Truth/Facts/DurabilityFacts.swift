@@ -16,8 +16,8 @@ extension Durability: Audited {
           && (yearsPerFire == 0 || said.numbers[0] <= log10(Double(yearsPerFire)) + 0.3)
       },
       Fact("each had one copy") { $1.global("copies") == .int(1) },
-      Fact("every copy was in the same data center") { $1.global("datacenters") == .int(1) },
-      Fact("copies failed faster than they were rebuilt") { _, evidence in
+      Fact("every disk was in the same data center") { $1.global("datacenters") == .int(1) },
+      Fact("disks failed faster than they were rebuilt") { _, evidence in
         !evidence.trace(.note).isEmpty || evidence.trace(.command).contains { $0.fault != nil }
       },
       Fact("users read {n} photos last week") { said, evidence in

@@ -18,12 +18,10 @@ extension Microservices: Audited {
         let servers = evidence.nodes(named: evidence.isMonolith ? "web" : "")
         return said.counts == [servers.count { evidence.condition(of: $0) != .down }, servers.count]
       },
-      Fact("{node} {word} pages") { said, evidence in
+      Fact("{node} no pages") { !$1.isServing($0.nodes[0]) },
+      Fact("{node} last page {word}") { said, evidence in
         let web = said.nodes[0]
-        guard let outcome = ["full": "full", "degraded": "degraded", "error": "failed"][said.words[0]] else {
-          return !evidence.isServing(web)
-        }
-        return evidence.running.contains(web) && evidence.field("got", of: web) == .text(outcome)
+        return evidence.running.contains(web) && evidence.field("got", of: web) == .text(said.words[0])
       },
       Fact("{n} visitors s", equals: { $0.world.isWorkloadOn ? 4 : 0 }),
       Fact("{node} {n} req s") { said, evidence in

@@ -27,14 +27,14 @@ extension ScatterGather: Audited {
       Fact("{time} for the slowest shard") { said, evidence in
         // Searches overlap, so the last one to finish isn't always the last one to start.
         let merge = evidence.lastEvent(.send) { $0.message?.kind == "merged" }?.time ?? .zero
-        let isWaiting = evidence.field("open", of: evidence.root).int ?? 0 > 0
+        let isWaiting = evidence.field("pending_searches", of: evidence.root).int ?? 0 > 0
         return evidence.messages(.receive, "gather", inLast: .seconds(3)).contains {
           said.times[0].isRounded(from: merge - $0.time)
             || isWaiting && said.times[0].isRounded(from: evidence.now - $0.time)
         }
       },
       Fact("the whole search waits for") { _, evidence in
-        evidence.isGathering && evidence.field("open", of: evidence.root).int ?? 0 > 0
+        evidence.isGathering && evidence.field("pending_searches", of: evidence.root).int ?? 0 > 0
       },
       Fact("missed the deadline") { _, evidence in
         evidence.lastEvent(.note) { $0.node == evidence.root } != nil
