@@ -71,8 +71,10 @@ package struct IncidentLogLine: Equatable, Sendable {
 package struct Response: Sendable {
   package let title: String
   package let moves: [TimedAction]
-  /// For each action that's marked `then`, the one that has to finish before it starts.
+  /// For each action that's marked `then`, the one that has to finish before it takes effect.
   let prerequisites: [String: String]
+  /// The ids of other actions that the evidence justifies, even if they turn out not to help.
+  let reasonableActions: [String]
   /// Why it works, or why it doesn't.
   package let explanation: String
   /// The line of its heading.

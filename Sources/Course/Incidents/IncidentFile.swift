@@ -186,9 +186,11 @@ extension Response {
       if words[0] == "then" { prerequisites[id] = moves.last?.action }
       moves.append(TimedAction(second: second, action: id))
     }
+    let others = section.fences.filter { $0.kind == "reasonable" }.flatMap(\.filledLines)
+    for line in others { try require(line.text.trimmed, among: runbook.all.map(\.id), line: line.number) }
     self.init(
-      title: section.title, moves: moves, prerequisites: prerequisites, explanation: section.text,
-      line: section.line)
+      title: section.title, moves: moves, prerequisites: prerequisites,
+      reasonableActions: others.map(\.text.trimmed), explanation: section.text, line: section.line)
   }
 }
 
@@ -241,7 +243,7 @@ extension ProseDocument {
   fileprivate func requireSections(among kinds: [String]) throws(Diagnostic) {
     let fenceKinds = [
       "page": ["firing"], "goal": ["recovered"], "service": ["scenario"], "changes": ["timeline"],
-      "fault": ["timeline", "vary", "rollback"], "best": ["moves"], "tempting-NAME": ["moves"],
+      "fault": ["timeline", "vary", "rollback"], "best": ["moves", "reasonable"], "tempting-NAME": ["moves"],
       "action-NAME": ["action"], "follow-up-NAME": ["follow-up"],
     ]
     for section in sections {

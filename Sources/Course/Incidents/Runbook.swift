@@ -85,7 +85,7 @@ struct Runbook {
     }
     return [
       setting(
-        "admit", "Admit requests", "admit", ["25", "50", "75", "100"], unit: "%", seconds: 2,
+        "admit", "Admit requests", "admit", ["5", "25", "50", "75", "100"], unit: "%", seconds: 2,
         "Sheds load: the rest of the requests fail at once."),
       safeguard(
         "rate limit", "Rate limit per customer", "limiter", ["off=unlimited", "on=bucket"],
@@ -148,7 +148,10 @@ struct Runbook {
   }
 
   private var databaseActions: [[Action]] {
-    [
+    let lagging = nodes(whose: "replica_lag") {
+      if case .time(let lag) = $0 { lag > .seconds(1) } else { false }
+    }
+    return [
       setting(
         "db workers", "Database workers", "db_workers", ["4", "6"], seconds: 40,
         "How many queries each database runs at once."),
@@ -158,9 +161,10 @@ struct Runbook {
       setting(
         "read from", "Read from", "read_from", ["primary", "replicas=nearest"],
         "Which copies serve reads. Replicas take load off the primary."),
-      safeguard(
+      setting(
         "replication", "Replication", "replication", ["async", "sync"],
-        "Async writes don't wait for a replica, so a failover can lose them."),
+        risks: (.unsafe, lagging.isEmpty ? .precaution : .disruptive),
+        "Sync writes depend on a healthy replica. A failover can lose async ones."),
       once(
         "reconcile logs", "Reconcile the copies' logs", [(10, "set resubmit on"), (25, "set resubmit off")],
         "Compares the copies, and resubmits any writes that the primary lacks."),
@@ -240,21 +244,21 @@ struct Runbook {
     return [action]
   }
 
-  /// The databases that believe that they're primaries.
-  private var allPrimaries: [String] {
-    guard let role = world.schema.tables.first(where: { $0.name == "nodes" })?.index(of: "role") else {
+  /// Returns the nodes whose value for a field passes a test.
+  private func nodes(whose field: String, _ matches: (Value) -> Bool) -> [String] {
+    guard let column = world.schema.tables.first(where: { $0.name == "nodes" })?.index(of: field) else {
       return []
     }
     var columns = ColumnSet.none
-    columns.insert(role)
+    columns.insert(column)
     let rows = world.rows(of: "nodes", columns: columns) ?? []
-    return zip(world.roster.nodes, rows).filter { $1[role] == .text("primary") }.map(\.0)
+    return zip(world.roster.nodes, rows).filter { matches($1[column]) }.map(\.0)
   }
 
   /// A failover is never free: the old primary has to stop serving before the new one starts.
   private func promote(_ database: String) -> [Action] {
     let shard = String(database.dropLast())
-    let primaries = allPrimaries.filter { $0.hasPrefix(shard) }
+    let primaries = nodes(whose: "role") { $0 == .text("primary") }.filter { $0.hasPrefix(shard) }
     let others = primaries.filter { $0 != database }
     var action = Action(
       "promote \(database)", "Promote \(database)",

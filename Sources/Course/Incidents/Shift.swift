@@ -35,6 +35,8 @@ package struct Shift: Sendable {
   package private(set) var actions: [(start: Instant, action: Action)] = []
   /// How many seconds in a row the service has been healthy.
   package private(set) var healthySeconds = 0
+  /// When the service had first been healthy for five seconds in a row, counted from the page.
+  private(set) var reliefSecond: Int?
   /// The metric `signalName` at the end of each second of the simulation.
   package private(set) var signal: [Value] = []
   /// How many confirmed writes are missing, and how many ever have been.
@@ -153,6 +155,7 @@ package struct Shift: Sendable {
       pageTime = now
     case .open:
       healthySeconds = isHealthy ? healthySeconds + 1 : 0
+      if healthySeconds == 5, reliefSecond == nil { reliefSecond = second }
       if healthySeconds >= Self.holdTime {
         phase = .restored(second: second - Self.holdTime)
       } else if healthySeconds == 0, second >= Self.timeLimit {

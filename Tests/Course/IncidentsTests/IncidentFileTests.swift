@@ -25,6 +25,7 @@ import Testing
   @Test(arguments: [
     ("0s crash cache1", "0s crash cache9"), ("0s crash cache1", "soon crash cache1"),
     ("12s restart db2a", "9s restart db2a"), ("agent: discovery", "agent extra: discovery"),
+    ("tries 2", "tries 9"),
   ])
   func `a mistake is reported with its file and line`(original: String, mistake: String) throws {
     let source = try #require(course.documents(withSuffix: "/cold-cache.incident.md").first)
@@ -46,6 +47,8 @@ import Testing
     ("log worker1", "log bank", "queue"), ("follow-up solves", "follow-up maybe", "limits"),
     ("20s set payment_time", "0s  set payment_time", "1s"), ("action-escalate", "action-redrive", "name"),
     ("payment_time 8s", "pay_time 8s", "inspect shop"), ("orders_on_time <", "on_time <", "inspect shop"),
+    ("payment_time 8s", "paymnt_time 8s", "\"payment_time\""),
+    ("orders_on_time <", "order_on_time <", "\"orders_on_time\""),
   ])
   func `a mistake in a one-file incident has its line and the choices`(
     original: String, mistake: String, choice: String

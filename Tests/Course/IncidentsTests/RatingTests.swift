@@ -58,6 +58,14 @@ import Testing
       ("double-charges", 4, "0 refund duplicates, 3 idempotency keys on", .premature),
       ("retry-storm", 1, "0 tries 1, 0 restart db1a", .drastic),
       ("stale-server-list", 1, "30 restart lb1", .drastic),
+      ("lagging-replica", 12, "0 replication sync, 0 read from primary", .gamble),
+      ("lagging-replica", 12, "0 read from primary, 7 flush all, 20 flush all", .gamble),
+      ("lagging-replica", 12, "0 flush all, 10 read from primary", .harmful),
+      ("deep-health-check", 10, "0 health check shallow, 35 health check deep", .abandoned),
+      ("retry-storm", 13, "0 retry budget on, 0 admit 25, 120 admit 100", .mitigation),
+      ("retry-storm", 13, "0 skip expired on, 0 admit 50, 120 admit 100", .reasonable),
+      ("retry-storm", 13, "0 skip expired on, 45 admit 50, 85 admit 100", .harmful),
+      ("lagging-replica", 12, "0 read from primary, 0 restart db1b", .drastic),
     ])
   func `a bad habit isn't clean, even if it works`(
     id: String, seed: Int, script: String, verdict: Decision.Verdict
@@ -76,6 +84,12 @@ import Testing
   @Test(.long) func `a repair without its safeguard is unsafe`() throws {
     let incident = try incidents.incident(id: "poison-orders", seed: 1)
     #expect(judge("0 hotfix workers, 0 worker threads 8", in: incident).judgment.rating == .unsafe)
+  }
+
+  @Test(.long) func `a repair's safeguard has to stay on`() throws {
+    let script = "0 idempotency keys on, 12 refund duplicates, 55 idempotency keys off"
+    #expect(
+      judge(script, in: try incidents.incident(id: "double-charges", seed: 15)).judgment.rating == .unsafe)
   }
 
   @Test(.long) func `dead letters are unfinished work, even if the goal ignores them`() throws {
@@ -100,6 +114,11 @@ import Testing
     arguments: [
       ("deep-health-check", "0 rollback, 30 fail open on"),
       ("retry-storm", "0 retry budget on, 0 skip expired on"),
+      ("retry-storm", "0 tries 1, 60 skip expired on"),
+      ("cold-cache", "0 admit 50, 0 skip expired on, 40 admit 100"),
+      ("cold-cache", "0 tries 1, 0 admit 5, 65 admit 25, 95 admit 50, 115 admit 75, 135 admit 100"),
+      ("double-charges", "0 idempotency keys on, 1 refund duplicates"),
+      ("stranded-writes", "0 reconcile logs, 5 replication sync"),
       ("slow-provider", "0 payment timeout 10s, 0 worker threads 8"),
     ])
   func `a fix that the author didn't list is clean`(id: String, script: String) throws {

@@ -56,6 +56,19 @@ import Testing
     #expect(drill.duty.shift.moves.map(\.second) == [0, 0, 2])
   }
 
+  @Test(.long) func goingLiveCannotExcuseAnEarlierDelay() throws {
+    var drill = try drill(typing: ["wait 1"], record: [])
+    _ = drill.update(.character("l"), on: Size(80, 24))
+    #expect(drill.record.flags.isEmpty)
+  }
+
+  @Test(.long) func givingUpAfterTheFixBlamesNoLaterChange() throws {
+    let notes = try [["reached 1", "gave up"], ["reached 60"]].map { ending in
+      try drill(typing: ["1", "1", "1"], record: ["at 0 rollback"] + ending).debrief?.findings.actions.notes
+    }
+    #expect(try #require(notes[0]).map(\.text) == notes[1]?.map(\.text))
+  }
+
   @Test func alwaysChoosingTheFirstOptionScoresNoBetterThanChance() throws {
     var score = 0
     for seed in UInt64(1)...30 {

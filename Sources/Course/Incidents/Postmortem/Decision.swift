@@ -33,6 +33,8 @@ package struct Decision: Sendable {
     /// It was risky, and didn't help.
     case gamble
     case harmful
+    /// It helped, but was changed again as the alert was closing, and the trouble came back.
+    case abandoned
   }
 
   /// How many seconds it should take to see that a change is doing harm.
@@ -40,14 +42,16 @@ package struct Decision: Sendable {
 
   /// Each move's index in the shift, and its time in seconds after the page.
   package private(set) var moves: [(index: Int, second: Int, action: Action)]
-  /// Whether the best known response does the same, so that it was sound even if it made no difference.
-  private let isRecommended: Bool
+  /// Whether the incident's author endorses it, so that it was sound even if it didn't help.
+  private var isRecommended: Bool
   /// The id of the action that should have finished first, if it hadn't.
   package let skippedStep: String?
   /// How many risky decisions the shift has, and how many the best known response has.
   private(set) var riskCounts = (shift: 0, best: 0)
   /// Nil until the incident has been replayed without it.
   package internal(set) var effect: Improvement?
+  /// Whether its last move took effect after service was restored, and service didn't stay healthy.
+  var precedesRelapse = false
 
   /// Groups a shift's moves, oldest first.
   static func all(in shift: Shift) -> [Decision] {
@@ -56,17 +60,23 @@ package struct Decision: Sendable {
     var decisions: [Decision] = []
     for (index, move) in shift.moves.enumerated() {
       let (start, action) = shift.actions[index]
+      let isDuringOutage = move.second < shift.reliefSecond ?? .max
+      let isEndorsed =
+        recommended.contains(action.id) || isDuringOutage && best.reasonableActions.contains(action.id)
       if action.setting?.isTargeted == false,
         let earlier = decisions.lastIndex(where: { $0.last.conflicts(with: action) })
       {
         decisions[earlier].moves.append((index, move.second, action))
+        if !isEndorsed, !decisions[earlier].isUndone { decisions[earlier].isRecommended = false }
         continue
       }
       let step = best.prerequisites[action.id]
-      let isReady = shift.actions.contains { $1.id == step && $0 + .seconds($1.seconds) <= start }
+      let onset = start + .seconds(action.steps.seconds.min() ?? 0)
+      let isReady = shift.actions[..<index].contains { $1.id == step && $0 + .seconds($1.seconds) <= onset }
+      let isRepeat = decisions.contains { $0.last.id == action.id && $0.skippedStep == nil }
       decisions.append(
         Decision(
-          moves: [(index, move.second, action)], isRecommended: recommended.contains(action.id),
+          moves: [(index, move.second, action)], isRecommended: isEndorsed && !isRepeat,
           skippedStep: isReady ? nil : step))
     }
     let bestCount = shift.runbook.all.count { $0.isRisky && recommended.contains($0.id) }
@@ -84,22 +94,25 @@ package struct Decision: Sendable {
   package var verdict: Verdict? {
     guard let effect else { return nil }
     if effect.damageCount > 0, !isRecommended { return .harmful }
+    if skippedStep != nil, effect.verdict == .mixed, !effect.reducesHarm { return .harmful }
     if skippedStep != nil, effect.isBeneficial || effect.verdict == .noDifference { return .premature }
     if effect.isBeneficial {
-      let isExcessive = riskCounts.shift > riskCounts.best
-      if isRisky, isUndone || isExcessive && !isRecommended { return .drastic }
+      if moves.count > 1, precedesRelapse { return .abandoned }
+      let isExcessive = riskCounts.shift > riskCounts.best || effect.verdict != .needed
+      if isRisky, moves.count > 1 || isExcessive && !isRecommended { return .drastic }
       if isUndone { return .mitigation }
       return effect.verdict == .needed ? .needed : .helped
     }
     let isTrial = !isRisky && (isUndone || last.risk == .precaution)
     if effect.verdict == .noDifference {
-      if isTrial || isRecommended && moves.count == 1 { return .reasonable }
+      if isTrial || isRecommended && (!isRisky || moves.count == 1) { return .reasonable }
       return isRisky ? .gamble : .needless
     }
+    if effect.verdict == .preventedRecovery || effect.damagesData { return .harmful }
+    // Half of a fix, such as limiting retries, can cost something until the other half is in place.
+    if isRecommended, !isRisky, skippedStep == nil { return .reasonable }
     let duration = moves[moves.count - 1].second - moves[0].second - moves[0].action.seconds
-    let isForgivable =
-      effect.verdict != .preventedRecovery && !effect.damagesData && duration <= Self.trialTime
     let isLeftOn = last.setting != nil && !isUndone
-    return isTrial && isForgivable && !isLeftOn ? .reasonable : .harmful
+    return isTrial && duration <= Self.trialTime && !isLeftOn ? .reasonable : .harmful
   }
 }

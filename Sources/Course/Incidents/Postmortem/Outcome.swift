@@ -78,8 +78,9 @@ package struct Improvement: Equatable, Sendable {
   let damagesData: Bool
   /// How many more records it lost or duplicated, even if they were repaired.
   let damageCount: Int
-  /// Whether it shortened the outage, or did less harm in all.
-  private let isNetGain: Bool
+  /// Whether it did less harm in all.
+  let reducesHarm: Bool
+  private let isFaster: Bool
 
   /// Any change reorders the events that follow it, so a difference has to exceed both a fixed amount and a
   /// share of the harm done since the runs parted at `fork`. It takes twice as much to be blamed.
@@ -94,8 +95,8 @@ package struct Improvement: Equatable, Sendable {
     }
     savings = differences.filter { $0.saving > $0.noise }.map(\.text)
     costs = differences.filter { -$0.saving > $0.noise }.map(\.text)
-    let isFaster = differences.dropFirst(Harm.allCases.count).contains { $0.saving > $0.noise }
-    isNetGain = isFaster || outcome.total < other.total
+    isFaster = differences.dropFirst(Harm.allCases.count).contains { $0.saving > $0.noise }
+    reducesHarm = outcome.total < other.total
     damagesData = !costs.isEmpty && outcome[.damaged] > other[.damaged]
     // Chance plays a part only if the fault damages data too.
     let extraDamage = outcome.damageCount - other.damageCount
@@ -110,7 +111,7 @@ package struct Improvement: Equatable, Sendable {
   }
 
   var isBeneficial: Bool {
-    verdict == .needed || verdict == .helped || verdict == .mixed && isNetGain && !damagesData
+    verdict == .needed || verdict == .helped || verdict == .mixed && (isFaster || reducesHarm) && !damagesData
   }
 
   /// What a change did, such as `saved 900 failed requests, but cost 12 s of outage`.

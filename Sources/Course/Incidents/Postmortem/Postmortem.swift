@@ -48,7 +48,7 @@ package struct Postmortem: Sendable {
     unfinishedWork = shift.damage(among: ["missing_orders", "overcharges", "dead_orders"])
     // The best known response needs time to take effect, and so does a change that was still in flight.
     let best = shift.incident.best.moves(from: shift.moves.first?.second ?? 0)
-    let ends = zip(shift.moves, shift.actions).map { $0.second + $1.action.seconds + 10 }
+    let ends = zip(shift.moves, shift.actions).map { $0.second + $1.action.seconds + Shift.holdTime }
     let latest = ends.reduce((best.last?.second ?? 0) + 2 * Shift.holdTime, max)
     horizon = max(shift.second, min(latest, Shift.timeLimit + Shift.holdTime))
   }
@@ -90,6 +90,10 @@ package struct Postmortem: Sendable {
         .without(uselessMoves), with: omitting(index), from: decisions[index].moves[0].second)
     {
       decisions[index].effect = effect
+      let isLate = decisions[index].moves.contains {
+        $0.second + $0.action.seconds > shift.restoredSecond ?? .max
+      }
+      decisions[index].precedesRelapse = isLate && !run.isHealthy
     }
   }
 
@@ -176,22 +180,21 @@ package struct Postmortem: Sendable {
     isRated && judgment.rating == .clean ? compare(.yours, with: .best, from: startSecond)?.verdict : nil
   }
 
-  /// The most seconds of the outage that led up to a useful decision, with no other in flight.
+  /// The most seconds of the outage that led up to a useful move, with no other in flight.
   private var longestDelay: Int {
-    let useful = decisions.filter { $0.effect?.isBeneficial != false }
-    let delays = useful.map { decision -> Int in
-      let first = decision.moves[0]
-      let ends = useful.flatMap(\.moves).filter { $0.index < first.index }.map {
-        $0.second + $0.action.seconds
-      }
-      return min(first.second, shift.restoredSecond ?? .max) - (ends.max() ?? 0)
+    let useful = decisions.filter { $0.effect?.isBeneficial != false }.flatMap(\.moves)
+    let reversals = decisions.filter { $0.isUndone && $0.effect?.verdict == .hurt }.compactMap(\.moves.last)
+    let delays = (useful + reversals).map { move -> Int in
+      let ends = useful.filter { $0.index < move.index }.map { $0.second + $0.action.seconds }
+      return min(move.second, shift.restoredSecond ?? .max) - (ends.max() ?? 0)
     }
     return delays.max() ?? 0
   }
 
-  /// The safeguards that should have come before one of the learner's steps, and were never turned on.
+  /// The safeguards that one of the learner's steps depends on, and that were off at the end.
   package var skippedSafeguards: [Action] {
-    let steps = decisions.compactMap(\.skippedStep).filter { !shift.moves.map(\.action).contains($0) }
+    let kept = decisions.map(\.last.id)
+    let steps = kept.compactMap { shift.incident.best.prerequisites[$0] }.filter { !kept.contains($0) }
     guard !steps.isEmpty else { return [] }
     return shift.runbook.all.filter { steps.contains($0.id) && $0.risk == .precaution && $0.setting != nil }
   }
@@ -209,6 +212,7 @@ package struct Postmortem: Sendable {
     }
     if decisions.count > Self.maxDecisions { return (.careless, "\(decisions.count) changes are too many") }
     if count(.harmful) > 0 { return (.careless, "\(counted(count(.harmful), "change")) did harm") }
+    if count(.abandoned) > 0 { return (.careless, "a fix was taken back too soon") }
     if count(.gamble) > 0 { return (.careless, "\(counted(count(.gamble), "risky change")) didn't help") }
     if guessCount > Self.allowance { return (.careless, guesses) }
     if guessCount > 0 { return (.untidy, guesses) }

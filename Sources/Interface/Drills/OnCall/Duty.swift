@@ -42,6 +42,7 @@ struct Duty: Sendable {
     self.attempt = attempt
     targetSecond = attempt.second
     console = Console(situation)
+    if targetSecond > 0 { status = "Time is stopped where you left off." }
     if isLive { status = "You've been paged, and the clock won't stop." }
     if attempt.flags.contains(.repeated) { status = Self.repeatNotice }
   }
@@ -242,8 +243,9 @@ struct Duty: Sendable {
     ]
     if !undoStack.isEmpty { offers.append((Control("z", "undo", command: "undo"), .undo)) }
     offers.append((Control("H", "hint", command: "hint"), .askColleague))
-    if !isLive {
-      offers.insert((Control("space", isRunning ? "pause" : "run"), .togglePause), at: 0)
+    if !isLive { offers.insert((Control("space", isRunning ? "pause" : "run"), .togglePause), at: 0) }
+    // A live shift is allowed more time, so going live later would excuse a delay after the fact.
+    if !isLive, targetSecond == 0 {
       offers.append(
         (Control("l", "go live", warning: "The clock won't stop again in this incident."), .goLive))
     }

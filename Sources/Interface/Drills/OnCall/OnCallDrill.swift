@@ -85,7 +85,8 @@ struct OnCallDrill: Drill {
   @discardableResult
   private mutating func startDebriefIfOver() -> Bool {
     guard debrief == nil, duty.shift.isOver else { return false }
-    var started = Debrief(duty.shift, library: library, isLive: duty.isLive)
+    // Practice inherits the delays of the attempt that it branched from, so it gets the same allowance.
+    var started = Debrief(duty.shift, library: library, isLive: duty.isLive || record.flags.contains(.live))
     for line in answers { _ = started.restore(line) }
     debrief = started
     duty.console.show(.diagnosis)

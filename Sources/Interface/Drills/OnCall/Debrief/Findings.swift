@@ -181,20 +181,21 @@ struct Findings {
     }
     let (text, mark, role): (String, String, Role) =
       switch verdict {
-      case .needed where shift.restoredSecond == nil:
+      case .needed where postmortem.outcome(of: .yours)?.restoredSecond == nil:
         ("would have restored service, if not for a later change", "■", .good)
       case .needed: ("was needed: without it, service isn't restored", "■", .good)
       case .helped: ("helped: it \(effect)", "■", .good)
       case .mitigation: ("was a good mitigation: it \(effect), and you undid it", "■", .good)
       case .reasonable: ("was reasonable to try, though it \(effect)", "·", .muted)
       // It may have been half of the right fix.
-      case .needless where shift.restoredSecond == nil, .gamble where shift.restoredSecond == nil:
-        (effect, "·", .muted)
+      case .needless where shift.restoredSecond == nil: (effect, "·", .muted)
+      case .gamble where shift.restoredSecond == nil: ("was risky, and \(effect)", "~", .waiting)
       case .needless: ("was needless: it \(effect)", "~", .waiting)
       case .drastic: ("was more drastic than necessary, though it \(effect)", "~", .waiting)
       case .premature:
         ("came too soon: it's safer once `\(decision.skippedStep ?? "")` is done", "~", .waiting)
       case .gamble: ("was a needless risk: it \(effect)", "×", .bad)
+      case .abandoned: ("was taken back too soon: the trouble returned after the alert closed", "×", .bad)
       case .harmful: ("was harmful: it \(effect)", "×", .bad)
       }
     return Note("\(name) \(text).", mark: mark, markRole: role)
