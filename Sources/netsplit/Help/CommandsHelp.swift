@@ -1,107 +1,18 @@
 import App
-import ArgumentParser
-import Console
 import Engine
 import Panels
 
-/// `netsplit help commands`: the subcommands, the commands available during a run, and the exit statuses.
+/// `netsplit help commands`: the commands that you can type during a run.
 enum CommandsHelp {
   static var page: HelpPage {
     var page = HelpPage("Commands")
-    page.addParagraph(
-      """
-      Run one of these with `netsplit SUBCOMMAND`. `netsplit help SUBCOMMAND` lists its arguments and \
-      options.
-      """)
-    page.addTable(subcommands(of: Netsplit.self))
-    explainHeadlessRuns(on: &page)
-    explainChaos(on: &page)
-    explainSearch(on: &page)
     explainCommandLine(on: &page)
     explainOtherForms(on: &page)
     explainTimeline(on: &page)
-    page.addSection("Exit status")
-    page.addTable([("0", "success")] + ExitStatus.allCases.map { ("\($0.rawValue)", $0.summary) })
     return page
   }
 
-  /// The names and abstracts of a command's subcommands, including nested ones.
-  private static func subcommands(
-    of command: any ParsableCommand.Type, prefix: String = ""
-  ) -> [(String, String)] {
-    command.configuration.subcommands.flatMap { subcommand -> [(String, String)] in
-      let configuration = subcommand.configuration
-      guard configuration.shouldDisplay else { return [] }
-      let name = prefix + (configuration.commandName ?? "")
-      return [(name, configuration.abstract)] + subcommands(of: subcommand, prefix: name + " ")
-    }
-  }
-
-  private static func explainHeadlessRuns(on page: inout HelpPage) {
-    page.addSection("Headless runs")
-    page.addParagraph(
-      """
-      `netsplit run SYSTEM` runs a system for 10 s of simulated time, or as long as `--until` says, and \
-      prints the results. The last line is `digest=` and 16 hex digits, a hash of everything that happened. \
-      The same seed and commands give the same digest on every machine and in every build, because runs \
-      never depend on the real clock.
-      """)
-    page.addParagraph(
-      """
-      `--script FILE` injects faults and requests. A script has one command per line, preceded by its time:
-      """)
-    page.addExamples("4s  partition n1 west | n2 n3 east", "5s  op west write cart \"book\"", "9s  heal")
-    page.addParagraph(
-      """
-      The report lists the system's own metrics, and every command that had no effect, with the reason.
-      """)
-    page.addParagraph(
-      """
-      `--history FILE` writes the clients' requests and \
-      responses, for `netsplit history check`. `netsplit replay FILE` plays a recording on screen; with \
-      `--headless` it checks every attempt and prints the last run's digest instead.
-      """)
-  }
-
-  private static func explainChaos(on page: inout HelpPage) {
-    page.addSection("Many runs with random faults")
-    page.addParagraph(
-      """
-      `netsplit chaos SYSTEM` runs a system once per seed. The seed determines which kinds of fault occur, \
-      how often, and for how long. At the end every fault is healed, and the system has to make progress \
-      again. When a guarantee is violated, `chaos` prints one command to reproduce the run and another to \
-      watch it. It also prints a minimized script that you can paste into a shell. `netsplit inspect SYSTEM` \
-      lists a system's guarantees and the faults it tolerates.
-      """)
-    page.addExamples("netsplit chaos replicated-kv --set ack=at_once --seeds 0...9")
-    page.addParagraph(
-      """
-      `--linearizable` adds a check, even if the system doesn't guarantee it: the operations on each key \
-      must have an order that explains every response. For example, this finds a client retry that brings \
-      back an old value:
-      """)
-    page.addExamples("netsplit chaos replicated-kv --set reads=leader --linearizable --seeds 0...29")
-    page.addParagraph(
-      """
-      `chaos` runs one seed per core, or `--jobs` seeds at a time. The output is the same either way.
-      """)
-  }
-
-  private static func explainSearch(on page: inout HelpPage) {
-    page.addSection("Every run of a small cluster")
-    page.addParagraph(
-      """
-      `netsplit search SYSTEM` is a model checker. It tries every order of requests, messages, timers and \
-      crashes, within bounds that you can change. It either saves the shortest run that violates a \
-      guarantee, or says how many states it checked. In that run, `fire n1 timeout#2` picks the second \
-      oldest of n1's running timers with that name. If the bounds are too short for any run to finish all of \
-      the requests, finding nothing is reported as inconclusive.
-      """)
-    page.addExamples("netsplit search two-phase-commit")
-  }
-
   private static func explainCommandLine(on page: inout HelpPage) {
-    page.addSection("The palette")
     page.addParagraph(
       """
       Press `?` or `:` during a run to open the palette, and type a command or a few words to search for. \
@@ -124,8 +35,10 @@ enum CommandsHelp {
     ofCommands names: [String], where isIncluded: ([Substring]) -> Bool
   ) -> [(String, String)] {
     var seenCommands: Set<String> = []
+    // A key often does less than its command, so prefer the description of the typed form.
+    let bindings = CommandTable.bindings.sorted { $0.keys.isEmpty && !$1.keys.isEmpty }
     return names.flatMap { name in
-      CommandTable.bindings.compactMap { binding in
+      bindings.compactMap { binding in
         let words = binding.example.split(separator: " ")
         guard words.first.map(String.init) == name, isIncluded(words),
           seenCommands.insert(binding.example).inserted
@@ -162,7 +75,6 @@ enum CommandsHelp {
       ("link n1>n2 20ms jitter 5ms", "a delay that varies; also `loss 1%`, `dup 1%` and `reorder 5%`"),
       ("link n1>n2 uniform 5ms 15ms", "other delays; also `exponential 10ms` and `lognormal 10ms sigma 0.5`"),
       ("node-view off", "leaves the node's view and shows everything again"),
-      ("answer 2", "answers with option 2"),
       ("compare off", "ends the comparison of two runs"),
     ])
     page.addParagraph(

@@ -14,18 +14,18 @@ struct HelpPage {
   /// Adds a paragraph. Text in backticks is never split across lines.
   mutating func addParagraph(_ paragraph: String) { lines += [""] + wrapped(paragraph, width: Self.width) }
 
-  /// Adds a table of names and descriptions. A name longer than `maxNameWidth` gets a line of its own.
   mutating func addTable(_ entries: [(name: String, summary: String)], maxNameWidth: Int = 26) {
+    lines += [""] + Self.table(entries, maxNameWidth: maxNameWidth)
+  }
+
+  /// Lays out names and their descriptions. A name longer than `maxNameWidth` gets a line of its own.
+  static func table(_ entries: [(name: String, summary: String)], maxNameWidth: Int = 26) -> [String] {
     let nameWidth = entries.map(\.name.count).filter { $0 <= maxNameWidth }.max() ?? maxNameWidth
-    lines.append("")
-    for (name, summary) in entries {
-      var rows = wrapped(summary, width: Self.width, indent: nameWidth + 4)
-      if name.count <= nameWidth {
-        rows[0] = "  " + name.padded(to: nameWidth + 2) + rows[0].dropFirst(nameWidth + 4)
-      } else {
-        rows.insert("  " + name, at: 0)
-      }
-      lines += rows
+    return entries.flatMap { name, summary in
+      var rows = wrapped(summary, width: width, indent: nameWidth + 4)
+      guard name.count <= nameWidth else { return ["  " + name] + rows }
+      rows[0] = "  " + name.padded(to: nameWidth + 2) + rows[0].dropFirst(nameWidth + 4)
+      return rows
     }
   }
 

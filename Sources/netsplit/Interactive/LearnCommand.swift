@@ -130,7 +130,7 @@ struct ScreenOptions: ParsableArguments {
 /// `netsplit course`, which opens the course menu. It's the default subcommand.
 struct CourseCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "course", abstract: "Open the course: lessons, systems, recordings (the default).")
+    commandName: "course", abstract: "Open the course: lessons, systems and recordings.")
 
   @OptionGroup var screen: ScreenOptions
 

@@ -16,7 +16,7 @@ struct ChaosCommand: ParsableCommand {
       script. Exits with status 1 if a guarantee was violated.
 
       Kinds of fault:
-      \(FaultKind.allCases.map { "  \($0.rawValue.padded(to: 11))\($0.summary)" }.joined(separator: "\n"))
+      \(HelpPage.table(FaultKind.allCases.map { ($0.rawValue, $0.summary) }).joined(separator: "\n"))
       """)
 
   /// Which failing seeds to shrink, that is, reduce to a minimal script that still fails.

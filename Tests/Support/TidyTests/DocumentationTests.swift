@@ -40,7 +40,7 @@ import Testing
     return codeSpans.filter { $0.wholeMatch(of: pathPattern) != nil }.map(String.init)
   }
 
-  /// `netsplit help commands` prints every registered subcommand with its abstract.
+  /// `netsplit help` prints every registered subcommand with its abstract.
   @Test func `every subcommand is explained in the README or the help`() throws {
     let files = try SourceTree.files(in: "Sources/netsplit")
     let text = files.flatMap(\.lines).joined(separator: "\n")
@@ -57,7 +57,7 @@ import Testing
       let isInHelp =
         registeredTypes.contains(String(subcommand.output.1)) && subcommand.output.2.contains("abstract: \"")
       let isInReadme = readme.contains { $0.split { !$0.isLetter && $0 != "-" }.contains(name) }
-      #expect(isInHelp || isInReadme, "neither README nor `netsplit help commands` explains \(name)")
+      #expect(isInHelp || isInReadme, "neither README nor `netsplit help` explains \(name)")
     }
   }
 

@@ -7,7 +7,9 @@ import Testing
 
 /// Checks the topics of `netsplit help` against the tables that the program itself uses.
 @Suite struct HelpTopicsTests {
-  static let topics = ["keys", "commands", "histories", "files", "terminals", "lesson", "nodes", "teaching"]
+  static let topics = [
+    "keys", "commands", "testing", "histories", "files", "terminals", "lesson", "nodes", "teaching",
+  ]
 
   /// Returns a topic's text with its whitespace collapsed, so that searches aren't affected by line breaks.
   private func help(_ topic: String) throws -> String {
@@ -55,14 +57,8 @@ import Testing
     }
   }
 
-  @Test func `the commands topic lists every subcommand and exit status`() throws {
-    let commands = try help("commands")
-    let overview = try Program().run("help").outputLines.drop { !$0.hasSuffix("SUBCOMMANDS:") }.dropFirst()
-    let subcommands = overview.compactMap { $0.firstMatch(of: #/^  ([a-z]+) /#)?.output.1 }
-    #expect(subcommands.count > 15)
-    for subcommand in subcommands { #expect(commands.contains(" \(subcommand) "), "\(subcommand)") }
-    for name in ["history check", "new lesson", "progress export"] { #expect(commands.contains(name)) }
-    let exitStatuses = try #require(commands.split(separator: "EXIT STATUS").last)
+  @Test func `the testing topic lists every exit status`() throws {
+    let exitStatuses = try #require(help("testing").split(separator: "EXIT STATUS").last)
     for status in ["0", "1", "2", "64", "65", "66", "69", "70"] {
       #expect(exitStatuses.contains(" \(status) "))
     }

@@ -55,7 +55,7 @@ enum TypedFaults: CommandDefinition {
     [
       .prompt(
         "clock ", "jump a clock by any amount, or change its rate", example: "clock n2 +400ms drift 50ppm"),
-      .prompt("isolate ", "cut the selected node off from all others", example: "isolate n3"),
+      .prompt("isolate ", "cut a node off from all others", example: "isolate n3"),
       .prompt("fire ", "fire one of the node's timers now", example: "fire n2 election"),
       .prompt("crash ", "crash the node before its last write is synced", example: "crash n2 unsynced"),
       .prompt("cut ", "block one kind of message on a link", example: "cut n1-n2 kind vote"),

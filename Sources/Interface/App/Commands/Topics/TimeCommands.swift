@@ -121,8 +121,8 @@ struct SpeedCommand: NamedCommand {
   static let name = "speed"
   static let bindings = [
     KeyBinding("+ =", "faster", example: "speed 1/4") { SpeedCommand(steppingUp: true, from: $0.controller) },
-    KeyBinding("-", "slower", example: "speed 1/10") { SpeedCommand(steppingUp: false, from: $0.controller) },
-    KeyBinding.prompt("speed ", "play at a constant speed, or auto", example: "speed auto"),
+    KeyBinding("-", "slower", example: "speed 1/4") { SpeedCommand(steppingUp: false, from: $0.controller) },
+    KeyBinding.prompt("speed ", "play at a constant speed, or auto", example: "speed 1/4"),
   ]
 
   /// Nil for the automatic speed.
