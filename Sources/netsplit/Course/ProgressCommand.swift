@@ -30,12 +30,15 @@ struct ProgressCommand: ParsableCommand {
     let answers = counted(progress.answers.count, "answer")
     printLine("\(counted(doneCount, "lesson")) done, \(startedCount) started, \(answers) given.")
     let rows = states.map { id, state in
-      let retakeStep = progress.currentStep(in: id)
+      let steps = (try? library.lesson(id))?.steps.map(\.id) ?? []
+      func place(_ step: String) -> String {
+        steps.firstIndex(of: step).map { "at step \($0 + 1) of \(steps.count)" } ?? "at \(step)"
+      }
       let status =
         switch state {
         case .notStarted: "opened"
-        case .inProgress(let step): (progress.isOnlyRead(id) ? "read, but not solved, " : "") + "at \(step)"
-        case .done: retakeStep.map { "done, again at \($0)" } ?? "done"
+        case .inProgress(let step): (progress.isOnlyRead(id) ? "read, but not solved, " : "") + place(step)
+        case .done: progress.currentStep(in: id).map { "done, again \(place($0))" } ?? "done"
         }
       return [id, status]
     }

@@ -127,8 +127,8 @@ extension Round {
       [
         choice(
           "codes", "Codes", Blueprint.Codes.allCases.map(\.rawValue),
-          "Hash the link (checked: again if the code is taken), or use a counter row, "
-            + "for each link or for a range of a million.")
+          "A code is a hash of the link, or a number from a shared counter. Checked-hash tries again if "
+            + "the code is taken. Ranges reserves a million numbers at a time.")
       ]
     case .post:
       [

@@ -331,7 +331,9 @@ package struct Menu: Screen {
     let recorded = Section(title: MenuPage.Tab.recordings.rawValue, rows: recordings?.searchRows() ?? [])
     let results = text.isEmpty ? [] : search.results(for: text, in: sections + [recorded])
     searchResults = MenuPage(tab, sections: results)
-    select(0)
+    // Someone who searches from Free play is after a system, even if a lesson has the same name.
+    let nearby = (tab == .recordings ? recorded.rows : pages[pageIndex(of: tab)].rows).map(\.item)
+    select(tab == .learn ? 0 : rows.firstIndex { nearby.contains($0.item) } ?? 0)
     status =
       if text.isEmpty {
         "Type a word, such as clock, quorum or linearizable."

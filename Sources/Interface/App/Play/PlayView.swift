@@ -53,7 +53,7 @@ struct PlayView {
     switch panel {
     case .title:
       var bar = RunTitle(controller: play.controller).bar(now: context.now, theme: theme)
-      if let demonstration = play.demonstration { bar.isPlaying = !demonstration.isPaused }
+      bar.isPlaying = play.isAnimating
       bar.draw(on: &canvas, in: rect)
     case .status: StatusBar(statusLine, theme: theme).draw(on: &canvas, in: rect)
     case .actions: play.actionBar(theme: theme).draw(on: &canvas, in: rect)

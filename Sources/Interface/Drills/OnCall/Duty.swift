@@ -273,7 +273,7 @@ struct Duty: Sendable {
   mutating func update(_ key: Key, on size: Size) -> Bool {
     if isCatchingUp { return true }
     if console.navigate(key, situation, on: size) {
-      if key == .tab { status = "" }
+      if !key.isMouse { status = "" }
       return true
     }
     let offered = (moves.offers + footerOffers).first { $0.control.key == key }?.order

@@ -128,7 +128,7 @@ extension ReplicatedKV: Illustrated {
   /// Returns how long the oldest pending request has been waiting, or else how long the latest one took.
   private static func latency(in run: Simulation<Self>) -> Headline {
     // The label has to be true of a pending request too, which has no response time yet.
-    let label = "wait for a reply"
+    let label = "waiting time"
     let operations = run.latestOperations
     guard let operation = operations.first(where: { $0.status == .pending }) ?? operations.last else {
       return Headline(nil, label).unsampled(since: nil)

@@ -127,7 +127,7 @@ package enum StatusSentence {
       return "\(field.name) (\(counted(items.count, "item")))"
     }
     let list = fields.joined(separator: ", ")
-    guard node.condition != .up else { return fields.isEmpty ? "\(node.name)." : "\(node.name): \(list)." }
+    if node.condition == .up, !fields.isEmpty { return "\(node.name): \(list)." }
     // The fields stopped changing when the node did, so a rate among them is no longer true.
     return "\(node.name) is \(node.condition.rawValue)." + (fields.isEmpty ? "" : " Before that: \(list).")
   }

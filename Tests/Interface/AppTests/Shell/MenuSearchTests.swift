@@ -32,6 +32,13 @@ import Testing
     #expect(menu.selectedIndex == 0)
   }
 
+  @Test func `a search from free play selects a system, although lessons match too`() {
+    var menu = AppFlowTests.Home().app().menu
+    for key in [Key.tab, .tab] + "/raft".unicodeScalars.map(Key.character) { _ = menu.update(key) }
+    #expect(menu.rows.first?.isLesson == true)
+    #expect(menu.rows[menu.selectedIndex].item == .system("raft"))
+  }
+
   @Test func `searching for an on-screen label finds its definition and its lesson`() throws {
     let menu = Self.menu(finding: "PRIM")
     let entry = try #require(Glossary.entry(of: "primary"))
