@@ -62,6 +62,7 @@ import Testing
       ("lagging-replica", 12, "0 read from primary, 7 flush all, 20 flush all", .gamble),
       ("lagging-replica", 12, "0 flush all, 10 read from primary", .harmful),
       ("deep-health-check", 10, "0 health check shallow, 35 health check deep", .abandoned),
+      ("deep-health-check", 10, "230 health check shallow, 266 health check deep", .abandoned),
       ("retry-storm", 13, "0 retry budget on, 0 admit 25, 120 admit 100", .mitigation),
       ("retry-storm", 13, "0 skip expired on, 0 admit 50, 120 admit 100", .reasonable),
       ("retry-storm", 13, "0 skip expired on, 45 admit 50, 85 admit 100", .harmful),

@@ -49,8 +49,8 @@ package struct Postmortem: Sendable {
     // The best known response needs time to take effect, and so does a change that was still in flight.
     let best = shift.incident.best.moves(from: shift.moves.first?.second ?? 0)
     let ends = zip(shift.moves, shift.actions).map { $0.second + $1.action.seconds + Shift.holdTime }
-    let latest = ends.reduce((best.last?.second ?? 0) + 2 * Shift.holdTime, max)
-    horizon = max(shift.second, min(latest, Shift.timeLimit + Shift.holdTime))
+    let bestEnd = min((best.last?.second ?? 0) + Shift.holdTime, Shift.timeLimit) + Shift.holdTime
+    horizon = ends.reduce(max(shift.second, bestEnd), max)
   }
 
   /// How many seconds into the simulation the page came.
