@@ -40,7 +40,12 @@ extension DesignReport {
     for failure in failures {
       let (episode, moment) = (try #require(failure.episode), try #require(failure.moment))
       #expect(episode.disruption == .primaryCrash)
-      #expect(abs((moment - episode.period.lowerBound) / .seconds(1)) < 1)
+      if failure.id == "availability browse" {
+        // Browsing goes on until a cached page expires.
+        #expect(episode.period.contains(moment))
+      } else {
+        #expect(abs((moment - episode.period.lowerBound) / .seconds(1)) < 1)
+      }
     }
   }
 
@@ -63,7 +68,8 @@ extension DesignReport {
   @Test(.long) func `a design can't skip a failure by being too large to simulate`() throws {
     let feed = try brief("news-feed")
     let design = try feed.design(
-      changing: "shards: 16", "web asia: 16", "replicas asia: 2", "replicas europe: 2", "failover: off")
+      changing: "shards: 16", "web asia: 16", "replicas asia: 2", "replicas europe: 2", "replicas us-east: 1",
+      "failover: off")
     #expect(design.test(feed.curveball.round, seed: 0).failures.contains { $0.id == "test" })
   }
 
