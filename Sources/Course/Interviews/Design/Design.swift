@@ -67,7 +67,7 @@ package struct DesignChoice: Equatable, Sendable {
   package let price: String
 
   /// A name that makes sense without the group's.
-  package var title: String { group == nil ? label : id.capitalizedFirst }
+  package var title: String { (Region(rawValue: label) == nil ? label : id).capitalizedFirst }
 
   fileprivate init(
     _ id: String, _ group: String?, _ label: String, _ options: [some CustomStringConvertible],

@@ -116,7 +116,7 @@ import Testing
       for _ in 0..<3 where app.hasPendingWork { app.doPendingWork() }
       if app.isAnimating { app.tick(.milliseconds(Int64(random.next(200)))) }
       // The status line may be empty only where a page, an action bar or a button says what to press.
-      let hasButton = app.isInMenu && app.menu.controls?[.enter] != nil
+      let hasButton = app.screen.controls?[.enter] != nil
       #expect(
         !Self.status(of: app).isEmpty || app.play != nil || hasButton, "seed \(seed), key \(index): \(key)")
       guard index % 10 == 0 else { continue }

@@ -30,6 +30,8 @@ import Testing
     var testDescription: String { name }
   }
 
+  private static let raftLabs = ["election", "raft-log", "raft-persistence", "lin-kv"]
+
   static let mistakes = brokenRules + otherMistakes
 
   /// Breaks each rule in Figure 2 of the Raft paper, in the order of the figure.
@@ -141,10 +143,12 @@ import Testing
     _ id: String, by node: String, in shell: LearnerShell, where isIncluded: (Lab.Stage) -> Bool
   ) throws {
     let lab = try #require(Lab.named(id))
-    for stage in lab.stages where isSweep || isIncluded(stage) {
+    // Tests/Scripts/sweep has a part of its own for the Raft labs.
+    let isExhaustive = isSweep && !Self.raftLabs.contains(id)
+    for stage in lab.stages where isExhaustive || isIncluded(stage) {
       // The seeds take turns among a stage's schedules, so this tries each of them.
       let schedules = stage.options.drop { $0 != "--schedule" }.dropFirst().first ?? ""
-      let seeds = "0...\(isSweep ? 99 : schedules.count { $0 == "," })"
+      let seeds = "0...\(isExhaustive ? 99 : schedules.count { $0 == "," })"
       // The last --seeds wins.
       try shell.expectPass("\(options(of: stage, in: lab)) --seeds \(seeds)", node: node)
     }
@@ -161,7 +165,7 @@ import Testing
   @Test func `a very different Raft passes too`() throws {
     let shell = try LearnerShell()
     try shell.require("go build -o raft '\(LearnerShell.nodes)/raft.go'")
-    for id in ["election", "raft-log", "raft-persistence", "lin-kv"] {
+    for id in Self.raftLabs {
       // The last lab has all the other schedules.
       try expectPass(id, by: "./raft", in: shell) {
         id == "lin-kv" || ["close-calls", "second-term", "forgotten-term"].contains($0.id)
