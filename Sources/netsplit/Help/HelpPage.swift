@@ -22,7 +22,8 @@ struct HelpPage {
   static func table(_ entries: [(name: String, summary: String)], maxNameWidth: Int = 26) -> [String] {
     let nameWidth = entries.map(\.name.count).filter { $0 <= maxNameWidth }.max() ?? maxNameWidth
     return entries.flatMap { name, summary in
-      var rows = wrapped(summary, width: width, indent: nameWidth + 4)
+      // In a subcommand's help, ArgumentParser would wrap a full line again.
+      var rows = wrapped(summary, width: width - 1, indent: nameWidth + 4)
       guard name.count <= nameWidth else { return ["  " + name] + rows }
       rows[0] = "  " + name.padded(to: nameWidth + 2) + rows[0].dropFirst(nameWidth + 4)
       return rows
