@@ -57,6 +57,22 @@ import Testing
     if let loses = row.loses { #expect(try report.finding("durability buy").passes != loses) }
   }
 
+  @Test(.long, arguments: ["ranges", "counter"])
+  func `an asynchronous failover can repeat a counter's codes, but not a range`(codes: String) throws {
+    let shortener = try brief("url-shortener")
+    let design = try shortener.design(changing: "codes save: \(codes)", "replication: async")
+    var run = TestRun(design, round: shortener.round.with(), seed: 0)
+    run.advance(by: .seconds(11))
+    // A web server that restarts needs a new range.
+    for node in run.deployment.nodes(.web) {
+      run.inject(.crash(node, .plain))
+      run.inject(.restart(node))
+    }
+    run.advance(by: .milliseconds(190))
+    run.inject(.crash(run.deployment.shards[0][0], .wipe))
+    #expect(try run.finish().finding("unique-codes save").passes == (codes == "ranges"))
+  }
+
   @Test(arguments: cases) func `the shop follows the table`(row: Case) throws {
     let names = ["users", "web1"] + "abc".prefix(row.copies).map { "db1\($0)" }
     let lines = [

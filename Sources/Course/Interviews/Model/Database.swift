@@ -61,6 +61,8 @@ struct Database: Sendable {
   private var followers: [Follower] = []
   /// Messages that are held until the first `count` writes are committed.
   private var held = Deque<(count: Int, message: Machine.Message, recipient: NodeID)>()
+  /// Ranges of codes, which wait for a replica even if other writes don't, so that no failover reissues one.
+  private var heldRanges = Deque<(count: Int, message: Machine.Message, recipient: NodeID)>()
   /// The log's length at the last few ticks, which is how asynchronous replication lags.
   private var recentCounts = Deque<Int>()
   /// When to send each credit in the outbox again.
@@ -97,6 +99,7 @@ struct Database: Sendable {
   private mutating func enter(_ term: ClusterMap.Term) {
     storage.term = term
     held = []
+    heldRanges = []
     recentCounts = []
     relays = []
     followers = []
@@ -130,7 +133,12 @@ struct Database: Sendable {
       write.time = io.monotonic
       let (answer, isApplied) = contents.outcome(of: write)
       if isApplied { apply(write) }
-      held.append((log.count, .response(tag: tag, answer), sender))
+      if case .reserve(2...) = write.action, !deployment.blueprint.isSynchronous, !followers.isEmpty {
+        heldRanges.append((log.count, .response(tag: tag, answer), sender))
+        ship(upTo: log.count, &io)
+      } else {
+        held.append((log.count, .response(tag: tag, answer), sender))
+      }
       if isApplied, write.action == .debit { relay(write.id, at: io.monotonic) }
       if deployment.blueprint.isSynchronous { ship(upTo: log.count, &io) }
       release(&io)
@@ -200,6 +208,11 @@ struct Database: Sendable {
     let needed = deployment.blueprint.isSynchronous && !storage.isSolo ? (followers.count + 1) / 2 : 0
     while let first = held.first, followers.count(where: { $0.confirmedCount >= first.count }) >= needed {
       held.removeFirst()
+      io.send(first.message, to: first.recipient)
+    }
+    let copiedCount = storage.isSolo ? log.count : followers.map(\.confirmedCount).max() ?? 0
+    while let first = heldRanges.first, first.count <= copiedCount {
+      heldRanges.removeFirst()
       io.send(first.message, to: first.recipient)
     }
   }
