@@ -89,11 +89,8 @@ package struct Review: Screen {
   var item: Item? { if case .question(let index) = stage { items[index] } else { nil } }
   var question: Question? { item?.question }
   package var menuItem: Menu.Item? {
-    if case .trackTest(_, let next) = purpose, stage == .results, score.isPassing {
-      .track(next)
-    } else {
-      nil
-    }
+    guard case .trackTest(_, let next) = purpose else { return nil }
+    return stage == .results && score.isPassing ? .track(next) : .trackTest
   }
   var challenge: Challenge? {
     if case .challenge(let index) = stage { challenges[index].challenge } else { nil }

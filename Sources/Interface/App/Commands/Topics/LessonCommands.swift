@@ -72,11 +72,8 @@ struct NextCommand: SimpleCommand {
       play.workspace.focus = .lesson
       return .message("")
     }
-    let verdict = updatedLesson.verdict
-    var nextSheet = play
-    if nextSheet.turnSheet() { return .message("\(verdict). Press Enter for the rest of the results.") }
-    return .message(
-      "\(verdict). Press Enter for \(play.nextLesson?.title ?? "the course"), or Backspace to go back.")
+    // Enter may show more of the results first, since this message takes a row from them.
+    return .message("\(updatedLesson.verdict). Press Enter to continue, or Backspace to go back.")
   }
 }
 
