@@ -39,14 +39,16 @@ import Testing
     // The storm can take an answer back.
     for move in moves where app.drill?.result == nil { app.updateScreen { _ = $0.respond(to: move) } }
     while app.hasPendingWork { app.doPendingWork() }
-    #expect(app.drill?.result != nil, hint)
+    let result = try #require(app.drill?.result, hint)
     for _ in 0..<150 { Self.press(in: &app, &random) }
     while app.hasPendingWork { app.doPendingWork() }
     let drill = try #require(app.drill)
     let resumed = try catalog.caughtUp(with: drill.record)
     #expect(resumed.record == drill.record && resumed.result == drill.result, hint)
     let saved = try home.files.progressFile.peek().drills.attempts
-    #expect(saved.contains { $0.drill.record == drill.record }, hint)
+    #expect(saved.contains { $0.drill.result == result }, hint)
+    // The storm may have started over, and an attempt is saved only once it has a move.
+    #expect(drill.record.lines.isEmpty || saved.contains { $0.drill.record == drill.record }, hint)
   }
 
   /// Presses a key in a window of a new size, and draws the screen.
