@@ -107,6 +107,12 @@ import Testing
     #expect(try game.refusal(of: "crash n1") == .offLimits)
   }
 
+  @Test func `a typed request has to come from someone whose requests are offered`() throws {
+    let game = try Game("allow: op crash\noffer: op west read cart")
+    #expect(try game.refusal(of: "op west write cart book") == nil)
+    #expect(try game.refusal(of: "op n1 read cart") == .offLimits)
+  }
+
   @Test func `a request keeps its key when another one is unavailable`() throws {
     var game = try Game("allow: op crash\noffer: op n1 read cart\noffer: op west read cart")
     let key = game.moves.last?.key

@@ -74,6 +74,8 @@ package struct Activity: Equatable, Sendable {
     }
     if case .fault(let fault) = command, isOffLimits(fault) { return .offLimits }
     switch command {
+    case .call(let sender, _) where !offeredSenders.isEmpty && !offeredSenders.contains(sender):
+      if !allowedCommands.isEmpty { return .offLimits }
     case .set(let name, _) where !permitsSetting(name): return .fixedSetting(allowed: allowedSettings)
     case .fault(.crash(_, .wipe)) where !permits(Self.wipe): return .diskDamage
     // Losing the last write can undo any acknowledgment, which would make most goals trivial.
@@ -84,6 +86,11 @@ package struct Activity: Equatable, Sendable {
     }
     guard let maxMoves, (earlierMoves + [move]).ledger.cost > maxMoves else { return nil }
     return .outOfMoves(limit: maxMoves)
+  }
+
+  /// The nodes and clients whose requests the step offers. The learner can't act for anyone else.
+  private var offeredSenders: [NodeID] {
+    offers.compactMap { if case .call(let sender, _) = $0.command { sender } else { nil } }
   }
 
   /// Returns whether the step offers this kind of fault, but only for other nodes or links.

@@ -7,7 +7,7 @@ package enum MoveRefusal: Error, Equatable, Sendable {
   case fixedSetting(allowed: [String])
   /// The move would reverse a fault that's meant to last.
   case permanent
-  /// The step allows this kind of fault, but not for this node or link.
+  /// The step allows this kind of move, but not for this node, client or link.
   case offLimits
   case diskDamage
   case tooEarly(start: Instant)
