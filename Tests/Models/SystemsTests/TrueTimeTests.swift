@@ -157,7 +157,9 @@ import Testing
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
       let reproduction: Comment = "netsplit run truetime --seed \(seed) --faults \(seed) --until 60s"
       #expect(RunVerdict(of: world, requiresProgress: true).violations.map(\.summary) == [], reproduction)
-      #expect(Anomaly.all(in: world.history) == [], reproduction)
+      // Regions only refuse requests, and one that crashes first never gets to say so.
+      let history = world.history.filter { world.roster.name($0.client) == "app" }
+      #expect(!history.isEmpty && Anomaly.all(in: history) == [], reproduction)
     }
   }
 
