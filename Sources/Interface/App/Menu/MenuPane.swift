@@ -129,7 +129,7 @@ package struct MenuPane: Pane {
   private func heading(of row: MenuView.Row, width: Int) -> TextRows {
     var text = TextRows(width: width, theme: theme)
     let muted = theme.style(.muted)
-    let note = row.note + noteSuffix(for: row.marker)
+    let note = [row.note, standing(of: row.marker)].filter { !$0.isEmpty }.joined(separator: " · ")
     let space = width - row.title.columns - note.columns
     if space >= 2 {
       let padding = String(repeating: " ", count: space)
@@ -155,11 +155,11 @@ package struct MenuPane: Pane {
     return text
   }
 
-  private func noteSuffix(for marker: MenuView.Marker) -> String {
+  private func standing(of marker: MenuView.Marker) -> String {
     switch marker {
     case .none, .notStarted: ""
-    case .inProgress: " · started"
-    case .done: " · done"
+    case .inProgress: "started"
+    case .done: "done"
     case .broken: "cannot be opened"
     }
   }

@@ -97,7 +97,7 @@ package struct Review: Screen {
   }
   /// Whether this is a chapter's test, which never shows the right answers.
   var isTest: Bool { if case .chapterTest = purpose { true } else { false } }
-  private var isTestUnderWay: Bool { isTest && stage != .introduction && stage != .results }
+  private var isTestUnderWay: Bool { hasPassMark && stage != .introduction && stage != .results }
   private var isQuestionOpen: Bool { question != nil && !isScored }
 
   // MARK: Keys
@@ -256,7 +256,9 @@ package struct Review: Screen {
   package var controls: Controls? {
     let giveUp = Control(
       "q", "give up", command: "quit",
-      warning: "Once you've answered a question, you can't take this test again until tomorrow.",
+      warning: isTest
+        ? "Once you've answered a question, you can't take this test again until tomorrow."
+        : "Next time, you'll start again from the first question.",
       request: .openMenu)
     var footer = [Control("enter", challenge == nil ? "continue" : "start", command: "next")]
     if challenge != nil {

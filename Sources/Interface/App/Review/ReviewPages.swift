@@ -87,7 +87,7 @@ extension Review {
     }
   }
 
-  private var hasPassMark: Bool { if case .practice = purpose { false } else { true } }
+  var hasPassMark: Bool { if case .practice = purpose { false } else { true } }
   private var verdict: String {
     !hasPassMark ? "Review complete" : score.isPassing ? "Passed" : "Not passed yet"
   }

@@ -186,7 +186,7 @@ extension WebTiers: Illustrated {
       let text =
         arrivals > machine.capacity
         ? "\(subject) gets \(arrivals) req/s but can only serve \(machine.capacity)"
-        : "\(subject) is working off a backlog"
+        : "\(subject) has a backlog"
       return [Remark(Caption(text, or: "\(name) is the bottleneck", state: .waiting), about: node)]
     }
   }

@@ -51,7 +51,7 @@ extension StorageSites: DrawableFigure {
     let isWide = rect.width >= 70
     CopyLegend(
       copies: sites.flatMap(\.copies).compactMap(\.self), intactSymbol: "■",
-      intactName: isWide ? "stored \(itemName)" : itemName, destroyedName: "failed disk"
+      intactName: isWide ? "stored \(itemName)" : itemName, destroyedName: "unusable"
     )
     .draw(on: &board, in: footer.split(top: 1).0)
     _ = board.writeRemark(remark, atBottomOf: footer)

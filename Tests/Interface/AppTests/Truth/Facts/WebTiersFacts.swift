@@ -43,7 +43,7 @@ extension WebTiers: Audited {
         return said.counts[1] == evidence.capacity(of: said.nodes[0]) && said.counts[0] > said.counts[1]
           && said.counts[0] <= requests.count { $0.peer == said.nodes[0] }
       },
-      Fact("{node} is working off a backlog") { said, evidence in
+      Fact("{node} has a backlog") { said, evidence in
         evidence.running.contains(said.nodes[0]) && evidence.field("queue", of: said.nodes[0]).int ?? 0 > 0
       },
     ]
