@@ -30,7 +30,7 @@ struct RandomMoves {
   mutating func move(named name: String, in world: any World) -> Command? {
     switch name {
     case "set": setting(in: world.schema)
-    case "op": request(in: world)
+    case "op": request(in: world).flatMap { isAllowed($0) ? $0 : nil }
     default: pick(faults(in: world).map(Command.fault).filter { $0.name == name && isAllowed($0) })
     }
   }
