@@ -115,10 +115,11 @@ import Testing
       }
       for _ in 0..<3 where app.hasPendingWork { app.doPendingWork() }
       if app.isAnimating { app.tick(.milliseconds(Int64(random.next(200)))) }
-      // The status line may be empty only where a page, an action bar or a button says what to press.
-      let hasButton = app.screen.controls?[.enter] != nil
+      // The status line may be empty only where a page, an action bar or a button says what to press, or
+      // while the screen is loading.
+      let isExcused = app.screen.controls?[.enter] != nil || app.hasPendingWork
       #expect(
-        !Self.status(of: app).isEmpty || app.play != nil || hasButton, "seed \(seed), key \(index): \(key)")
+        !Self.status(of: app).isEmpty || app.play != nil || isExcused, "seed \(seed), key \(index): \(key)")
       guard index % 10 == 0 else { continue }
       let canvas = app.frame(size)
       #expect(canvas.size == size)
