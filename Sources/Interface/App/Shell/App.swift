@@ -226,7 +226,11 @@ package struct App {
     guard play != nil else { return finishUpdate(screens.update(latinKey, on: size)) }
     recordPosition()
     guard case .mouse(let mouse) = key else { return startPlayJob { $0.update(latinKey, on: $0.size) } }
-    // Only the last frame knows what was drawn under the pointer.
+    // Only a frame knows what's under the pointer, and a burst of keys can leave the last one out of date.
+    if mouse.action == .press {
+      var canvas = Canvas(size)
+      draw(on: &canvas)
+    }
     let target = play.flatMap { frameCache.diagram.target(at: mouse.point, in: $0.visibleWorld) }
     let loss = frameCache.diagram.loss(at: mouse.point)
     return startPlayJob { play in play.takeInput { $0.update(mouse, on: target, loss: loss) } }

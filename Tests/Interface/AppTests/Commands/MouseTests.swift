@@ -52,6 +52,15 @@ import Testing
     }
   }
 
+  @Test func `a click that comes before the next frame can't select a node of the previous run`() throws {
+    var app = try app()
+    let point = try position(of: "4 west", in: &app)
+    try app.openIdle(system: "two-generals")
+    sendMouse(&app, .press, point)
+    let play = try play(app)
+    if case .node(let id) = play.selection { #expect(play.roster.ids.contains(id)) }
+  }
+
   @Test func `clicking a lost message says why it was lost, and y traces the cause`() throws {
     var app = try app()
     _ = try runCommand(&app, "crash n3")

@@ -29,7 +29,7 @@ import Testing
     func sampleCourseApp() -> App { App(files: files, library: Self.sampleCourse, theme: Theme()) }
 
     private static let sampleCourse = library(in: SampleCourse.folder, .netsplit)
-    private static let course = library(.netsplit)
+    fileprivate static let course = library(.netsplit)
     private static let samples = library(in: SampleLesson.folder, .netsplit)
 
     private static func library(_ systems: Catalog) -> LessonLibrary {
@@ -95,8 +95,10 @@ import Testing
     return keys
   }
 
-  /// Each seed presses 2,000 keys, so a sweep presses 200,000.
-  private static let seeds: [UInt64] = Array(1...(isSweep ? 100 : 5))
+  /// Each seed presses 2,000 keys, so a sweep presses 200,000. `NETSPLIT_SEEDS=3,64` repeats just those.
+  private static let seeds: [UInt64] =
+    ProcessInfo.processInfo.environment["NETSPLIT_SEEDS"]?.split(separator: ",").compactMap { UInt64($0) }
+    ?? Array(1...(isSweep ? 100 : 5))
 
   @Test(.long, arguments: seeds)
   func `random keys never crash the app, and its recordings replay identically`(
@@ -107,6 +109,8 @@ import Testing
     var random = Splitmix(seed)
     var size = Size(80, 24)
     for (index, key) in Self.randomKeys(count: 2000, using: &random).enumerated() {
+      // Left alone, the keys can spend a whole run in a search box.
+      if index % 400 == 200 { try Self.openLessonOrSystem(in: &app, using: &random) }
       if case .resize(let newSize) = key {
         size = newSize
         app.resize(to: size)
@@ -115,26 +119,36 @@ import Testing
       }
       for _ in 0..<3 where app.hasPendingWork { app.doPendingWork() }
       if app.isAnimating { app.tick(.milliseconds(Int64(random.next(200)))) }
+      let reproduction: Comment =
+        "key \(index), \(key): NETSPLIT_LONG=1 NETSPLIT_SEEDS=\(seed) swift test --filter AppFlowTests"
       // The status line may be empty only where a page, an action bar or a button says what to press, or
       // while the screen is loading.
       let isExcused = app.screen.controls?[.enter] != nil || app.hasPendingWork
       #expect(
-        !Self.status(of: app).isEmpty || app.play != nil || isExcused, "seed \(seed), key \(index): \(key)")
+        !Self.status(of: app).isEmpty || app.play != nil || isExcused, reproduction)
       guard index % 10 == 0 else { continue }
       let canvas = app.frame(size)
       #expect(canvas.size == size)
       if let cursor = canvas.cursor {
-        #expect(Rect(size).contains(cursor), "seed \(seed), key \(index): \(key)")
+        #expect(Rect(size).contains(cursor), reproduction)
       }
       #expect(
         size.width < 40 || size.height == 0 || canvas.cells.contains { $0.scalar != " " },
-        "seed \(seed), key \(index): \(key)")
+        reproduction)
     }
     app.close()
     let entries = home.files.listRecordings()
     #expect(!entries.isEmpty)
     for entry in entries { try Self.checkReplay(entry) }
     #expect(home.app().menu.rows.count >= 3)
+  }
+
+  private static func openLessonOrSystem(in app: inout App, using random: inout Splitmix) throws {
+    let systems = Catalog.netsplit.names
+    guard random.next(3) > 0 else { return try app.open(system: systems[random.next(systems.count)]) }
+    let ids = Home.course.entries.compactMap(\.header?.id)
+    let lesson = try Home.course.lesson(ids[random.next(ids.count)])
+    try app.open(lesson: lesson.header.id, step: lesson.steps[random.next(lesson.steps.count)].id)
   }
 
   private static func status(of app: App) -> String {
