@@ -57,6 +57,9 @@ public struct SequenceEvents: Sendable {
 
     public internal(set) var fate = Fate.queued
 
+    /// Whether the message was held and has been released.
+    public internal(set) var wasHeld = false
+
     /// Replaces the label with something that neither end could know. A node's view leaves it out.
     public var hindsight: Caption?
 

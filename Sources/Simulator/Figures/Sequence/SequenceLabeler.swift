@@ -99,6 +99,7 @@ private struct SequenceReader<Labeler: SequenceLabeler> {
     switch record.fault {
     case .partition, .isolate: events.networkChanges.append(.init(moment: moment, isHealed: false))
     case .heal: events.networkChanges.append(.init(moment: moment, isHealed: true))
+    case .release(let name): if let index = index(of: name) { events.messages[index].wasHeld = true }
     case .crash(let node, .wipe): apply(.endSpan, from: record.index, to: node, at: moment)
     default: break
     }

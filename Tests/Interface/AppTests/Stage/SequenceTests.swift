@@ -87,6 +87,17 @@ import Testing
     #expect(steps == [1, -2, 3, 2], "a negative number is a departure")
   }
 
+  @Test func `a released message arrives below everything that happened while it was held`() throws {
+    let reply = "dublin>paris free#1"
+    let play = try Self.play(
+      "seat-booking",
+      ["hold \(reply)", "op ana book 12A", "op ben book 12A", "seek 150ms", "release \(reply)", "seek 1s"])
+    let arrivals = try Self.figure(of: play).steps.compactMap { step -> Instant? in
+      if case .arrow(let message, _) = step.content, message.wasHeld { step.time } else { nil }
+    }
+    #expect(try #require(arrivals.first) >= Instant(microseconds: 150_000))
+  }
+
   @Test func `a lock's span lasts from the vote until the decision arrives`() throws {
     var play = try Self.play("two-phase-commit", Self.blockedTransfer)
     let spans = try Self.figure(of: play).events.spans
