@@ -8,7 +8,7 @@ package struct Action: Equatable, Sendable {
     /// It's worth trying on suspicion alone, like a rollback.
     case precaution
     case ordinary
-    /// It interrupts service or throws state away.
+    /// It interrupts or degrades service, or throws state away.
     case disruptive
     /// It turns a safeguard off.
     case unsafe

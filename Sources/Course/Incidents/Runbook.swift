@@ -201,7 +201,7 @@ struct Runbook {
     [
       setting(
         "charge in", "Charge cards in", "charge_in", ["checkout", "worker"], seconds: 10,
-        "In checkout, the customer waits for the payment provider."),
+        risks: (.disruptive, .ordinary), "In checkout, the customer waits for the payment provider."),
       setting(
         "payment timeout", "Payment timeout", "payment_timeout", ["1s", "3s", "10s"],
         "How long a thread waits for the payment provider."),

@@ -64,7 +64,11 @@ import Testing
       ("deep-health-check", 10, "0 health check shallow, 35 health check deep", .abandoned),
       ("deep-health-check", 10, "230 health check shallow, 266 health check deep", .abandoned),
       ("retry-storm", 13, "0 retry budget on, 0 admit 25, 120 admit 100", .mitigation),
-      ("retry-storm", 13, "0 skip expired on, 0 admit 50, 120 admit 100", .reasonable),
+      ("retry-storm", 13, "0 skip expired on, 0 admit 50, 120 admit 100", .harmful),
+      ("retry-storm", 13, "0 skip expired on, 0 admit 5, 100 admit 100", .harmful),
+      ("retry-storm", 13, "0 skip expired on, 0 admit 25, 40 admit 50, 70 admit 100", .needless),
+      ("slow-primary", 2, "0 promote db1b, 0 tries 1, 10 admit 5, 75 admit 100", .harmful),
+      ("slow-provider", 1, "0 payment timeout 3s, 0 charge in checkout, 5 worker threads 8", .drastic),
       ("retry-storm", 13, "0 skip expired on, 45 admit 50, 85 admit 100", .harmful),
       ("lagging-replica", 12, "0 read from primary, 0 restart db1b", .drastic),
     ])
@@ -80,11 +84,6 @@ import Testing
     let others = incidents.bestResponses(seed: 9)
     let proof = IncidentProof(try incidents.incident(id: "slow-primary", seed: 9))
     #expect(proof.findings(others: others).filter { !$0.holds }.map(\.message) == [])
-  }
-
-  @Test(.long) func `a repair without its safeguard is unsafe`() throws {
-    let incident = try incidents.incident(id: "poison-orders", seed: 1)
-    #expect(judge("0 hotfix workers, 0 worker threads 8", in: incident).judgment.rating == .unsafe)
   }
 
   @Test(.long) func `a repair's safeguard has to stay on`() throws {
@@ -119,6 +118,9 @@ import Testing
       ("cold-cache", "0 admit 50, 0 skip expired on, 40 admit 100"),
       ("cold-cache", "0 tries 1, 0 admit 5, 65 admit 25, 95 admit 50, 115 admit 75, 135 admit 100"),
       ("double-charges", "0 idempotency keys on, 1 refund duplicates"),
+      ("poison-orders", "0 hotfix workers"),
+      ("poison-orders", "0 hotfix workers, 1 dead letters on, 47 redrive"),
+      ("poison-orders", "0 dead letters on, 10 hotfix workers, 56 redrive, 66 dead letters off"),
       ("stranded-writes", "0 reconcile logs, 5 replication sync"),
       ("slow-provider", "0 payment timeout 10s, 0 worker threads 8"),
     ])

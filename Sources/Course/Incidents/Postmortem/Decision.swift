@@ -72,7 +72,7 @@ package struct Decision: Sendable {
       }
       let step = best.prerequisites[action.id]
       let onset = start + .seconds(action.steps.seconds.min() ?? 0)
-      let isReady = shift.actions[..<index].contains { $1.id == step && $0 + .seconds($1.seconds) <= onset }
+      let isReady = shift.actions.contains { $1.id == step && $0 + .seconds($1.seconds) <= onset }
       let isRepeat = decisions.contains { $0.last.id == action.id && $0.skippedStep == nil }
       decisions.append(
         Decision(
@@ -110,7 +110,10 @@ package struct Decision: Sendable {
     }
     if effect.verdict == .preventedRecovery || effect.damagesData { return .harmful }
     // Half of a fix, such as limiting retries, can cost something until the other half is in place.
-    if isRecommended, !isRisky, skippedStep == nil { return .reasonable }
+    // That doesn't excuse turning customers away long after the service could have served them.
+    if isRecommended, !isRisky, skippedStep == nil, effect.addedSeconds <= 2 * Self.trialTime {
+      return effect.addedSeconds <= Self.trialTime ? .reasonable : .needless
+    }
     let duration = moves[moves.count - 1].second - moves[0].second - moves[0].action.seconds
     let isLeftOn = last.setting != nil && !isUndone
     return isTrial && duration <= Self.trialTime && !isLeftOn ? .reasonable : .harmful

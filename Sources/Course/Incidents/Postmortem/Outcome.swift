@@ -80,6 +80,8 @@ package struct Improvement: Equatable, Sendable {
   let damageCount: Int
   /// Whether it did less harm in all.
   let reducesHarm: Bool
+  /// How many seconds later service was restored, or 0 unless it was restored both times.
+  private(set) var addedSeconds = 0
   private let isFaster: Bool
 
   /// Any change reorders the events that follow it, so a difference has to exceed both a fixed amount and a
@@ -91,7 +93,8 @@ package struct Improvement: Equatable, Sendable {
       return (saving: saving, noise: max(harm.noise, share), text: counted(abs(saving), harm.rawValue))
     }
     if let second = outcome.restoredSecond, let otherSecond = other.restoredSecond {
-      differences.append((otherSecond - second, 3, "\(abs(otherSecond - second)) s of outage"))
+      addedSeconds = second - otherSecond
+      differences.append((-addedSeconds, 3, "\(abs(addedSeconds)) s of outage"))
     }
     savings = differences.filter { $0.saving > $0.noise }.map(\.text)
     costs = differences.filter { -$0.saving > $0.noise }.map(\.text)
