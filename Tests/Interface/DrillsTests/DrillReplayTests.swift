@@ -13,7 +13,7 @@ import Testing
     for move in [Interview.Move.next, .next, .test] { try interview.make(move) }
     let untested = interview.digest
     while interview.progress < 0.5 { interview.doPendingWork() }
-    // The candidate sees nothing of a test until it's over, so nothing of it is in the digest.
+    // A test isn't in the digest until it finishes, since the candidate can't see it before then.
     #expect(interview.isBehind && interview.digest == untested)
     while interview.isBehind { interview.doPendingWork() }
     #expect(untested != interview.digest && interview.digestsSoFar == [untested, interview.digest])

@@ -151,7 +151,9 @@ package enum Mishap: Equatable, Sendable {
   }
 
   /// Failures happen in this order. Those above 0 can move the primaries or leave lasting damage.
-  var severity: Int { [.primaryCrash, .partition, .regionLoss].firstIndex(of: self).map { $0 + 1 } ?? 0 }
+  package var severity: Int {
+    [.primaryCrash, .partition, .regionLoss].firstIndex(of: self).map { $0 + 1 } ?? 0
+  }
 }
 
 /// A promise about one operation, which can be checked from what its users saw.

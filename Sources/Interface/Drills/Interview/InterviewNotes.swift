@@ -236,7 +236,9 @@ struct InterviewNotes {
       if !remarks.isEmpty { notes.append(.detail(remarks.joined(separator: " "))) }
     }
     let mishaps = report.blueprint.disruptions.map(\.name)
-    return notes + (mishaps.isEmpty ? [] : [.text("The test included \(listed(mishaps)).", .muted)])
+    let cutoff = report.blueprint.disruptions.first { $0.severity > 0 }
+    let scope = cutoff.map { " Latency counted only until \($0.name)." } ?? ""
+    return notes + (mishaps.isEmpty ? [] : [.text("The test included \(listed(mishaps)).\(scope)", .muted)])
   }
 
   private var curveball: [InterviewNote] {
