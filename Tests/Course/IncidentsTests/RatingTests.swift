@@ -65,7 +65,7 @@ import Testing
       ("deep-health-check", 10, "230 health check shallow, 266 health check deep", .abandoned),
       ("retry-storm", 13, "0 retry budget on, 0 admit 25, 120 admit 100", .mitigation),
       ("retry-storm", 13, "0 skip expired on, 0 admit 50, 120 admit 100", .harmful),
-      ("retry-storm", 13, "0 skip expired on, 0 admit 5, 100 admit 100", .harmful),
+      ("retry-storm", 13, "0 admit 5, 3 skip expired on, 100 admit 100", .harmful),
       ("retry-storm", 13, "0 skip expired on, 0 admit 25, 40 admit 50, 70 admit 100", .needless),
       ("slow-primary", 2, "0 promote db1b, 0 tries 1, 10 admit 5, 75 admit 100", .harmful),
       ("slow-provider", 1, "0 payment timeout 3s, 0 charge in checkout, 5 worker threads 8", .drastic),
@@ -78,6 +78,28 @@ import Testing
     let postmortem = judge(script, in: try incidents.incident(id: id, seed: UInt64(seed)))
     #expect(postmortem.decisions.map(\.verdict).contains(verdict))
     #expect([.careless, .untidy].contains(postmortem.judgment.rating))
+  }
+
+  @Test(
+    .long,
+    arguments: [
+      ("retry-storm", ["0 admit 5", "0 skip expired on", "100 admit 100"], Rating.careless),
+      ("retry-storm", ["0 restart db1a", "0 skip expired on"], .careless),
+      ("double-charges", ["0 refund duplicates", "0 idempotency keys on"], .clean),
+    ])
+  func `two moves in the same second get the same rating in either order`(
+    id: String, moves: [String], rating: Rating
+  ) throws {
+    let incident = try incidents.incident(id: id, seed: 13)
+    for order in [moves, [moves[1], moves[0]] + moves.dropFirst(2)] {
+      let judgment = judge(order.joined(separator: ", "), in: incident).judgment
+      #expect(judgment.rating == rating, "\(order): \(judgment.reason)")
+    }
+  }
+
+  @Test(.long) func `a repair without its safeguard doesn't pass`() throws {
+    let incident = try incidents.incident(id: "double-charges", seed: 15)
+    #expect(!judge("0 refund duplicates", in: incident).judgment.rating.isPassing)
   }
 
   @Test(.long) func `a blind routine fails even when none of its guesses does harm`() throws {
@@ -115,6 +137,7 @@ import Testing
       ("deep-health-check", "0 rollback, 30 fail open on"),
       ("retry-storm", "0 retry budget on, 0 skip expired on"),
       ("retry-storm", "0 tries 1, 60 skip expired on"),
+      ("retry-storm", "0 admit 25, 30 skip expired on, 45 admit 100"),
       ("cold-cache", "0 admit 50, 0 skip expired on, 40 admit 100"),
       ("cold-cache", "0 tries 1, 0 admit 5, 65 admit 25, 95 admit 50, 115 admit 75, 135 admit 100"),
       ("double-charges", "0 idempotency keys on, 1 refund duplicates"),

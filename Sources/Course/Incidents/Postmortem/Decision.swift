@@ -91,6 +91,12 @@ package struct Decision: Sendable {
   package var isLeftUnsafe: Bool { last.risk == .unsafe && !isUndone }
   private var isRisky: Bool { moves.dropLast(isUndone ? 1 : 0).contains(where: \.action.isRisky) }
 
+  /// Of two fixes that would each have been enough, the lower one gets the credit: one that was kept, then
+  /// the earlier one, then a recommended one. The order of typing within a second makes no difference.
+  var precedence: (Int, Int, Int, String) {
+    (isUndone ? 1 : 0, moves[0].second, isRecommended ? 0 : 1, moves[0].action.id)
+  }
+
   package var verdict: Verdict? {
     guard let effect else { return nil }
     if effect.damageCount > 0, !isRecommended { return .harmful }

@@ -2,8 +2,8 @@ import Engine
 
 /// Judges a finished shift, by replaying it without each of its decisions.
 ///
-/// It goes from the last decision to the first, and one that didn't help stays out of the replays that
-/// follow. So of two fixes that would each have been enough, the first gets the credit.
+/// A decision that didn't help stays out of the replays that follow. So of two fixes that would each have
+/// been enough, only the one that's judged last gets the credit. `Decision.precedence` sets the order.
 ///
 /// The work is done a simulated second at a time, and each result is available as soon as it's known.
 package struct Postmortem: Sendable {
@@ -110,7 +110,8 @@ package struct Postmortem: Sendable {
   }
 
   private var nextDecision: Int? {
-    decisions.indices.suffix(Self.maxDecisions).last { decisions[$0].effect == nil }
+    decisions.indices.suffix(Self.maxDecisions).filter { decisions[$0].effect == nil }
+      .max { decisions[$0].precedence < decisions[$1].precedence }
   }
 
   private var uselessMoves: Set<Int> {

@@ -165,7 +165,7 @@ struct Findings {
     if decisions.count > Postmortem.maxDecisions {
       notes.append(Note("Only your last \(Postmortem.maxDecisions) changes were replayed.", role: .muted))
     } else if decisions.count > 1 {
-      let method = "Each was left out of a replay, along with any later ones that didn't help."
+      let method = "Each was left out of a replay. If either of two was enough, only one gets credit."
       notes.append(Note(method, role: .muted))
     }
     return Section("What each change did", notes)
