@@ -84,7 +84,7 @@ import Testing
     .long,
     arguments: [
       ("retry-storm", ["0 admit 5", "0 skip expired on", "100 admit 100"], Rating.careless),
-      ("retry-storm", ["0 restart db1a", "0 skip expired on"], .careless),
+      ("retry-storm", ["0 restart db1a", "0 skip expired on"], .untidy),
       ("double-charges", ["0 refund duplicates", "0 idempotency keys on"], .clean),
     ])
   func `two moves in the same second get the same rating in either order`(

@@ -1,8 +1,10 @@
 import App
 import Engine
+import Figures
 import Interviews
 import Lessons
 import Panels
+import Sessions
 import Stage
 import TUI
 import Testing
@@ -87,6 +89,20 @@ import Testing
     let (direct, retried) = (try result(trying: 3), try result(trying: 1, 3))
     #expect(retried.isPassed && retried.score.lexicographicallyPrecedes(direct.score))
     #expect(try result(trying: 4, 1, 3).score == direct.score)
+  }
+
+  @Test func `watching a test counts every requirement that its report missed`() throws {
+    var drill = try open(["next", "next", "set shards 4", "test"])
+    let report = try #require(drill.interview.report)
+    try #require((1..<report.failures.count).contains(report.timedFailures.count))
+    guard case .openRun(let scenario, _, _)? = drill.update(.character("w"), on: Size(80, 24)).first else {
+      throw DrillError("The test's run didn't open.")
+    }
+    var session = Session(scenario)
+    let untimedCount = report.failures.count - report.timedFailures.count
+    #expect(session.world.declaredDiagram()?.headlines.first?.value == .count(untimedCount))
+    session.advance(by: .seconds(90))
+    #expect(session.world.declaredDiagram()?.headlines.first?.value == .count(report.failures.count))
   }
 
   @Test func `neither pressing Enter nor giving up passes`() throws {

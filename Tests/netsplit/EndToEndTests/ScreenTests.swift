@@ -89,7 +89,7 @@ import Testing
   func `an unbound key says that it does nothing`(_ key: String) throws {
     let pty = try Home().launch(["play", "udp-and-tcp", "--idle"])
     try pty.wait(forText: "Press Space to play")
-    try pty.type(key, until: "does nothing here. Press ? for help.")
+    try pty.type(key, until: "does nothing here.")
   }
 
   @Test func `resizing redraws immediately, with a message if the window is too small`() throws {

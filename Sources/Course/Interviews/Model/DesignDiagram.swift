@@ -19,8 +19,8 @@ struct DesignDiagram {
     // A design can serve every request on time while it loses or corrupts data.
     let missed = run.system.failures.filter { $0.moment ?? .zero <= run.now }
     let verdict = Headline(
-      count: missed.count, "requirement", "missed in the original test",
-      detail: missed.first?.text ?? "so far",
+      count: missed.count, "requirement", "missed so far in the test",
+      detail: missed.first?.text ?? "as you first ran it",
       state: missed.isEmpty ? .normal : .bad)
     let damage = missed.prefix(1).map {
       Remark(Caption("test result: \($0.measured)", or: $0.measured, state: .bad), about: deployment.monitor)

@@ -49,7 +49,8 @@ package struct DrillStanding: Sendable {
   private var row: Menu.Row {
     let details: [String?] = [
       subject.summary,
-      best.map { "Your best so far, \($0.text)." }, id.kind.introduction,
+      best.map { "Your best so far\($0.isPassed ? "" : " falls short"): \($0.summary)." },
+      id.kind.introduction,
       isAssigned ? nil : attempts.first.map { "To share your latest: `\($0.record.command)`" },
     ]
     let view = MenuView.Row(

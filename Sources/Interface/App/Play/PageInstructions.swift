@@ -10,7 +10,7 @@ struct PageInstructions {
   let panelInstructions: String?
 
   var text: String {
-    if lesson.followsSkip { return "You skipped that, so its result is hidden. Press Backspace to go back." }
+    if lesson.followsSkip { return "You skipped a task and missed its result. Press Backspace to go back." }
     let isDone = lesson.taskState == .done
     switch lesson.page.task {
     case .run where isDone: return "You've seen this run. Press 0 to start over."

@@ -48,7 +48,7 @@ extension PlayScreen {
     if let command = Actions(self).commands[key] { return perform(command) }
     let panel = key == .enter && advancesLessonOnEnter ? nil : workspace.focus
     if let binding = CommandTable.binding(for: key, in: panel) { return activate(binding) }
-    show(.invalid(Actions(self).explanation(of: key) ?? "\(key) does nothing here. Press ? for help."))
+    show(.invalid(Actions(self).explanation(of: key) ?? Controls.refusal(of: key)))
     return []
   }
 

@@ -152,7 +152,8 @@ struct InterviewDrill: Drill {
       return [.openRun(scenario, at: Blueprint.peakTime, caption: caption)]
     case .watch(let index):
       guard let report = interview.report else { break }
-      let failures = Array(report.timedFailures.dropFirst(index) + report.timedFailures.prefix(index))
+      let timed = Array(report.timedFailures.dropFirst(index) + report.timedFailures.prefix(index))
+      let failures = timed + report.failures.filter { $0.moment == nil }
       let scenario = report.blueprint.scenario(seed: report.seed, isTest: true, failures: failures)
       guard let failure = failures.first, let moment = failure.moment else {
         return [.openRun(scenario, at: Blueprint.peakTime, caption: "Your test, before its first failure.")]
@@ -241,7 +242,7 @@ struct InterviewDrill: Drill {
   /// What's going on, or what to do next.
   private var guidance: String {
     switch interview.stage {
-    case .requirements: return "Ask as many as you like. Whatever you don't ask about still applies."
+    case .requirements: return "Press Enter to ask each question. Whatever you don't ask about still applies."
     case .estimate: return interview.openEstimate?.advice ?? ""
     case .design:
       let busiest = interview.blueprint.demands.max { $0.load < $1.load }
