@@ -64,8 +64,11 @@ package struct Replay: Sendable {
       throw StoreError(message: locatedMessage(path, problem ?? empty))
     }
     let stem = FilePath(path).stem ?? "replay"
-    self.init(
-      title: RecordingSummary(bytes)?.title ?? stem, attempts: attempts, library: library, drills: drills)
+    var title = RecordingSummary(bytes)?.title ?? stem
+    if let system = recording.runs.last?.scenario.system.schema.description, title == system.name {
+      title = system.title
+    }
+    self.init(title: title, attempts: attempts, library: library, drills: drills)
     self.recording = recording
     fileStem = stem
     damage = problem.map {
