@@ -47,14 +47,16 @@ struct ScatterGather: System {
   static let parameters: [Parameter<ScatterGather>] = [
     .time(
       "hedge", label: "Hedge after", \.hedgeDelay, .zero...(.seconds(1)),
-      "how long root waits before sending a hedged request to another replica"),
+      "how long the aggregator waits before sending a hedged request to another replica"),
     .time(
       "deadline", \.deadline, .milliseconds(10)...(.milliseconds(900)),
-      "how long root waits before returning partial results"),
+      "how long the aggregator waits before returning partial results"),
     .count("replicas", \.replicationFactor, 1...3, "how many replicas each shard has"),
     .count("servers", \.serverCount, 1...1_000, "how many index servers are in use"),
     .count("slow_once_in", \.slowOnceIn, 0...1_000, "one in this many responses takes 200 ms; 0 for none"),
-    .flag("dedupe", label: "Deduplicate", \.dedupe, "whether root drops duplicate responses for a shard"),
+    .flag(
+      "dedupe", label: "Deduplicate", \.dedupe, "whether the aggregator drops duplicate responses for a shard"
+    ),
   ]
 
   static let metrics: [Metric<ScatterGather>] = [

@@ -16,7 +16,7 @@ extension ScatterGather: Playable {
         steps: ["crash n7"]),
       Experiment(
         "Crash a server with no replica",
-        watch: "The root waits for its deadline, and then returns partial results.",
+        watch: "The aggregator waits for its deadline, and then returns partial results.",
         steps: ["set replicas 1", "crash n7"]),
     ])
 }

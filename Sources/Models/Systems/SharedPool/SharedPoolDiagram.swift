@@ -94,7 +94,7 @@ extension SharedPool: Illustrated {
         } else if rate > 0 {
           Card.Line("\(rate) req/s", or: "\(rate)/s")
         } else if unfinished > 0 {
-          Card.Line("\(unfinished) jobs left", or: "\(unfinished)", state: .waiting)
+          Card.Line("\(counted(unfinished, "job")) left", or: "\(unfinished)", state: .waiting)
         } else {
           Card.Line("no jobs", or: "quiet", state: .muted)
         }
