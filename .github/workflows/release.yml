@@ -15,8 +15,8 @@ jobs:
       - uses: actions/checkout@v4
       - name: Check that the tag matches the version
         run: |
-          file=Sources/netsplit/Netsplit.swift
-          version=$(sed -n 's/^ *static let version = "\(.*\)"$/\1/p' "$file")
+          file=Sources/Simulator/Sessions/Files/Release.swift
+          version=$(sed -n 's/^ *package static let current = "\(.*\)"$/\1/p' "$file")
           if [ "$GITHUB_REF_NAME" != "v$version" ]; then
             echo "::error file=$file::The tag is $GITHUB_REF_NAME, but the version is $version." \
               "Update the version and tag that commit."

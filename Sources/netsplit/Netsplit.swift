@@ -2,6 +2,7 @@ import Platform
 import ArgumentParser
 import CSupervisor
 import Console
+import Sessions
 
 /// The root command, which lists the subcommands and starts the program.
 @main
@@ -47,7 +48,7 @@ struct Netsplit: ParsableCommand {
         subcommands: [NewCommand.self, AuthorCommand.self, CheckCommand.self, ProveCommand.self]),
     ], defaultSubcommand: CourseCommand.self)
 
-  static let version = "1.0.0"
+  static let version = Release.current
 
   /// Parses the arguments and runs the subcommand. Error messages quote the user's input, so we strip
   /// control characters that a terminal would interpret.

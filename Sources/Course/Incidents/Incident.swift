@@ -29,6 +29,8 @@ package struct Alert: Sendable {
   /// The red herrings that a seed picks from.
   let innocentChanges: [Timeline]
   let additions: Runbook.Additions
+  /// The text of its file, or nil if it's part of an incident's.
+  var source: String?
 }
 
 /// One option of a diagnosis.
@@ -110,6 +112,8 @@ package struct FollowUp: Sendable {
 package struct Incident: Sendable {
   /// The file that it was read from.
   package let path: String
+  /// The text of that file, and then of its alert's if that's another one.
+  package let documents: [String]
   /// The line of the heading of the `fault` section.
   let faultLine: Int
   package let alert: Alert

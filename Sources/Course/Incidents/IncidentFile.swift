@@ -15,6 +15,7 @@ extension Alert {
     try document.requireSections(among: Self.ownSections + Self.extensibleSections)
     let causes = try document.list("causes", in: text)
     try self.init(document, title: document.header.title, causes: causes, systems: systems)
+    source = text
   }
 
   fileprivate init(_ document: ProseDocument, title: String, causes: [String], systems: Catalog)
@@ -77,6 +78,7 @@ extension Incident {
     let document = try ProseDocument(parsing: text, extraKeys: Self.extraKeys)
     let (alert, additions) = try Self.setting(of: document, alert: shared, systems: systems)
     self.path = path
+    documents = [template, shared?.source].compactMap(\.self)
     self.alert = alert
     self.additions = additions
     self.seed = seed

@@ -74,7 +74,11 @@ package struct IncidentLibrary: Sendable {
   }
 
   /// Returns the incident for a seed. The subject is an alert's id, or the path of an alert or an incident.
-  package func incident(subject: String, seed: UInt64) throws(IncidentError) -> Incident {
+  ///
+  /// A `causeKey` from an earlier attempt takes precedence over the seed's choice of cause.
+  package func incident(subject: String, seed: UInt64, causeKey: String? = nil) throws(IncidentError)
+    -> Incident
+  {
     let kind = DocumentKind(path: subject)
     if kind == .incident { return try incident(at: subject, of: nil, seed: seed) }
     var alert = alert(subject)
@@ -82,7 +86,23 @@ package struct IncidentLibrary: Sendable {
       do { alert = try Self.alert(at: subject, systems: systems) } catch { throw IncidentError(error) }
     }
     guard let alert else { throw IncidentError(description: message(forUnknownAlert: subject)) }
-    return try incident(id: alert.cause(seed: seed), of: alert, seed: seed)
+    guard let causeKey else { return try incident(id: alert.cause(seed: seed), of: alert, seed: seed) }
+    guard let cause = alert.causes.first(where: { Alert.key(ofCause: $0, seed: seed) == causeKey }) else {
+      throw IncidentError(description: "the alert \(quotedForMessage(alert.id)) no longer has this incident")
+    }
+    return try incident(id: cause, of: alert, seed: seed)
+  }
+
+  /// Returns the incident that a record is about, from its own documents if it has any.
+  package func incident(in record: DrillRecord) throws(IncidentError) -> Incident {
+    guard let text = record.documents.first else {
+      return try incident(subject: record.subject, seed: record.seed, causeKey: record.causeKey)
+    }
+    do throws(Diagnostic) {
+      let alert = record.documents.count > 1 ? try Alert(parsing: record.documents[1], systems: systems) : nil
+      return try Incident(
+        parsing: text, at: record.subject, alert: alert, systems: systems, seed: record.seed)
+    } catch { throw IncidentError(description: "its copy of the incident can't be read: \(error.message)") }
   }
 
   /// Returns a particular incident, whichever one the seed would have picked.
@@ -148,6 +168,11 @@ extension IncidentError {
 }
 
 extension Alert {
+  /// Returns what a saved attempt calls a cause. It differs for each seed, so that it gives nothing away.
+  package static func key(ofCause id: String, seed: UInt64) -> String {
+    String(Digest(lines: [id, "\(seed)"]).value, radix: 16)
+  }
+
   /// Returns the id of the incident that a seed picks.
   package func cause(seed: UInt64) -> String {
     var random = Random(seed: seed, stream: "cause of \(id)")

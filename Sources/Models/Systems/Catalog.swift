@@ -57,5 +57,5 @@ extension Catalog {
     SystemEntry(FactoryFloor.self),
     SystemEntry(ByzantineGenerals.self),
     .shop,
-  ])
+  ]).withRelease1Scopes
 }

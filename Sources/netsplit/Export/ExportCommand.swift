@@ -123,12 +123,13 @@ struct ExportCommand: ParsableCommand {
       .current(), systems: .netsplit.readingProgramRecordings, panels: PanelInfo.lessonNames)
     let drills = DrillCatalog(library: library)
     let files = UserFiles(environment: ProcessInfo.processInfo.environment)
-    let text = try withDrillErrors {
-      let replay = try Replay(reading: path, files: files, library: library, drills: drills)
-      if let damage = replay.damage { printError(damage) }
-      return try Exporter(format, camera: camera).text(of: replay, stillAt: moment)
+    let replay = try withDrillErrors {
+      try Replay(reading: path, files: files, library: library, drills: drills)
     }
-    try write(text, to: file)
+    if let damage = replay.damage { printError(damage) }
+    do {
+      try write(Exporter(format, camera: camera).text(of: replay, stillAt: moment), to: file)
+    } catch let error as ReplayError { throw error.failingExport(of: path) }
   }
 
   private func write(_ text: String, to file: OutputFile?) throws {

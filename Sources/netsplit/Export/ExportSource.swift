@@ -87,7 +87,11 @@ struct ExportSource: ParsableArguments {
       throw unknownRun(among: (recording.bookmarks + recording.runs).map(\.name))
     }
     let footage = Footage(chosenRun, of: recording)
-    if let mismatch = footage.mismatch { printError("netsplit: \(printablePath(path)): \(mismatch.summary)") }
+    guard let mismatch = footage.mismatch else { return footage }
+    if mismatch.preventsPlaying {
+      throw ReplayError.mismatch(mismatch, release: recording.release).failingExport(of: path)
+    }
+    printError("netsplit: \(printablePath(path)): \(mismatch.summary)")
     return footage
   }
 
@@ -106,5 +110,12 @@ struct ExportSource: ParsableArguments {
   private func unknownRun(among names: [String]) -> any Error {
     ExitStatus.usage.error(
       "--run \(quotedForMessage(run ?? "")): no such run; expected \(alternatives(Set(names).sorted()))")
+  }
+}
+
+extension ReplayError {
+  /// Prints why a recording can't be exported, and returns the exit code to throw.
+  func failingExport(of path: String) -> any Error {
+    ExitStatus.badInput.error("\(printablePath(path)): nothing was exported. \(self)")
   }
 }

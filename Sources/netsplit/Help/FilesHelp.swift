@@ -32,10 +32,11 @@ enum FilesHelp {
       """)
     page.addParagraph(
       """
-      Each attempt has a digest, and isn't shown if it would now play out differently. For a long run the \
-      digest covers the time of every event and the final state, but only a sample of the messages. A \
-      damaged recording plays as far as it can. If the model or the lesson has changed when you resume, \
-      netsplit says so, and a lesson step starts over if your run no longer fits it.
+      A recording names the release that made it, and plays even if its lesson has changed or is missing. \
+      Each attempt has a digest of its events, and isn't shown or exported if it would now play out \
+      differently. Its goal is judged again too, and where that isn't possible, the player tells you only \
+      what the recording says. A damaged recording plays as far as it can. If the model or the lesson has \
+      changed when you resume, netsplit says so, and a lesson step starts over if your run no longer fits it.
       """)
     page.addParagraph(
       """
@@ -117,7 +118,8 @@ enum FilesHelp {
       """
       Each attempt is saved in your progress as you go, with its seed and what you did. It's also \
       recorded: `netsplit replay` plays the recording back, or with `--headless`, prints a report in \
-      Markdown, and `netsplit export` turns it into html, svg or a cast.
+      Markdown, and `netsplit export` turns it into html, svg or a cast. The recording holds a copy of the \
+      incident or the brief, answers included, so it plays for someone who doesn't have your file.
       """)
   }
 

@@ -1,5 +1,6 @@
 import Console
 import Engine
+import Figures
 import Sessions
 
 /// The summary of a headless run.
@@ -8,6 +9,8 @@ struct RunReport {
   let verdict: RunVerdict
   /// The script's commands that were due after the run ended.
   let unreached: [Timed<Command>]
+  /// What the checker found, if the run is a recording of a failed test.
+  var testFailure: Notice?
 
   func print() {
     let system = world.schema.description
@@ -20,6 +23,20 @@ struct RunReport {
     let operations = Dictionary(grouping: world.history, by: \.status.text)
     let outcomes = operations.sorted { $0.key < $1.key }.map { "\($0.value.count) \($0.key)" }
     printLine("operations: " + (outcomes.isEmpty ? "none" : outcomes.joined(separator: ", ")))
+    if world.schema.isExternal { printProgramFindings() } else { printModelFindings() }
+    printLine("digest=\(RecordingText.digestText(world.digest))")
+  }
+
+  /// The learner's programs declare no guarantees. Only a test's checker can judge them.
+  private func printProgramFindings() {
+    printIgnoredCommands()
+    for notice in testFailure.map({ [$0] }) ?? world.programProblems {
+      printLine(sanitizedForTerminal("\(notice.title) at \((notice.time - .zero).text):\n\(notice.text)"))
+    }
+    if testFailure == nil { printLine("violations: not checked; use `netsplit test` to check your nodes") }
+  }
+
+  private func printModelFindings() {
     let staleReads = "operations that read stale data: \(world.rows(of: "stale_reads")?.count ?? 0)"
     printLine("acknowledged writes lost: \(world.lostAcknowledgedCount); \(staleReads)")
     let metrics = world.schema.metrics.map(\.name).sorted()
@@ -28,7 +45,6 @@ struct RunReport {
     printIgnoredCommands()
     printLine("violations: \(verdict.violations.isEmpty ? "none" : "\(verdict.violations.count)")")
     for violation in verdict.violations { printLine(violation.summary) }
-    printLine("digest=\(RecordingText.digestText(world.digest))")
   }
 
   private func printIgnoredCommands() {

@@ -156,7 +156,7 @@ extension ToyWorld {
   func lamport(of id: NodeID) -> Int { 0 }
   func timers(of id: NodeID) -> [TimerView] { [] }
   func clockChanges(of id: NodeID) -> [ClockChange] { [] }
-  func digest(stride: Int) -> UInt64 { 0 }
+  func digest(of scope: DigestScope, stride: Int) -> UInt64 { 0 }
 }
 
 /// Parses and type-checks a condition, by default against the toy system.

@@ -47,7 +47,7 @@ import Testing
     for (index, record) in records.enumerated() {
       var playback = try #require(try replay.playback(ofAttempt: index) as? DrillPlayback)
       playback.seek(to: playback.end)
-      #expect(playback.record == record && !playback.narration.isEmpty)
+      #expect(playback.record.lines == record?.lines && !playback.narration.isEmpty)
     }
     let changed = try read(
       file.text.replacing("restart web1", with: "restart db1").replacing("\"test\"", with: "\"next\""))

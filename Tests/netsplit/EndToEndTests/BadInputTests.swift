@@ -161,8 +161,8 @@ import Testing
       name: "an unknown field", old: "and not survives", new: "and not survived",
       message: "did you mean \"survives\"?", kinds: [.lesson]),
     Corruption(
-      name: "a newer format version", old: "netsplit recording 2", new: "netsplit recording 3",
-      message: "expected version 2",
+      name: "a newer format version", old: "netsplit recording 2", new: "netsplit recording 99",
+      message: "can't read format 99",
       kinds: [.recording]),
   ]
 

@@ -1,4 +1,7 @@
+import Engine
 import Foundation
+import Sessions
+import Systems
 import TUI
 import TestSupport
 import Testing
@@ -55,6 +58,38 @@ import Testing
     let text = try home.recording().replacing("crash n1", with: "crash n3", maxReplacements: 1)
     let path = try home.write("changed.netsplit", text)
     #expect(try home.run(["replay", "--headless", path]).status == .exited(1))
+  }
+
+  @Test func `a headless replay describes the attempts, and not the example that came after`() throws {
+    try takeLesson()
+    let result = try home.run(["replay", "--headless", "--lessons", home.folder] + home.recordings)
+    let verdicts = result.output.matches(of: #/Goal (missed|reached)/#).map(\.1)
+    #expect(verdicts == ["missed", "reached"], "\(result.output)")
+    let attempts = try RecordingText.read(home.recording(), systems: .netsplit).recording.attempts ?? []
+    let digests = attempts.compactMap { attempt -> String? in
+      guard case .run(let run, _) = attempt.content else { return nil }
+      return RecordingText.digestText(WorldDriver(playing: run).world.digest)
+    }
+    #expect(result.output.matches(of: #/digest=(\w+)/#).map { String($0.1) } == digests)
+  }
+
+  @Test func `a headless replay of a failed test says why, and fails`() throws {
+    let path = projectRoot.path + "/Tests/Fixtures/Version1Recordings/failed-test.netsplit"
+    let result = try home.run(["replay", "--headless", path])
+    #expect(
+      result.status == .exited(1) && result.output.contains("mumble"), "\(result.output)\(result.errors)")
+    #expect(!result.output.contains("violations: none"))
+  }
+
+  @Test func `a recording that's out of sync isn't exported, even in part`() throws {
+    try takeLesson()
+    let output = home.folder + "/film.cast"
+    for (move, options) in [("crash n1", []), ("freeze n2", ["--from", "0s"])] {
+      let path = try home.write("changed.netsplit", home.recording().replacing(move, with: "crash n3"))
+      let result = try home.run(["export", path, "--output", output] + options)
+      #expect(result.status != .exited(0) && result.errors.contains("out of sync"), "\(result.errors)")
+      #expect(!FileManager.default.fileExists(atPath: output))
+    }
   }
 
   @Test func `taking over leaves the original as it was`() throws {

@@ -31,6 +31,8 @@ package struct Brief: Sendable {
     package let solution: Example
   }
 
+  /// The text of its file.
+  package let source: String
   package let id: String
   package let title: String
   package let opening: [String]

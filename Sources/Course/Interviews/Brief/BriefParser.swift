@@ -20,6 +20,7 @@ extension Brief {
     try round.read(opening)
     for section in document.sections("ask-") { round.requirements += try round.requirements(in: section) }
     self.round = round
+    source = text
     id = document.header.id
     title = document.header.title
     self.opening = try round.prose(of: opening)

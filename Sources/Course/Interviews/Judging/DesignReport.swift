@@ -26,6 +26,8 @@ package struct DesignReport: Sendable {
   package let design: Design
   package let blueprint: Blueprint
   package let seed: UInt64
+  /// How many events the test simulated.
+  package let eventCount: Int
 
   package var passes: Bool { findings.allSatisfy(\.passes) }
   package var failures: [Finding] { findings.filter { !$0.passes } }
@@ -38,6 +40,7 @@ package struct DesignReport: Sendable {
     design = run.design
     blueprint = run.blueprint
     seed = run.seed
+    eventCount = run.simulation.eventCount
     let evidence = Evidence(run)
     let (cost, budget) = (blueprint.totalCost, blueprint.round.budget)
     // Only spare capacity is worth pointing out. A safeguard that one test didn't need is still a safeguard.

@@ -6,7 +6,7 @@ package protocol Drill: Screen {
   var record: DrillRecord { get }
   /// Nil until it's over, and while any work that could change it is pending.
   var result: DrillResult? { get }
-  /// The attempt on the screen. Unlike `record`, it follows the learner into practice.
+  /// The attempt on the screen. Unlike `record`, it has its documents, and follows the learner into practice.
   var attempt: DrillAttempt { get }
   /// A written account to export, with only what the learner may know by now.
   var report: ReferenceCard { get }
@@ -42,6 +42,12 @@ package protocol DrillSeries: Sendable {
   func resume(_ record: DrillRecord) throws(DrillError) -> any Drill
   /// Plays a record through for a replay, and returns the digests that its `DrillAttempt` can end with.
   func play(_ record: DrillRecord, into playback: inout DrillPlayback) throws(DrillError) -> [UInt64]
+  /// Returns what a recording's record could mean, with the likeliest first. Its digest tells them apart.
+  func interpretations(of record: DrillRecord) -> [DrillRecord]
+}
+
+extension DrillSeries {
+  package func interpretations(of record: DrillRecord) -> [DrillRecord] { [record] }
 }
 
 /// What a recording keeps of a drill.

@@ -1,3 +1,4 @@
+import Documents
 import Lessons
 import Sessions
 
@@ -65,23 +66,20 @@ extension SavedDrill {
 }
 
 extension DrillRecord {
-  /// The record as a recording keeps it.
-  var entries: [String] { [kind.rawValue, subject, "\(seed)"] + lines }
-
-  package init?(entries: [String]) {
-    guard entries.count >= 3, let kind = Kind(rawValue: entries[0]), let seed = UInt64(entries[2]) else {
-      return nil
-    }
-    self.init(kind, subject: entries[1], seed: seed, lines: Array(entries[3...]))
-  }
-
   /// The same drill before any move.
-  var start: DrillRecord { DrillRecord(kind, subject: subject, seed: seed) }
+  var start: DrillRecord {
+    var start = DrillRecord(kind, subject: subject, seed: seed)
+    start.documents = documents
+    return start
+  }
 
   /// The command that starts the same drill from its beginning.
   package var command: String { "netsplit \(DrillID(of: self)) --seed \(seed)" }
 
-  /// A name for its files. It leaves out the name of an author's file, which may give the cause away.
+  /// The subject, unless it's the path of an author's file, which is private and may give the cause away.
+  var publicSubject: String { DocumentKind(path: subject) == nil ? subject : "own" }
+
+  /// A name for its files.
   var fileStem: String { "\(kind.rawValue)-\(Assignment.isValid(name: subject) ? subject : "own")-\(seed)" }
 }
 

@@ -28,7 +28,7 @@ package struct Exporter: Sendable {
 
   /// Films a replay, or takes a still of one moment of it.
   ///
-  /// - Throws: `ReplayError` if nothing can be played, and `ExportError.canceled` if `progress` says so.
+  /// - Throws: `ReplayError` if an attempt can't be played, or `ExportError.canceled` if `progress` says so.
   package func text(
     of replay: Replay, stillAt moment: Instant? = nil,
     progress: (any ProgressReporting)? = nil

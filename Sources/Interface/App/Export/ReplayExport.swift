@@ -21,9 +21,10 @@ struct ReplayExport: FileJob {
     if let replay = (screen as? ReplayScreen)?.replay {
       load = { replay }
     } else if let drill = screen as? any Drill {
-      load = {
-        Replay(SavedDrill(drill.record, result: drill.result), library: loader.library, drills: loader.drills)
-      }
+      var record = drill.record
+      record.documents = drill.attempt.drill.record.documents
+      let saved = SavedDrill(record, result: drill.result)
+      load = { Replay(saved, library: loader.library, drills: loader.drills) }
     } else if case .recording(let source) = (screen as? Menu)?.selectedItem {
       load = { try loader.replay(of: source) }
     } else {

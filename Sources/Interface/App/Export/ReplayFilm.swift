@@ -7,8 +7,6 @@ import TUI
 struct ReplayFilm {
   static let tick = Duration.milliseconds(100)
   private static let maxFramesPerAttempt = 300
-  /// How long it shows why an attempt can't be played.
-  private static let noticeTime = Duration.seconds(5)
 
   let replay: Replay
   let camera: Camera
@@ -40,10 +38,9 @@ struct ReplayFilm {
     return film
   }
 
-  /// - Throws: `ReplayError` if none of the attempts can be played, or `ExportError.canceled`.
+  /// - Throws: `ReplayError` if an attempt can't be played, or `ExportError.canceled`.
   func film() throws -> Film {
     var film = camera.makeFilm(titled: replay.title)
-    var failureCount = 0
     for (index, attempt) in replay.attempts.enumerated() {
       let label = "Attempt \(index + 1) of \(replay.attempts.count): \(attempt.summary.title)"
       progress?.start("Exporting attempt \(index + 1) of \(replay.attempts.count)")
@@ -52,11 +49,8 @@ struct ReplayFilm {
       }
       do {
         try append(replay.playback(ofAttempt: index, progress: progress), attempt: index, to: &film)
-      } catch let error as ReplayError {
-        failureCount += 1
-        guard failureCount < replay.attempts.count else { throw error }
-        film.append(
-          screen(of: nil, attempt: index, problem: "\(error)"), showing: .zero, for: Self.noticeTime)
+      } catch let error as ReplayError where replay.attempts.count > 1 {
+        throw ReplayError.attempt(index + 1, error)
       }
     }
     return film
@@ -101,13 +95,11 @@ struct ReplayFilm {
     } while step < moments.count
   }
 
-  private func screen(
-    of playback: (any Playback)?, attempt: Int, isMoving: Bool = false, problem: String? = nil
-  ) -> Canvas {
+  private func screen(of playback: any Playback, attempt: Int, isMoving: Bool = false) -> Canvas {
     var view = ReplayView(replay: replay, attemptIndex: attempt, playback: playback, theme: camera.theme)
     view.isPlaying = isMoving
     view.showsPlayState = false
-    view.status = problem ?? joinedNotices(replay.damage, (playback as? RunPlayback)?.remark) ?? ""
+    view.status = joinedNotices(replay.damage, (playback as? RunPlayback)?.remark) ?? ""
     var canvas = Canvas(camera.size)
     view.draw(on: &canvas, in: Rect(camera.size))
     return canvas

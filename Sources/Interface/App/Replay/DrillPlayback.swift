@@ -14,15 +14,19 @@ package struct DrillPlayback: Playback {
   package var rate = 1.0
   /// How many rows of each picture belong to the drill's own bars, which the player leaves out.
   package var margins = (top: 0, bottom: 0)
+  /// The verdicts that fit what was played. It's both if the verdict also depends on something else.
+  package var possibleResults: Set<AttemptSummary.Result> = [.won, .lost]
   package private(set) var now = Instant.zero
   package private(set) var narration: [NarrationLine] = []
+  package private(set) var verdict: CheckedVerdict?
   private var frames: [(lines: [String], picture: Picture)] = []
-  private let start: DrillRecord
+  /// The whole record, wherever the playhead is.
+  package let recorded: DrillRecord
   private let isOwn: Bool
   private let progress: (any ProgressReporting)?
 
   init(of record: DrillRecord, isOwn: Bool, progress: (any ProgressReporting)?) {
-    start = record.start
+    recorded = record
     self.isOwn = isOwn
     self.progress = progress
   }
@@ -51,9 +55,9 @@ package struct DrillPlayback: Playback {
     narration.append(NarrationLine(time: end, kind: kind, text: sentence))
   }
 
-  mutating func conclude(with summary: AttemptSummary) {
-    guard summary.result != .played else { return }
-    narrate("\(summary.detail.capitalizedFirst).", as: summary.result == .won ? .success : .failure)
+  mutating func conclude(with verdict: CheckedVerdict?) {
+    self.verdict = verdict
+    if let verdict { narrate(verdict.text, as: verdict.kind) }
   }
 
   // MARK: Playing
@@ -63,7 +67,7 @@ package struct DrillPlayback: Playback {
 
   /// What had been done by the playhead.
   var record: DrillRecord {
-    var record = start
+    var record = recorded
     record.lines = frames[ifPresent: second]?.lines ?? []
     return record
   }

@@ -11,6 +11,8 @@ package protocol Playback: Sendable {
   /// What happened in the whole attempt, in order.
   var narration: [NarrationLine] { get }
   var narrationSoFar: ArraySlice<NarrationLine> { get }
+  /// How it ended, or nil if it was neither won nor lost.
+  var verdict: CheckedVerdict? { get }
   /// Whether more moves follow at this same instant. Each step forward makes one.
   var isBetweenMoves: Bool { get }
 
@@ -73,6 +75,7 @@ struct ComparisonPlayback: Playback {
   var end: Instant { comparison.runs.end }
   /// The recorded narration would be true of only one side.
   var narration: [NarrationLine] { [] }
+  var verdict: CheckedVerdict? { nil }
 
   mutating func seek(to time: Instant) { _ = comparison.seek(to: max(.zero, min(time, end))) }
   mutating func step(isForward: Bool) { _ = comparison.step(isForward: isForward) }

@@ -30,6 +30,18 @@ package struct Replay: Sendable {
     self.drills = drills
   }
 
+  /// Fails if nobody played anything in the recording.
+  package init?(_ recording: Recording, title: String, library: LessonLibrary, drills: DrillCatalog) {
+    let attempts =
+      recording.attempts
+      ?? recording.runs.suffix(1).map {
+        RecordedAttempt(RecordingSummary.savedRun, .run($0, step: recording.lesson))
+      }
+    guard !attempts.isEmpty else { return nil }
+    self.init(title: title, attempts: attempts, library: library, drills: drills)
+    self.recording = recording
+  }
+
   /// Creates the replay of a single incident or interview.
   init(_ drill: SavedDrill, library: LessonLibrary, drills: DrillCatalog) {
     let attempt = RecordedAttempt(drill.summary(number: 1), .drill(drill.record.entries, digest: nil))
@@ -54,22 +66,16 @@ package struct Replay: Sendable {
     throws(StoreError)
   {
     let (recording, problem) = Self.intactPart(of: bytes, systems: library.systems)
-    let attempts =
-      recording.attempts
-      ?? recording.runs.suffix(1).map {
-        RecordedAttempt(RecordingSummary.savedRun, .run($0, step: recording.lesson))
-      }
-    guard !attempts.isEmpty else {
-      let empty = Diagnostic(line: 1, column: 1, "the recording contains no run that anyone played")
-      throw StoreError(message: locatedMessage(path, problem ?? empty))
-    }
     let stem = FilePath(path).stem ?? "replay"
     var title = RecordingSummary(bytes)?.title ?? stem
     if let system = recording.runs.last?.scenario.system.schema.description, title == system.name {
       title = system.title
     }
-    self.init(title: title, attempts: attempts, library: library, drills: drills)
-    self.recording = recording
+    guard let replay = Replay(recording, title: title, library: library, drills: drills) else {
+      let empty = Diagnostic(line: 1, column: 1, "the recording contains no run that anyone played")
+      throw StoreError(message: locatedMessage(path, problem ?? empty))
+    }
+    self = replay
     fileStem = stem
     damage = problem.map {
       "This recording is damaged, so it stops at line \($0.line): \(escapingControls($0.message))."
@@ -115,31 +121,56 @@ package struct Replay: Sendable {
     case .run(let run, let step): return try RunPlayback(run, at: step, of: attempt, in: self)
     case .drill(let entries, let digest):
       guard let record = DrillRecord(entries: entries) else { throw .drill("its record is incomplete") }
-      var playback = DrillPlayback(of: record, isOwn: isOwn, progress: progress)
-      do {
-        let replayed = try drills.series(of: record.kind).play(record, into: &playback)
-        // Without a digest, the result is all there is to check.
-        let isSame =
-          try digest.map { replayed.contains($0.bits) }
-          ?? (attempt.summary.result == .played
-            || drills.result(of: record)?.summary == attempt.summary.detail)
-        guard isSame else { throw DrillError("the model has changed since it was recorded") }
-      } catch { throw .drill("\(error)") }
-      playback.conclude(with: attempt.summary)
+      var playback: DrillPlayback
+      do { playback = try play(record, matching: digest, progress: progress) } catch {
+        throw .drill("\(error)")
+      }
+      let verdict = try CheckedVerdict(of: attempt) { playback.possibleResults }
+      playback.conclude(with: verdict)
       return playback
     }
+  }
+
+  private func play(_ record: DrillRecord, matching digest: RunDigest?, progress: (any ProgressReporting)?)
+    throws(DrillError) -> DrillPlayback
+  {
+    let series = try drills.series(of: record.kind)
+    var firstError: DrillError?
+    for candidate in series.interpretations(of: record) {
+      var playback = DrillPlayback(of: candidate, isOwn: isOwn, progress: progress)
+      do {
+        let digests = try series.play(candidate, into: &playback)
+        if digest.map({ digests.contains($0.bits) }) != false { return playback }
+      } catch { firstError = firstError ?? error }
+    }
+    throw firstError
+      ?? DrillError("it doesn't play out as it was recorded. " + ReplayError.advice(for: recording.release))
   }
 }
 
 /// Why an attempt isn't shown. The description is a complete message.
 package enum ReplayError: Error, Equatable, Sendable, CustomStringConvertible {
-  case mismatch(ReplayMismatch)
+  case mismatch(ReplayMismatch, release: String)
+  /// The moves can't have led to the recorded result.
+  case wrongResult(AttemptSummary.Result)
   case drill(String)
+  /// Says which of a sitting's attempts failed, counting from 1.
+  indirect case attempt(Int, ReplayError)
 
   package var description: String {
     switch self {
-    case .mismatch(let mismatch): "\(mismatch.summary). To watch it, use the netsplit that recorded it."
+    case .mismatch(let mismatch, let release): "\(mismatch.summary). \(Self.advice(for: release))"
+    case .wrongResult(let result):
+      "The recording says that this attempt was \(result.rawValue), but replaying it shows that it wasn't. "
+        + "If the file was edited, use the original."
     case .drill(let reason): "This attempt can't be replayed: \(reason)\(reason.hasSuffix(".") ? "" : ".")"
+    case .attempt(let number, let error): "Attempt \(number): \(error)"
     }
+  }
+
+  fileprivate static func advice(for release: String) -> String {
+    release == Release.current
+      ? "If the file was edited, use the original."
+      : "To watch it, use netsplit \(release), which recorded it."
   }
 }

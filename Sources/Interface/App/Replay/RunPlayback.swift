@@ -18,6 +18,7 @@ struct RunPlayback: Playback {
   /// What the viewer should know, such as that the recording was cut short.
   let remark: String?
   let testFailure: Notice?
+  let verdict: CheckedVerdict?
   /// The run at its end, which can be between two events of one instant.
   @Boxed private(set) var finished: Session
   private let lessonStep: StepReference?
@@ -26,16 +27,21 @@ struct RunPlayback: Playback {
     throws(ReplayError)
   {
     let (session, mismatch) = Session.replaying(run)
-    if let mismatch, mismatch.isInSync != true, mismatch.truncation == nil { throw .mismatch(mismatch) }
+    if let mismatch, mismatch.preventsPlaying { throw .mismatch(mismatch, release: replay.recording.release) }
+    let installed = step.flatMap { try? replay.library.lesson($0.lesson) }
+    verdict = try CheckedVerdict(of: attempt) {
+      // Free play has no goal to win or lose.
+      guard let step else { return [] }
+      return installed?.possibleResults(of: session, at: step) ?? [.won, .lost]
+    }
     var position = Recording()
     position.lesson = step
     let lesson = step.flatMap { step in
-      let lesson = try? replay.library.lesson(step.lesson)
-      return lesson.flatMap { LessonEdit(since: step, in: $0)?.preservesRun == false ? nil : $0 }
+      installed.flatMap { LessonEdit(since: step, in: $0)?.preservesRun == false ? nil : $0 }
     }
     let fitsLesson = lesson?.scenario.system == run.scenario.system
     var play = PlayScreen(resuming: position, session, fitsLesson ? lesson.map { LessonRun($0) } : nil)
-    // The verdict is in the recording, so nothing has to watch the goal.
+    // The verdict is already known, so nothing has to watch the goal.
     play.controller.session = session
     play.workspace.focus = .diagram
     play.workspace.detail = nil
@@ -205,12 +211,7 @@ struct RunPlayback: Playback {
       }
     }
     lines += notices.map { NarrationLine(time: min($0.time, end), kind: .failure, text: "\($0.title).") }
-    switch attempt.summary.result {
-    case .won: lines.append(NarrationLine(time: end, kind: .success, text: "Goal reached."))
-    case .lost:
-      lines.append(NarrationLine(time: end, kind: .failure, text: "Goal missed. \(attempt.summary.detail)"))
-    case .played: break
-    }
+    if let verdict { lines.append(NarrationLine(time: end, kind: verdict.kind, text: verdict.text)) }
     return lines.sorted { $0.time < $1.time }
   }
 }
@@ -229,5 +230,5 @@ extension Session {
 extension Recording {
   var notes: [String] { claims.compactMap { if case .note(let text) = $0 { text } else { nil } } }
   /// The explanation that a failed test left in this recording, or nil if it has none.
-  var testFailure: Notice? { Notice(testFailureIn: notes) }
+  package var testFailure: Notice? { Notice(testFailureIn: notes) }
 }

@@ -81,6 +81,7 @@ struct Interview: Sendable {
   var openEstimate: Estimate? { stage == .estimate ? brief.estimates.dropFirst(guesses.count).first : nil }
   var openFollowUp: FollowUpQuestion? { stage == .followUps ? followUps.dropFirst(answers.count).first : nil }
   var hasPassedRound: Bool { report?.passes == true }
+  var isPassed: Bool { passCount == attempts.count }
   var passCount: Int { attempts.count { $0.report?.passes == true } }
 
   private func round(at index: Int) -> Round { index == 0 ? brief.round : brief.curveball.round }
@@ -103,22 +104,21 @@ struct Interview: Sendable {
   }
 
   /// A hash of the cost and of how the tests have gone so far.
-  var digest: UInt64 { Digest(lines: observations).value }
+  var digest: UInt64 { digestsSoFar.last ?? 0 }
 
   /// The digest before and after each test, since the candidate can leave in the middle of one.
-  var digestsSoFar: [UInt64] {
-    let lines = observations
-    return lines.indices.map { Digest(lines: Array(lines[...$0])).value }
-  }
+  var digestsSoFar: [UInt64] { digests { "\($0.eventCount)" } }
 
-  /// Simulating only ever appends to these.
-  private var observations: [String] {
+  /// The same, as release 1.0 computed them. They depend on the wording of the measurements.
+  var release1Digests: [UInt64] { digests { $0.findings.map { "\($0.passes) \($0.measured)" }.joined() } }
+
+  private func digests(describingTestsBy describe: (DesignReport) -> String) -> [UInt64] {
     var lines = ["\(blueprint.totalCost)"]
     for tests in attempts where tests.design != nil {
       guard let report = tests.report else { break }
-      lines.append(report.findings.map { "\($0.passes) \($0.measured)" }.joined())
+      lines.append(describe(report))
     }
-    return lines
+    return lines.indices.map { Digest(lines: Array(lines[...$0])).value }
   }
 
   // MARK: Moves

@@ -18,7 +18,8 @@ struct InterviewDrill: Drill {
   var isAssigned = false
   private(set) var interview: Interview
   private var focus = InterviewScreen.Focus()
-  private let subject: String
+  /// The record that it was opened with.
+  private let opened: DrillRecord
   /// The moves that would take back this round's changes to the design, oldest first.
   private var undoStack: [Interview.Move] = []
 
@@ -29,22 +30,28 @@ struct InterviewDrill: Drill {
       guard let move = Interview.Move(line: line) else { throw DrillError(problem) }
       do { try interview.make(move) } catch { throw DrillError("\(problem) \(error)") }
     }
-    subject = record.subject
+    opened = record
     self.interview = interview
   }
 
   var record: DrillRecord {
-    DrillRecord(.interview, subject: subject, seed: interview.seed, lines: interview.moves.map(\.line))
+    var record = opened
+    record.lines = interview.moves.map(\.line)
+    return record
   }
 
-  var attempt: DrillAttempt { DrillAttempt(record, result: result, digest: interview.digest) }
+  var attempt: DrillAttempt {
+    var shown = record
+    shown.documents = [interview.brief.source]
+    return DrillAttempt(shown, result: result, digest: interview.digest)
+  }
 
   var result: DrillResult? {
     guard interview.stage == .verdict, !hasPendingWork else { return nil }
     let testCount = counted(interview.attempts.reduce(0) { $0 + $1.count }, "test")
     let skipped = interview.rubric.rows.filter { $0.skippedCount == $0.maximum }.map { $0.name.lowercased() }
     return DrillResult(
-      isPassed: interview.passCount == 2,
+      isPassed: interview.isPassed,
       summary: "passed \(interview.passCount) of 2 rounds in \(testCount)"
         + (skipped.isEmpty ? "" : "; skipped the \(listed(skipped))"),
       score: [interview.passCount, interview.rubric.percentage])

@@ -10,9 +10,11 @@ package struct InterviewSeries: DrillSeries {
   package private(set) var problems: [String] = []
   private var briefs: [Brief] = []
   private let isAssigned: Bool
+  private let withholdsSolutions: Bool
 
   package init(library: LessonLibrary) {
     isAssigned = library.coursework != nil
+    withholdsSolutions = library.withholdsSolutions
     var paths: [String: String] = [:]
     for path in library.documents(withSuffix: DocumentKind.brief.suffix) {
       do throws(LessonFileError) {
@@ -30,14 +32,14 @@ package struct InterviewSeries: DrillSeries {
   }
 
   package func resume(_ record: DrillRecord) throws(DrillError) -> any Drill {
-    var drill = try InterviewDrill(brief(record.subject), record: record)
+    var drill = try InterviewDrill(brief(in: record), record: record)
     drill.isAssigned = isAssigned
     return drill
   }
 
   package func play(_ record: DrillRecord, into playback: inout DrillPlayback) throws(DrillError) -> [UInt64]
   {
-    let recorded = try InterviewDrill(brief(record.subject), record: record).interview
+    let recorded = try InterviewDrill(brief(in: record), record: record).interview
     var interview = Interview(recorded.brief, seed: record.seed)
     var focus = InterviewScreen.Focus()
     func addFrame() throws(DrillError) {
@@ -66,7 +68,17 @@ package struct InterviewSeries: DrillSeries {
         "The design \(hasPassed ? "passed" : "failed") the test.", as: hasPassed ? .success : .failure)
       try addFrame()
     }
-    return interview.digestsSoFar
+    playback.possibleResults = interview.stage == .verdict ? [interview.isPassed ? .won : .lost] : []
+    return interview.digestsSoFar + interview.release1Digests
+  }
+
+  private func brief(in record: DrillRecord) throws(DrillError) -> Brief {
+    guard let text = record.documents.first else { return try brief(record.subject) }
+    do {
+      var brief = try Brief(parsing: text)
+      brief.withholdsSolutions = withholdsSolutions
+      return brief
+    } catch { throw DrillError("its copy of the brief can't be read: \(error.message)") }
   }
 
   /// Returns the brief with an ID, or at a path.

@@ -110,6 +110,8 @@ struct Duty: Sendable {
         playback.narrate(move: "chose \"\(action.title)\"")
       }
     }
+    // Passing also takes a diagnosis, which a recording leaves out.
+    playback.possibleResults = !shift.isOver ? [] : shift.restoredSecond == nil ? [.lost] : [.won, .lost]
     if attempt.hasGivenUp { playback.narrate(move: "gave up") }
     if shift.isOver { playback.narrate(shift.ending, as: shift.restoredSecond == nil ? .failure : .success) }
   }

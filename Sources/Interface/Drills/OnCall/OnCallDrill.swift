@@ -15,7 +15,8 @@ struct OnCallDrill: Drill {
   @Boxed private var first: (attempt: Attempt, debrief: Debrief)?
   /// The lines of a diagnosis that was made earlier, for the debrief to repeat.
   private var answers: [String]
-  private let subject: String
+  /// The record that it was opened with.
+  private let opened: DrillRecord
   private let library: LessonLibrary?
 
   init(_ incident: Incident, record: DrillRecord, library: LessonLibrary? = nil)
@@ -26,17 +27,22 @@ struct OnCallDrill: Drill {
     duty = try Duty(incident, attempt: attempt)
     self.library = library
     answers = trial.lines
-    subject = record.subject
+    opened = record
   }
 
   var record: DrillRecord {
-    let lines = (first?.attempt ?? duty.attempt).lines + (countedDebrief?.lines ?? answers)
-    return DrillRecord(.onCall, subject: subject, seed: duty.shift.incident.seed, lines: lines)
+    var record = opened
+    record.lines = (first?.attempt ?? duty.attempt).lines + (countedDebrief?.lines ?? answers)
+    if record.lines != opened.lines {
+      record.causeKey = Alert.key(ofCause: duty.shift.incident.id, seed: record.seed)
+    }
+    return record
   }
 
   var attempt: DrillAttempt {
     var shown = record
     shown.lines = duty.attempt.lines
+    shown.documents = duty.shift.incident.documents
     return DrillAttempt(shown, result: result(of: debrief), digest: duty.digest)
   }
 
@@ -101,10 +107,13 @@ struct OnCallDrill: Drill {
     case .newCause:
       let incident = duty.shift.incident
       debrief?.finishRating()
-      let hasAlert = DocumentKind(path: subject) == .alert || incident.alert.id == incident.id
-      let alert = hasAlert ? subject : incident.alert.id
       let seed = incident.alert.seed(after: incident.seed)
-      return [.openDrill(.new(DrillRecord(.onCall, subject: alert, seed: seed)))]
+      let hasOwnAlert = incident.alert.id == incident.id
+      let subject =
+        hasOwnAlert || DocumentKind(path: opened.subject) == .alert ? opened.subject : incident.alert.id
+      var next = DrillRecord(.onCall, subject: subject, seed: seed)
+      if hasOwnAlert { next.documents = opened.documents }
+      return [.openDrill(next.documents.isEmpty ? .new(next) : .practice(next))]
     case .branch(let shift):
       debrief?.finishRating()
       if let finished = debrief.take() {

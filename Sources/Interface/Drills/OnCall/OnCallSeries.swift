@@ -30,9 +30,20 @@ package struct OnCallSeries: DrillSeries {
     return duty.digest.map { [$0] } ?? []
   }
 
+  /// Release 1.0 recorded only the seed, which picks another cause once the alert's list has changed.
+  package func interpretations(of record: DrillRecord) -> [DrillRecord] {
+    guard record.documents.isEmpty, let alert = incidents.alert(record.subject) else { return [record] }
+    let others = alert.causes.filter { $0 != alert.cause(seed: record.seed) }.map { cause in
+      var other = record
+      other.documents = (try? incidents.incident(id: cause, of: alert, seed: record.seed))?.documents ?? []
+      return other
+    }
+    return [record] + others
+  }
+
   private func incident(in record: DrillRecord) throws(DrillError) -> Incident {
     do {
-      return try incidents.incident(subject: record.subject, seed: record.seed)
+      return try incidents.incident(in: record)
     } catch { throw DrillError(error.description) }
   }
 }

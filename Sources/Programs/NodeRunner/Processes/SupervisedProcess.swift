@@ -135,11 +135,19 @@ final class SupervisedProcess: @unchecked Sendable {
         reaction.sleep = Self.sleep(from: input.time, until: next)
         return
       }
-      guard let event = Reaction.Event(keyword: keyword, text: text) else {
+      let content = keyword == "err" ? withRelativePaths(text) : text
+      guard let event = Reaction.Event(keyword: keyword, text: content) else {
         throw LineConnection.Failure.unexpected(line)
       }
       reaction.events.append(event)
     }
+  }
+
+  /// Shortens the paths in a stack trace. They lead into a temporary folder, by way of the learner's own
+  /// path, which doesn't belong in a recording that they might share.
+  private func withRelativePaths(_ text: Substring) -> Substring {
+    guard let folder, text.utf8.count > folder.utf8.count else { return text }
+    return text.replacing(DiskImage.path(of: program.workingDirectory, in: folder) + "/", with: "")
   }
 
   /// Returns the microseconds until a rounded deadline, or nil if there is none.

@@ -27,22 +27,58 @@ package struct Digest: Sendable {
   }
 }
 
+/// What the digest of a run covers. Notes and the text of error messages are never included.
+public enum DigestScope: Sendable {
+  /// The trace and every node's fields, for comparing two runs of the same program.
+  case everything
+  /// The commands, the time and place of each event, and the clients' results. It leaves out what only
+  /// describes a run (fields, violations, and the wording of messages and timers), so files can keep it.
+  case events
+  /// What `everything` meant for one system in release 1.0, whose files have such digests: these fields, in
+  /// this order, and violations of only its first few invariants.
+  case release1(fields: [String], invariantCount: Int)
+
+  fileprivate func covers(invariant index: Int) -> Bool {
+    switch self {
+    case .everything: true
+    case .events: false
+    case .release1(_, let invariantCount): index < invariantCount
+    }
+  }
+
+  fileprivate func fields(among all: [Field]) -> [Field] {
+    switch self {
+    case .everything: all
+    case .events: []
+    case .release1(let names, _): names.compactMap { name in all.first { $0.name == name } }
+    }
+  }
+}
+
 extension Core {
-  /// Returns a hash of the trace and of every node's current state. Identical runs have identical digests.
-  ///
-  /// The nodes' notes and the text of error messages are excluded, so rewording them doesn't change the
-  /// digest.
+  /// Returns a hash of the run so far. Identical runs have identical digests.
   ///
   /// - Parameters:
+  ///   - scope: What to include.
   ///   - inspections: The visible state of each endpoint, which is nil for clients.
   ///   - payloads: Looks up the content of a message.
   ///   - stride: Every `stride`th record is hashed in full. The others contribute only their time.
   /// - Complexity: O(*n*), where *n* is the length of the trace.
-  func digest(of inspections: [Inspection?], _ payloads: MessagePayloads, stride: Int) -> UInt64 {
+  func digest(of scope: DigestScope, _ inspections: [Inspection?], _ payloads: MessagePayloads, stride: Int)
+    -> UInt64
+  {
     var digest = Digest()
     var recordsToSkip = 0
     for record in trace.records where record.kind != .note {
+      if record.kind == .violation, !scope.covers(invariant: trace.violations[Int(record.content)].invariant)
+      {
+        continue
+      }
       digest.fold(UInt64(bitPattern: record.time))
+      // Changing the value in a move may change no event's time, so sampling must not skip one.
+      if case .events = scope, record.kind == .command, record.detail == Origin.learner.rawValue {
+        recordsToSkip = 0
+      }
       guard recordsToSkip == 0 else {
         recordsToSkip -= 1
         continue
@@ -57,11 +93,15 @@ extension Core {
       let copy = UInt64(message?.copy ?? 0) << 16
       digest.fold(number | copy | UInt64(record.kind.digestCode) << 8 | UInt64(record.detail))
       digest.fold(UInt64(record.lamport))
-      fold(contentOf: record, payloads, into: &digest)
+      if case .events = scope, record.kind != .command {
+        if record.kind == .outcome { fold(resultOf: operations[Int(record.content)], into: &digest) }
+      } else {
+        fold(contentOf: record, payloads, into: &digest)
+      }
     }
     for (index, inspection) in inspections.enumerated() {
       digest.fold(condition(of: index).rawValue)
-      for field in inspection?.fields ?? [] {
+      for field in scope.fields(among: inspection?.fields ?? []) {
         digest.fold(field.name)
         digest.fold(field.value.description)
       }
@@ -80,6 +120,14 @@ extension Core {
     switch record.kind {
     case .send, .receive, .lost: trace.messages[Int(record.content)]
     default: nil
+    }
+  }
+
+  private func fold(resultOf operation: Operation, into digest: inout Digest) {
+    digest.fold(operation.isAcknowledged ? 1 : operation.status == .refused ? 2 : 0)
+    // Only a read returns data. Other responses are messages, which may be reworded.
+    if operation.isAcknowledged, operation.effect == .read {
+      digest.fold(operation.output?.description ?? "")
     }
   }
 

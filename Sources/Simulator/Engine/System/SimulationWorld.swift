@@ -81,11 +81,11 @@ extension Simulation: World {
   public func traceIndex(ofLandmark index: Int) -> Int { Int(core.trace.landmarks[index]) }
   public var ignoredCommands: [IgnoredCommand] { core.ignoredCommands }
 
-  public func digest(stride: Int) -> UInt64 {
+  public func digest(of scope: DigestScope, stride: Int) -> UInt64 {
     // This ignores `inspectionsAtCrash`, which is only for display, so that older recordings still match.
     let roster = setup.roster
     let inspections = roster.ids.map { latestProcess(at: $0)?.inspection.resolvingNames(in: roster) }
-    return core.digest(of: inspections, payloads, stride: stride)
+    return core.digest(of: scope, inspections, payloads, stride: stride)
   }
 
   // MARK: Operations and guarantees

@@ -105,14 +105,14 @@ public protocol ChangeSource {
   /// Returns the changes made to a node's local clock, oldest first.
   func clockChanges(of id: NodeID) -> [ClockChange]
 
-  /// Returns a faster digest for long runs. It hashes only one in every `stride` trace records in full, and
-  /// just the times of the others. A stride of 1 gives `digest`.
-  func digest(stride: Int) -> UInt64
+  /// Returns a hash of the run. To be fast for a long one, it hashes only one in every `stride` trace records
+  /// in full, and just the times of the others.
+  func digest(of scope: DigestScope, stride: Int) -> UInt64
 }
 
 extension ChangeSource {
   /// A 64-bit hash of the trace (except for notes) and of every node's current visible state.
-  public var digest: UInt64 { digest(stride: 1) }
+  public var digest: UInt64 { digest(of: .everything, stride: 1) }
 }
 
 /// Who issued a command: the learner, a script, random fault injection, or the background workload.

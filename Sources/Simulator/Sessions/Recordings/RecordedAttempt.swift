@@ -2,7 +2,7 @@ import Engine
 
 /// How one attempt in a sitting went. It starts a line of the recording:
 /// ```
-/// attempt 2 won "A stolen phone" "1 move" 3s/2 digest=9f3c61d2a07be845
+/// attempt 2 won "A stolen phone" "1 move" checksum=51c0e2a79b3d4f68 3s/2 events=9f3c61d2a07be845
 /// ```
 /// The attempt is the recording's current run up to that time, or without a time, its current drill record.
 /// The line is repeated as the attempt goes on, and the last one with each number counts.
@@ -21,6 +21,8 @@ package struct AttemptSummary: Equatable, Sendable {
   package let title: String
   /// Why it was lost, or what it took, such as `2 moves`.
   package let detail: String
+  /// False if it was read without a checksum, as in files from release 1.0, so an edit would go unnoticed.
+  package private(set) var hasChecksum = true
 
   package init(number: Int, result: Result, title: String, detail: String) {
     self.number = number
@@ -29,19 +31,27 @@ package struct AttemptSummary: Equatable, Sendable {
     self.detail = detail
   }
 
-  /// Parses what follows the keyword, up to the time.
+  /// Parses what follows the keyword, up to its fields.
   init(_ reader: inout TokenReader) throws(Diagnostic) {
     number = try reader.wholeNumber()
     result = try reader.choice(of: Result.self)
     title = try reader.quotedString()
     detail = try reader.quotedString()
+    var lookahead = reader
+    let fields = RecordingFields(&lookahead)
+    hasChecksum = fields["checksum"] != nil
+    guard hasChecksum, try fields.hash("checksum") != checksum(of: [title, detail]) else { return }
+    throw reader.diagnostic("attempt \(number)'s result was changed after it was recorded", at: reader.peek)
   }
+
+  private func checksum(of texts: [String]) -> UInt64 { Digest(lines: [result.rawValue] + texts).value }
 
   /// Returns the attempt's line in a recording.
   package func line(end: Position?, inheritedCount: Int = 0, digest: RunDigest?) -> String {
     let words: [String?] = [
       "\(Self.keyword) \(number) \(result.rawValue)", RecordingText.quoted(title),
       RecordingText.quoted(detail),
+      "checksum=" + RecordingText.digestText(checksum(of: [title, detail].map(RecordingText.storable))),
       end?.text, inheritedCount > 0 ? "inherited \(inheritedCount)" : nil, digest?.text,
     ]
     return words.compactMap(\.self).joined(separator: " ")
@@ -70,15 +80,16 @@ package struct RecordedAttempt: Equatable, Sendable {
   /// Parses what follows the keyword, given what the recording has said so far.
   init(_ reader: inout TokenReader, run: Run?, step: StepReference?, drill: [String]) throws(Diagnostic) {
     let summary = try AttemptSummary(&reader)
+    let fields = RecordingFields(&reader)
     if var run {
       let end = try reader.position()
       let inheritedCount = reader.take(word: "inherited") ? try reader.wholeNumber() : 0
       run.extend(to: end)
       run = run.copy(upTo: end, named: run.name)
-      run.digest = try reader.digest()
+      run.digest = try RecordingFields(&reader).requiredDigest()
       self.init(summary, .run(run, step: step), inheritedCount: inheritedCount)
     } else {
-      self.init(summary, .drill(drill, digest: reader.isAtEnd ? nil : try reader.digest()))
+      self.init(summary, .drill(drill, digest: try RunDigest(in: fields)))
     }
     try reader.expectEnd()
   }

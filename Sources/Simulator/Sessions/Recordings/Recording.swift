@@ -104,6 +104,8 @@ package struct StepReference: Equatable, Sendable {
 /// A saved session with its runs and bookmarks. It stores only commands, since a replay reproduces the
 /// events.
 package struct Recording: Equatable, Sendable {
+  /// The release of netsplit that made it.
+  package var release = Release.current
   package var lesson: StepReference?
   /// What the learner played, in order. It's nil for a file that only holds a run, such as a failed test's.
   package var attempts: [RecordedAttempt]?

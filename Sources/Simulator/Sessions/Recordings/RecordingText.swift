@@ -1,10 +1,14 @@
 import Engine
 
 /// Parses and prints recordings. The format is append-only, with one action per line.
+///
+/// A later release can add optional data without changing the format's version, because readers skip lines
+/// that start with `+`, and unknown fields at the end of any line but a command, a claim or a scenario's.
 package enum RecordingText {
-  /// The format version.
-  static let version = "2"
-  package static let header = "netsplit recording \(version)"
+  /// The format version. Release 1.0 wrote version 2, which is a subset of this one.
+  static let version = 3
+  static let readableVersions = 2...version
+  package static let header = "netsplit recording \(version) release=\(Release.current)"
   package static let maxLines = 1_000_000
   package static let maxRuns = 1_000
   package static let maxBytes = 16 << 20
@@ -79,8 +83,11 @@ package enum RecordingText {
   }
 
   /// Quotes any text so that it can be read back.
-  static func quoted(_ text: String) -> String {
-    quotedText(escapingControls(String(text.unicodeScalars.prefix(1_000))))
+  static func quoted(_ text: String) -> String { quotedText(storable(text)) }
+
+  /// Returns text as it is once it has been written and read back.
+  static func storable(_ text: String) -> String {
+    escapingControls(String(text.unicodeScalars.prefix(1_000)))
   }
 
   /// Returns the digest as 16 hexadecimal digits.
@@ -163,6 +170,7 @@ struct RecordingReader {
   }
 
   mutating func read(_ text: String, line: Int) throws(Diagnostic) {
+    if hasHeader, text.hasPrefix("+") { return }
     if hasHeader, let outputLogReader, text.utf8.starts(with: OutputLogCursor.linePrefix.utf8) {
       try outputLogReader.read(text, line: line)
       return
@@ -183,7 +191,8 @@ struct RecordingReader {
     case "attempt": try readAttempt(&reader, lineStart)
     case "drill":
       drillRecord.removeLast(max(0, drillRecord.count - (try reader.wholeNumber())))
-      if !reader.isAtEnd { drillRecord.append(try reader.quotedString()) }
+      if reader.peek?.kind == .quoted { drillRecord.append(try reader.quotedString()) }
+      try RecordingFields(ending: &reader)
     case "lesson": try readLesson(&reader)
     case "run": try readRun(&reader)
     case "bookmark": try readBookmark(&reader, at: nil, lineStart)
@@ -208,7 +217,7 @@ struct RecordingReader {
   mutating func finish(partialLine: String?, line: Int) throws(Diagnostic) -> RecordingText.ParseResult {
     guard hasHeader else {
       let found = partialLine.map(quotedForMessage) ?? "the end of the text"
-      throw Diagnostic(line: line, column: 1, "expected \"\(RecordingText.header)\", found \(found)")
+      throw Diagnostic(line: line, column: 1, "expected \"netsplit recording\", found \(found)")
     }
     if let partialLine {
       let message = "the last line is truncated and was skipped: \(quotedForMessage(partialLine))"
@@ -226,12 +235,17 @@ struct RecordingReader {
   private mutating func readHeader(_ reader: inout TokenReader) throws(Diagnostic) {
     let lineStart = reader
     guard reader.take(word: "netsplit"), reader.take(word: "recording") else {
-      throw lineStart.unexpected("\"\(RecordingText.header)\" in the first line")
+      throw lineStart.unexpected("\"netsplit recording\" in the first line")
     }
-    guard reader.take(word: RecordingText.version) else {
-      throw reader.unexpected("version \(RecordingText.version), the only one that this program reads")
+    let versionToken = reader.peek
+    let version = try reader.wholeNumber()
+    let release = RecordingFields(&reader)["release"].map { String($0.prefix(TokenReader.maxNameLength)) }
+    guard RecordingText.readableVersions.contains(version) else {
+      let maker = release.map { "netsplit \($0)" } ?? "the netsplit that made it"
+      throw reader.diagnostic("this netsplit can't read format \(version); use \(maker)", at: versionToken)
     }
     try reader.expectEnd()
+    recording.release = release ?? Release.first
     hasHeader = true
   }
 
@@ -240,12 +254,11 @@ struct RecordingReader {
     try reader.expect(word: "step")
     let step = try reader.identifier("the name of a step")
     var fingerprint: StepReference.Fingerprint?
-    if !reader.isAtEnd {
+    let fields = try RecordingFields(ending: &reader)
+    if fields["scenario"] != nil {
       fingerprint = StepReference.Fingerprint(
-        scenario: try reader.namedHash("scenario"), runs: try reader.namedHash("runs"),
-        text: try reader.namedHash("text"))
+        scenario: try fields.hash("scenario"), runs: try fields.hash("runs"), text: try fields.hash("text"))
     }
-    try reader.expectEnd()
     recording.lesson = StepReference(lesson: lesson.text, step: step.text, fingerprint: fingerprint)
     recording.claims = []
     recording.hasUsedNodeView = false
@@ -256,7 +269,7 @@ struct RecordingReader {
     let node = try reader.name("a node, or off", dashes: true).text
     recording.viewedNode = node == "off" ? nil : node
     recording.hasUsedNodeView = recording.hasUsedNodeView || recording.viewedNode != nil
-    try reader.expectEnd()
+    try RecordingFields(ending: &reader)
   }
 
   private mutating func readAttempt(_ reader: inout TokenReader, _ lineStart: TokenReader) throws(Diagnostic)
@@ -302,6 +315,7 @@ struct RecordingReader {
       newRun.branches = baseRun.copy(named: name.text).branches
       newRun.scenarioReader = ScenarioReader(continuing: baseRun.scenario)
     }
+    _ = RecordingFields(&reader)
     try reader.expectEnd(or: ["from"])
     currentRun = newRun
   }
@@ -372,7 +386,7 @@ struct RecordingReader {
 
   // MARK: Actions
 
-  /// Parses `4s CMD`, `4s reached`, `4s truncated`, `4s end digest=...` or `4s bookmark NAME`.
+  /// Parses `4s CMD`, `4s reached`, `4s truncated`, `4s end events=...` or `4s bookmark NAME`.
   private mutating func readTimedLine(_ reader: inout TokenReader, _ lineStart: TokenReader)
     throws(Diagnostic)
   {
@@ -381,10 +395,10 @@ struct RecordingReader {
     let keyword = reader.peek
     switch reader.take(anyOf: ["reached", "end", "bookmark", Truncation.keyword]) {
     case "reached":
-      try reader.expectEnd()
+      try RecordingFields(ending: &reader)
       currentRun?.run?.extend(to: position)
     case Truncation.keyword:
-      try reader.expectEnd()
+      try RecordingFields(ending: &reader)
       currentRun?.run?.isTruncated = true
     case "end": try readEnd(&reader, position, keyword)
     case "bookmark": try readBookmark(&reader, at: position, lineStart)
@@ -401,8 +415,7 @@ struct RecordingReader {
   private mutating func readEnd(
     _ reader: inout TokenReader, _ position: Position, _ keyword: Token?
   ) throws(Diagnostic) {
-    let digest = try reader.digest()
-    try reader.expectEnd()
+    let digest = try RecordingFields(ending: &reader).requiredDigest()
     if let end = currentRun?.run?.end, position.precedes(end) {
       throw reader.diagnostic(
         "the run ends at \(position.text), but was played up to \(end.text)", at: keyword)
@@ -417,7 +430,7 @@ struct RecordingReader {
     undo isUndo: Bool, _ reader: inout TokenReader, _ lineStart: TokenReader
   ) throws(Diagnostic) {
     _ = try finishScenario(at: lineStart)
-    try reader.expectEnd()
+    try RecordingFields(ending: &reader)
     let position = isUndo ? currentRun?.run?.undo() : currentRun?.run?.redo()
     guard position != nil else {
       throw lineStart.diagnostic("there is nothing to \(isUndo ? "undo" : "redo") here", at: lineStart.peek)
@@ -429,7 +442,7 @@ struct RecordingReader {
   ) throws(Diagnostic) {
     _ = try finishScenario(at: lineStart)
     let name = try reader.identifier("a name for the run")
-    try reader.expectEnd()
+    try RecordingFields(ending: &reader)
     // A bookmark shows that the run was simulated at least up to its position.
     if let position { currentRun?.run?.extend(to: position) }
     guard let bookmark = currentRun?.run?.copy(upTo: position, named: name.text) else { return }
@@ -459,32 +472,5 @@ extension TokenReader {
     let token = try unquotedToken("a number")
     guard let number = UInt32(token.text) else { throw unexpected("a number", at: token) }
     return Int(number)
-  }
-
-  mutating func digest() throws(Diagnostic) -> RunDigest {
-    RunDigest(bits: try namedHash("digest"), stride: try digestStride())
-  }
-
-  /// Parses a named hash, such as `digest=9f3c61d2a07be845`.
-  fileprivate mutating func namedHash(_ name: String) throws(Diagnostic) -> UInt64 {
-    let expected = "\(name)= and 16 hex digits"
-    let token = try unquotedToken(expected)
-    let digits = token.text.dropFirst(name.count + 1)
-    guard token.text.hasPrefix("\(name)="), digits.utf8.count == 16, digits.allSatisfy(\.isHexDigit),
-      let bits = UInt64(digits, radix: 16)
-    else { throw unexpected(expected, at: token) }
-    return bits
-  }
-
-  /// Parses the optional `stride=65` after a digest.
-  fileprivate mutating func digestStride() throws(Diagnostic) -> Int {
-    let prefix = "stride="
-    guard peek?.text.hasPrefix(prefix) == true else { return 1 }
-    let expected = "\(prefix) and a number from 1 up"
-    let token = try unquotedToken(expected)
-    guard let stride = Int(token.text.dropFirst(prefix.count)), stride >= 1 else {
-      throw unexpected(expected, at: token)
-    }
-    return stride
   }
 }

@@ -22,10 +22,13 @@ package struct ReplayMismatch: Equatable, Sendable {
     let recorded = run.scenario.version ?? current
     system = run.scenario.system.name
     versions = recorded == current ? nil : Versions(recorded: recorded, current: current)
-    isInSync = run.digest?.matches(world)
+    isInSync = run.isInSync(with: world)
     truncation = Truncation(of: run, replayedAs: world)
     if versions == nil, isInSync != false, truncation == nil { return nil }
   }
+
+  /// Whether the replay can't be shown as the recorded run. One that's only cut short can.
+  package var preventsPlaying: Bool { isInSync != true && truncation == nil }
 
   /// A one-sentence explanation for the user, without a final period.
   package var summary: String {

@@ -33,7 +33,7 @@ package struct Truncation: Equatable, Sendable {
 
   /// Finds where the replay of a run has stopped for lack of output. Returns nil if it got to the end.
   package init?(of run: Run, replayedAs world: any World) {
-    guard run.isTruncated, case .halted(let time, _)? = world.stopReason, run.digest?.matches(world) != true
+    guard run.isTruncated, case .halted(let time, _)? = world.stopReason, run.isInSync(with: world) != true
     else { return nil }
     self.init(at: time)
   }

@@ -161,7 +161,7 @@ import Testing
     let result = try RecordingText.read(text, systems: .netsplit)
     #expect(result.warnings == [])
     for run in result.recording.runs where run.digest != nil {
-      #expect(run.digest?.matches(WorldDriver(playing: run).world) == true, "\(entry.name), run \(run.name)")
+      #expect(run.isInSync(with: WorldDriver(playing: run).world) == true, "\(entry.name), run \(run.name)")
     }
     guard result.recording.attempts?.isEmpty == false else { return }
     var app = Home().app()

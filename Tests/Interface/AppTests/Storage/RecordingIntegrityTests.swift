@@ -37,7 +37,7 @@ import Testing
 
   private func isInSync(_ path: String) throws -> Bool? {
     let run = try lastRun(in: path)
-    return run.digest?.matches(WorldDriver(playing: run).world)
+    return run.isInSync(with: WorldDriver(playing: run).world)
   }
 
   private func screen(of app: inout App) -> String { app.frame(Size(80, 24)).rows.joined(separator: "\n") }
@@ -85,10 +85,10 @@ import Testing
     var app = home.app()
     try app.openIdle(system: "heartbeat-failover")
     type("seek 1s", "crash n1", "seek 2s", in: &app)
-    let digest = try #require(app.play?.world.digest)
+    let digest = RunDigest(of: try #require(app.play?.world))
     let path = home.folder + "/saved"
     type("seek 500ms", "save-run \(path)", in: &app)
-    #expect(try lastRun(in: path).digest == RunDigest(bits: digest))
+    #expect(try lastRun(in: path).digest == digest)
     #expect(try isInSync(path) == true)
     try edit(path) { $0.replacing("crash n1", with: "crash n2") }
     #expect(try isInSync(path) == false)

@@ -59,7 +59,9 @@ struct WatchedWorld: World {
     return counted(rows?.count ?? 0, rows)
   }
 
-  func digest(stride: Int) -> UInt64 { counted(inner.traceCount / stride, inner.digest(stride: stride)) }
+  func digest(of scope: DigestScope, stride: Int) -> UInt64 {
+    counted(inner.traceCount / stride, inner.digest(of: scope, stride: stride))
+  }
 
   private func counted<Output>(_ readCount: Int, _ output: Output) -> Output {
     watch.recordReads(readCount)

@@ -110,7 +110,7 @@ import Testing
     let recording = try read(lines)
     let run = try #require(recording.runs.last)
     var replay = Session(resuming: run)
-    #expect(run.digest?.matches(replay.world) == true && replay.world.stopReason == nil)
+    #expect(run.isInSync(with: replay.world) == true && replay.world.stopReason == nil)
     #expect((0..<replay.world.traceCount).map(replay.world.traceView) == cluster.trace)
     #expect(WorldDriver(playing: try #require(recording.run(named: "before"))).world.digest == bookmarkDigest)
     let copy = try #require(try read(RecordingText.lines(of: replay, in: nil)).runs.last)

@@ -193,6 +193,6 @@ import Testing
     if mistake.kind == "no-leader" {
       #expect(failure.explanation.contains("Randomize") == (mistake.name == "WaitsAFixedTime"), "\(failure)")
     }
-    try shell.require("netsplit replay --headless '\(try #require(failure.recording))'")
+    try shell.expectFailedTest(from: "netsplit replay --headless '\(try #require(failure.recording))'")
   }
 }

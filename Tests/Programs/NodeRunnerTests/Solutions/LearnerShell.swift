@@ -57,6 +57,14 @@ final class LearnerShell {
     return result.output
   }
 
+  /// Checks that a headless replay gets to the end of a recording, and reports that its test failed.
+  func expectFailedTest(from command: String) throws {
+    let result = try run(command)
+    #expect(
+      result.status == .exited(1) && result.output.contains("The test failed"),
+      "\(command)\n\(result.output)\(result.errors)")
+  }
+
   /// Returns a program in `Tests/Fixtures/Nodes`, for a test that runs it without going through the command
   /// line.
   func program(_ file: String) throws -> NodeProgram {

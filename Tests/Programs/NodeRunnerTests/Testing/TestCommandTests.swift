@@ -45,6 +45,14 @@ import Testing
     #expect(try shell.require("cat starts").count < 20)
   }
 
+  @Test func `a crash's recording names the learner's file without its folder`() throws {
+    let shell = try LearnerShell()
+    _ = try shell.run("echo '1 / 0' >a.py; netsplit test echo --seeds 0 --save a.netsplit -- python3 a.py")
+    let recording = try shell.require("cat a.netsplit")
+    #expect(recording.contains("a.py") && !recording.contains("/a.py"), "\(recording)")
+    try shell.expectFailedTest(from: "netsplit replay --headless a.netsplit")
+  }
+
   @Test(.long) func `a failure is shrunk and saved, and the printed commands reproduce it`() throws {
     let shell = try LearnerShell()
     let command = "netsplit test broadcast \(short) --jobs 2 -- \(LearnerShell.mistake("NeverRetries"))"
@@ -52,7 +60,7 @@ import Testing
     try #require(result.status == .exited(1), "\(command)\n\(result.output)\(result.errors)")
     let commands = result.output.matches(of: #/:  (netsplit .*)/#).map { String($0.1) }
     try #require(commands.count == 2)
-    try shell.require("\(commands[0]) --headless")
+    try shell.expectFailedTest(from: "\(commands[0]) --headless")
     let path = try #require(commands[0].split(separator: " ").last)
     let recording = try shell.require("cat \(path)")
     #expect(recording.matches(of: #/s partition /#).count == 1)

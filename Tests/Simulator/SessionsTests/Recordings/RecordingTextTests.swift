@@ -38,6 +38,19 @@ import Testing
 
   private let preamble = "netsplit recording 2\nrun a\nsystem heartbeat-failover\n"
 
+  @Test func `optional lines and fields from a later release are skipped`() throws {
+    let lines = [
+      "netsplit recording 3@ release=1.7.0@", "sitting \"A\"@", "lesson a step b@", "run a@",
+      "system heartbeat-failover", "1s crash n1", "undo@", "redo@", "2s bookmark b@", "node-view n2@",
+      "3s reached@", "attempt 1 won \"A\" \"B\"@ 3s@ events=0000000000000001@ stride=3@",
+      "3s end events=0000000000000001@", "",
+    ]
+    let plain = try read(lines.joined(separator: "\n").replacing("@", with: ""))
+    let later = try read(lines.joined(separator: "\n+view “any” text\n").replacing("@", with: " color=red"))
+    #expect(later == plain && plain.recording.release == "1.7.0" && plain.recording.attempts?.count == 1)
+    #expect(try read(preamble).recording.release == Release.first)
+  }
+
   @Test func `the example recording parses`() throws {
     let result = try read(Self.example)
     #expect(result.warnings == [])
@@ -61,7 +74,7 @@ import Testing
     let recording = try read(Self.example).recording
     let run = recording.runs[0]
     let text = CommandText(roster: run.scenario.roster)
-    #expect(RecordingText.line(.header, in: text) == "netsplit recording 2")
+    #expect(RecordingText.line(.header, in: text) == "netsplit recording 3 release=\(Release.current)")
     #expect(
       RecordingText.line(.lesson(StepReference(lesson: "split-brain", step: "break")), in: text)
         == "lesson split-brain step break")
@@ -76,7 +89,7 @@ import Testing
     #expect(RecordingText.line(.reached(at(11_000)), in: text) == "11s reached")
     #expect(
       RecordingText.line(.end(at(12_000), digest: RunDigest(bits: 0xab)), in: text)
-        == "12s end digest=00000000000000ab")
+        == "12s end events=00000000000000ab")
     let lines = [RecordingText.header] + RecordingText.lines(of: run)
     let parsedRun = try read(lines.joined(separator: "\n") + "\n").recording.runs[0]
     #expect(
@@ -161,10 +174,10 @@ import Testing
   }
 
   @Test(arguments: [
-    ("", "1:1: expected \"netsplit recording 2\", found the end of the text"),
-    ("netsplit recor", "1:1: expected \"netsplit recording 2\", found \"netsplit recor\""),
-    ("hello\n", "1:1: expected \"netsplit recording 2\" in the first line, found \"hello\""),
-    ("netsplit recording 3\n", "1:20: expected version 2, the only one that this program reads, found \"3\""),
+    ("", "1:1: expected \"netsplit recording\", found the end of the text"),
+    ("netsplit recor", "1:1: expected \"netsplit recording\", found \"netsplit recor\""),
+    ("hello\n", "1:1: expected \"netsplit recording\" in the first line, found \"hello\""),
+    ("netsplit recording 4 release=2.1.0\n", "1:20: this netsplit can't read format 4; use netsplit 2.1.0"),
     ("netsplit recording 2\n4s heal\n", "2:1: expected a run line first, found \"4s\""),
     ("netsplit recording 2\nheal\n", "2:1: expected a run line first, found \"heal\""),
     ("netsplit recording 2\nbookmark a\n", "2:1: expected a run line first, found \"bookmark\""),

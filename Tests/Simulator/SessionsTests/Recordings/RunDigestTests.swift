@@ -19,7 +19,7 @@ import Testing
 
   @Test func `a short run gets the full digest`() throws {
     let world = try session(for: .seconds(2)).world
-    #expect(RunDigest(of: world) == RunDigest(bits: world.digest, stride: 1))
+    #expect(RunDigest(of: world) == RunDigest(bits: world.digest(of: .events, stride: 1), stride: 1))
   }
 
   @Test(.long) func `a long run is sampled, and its recording replays in sync`() throws {
@@ -29,14 +29,24 @@ import Testing
     let run = try lastRun(session.takeLines())
     let digest = try #require(run.digest)
     #expect(digest.stride > 1)
-    #expect(digest.matches(WorldDriver(playing: run).world))
+    #expect(run.isInSync(with: WorldDriver(playing: run).world) == true)
   }
 
   @Test func `a sampled digest notices a small change between its samples`() throws {
     let earlyCrash = try session("at 1001ms crash n3", "at 1050ms restart n3", for: .seconds(3)).world
     let lateCrash = try session("at 1002ms crash n3", "at 1050ms restart n3", for: .seconds(3)).world
     let stride = earlyCrash.traceCount + 1
-    #expect(earlyCrash.digest(stride: stride) != lateCrash.digest(stride: stride))
+    #expect(earlyCrash.digest(of: .events, stride: stride) != lateCrash.digest(of: .events, stride: stride))
+  }
+
+  @Test func `a sampled digest notices a different value in a move`() throws {
+    let digests = try ["book", "lamp"].map { value in
+      let run = try lastRun([
+        "run a", "system heartbeat-failover", "1s op n1 write cart \(value)", "2s reached",
+      ])
+      return WorldDriver(playing: run).world.digest(of: .events, stride: 1_000_001)
+    }
+    #expect(digests[0] != digests[1])
   }
 
   @Test func `a second digest for the same run doesn't replace the first`() throws {

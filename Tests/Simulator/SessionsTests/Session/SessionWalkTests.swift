@@ -81,6 +81,6 @@ import Testing
     let text = ([RecordingText.header] + walk.session.takeLines()).joined(separator: "\n") + "\n"
     let run = try #require(try RecordingText.read(text, systems: .netsplit).recording.runs.last)
     #expect(run.digest?.bits == walk.session.worldAtEnd.digest)
-    #expect(WorldDriver(playing: run).world.digest == run.digest?.bits, "walk \(seed): \(walk.log)")
+    #expect(run.isInSync(with: WorldDriver(playing: run).world) == true, "walk \(seed): \(walk.log)")
   }
 }

@@ -79,7 +79,7 @@ package struct GradedGoal: Sendable {
       attempt.run = discussedRun ?? Run(name: "main", scenario: lesson.scenario)
     }
     let world = try replay(attempt)
-    guard !entry.page.hasOwnRun || attempt.run.digest == RunDigest(of: world) else {
+    guard !entry.page.hasOwnRun || attempt.run.isInSync(with: world) == true else {
       throw Rejection(.invalidRun, "the run doesn't replay as it was recorded")
     }
     return lesson.moveCount(of: attempt.run)

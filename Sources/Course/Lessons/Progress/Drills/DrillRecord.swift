@@ -1,6 +1,6 @@
 /// Everything that a learner did in an incident or an interview, which is enough to replay it exactly.
 ///
-/// It never says what caused an incident, so it's safe to look at, or to share, before the postmortem.
+/// Its saved form never spells out what caused an incident, so it's safe to look at before the postmortem.
 package struct DrillRecord: Codable, Hashable, Sendable {
   /// The raw value is the subcommand that opens this kind of drill.
   package enum Kind: String, CaseIterable, Codable, Sendable {
@@ -22,6 +22,14 @@ package struct DrillRecord: Codable, Hashable, Sendable {
   package let seed: UInt64
   /// What the learner did, in order and in the drill's own syntax.
   package var lines: [String]
+  /// A hash that identifies an incident's cause, since the seed picks another one once the alert has more.
+  /// It's nil before the incident has begun, and in files from release 1.0.
+  package var causeKey: String?
+  /// The text of the brief, or of the incident and its alert, to use instead of the installed files. Only
+  /// recordings keep these, because work that earns credit can't be allowed to bring its own rules.
+  package var documents: [String] = []
+
+  private enum CodingKeys: CodingKey { case kind, subject, seed, lines, causeKey }
 
   package init(_ kind: Kind, subject: String, seed: UInt64, lines: [String] = []) {
     self.kind = kind
@@ -34,7 +42,9 @@ package struct DrillRecord: Codable, Hashable, Sendable {
 
   package func adding(_ new: [Flag]) -> DrillRecord {
     let all = Flag.allCases.filter((flags + new).contains).map(\.rawValue)
-    return DrillRecord(kind, subject: subject, seed: seed, lines: all + lines.filter { !all.contains($0) })
+    var record = self
+    record.lines = all + lines.filter { !all.contains($0) }
+    return record
   }
 
   /// Whether this has everything that the learner did in `earlier`, and possibly more.

@@ -1,0 +1,30 @@
+import Conditions
+import Engine
+import Sessions
+
+extension Lesson {
+  /// Judges a recorded run again, and returns the verdicts that it could have had.
+  ///
+  /// That's both if the run alone doesn't settle it, because the goal has been edited since, or asks about
+  /// more than the run. It's neither if the step has no goal.
+  package func possibleResults(of session: Session, at recorded: StepReference) -> Set<AttemptSummary.Result>
+  {
+    guard let step = step(recorded.step), step.sourceHash == recorded.fingerprint?.text,
+      session.scenario.system == scenario.system, session.scenario.roster == scenario.roster
+    else { return [.won, .lost] }
+    let pages = Page.pages(of: step).filter { !$0.hasOwnRun || $0.startsRun(named: session.name) }
+    return Set(pages.compactMap(\.goal).flatMap { $0.possibleResults(of: session) })
+  }
+}
+
+extension Goal {
+  fileprivate func possibleResults(of recorded: Session) -> [AttemptSummary.Result] {
+    let conditions = parts.map(\.condition) + failures.map(\.condition)
+    if conditions.contains(where: { $0.readsLearnerState || $0.readsOtherRuns }) { return [.won, .lost] }
+    var session = recorded
+    session.observeFromStart(with: LessonObserver(goal: self, watches: [], learnerState: LearnerState()))
+    var observer = session.observer as? LessonObserver
+    observer?.checkGoal(in: session.world)
+    return [observer?.isGoalReached == true ? .won : .lost]
+  }
+}

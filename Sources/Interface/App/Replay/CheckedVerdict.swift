@@ -1,0 +1,35 @@
+import Engine
+import Sessions
+
+/// What a replay says about how an attempt ended. It vouches for a recorded result only after reaching the
+/// same one itself.
+package struct CheckedVerdict: Equatable, Sendable {
+  package let isConfirmed: Bool
+  /// One or more sentences.
+  package let text: String
+  let kind: NarrationLine.Kind
+
+  /// Returns nil if the attempt has no verdict.
+  ///
+  /// - Parameters:
+  ///   - attempt: What the recording says.
+  ///   - possibleResults: Judges the attempt again.
+  /// - Throws: `ReplayError` if the result is impossible, and no checksum shows that netsplit wrote it. With
+  ///   a checksum, it's the rules that have changed, which is no reason to refuse the recording.
+  init?(of attempt: RecordedAttempt, possibleResults: () -> Set<AttemptSummary.Result>) throws(ReplayError) {
+    let summary = attempt.summary
+    guard summary.result != .played else { return nil }
+    let possible = possibleResults()
+    guard summary.hasChecksum || possible.contains(summary.result) else { throw .wrongResult(summary.result) }
+    let isWon = summary.result == .won
+    isConfirmed = possible == [summary.result]
+    kind = !isConfirmed ? .event : isWon ? .success : .failure
+    switch (attempt.content, isConfirmed) {
+    case (.run, true): text = isWon ? "Goal reached." : "Goal missed. \(summary.detail)"
+    case (.run, false):
+      text = "The recording says that the goal was " + (isWon ? "reached." : "missed. \(summary.detail)")
+    case (.drill, true): text = "\(summary.detail.capitalizedFirst)."
+    case (.drill, false): text = "Recorded as \(isWon ? "passed" : "not passed"): \(summary.detail)."
+    }
+  }
+}

@@ -1,0 +1,76 @@
+import App
+import Console
+import Engine
+import Figures
+import Lessons
+import Sessions
+
+/// Checks a recording, and prints what happened in each attempt. It never describes a run that doesn't
+/// match the recording.
+struct HeadlessReplay {
+  let recording: Recording
+  let path: String
+  let library: LessonLibrary
+
+  /// - Throws: An exit code if the recording doesn't replay as it was recorded, or is of a failed test.
+  func run() throws {
+    if recording.attempts == nil {
+      let run = try requireRun(in: recording, at: path)
+      try report(run, endingIn: verifiedWorld(of: run))
+    } else {
+      try reportSitting()
+    }
+    if recording.testFailure != nil { throw failure(.checkFailed, "this is a recording of a failed test") }
+  }
+
+  private func reportSitting() throws {
+    let drills = DrillCatalog(library: library)
+    if let replay = Replay(recording, title: path, library: library, drills: drills) {
+      for index in replay.attempts.indices { try report(attempt: index, of: replay, drills: drills) }
+    } else {
+      printLine("This recording has no attempts.")
+    }
+    // It may be only a lesson's example, but it's where the sitting would continue.
+    if let lastRun = recording.runs.last { _ = try verifiedWorld(of: lastRun) }
+  }
+
+  private func report(attempt index: Int, of replay: Replay, drills: DrillCatalog) throws {
+    let playback: any Playback
+    do {
+      playback = try replay.playback(ofAttempt: index)
+    } catch { throw failure(.checkFailed, "\(ReplayError.attempt(index + 1, error))") }
+    let attempt = replay.attempts[index]
+    if index > 0 { printLine("") }
+    printLine("Attempt \(index + 1) of \(replay.attempts.count): \(attempt.summary.title)")
+    if let verdict = playback.verdict { printLine(verdict.text) }
+    if case .run(let run, _) = attempt.content {
+      try report(run, endingIn: verifiedWorld(of: run))
+    } else if let record = (playback as? DrillPlayback)?.recorded {
+      let drill = try withDrillErrors { try drills.caughtUp(with: record) }
+      printLine("\n" + sanitizedForTerminal(drill.report.markdown), terminator: "")
+    }
+  }
+
+  private func verifiedWorld(of run: Run) throws -> any World {
+    let world = WorldDriver(playing: run).world
+    if let mismatch = ReplayMismatch(of: run, replayedAs: world), mismatch.preventsPlaying {
+      throw failure(.checkFailed, "\(ReplayError.mismatch(mismatch, release: recording.release))")
+    }
+    return world
+  }
+
+  private func report(_ run: Run, endingIn world: any World) throws {
+    RunReport(
+      world: world, verdict: RunVerdict(of: world, requiresProgress: false), unreached: [],
+      testFailure: recording.testFailure
+    ).print()
+    if let truncation = Truncation(of: run, replayedAs: world) { throw failure(.unknown, truncation.summary) }
+    if let reason = world.stopReason, recording.testFailure == nil {
+      throw failure(.unknown, reason.message(in: world.roster))
+    }
+  }
+
+  private func failure(_ status: ExitStatus, _ message: String) -> any Error {
+    status.error("\(printablePath(path)): \(message)")
+  }
+}
