@@ -13,7 +13,8 @@ struct ChaosCommand: ParsableCommand {
       Each seed determines which kinds of fault occur, how often, and for how long. Then everything is \
       healed, and the system has to make progress. Each failing seed is reported with one command to \
       reproduce it and another to watch it. The first violation of each guarantee also gets a minimized \
-      script. Exits with status 1 if a guarantee was violated.
+      script. Besides its own guarantees, every system promises that a refused request has no effect. \
+      Exits with status 1 if a guarantee was violated.
 
       Kinds of fault:
       \(HelpPage.table(FaultKind.allCases.map { ($0.rawValue, $0.summary) }).joined(separator: "\n"))

@@ -22,17 +22,23 @@ extension DesignReport {
 }
 
 @Suite struct JudgingTests {
-  /// Tests the ticket site with one shard, whose primary dies.
-  private func tickets(replicas: Int, ttl: String = "10s") throws -> DesignReport {
+  /// Starts a test of the ticket site with one shard, whose primary dies.
+  private func ticketRun(replicas: Int, ttl: String) throws -> TestRun {
     let tickets = try brief("ticket-sales")
-    return try tickets.design(
-      changing: "shards: 1", "limit: 2000/s", "ttl: \(ttl)", "replicas us-east: \(replicas)"
-    )
-    .test(tickets.round.with(only: .primaryCrash), seed: 0)
+    let design = try tickets.design(
+      changing: "shards: 1", "limit: 2000/s", "ttl: \(ttl)", "replicas us-east: \(replicas)")
+    return TestRun(design, round: tickets.round.with(only: .primaryCrash), seed: 0)
   }
 
-  @Test func `one database fails when it dies, however warm the caches are`() throws {
-    let failures = try tickets(replicas: 0, ttl: "300s").timedFailures
+  private func tickets(replicas: Int) throws -> DesignReport {
+    var run = try ticketRun(replicas: replicas, ttl: "10s")
+    return run.finish()
+  }
+
+  @Test(arguments: ["1s", "300s"])
+  func `one database fails when it dies, however warm the caches are`(ttl: String) throws {
+    var run = try ticketRun(replicas: 0, ttl: ttl)
+    let failures = run.finish().timedFailures
     #expect(
       Set(failures.map(\.id)) == [
         "availability buy", "availability browse", "durability buy", "throughput buy",
@@ -40,12 +46,18 @@ extension DesignReport {
     for failure in failures {
       let (episode, moment) = (try #require(failure.episode), try #require(failure.moment))
       #expect(episode.disruption == .primaryCrash)
-      if failure.id == "availability browse" {
-        // Browsing goes on until a cached page expires.
-        #expect(episode.period.contains(moment))
-      } else {
-        #expect(abs((moment - episode.period.lowerBound) / .seconds(1)) < 1)
+      var start = episode.period.lowerBound
+      if failure.id == "availability browse", ttl == "300s" {
+        // Browsing, the first endpoint, goes on until a cached page expires.
+        let failedViews = run.visits.filter { $0.query.endpoint == 0 && $0.answer == nil }
+        print(
+          "DBG", start, moment,
+          Dictionary(grouping: run.visits.filter { $0.query.endpoint == 0 }, by: \.start.second).sorted {
+            $0.key < $1.key
+          }.map { "\($0.key):\($0.value.count { $0.answer == nil })/\($0.value.count)" })
+        start = try #require(failedViews.map(\.start).min())
       }
+      #expect(abs((moment - start) / .seconds(1)) < 1)
     }
   }
 

@@ -146,6 +146,7 @@ extension ToyWorld {
   mutating func replay(_ command: Command, by origin: Origin) {}
 
   var violations: [String] { [] }
+  var falseRefusals: [FalseRefusal] { [] }
   var unmetEventualInvariants: [String] { [] }
   var progressCounts: [Int] { [] }
   var recoveryTime: Duration { .zero }

@@ -150,18 +150,14 @@ import Testing
     }
   }
 
-  /// A request that's waiting at a frozen or slow node is lost if that node crashes, and gets no answer.
-  @Test(.long, arguments: [true, false])
-  func `the guarantees hold under every kind of fault that the system claims to survive`(stalls: Bool) throws
+  @Test(.long) func `the guarantees hold under every kind of fault that the system claims to survive`() throws
   {
-    let kinds = FaultKind.defaultKinds.filter { ![.clock, .freeze, .slow].contains($0) }
-    let option = stalls ? "" : " --kinds " + kinds.map(\.rawValue).joined(separator: ",")
-    let chaos = Chaos(try Catalog.netsplit.entry(named: "truetime"), kinds: stalls ? nil : kinds)
+    let chaos = Chaos(try Catalog.netsplit.entry(named: "truetime"))
     for seed in UInt64(0)..<(isSweep ? 1_000 : 12) {
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
-      let reproduction: Comment = "netsplit run truetime --seed \(seed) --faults \(seed) --until 60s\(option)"
+      let reproduction: Comment = "netsplit run truetime --seed \(seed) --faults \(seed) --until 60s"
       #expect(RunVerdict(of: world, requiresProgress: true).violations.map(\.summary) == [], reproduction)
-      #expect(Anomaly.all(in: world.history).isSubset(of: stalls ? [.unanswered] : []), reproduction)
+      #expect(Anomaly.all(in: world.history) == [], reproduction)
     }
   }
 

@@ -72,7 +72,7 @@ import Testing
     let world = try sagaWorld(script, until: "3s")
     let observedBalances = world.history.filter { world.roster.name($0.client) == "shop" }.map(\.output)
     #expect(observedBalances == [.int(500), .int(600)], "\(world.traceDump)")
-    #expect(world.history[0].status == .refused && world.global("total") == .int(1_000))
+    #expect(world.history[0].status == .aborted && world.global("total") == .int(1_000))
   }
 
   // MARK: Under random faults

@@ -38,7 +38,7 @@ struct CRDT: System {
   init() {}
 
   static let description = SystemDescription(
-    name: "crdt", version: 2, title: "CRDTs",
+    name: "crdt", version: 3, title: "CRDTs",
     summary: "n1, n2 and n3 accept likes or cart items independently, then merge their states.",
     sources: [
       "Shapiro, Preguiça, Baquero & Zawirski, Conflict-free Replicated Data Types, SSS 2011",
@@ -114,7 +114,10 @@ struct CRDT: System {
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     var server = Server(id: id, nodes: nodes, settings: self)
-    if case .restart(let disk) = power, disk.generation == generation { server.disk = disk }
+    if case .restart(let disk) = power {
+      server.disk = disk
+      reconfigure(&server)
+    }
     return server
   }
 
@@ -122,7 +125,9 @@ struct CRDT: System {
     if node.disk.generation == generation {
       node.settings = self
     } else {
+      let refusals = node.disk.refusals
       node = Server(id: node.id, nodes: node.nodes, settings: self)
+      node.disk.refusals = refusals
     }
   }
 
@@ -261,6 +266,8 @@ extension CRDT {
       fileprivate var unsent = 0
       /// The call numbers of the requests applied here, so that a duplicate isn't applied again.
       fileprivate var taken: Set<Int> = []
+      /// Unlike the data, this outlasts a change of type.
+      fileprivate var refusals = RefusalLog()
       // The net likes, additions and removals that clients requested at this replica. Only the invariants and
       // metrics use these, never the protocol.
       fileprivate(set) var likes = 0
@@ -338,16 +345,19 @@ extension CRDT {
         io.reply(.none, to: call)
         return
       }
-      guard apply(request, at: io.clock) else {
-        io.reply(.text("a \(settings.type.rawValue) can't be decremented"), to: call, .refused)
-        return
-      }
+      if case .unlike = request, !disk.refusals.admit(call, unless: objectionToUnlike, &io) { return }
+      apply(request, at: io.clock)
       disk.taken.insert(call.number)
       io.reply(.none, to: call)
     }
 
-    /// Applies a request to the likes or the cart. Returns false if the data type doesn't support it.
-    private mutating func apply(_ request: Request, at time: Instant) -> Bool {
+    private var objectionToUnlike: Value? {
+      if case .pnCounter = disk.counter { return nil }
+      return .text("a \(settings.type.rawValue) can't be decremented")
+    }
+
+    /// Applies a request to the likes or the cart.
+    private mutating func apply(_ request: Request, at time: Instant) {
       let target =
         switch request {
         case .like, .unlike: disk.counter
@@ -378,11 +388,10 @@ extension CRDT {
         disk.removed += set.additions.filter { $0.item == item }.map(\.tag)
         set.remove(item)
         disk.set = .orSet(set)
-      default: return false
+      default: return
       }
       if case .like = request { disk.likes += 1 }
       if case .unlike = request { disk.likes -= 1 }
-      return true
     }
   }
 }

@@ -21,7 +21,7 @@ struct ChandyLamport: System {
   init() {}
 
   static let description = SystemDescription(
-    name: "chandy-lamport", version: 4, title: "Distributed snapshots",
+    name: "chandy-lamport", version: 5, title: "Distributed snapshots",
     summary: "oslo, bern and rome keep sending each other coins while an audit tries to count them all.",
     sources: [
       "Chandy & Lamport, Distributed Snapshots: Determining Global States of Distributed Systems, TOCS 3(1), "
@@ -143,6 +143,7 @@ struct ChandyLamport: System {
       fileprivate(set) var audits: [Audit] = []
       /// The call numbers of completed client payments, for detecting duplicates.
       fileprivate(set) var paid: [Int] = []
+      fileprivate(set) var refusals = RefusalLog()
     }
 
     /// An audit's running totals, kept by the branch that started the audit.
@@ -229,10 +230,8 @@ struct ChandyLamport: System {
           io.reply(.none, to: call)
           return
         }
-        guard coins <= disk.coins else {
-          io.reply(.text("holds only \(disk.coins)"), to: call, .refused)
-          return
-        }
+        let objection: Value? = coins > disk.coins ? .text("holds only \(disk.coins)") : nil
+        guard disk.refusals.admit(call, unless: objection, &io) else { return }
         disk.paid.append(call.number)
         pay(coins, to: peer, &io)
         io.reply(.none, to: call)

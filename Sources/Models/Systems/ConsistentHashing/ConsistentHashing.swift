@@ -39,7 +39,7 @@ struct ConsistentHashing: System {
   init() {}
 
   static let description = SystemDescription(
-    name: "consistent-hashing", version: 4, title: "Consistent hashing",
+    name: "consistent-hashing", version: 5, title: "Consistent hashing",
     summary: "Four servers share 1,000 keys, which move as servers join and leave.",
     sources: [
       "Karger et al., Consistent Hashing and Random Trees, STOC 1997",
@@ -175,6 +175,7 @@ extension ConsistentHashing {
       fileprivate var lastBatchNumber = 0
       /// The call numbers of the membership changes handled here, for ignoring duplicate requests.
       fileprivate var handledCalls: [Int] = []
+      fileprivate var refusals = RefusalLog()
 
       fileprivate init(membership: MembershipList) { self.membership = membership }
 
@@ -319,10 +320,9 @@ extension ConsistentHashing {
           .text("there is no server \(name); the servers setting adds more"), to: call, .refused)
         return
       }
-      guard weight > 0 || disk.membership.servers != [server] else {
-        io.reply(.text("\(name) is the last server, so it can't leave"), to: call, .refused)
-        return
-      }
+      let leavesNone = weight == 0 && disk.membership.servers == [server]
+      let objection: Value? = leavesNone ? .text("\(name) is the last server, so it can't leave") : nil
+      guard disk.refusals.admit(call, unless: objection, &io) else { return }
       io.reply(.none, to: call)
       guard !disk.handledCalls.contains(call.number) else { return }
       disk.handledCalls.append(call.number)

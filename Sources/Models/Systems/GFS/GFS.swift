@@ -67,7 +67,7 @@ struct GFS: System {
   init() {}
 
   static let description = SystemDescription(
-    name: "gfs", version: 2, title: "Google File System",
+    name: "gfs", version: 3, title: "Google File System",
     summary: "Six servers store 24 chunks, three replicas each. A master re-replicates any that are lost.",
     sources: ["Ghemawat, Gobioff & Leung, The Google File System, SOSP 2003"],
     omissions: "master replication, multi-chunk files, and clients that cache chunk locations",

@@ -75,6 +75,7 @@ extension GFS {
       private var replicas: [ChunkReplica?] = chunks.map { _ in nil }
       /// Empty except on the master.
       var locations: [ChunkLocation] = []
+      var refusals = RefusalLog()
 
       subscript(chunk: Int) -> ChunkReplica? {
         get { replicas[chunk - 1] }
@@ -236,10 +237,8 @@ extension GFS.Server {
   }
 
   private mutating func flipBit(in chunk: Int, call: CallID, _ io: inout Effects<Self>) {
-    guard var replica = disk[chunk] else {
-      io.reply(.text("no replica here"), to: call, .refused)
-      return
-    }
+    let objection: Value? = disk[chunk] == nil ? .text("no replica here") : nil
+    guard disk.refusals.admit(call, unless: objection, &io), var replica = disk[chunk] else { return }
     replica.isCorrupt = true
     if !replica.records.isEmpty {
       replica.records[0].value = bitFlipped(replica.records[0].value, &io.random)

@@ -29,7 +29,7 @@ struct HeartbeatFailover: System {
   init() {}
 
   static let description = SystemDescription(
-    name: "heartbeat-failover", version: 3, title: "Heartbeat failover",
+    name: "heartbeat-failover", version: 4, title: "Heartbeat failover",
     summary: "n1 is the primary and sends heartbeats. If they stop for long enough, a backup takes over.",
     sources: [
       "Oki & Liskov, Viewstamped Replication, PODC 1988",
@@ -90,6 +90,7 @@ struct HeartbeatFailover: System {
   }
 
   func reconfigure(_ node: inout Server) { node.settings = self }
+  static func losesRequests(in crash: CrashKind) -> Bool { true }
   func epoch(of node: Server) -> Int? { node.disk.epoch }
 
   func survivingWrites(in run: Simulation<Self>) -> SurvivingWrites {
@@ -139,6 +140,7 @@ struct HeartbeatFailover: System {
       var logEpoch = 0
       var votedFor: NodeID?
       var log: [Entry] = []
+      var refusals = RefusalLog()
     }
 
     /// A response that's held back until a majority has acknowledged `logLength` entries and heartbeat
@@ -220,12 +222,10 @@ struct HeartbeatFailover: System {
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
-      guard role == .primary else {
-        io.reply(primary.map { .list([.text("ask"), .node($0)]) } ?? .none, to: call, .refused)
-        return
-      }
+      let redirect: Value = primary.map { .list([.text("ask"), .node($0)]) } ?? .none
       switch request {
       case .read(let key):
+        guard role == .primary else { return io.reply(redirect, to: call, .refused) }
         let values = disk.log.filter { $0.key == key }.map { Value.text($0.value) }
         if settings.rule == .alone {
           io.reply(.list(values), to: call)
@@ -236,6 +236,7 @@ struct HeartbeatFailover: System {
           PendingReply(call: call, logLength: disk.log.count, round: round, response: .list(values)))
         for peer in peers { io.send(currentHeartbeat, to: peer) }
       case .write(let key, let value):
+        guard disk.refusals.admit(call, unless: role == .primary ? nil : redirect, &io) else { return }
         let index = appendAndReplicate(Entry(key: key, value: value, callNumber: call.number), &io)
         if settings.rule == .alone {
           io.reply(.none, to: call)

@@ -43,6 +43,9 @@ extension Kafka {
       var ledger: [LedgerEntry] = []
       /// Whether this disk replaced a lost one, and the controller hasn't been told yet.
       var isWiped = false
+      /// On a broker, the leader that it chose for each call, which may be itself.
+      var routes: [CallID: NodeID] = [:]
+      var refusals = RefusalLog()
 
       var fields: [Field] {
         let leaders = cluster.partitions.map { $0.leader.map(Value.node) ?? .none }
@@ -235,17 +238,17 @@ extension Kafka {
     private mutating func produce(_ record: Record, _ call: CallID, _ io: inout Effects<Self>) {
       let partition = Kafka.partition(of: record.key)
       let state = cluster.partitions[partition]
-      guard ledPartitions.contains(partition) else {
-        if let leader = state.leader, leader != id { io.send(.forward(record, call), to: leader) }
-        return
-      }
+      guard let leader = state.leader, leader != id || ledPartitions.contains(partition) else { return }
+      // If copies of a call went to two leaders, one could accept what the other has refused.
+      guard disk.routes[call, default: leader] == leader else { return }
+      disk.routes[call] = leader
+      guard leader == id else { return io.send(.forward(record, call), to: leader) }
       let existingOffset = disk.logs[partition].records.firstIndex { $0.call == record.call }
       let offset = existingOffset ?? disk.logs[partition].records.count
       if existingOffset == nil {
-        if settings.acks == .all, state.inSync.count < settings.minInSync {
-          io.reply(.text("not enough replicas"), to: call, .refused)
-          return
-        }
+        let lacksReplicas = settings.acks == .all && state.inSync.count < settings.minInSync
+        let objection: Value? = lacksReplicas ? .text("not enough replicas") : nil
+        guard disk.refusals.admit(call, unless: objection, &io) else { return }
         disk.logs[partition].records.append(record)
         disk.logs[partition].records[offset].epoch = state.epoch
       }

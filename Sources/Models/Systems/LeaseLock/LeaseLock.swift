@@ -96,6 +96,7 @@ struct LeaseLock: System {
   }
 
   func reconfigure(_ node: inout Participant) { node.settings = self }
+  static func losesRequests(in crash: CrashKind) -> Bool { true }
 
   func survivingWrites(in run: Simulation<Self>) -> SurvivingWrites {
     .numbers(run.replicas.last?.disk?.lines.map(\.callNumber) ?? [])

@@ -27,7 +27,7 @@ struct PrimaryBackup: System {
   init() {}
 
   static let description = SystemDescription(
-    name: "primary-backup", version: 3, title: "Primary-backup replication",
+    name: "primary-backup", version: 4, title: "Primary-backup replication",
     summary: "n1 accepts writes and replicates them to n2. An operator can promote n2.",
     sources: [
       "Alsberg & Day, A Principle for Resilient Sharing of Distributed Resources, ICSE 1976",
@@ -83,6 +83,7 @@ struct PrimaryBackup: System {
   }
 
   func reconfigure(_ node: inout Server) { node.settings = self }
+  static func losesRequests(in crash: CrashKind) -> Bool { true }
   func epoch(of node: Server) -> Int? { node.disk.epoch }
 
   func survivingWrites(in run: Simulation<Self>) -> SurvivingWrites {
@@ -177,6 +178,7 @@ extension PrimaryBackup {
       /// has announced the pairing, which makes the backup eligible for promotion.
       var isPaired = false
       var log: [Entry] = []
+      var refusals = RefusalLog()
     }
 
     /// A client request that is waiting for the backup's acknowledgment.
@@ -259,19 +261,12 @@ extension PrimaryBackup {
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
-      if case .promote = request, !isPrimary {
-        becomePrimary(call, &io)
-        return
-      }
-      guard isPrimary else {
-        io.reply(.list([.text("ask"), .node(peer)]), to: call, .refused)
-        return
-      }
       switch request {
       case .promote:
-        io.reply(.text("already primary"), to: call, .refused)
+        if disk.refusals.admit(call, unless: objectionToPromotion, &io) { becomePrimary(call, &io) }
         return
       case .add(let value):
+        guard disk.refusals.admit(call, unless: isPrimary ? nil : redirect, &io) else { return }
         let existingIndex = disk.log.firstIndex { $0.callNumber == call.number }
         let index = existingIndex ?? disk.log.count
         if existingIndex == nil {
@@ -280,6 +275,7 @@ extension PrimaryBackup {
         }
         pending.append(PendingRequest(call: call, isRead: false, entryCount: index + 1, round: 0))
       case .read:
+        guard isPrimary else { return io.reply(redirect, to: call, .refused) }
         if waitsForBackup { sendCheck(&io) }
         pending.append(PendingRequest(call: call, isRead: true, entryCount: disk.log.count, round: round))
       }
@@ -377,16 +373,19 @@ extension PrimaryBackup {
 
     // MARK: The backup
 
+    private var redirect: Value { .list([.text("ask"), .node(peer)]) }
+
+    private var objectionToPromotion: Value? {
+      if isPrimary { return .text("already primary") }
+      return disk.isPaired ? nil : .text("may be missing writes")
+    }
+
     private func sendAck(_ round: Int, _ io: inout Effects<Self>) {
       io.send(
         .ack(disk.log.count, epoch: disk.epoch, round: round, paired: disk.isPaired), to: peer)
     }
 
     private mutating func becomePrimary(_ call: CallID, _ io: inout Effects<Self>) {
-      guard disk.isPaired else {
-        io.reply(.text("may be missing writes"), to: call, .refused)
-        return
-      }
       disk.epoch += 1
       disk.role = .primary
       disk.isPaired = false
@@ -407,12 +406,12 @@ extension PrimaryBackup {
       disk.isPaired = false
       disk.log = entries
       for request in pending {
-        // A write that the new primary doesn't have by now will never be applied.
+        // If the new primary doesn't have a write by now, this attempt at it will never be applied.
         let didSurvive = !request.isRead && entries.contains { $0.callNumber == request.call.number }
         if didSurvive {
           io.reply(.none, to: request.call, .ok)
         } else {
-          io.reply(.list([.text("ask"), .node(peer)]), to: request.call, .refused)
+          disk.refusals.refuse(request.call, because: redirect, &io)
         }
       }
       pending = []

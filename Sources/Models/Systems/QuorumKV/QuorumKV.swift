@@ -101,6 +101,7 @@ struct QuorumKV: System {
   }
 
   func reconfigure(_ node: inout Server) { node.settings = self }
+  static func losesRequests(in crash: CrashKind) -> Bool { true }
 
   func survivingWrites(in run: Simulation<Self>) -> SurvivingWrites {
     let replicas = run.replicas

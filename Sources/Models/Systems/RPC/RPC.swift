@@ -100,6 +100,7 @@ struct RPC: System {
   }
 
   func reconfigure(_ node: inout Server) { node.settings = self }
+  static func losesRequests(in crash: CrashKind) -> Bool { true }
 
   func survivingWrites(in run: Simulation<Self>) -> SurvivingWrites {
     .numbers(run.replicas.flatMap { $0.disk?.ledger.map(\.key) ?? [] })

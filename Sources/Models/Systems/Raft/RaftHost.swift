@@ -16,6 +16,8 @@ struct RaftDisk<Command: CustomStringConvertible & Sendable>: Inspectable, Senda
   var currentTerm = 0
   var votedFor: NodeID?
   var log = RaftLog<Command>()
+  /// For the host to use. It isn't part of Raft.
+  var refusals = RefusalLog()
 
   var fields: [Field] {
     [

@@ -13,7 +13,7 @@ struct RaftReconfig: RaftSystem {
   var initialVoterCount = 3
 
   static let description = SystemDescription(
-    name: "raft-membership", version: 1, title: "Raft membership changes",
+    name: "raft-membership", version: 2, title: "Raft membership changes",
     summary: "Three Raft servers keep serving writes while an operator adds and removes servers.",
     sources: [
       "Ongaro & Ousterhout, In Search of an Understandable Consensus Algorithm, USENIX ATC 2014, §6 and §7",

@@ -26,6 +26,10 @@ struct RaftServer<Host: RaftHost>: Sendable {
 
   // Persistent state on all servers
   private(set) var disk: RaftDisk<Host.Command>
+  var refusals: RefusalLog {
+    get { disk.refusals }
+    set { disk.refusals = newValue }
+  }
 
   // Volatile state on all servers
   private(set) var commitIndex = 0

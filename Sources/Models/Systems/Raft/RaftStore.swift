@@ -173,6 +173,11 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
   }
 
   mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    defer { processPendingWork(&io) }
+    if Request.changesMembership, let change = request.change(resolvingNames: io.node(named:)) {
+      let reason = raft.role == .leader ? objection(to: change) : nil
+      guard raft.refusals.admit(call, unless: reason, &io) else { return }
+    }
     if Request.changesMembership, activeLeader == nil {
       // No leader will ever contact a server that isn't a member, so it has to ask around.
       io.broadcast(.forward(request, call), to: nodes.filter { $0 != raft.id })
@@ -180,7 +185,6 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
     } else {
       queuedRequests.append((request, call))
     }
-    processPendingWork(&io)
   }
 
   mutating func inheritStatistics(from previous: Self) { raft.inheritObservations(from: previous.raft) }
@@ -232,7 +236,8 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
         if change.isDone(in: membership) {
           io.reply(.none, to: call.id)
         } else if isLastDone {
-          io.reply(.text("superseded by a later change"), to: call.id, .refused)
+          // This isn't a refusal, because some or all of the change may have been made.
+          io.reply(.text("superseded by a later change"), to: call.id, .aborted)
         }
       }
       pendingChanges.removeAll { isLastDone || $0.change.isDone(in: membership) }
@@ -269,10 +274,14 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
     guard let change = request.change(resolvingNames: io.node(named:)) else {
       return io.reply(.text("no such server"), to: call, .refused)
     }
-    guard change.isAddition || !raft.membership.voters.allSatisfy(change.servers.contains) else {
-      return io.reply(.text("no voters would be left"), to: call, .refused)
-    }
+    // Only `serve` can refuse. Once a request has been passed on, a copy of it may reach another leader.
+    if let reason = objection(to: change) { return io.reply(reason, to: call, .unknown) }
     pendingChanges.append((change, (request, call)))
+  }
+
+  private func objection(to change: MembershipChange) -> Value? {
+    let leavesNone = !change.isAddition && raft.membership.voters.allSatisfy(change.servers.contains)
+    return leavesNone ? .text("no voters would be left") : nil
   }
 
   private func replyWithValue(of key: String, to call: CallID, _ io: inout Effects<Self>) {

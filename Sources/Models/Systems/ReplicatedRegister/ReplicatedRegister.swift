@@ -100,6 +100,7 @@ struct ReplicatedRegister: System {
   }
 
   func reconfigure(_ node: inout Server) { node.settings = self }
+  static func losesRequests(in crash: CrashKind) -> Bool { true }
 
   func survivingWrites(in run: Simulation<Self>) -> SurvivingWrites {
     let replicas = run.replicas

@@ -160,6 +160,7 @@ extension ScatterGather {
     }
 
     var effect: Operation.Effect { .none }
+    var isReadOnly: Bool { true }
     var key: String? { nil }
     var input: Value? { nil }
   }

@@ -25,7 +25,7 @@ struct SeatBooking: System {
   init() {}
 
   static let description = SystemDescription(
-    name: "seat-booking", version: 2, title: "Seat booking across regions",
+    name: "seat-booking", version: 3, title: "Seat booking across regions",
     summary: "paris and boston sell seats on the same flight, and dublin records which ones are sold.",
     sources: [
       "Herlihy, Wait-Free Synchronization, ACM TOPLAS 13(1), 1991",
@@ -75,6 +75,7 @@ struct SeatBooking: System {
   }
 
   func reconfigure(_ node: inout Server) { node.settings = self }
+  static func losesRequests(in crash: CrashKind) -> Bool { true }
 
   func survivingWrites(in run: Simulation<Self>) -> SurvivingWrites {
     .numbers(run.replicas.flatMap { $0.disk?.sales.map(\.callNumber) ?? [] })
@@ -164,6 +165,8 @@ struct SeatBooking: System {
       fileprivate(set) var sales: [Claim] = []
       /// The call numbers of canceled claims, and of the cancellations themselves.
       fileprivate(set) var canceled: Set<Int> = []
+      /// The claims that this node has turned down.
+      fileprivate(set) var rejected: Set<Claim> = []
       /// The granted claims that haven't been canceled.
       var activeSales: [Claim] { sales.filter { !canceled.contains($0.callNumber) } }
       var fields: [Field] { [Field(name: "sold", value: .list(activeSales.map { .text($0.seat) }))] }
@@ -179,6 +182,8 @@ struct SeatBooking: System {
       let call: CallID
       let claim: Claim
       var step: Step
+      /// The nodes that have been asked. A change of mode can make it more than one.
+      var authorities: Set<NodeID> = []
     }
 
     /// The next message that the server sends on a passenger's behalf.
@@ -250,10 +255,11 @@ struct SeatBooking: System {
 
     /// Sends the request's next step to the authority, or handles it locally if this node is the authority.
     private mutating func sendNextStep(_ claim: Claim, _ io: inout Effects<Self>) {
-      guard let request = pending.first(where: { $0.claim == claim }) else { return }
+      guard let index = pending.firstIndex(where: { $0.claim == claim }) else { return }
+      pending[index].authorities.insert(authority)
       io.setTimer(.retry(claim), after: settings.retryInterval)
       let message: Message =
-        switch request.step {
+        switch pending[index].step {
         case .check: .check(claim)
         case .claim: .claim(claim)
         case .cancel: .refund(claim)
@@ -287,7 +293,8 @@ struct SeatBooking: System {
       lastSeenStatus = "\(claim) \(request.step == .cancel ? "free" : "sold")"
       io.cancel(.press(claim))
       io.cancel(.retry(claim))
-      io.reply(.none, to: request.call, status)
+      let isInDoubt = status == .refused && request.authorities.count > 1
+      io.reply(.none, to: request.call, isInDoubt ? .unknown : status)
     }
 
     // MARK: Recording sales
@@ -310,10 +317,11 @@ struct SeatBooking: System {
       switch message {
       case .check(let claim):
         if disk.sales.contains(claim) { return .granted(claim) }
-        return isFree(claim.seat) ? .free(claim) : .taken(claim)
+        return admit(claim, if: isFree(claim.seat)) ? .free(claim) : .taken(claim)
       case .claim(let claim):
         if disk.sales.contains(claim) { return .granted(claim) }
-        guard isFree(claim.seat) || settings.mode == .checkThenWrite else { return .taken(claim) }
+        let maySell = isFree(claim.seat) || settings.mode == .checkThenWrite
+        guard admit(claim, if: maySell) else { return .taken(claim) }
         if !isFree(claim.seat) { io.note("sells \(claim) a second time", marking: .soldTwice) }
         disk.sales.append(claim)
         if settings.mode == .perRegion { io.setTimer(.exchange, after: settings.exchangeInterval) }
@@ -327,6 +335,13 @@ struct SeatBooking: System {
         return .granted(claim)
       default: return message
       }
+    }
+
+    /// Returns whether a claim may go ahead. A rejection is final, or else a late copy of the claim could buy
+    /// the seat for a passenger who was told that it's taken.
+    private mutating func admit(_ claim: Claim, if isAcceptable: Bool) -> Bool {
+      if !isAcceptable { disk.rejected.insert(claim) }
+      return !disk.rejected.contains(claim)
     }
 
     private func isFree(_ seat: String) -> Bool { !disk.activeSales.contains { $0.seat == seat } }

@@ -147,6 +147,7 @@ private struct BookingLabeler: SequenceLabeler {
   }
 
   func label(ofReply value: Value, status: Operation.Status) -> Caption? {
+    if status == .unknown { return Caption(status.text, or: "?", state: .waiting) }
     guard status == .ok else { return Caption("rejected", or: "no", state: .bad) }
     return isRefunding
       ? Caption("canceled", or: "ok", state: .muted) : Caption("confirmed", or: "ok", state: .good)

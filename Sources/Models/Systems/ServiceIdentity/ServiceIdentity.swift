@@ -168,6 +168,7 @@ extension ServiceIdentity {
     }
 
     var effect: Operation.Effect { .none }
+    var isReadOnly: Bool { true }
     var key: String? { nil }
     var input: Value? { nil }
   }

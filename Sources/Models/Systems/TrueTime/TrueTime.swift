@@ -140,6 +140,7 @@ struct TrueTime: System {
   }
 
   func reconfigure(_ node: inout SpannerServer) { node.region?.settings = self }
+  static func losesRequests(in crash: CrashKind) -> Bool { crash == .wipe }
 
   static func stampText(_ time: Instant) -> String { millisecondsText(time.microseconds) + " ms" }
 

@@ -38,7 +38,7 @@ struct TwoPhaseCommit: System {
   init() {}
 
   static let description = SystemDescription(
-    name: "two-phase-commit", version: 2, title: "Two-phase commit and sagas",
+    name: "two-phase-commit", version: 3, title: "Two-phase commit and sagas",
     summary: "paris coordinates a transfer from lyon to milan. Either both branches commit or neither does.",
     sources: [
       "Gray, Notes on Data Base Operating Systems, 1978",
@@ -123,12 +123,16 @@ struct TwoPhaseCommit: System {
   }
 
   func reconfigure(_ node: inout Server) { node.settings = self }
+  static func losesRequests(in crash: CrashKind) -> Bool { true }
 
   func survivingWrites(in run: Simulation<Self>) -> SurvivingWrites {
     let replicas = run.replicas
     // A prepared branch counts too, because it will eventually commit any transfer that was acknowledged.
+    func holds(_ entry: Server.Entry) -> Bool {
+      entry.state == .prepared ? run.operation(entry.transfer.number).isAcknowledged : entry.state != .aborted
+    }
     let transfersByBranch = replicas.dropFirst().prefix(2).map { branch in
-      (branch.disk?.log ?? []).filter { $0.state != .aborted }.map(\.transfer.number)
+      (branch.disk?.log ?? []).filter(holds).map(\.transfer.number)
     }
     guard transfersByBranch.count == 2 else { return .numbers([]) }
     let secondBranchTransfers = Set(transfersByBranch[1])

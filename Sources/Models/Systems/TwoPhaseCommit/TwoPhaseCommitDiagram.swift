@@ -195,7 +195,7 @@ private struct CommitLabeler: SequenceLabeler {
   }
 
   func label(ofReply value: Value, status: Operation.Status) -> Caption? {
-    if status == .refused { return Caption("refused", or: "no", state: .bad) }
+    if status != .ok { return Caption(status.text, or: "no", state: .bad) }
     return value == .none ? Caption("ok", state: .good) : Caption("€\(value)", or: "reply")
   }
 

@@ -58,6 +58,12 @@ extension TwoPhaseCommit {
       let transfer: Transfer
       /// The branches that have voted yes or, in naive and saga modes, have applied their part.
       var yesVoters: [NodeID] = []
+
+      /// What to tell the client after an abort. It's a refusal only if no branch can have moved any money.
+      var abortStatus: Operation.Status {
+        let mayHaveMovedMoney = transfer.mode == .saga || transfer.mode == .naive && !yesVoters.isEmpty
+        return mayHaveMovedMoney ? .aborted : .refused
+      }
     }
 
     let id: NodeID
@@ -269,7 +275,7 @@ extension TwoPhaseCommit {
         }
       }
       for activeTransfer in activeTransfers where activeTransfer.transfer == transfer {
-        io.reply(.none, to: activeTransfer.call, decision == .committed ? .ok : .refused)
+        io.reply(.none, to: activeTransfer.call, decision == .committed ? .ok : activeTransfer.abortStatus)
       }
       activeTransfers.removeAll { $0.transfer == transfer }
     }

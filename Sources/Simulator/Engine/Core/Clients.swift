@@ -105,9 +105,25 @@ extension Core {
     endOperation(call.number, with: reply)
   }
 
+  /// Ends a pending operation because whoever issued it has crashed. Nobody is left to see an outcome, so the
+  /// trace doesn't record one.
+  mutating func abandonOperation(_ number: Int) {
+    operations[number].status = .unknown
+    operationDidEnd(number)
+  }
+
+  mutating func abandonOperations(issuedAt node: NodeID) {
+    for operation in operations where operation.client == node && operation.status == .pending {
+      abandonOperation(operation.number)
+    }
+  }
+
   private mutating func endOperation(_ number: Int, with reply: Reply) {
     if let context = reply.context { contexts[operations[number].client.index][context.key] = context.words }
-    endOperation(number, reply.status, reply.value)
+    // A refusal speaks for only one attempt. Any other is still unanswered, so it may take effect.
+    let isInDoubt =
+      reply.status == .refused && operations[number].attempts > 1 && operations[number].effect != .read
+    endOperation(number, isInDoubt ? .unknown : reply.status, reply.value)
   }
 
   private mutating func endOperation(_ number: Int, _ status: Operation.Status, _ value: Value?) {

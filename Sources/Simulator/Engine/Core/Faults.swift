@@ -107,15 +107,12 @@ extension Core {
     if kind == .wipe { nodes[index].hasBeenWiped = true }
     for timer in nodes[index].timers.indices { nodes[index].timers[timer].state = .idle }
     for case .message(let slot) in nodes[index].backlog { lose(slot, .receiverCrashed) }
+    for case .request(_, let number) in nodes[index].backlog { abandonOperation(number) }
     nodes[index].backlog = []
   }
 
   private mutating func crashClient(_ client: Int) {
-    for call in clients[client].pendingCalls {
-      operations[call.operation].status = .unknown
-      operations[call.operation].returned = nil
-      operationDidEnd(call.operation)
-    }
+    for call in clients[client].pendingCalls { abandonOperation(call.operation) }
     for case .message(let slot) in clients[client].backlog { lose(slot, .receiverCrashed) }
     clients[client].pendingCalls = []
     clients[client].backlog = []

@@ -43,7 +43,7 @@ enum CoreTables {
     FieldSchema("by", .symbol(["learner", "script", "monkey"]), "who issued it"),
   ]
 
-  static let statuses = ["pending", "ok", "refused", "timeout", "unknown"]
+  static let statuses = ["pending", "ok", "refused", "timeout", "unknown", "aborted"]
 
   static func operationColumns(kinds: [String]) -> [FieldSchema] {
     [

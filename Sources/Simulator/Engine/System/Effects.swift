@@ -74,8 +74,8 @@ public struct Effects<N: Node>: Sendable {
   /// - Parameters:
   ///   - value: The result, or `.none` if there isn't one.
   ///   - call: The ID that was passed to `serve`.
-  ///   - status: The outcome. Use `.refused` only if the operation definitely had no effect, and `.unknown`
-  ///     if it might have had one.
+  ///   - status: The outcome. Use `.refused` only if this attempt definitely had no effect, and no duplicate
+  ///     of it ever will. Use `.unknown` if it might have one.
   ///   - context: Data for the client to attach to its later requests.
   public mutating func reply(
     _ value: Value, to call: CallID, _ status: Operation.Status = .ok, context: ClientContext? = nil

@@ -75,6 +75,9 @@ public protocol ClientRequest: Sendable {
   /// Whether the request reads, writes or does neither.
   var effect: Operation.Effect { get }
 
+  /// Whether serving the request changes nothing. By default, that's true only if `effect` is `read`.
+  var isReadOnly: Bool { get }
+
   /// The key that the request reads or writes, if any.
   var key: String? { get }
 
@@ -87,6 +90,7 @@ public protocol ClientRequest: Sendable {
 }
 
 extension ClientRequest {
+  public var isReadOnly: Bool { effect == .read }
   public var contextKey: String? { nil }
 }
 

@@ -356,6 +356,7 @@ public struct Simulation<S: System>: Sendable {
       switch fault {
       case .crash(let id, let kind) where id.index < core.nodeCount:
         disks[id.index].crash(kind, S.tornWrite)
+        if S.losesRequests(in: kind) { core.abandonOperations(issuedAt: id) }
       case .restart(let id) where id.index < core.nodeCount: boot(id)
       default: break
       }

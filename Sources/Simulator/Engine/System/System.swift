@@ -88,6 +88,12 @@ public protocol System: Sendable {
   /// The engine uses this to detect lost writes. By default, every write survives.
   func survivingWrites(in run: Simulation<Self>) -> SurvivingWrites
 
+  /// Returns whether a node that crashes this way leaves nobody to answer the requests that it was serving.
+  ///
+  /// A request that's issued directly at a node has no timeout, so the engine then ends it as `unknown`. The
+  /// default is false, because a request that was forwarded or saved to disk may still be answered.
+  static func losesRequests(in crash: CrashKind) -> Bool
+
   /// Returns what reading a key yields before it's first written. The default is `Value.none`.
   static func initialValue(of key: String) -> Value
 
@@ -187,6 +193,7 @@ extension System {
   public var detectsCorruption: Bool { false }
   public static var tornWrite: TornWrite<Process>? { nil }
   public func survivingWrites(in run: Simulation<Self>) -> SurvivingWrites { .writes { _ in true } }
+  public static func losesRequests(in crash: CrashKind) -> Bool { false }
   public static func initialValue(of key: String) -> Value { .none }
   public static var isExternal: Bool { false }
   public var runSchema: Schema { Schema.of(Self.self) }

@@ -2,11 +2,16 @@
 public struct Operation: Equatable, Sendable {
   /// How an operation ended.
   ///
-  /// `pending` means there's no response yet. `unknown` means the operation may or may not have taken effect,
-  /// either because the response says so or because the client crashed.
+  /// `pending` means there's no response yet. `refused` means the operation had no effect and never will.
+  /// `unknown` means it may or may not have taken effect: the response says so, only one of several attempts
+  /// was refused, or the client crashed. `other` is an answer in the system's own words, such as `aborted`,
+  /// which promises nothing about effects.
   public enum Status: Hashable, Sendable {
     case pending, ok, refused, timeout, unknown
     case other(String)
+
+    /// The system gave up partway, so some of the operation's effects may have been visible, or may still be.
+    public static let aborted = other("aborted")
 
     public var text: String {
       switch self {

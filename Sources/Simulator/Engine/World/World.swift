@@ -76,6 +76,9 @@ public protocol GuaranteeSource {
   /// faults have healed and the system has settled.
   var unmetEventualInvariants: [String] { get }
 
+  /// The refused operations that took effect anyway, oldest first. No system may have any.
+  var falseRefusals: [FalseRefusal] { get }
+
   /// How many times each progress property's event has occurred, in the order of
   /// `Guarantees.progressProperties`.
   var progressCounts: [Int] { get }

@@ -11,6 +11,7 @@ extension SequenceFigure.Lifeline {
       case .ok: success(operation)
       case .refused: Caption("rejected", or: "no", state: .bad)
       case .timeout: Caption("outcome unknown", or: "timed out", "timeout", "?", state: .bad)
+      case .aborted: Caption("aborted", or: "no", state: .bad)
       case .unknown, .other: Caption(operation.status.text, or: "?", state: .waiting)
       }
     }

@@ -26,6 +26,8 @@ package struct Violation: Equatable, Sendable {
     case lostUserWrites(count: Int)
     /// A read missed a write that was acknowledged before the read started.
     case staleRead(Engine.Operation, missedWrite: Engine.Operation?, otherCount: Int)
+    /// A refused operation took effect.
+    case falseRefusal(FalseRefusal, otherCount: Int)
     /// The history isn't linearizable. Holds the checker's explanation.
     case notLinearizable(String)
     /// An eventual invariant still doesn't hold after the system has had time to recover.
@@ -40,6 +42,8 @@ package struct Violation: Equatable, Sendable {
 
   /// An implicit guarantee that applies to every system.
   static let noStormGuarantee = "messages do not multiply without bound"
+  /// Another guarantee that applies to every system.
+  package static let refusalGuarantee = "a refused request has no effect"
   /// A guarantee that's checked for the systems that declare it, and for others if the caller asks.
   package static let linearizabilityGuarantee = HistoryGuarantee.linearizable.summary
 }
@@ -68,6 +72,7 @@ package struct RunVerdict: Equatable, Sendable {
   ) {
     let historyGuarantees = world.schema.guarantees.historyGuarantees
     violations = world.invariantViolations + historyGuarantees.compactMap(world.violation)
+    if let violation = world.refusalViolation { violations.append(violation) }
     let isStorm = world.isStorm
     if isStorm { violations.append(world.stormViolation) }
     if requiresLinearizability || historyGuarantees.contains(.linearizable) {
@@ -103,6 +108,16 @@ package struct RunVerdict: Equatable, Sendable {
         guarantee: Violation.linearizabilityGuarantee, time: time,
         cause: .notLinearizable(finding.explanation), roster: world.roster)
     )
+  }
+}
+
+extension Engine.Operation {
+  /// Whether the client learned how the operation ended.
+  fileprivate var isAnswered: Bool {
+    switch status {
+    case .ok, .refused, .other: true
+    case .pending, .timeout, .unknown: false
+    }
   }
 }
 
@@ -191,6 +206,13 @@ extension World {
     }
   }
 
+  fileprivate var refusalViolation: Violation? {
+    let refusals = falseRefusals
+    return refusals.first.map {
+      violation(of: Violation.refusalGuarantee, .falseRefusal($0, otherCount: refusals.count - 1))
+    }
+  }
+
   /// Returns the latest write that was acknowledged before `read` started but is missing from its response.
   private func write(missedBy read: Engine.Operation) -> Engine.Operation? {
     var readValues = [read.output]
@@ -246,7 +268,7 @@ extension World {
     let operations = history.filter {
       $0.invoked >= recoveredAt && $0.invoked + roster.maxOperationTime <= now
     }
-    let unansweredOperations = operations.filter { $0.status != .ok && $0.status != .refused }
+    let unansweredOperations = operations.filter { !$0.isAnswered }
     if let first = unansweredOperations.first {
       violations.append(
         violation(
@@ -255,9 +277,9 @@ extension World {
     }
     for request in schema.requests where !request.mayBeRefused {
       let operationsOfKind = operations.filter { $0.kind == request.kind }
-      guard let last = operationsOfKind.last, operationsOfKind.allSatisfy({ $0.status == .refused }) else {
-        continue
-      }
+      guard let last = operationsOfKind.last,
+        operationsOfKind.allSatisfy({ $0.isAnswered && !$0.isAcknowledged })
+      else { continue }
       violations.append(
         violation(
           of: "each kind of request is served once all faults heal",

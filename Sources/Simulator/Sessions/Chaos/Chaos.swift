@@ -171,7 +171,8 @@ extension Violation {
   fileprivate var isLivenessViolation: Bool {
     switch cause {
     case .unmetEventualInvariant, .stalled, .unanswered, .refused: true
-    case .event, .messageStorm, .lostWrite, .lostUserWrites, .staleRead, .notLinearizable: false
+    case .event, .messageStorm, .lostWrite, .lostUserWrites, .staleRead, .falseRefusal, .notLinearizable:
+      false
     }
   }
 }

@@ -22,6 +22,7 @@ extension Violation {
     case .lostUserWrites(let count): ", \(counted(count, "write")) confirmed to users can no longer be read"
     case .staleRead(let read, let missedWrite, let otherCount):
       ", " + describe(staleRead: read, missedWrite: missedWrite) + andMore(otherCount)
+    case .falseRefusal(let refusal, let otherCount): ", " + describe(refusal) + andMore(otherCount)
     case .notLinearizable(let finding): ", \(finding)"
     case .unmetEventualInvariant(let healedAt), .stalled(_, let healedAt):
       ", \(faultFreePeriod(since: healedAt))"
@@ -30,7 +31,7 @@ extension Violation {
         + (operation.status == .pending ? "is still pending" : "ended with \(operation.status.text)")
         + "\(andMore(otherCount)), \(faultFreePeriod(since: healedAt))"
     case .refused(let lastOperation, let recoveredAt, let healedAt):
-      ", each \(lastOperation.kind) since \(recoveredAt.scriptText) was refused, "
+      ", each \(lastOperation.kind) since \(recoveredAt.scriptText) was \(lastOperation.status.text), "
         + "most recently \(describe(lastOperation)), \(faultFreePeriod(since: healedAt))"
     }
   }
@@ -58,6 +59,17 @@ extension Violation {
     let request = "\(describe(read)), started at \(read.invoked.scriptText),"
     return "\(request) got \(response) from \(roster.name(read.node))"
       + (missedWrite.map { " and missed \(describe(acknowledgedWrite: $0))" } ?? "")
+  }
+
+  private func describe(_ refusal: FalseRefusal) -> String {
+    let effect =
+      switch refusal.evidence {
+      case .read(let read): "\(describe(read)), started at \(read.invoked.scriptText), returned its value"
+      case .stored: "the system has stored it"
+      case .acknowledged: "a node also acknowledged it"
+      }
+    let time = refusal.operation.returned.map { " at \($0.scriptText)" } ?? ""
+    return "\(describe(refusal.operation)) was refused\(time), but \(effect)"
   }
 
   /// Describes an acknowledged write, such as `write k v3 by east, acknowledged at 3.2s by n2`.

@@ -121,11 +121,7 @@ import Testing
       if app.isAnimating { app.tick(.milliseconds(Int64(random.next(200)))) }
       let reproduction: Comment =
         "key \(index), \(key): NETSPLIT_LONG=1 NETSPLIT_SEEDS=\(seed) swift test --filter AppFlowTests"
-      // The status line may be empty only where a page, an action bar or a button says what to press, or
-      // while the screen is loading.
-      let isExcused = app.screen.controls?[.enter] != nil || app.hasPendingWork
-      #expect(
-        !Self.status(of: app).isEmpty || app.play != nil || isExcused, reproduction)
+      #expect(Self.givesGuidance(app), reproduction)
       guard index % 10 == 0 else { continue }
       let canvas = app.frame(size)
       #expect(canvas.size == size)
@@ -151,8 +147,16 @@ import Testing
     try app.open(lesson: lesson.header.id, step: lesson.steps[random.next(lesson.steps.count)].id)
   }
 
-  private static func status(of app: App) -> String {
-    app.play?.status ?? app.review?.status ?? app.menu.view.status
+  /// Whether the screen says what to press. It takes a status line, unless a page, a bar or a button does it.
+  private static func givesGuidance(_ app: App) -> Bool {
+    if app.isInMenu { return !app.menu.view.status.isEmpty || app.menu.controls?[.enter] != nil }
+    guard let player = app.screen as? ReplayScreen else {
+      return app.play != nil || !app.screen.status.isEmpty
+    }
+    var canvas = Canvas(Size(80, 24))
+    player.drawWithControls(on: &canvas, theme: Theme())
+    let explainsWait = !player.hasPendingWork || canvas.rows.joined().contains("Preparing")
+    return explainsWait && canvas.rows.last?.contains { $0 != " " } == true
   }
 
   /// Checks a recording's digests, then opens it as `netsplit replay` does and presses some keys.

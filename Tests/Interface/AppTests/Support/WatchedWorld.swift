@@ -107,6 +107,7 @@ struct WatchedWorld: World {
   var operationCount: Int { inner.operationCount }
   func initialValue(of key: String) -> Value { inner.initialValue(of: key) }
   var violations: [String] { inner.violations }
+  var falseRefusals: [FalseRefusal] { inner.falseRefusals }
   var unmetEventualInvariants: [String] { inner.unmetEventualInvariants }
   var progressCounts: [Int] { inner.progressCounts }
   var traceBytes: Int { inner.traceBytes }
