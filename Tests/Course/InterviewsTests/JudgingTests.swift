@@ -46,18 +46,14 @@ extension DesignReport {
     for failure in failures {
       let (episode, moment) = (try #require(failure.episode), try #require(failure.moment))
       #expect(episode.disruption == .primaryCrash)
-      var start = episode.period.lowerBound
       if failure.id == "availability browse", ttl == "300s" {
-        // Browsing, the first endpoint, goes on until a cached page expires.
-        let failedViews = run.visits.filter { $0.query.endpoint == 0 && $0.answer == nil }
-        print(
-          "DBG", start, moment,
-          Dictionary(grouping: run.visits.filter { $0.query.endpoint == 0 }, by: \.start.second).sorted {
-            $0.key < $1.key
-          }.map { "\($0.key):\($0.value.count { $0.answer == nil })/\($0.value.count)" })
-        start = try #require(failedViews.map(\.start).min())
+        // Cached pages expire one by one, and it isn't an outage until over 2% of a second's views fail.
+        let views = Dictionary(grouping: run.visits.filter { $0.query.endpoint == 0 }, by: \.start.second)
+        let outage = views.filter { _, visits in visits.count { $0.answer == nil } * 50 > visits.count }
+        #expect(moment.second == outage.keys.min() && episode.period.contains(moment))
+      } else {
+        #expect(abs((moment - episode.period.lowerBound) / .seconds(1)) < 1)
       }
-      #expect(abs((moment - start) / .seconds(1)) < 1)
     }
   }
 

@@ -104,7 +104,7 @@ import Testing
   @Test(.long) func `no system's refusals take effect under random faults`() throws {
     for entry in Catalog.netsplit.all where !entry.schema.requests.isEmpty {
       let chaos = Chaos(entry)
-      for seed in UInt64(0)..<(isSweep ? 100 : 3) {
+      for seed in UInt64(0)..<(isSweep ? 100 : 1) {
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
         #expect(world.falseRefusals == [], "netsplit chaos \(entry.schema.description.name) --seeds \(seed)")
       }

@@ -84,11 +84,11 @@ struct ScenarioRun {
   private func part(_ name: String, of operation: Operation) -> [String]? {
     let output = operation.output.map { [$0.description] } ?? []
     switch name {
-    case "status": return ["\(operation.status)"]
+    case "status": return [operation.status.text]
     case "attempts": return ["\(operation.attempts)"]
     case "latency": return operation.returned.map { [($0 - operation.invoked).text] }
     case "output": return output
-    case "result": return ["\(operation.status)"] + output
+    case "result": return [operation.status.text] + output
     default: return nil
     }
   }
