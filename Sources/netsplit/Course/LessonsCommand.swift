@@ -25,10 +25,12 @@ struct LessonsCommand: ParsableCommand {
     let entries = library.entries(in: try track.map(outline.track(matching:)) ?? .wholeCourse)
     let query = words.joined(separator: " ")
     let definitions = Glossary.entries(for: query, adding: library.ownTerms)
+    let definers = words.isEmpty ? [] : TermIndex(library).lessons(matching: SearchQuery(query))
     let matches = entries.filter { entry in
       let keywords = entry.header.map { [$0.title] + outline.keywords(of: $0) } ?? []
       return SearchQuery(query).isMentioned(in: keywords.joined(separator: " "))
         || definitions.contains { $0.lesson == entry.header?.id }
+        || definers.contains(entry.header?.id ?? "")
     }
     if track == nil, words.isEmpty, !outline.defaultTrack.isWholeCourse {
       printDefaultTrackFirst(matches, in: outline)

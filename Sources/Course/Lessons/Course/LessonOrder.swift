@@ -23,7 +23,6 @@ package struct LessonOrder: Sendable {
     "routing", "safety", "scope", "shuffle", "span", "stampede", "suspicion", "term", "timeline", "topic",
     "trade-off", "uncertainty",
   ]
-  private static let asterisk = UInt8(ascii: "*")
 
   /// - Parameter folder: A folder of lessons. Unless the library has them all, they follow its lessons and
   ///   replace any that have the same ids, so they can be an addition to the course or a copy of it.
@@ -132,10 +131,7 @@ package struct LessonOrder: Sendable {
 
   /// Whether a lesson has the term among its concepts, or defines it in bold.
   private static func teaches(_ term: Passage, concepts: [String], lines: [String]) -> Bool {
-    let pieces = lines.filter { $0.utf8.contains(asterisk) }.joined(separator: " ")
-      .split(separator: "**", omittingEmptySubsequences: false)
-    let definitions = stride(from: 1, to: pieces.count, by: 2).map { String(pieces[$0]) }
-    return (concepts + definitions).contains { Passage($0).mentions(term) }
+    (concepts + TermIndex.boldTerms(in: lines)).contains { Passage($0).mentions(term) }
   }
 
   private static func file(at path: String) -> String { FilePath(path).resolvingSymlinks().string }

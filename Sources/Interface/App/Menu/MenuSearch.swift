@@ -1,6 +1,6 @@
 import Lessons
 
-/// Finds what matches a query among the menu's rows, the glossary and the lessons' recaps.
+/// Finds what matches a query among the menu's rows, the glossary and the lessons' bold terms and recaps.
 struct MenuSearch: Sendable {
   /// A shorter query would match nearly every definition and recap.
   private static let minLengthForProse = 3
@@ -8,6 +8,7 @@ struct MenuSearch: Sendable {
   private let library: LessonLibrary?
   /// Built by the first search that needs it, so that it doesn't delay the first frame.
   private var recaps: RecapIndex?
+  private var boldTerms: TermIndex?
 
   init(library: LessonLibrary? = nil) { self.library = library }
 
@@ -19,7 +20,10 @@ struct MenuSearch: Sendable {
     func matches(_ row: Menu.Row) -> Bool {
       query.isMentioned(in: ([row.view.title] + row.keywords).joined(separator: " "))
     }
-    let lessons = rows.filter { $0.isLesson && matches($0) }
+    boldTerms = boldTerms ?? library.map(TermIndex.init)
+    let definers = (boldTerms?.lessons(matching: query) ?? []).map { Menu.Item.lesson(id: $0) }
+    var lessons = rows.filter { $0.isLesson && matches($0) }
+    lessons += rows.filter { definers.contains($0.item) && !matches($0) }
     var results = [
       Menu.Section(title: "In the title", rows: lessons.filter { query.isMentioned(in: $0.view.title) }),
       Menu.Section(title: "In the topics", rows: lessons.filter { !query.isMentioned(in: $0.view.title) }),

@@ -124,4 +124,13 @@ import Testing
       #expect(isShownInFull, "\(heading)")
     }
   }
+
+  @Test func `a lesson is found by a term in bold, even across lines`() throws {
+    let course = try QuizCourse()
+    try course.write(QuizCourse.lesson("a") + "`2**8` is a **zebra\ncrossing**.\n", to: "a.lesson.md")
+    try course.write(QuizCourse.lesson("b") + "**One** zebra crossing, **two**.\n", to: "b.lesson.md")
+    var app = course.app()
+    for scalar in "/zebra crossing".unicodeScalars { _ = app.update(.character(scalar)) }
+    #expect(app.menu.rows.map(\.item) == [.lesson(id: "a")])
+  }
 }
