@@ -246,4 +246,16 @@ import Testing
     #expect(
       layout.replicas.filter { $0.area.x == box.area.x }.map { play.roster.name($0.node) } == [neighbor])
   }
+
+  @Test(arguments: [Size(80, 16), Size(120, 30)])
+  func `the commit line stops at the end of a log that's wiped or behind`(_ size: Size) throws {
+    let lines = ["seek 1s", "crash n4", "op west write cart book", "seek 1500ms", "crash n5 wipe"]
+    let board = try Self.backdrop(of: Self.play("raft", lines), size, topics: ["log"]).board
+    let columns = try [4, 3, 2].map { index in
+      let place = try #require(board.map.places[NodeID(index)]?.first)
+      return try #require((0..<size.width).last { board.canvas[Point($0, place.y)].scalar == "┃" })
+    }
+    #expect(columns[0] < columns[1] && columns[1] < columns[2])
+    #expect(board.map.defects.isEmpty)
+  }
 }

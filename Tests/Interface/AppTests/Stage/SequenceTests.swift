@@ -231,4 +231,22 @@ import Testing
       }
     }
   }
+
+  @Test(arguments: [
+    ("paxos", "op p1 propose mia", "crash a1"), ("paxos", "op p1 propose mia", "freeze a2 for 100ms"),
+    ("paxos", "op p1 propose mia", "isolate a3"), ("two-phase-commit", "op paris transfer 5", "crash lyon"),
+  ])
+  func `a broadcast leaves its sender at one time, whatever happens on the way`(
+    system: String, request: String, fault: String
+  ) throws {
+    let play = try Self.play(system, [request, "seek 5ms", fault, "seek 150ms"])
+    let starts = try Self.figure(of: play).steps.filter { step in
+      switch step.content {
+      case .departure(let message), .arrow(let message, isBent: false): message.name.kind == "prepare"
+      default: false
+      }
+    }
+    #expect(starts.count > 1 && starts.allSatisfy { $0.time == .zero })
+    for size in [Size(80, 17), Size(120, 27)] { #expect(try Self.map(of: play, size).defects.isEmpty) }
+  }
 }

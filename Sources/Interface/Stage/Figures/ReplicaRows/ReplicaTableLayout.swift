@@ -131,6 +131,13 @@ struct ReplicaTableLayout {
     return columns.boundaryX.map { x in unsettled.map { $0.x < x ? $0.x - 2 : x } ?? x }
   }
 
+  /// Returns the column just after a log's last entry, if the log stops short of the commit line.
+  func shortfallX(in row: PlacedRow) -> Int? {
+    guard let lineX = boundaryX(in: row), let first = columns.visible.first else { return nil }
+    let x = columns.visible.last { $0.index < row.row.cells.count }.map { $0.x + $0.width + 1 } ?? first.x
+    return x < lineX ? x : nil
+  }
+
   /// Where the cursor points. It's at the first column if its position has scrolled out of view.
   var cursorPoint: Point? {
     guard let cursor = table.cursor, density.hasFooter, let last = columns.visible.last else { return nil }

@@ -204,7 +204,7 @@ struct ReplicaTableView {
     if drawOverwritten(of: row, on: &board) { return }
     let overflow = row.row.cells.count > columns.cellLimit ? Caption("and more", or: "►", state: .muted) : nil
     if let remark = row.row.remark ?? partitionRemark(of: row, in: board.scene) ?? overflow {
-      board.label(remark, at: remarkSpots(after: row))
+      board.label(remark, at: remarkSpots(after: row, on: board))
     }
   }
 
@@ -215,11 +215,11 @@ struct ReplicaTableView {
   }
 
   /// Returns the spots after a row's last cell, none of which crosses the commit line.
-  private func remarkSpots(after row: ReplicaTableLayout.PlacedRow) -> [Spot] {
+  private func remarkSpots(after row: ReplicaTableLayout.PlacedRow, on board: borrowing Board) -> [Spot] {
     // Leave room for the messages that arrive at the end of the row.
     let end = layout.endX(of: row)
     let start = layout.hasArrows || layout.busWidth > 0 || table.links == .hidden ? end : end + 2
-    let lineX = layout.boundaryX(in: row) ?? 0
+    let lineX = boundaryX(in: row, on: board) ?? 0
     return [start, max(start, lineX + 2), end].map {
       Spot($0, row.y, width: ($0 < lineX ? lineX - 1 : area.maxX) - $0)
     }
@@ -256,14 +256,21 @@ struct ReplicaTableView {
 
   // MARK: The commit line and the cursor
 
+  /// The line stops at the end of a short log, which would otherwise seem to have committed what it lacks.
+  private func boundaryX(in row: ReplicaTableLayout.PlacedRow, on board: borrowing Board) -> Int? {
+    let isLengthKnown = !board.options.hides(row.node)
+    return (isLengthKnown ? layout.shortfallX(in: row) : nil) ?? layout.boundaryX(in: row)
+  }
+
   private func drawBoundary(on board: inout Board) {
     guard let boundary = table.boundary, let x = columns.boundaryX else { return }
     let hasLabelOnTop = table.cursor != nil && density.hasTitleRow && !density.hasBoundaryRow
     let top = hasLabelOnTop || !density.hasTitleRow ? area.y : area.y + 1
     let bottom = layout.footerY + (table.cursor == nil && density.hasFooter ? 1 : 0)
     for y in top..<max(top, bottom) where !layout.dividers.contains(y) {
-      let row = layout.rows.last { $0.area.y <= y } ?? (table.cursor == nil ? layout.rows.first : nil)
-      let x = y < layout.footerY ? row.flatMap(layout.boundaryX) ?? x : x
+      let rowX = layout.rows.last { $0.area.y <= y }.flatMap { boundaryX(in: $0, on: board) }
+      let headerX = table.cursor == nil ? layout.rows.first.flatMap(layout.boundaryX) : nil
+      let x = y < layout.footerY ? rowX ?? headerX ?? x : x
       board.overwrite("┃", board.theme.style(boundary.label.state), at: Point(x, y), as: .line)
       board.reserve(Point(x, y))
     }

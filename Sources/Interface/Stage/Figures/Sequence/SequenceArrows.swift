@@ -143,16 +143,16 @@ struct SequenceArrows {
     guard let bend = bends[message.name] else { return }
     let style = style(of: [message], on: board)
     let direction = direction(of: message)
+    let last =
+      row.departures.compactMap { bends[$0.name]?.x }.max { $0 * direction < $1 * direction } ?? bend.x
     guard row.arrows.isEmpty, row.departures.first?.name == message.name else {
-      put("┬", style, at: bend, on: &board)
+      if !row.arrows.isEmpty || bend.x != last { put("┬", style, at: bend, on: &board) }
       return
     }
     drawStart(of: message, y: bend.y, style, on: &board)
     let start = edge(of: message.name.from, direction: direction, y: bend.y, on: board)
-    let last =
-      row.departures.compactMap { bends[$0.name]?.x }.max { $0 * direction < $1 * direction } ?? bend.x
     for x in stride(from: start, to: last, by: direction) {
-      put("─", style, at: Point(x, bend.y), on: &board)
+      put(x == bend.x ? "┬" : "─", style, at: Point(x, bend.y), on: &board)
     }
     let scalar = direction > 0 ? corner("╮", "┐", on: board) : corner("╭", "┌", on: board)
     put(scalar, style, at: Point(last, bend.y), on: &board)
@@ -308,6 +308,10 @@ struct SequenceArrows {
     if message.name.copy != nil { return adding("(duplicate)") + adding("(dup)") + ["dup"] }
     if message.fate == .held { return adding("(held)") + plain }
     if arrow.isBent, wasOvertaken(message) { return adding("(delayed)") + plain }
+    // With no bend to lead back to its send, a released message would pass for a new one.
+    if message.wasHeld, !arrow.isBent, message.fate == .delivered, arrow.repeatCount == 1 {
+      return ["\(message.label.text) (delayed)"] + plain
+    }
     if arrow.repeatCount > 1 { return adding("×\(arrow.repeatCount)") + plain }
     let counted = "\(arrow.messages.count) × \(message.label.text)"
     let showsCount =

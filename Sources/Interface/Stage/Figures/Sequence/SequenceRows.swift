@@ -188,6 +188,10 @@ struct SequenceRows {
     }
     if let original {
       rows[original].departures.append(message)
+    } else if isCompact, let sibling = rows.last?.departures.last, sibling.isBroadcast(with: message),
+      columns.direction(of: sibling) == columns.direction(of: message)
+    {
+      rows[rows.count - 1].departures.append(message)
     } else {
       rows.append(SequenceRow(position: step.position, time: step.time, departures: [message]))
     }

@@ -54,7 +54,33 @@ extension SequenceFigure {
       steps.append(arrow)
       if message.fate == .delivered { lastArrivals[receiver] = arrow.position }
     }
-    return steps.sorted { $0.sortKey < $1.sortKey }
+    return bendingStragglers(in: steps).sorted { $0.sortKey < $1.sortKey }
+  }
+
+  /// Leads a message back to its send if a fault has separated it from the rest of its broadcast. A straight
+  /// arrow farther down would look like a retry.
+  private func bendingStragglers(in steps: [SequenceStep]) -> [SequenceStep] {
+    let drawnAtSend = steps.compactMap { step -> SequenceEvents.Message? in
+      guard case .arrow(let message, _) = step.content else { return nil }
+      return step.position == message.sent.index ? message : nil
+    }
+    return steps.flatMap { step -> [SequenceStep] in
+      guard case .arrow(let message, isBent: false) = step.content, step.position > message.sent.index,
+        message.fate.isLost || meetsOutage(message), drawnAtSend.contains(where: message.isBroadcast(with:))
+      else { return [step] }
+      return [
+        SequenceStep(.departure(message), at: message.sent),
+        SequenceStep(.arrow(message, isBent: true), at: message.ended),
+      ]
+    }
+  }
+
+  /// Returns whether a message's receiver was down or frozen at some point while it was on its way.
+  private func meetsOutage(_ message: SequenceEvents.Message) -> Bool {
+    events.outages.contains {
+      $0.node == message.name.to && $0.cause.index < message.endIndex
+        && $0.endIndex ?? .max > message.sent.index
+    }
   }
 
   /// An arrow goes where its message was sent, unless that would put it above something that happened at the
@@ -65,7 +91,7 @@ extension SequenceFigure {
     case .unknown: return .atSend
     // Until it's released, a held message is easiest to follow where it was sent.
     case .held where detail == .reordering: return .atSend
-    // A lost message's arrow never bends, so moving it would carry the send's timestamp past later ones.
+    // Moving a lost message's straight arrow would carry the send's timestamp past later ones.
     case .lost where detail == .lamportTimestamps: return .atSend
     default: break
     }
@@ -128,6 +154,14 @@ extension SequenceFigure {
 extension SequenceEvents {
   /// The trace indices at which messages were delivered.
   var receiveIndices: Set<Int> { Set(messages.filter { $0.fate == .delivered }.map(\.endIndex)) }
+}
+
+extension SequenceEvents.Message {
+  /// Returns whether two messages are the same one, sent to different nodes at once.
+  func isBroadcast(with other: Self) -> Bool {
+    name.from == other.name.from && name.to != other.name.to && name.kind == other.name.kind
+      && sent.time == other.sent.time
+  }
 }
 
 extension SequenceStep {
