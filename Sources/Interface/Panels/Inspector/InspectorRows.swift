@@ -136,10 +136,16 @@ extension InspectorPane {
       rows.append(.init(.pair("crash", damage, theme.style(.bad))))
     }
     if node.slowdown > 1 { rows.append(.init(.pair("slow", "×\(node.slowdown)", theme.style(.waiting)))) }
-    if node.queueLength > 0 { rows.append(.init(.pair("waiting", "\(node.queueLength) events"))) }
+    // Diagrams draw the unread messages in the node's queue, though they aren't in its memory yet.
+    let unread = node.queuedMessageCount
+    if unread > 0 { rows.append(.init(.pair("queued", counted(unread, "unread message")))) }
+    if node.queueLength > unread {
+      rows.append(.init(.pair("waiting", counted(node.queueLength - unread, "event"))))
+    }
     let fields = node.inspection?.fields ?? []
     if !fields.isEmpty {
-      rows += InspectorRow.heading(isUp || node.condition == .frozen ? "Memory" : "Memory when it went down")
+      let ending = node.condition == .frozen ? "froze" : "went down"
+      rows += InspectorRow.heading(isUp ? "Memory" : "Memory when it \(ending)")
       rows += fields.filter { $0.name != scene.stripField }.flatMap { memoryRows($0, node) }
     }
     if !details.beliefs.isEmpty { rows += InspectorRow.heading("Belief vs. reality") }

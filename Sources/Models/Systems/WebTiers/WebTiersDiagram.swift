@@ -126,9 +126,14 @@ extension WebTiers: Illustrated {
       let length = queueLength(at: node)
       let isFull = settings.queueCap > 0 && length * 10 >= settings.queueCap * 9
       let state: State = isFull ? .bad : machine.isSaturated ? .waiting : .normal
-      let station = running(node)?.station ?? Station()
+      let station = run.replicas[node.index].process?.station ?? Station()
       let percent = station.utilization ?? station.busyWorkerCount * 100 / machine.workerCount
-      var lines = [Card.Line("\(percent)% busy", or: "\(percent)%", state: state)]
+      // A frozen server isn't idle, and its last measurement is out of date.
+      let load =
+        run.condition(of: node) == .frozen
+        ? Card.Line("stalled", or: "", state: .waiting)
+        : Card.Line("\(percent)% busy", or: "\(percent)%", state: state)
+      var lines = [load]
       if machine.workerCount > 1 {
         let workers = Gauge.slots(used: station.busyWorkerCount, of: machine.workerCount, state)
         lines.append(Card.Line("workers", or: "", state: .muted, gauge: workers))

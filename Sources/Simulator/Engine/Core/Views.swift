@@ -24,7 +24,9 @@ extension Core {
       clockError: clock.error(at: now), driftPPM: clock.driftPPM,
       inspection: inspection?.resolvingNames(in: setup.roster), timers: timers, lamport: lamport,
       vector: vector,
-      queueLength: slot.backlog.count, crash: slot.condition == .down ? slot.lastCrash : nil,
+      queueLength: slot.backlog.count,
+      queuedMessageCount: slot.backlog.count { if case .message = $0 { true } else { false } },
+      crash: slot.condition == .down ? slot.lastCrash : nil,
       slewRatePPM: clock.slewRatePPM(at: now))
   }
 

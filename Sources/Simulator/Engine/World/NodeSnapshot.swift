@@ -44,13 +44,17 @@ public struct NodeSnapshot: Sendable {
   /// The number of messages, timers and requests queued at the node.
   public let queueLength: Int
 
+  /// How many of those are messages.
+  public let queuedMessageCount: Int
+
   /// How the node crashed, or nil if it isn't down.
   public let crash: CrashKind?
 
   public init(
     id: NodeID, name: String, isClient: Bool, condition: NodeCondition, since: Instant, slowdown: Int,
     clock: Instant, clockError: Duration, driftPPM: Int, inspection: Inspection?, timers: [TimerView],
-    lamport: Int, vector: [Int], queueLength: Int, crash: CrashKind? = nil, slewRatePPM: Int = 0
+    lamport: Int, vector: [Int], queueLength: Int, queuedMessageCount: Int = 0, crash: CrashKind? = nil,
+    slewRatePPM: Int = 0
   ) {
     self.id = id
     self.name = name
@@ -66,6 +70,7 @@ public struct NodeSnapshot: Sendable {
     self.lamport = lamport
     self.vector = vector
     self.queueLength = queueLength
+    self.queuedMessageCount = queuedMessageCount
     self.crash = crash
     self.slewRatePPM = slewRatePPM
   }

@@ -1,0 +1,29 @@
+import Engine
+import Figures
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+@testable import Stage
+
+@Suite struct FrozenNodeTests {
+  @Test func `the diagram and the inspector agree about a frozen server`() throws {
+    var play = try PlayScreen.free("web-tiers")
+    for line in ["seek 2s", "freeze db1", "seek 4s"] { _ = play.run(line: line) }
+    let id = try #require(play.roster.id(named: "db1"))
+    let flow = try #require(play.world.declaredDiagram()?.figures.first as? Flow)
+    let station = try #require(flow.tiers.flatMap(\.stations).first { $0.card.node == id })
+    #expect(!station.card.lines.contains { $0.caption.text.contains("%") })
+
+    let node = play.world.node(id)
+    let rows = InspectorPane(play.context.scene, selection: .node(id), theme: Theme()).rows(node)
+    let queues = rows.compactMap { row -> Int? in
+      guard case .pair(let name, let value, _) = row.body, name.hasPrefix("queue") else { return nil }
+      return Int(value.prefix(while: \.isNumber))
+    }
+    #expect(node.queuedMessageCount > 0 && queues.reduce(0, +) == station.queue?.length)
+    #expect(!rows.contains { if case .heading("Memory") = $0.body { true } else { false } })
+  }
+}
