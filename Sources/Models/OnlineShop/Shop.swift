@@ -90,6 +90,28 @@ struct Shop: System {
     sharding.adopt(topology)
   }
 
+  var settingConflicts: [String] {
+    let webServers = topology.nodes(.web).count
+    let shards = topology.shards.count
+    var conflicts: [String] = []
+    if deploys.cells.requestedCount > max(1, webServers) {
+      conflicts.append("Each cell needs a web server, and this shop has \(webServers)")
+    }
+    if balancer.fleet.drainedPosition > webServers {
+      conflicts.append("There's no such web server to drain: this shop has \(webServers)")
+    }
+    if cache.warmCount > users.productCount {
+      conflicts.append("A cache can't warm up more keys than there are products")
+    }
+    if sharding.hasController, sharding.movableBucketCount < shards {
+      conflicts.append("Each shard needs a bucket, and this shop has \(counted(shards, "shard"))")
+    }
+    if sharding.hasController, sharding.spareShardCount >= max(1, shards) {
+      conflicts.append("At least one shard has to start with data, and this shop has \(shards)")
+    }
+    return conflicts
+  }
+
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Disk>) -> Machine {
     let type = Self.components.first { $0.role == topology.role(of: id) } ?? Spare.self
     return Machine(component: type.init(Host(id: id, shop: self), power))

@@ -43,6 +43,7 @@ struct RunReport {
     if !metrics.isEmpty { printLine("metrics:") }
     for name in metrics { printLine("  \(name): \(world.global(name) ?? Value.none)") }
     printIgnoredCommands()
+    for conflict in world.settingConflicts(assuming: [:]) { printLine("setting not honored: \(conflict)") }
     printLine("violations: \(verdict.violations.isEmpty ? "none" : "\(verdict.violations.count)")")
     for violation in verdict.violations { printLine(violation.summary) }
   }

@@ -151,6 +151,7 @@ extension ToyWorld {
   var progressCounts: [Int] { [] }
   var recoveryTime: Duration { .zero }
   var unmetAssumption: String? { nil }
+  func settingConflicts(assuming changes: [String: Value]) -> [String] { [] }
 
   func memory(of id: NodeID) -> NodeMemory? { nil }
   func isUnchanged(_ memory: NodeMemory, _ id: NodeID) -> Bool { false }

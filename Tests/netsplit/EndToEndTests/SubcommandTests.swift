@@ -53,6 +53,19 @@ import Testing
     #expect(environmentResult.output == result.output)
   }
 
+  @Test func `a lesson is found by a term in bold`() throws {
+    let program = try Program()
+    _ = try program.write("1.lesson.md", try SampleCourse.text("split-brain") + "\nA **zebra crossing**.\n")
+    let result = try program.run("lessons", "zebra crossing", "--lessons", program.folder)
+    #expect(result.exitCode == 0 && result.output.hasPrefix("split-brain"))
+  }
+
+  @Test func `a run reports a setting that it can't honor`() throws {
+    let program = try Program()
+    #expect(try program.run("run", "quorum-kv", "--set", "n=7").output.contains("not honored"))
+    #expect(try !program.run("run", "quorum-kv", "--set", "n=4").output.contains("not honored"))
+  }
+
   @Test func `a lesson that fails to load is still listed`() throws {
     let program = try Program()
     _ = try program.write("1.lesson.md", "no lesson")

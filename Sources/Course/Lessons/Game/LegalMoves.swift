@@ -43,8 +43,15 @@ package struct LegalMoves {
       case (.lost, _): .lost
       default: activity.refusal(of: Timed(Position(world.now), command), after: earlierMoves)
       }
-    guard case .fixedSetting(let names) = refusal else { return refusal }
+    guard case .fixedSetting(let names) = refusal else { return refusal ?? conflict(causedBy: command) }
     return .fixedSetting(allowed: names.map(world.schema.label(ofSetting:)))
+  }
+
+  /// A conflict that a script has left behind doesn't stand in the way of other changes.
+  private func conflict(causedBy command: Command) -> MoveRefusal? {
+    guard case .set(let name, let value) = command else { return nil }
+    return world.settingConflicts(assuming: [name: value])
+      .first { !world.settingConflicts(assuming: [:]).contains($0) }.map(MoveRefusal.settingConflict)
   }
 
   /// Returns why the rules leave out a whole kind of move right now, given the names of its commands.
@@ -185,6 +192,7 @@ package struct LegalMoves {
         subject: .setting(setting.name), key: Move.settingsKey, menu: "Settings",
         label: "Set \(setting.label) to \(value)", command: .set(parameter: setting.name, to: value))
     }
+    .filter { conflict(causedBy: $0.command) == nil }
   }
 }
 

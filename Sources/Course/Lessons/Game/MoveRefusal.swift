@@ -5,6 +5,8 @@ package enum MoveRefusal: Error, Equatable, Sendable {
   case awaitingPrediction
   case notAllowed(allowed: [String])
   case fixedSetting(allowed: [String])
+  /// The system can't honor the new value, for this reason.
+  case settingConflict(String)
   /// The move would reverse a fault that's meant to last.
   case permanent
   /// The step allows this kind of move, but not for this node, client or link.
@@ -22,6 +24,7 @@ package enum MoveRefusal: Error, Equatable, Sendable {
     case .notAllowed(let names):
       "That move isn't part of this puzzle, which uses \(listed(names.map(Self.plainName)))."
     case .fixedSetting(let names): "Here, you can change only \(listed(names))."
+    case .settingConflict(let reason): "\(reason)."
     case .permanent: "In this puzzle, that fault is permanent. Press z to take a move back."
     case .offLimits: "That target is off limits in this puzzle."
     case .diskDamage: "These disks keep what's written to them. You can damage one in free play."

@@ -12,7 +12,9 @@ extension Shop {
     static let parameters: [Parameter<Shop>] = [
       .count(
         "stall_node", \.stalls.position, 0...64,
-        "the position among the nodes of a web server or database that keeps pausing, or 0 for none"),
+        "the position among the nodes of a web server or database that keeps pausing, or 0 for none"
+      )
+      .countingNodes(),
       .time("stall_time", \.stalls.length, .milliseconds(10)...(.seconds(10)), "how long each pause lasts"),
       .time("stall_every", \.stalls.interval, .seconds(1)...(.seconds(60)), "how often it pauses"),
     ]

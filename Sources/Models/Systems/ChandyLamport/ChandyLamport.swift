@@ -38,7 +38,9 @@ struct ChandyLamport: System {
     .choice(
       "audit", \.auditRule, "how coins are counted: with markers, or by asking each branch what it holds"),
     .count(
-      "senders", \.senderCount, 0...10, "how many branches send coins on their own, starting from the first"),
+      "senders", \.senderCount, 0...10, "how many branches send coins on their own, starting from the first"
+    )
+    .countingNodes(),
     .time(
       "every", label: "Send interval", \.transferInterval, .milliseconds(50)...(.seconds(60)),
       "the average time between a branch's transfers, give or take 50%"),

@@ -58,7 +58,9 @@ struct Durability: System {
       "how many fragments it takes to rebuild a photo; 1 means whole copies"),
     .count(
       "datacenters", label: "Data centers", \.dataCenterCount, 1...3,
-      "how many data centers a photo's copies are spread across"),
+      "how many data centers a photo's copies are spread across"
+    )
+    .countingNodes(except: 1),
     .time(
       "repair", label: "Repair time", \.repairDuration, .seconds(3_600)...(.seconds(365 * 86_400)),
       "how long it takes to rebuild a lost copy, in simulated time"),

@@ -42,7 +42,8 @@ struct Dynamo: System {
   static let hasOrderedReads = false
 
   static let parameters: [Parameter<Dynamo>] = [
-    .count("n", label: "Replicas (N)", \.n, 1...5, "N: how many home replicas each cart has"),
+    .count("n", label: "Replicas (N)", \.n, 1...5, "N: how many home replicas each cart has")
+      .countingNodes(),
     .count("r", label: "Read quorum (R)", \.r, 1...5, "R: how many nodes a read waits for"),
     .count(
       "w", label: "Write quorum (W)", \.w, 1...5,

@@ -25,7 +25,9 @@ struct LamportClocks: System {
 
   static let parameters: [Parameter<LamportClocks>] = [
     .count(
-      "senders", \.senderCount, 0...10, "how many nodes send messages on their own, starting from the first"),
+      "senders", \.senderCount, 0...10, "how many nodes send messages on their own, starting from the first"
+    )
+    .countingNodes(),
     .time(
       "every", label: "Send interval", \.chatInterval, .milliseconds(50)...(.seconds(3_600)),
       "the average time between a node's messages, give or take 50%"),

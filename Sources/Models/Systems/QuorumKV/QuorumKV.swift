@@ -50,11 +50,16 @@ struct QuorumKV: System {
 
   static let parameters: [Parameter<QuorumKV>] = [
     .count(
-      "n", label: "Replicas (N)", \.n, 1...9, "N: how many nodes count as replicas, starting from the first"),
+      "n", label: "Replicas (N)", \.n, 1...9, "N: how many nodes count as replicas, starting from the first"
+    )
+    .countingNodes(),
     .count(
       "w", label: "Write quorum (W)", \.w, 1...9,
-      "W: how many replicas must have a write before it's acknowledged"),
-    .count("r", label: "Read quorum (R)", \.r, 1...9, "R: how many replicas a read waits for"),
+      "W: how many replicas must have a write before it's acknowledged"
+    )
+    .countingNodes(),
+    .count("r", label: "Read quorum (R)", \.r, 1...9, "R: how many replicas a read waits for")
+      .countingNodes(),
     .choice(
       "reads", \.readMode, "who serves a read: R replicas, the leader, or any node from its local copy"),
     .time(
@@ -93,6 +98,12 @@ struct QuorumKV: System {
 
   var unmetAssumption: String? {
     r + w > n ? nil : "R + W isn't greater than N, so a read quorum can miss the latest write"
+  }
+
+  var settingConflicts: [String] {
+    [("W", w), ("R", r)].filter { $1 > n }.map { name, _ in
+      "\(name) can't be more than N, so raise N or lower \(name) first"
+    }
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<StampedDisk>) -> Server {

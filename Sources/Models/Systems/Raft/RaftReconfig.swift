@@ -42,7 +42,8 @@ struct RaftReconfig: RaftSystem {
         "founders", label: "Initial voters", \.initialVoterCount, 1...5,
         "how many servers are voters at the start"
       )
-      .fixedAfterStart,
+      .fixedAfterStart
+      .countingNodes(),
     ] + timingParameters + [noOpParameter] + stabilityParameters
 
   static let tables = [entriesTable]

@@ -52,7 +52,8 @@ struct ScatterGather: System {
       "deadline", \.deadline, .milliseconds(10)...(.milliseconds(900)),
       "how long the aggregator waits before returning partial results"),
     .count("replicas", \.replicationFactor, 1...3, "how many replicas each shard has"),
-    .count("servers", \.serverCount, 1...1_000, "how many index servers are in use"),
+    .count("servers", \.serverCount, 1...1_000, "how many index servers are in use")
+      .countingNodes(except: 5),
     .count("slow_once_in", \.slowOnceIn, 0...1_000, "one in this many responses takes 200 ms; 0 for none"),
     .flag(
       "dedupe", label: "Deduplicate", \.dedupe, "whether the aggregator drops duplicate responses for a shard"
@@ -126,6 +127,10 @@ struct ScatterGather: System {
   /// Returns the number of shards, which is one per index server in use.
   func shardCount(in nodes: [NodeID]) -> Int {
     min(serverCount, max(0, Role.loadBalancer.index(nodeCount: nodes.count)))
+  }
+
+  var settingConflicts: [String] {
+    replicationFactor > serverCount ? ["A shard can't have more replicas than there are index servers"] : []
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Machine {

@@ -71,7 +71,9 @@ struct WebTiers: System {
       "how many load balancers are in use; with 0, users pick a web server"),
     .count(
       "slow_web", \.slowServerNumber, 0...1_000,
-      "which web server has a failing disk, and is ten times slower; 0 for none"),
+      "which web server has a failing disk, and is ten times slower; 0 for none"
+    )
+    .countingNodes(except: 5),
     .count("rate", label: "Request rate", \.rate, 1...10_000, "requests per second"),
     .count(
       "queue_cap", label: "Queue limit", \.queueCap, 0...100_000,
@@ -266,6 +268,7 @@ extension WebTiers {
 
     mutating func start(_ io: inout Effects<Self>) {
       users?.start(&io.random)
+      station.start(at: io.monotonic.microseconds)
       io.setTimer(.second, after: .seconds(1))
       io.setTimer(.check, after: .milliseconds(500))
       scheduleNextArrival(&io)

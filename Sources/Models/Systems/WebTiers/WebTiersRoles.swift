@@ -28,6 +28,9 @@ extension WebTiers {
     var queueLength: Int { queue.count }
     var busyWorkerCount: Int { workers.busyCount }
 
+    /// Starts the first measurement interval, so that a restarted server doesn't count its past as idle time.
+    mutating func start(at now: Int64) { lastMeasurement = now }
+
     /// Adds a job to the queue, or returns false if the queue is full. A capacity of 0 means no limit.
     mutating func enqueue(_ job: Job, capacity: Int) -> Bool {
       guard capacity == 0 || queue.count < capacity else { return false }

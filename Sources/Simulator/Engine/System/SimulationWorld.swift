@@ -22,6 +22,21 @@ extension Simulation: World {
   public var unmetAssumption: String? { system.unmetAssumption }
   public var restarted: any World { Simulation(system, setup: setup) }
 
+  public func settingConflicts(assuming changes: [String: Value]) -> [String] {
+    var system = system
+    var conflicts: [String] = []
+    for parameter in S.parameters {
+      if let value = changes[parameter.name] { _ = parameter.write(&system, value) }
+      guard parameter.otherNodeCount != nil else { continue }
+      let setting = parameter.schema(of: system, nodeCount: core.nodeCount)
+      if case .int(let count) = setting.value, setting.limits?.contains(Int64(count)) == false {
+        conflicts.append(
+          "\(setting.label) can't be \(count): this run has the nodes for \(setting.rangeText)")
+      }
+    }
+    return conflicts + system.settingConflicts
+  }
+
   public mutating func run(until end: Instant) {
     if run(until: end, maxEvents: .max) { core.advanceTime(to: end) }
   }
@@ -199,8 +214,9 @@ extension Parameter {
   func schema(of system: S, nodeCount: Int? = nil) -> ParameterSchema {
     var limits = self.limits
     var rangeText = self.rangeText
-    if let nodeCount, let otherNodeCount, let lowest = limits?.lowerBound {
-      let highest = max(lowest, Int64(nodeCount - otherNodeCount))
+    if let nodeCount, let otherNodeCount, let declared = limits {
+      let lowest = declared.lowerBound
+      let highest = max(lowest, min(declared.upperBound, Int64(nodeCount - otherNodeCount)))
       limits = lowest...highest
       rangeText = "\(lowest) to \(highest)"
     }

@@ -79,6 +79,12 @@ public protocol System: Sendable {
   /// meet the system's assumptions.
   var unmetAssumption: String? { get }
 
+  /// The rules between settings that the current values break, such as "W can't be more than N".
+  ///
+  /// List one wherever the model would use another value than the one that's set. A learner can't make such
+  /// a change. A script can, since it may pass through a conflict on its way to a valid combination.
+  var settingConflicts: [String] { get }
+
   /// The kinds of fault under which the guarantees hold, listed in `FaultKind` order. The default is
   /// `FaultKind.defaultKinds`.
   static var survives: [FaultKind] { get }
@@ -182,6 +188,7 @@ extension System {
   public static var defaultRecoveryTime: Duration { .seconds(10) }
   public var recoveryTime: Duration { Self.defaultRecoveryTime }
   public var unmetAssumption: String? { nil }
+  public var settingConflicts: [String] { [] }
   public static var survives: [FaultKind] { FaultKind.defaultKinds }
   public static var latency: Duration { .milliseconds(10) }
   public var timePerEvent: Duration { .zero }
@@ -266,8 +273,8 @@ public struct Parameter<S: System>: Sendable {
   var otherNodeCount: Int?
   var group: String?
 
-  /// Returns a copy of this count that offers no more than a run's nodes, less those with other roles.
-  public func countingNodes(except otherNodeCount: Int) -> Parameter {
+  /// Returns a copy of this count that allows no more than a run's nodes, less those with other roles.
+  public func countingNodes(except otherNodeCount: Int = 0) -> Parameter {
     var copy = self
     copy.otherNodeCount = otherNodeCount
     return copy

@@ -89,6 +89,11 @@ public protocol GuaranteeSource {
   /// Explains why the guarantees may not hold under faults with the current parameters. Nil if the parameters
   /// meet the system's assumptions.
   var unmetAssumption: String? { get }
+
+  /// Explains each setting that the system can't honor, given the run's nodes and the other settings.
+  ///
+  /// - Parameter changes: New values to assume, by name. Those that `apply` would reject are ignored.
+  func settingConflicts(assuming changes: [String: Value]) -> [String]
 }
 
 /// What it takes to tell whether two moments or two runs differ.

@@ -83,6 +83,9 @@ struct WatchedWorld: World {
   var restarted: any World { inner.restarted }
   var recoveryTime: Duration { inner.recoveryTime }
   var unmetAssumption: String? { inner.unmetAssumption }
+  func settingConflicts(assuming changes: [String: Value]) -> [String] {
+    inner.settingConflicts(assuming: changes)
+  }
   func node(_ id: NodeID) -> NodeSnapshot { inner.node(id) }
   func condition(of id: NodeID) -> NodeCondition { inner.condition(of: id) }
   func lamport(of id: NodeID) -> Int { inner.lamport(of: id) }

@@ -1,0 +1,39 @@
+import Engine
+import Lessons
+import Systems
+import Testing
+
+@testable import App
+
+/// A setting either takes effect or is refused. It's never silently clamped.
+@Suite struct SettingConflictTests {
+  @Test(arguments: [
+    ("quorum-kv", "n", 4, 7), ("quorum-kv", "n", 2, 1), ("quorum-kv", "w", 3, 4), ("quorum-kv", "r", 3, 4),
+    ("web-tiers", "web", 8, 9), ("web-tiers", "slow_web", 4, 9), ("scatter-gather", "servers", 19, 21),
+    ("scatter-gather", "servers", 2, 1), ("lamport-clocks", "senders", 2, 10), ("shop", "cells", 2, 8),
+  ])
+  func `a value that the system can't honor is refused`(
+    system: String, name: String, valid: Int, invalid: Int
+  ) throws {
+    var play = try PlayScreen.free(system)
+    for value in [valid, invalid] { _ = play.run(line: "set \(name) \(value)") }
+    #expect(play.world.global(name) == .int(valid))
+    let moves = play.controller.legalMoves
+    let setting = try #require(play.world.parameters.first { $0.name == name })
+    #expect(moves.moves(on: setting).allSatisfy { moves.refusal(of: $0.command) == nil })
+  }
+
+  @Test func `a recorded conflict still plays, and doesn't block other changes`() throws {
+    var play = try PlayScreen.free("quorum-kv")
+    try play.controller.session.submit(.set(parameter: "n", to: .int(7)))
+    #expect(play.world.settingConflicts(assuming: [:]).count == 1)
+    for line in ["set w 3", "set n 3"] { _ = play.run(line: line) }
+    #expect(play.world.global("w") == .int(3) && play.world.settingConflicts(assuming: [:]).isEmpty)
+  }
+
+  @Test func `no system starts with a conflict`() throws {
+    for name in Catalog.netsplit.all.map(\.schema.description.name) {
+      #expect(try PlayScreen.free(name).world.settingConflicts(assuming: [:]) == [], "\(name)")
+    }
+  }
+}
