@@ -36,5 +36,14 @@ import Testing
     #expect(audit.unusedPatterns == [], "\(name) never says these. Add a script that triggers them.")
   }
 
+  @Test(.long, arguments: systemsToCheck)
+  func `facts reject a wrong number`(_ name: String) throws {
+    let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
+    var audit = DiagramAudit(try #require(opening.world as? any AuditedWorld).facts)
+    let moments = try Disturbance(lines: ["wait 1500ms", "wait 3s"]).moments(from: opening)
+    let credulous = Set(moments.flatMap { audit.credulousPatterns(in: $0.play.world) })
+    #expect(credulous == [], "These facts of \(name) have to check every number that they match.")
+  }
+
   private static let lessons = Result { try TextScenes.lessonPaths.map(TextScenes.lesson) }
 }

@@ -16,7 +16,8 @@ extension APIGateway: Audited {
         let busyCount = evidence.threads("r") + evidence.threads("p")
         // Each bulkhead on the gateway's card says the same about its half of the pool.
         guard evidence.global("threads") == .int(said.counts[1]) else {
-          return ["r", "p"].contains { evidence.threads($0) == said.counts[0] }
+          return said.counts[1] * 2 <= (evidence.global("threads").int ?? 0) + 1
+            && ["r", "p"].contains { evidence.threads($0) == said.counts[0] }
         }
         return said.counts[0] == (evidence.condition(of: gateway) == .down ? 0 : busyCount)
       },
@@ -24,16 +25,16 @@ extension APIGateway: Audited {
         evidence.running.contains(gateway)
           && abs(said.counts[0] - evidence.count(.send, with: said.nodes[0])) <= 1
       },
-      Fact("{node} {time} per call") { $1.world.node($0.nodes[0]).slowdown == 1 },
-      Fact("{n} req s") { ($0.counts[0] > 0) == $1.world.isWorkloadOn },
-      Fact("{n} s fail fast") { $1.global("breaker") == .bool(true) && $1.running.contains(gateway) },
-      Fact("{n} s get no thread") { said, evidence in
-        let arrivalCount = evidence.trace(.timer, inLast: .seconds(1)).count {
-          $0.content == .timer("arrive")
-        }
-        return said.counts[0] <= arrivalCount - evidence.count(.send, with: recs)
-          - evidence.count(.send, with: playback)
+      Fact("{node} {time} per call") { said, evidence in
+        let mean = said.nodes[0] == recs ? evidence.global("recs_latency").time ?? .zero : .milliseconds(50)
+        return evidence.world.node(said.nodes[0]).slowdown == 1 && said.times[0].isRounded(from: mean)
       },
+      Fact("{n} req s", equals: { $0.world.isWorkloadOn ? 30 : 0 }),
+      Fact("{n} s fail fast") { said, evidence in
+        evidence.global("breaker") == .bool(true) && evidence.running.contains(gateway)
+          && said.counts[0] <= evidence.unsentCount
+      },
+      Fact("{n} s get no thread") { $0.counts[0] <= $1.unsentCount },
       Fact("the bulkhead keeps {node} from taking every thread") { said, evidence in
         2 * evidence.threads(said.nodes[0] == recs ? "r" : "p") == evidence.global("threads").int
       },
@@ -58,6 +59,12 @@ extension Evidence {
     traceEvents(inLast: .seconds(1)).count {
       $0.kind == kind && $0.node == APIGateway.gateway && $0.peer == service
     }
+  }
+
+  /// How many of the last second's requests led to no call.
+  fileprivate var unsentCount: Int {
+    trace(.timer, inLast: .seconds(1)).count { $0.content == .timer("arrive") }
+      - count(.send, with: APIGateway.recs) - count(.send, with: APIGateway.playback)
   }
 
   /// Returns how many threads the inspector shows with a service's letter.

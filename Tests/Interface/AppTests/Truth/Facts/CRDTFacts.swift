@@ -29,7 +29,11 @@ extension CRDT: Audited {
         evidence.nodes.contains { evidence.value(of: $0) == .int(evidence.netLikes - said.counts[0]) }
       },
       Fact("a replica lost data so merging gives {n} instead of {n}") { said, evidence in
-        said.counts[1] == evidence.netLikes && !evidence.wipedNodes.isEmpty
+        // A merge can lose likes and unlikes, but it can't invent them.
+        let requests = evidence.trace(.receive).compactMap(\.message?.kind)
+        let possible = -requests.count { $0 == "unlike" }...requests.count { $0 == "like" }
+        return possible.contains(said.counts[0]) && said.counts[0] != said.counts[1]
+          && said.counts[1] == evidence.netLikes && !evidence.wipedNodes.isEmpty
       },
     ]
   }

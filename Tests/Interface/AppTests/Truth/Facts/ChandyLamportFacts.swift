@@ -14,7 +14,8 @@ extension ChandyLamport: Audited {
         let reached = evidence.trace(.receive).filter {
           ["audit", "marker", "request"].contains($0.message?.kind)
         }
-        return said.counts[0] <= Set(reached.compactMap(\.node)).count { evidence.condition(of: $0) != .down }
+        return said.counts[1] == evidence.nodes.count
+          && said.counts[0] <= Set(reached.compactMap(\.node)).count { evidence.condition(of: $0) != .down }
       },
       Fact("{n} coins in the audit") { $0.counts[0] == $1.latestCount },
       Fact("{n} missed") { 1_000 - $0.counts[0] == $1.latestCount },

@@ -10,7 +10,11 @@ extension ClockSync: Audited {
         evidence.running.contains(evidence.site) && evidence.pollsSinceResponse <= 1
           && evidence.field("offset", of: evidence.site).time.map(said.times[0].isRounded) == true
       },
-      Fact("give or take {time}") { $1.pollsSinceResponse <= 1 },
+      Fact("give or take {time}") { said, evidence in
+        evidence.pollsSinceResponse <= 1
+          && evidence.nodes.compactMap { evidence.field("bound", of: $0).time }.contains(
+            where: said.times[0].isRounded)
+      },
       Fact("{n} polls timed out") { said, evidence in
         // A slow server's responses come too late to count.
         said.counts[0] == evidence.field("missed", of: evidence.site).int

@@ -6,7 +6,7 @@ extension ConsistentHashing: Audited {
   static var facts: [Fact] {
     [
       Fact("{n} % of keys reassigned", .lasting) { said, evidence in
-        said.counts[0] > 0 || evidence.rows("moves").map { $0["keys"]?.int ?? 0 }.reduce(0, +) < 10
+        evidence.reassignedCounts.overlaps(said.counts[0] * 10...said.counts[0] * 10 + 9)
       },
       Fact("{n} % of keys reassigned moved") { said, evidence in
         let moved = evidence.rows("moves").map { $0["keys"]?.int ?? 0 }.reduce(0, +)
@@ -37,12 +37,15 @@ extension ConsistentHashing: Audited {
         return said.counts[0] <= stopped && stopped - said.counts[0] <= evidence.duplicateCount
       },
       Fact("{node} can't hand its keys to {node}") { !$1.areConnected($0.nodes[0], $0.nodes[1]) },
-      Fact("{node} joined and {n} keys") { $1.isOnlyRecipient($0.nodes[0]) },
+      Fact("{node} joined and {n} keys") {
+        $1.isOnlyRecipient($0.nodes[0]) && $1.reassignedCounts.contains($0.counts[0])
+      },
       Fact("all to its successor {node}") { said, evidence in
         evidence.global("placement") == .text("ring") && evidence.isOnlyRecipient(said.nodes[0])
       },
       Fact("changes most remainders {n} keys") {
         $1.global("placement") == .text("mod") && $0.counts[0] > 500
+          && $1.reassignedCounts.contains($0.counts[0])
       },
       Fact("lookup of key {word} returned {word}") { said, evidence in
         let lookup = evidence.world.history.last
@@ -71,6 +74,20 @@ extension Evidence {
   /// How many more keys are on the disks than there are distinct keys.
   fileprivate var duplicateCount: Int {
     nodes.map(keyCount).reduce(0, +) - 1_000 + (global("lost").int ?? 0)
+  }
+
+  /// How many keys can have a new owner. A server with an old list doesn't know what must leave.
+  fileprivate var reassignedCounts: ClosedRange<Int> {
+    let moved = rows("moves").map { $0["keys"]?.int ?? 0 }.reduce(0, +)
+    let leaving = nodes.map { field("leaving", of: $0).int ?? 0 }.reduce(0, +)
+    let isAgreed = Set(nodes.map { world.disk(of: $0).last?.value }).count == 1 && global("lost") == .int(0)
+    // A key that a server received and then passed on is in two rows.
+    let relayed = world.roster.nodes.map { min(movedCount("to", $0), movedCount("from", $0)) }.reduce(0, +)
+    return min(moved - relayed, 1_000)...(isAgreed ? moved + leaving : 1_000)
+  }
+
+  private func movedCount(_ column: String, _ server: String) -> Int {
+    rows("moves").filter { $0[column] == .text(server) }.compactMap { $0["keys"]?.int }.reduce(0, +)
   }
 
   fileprivate func isOnlyRecipient(_ server: NodeID) -> Bool {

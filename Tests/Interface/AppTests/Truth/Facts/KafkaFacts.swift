@@ -15,7 +15,7 @@ extension Kafka: Audited {
         (0..<partitionCount).allSatisfy { said.counts[0] <= evidence.reachableReplicas(of: $0) }
       },
       Fact("{n} of 3 replicas in sync in partition {n}") {
-        $0.counts[0] <= $1.reachableReplicas(of: $0.counts[1])
+        $0.counts[1] < partitionCount && $0.counts[0] <= $1.reachableReplicas(of: $0.counts[1])
       },
       Fact("{n} records not readable yet") { said, evidence in
         let readable = evidence.places("HW").reduce(0, +)
@@ -23,6 +23,7 @@ extension Kafka: Audited {
       },
       Fact("partition 0 ISR n1 n2 n3 high watermark {n}") { said, evidence in
         let acknowledged = evidence.world.history.count { $0.isAcknowledged && $0.key == "ana" }
+        guard said.counts[0] <= evidence.world.history.count else { return false }
         return said.counts[0] >= acknowledged || evidence.global("acks") != .text("all")
           || !evidence.rows("lost_acked").isEmpty
       },

@@ -21,7 +21,7 @@ extension MapReduce: Audited {
         return said.counts[0] == words && .int(said.counts[1]) == evidence.global("expected")
       },
       Fact("{time} elapsed", .lasting) { $0.times[0] <= $1.now - .zero },
-      Fact("{time} elapsed {n} of") { $0.times[0].isRounded(from: $1.now - .zero) },
+      Fact("{time} elapsed {word} of") { $0.times[0].isRounded(from: $1.now - .zero) },
       Fact("{time} elapsed the job is finished") { said, evidence in
         let commits = evidence.trace(.send).filter { $0.node == evidence.store }
         return Set(commits.map { $0.payload?.parts.first?.value }).count == 6

@@ -19,6 +19,7 @@ extension QuorumKV: Audited {
       },
       Fact("stale read {node} read") { $1.isLatestReadStale },
       Fact("the read quorum missed the latest write") { $1.isLatestReadStale },
+      Fact("N {n} W {n} R") { $0.counts.map(Value.int) == ["n", "w"].map($1.global) },
       Fact("R W isn't above N") { !$1.quorumsOverlap },
       Fact("every read quorum overlaps every write quorum") { $1.quorumsOverlap },
       Fact("{node} replica has {word} {word} t {time} clock is off by {time}") { said, evidence in
@@ -38,6 +39,7 @@ extension QuorumKV: Audited {
     return [
       write + wipes + ["op west read x", "wait 500ms"],
       write + skew + read,
+      ["set n 4", "set w 4", "set r 4", "wait 1s", "set w 1", "set r 1", "set n 1", "wait 1s"],
       write + ["cut n1-n3"] + skew + read,
       // Neither the skewed clock nor the later change to `r` is the reason for this stale read.
       write + ["clock n2 +5s"] + missedWrite + read + ["set r 2", "wait 10ms"],

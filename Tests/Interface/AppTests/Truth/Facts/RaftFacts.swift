@@ -47,7 +47,9 @@ extension Raft: Audited {
         said.counts == [evidence.field("votes", of: said.nodes[0]).list.count, evidence.nodes.count]
           && evidence.condition(of: said.nodes[0]) != .down
       },
-      Fact("{node} reaches only {n} of {n}") { $0.counts[0] == $1.reach(of: $0.nodes[0]).count },
+      Fact("{node} reaches only {n} of {n}") {
+        $0.counts == [$1.reach(of: $0.nodes[0]).count, $1.nodes.count]
+      },
       Fact("{node} no majority can't commit") { $1.reach(of: $0.nodes[0]).count < $1.majority },
       Fact("{node} stale still thinks it leads") { $1.isReplaced($0.nodes[0]) },
       Fact("{node} leader a majority replied") { said, evidence in
@@ -140,7 +142,10 @@ extension RaftReconfig: Audited {
       },
       // A majority of the votes would have made it the leader.
       Fact("{n} of {n} votes for {node}") { said, _ in 2 * said.counts[0] <= said.counts[1] },
-      Fact("{node} reaches only {n} of {n}") { !$1.reachesItsVoters($0.nodes[0]) },
+      Fact("{node} reaches only {n} of {n}") { said, evidence in
+        !evidence.reachesItsVoters(said.nodes[0]) && said.counts[0] <= evidence.reach(of: said.nodes[0]).count
+          && 2 * said.counts[0] <= said.counts[1] && said.counts[1] <= evidence.nodes.count
+      },
       Fact("{node} no majority can't commit") { !$1.reachesItsVoters($0.nodes[0]) },
       Fact("too few voters are running") { _, evidence in
         !evidence.running.contains(where: evidence.reachesItsVoters)

@@ -5,7 +5,7 @@ import Engine
 extension ReplicatedKV: Audited {
   static var facts: [Fact] {
     [
-      Fact("{n} of {n} replicas up", equals: \.liveNodes.count),
+      Fact("{n} of {n} replicas up") { $0.counts == [$1.liveNodes.count, $1.nodes.count] },
       Fact("{n} up to date", equals: \.currentCount),
       Fact("the data is still available") { _, evidence in evidence.wouldReadData },
       Fact("a total outage") { _, evidence in evidence.running.isEmpty },

@@ -7,9 +7,12 @@ extension SharedPool: Audited {
     [
       Fact("{time} p99 latency for {node}") { $1.isRecentP99($0.times[0], of: $0.nodes[0]) },
       Fact("{node} p99 {time}") { $1.isRecentP99($0.times[0], of: $0.nodes[0]) },
-      Fact("{node} {n} req s") { $1.running.contains($0.nodes[0]) },
+      Fact("{node} {n} req s") { said, evidence in
+        evidence.running.contains(said.nodes[0])
+          && said.counts[0] == evidence.scheduledRate(of: said.nodes[0])
+      },
       Fact("{n} of {n} servers busy") { said, evidence in
-        evidence.running.contains(evidence.pool)
+        evidence.running.contains(evidence.pool) && said.counts[1] == evidence.serverCount
           && said.counts[0] == min(said.counts[1], evidence.work.count { $0 != "." })
       },
       Fact("{node} has {n} server|servers") { said, evidence in
@@ -29,7 +32,13 @@ extension SharedPool: Audited {
         let initial = evidence.world.roster.name(said.nodes[0]).first
         return evidence.work.count { $0 == initial } >= max(1, evidence.serverCount / 3)
       },
-      Fact("overloaded {n} req s") { $0.counts[0] > 25 * $1.serverCount && $1.running.contains($1.pool) },
+      Fact("overloaded {n} req s") { said, evidence in
+        let senders = evidence.running.filter {
+          $0 != evidence.pool && evidence.isOpen(from: $0, to: evidence.pool)
+        }
+        return said.counts[0] > 25 * evidence.serverCount && evidence.running.contains(evidence.pool)
+          && said.counts[0] == senders.map(evidence.scheduledRate).reduce(0, +)
+      },
       Fact("working through a backlog") { $1.jobsAtPool.reduce(0, +) > 50 },
       Fact("a burst begins") { _, evidence in
         evidence.reach(of: evidence.pool).contains(NodeID(2)) && evidence.now.microseconds / 1_000_000 == 4
@@ -48,6 +57,15 @@ extension SharedPool: Audited {
 extension Evidence {
   fileprivate var pool: NodeID { nodes[nodes.count - 1] }
   fileprivate var serverCount: Int { global("servers").int ?? 0 }
+
+  /// Returns a tenant's load for the hour in which it last ran. A run starts at 8:00, at an hour a second.
+  fileprivate func scheduledRate(of tenant: NodeID) -> Int {
+    let events = (0..<world.traceCount).reversed().lazy.map(world.traceEvent)
+    let latest = events.first { $0.node == tenant && [.timer, .receive, .boot].contains($0.kind) }
+    let hour = (8 + (latest?.time.microseconds ?? 0) / 1_000_000) % 24
+    if tenant.index == 2 { return hour == 12 ? global("burst").int ?? 0 : 0 }
+    return (8..<20).contains(hour) == (tenant.index == 0) ? 70 : 10
+  }
 
   /// The initial of the tenant that each server is working for.
   fileprivate var work: String { field("work", of: pool).unquotedText }

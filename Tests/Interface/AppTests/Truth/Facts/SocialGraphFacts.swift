@@ -14,7 +14,9 @@ extension SocialGraph: Audited {
         return (Double(queryCounts.min() ?? 0)...Double((queryCounts.max() ?? 0) + 1)).contains(
           said.numbers[0])
       },
-      Fact("median wait {time}") { $1.couldBeStuck(0) },
+      Fact("median wait {time}") {
+        $1.couldBeStuck(0) && $1.global("wait").time.map($0.times[0].isRounded) == true
+      },
       Fact("{n} still loading") { $1.couldBeStuck($0.counts[0]) },
       Fact("{n} timeline|timelines is|are stuck") { $1.couldBeStuck($0.counts[0]) },
       Fact("{n} ops s on the busiest shard") { said, evidence in
@@ -29,7 +31,7 @@ extension SocialGraph: Audited {
         let served = evidence.events(.receive, inLast: span).count {
           $0.node == node && $0.message?.kind == "request" && evidence.now - $0.time > .milliseconds(100)
         }
-        return said.counts[0] >= served
+        return said.counts[0] >= served && said.counts[0] == evidence.field("load", of: node).int
       },
       Fact("hot spot every timeline reads a celebrity's posts from {node}") { said, evidence in
         let requests = evidence.messages(.receive, "request", inLast: .seconds(1))

@@ -29,7 +29,8 @@ extension TwoGenerals: Audited {
         let arrivals = evidence.trace(.note).map(\.noteWords).filter {
           $0.first == "receives" && $0.last != "late"
         }
-        return said.counts[0] <= said.counts[1] && said.counts[0] == arrivals.last.flatMap { Int($0[2]) } ?? 0
+        return said.counts[1] == max(said.counts[0], (evidence.global("k").int ?? 0) + 1)
+          && said.counts[0] == arrivals.last.flatMap { Int($0[2]) } ?? 0
       },
       Fact("{node} attacks|attacked alone") { $1.latestAttackers == $0.nodes },
       Fact("both attack") { $1.latestAttackers.count == 2 },

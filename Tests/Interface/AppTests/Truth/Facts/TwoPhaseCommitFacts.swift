@@ -24,8 +24,11 @@ extension TwoPhaseCommit: Audited {
       Fact("only one side has applied the transfer so far") { _, evidence in
         evidence.halfAppliedTransfers.count == 1 && evidence.total != 1_000
       },
-      Fact("only one side applied the transfer so {n} vanished|appeared") { _, evidence in
-        !evidence.halfAppliedTransfers.isEmpty && evidence.wipedNodes.allSatisfy { $0 == NodeID(0) }
+      Fact("only one side applied the transfer so {n} vanished|appeared") { said, evidence in
+        // With several half applied, the total also reflects those that are still running.
+        let count = evidence.halfAppliedTransfers.count
+        return (count > 1 || count == 1 && said.counts[0] == abs(evidence.total - 1_000))
+          && evidence.wipedNodes.allSatisfy { $0 == NodeID(0) }
       },
       Fact("{node} lost data in a crash") { $1.wipedNodes.contains($0.nodes[0]) },
       Fact("any two of the three servers can decide") { $1.global("majority") == .bool(true) },

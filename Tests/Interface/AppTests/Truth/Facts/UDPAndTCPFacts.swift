@@ -9,6 +9,7 @@ extension UDPAndTCP: Audited {
         let sentCount = evidence.trace(.send).compactMap(\.number).max() ?? 0
         // TCP can't send anything until it has a connection.
         return said.counts[0] == Set(evidence.reads).count && said.counts[1] >= max(sentCount, said.counts[0])
+          && said.counts[1] <= max(sentCount, evidence.trace(.timer).count, evidence.global("count").int ?? 0)
       },
       Fact("{n} out of sequence", .total) { said, evidence in
         let reads = evidence.reads
@@ -22,7 +23,7 @@ extension UDPAndTCP: Audited {
       Fact("{n} arrived out of order") { said, evidence in
         evidence.reads.drop { $0 <= said.counts[0] }.contains(said.counts[0])
       },
-      Fact("{n} is late or lost") { !$1.reads.contains($0.counts[0]) },
+      Fact("{n} is late or lost") { !$1.reads.contains($0.counts[0]) && $0.counts[0] < $1.reads.max() ?? 0 },
       Fact("a new connection resent message {n}") { said, evidence in
         evidence.reads.count { $0 == said.counts[0] } > 1 && evidence.arrivedInSegment(said.counts[0])
       },

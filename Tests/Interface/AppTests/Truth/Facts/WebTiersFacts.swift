@@ -25,7 +25,7 @@ extension WebTiers: Audited {
     [
       Fact("{node} {n} % busy") { said, evidence in
         let isServer = (evidence.nodes(named: "web") + evidence.nodes(named: "db")).contains(said.nodes[0])
-        return isServer && (said.counts[0] == 0 || evidence.running.contains(said.nodes[0]))
+        return isServer && evidence.isUtilization(said.counts[0], of: said.nodes[0])
       },
       Fact("{node} round|random|picks|least") { $1.nodes(named: "lb").contains($0.nodes[0]) },
       Fact("{node} is down and nothing can take over") { said, evidence in
@@ -54,6 +54,7 @@ extension WebTiers: Audited {
     return [
       ["set balancers 1", "wait 2s", "crash web1", "wait 3s", "crash lb1", "wait 100ms", "wait 3s"],
       ["wait 2s"] + servers.map { "crash \($0)" } + ["wait 100ms", "wait 3s", "wait 10s"],
+      ["crash web1", "wait 9s", "restart web1", "wait 1500ms"],
       ["wait 2s", "crash users", "crash web1", "wait 3s"],
       [
         "set policy round_robin", "set balancers 2", "set slow_web 4", "set workers 10", "wait 500ms",
@@ -75,6 +76,41 @@ extension Evidence {
     let name = world.roster.name(server)
     if name.hasPrefix("db") { return 120 }
     return name == "web\(global("slow_web"))" ? 5 : 50 * (global("workers").int ?? 0)
+  }
+
+  /// Checks a percentage against the inspector and, unless something has just changed, against the trace.
+  fileprivate func isUtilization(_ percent: Int, of server: NodeID) -> Bool {
+    guard running.contains(server) else { return percent == 0 && condition(of: server) == .down }
+    let workers = nodes(named: "db").contains(server) ? 1 : global("workers").int ?? 1
+    let busyWorkers = world.timers(of: server).count { $0.name == "done" }
+    guard case .percent(let ppm) = field("busy", of: server) else {
+      // Nothing is measured during the first second, so the card shows the present.
+      return percent == busyWorkers * 100 / workers
+    }
+    guard ppm == percent * 10_000 else { return false }
+    let isSteady = trace(.command, inLast: .seconds(3)).allSatisfy { $0.fault == .restart(server) }
+    guard world.node(server).slowdown == 1, isSteady else { return true }
+    let jobs = busyWorkers + (field("queue", of: server).int ?? 0)
+    return abs(utilization(of: server, workers: workers, jobs: jobs) * 100 - Double(percent)) <= 1
+  }
+
+  /// Works backward from a server's current jobs to how busy it was between its last two measurements.
+  private func utilization(of server: NodeID, workers: Int, jobs: Int) -> Double {
+    var jobs = jobs
+    var measurements: [Instant] = []
+    var busyTime = Duration.zero
+    var next: TraceEvent?
+    for event in (0..<world.traceCount).reversed().lazy.map(world.traceEvent) where event.node == server {
+      if let next, !measurements.isEmpty { busyTime += (next.time - event.time) * min(jobs, workers) }
+      let timer = event.kind == .timer ? world.traceView(event.index).content : nil
+      if timer == .timer("second") || event.kind == .boot { measurements.append(event.time) }
+      if measurements.count == 2 { return busyTime / ((measurements[0] - measurements[1]) * workers) }
+      if timer == .timer("done") { jobs += 1 }
+      let isRejected = next?.kind == .send && next?.message?.kind == "reject"
+      if event.kind == .receive, event.message?.kind == "request", !isRejected { jobs -= 1 }
+      next = event
+    }
+    return 0
   }
 
   fileprivate var offeredLoad: Int {

@@ -79,6 +79,18 @@ struct DiagramAudit {
     }
   }
 
+  /// Returns the patterns of the facts that would still hold if the diagram wildly overstated a number.
+  mutating func credulousPatterns(in world: any World) -> Set<String> {
+    guard let diagram = world.declaredDiagram(topics: []) else { return [] }
+    let claims = statements(of: diagram, in: world).flatMap {
+      self.claims(in: $0, of: $1, roster: world.roster)
+    }
+    let credulous = claims.filter { claim in
+      claim.match.overstatements.contains { facts[claim.factIndex].holds($0, Evidence(world: world)) }
+    }
+    return Set(credulous.map { facts[$0.factIndex].wording.pattern })
+  }
+
   /// Returns a diagram's sentences, each with the headline that it comes from, if any.
   private func statements(of diagram: Diagram, in world: any World) -> [(String, Headline?)] {
     let captions = diagram.figures.flatMap { $0.sentences(in: world) }

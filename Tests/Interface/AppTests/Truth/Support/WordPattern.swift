@@ -15,6 +15,14 @@ struct WordPattern {
 
     /// The numbers, rounded to integers.
     var counts: [Int] { numbers.map { Int($0.rounded()) } }
+
+    /// A copy of the match for each number and time, in which that one is far too large.
+    var overstatements: [Match] {
+      var copies = Array(repeating: self, count: numbers.count + times.count)
+      for index in numbers.indices { copies[index].numbers[index] += 10_000 }
+      for index in times.indices { copies[numbers.count + index].times[index] += .seconds(10_000) }
+      return copies
+    }
   }
 
   /// A word, with its value if it's a number.
