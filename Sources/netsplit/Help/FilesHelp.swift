@@ -28,6 +28,11 @@ enum FilesHelp {
       """)
     page.addParagraph(
       """
+      A lesson or a challenge reopens with the moves that you had made. Taking over one of its replays \
+      doesn't change your place, unless you carry on past it.
+      """)
+    page.addParagraph(
+      """
       `:save-run FILE` saves the run as a recording to share.
       """)
     page.addParagraph(

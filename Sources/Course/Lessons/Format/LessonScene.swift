@@ -85,7 +85,7 @@ extension Run {
     let observer = LessonObserver(
       goal: nil, watches: [watch], learnerState: learnerState(for: [watch.condition]))
     var driver = WorldDriver(scenario, observer: observer)
-    while (driver.observer as? LessonObserver)?.alert == nil {
+    while (driver.observer as? LessonObserver)?.alert == nil, !Cancellation.isRequested {
       guard driver.world.eventCount < LessonLimits.maxEvents, driver.step(commands, limit: end) else {
         return (driver.observer as? LessonObserver)?.alert == nil ? nil : driver.position
       }

@@ -95,10 +95,9 @@ package struct Puzzle: Sendable {
     if let setback = observer.setback { return .lost(setback) }
     let deadline = deadline(in: session)
     let world = session.world
-    guard world.now >= deadline || world.stopReason != nil || world.eventCount >= LessonLimits.maxEvents
-    else {
-      return nil
-    }
+    let hasStopped =
+      world.stopReason != nil || world.eventCount >= LessonLimits.maxEvents || Cancellation.isRequested
+    guard world.now >= deadline || hasStopped else { return nil }
     let unmet = zip(goal.parts, observer.partResults(in: world)).first { !$1 }?.0 ?? goal.parts[0]
     let cause = session.movesSoFar.isEmpty ? "Waiting alone didn't do it" : "That didn't do it"
     let pause = Pause(message: "\(cause). Still to do: \"\(unmet.label)\".")

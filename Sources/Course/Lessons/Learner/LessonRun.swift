@@ -82,7 +82,8 @@ package struct LessonRun: Sendable {
   /// and recovers the learner's actions from the recording.
   package mutating func resume(step id: String, from recording: Recording, in session: inout Session) {
     stepState = StepState(lesson.steps.firstIndex { $0.id == id } ?? 0, of: lesson)
-    stepState.pageIndex = pages.firstIndex { $0.startsRun(named: session.name) } ?? 0
+    stepState.pageIndex =
+      step.pageInProgress(in: recording) ?? pages.firstIndex { $0.startsRun(named: session.name) } ?? 0
     stepState.actions = LearnerActions(recordedIn: recording, replayedBy: session)
     pageState = PageState()
     pageState.brief(on: page, of: lesson, maxEvents: maxEvents)
@@ -357,7 +358,7 @@ package struct LessonRun: Sendable {
 
   /// Reveals the next hint or, after the last one, the offer to show the solution.
   package mutating func revealHint() {
-    guard hasMoreHints else { return }
+    guard hasMoreHints, isHintUseful else { return }
     pageState.hintLevel += 1
     if !offersSolution { tasks.recordHint() }
   }

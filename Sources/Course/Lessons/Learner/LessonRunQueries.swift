@@ -228,10 +228,14 @@ extension LessonRun {
 
   /// The hints that have been revealed on this page.
   package var revealedHints: [String] { Array(hintTexts.prefix(pageState.hintLevel)) }
+  /// How many hints have been revealed on this page, counting the offer to show the solution.
+  package var hintLevel: Int { pageState.hintLevel }
   private var hintTexts: [String] { page.hints.flatMap(\.texts) }
   /// Whether the page has a hint or a solution.
   package var hasHelp: Bool { !page.hints.isEmpty || solution != nil }
   package var hasMoreHints: Bool { pageState.hintLevel < hintTexts.count + (solution == nil ? 0 : 1) }
+  /// False once the page shows an outcome in the place of its hints.
+  package var isHintUseful: Bool { !isFinished && (taskState == .open || page.task == .read) }
   /// Whether asking for a hint now shows the solution, which takes a win or reading every hint.
   package var offersSolution: Bool { solution != nil && (!hasMoreHints || taskState == .done) }
   /// Whether the task is open and has hints that the learner hasn't started to reveal.

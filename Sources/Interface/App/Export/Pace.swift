@@ -26,6 +26,8 @@ struct Pace {
   private static let maxPlayingTime = Duration.seconds(60)
   /// This bounds the time that filming takes, even if every frame is nearly empty.
   private static let maxFrameCount = 2_400
+  /// A run that takes more frames than this to watch could last for years, so it gets an even speed.
+  private static let maxMomentCount = 12_000
 
   private(set) var frameLength: Duration
   private let rate: FrameRate
@@ -50,7 +52,12 @@ struct Pace {
     plan.end = range.upperBound
     var pacer = Pacer(session, plan: plan)
     var instants = [session.now]
-    while session.now < min(range.upperBound, session.end) {
+    while session.now < min(range.upperBound, session.end), !Cancellation.isRequested {
+      guard instants.count < Self.maxMomentCount else {
+        let step = (range.upperBound - range.lowerBound) / Self.maxMomentCount
+        instants = (0..<Self.maxMomentCount).map { range.lowerBound + step * $0 } + [range.upperBound]
+        break
+      }
       let span = pacer.simulatedTime(for: rate.shortestFrame, in: session)
       session.seek(to: min(session.now + span, range.upperBound))
       instants.append(session.now)

@@ -2,24 +2,36 @@ import Dispatch
 import Figures
 import Panels
 import Platform
+import Sessions
 import Synchronization
 
 /// Cancelable work on its own thread, so that the screen stays responsive.
 ///
-/// A job works on copies, so canceling it leaves everything as it was.
+/// A job works on copies, so canceling it leaves everything as it was. Letting go of it cancels it too.
 final class Job<Output: Sendable>: Sendable {
+  /// Where the thread leaves its output. The thread holds on to this, and not to the job.
+  private final class Mailbox: Sendable {
+    let isFinished = Atomic(false)
+    let output = Mutex<Output?>(nil)
+  }
+
   let progress = JobProgress()
   private let didFinish = DispatchSemaphore(value: 0)
-  private let output = Mutex<Output?>(nil)
+  private let mailbox = Mailbox()
 
   init(_ work: @escaping @Sendable (JobProgress) -> Output) {
-    // Canceled jobs can keep running for a while, and could exhaust a thread pool, so each job gets
-    // its own thread.
-    detachThread { [self] in
-      let result = work(progress)
-      output.withLock { $0 = result }
+    // A job can block on a program, and could exhaust a thread pool, so each job gets its own thread.
+    detachThread { [progress, mailbox, didFinish] in
+      let result = Cancellation.run(until: { progress.isCanceled }) { work(progress) }
+      // A canceled simulation stops halfway, so its result is meaningless.
+      if !progress.isCanceled { mailbox.output.withLock { $0 = result } }
+      mailbox.isFinished.store(true, ordering: .releasing)
       didFinish.signal()
     }
+  }
+
+  deinit {
+    if !mailbox.isFinished.load(ordering: .acquiring) { progress.cancel() }
   }
 
   /// Waits for the job and returns its output, or nil if that isn't ready within `timeout`.
@@ -27,7 +39,7 @@ final class Job<Output: Sendable>: Sendable {
     let (seconds, attoseconds) = timeout.components
     let nanoseconds = Int(seconds) * 1_000_000_000 + Int(attoseconds / 1_000_000_000)
     guard didFinish.wait(timeout: .now() + .nanoseconds(nanoseconds)) == .success else { return nil }
-    return output.withLock { $0.take() }
+    return mailbox.output.withLock { $0.take() }
   }
 }
 

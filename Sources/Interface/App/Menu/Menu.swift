@@ -173,7 +173,7 @@ package struct Menu: Screen {
 
   /// Selects the row at `index`, clamped to the list.
   package mutating func select(_ index: Int) {
-    if openRecordings != nil { recordings?.select(index) }
+    if openRecordings != nil { recordings?.select(index) } else { recordings?.closePreview() }
     page.selectedIndex = index.clamped(toLast: rows.count - 1)
     updatePreview()
     status = ""
@@ -277,7 +277,6 @@ package struct Menu: Screen {
 
   /// Takes on the contents of an up-to-date menu, and keeps the tab and the track if they list the item.
   mutating func replace(with menu: Menu, selecting item: Item?) {
-    recordings?.preview?.cancel()
     let previous = self
     self = menu
     openTitles = previous.openTitles
@@ -452,6 +451,12 @@ package struct Menu: Screen {
     guard let previewLibrary else { return }
     let isMotionSmooth = isMotionSmooth
     preview?.advance(by: elapsed, library: previewLibrary, isMotionSmooth: isMotionSmooth)
+  }
+
+  /// Stops the previews' background work, because another screen is about to cover them.
+  mutating func closePreviews() {
+    preview = nil
+    recordings?.closePreview()
   }
 
   private mutating func updatePreview() {

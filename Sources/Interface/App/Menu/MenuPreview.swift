@@ -60,7 +60,7 @@ struct MenuPreview: Sendable {
     case .ready(var play):
       // Give up the other reference first, or every frame would copy the run.
       state = .waiting
-      _ = play.controller.restartIfFinished()
+      play.controller.restartIfFinished()
       if let span = play.controller.simulatedTime(for: elapsed) {
         _ = play.controller.advance(by: span, maxEvents: Self.maxEventsPerFrame)
       }

@@ -20,6 +20,8 @@ struct ExperimentRun: Sendable {
   private(set) var scenario: Scenario
   /// Whether the experiment took the place of a run that undo should bring back.
   var replacedRun = false
+  /// Whether that run had moves of the learner's own, which shouldn't vanish without a word.
+  var replacedMoves = false
   /// What the experiment should show. It's worded as a prediction, because it appears before the result.
   private(set) var prediction = ""
   private var captionPeriod = Instant.zero...Instant.zero
@@ -50,7 +52,8 @@ struct ExperimentRun: Sendable {
 
   /// Returns the prediction if the playhead is in the experiment, and nothing else has been done since.
   @Sendable func caption(at session: Session) -> String? {
-    isLatestAction(in: session) && captionPeriod.contains(session.now) ? prediction : nil
+    guard isLatestAction(in: session), captionPeriod.contains(session.now) else { return nil }
+    return replacedMoves ? "New run (z brings yours back). \(prediction)" : prediction
   }
 
   /// Returns whether undoing the experiment means going back to the run that it replaced.

@@ -53,6 +53,7 @@ extension RunController {
       if isNewRun || run.scenario != session.scenario {
         saveForUndo()
         run.replacedRun = true
+        run.replacedMoves = !session.branches.commands.allSatisfy(isPartOfExperiment)
       }
       session = controller.session
       self.experiment = run
@@ -62,22 +63,19 @@ extension RunController {
     return .invalid("This experiment doesn't work with the current nodes and settings.")
   }
 
-  /// Starts the next run if the workload asks for one and the last command has had time to play out.
-  mutating func restartIfFinished() -> CommandOutcome? {
-    guard case .free = mode, let delay = session.scenario.workload.restartDelay, session.isAtLatest,
-      session.world.isWorkloadOn
-    else { return nil }
-    let commands = session.branches.commands
-    let isFinished = session.now >= (commands.last?.position.instant ?? .zero) + delay
-    guard isFinished else { return nil }
-    // An untouched run isn't worth going back to, and would displace one that is.
-    if !commands.isEmpty { saveForUndo() }
+  /// Starts the next run if the workload asks for one, and the learner has only been watching.
+  mutating func restartIfFinished() {
+    guard case .free = mode, awaitsRestart, let delay = session.scenario.workload.restartDelay,
+      session.isAtLatest, session.now >= .zero + delay
+    else { return }
     startNewRun(seed: session.scenario.seed &+ 1)
-    return commands.isEmpty ? nil : .message("That run is over, so a new one started. Press z to go back.")
   }
 
   /// Whether playback should carry on although nothing is scheduled, because a new run is coming.
-  var awaitsRestart: Bool { session.scenario.workload.restartDelay != nil && session.world.isWorkloadOn }
+  var awaitsRestart: Bool {
+    session.scenario.workload.restartDelay != nil && session.world.isWorkloadOn && !isTouched
+      && session.branches.commands.isEmpty && session.bookmarks.isEmpty
+  }
 
   func isPartOfExperiment(_ command: Timed<Command>) -> Bool {
     experiment?.commands.contains(command) == true

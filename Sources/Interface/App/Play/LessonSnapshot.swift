@@ -35,6 +35,7 @@ struct LessonSnapshot {
   fileprivate let picture: Picture
   fileprivate let focus: PanelID
   fileprivate let verdictCount: Int
+  fileprivate let hintLevel: Int
 
   /// Fails outside a lesson.
   init?(_ play: PlayScreen) {
@@ -50,6 +51,7 @@ struct LessonSnapshot {
       isEditingPartition: play.overlay?.partitionEditor != nil, isComparing: play.controller.mode.isComparing)
     focus = play.workspace.focus
     verdictCount = lesson.scoredPredictions.count
+    hintLevel = lesson.hintLevel
   }
 }
 
@@ -65,9 +67,9 @@ extension PlayScreen {
 
   /// Switches to watching if a command acted on the picture, and to reading if it moved focus to the text.
   mutating func flipToWhatChanged(since before: LessonSnapshot?) {
-    // A new page and a verdict have already chosen what to show.
+    // A new page, a verdict and a hint have already chosen what to show.
     guard let before, let after = LessonSnapshot(self), after.text.isSamePage(as: before.text),
-      after.verdictCount == before.verdictCount,
+      after.verdictCount == before.verdictCount, after.hintLevel == before.hintLevel,
       after.picture != before.picture || after.focus != before.focus
     else { return }
     if after.picture == before.picture, after.focus == .lesson {

@@ -78,6 +78,7 @@ package struct PlayScreen: Sendable {
   init(resuming recording: Recording, _ session: Session, _ lesson: LessonRun?) {
     self.init(session)
     controller.claims = recording.claims
+    controller.isTouched = true
     if let lesson, let step = recording.lesson?.step {
       controller.mode = .lesson(lesson)
       workspace.focus = .lesson
@@ -310,7 +311,7 @@ package struct PlayScreen: Sendable {
     advanceDemonstration(by: elapsed)
     guard controller.isPlaying else { return }
     timeSinceRequest? += elapsed
-    show(controller.restartIfFinished())
+    controller.restartIfFinished()
     guard let span = controller.simulatedTime(for: elapsed) else { return }
     advance(by: span, maxEvents: controller.eventBudget)
   }

@@ -16,6 +16,8 @@ struct RunController: Sendable {
   var session: Session
   var mode: Mode
   var isPlaying = false
+  /// Whether the learner has changed, annotated or rewound a run. From then on, only they start a new one.
+  var isTouched = false
   @Boxed var clock = PlaybackClock()
   /// The end of a script that's playing outside a lesson, which playback should reach in good time.
   var scriptEnd: Instant?
@@ -198,6 +200,7 @@ struct RunController: Sendable {
   /// Rewinds to the previous event, or in a node's view, to that node's previous event.
   mutating func stepBack() -> CommandOutcome {
     isPlaying = false
+    isTouched = true
     let atStart = CommandOutcome.message("You're at the start of the run.")
     guard audience != .everyone else { return session.stepBack() ? .describeCurrentEvent : atStart }
     let now = session.now
@@ -209,6 +212,7 @@ struct RunController: Sendable {
 
   /// Moves the playhead, simulating past the latest moment if necessary. A slow seek becomes a long task.
   mutating func seek(to time: Instant) -> CommandOutcome? {
+    isTouched = true
     guard time > session.end else {
       session.seek(to: time)
       return .seekFinished
@@ -266,6 +270,7 @@ struct RunController: Sendable {
       // A node's name keeps its case, even at the start of a sentence.
       return .invalid((world.roster.names.contains(firstWord) ? message : message.capitalizedFirst) + ".")
     }
+    isTouched = true
     if case .wait(let turn) = sequel { turnMessage = turn?.message }
     if sequel == .run, openPuzzle != nil { isPlaying = true }
     if sequel == .startedOver {
@@ -363,6 +368,7 @@ struct RunController: Sendable {
   }
 
   mutating func saveForUndo() {
+    isTouched = true
     beforeRestart = (session.run, lesson)
     experiment?.replacedRun = false
   }
@@ -403,6 +409,7 @@ struct RunController: Sendable {
   /// to the lesson.
   mutating func record(_ claim: Claim) {
     if let checkedClaim = claim.checked(in: world) { mode.lesson?.record(checkedClaim) }
+    isTouched = true
     claims.append(claim)
     session.record(claim)
   }

@@ -48,11 +48,6 @@ struct RecordingPreview: Sendable {
     }
   }
 
-  func cancel() {
-    if case .loading(let job) = state { job.progress.cancel() }
-    if case .timing(let job) = state { job.progress.cancel() }
-  }
-
   private static func load(_ source: ReplaySource, with loader: ReplayLoader, progress: JobProgress)
     -> Contents
   {

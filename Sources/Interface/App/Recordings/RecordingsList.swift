@@ -60,7 +60,6 @@ struct RecordingsList: Sendable {
     let nearby = selectedIndex - reach..<selectedIndex + reach + 1
     index?.check(nearby)
     guard preview?.source != selection?.source else { return }
-    preview?.cancel()
     preview = selection.map { RecordingPreview(of: $0.source) }
   }
 
@@ -69,6 +68,9 @@ struct RecordingsList: Sendable {
     if !entries.contains(where: { $0.source == source }) { read(count: .max) }
     select(entries.firstIndex { $0.source == source } ?? 0)
   }
+
+  /// Drops the preview, and so its background work, until the next selection.
+  mutating func closePreview() { preview = nil }
 
   mutating func resize(to size: Size) {
     guard size.height / 2 > reach else { return }

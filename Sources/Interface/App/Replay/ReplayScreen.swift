@@ -24,6 +24,8 @@ package struct ReplayScreen: Screen {
   private var isPlaying: Bool
   private var speed = Speed.realTime
   private var isScrubbing = false
+  /// Whether the viewer stepped forward to the playhead, and so has chosen which of its moves are made.
+  private var hasStepped = false
   private var picker: SettingPicker?
   private var notices: NoticeDialog?
 
@@ -52,8 +54,8 @@ package struct ReplayScreen: Screen {
   }
 
   private mutating func load(_ work: @escaping @Sendable (JobProgress) -> Loaded) {
-    job?.progress.cancel()
     job = Job(work)
+    hasStepped = false
     player = nil
     failure = nil
     // Most attempts are ready at once, and a progress bar would only flicker.
@@ -127,16 +129,15 @@ package struct ReplayScreen: Screen {
     case .escape where isComparing:
       player = (playback as? ComparisonPlayback).map { Player($0.original) }
       isPlaying = false
-    case .escape, .character("q"):
-      job?.progress.cancel()
-      return [.openMenu]
+    case .escape, .character("q"): return [.openMenu]
     case .character("["), .character("]"): skip(by: key == .character("[") ? -1 : 1)
     case .enter where run?.play.world.hasPrograms == true:
       status = "Opening a recording never starts a program. To go on, run: netsplit play RECORDING -- COMMAND"
     case .enter where controls?[key] != nil:
       let isOwn = replay.isOwn && replay.attempts[attemptIndex].inheritedCount == 0
       if let run {
-        return [.takeOver(run.recordingSoFar(in: replay), isOwn: isOwn, hasLostLesson: run.hasLostLesson)]
+        let recording = run.recordingSoFar(in: replay, keepsOpeningMoves: hasStepped)
+        return [.takeOver(recording, isOwn: isOwn, hasLostLesson: run.hasLostLesson)]
       }
       if let drill = playback as? DrillPlayback { return [.openDrill(.practice(drill.record))] }
     case .character("R") where controls?[key] != nil: picker = run.map { SettingPicker($0.settings) }
@@ -171,6 +172,7 @@ package struct ReplayScreen: Screen {
       isPlaying.toggle()
     case .character(","), .character("."):
       isPlaying = false
+      hasStepped = key == .character(".")
       player?.playback.step(isForward: key == .character("."))
     case .character("+"), .character("="): speed = Self.speeds.first { $0.rate > speed.rate } ?? speed
     case .character("-"): speed = Self.speeds.last { $0.rate < speed.rate } ?? speed
@@ -184,12 +186,14 @@ package struct ReplayScreen: Screen {
   }
 
   private mutating func startOver() {
+    hasStepped = false
     player?.playback.seek(to: .zero)
     player = playback.map(Player.init)
   }
 
   private mutating func pause(at time: Instant) {
     isPlaying = false
+    hasStepped = false
     player?.playback.seek(to: time)
   }
 

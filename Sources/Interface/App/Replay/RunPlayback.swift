@@ -49,6 +49,7 @@ struct RunPlayback: Playback {
     testFailure = failure
     remark =
       mismatch.map { "\($0.summary)." }
+      ?? (session.world.hasPrograms ? nil : play.playhead.stopReason)
       ?? (failure == nil ? replay.recording.notes.last.map { "Note: \($0)" } : nil)
     lessonStep = step
     self.play = play
@@ -76,11 +77,18 @@ struct RunPlayback: Playback {
   }
 
   /// Returns a recording that ends at the playhead. Someone else's run leaves its lesson behind.
-  func recordingSoFar(in replay: Replay) -> Recording {
+  ///
+  /// - Parameter keepsOpeningMoves: Whether moves stay made even if the clock hasn't left the start.
+  func recordingSoFar(in replay: Replay, keepsOpeningMoves: Bool) -> Recording {
     var recording = Recording()
     var session = play.session
     // A puzzle allows no moves while it's being set up.
-    if let start = play.lesson?.page.activity?.start, now < start { session.seek(to: start) }
+    let start = play.lesson?.page.activity?.start ?? .zero
+    if now < start || now == start && !keepsOpeningMoves {
+      // A first move that changed the number of nodes is part of the recorded scenario.
+      session = play.lesson?.puzzle?.makeSession() ?? Session(finished.scenario)
+      if session.now < start { session.advance(by: start - session.now) }
+    }
     recording.runs = [session.runUpToPlayhead(named: play.session.name)]
     guard replay.isOwn, play.lesson != nil else { return recording }
     recording.lesson = lessonStep

@@ -68,7 +68,7 @@ package struct App {
 
   /// Opens a lesson at a step. The default is the step where the learner left off, or else the first.
   package mutating func open(lesson name: String, step: String? = nil) throws {
-    load(try launcher.lesson(name, step: step))
+    load(try launcher.lesson(name, step: step, keepsMoves: review?.challenge == nil))
   }
 
   /// Opens a system for free play, already running under its background workload.
@@ -153,7 +153,7 @@ package struct App {
   package mutating func close() {
     jobs.cancel()
     recordPosition()
-    screens.update(PlayScreen.self) { if $0.controller.hasActivity { $0.controller.session.finish() } }
+    screens.update(PlayScreen.self) { $0.controller.finishRecording() }
     save()
     autosaver.recorder.close()
   }
@@ -177,7 +177,7 @@ package struct App {
     var play = launcher.placeInCourse(launch.play, on: menu.track)
     if let notice, case .newFile? = launch.destination { play.status = notice }
     play.applyDefaults(from: settings)
-    autosaver.start(&play, recordingTo: launch.destination)
+    autosaver.start(&play, recordingTo: launch.destination, isTakeover: launch.isTakeover)
     if let review, review.challenge != nil {
       play.nextLesson = (.openMenu, review.title)
     } else {

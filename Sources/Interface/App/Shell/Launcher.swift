@@ -8,6 +8,8 @@ struct Launch: Sendable {
   var play: PlayScreen
   /// Where the run is recorded; nil if it isn't.
   var destination: Recorder.Destination?
+  /// Whether it branches off a replay of a lesson, which mustn't move the learner's place back.
+  var isTakeover = false
 }
 
 /// A run of the learner's programs that's ready to go on the screen. Creating one starts the programs.
@@ -66,15 +68,22 @@ struct Launcher {
   /// The menu at startup, which offers to resume the last run.
   var firstMenu: Menu {
     var menu = menu
-    if let newest = files.listRecordings().first {
-      menu.offerResume(newest, library: library, progress: progress)
-    }
+    if let lastSitting { menu.offerResume(lastSitting, library: library, progress: progress) }
     if library.coursework == nil,
       let track = library.outline.tracks.first(where: { $0.name == progress.track })
     {
       menu.open(track)
     }
     return menu
+  }
+
+  /// The newest recording or, if that's only a detour from a lesson, the one with the learner's place in it.
+  private var lastSitting: UserFiles.RecordingEntry? {
+    guard let newest = files.listRecordings().first else { return nil }
+    guard let id = RecordingSummary(reading: newest.path)?.lesson else { return newest }
+    let sittings = LessonSittings(lesson: id, files: files, library: library)
+    return sittings.isTakeover(newest)
+      ? sittings.latest(endingAt: progress.currentStep(in: id))?.file : newest
   }
 
   private var drillStandings: [DrillStanding] {
@@ -101,7 +110,9 @@ struct Launcher {
   }
 
   /// Prepares a lesson at a step. The default is the step where the learner left off, or else the first.
-  func lesson(_ name: String, step: String?) throws -> Loader {
+  ///
+  /// - Parameter keepsMoves: Whether that default includes the moves that they had made there.
+  func lesson(_ name: String, step: String?, keepsMoves: Bool) throws -> Loader {
     let lesson = try library.lesson(name)
     let id = lesson.header.id
     let savedStep = progress.currentStep(in: id)
@@ -110,8 +121,15 @@ struct Launcher {
     // A finished lesson has no saved step, and starts over.
     if savedStep != nil || lesson.challenge != nil { run.restore(progress) }
     let notice = step == nil ? progress.revisionNotice(resuming: lesson) : nil
-    return { [run] jobProgress in
+    let continues = keepsMoves && step == nil && (savedStep != nil || lesson.challenge != nil)
+    let sittings = LessonSittings(lesson: id, files: files, library: library)
+    return { [run, library, progress] jobProgress in
       jobProgress.start("Opening \(lesson.header.title)")
+      if continues, let (_, recording) = sittings.latest(endingAt: savedStep),
+        let resumption = Resumption(ofMovesIn: recording, of: lesson, library: library, progress: progress)
+      {
+        return resumption.launch(isOwn: recording.attempts?.last?.inheritedCount ?? 0 == 0)
+      }
       var play = PlayScreen(run, LessonRun.makeSession(for: lesson), step: startStep)
       if let notice { play.announce(notice) }
       return Launch(play: play, destination: .newFile(named: id))
@@ -145,6 +163,10 @@ struct Launcher {
     { [library, progress] _ in
       var launch = Resumption(of: recording.runs[0], in: recording, library: library, progress: progress)
         .launch(isOwn: isOwn)
+      if let id = launch.play.lesson?.lesson.header.id {
+        launch.destination = .continuation(named: LessonSittings.takeoverName(for: id), isOwn: isOwn)
+        launch.isTakeover = true
+      }
       launch.play.status =
         isOwn || launch.play.lesson != nil
         ? "You've taken over, in a new recording."

@@ -46,6 +46,7 @@ struct ScreenStack {
 
   /// Shows a screen over the current one.
   mutating func push(_ screen: any Screen) {
+    update(Menu.self) { $0.closePreviews() }
     screens.append(screen)
     dialog = nil
   }

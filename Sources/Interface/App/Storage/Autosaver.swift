@@ -32,8 +32,11 @@ struct Autosaver {
   var progress: CourseProgress { tracker.progress }
 
   /// Starts tracking a run that was just opened. The run is recorded only if `destination` isn't nil.
-  mutating func start(_ play: inout PlayScreen, recordingTo destination: Recorder.Destination?) {
+  mutating func start(
+    _ play: inout PlayScreen, recordingTo destination: Recorder.Destination?, isTakeover: Bool
+  ) {
     tracker.startTracking(play.lesson)
+    tracker.holdsPlace = isTakeover
     submissionFile?.countedHints = play.lesson?.hintCount ?? 0
     if let destination { recorder.start(destination, for: &play) }
   }

@@ -8,6 +8,8 @@ struct ProgressTracker {
   private(set) var progress: CourseProgress
   /// Why the progress couldn't be saved; nil if there was no problem.
   private(set) var failure: String?
+  /// Whether the open lesson was taken over from a replay, and hasn't passed the learner's saved step yet.
+  var holdsPlace = false
   private let files: UserFiles
   /// Why nothing can be saved; nil if the files are writable.
   private let storageProblem: String?
@@ -36,7 +38,8 @@ struct ProgressTracker {
   mutating func record(_ run: LessonRun) -> String? {
     if run.challenge != nil { return recordWin(in: run) }
     let id = run.lesson.header.id
-    var changes = positionChanges(in: run)
+    if holdsPlace, isPastSavedStep(run) { holdsPlace = false }
+    var changes = holdsPlace ? [] : positionChanges(in: run)
     changes += run.answers.filter { !recordedAnswers.contains($0) }.flatMap {
       self.changes(saving: $0, in: run)
     }
@@ -123,6 +126,12 @@ struct ProgressTracker {
     }
     failure = outcome.isWritten ? nil : outcome.problem
     return outcome.problem
+  }
+
+  private func isPastSavedStep(_ run: LessonRun) -> Bool {
+    let step = progress.currentStep(in: run.lesson.header.id)
+    let index = run.lesson.steps.firstIndex { $0.id == step }
+    return run.isFinished || index.map { run.stepIndex > $0 } == true
   }
 
   /// Returns the changes that save the learner's position, or none if it's unchanged.

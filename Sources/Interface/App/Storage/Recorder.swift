@@ -33,6 +33,8 @@ struct Recorder {
   private var state = State.stopped
   private var name = ""
   private var sittingLine = ""
+  /// Whether the sitting began with moves already made, so that even taking them back is worth saving.
+  private var beganWithMoves = false
   private var attempts = AttemptTracker()
   private var drillAttempts = DrillAttemptTracker()
   private var timeSinceCheckpoint = Duration.zero
@@ -52,6 +54,7 @@ struct Recorder {
     case .newFile(let name): start(named: name, title: title)
     case .continuation(let name, let isOwn):
       start(named: name, title: title, lines: play.controller.takeFullRecording().dropFirst())
+      beganWithMoves = !play.session.branches.commands.isEmpty
       if !isOwn { attempts.inheritedMoves = play.session.branches.commands }
     }
   }
@@ -64,6 +67,7 @@ struct Recorder {
 
   private mutating func start(named name: String, title: String, lines: ArraySlice<String> = []) {
     self.name = name
+    beganWithMoves = false
     sittingLine = RecordingText.sittingLine(title: title)
     attempts = AttemptTracker()
     drillAttempts = DrillAttemptTracker()
@@ -90,7 +94,8 @@ struct Recorder {
       lines = Array(play.controller.takeFullRecording().dropFirst())
     }
     if let attempt { lines.append(attempt) }
-    if let problem = write(lines, isWorthSaving: play.controller.hasActivity) { play.status = problem }
+    let isWorthSaving = play.controller.hasActivity || beganWithMoves
+    if let problem = write(lines, isWorthSaving: isWorthSaving) { play.status = problem }
     reportTruncation(in: &play)
   }
 
@@ -149,6 +154,19 @@ extension RunController {
 
   /// Adds a line to the recording that says how far the run has been played.
   mutating func recordPosition() { session.recordLatestMoment() }
+
+  /// Ends the recording of the run.
+  mutating func finishRecording() {
+    guard hasActivity else { return }
+    // Undoing a wait only moves the playhead, so without this, continuing would bring the loss back.
+    let run = session.runUpToPlayhead(named: session.name)
+    if openPuzzle != nil, lesson?.taskState == .open, !session.isAtLatest, !run.commands.isEmpty,
+      run.commands == session.branches.commands
+    {
+      session.open(run)
+    }
+    session.finish()
+  }
 
   /// Returns a recording of the whole run. It includes the other things that goals depend on: the learner's
   /// claims, and whether they looked at a node's view. The session's later lines continue this recording.

@@ -30,6 +30,17 @@ struct Resumption: Sendable {
     self.init(PlayScreen(resuming: recording, session, lessonRun), changes: changes.compactMap { $0 })
   }
 
+  /// Returns to the moves that a sitting ended with. Fails if there are none, or they won a challenge.
+  init?(ofMovesIn recording: Recording, of lesson: Lesson, library: LessonLibrary, progress: CourseProgress) {
+    guard let run = recording.runs.last, let step = recording.lesson?.step,
+      lesson.step(step)?.pageInProgress(in: recording) != nil
+    else { return nil }
+    self.init(of: run, in: recording, library: library, progress: progress)
+    guard play.lesson?.win == nil else { return nil }
+    play.controller.isPlaying = false
+    if play.resumeNotice == nil { play.announce("Your moves are as you left them. Press 0 to start over.") }
+  }
+
   /// - Parameter isOwn: Whether the learner made all of the run's moves.
   func launch(isOwn: Bool) -> Launch {
     let name = play.lesson?.lesson.header.id ?? play.session.scenario.system.name

@@ -67,6 +67,7 @@ package struct VisibleRun {
   }
 
   func pauseMessage(of lesson: LessonRun) -> String? { lesson.pauseMessage(in: truth) }
+  func hasSetback(in lesson: LessonRun) -> Bool { lesson.setback(in: truth) != nil }
   func conditions(of lesson: LessonRun) -> [LiveCondition] { lesson.conditions(in: truth) }
 
   func legalMoves(in lesson: LessonRun?) -> LegalMoves {

@@ -57,6 +57,13 @@ package struct LessonPane: Pane {
     packedText(width: size.width).requiredNotes(height: size.height).count
   }
 
+  /// Returns whether a puzzle's page has the rows for the hint that the learner has just asked for.
+  func fitsNewHint(in rect: Rect) -> Bool {
+    let area = textArea(in: rect)
+    let hint = PageText(view, theme: theme, width: area.width, density: .packed).newHint
+    return view.puzzleExtent != nil && hint?.count ?? 0 <= area.height
+  }
+
   private func packedText(width: Int) -> PageText {
     PageText(view, theme: theme, width: Self.stripTextWidth(in: width), density: .packed)
   }
@@ -94,9 +101,10 @@ package struct LessonPane: Pane {
       x: rect.x + (rect.width - width) / 2, y: rect.y + top, width: width, height: rect.height - top)
   }
 
-  /// Returns the index of the sheet to draw. The picked option is always in view.
+  /// Returns the index of the sheet to draw. The picked option is in view, unless a hint is newer.
   private func visibleIndex(among sheets: [[TextRows.Row]]) -> Int {
-    sheets.firstIndex { $0.contains(where: \.isSelected) } ?? sheet.clamped(toLast: sheets.count - 1)
+    let picked = view.isHintNew ? nil : sheets.firstIndex { $0.contains(where: \.isSelected) }
+    return picked ?? sheet.clamped(toLast: sheets.count - 1)
   }
 
   /// Returns whether there's another sheet that the learner hasn't read.

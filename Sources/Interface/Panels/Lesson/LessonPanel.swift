@@ -17,12 +17,14 @@ struct LessonPanel: Panel {
     /// On a page with a goal, these change whenever the learner acts.
     var generation = 0
     var isPlaying = false
+    var isLost = false
     var status: String?
   }
 
   /// The index of the visible sheet, on a page that doesn't fit on one.
   private(set) var sheet = 0
   private var phase = Phase()
+  private var isHintNew = false
   /// The position of the last search match among the page's matches.
   private var matchIndex: Int?
 
@@ -34,6 +36,7 @@ struct LessonPanel: Panel {
     if lesson.goal != nil {
       current.generation = context.generation
       current.isPlaying = context.isPlaying
+      current.isLost = context.run.hasSetback(in: lesson)
       // Working on an exercise leaves the run as it is.
       if lesson.puzzle == nil { current.status = context.status?.fullText }
     }
@@ -41,12 +44,14 @@ struct LessonPanel: Panel {
     // A hint that has taken the clue's place gives it back once the learner acts.
     sheet = view.startsWithHint ? 1 : 0
     phase = current
+    isHintNew = false
   }
 
   func pane(in context: ViewContext, theme: Theme = Theme()) -> LessonPane? {
     guard let lesson = context.lesson else { return nil }
     var view = context.run.page(of: lesson, next: context.nextLessonTitle)
     view.isPlaying = context.isPlaying
+    view.isHintNew = isHintNew
     view.solutionCaption = context.solutionCaption
     view.deeperTitles = context.deeperTitles
     view.challengeTitles = context.challengeTitles
@@ -79,10 +84,14 @@ struct LessonPanel: Panel {
       return pane.key(at: click.point, in: rect).map { [.press($0)] }
     case .hintRevealed:
       sheet = 0
-      return context.lesson?.goal != nil && context.rect != nil ? [] : [.showText]
+      isHintNew = true
+      guard let rect = context.rect, pane(in: context)?.fitsNewHint(in: rect) == true else {
+        return [.showText]
+      }
     case .pageChanged:
       sheet = 0
       matchIndex = nil
+      isHintNew = false
     default: return nil
     }
     return []
@@ -104,6 +113,7 @@ struct LessonPanel: Panel {
       if move.isVertical, case .question(let question, _) = lesson.page.task,
         let index = question.options.indices.cycle(from: lesson.selectedOption.map { $0 - 1 }, by: move.step)
       {
+        isHintNew = false
         return [.pick(option: index + 1)]
       }
       return [.showMessage("Press a number to answer.")]

@@ -147,6 +147,8 @@ package struct LessonView: Equatable, Sendable {
   /// The hints that have been revealed so far.
   package var hints: [String] = []
   package var hasMoreHints = false
+  /// Whether the learner has just asked for the latest hint, so that it comes before anything else.
+  var isHintNew = false
   /// Whether to suggest a hint without being asked.
   package var offersHint = false
   /// Whether the whole lesson is over, so that the page shows the results.

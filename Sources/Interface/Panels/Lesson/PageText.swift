@@ -44,6 +44,9 @@ struct PageText {
     let whole = joined(prose + task)
     if whole.count <= height { return [whole] }
     if view.hasVerdict { return paginate(verdicts, height: height) }
+    if let newHint {
+      return paginate([newHint], height: height) + paginate(prose + task.dropLast(), height: height)
+    }
     if keepsProse { return paginate(prose + task, height: height) }
     if view.hasSeenProse || view.run?.pauseMessage != nil && !view.isTaskDone {
       return paginate(task.isEmpty ? prose : task, height: height)
@@ -77,7 +80,7 @@ struct PageText {
 
   /// Fills sheets with blocks. It splits a block only if that's too long for any sheet, or if moving it to
   /// the next one would leave this one mostly empty. The last block, often a question, stays whole if it can.
-  private func paginate(_ blocks: [Block], height: Int) -> [Block] {
+  func paginate(_ blocks: [Block], height: Int) -> [Block] {
     var sheets: [Block] = []
     var current: Block = []
     for (index, block) in blocks.enumerated() {
@@ -178,6 +181,9 @@ struct PageText {
   }
 
   // MARK: Hints
+
+  /// The hint that the learner has just asked for.
+  var newHint: Block? { view.isHintNew ? hintBlocks.last : nil }
 
   var hintBlocks: [Block] {
     if view.offersSolution {

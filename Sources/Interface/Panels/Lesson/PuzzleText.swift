@@ -63,12 +63,17 @@ struct PuzzleText {
     let goals = goalBlock
     let hints = view.isTaskDone || view.isSolution ? [] : page.hintBlocks
     let news = newsBlock ?? hints.last ?? []
-    let choices = [page.reminderBlocks + (newsBlock == nil ? hints : [news]), [news]]
+    let newHint = hints.isEmpty ? nil : page.newHint
+    let latest = newsBlock == nil ? [news] : [news, newHint ?? []]
+    let everything = [newsBlock ?? []] + hints
+    let choices = [page.reminderBlocks + everything, page.reminderBlocks + latest, latest]
     for extras in choices {
       if let whole = sheet(clue, above: [goals] + extras, height: height) { return [whole] }
     }
     func sheets(_ blocks: [Block]) -> [Block] {
       guard let rows = sheet(blocks, above: [goals], height: height) else {
+        // In a tiny window, pinning the goals would break up the hint.
+        if let newHint, blocks == [newHint] { return page.paginate([newHint, goals], height: height) }
         let facts = blocks == clue ? factsBlock(view.facts, maxRows: 2) : []
         return page.paginate(blocks + [facts], pinning: goals, height: height)
       }
@@ -77,7 +82,13 @@ struct PuzzleText {
         repeating: TextRows.Row(spans: []), count: max(0, min(height, rowCount) - rows.count))
       return [Array(rows.dropLast(goals.count)) + padding + goals]
     }
-    if newsBlock != nil { return sheets([news]) + (page.density == .packed ? [] : sheets(clue)) }
+    if newsBlock != nil {
+      let rest = page.density == .packed ? [] : sheets(clue)
+      guard let newHint, sheet(latest, above: [goals], height: height) == nil else {
+        return sheets(latest) + rest
+      }
+      return sheets([newHint]) + sheets([news]) + rest
+    }
     // A mere suggestion to ask for a hint isn't worth the clue's place.
     guard view.startsWithHint else { return sheets(clue) }
     return sheets([news]) + sheets(clue) + hints.dropLast().reversed().flatMap { sheets([$0]) }

@@ -16,7 +16,7 @@ package struct BackgroundWorkload: Equatable, Sendable {
   package var requests: [Command] = []
   /// The names of the timers with which the system generates its own load.
   package var timers: [String] = []
-  /// For a system that finishes its work: how long a run is played before the next one starts.
+  /// For a system that finishes its work: how long an untouched run is played before the next one starts.
   package var restartDelay: Duration?
 
   package init() {}

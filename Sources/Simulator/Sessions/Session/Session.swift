@@ -325,7 +325,11 @@ package struct Session: Sendable {
   {
     let commands = branches.commands
     driver.applyDueCommands(commands)
+    let firstEvent = driver.world.eventCount
+    var stepCount = 0
     while driver.world.eventCount < maxEvents {
+      if Cancellation.interrupts(after: max(stepCount, driver.world.eventCount - firstEvent)) { break }
+      stepCount += 1
       let nextSnapshotAt = (snapshots.last?.world.eventCount ?? 0) + snapshotInterval
       // End the batch early if another snapshot is due before `maxEvents`.
       let batchLimit = driver.world.eventCount < nextSnapshotAt ? min(maxEvents, nextSnapshotAt) : maxEvents

@@ -84,9 +84,9 @@ package struct WorldDriver: Sendable {
   }
 
   /// The number of the workload's next request, skipping any that came due while it was off. Nil if the
-  /// workload is off or has no requests.
+  /// workload is off or has no requests, or if the run has stopped and would refuse them all.
   private var nextRequestNumber: Int? {
-    guard !workload.requests.isEmpty, world.isWorkloadOn else { return nil }
+    guard !workload.requests.isEmpty, world.isWorkloadOn, world.stopReason == nil else { return nil }
     return max(requestNumber, workload.firstRequest(from: world.now))
   }
 
@@ -139,21 +139,26 @@ package struct WorldDriver: Sendable {
     return true
   }
 
-  /// Runs until `target`. Returns false if the world's total event count reaches `maxEvents` first.
+  /// Runs until `target`. Returns false if the world's total event count reaches `maxEvents` first, or the
+  /// work is canceled.
   @discardableResult
   package mutating func run(
     _ commands: [Timed<Command>], to target: Position, maxEvents: Int = .max
   ) -> Bool {
     applyDueCommands(commands)
+    let firstEvent = world.eventCount
+    var stepCount = 0
     while !hasReached(target) {
       if world.eventCount >= maxEvents { return false }
+      if Cancellation.interrupts(after: max(stepCount, world.eventCount - firstEvent)) { return false }
+      stepCount += 1
       if fastForward(commands, before: target, maxEvents: maxEvents) { continue }
       if !step(commands, limit: target) { break }
     }
     return true
   }
 
-  /// Executes the events before the next command in one batch, which is faster than stepping. If `limit` has
+  /// Executes a batch of the events before the next command, which is faster than stepping. If `limit` has
   /// an event count, the batch stops short of its instant.
   ///
   /// - Returns: False, without doing anything, if there's an observer or the batch would be empty.
@@ -167,7 +172,8 @@ package struct WorldDriver: Sendable {
       endMicroseconds = min(endMicroseconds, commandTime.microseconds - 1)
     }
     guard eventTime.microseconds <= endMicroseconds else { return false }
-    _ = world.run(until: Instant(microseconds: endMicroseconds), maxEvents: maxEvents)
+    let batchLimit = min(maxEvents, world.eventCount + Cancellation.checkInterval)
+    _ = world.run(until: Instant(microseconds: endMicroseconds), maxEvents: batchLimit)
     return true
   }
 

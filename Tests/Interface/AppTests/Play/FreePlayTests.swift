@@ -60,6 +60,21 @@ import Testing
     }
   }
 
+  private static let repeatingSystems = Catalog.netsplit.all
+    .filter { Scenario(playground: $0, seed: 1).workload.restartDelay != nil }.map(\.name)
+
+  @Test(arguments: repeatingSystems, ["", "1 c", "1 c z", "1 c 0", ",", "E 1"])
+  func `only an untouched run starts over by itself`(name: String, keys: String) throws {
+    var play = try open(name)
+    for key in Key.list(keys) { _ = play.update(key) }
+    let run = play.session.run
+    play.advance(by: run.end.instant - .zero + (try #require(run.scenario.workload.restartDelay)))
+    play.controller.isPlaying = true
+    play.tick(.milliseconds(30))
+    #expect((play.session.scenario == run.scenario) == !keys.isEmpty)
+    #expect(play.session.branches.commands == run.commands)
+  }
+
   /// What the nodes have done, as opposed to the commands that they were given.
   private func observations(of world: any World) -> [String] {
     world.nodes.map { "\($0.lamport) \($0.clockError) \($0.inspection?.fields ?? [])" }

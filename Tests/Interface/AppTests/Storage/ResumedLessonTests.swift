@@ -49,6 +49,14 @@ import Testing
     #expect(play.lesson?.taskState == .done)
   }
 
+  @Test func `reopening the lesson restores its labels too`() throws {
+    let home = Home()
+    _ = try Self.resumed(home, after: ["label p 3 q 2 before"])
+    var app = home.sampleCourseApp()
+    try app.open(lesson: "happens-before")
+    #expect(app.play?.lesson?.learnerState.claims.count == 1)
+  }
+
   @Test(.long) func `labels and viewpoint use survive a rollover to a new recording file`() throws {
     let home = Home()
     _ = try Self.resumed(home, after: ["label p 3 q 2 before", "node-view q", "node-view off"])

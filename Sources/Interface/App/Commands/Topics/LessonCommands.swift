@@ -156,10 +156,16 @@ struct HintCommand: SimpleCommand {
       return .message("Only lessons have hints. Press q to leave.")
     }
     guard lesson.hasHelp else { return .message("There is no hint on this page.") }
-    if lesson.offersSolution {
+    if lesson.offersSolution || play.isShowingSolution {
       if play.demonstration == nil { play.startDemonstration() }
       return nil
     }
+    guard lesson.isHintUseful else {
+      return .message("There's nothing left to solve on this page. Press Enter to continue.")
+    }
+    guard !play.hasScreen || play.layout.tooSmallMessage == nil else { return nil }
+    // The next turn would replace the hint before anyone could read it.
+    play.controller.isPlaying = false
     play.controller.mode.lesson?.revealHint()
     play.show(lesson.hasMoreHints ? .messageRepeatingPage("") : .message("That was the last hint."))
     play.refreshPanels()

@@ -1,0 +1,19 @@
+import Sessions
+
+extension LessonStep {
+  /// Returns the index of the page on which the learner was making moves or claims when a recording of this
+  /// step ended. Returns nil if they were only reading or watching.
+  package func pageInProgress(in recording: Recording) -> Int? {
+    guard let run = recording.runs.last else { return nil }
+    let pages = Page.pages(of: self)
+    guard !pages.contains(where: { $0.solutionRunName == run.name }) else { return nil }
+    // A page without a run of its own adds to an earlier one, which was bookmarked as it stood.
+    let earlierMoves = recording.bookmarks.last { $0.name == run.name }?.commands ?? []
+    let hasClaims = !recording.claims.isEmpty
+    if let index = pages.firstIndex(where: { $0.activity?.newRunName == run.name }) {
+      return hasClaims || !run.commands.isEmpty ? index : nil
+    }
+    guard hasClaims || run.name != LessonScene.runName && run.commands != earlierMoves else { return nil }
+    return pages.firstIndex { $0.activity != nil && $0.runName == nil }
+  }
+}

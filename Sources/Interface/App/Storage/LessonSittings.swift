@@ -1,0 +1,31 @@
+import Lessons
+import Sessions
+
+/// The recordings of one lesson or challenge, which are where its unfinished moves are kept.
+struct LessonSittings: Sendable {
+  let lesson: String
+  let files: UserFiles
+  let library: LessonLibrary
+
+  /// Returns what to name a recording that began by taking over a replay of a lesson.
+  static func takeoverName(for lesson: String) -> String { "\(lesson)-takeover" }
+
+  func isTakeover(_ file: UserFiles.RecordingEntry) -> Bool {
+    file.name.hasPrefix(Self.takeoverName(for: lesson) + "-")
+  }
+
+  /// Returns the latest sitting, provided that it ended at the learner's saved step. A challenge has no saved
+  /// step. A takeover counts only if it's what brought them there.
+  func latest(endingAt step: String?) -> (file: UserFiles.RecordingEntry, recording: Recording)? {
+    let candidates = files.listRecordings().filter { $0.name.hasPrefix(lesson + "-") }
+    let takeovers = step == nil ? [] : candidates.filter(isTakeover)
+    for group in [candidates.filter { !isTakeover($0) }, takeovers] {
+      guard let file = group.first(where: { RecordingSummary(reading: $0.path)?.lesson == lesson }),
+        let (recording, _) = try? files.readRecording(file.path, systems: library.systems),
+        step == nil || recording.lesson?.step == step
+      else { continue }
+      return (file, recording)
+    }
+    return nil
+  }
+}
