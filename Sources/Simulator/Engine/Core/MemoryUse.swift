@@ -45,6 +45,12 @@ struct MemoryUse: Sendable {
 }
 
 extension Core {
+  /// A request that's issued at a node takes memory without being an event, so a run that has more requests
+  /// than events has to be measured by its requests.
+  var needsMemoryCheckAfterRequest: Bool {
+    operations.count > eventCount && operations.count.isMultiple(of: 16_384)
+  }
+
   /// Estimates the run's memory use, and stops the run if it's over the limit.
   ///
   /// - Parameters:

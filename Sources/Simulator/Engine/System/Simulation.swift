@@ -306,6 +306,7 @@ public struct Simulation<S: System>: Sendable {
     // without executing any queued events.
     _ = run(until: now, maxEvents: 0)
     if !invariants.isEmpty { checkInvariants() }
+    if case .call = command, core.needsMemoryCheckAfterRequest { runRareCall(HandlerCall(.measure), by: 0) }
   }
 
   public mutating func replay(_ command: Command, by origin: Origin) {

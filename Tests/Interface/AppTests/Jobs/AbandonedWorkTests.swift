@@ -99,8 +99,10 @@ import Testing
     return try #require(RecordingText.read(text, systems: .netsplit).recording.runs.last)
   }
 
-  @Test(.long) func `a workload ends with the run that has become too large`() throws {
-    let run = try run(Self.busyRun)
+  /// A frozen sender queues its requests, so that run grows without a single event.
+  @Test(.long, arguments: [[], ["0s freeze p"]])
+  func `a workload ends with the run that has become too large`(faults: [String]) throws {
+    let run = try run(Self.busyRun + faults)
     let world = WorldDriver(playing: run).world
     #expect(world.stopReason != nil && world.now == run.end.instant)
   }
