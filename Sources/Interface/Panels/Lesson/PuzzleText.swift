@@ -87,6 +87,9 @@ struct PuzzleText {
       guard let newHint, sheet(latest, above: [goals], height: height) == nil else {
         return sheets(latest) + rest
       }
+      // The loss says how to go on, so it matters more than the facts.
+      let both = page.joined(latest + [goals])
+      if both.count <= height { return [both] + rest }
       return sheets([newHint]) + sheets([news]) + rest
     }
     // A mere suggestion to ask for a hint isn't worth the clue's place.
