@@ -19,6 +19,11 @@ package struct DocumentHeader: Equatable, Sendable {
   package var misconceptions: [String] = []
   /// The standard terms that the lesson teaches, such as `Lamport clock`. They double as search keywords.
   package var concepts: [String] = []
+  /// The ids of the lessons that this one replaces, oldest first. Work that was saved under them counts here.
+  package var formerIDs: [String] = []
+
+  /// Every id under which work on the lesson may have been saved, oldest first.
+  package var allIDs: [String] { formerIDs.contains(id) ? formerIDs : formerIDs + [id] }
 
   package init(id: String, title: String, chapter: Int, minutes: Int, summary: String = "") {
     self.id = id

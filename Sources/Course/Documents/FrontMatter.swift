@@ -19,11 +19,12 @@ package struct FrontMatter: ProblemCollector {
 
   private static let lessonKeys = [
     "id", "title", "subtitle", "summary", "chapter", "needs", "minutes", "breaks", "concepts", "deeper",
+    "formerly",
   ]
 
-  private static let challengeKeys = ["id", "title", "summary", "par", "lesson"]
+  private static let challengeKeys = ["id", "title", "summary", "par", "lesson", "formerly"]
 
-  private static let listKeys = ["needs", "breaks", "concepts", "deeper"]
+  private static let listKeys = ["needs", "breaks", "concepts", "deeper", "formerly"]
   private static let maxLines = 50
   private static let maxLineLength = 1_000
 
@@ -149,6 +150,14 @@ package struct FrontMatter: ProblemCollector {
     entries.compactMap { if case .scalar(let text) = $0.value { ($0.key, text, $0.location) } else { nil } }
   }
 
+  /// Returns the ids in a list, or none if the key is missing.
+  package mutating func identifiers(in key: String) -> [String] {
+    guard case (_, .list(let items), let location)? = entries.first(where: { $0.key == key }) else {
+      return []
+    }
+    return items.map { parseIdentifier($0, location) }
+  }
+
   /// Reports the keys that are missing, unless there's already an error that may be the reason.
   package mutating func require(_ keys: [String]) {
     guard problems.isEmpty else { return }
@@ -167,6 +176,7 @@ package struct FrontMatter: ProblemCollector {
       case ("minutes", .scalar(let text)): header.minutes = parseNumber(text, 1...240, key, location)
       case ("needs", .list(let items)): header.prerequisites = items.map { parseIdentifier($0, location) }
       case ("deeper", .list(let items)): header.deeperLessons = items.map { parseIdentifier($0, location) }
+      case ("formerly", .list): header.formerIDs = identifiers(in: key)
       case ("breaks", .list(let items)):
         header.misconceptions = items.map { parseMisconception($0, location) }
       case ("concepts", .list(let items)): header.concepts = items.map { parseConcept($0, location) }

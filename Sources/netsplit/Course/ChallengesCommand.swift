@@ -34,7 +34,7 @@ struct ChallengesCommand: ParsableCommand {
         "no challenge or system \(quotedForMessage(name))\(suggestion); `netsplit challenges` lists them")
     }
     if plain { throw ExitStatus.usage.error("--plain needs the id of a challenge") }
-    let progress = SavedProgress().current
+    let progress = SavedProgress(in: library).current
     let standings = ChallengeStanding.all(in: library, progress: progress)
       .filter { name == nil || $0.challenge.system == name }
     print(standings)

@@ -17,7 +17,7 @@ struct ProgressCommand: ParsableCommand {
   func run() throws {
     let files = try UserFiles.current
     let library = LessonLibrary()
-    let progress = SavedProgress(files: files).current
+    let progress = SavedProgress(in: library).current
     guard !progress.isEmpty else {
       printLine("You haven't started any lessons yet.")
       return

@@ -29,9 +29,10 @@ enum TeachingHelp {
       score 0:
       """)
     page.addTable([
-      ("ok", "every run in the file replays and reaches its goal"),
+      ("ok", "nothing in the file needs your attention"),
       ("match", "another file has the same ID, the same seeds, or the same long incident or interview"),
       ("invalid run", "a run breaks its goal's rules or misses the goal; the other runs still count"),
+      ("other version", "a change to the course may have cost points (see below); the rest still counts"),
       ("incomplete", "a lab's program wasn't run, or a stage got no verdict; the rest still counts"),
       ("other id", "the file's name lacks the ID that's inside, or a run has someone else's seed"),
       ("other assignment", "the file is for an assignment with another name"),
@@ -41,9 +42,27 @@ enum TeachingHelp {
         "it's unreadable, or its replay crashes or exceeds \(GradingWorker.maxGigabytes) GB or `--time-limit`"
       ),
     ])
+    explainVersions(on: &page)
     explainPrograms(on: &page)
     explainLimits(on: &page)
     return page
+  }
+
+  private static func explainVersions(on page: inout HelpPage) {
+    page.addSection("If the course changes")
+    page.addParagraph(
+      """
+      Moves from another version of a lesson are replayed in yours, and count if they still reach a goal, \
+      even a renamed one. If they don't, or you've added a goal, or a drill no longer passes, the file is \
+      flagged "other version". Grade it again with the netsplit and the lessons (`--lessons`) that you \
+      handed out, and keep each item's higher score. The file names its release.
+      """)
+    page.addParagraph(
+      """
+      Anyone can claim another version, so don't give points for the flag alone. Files from netsplit 1.0 \
+      don't record their lessons' versions, so a skipped goal is flagged as if you might have added it. If \
+      the student seems to have stopped partway, there's only a note in the results.
+      """)
   }
 
   private static func explainPrograms(on page: inout HelpPage) {
@@ -102,8 +121,7 @@ enum TeachingHelp {
     page.addParagraph(
       """
       The assignment's name and the ID pick the seeds, and so an incident's cause. A lesson gets one on \
-      which its solutions still work, or else its author's. Use the same version of netsplit and of the \
-      lessons as your students, or honest work may be flagged.
+      which its solutions still work, or else its author's.
       """)
   }
 }

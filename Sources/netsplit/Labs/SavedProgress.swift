@@ -15,6 +15,12 @@ struct SavedProgress {
     adopt(files.progressFile.read())
   }
 
+  /// Reads the progress, and brings it along to any of a library's lessons that have new ids.
+  init(in library: LessonLibrary) {
+    self.init()
+    for change in current.changes(followingRenamesIn: library) { apply(change) }
+  }
+
   /// Applies a change, and saves it on top of whatever other processes have written.
   mutating func apply(_ change: Lessons.CourseProgress.Change) {
     guard files.hasStateFolder, files.createFolders() else {

@@ -33,6 +33,10 @@ struct AssignmentCommand: ParsableCommand {
   func run() throws {
     let assignment = try Assignment(reading: file, lessons: screen.lessons)
     let ids = assignment.lessons.map(\.header.id)
+    let item = item.map { name in
+      assignment.lessons.first { !ids.contains(name) && $0.header.formerIDs.contains(name) }?.header.id
+        ?? name
+    }
     let items = ids + assignment.drills.map(\.subject)
     if let item, !items.contains(item) {
       if let lab = assignment.items.first(where: { $0.id == item }) {
@@ -50,7 +54,7 @@ struct AssignmentCommand: ParsableCommand {
     let files = UserFiles(environment: ProcessInfo.processInfo.environment, coursework: coursework)
     guard files.createFolders() else { throw ExitStatus.cannotOpen.error(files.unavailableReason) }
     if plain { list(assignment, for: student) }
-    if !status { save(coursework, files: files, beforeOpeningScreen: !plain) }
+    if !status { prepare(coursework, of: assignment, files: files) }
     if let item {
       try screen.runLesson(isPlain: plain, coursework: coursework) { app in
         guard !ids.contains(item), let drill = assignment.drills.first(where: { $0.subject == item }) else {
@@ -61,24 +65,35 @@ struct AssignmentCommand: ParsableCommand {
     } else if !status {
       try screen.run(coursework: coursework) { _ in }
     }
-    let work = save(coursework, files: files, beforeOpeningScreen: false)
+    var work = SubmissionFile(coursework, files: files)
+    if let problem = work.save() { printError("netsplit: \(problem)") }
     guard work.failure == nil else { throw ExitCode(ExitStatus.cannotOpen.rawValue) }
     report(GradedSubmission(work.submission, path: path, for: assignment), assignment)
   }
 
-  /// Brings both copies of the work up to date, and prints any problems.
-  ///
-  /// - Parameter beforeOpeningScreen: Whether to wait for Enter, since the screen would hide the problems.
-  @discardableResult
-  private func save(_ coursework: Coursework, files: UserFiles, beforeOpeningScreen: Bool) -> SubmissionFile {
+  /// Brings both copies of the work up to date, and prints any problems before the screen can hide them.
+  private func prepare(_ coursework: Coursework, of assignment: Assignment, files: UserFiles) {
     var work = SubmissionFile(coursework, files: files)
-    guard let problems = work.save() else { return work }
-    printError("netsplit: \(problems)")
-    if beforeOpeningScreen, FileDescriptor.standardInput.isTerminal {
+    var problems = work.save().map { [$0] } ?? []
+    // The menu shows a finished lesson as done, even if an edit has cost it points.
+    if assignment.hasChanged(since: work.submission) {
+      let lessonWork = work.submission.removing(Set(work.submission.drills))
+      problems += Self.warnings(
+        about: GradedSubmission(lessonWork, path: coursework.handInPath, for: assignment))
+    }
+    for problem in problems { printError("netsplit: \(problem)") }
+    if !problems.isEmpty, !plain, FileDescriptor.standardInput.isTerminal {
       printError("Press Enter to continue.")
       _ = readLine()
     }
-    return work
+  }
+
+  private static func warnings(about graded: GradedSubmission) -> [String] {
+    let advice =
+      "your earlier work is still in the file. Ask your teacher to grade it against the version that you "
+      + "used, or reach any missing goals in this one."
+    return graded.rejections.map { $0.kind == .otherVersion ? $0.reason : "solve this again: \($0.reason)" }
+      + (graded.needsOtherVersion ? [advice] : [])
   }
 
   private static func instructions(forLab lab: AssignedItem) -> String {
@@ -104,7 +119,7 @@ struct AssignmentCommand: ParsableCommand {
     list(assignment, for: graded.student, scores: graded.scores)
     let labs = assignment.items.contains { Lab($0) != nil } ? ", not counting labs" : ""
     printLine("Your points so far\(labs): \(Gradebook.text(of: graded.points)).")
-    for rejection in graded.rejections { printError("netsplit: solve this again: \(rejection.reason)") }
+    for warning in Self.warnings(about: graded) { printError("netsplit: \(warning)") }
     printLine("Hand in \(graded.path). Keep its name, and don't edit it.")
   }
 }

@@ -68,6 +68,13 @@ struct GradeCommand: ParsableCommand {
     case .gradescope: try printJSON(gradebook.rows[0])
     }
     printError("Graded \(counted(rows.count, "file")), and flagged \(gradebook.flaggedCount).")
+    let outdatedCount = rows.count(where: \.needsOtherVersion)
+    if outdatedCount > 0 {
+      printError(
+        "\(counted(outdatedCount, "file")) may earn more on another version of the course. Grade again with "
+          + "the netsplit and the lessons (--lessons) that you handed out, and keep each item's higher score."
+      )
+    }
     if !runLabs, assignment.items.contains(where: { Lab($0) != nil }) {
       printError("The labs count as 0, because students' programs are only run with --run-labs.")
     }

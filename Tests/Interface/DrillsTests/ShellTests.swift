@@ -151,6 +151,19 @@ final class DrillHome {
     #expect(GradedSubmission(forged, path: "ada", for: assignment).scores == own.scores)
   }
 
+  @Test(arguments: [
+    ("digits", ["1", "renamed"]), ("digits", ["1", "2", "3"]), ("digits", ["1"]), ("old", []),
+  ])
+  func `a drill that no longer passes is flagged`(_ subject: String, _ lines: [String]) throws {
+    let assignment = try makeAssignment()
+    let record = DrillRecord(
+      .onCall, subject: subject, seed: assignment.seed(of: "ada", in: id), lines: lines)
+    var work = Submission(assignment: "week", student: "ada")
+    work.record(SavedDrill(record, result: DrillResult(isPassed: true, summary: "")))
+    let graded = GradedSubmission(work, path: "ada", for: assignment)
+    #expect(graded.points == 0 && graded.rejections.map(\.kind) == [.otherVersion])
+  }
+
   @Test func `there's no practice before the attempt that counts is over`() throws {
     var app = try type("12", coursework: assign())
     let record = try #require(app.drill?.record)

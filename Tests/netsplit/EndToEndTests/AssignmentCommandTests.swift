@@ -43,6 +43,32 @@ import Testing
       try run("mv better week-ada.submission; \(command) --status").output.contains("solved in 2 moves"))
   }
 
+  private func editChallenge(_ script: String) throws {
+    try run("f=$(grep -rl '^id: two-down' course); sed '\(script)' $f > edited && mv edited $f")
+  }
+
+  @Test func `every output flags work that an edit has cost points`() throws {
+    try run("\(command) two-down --plain; cp -r course old", win)
+    try editChallenge("s/>= 2/>= 2 and n3.down/; s/crash n2/crash n3/")
+    let grade = "netsplit grade 'week 1.txt' week-ada.submission --lessons"
+    for format in ["csv", "json", "gradescope --id ada"] {
+      let result = try run("\(grade) course --format \(format)")
+      #expect(result.output.contains("other version") && !result.output.contains("invalid"))
+      #expect(result.errors.contains("--lessons"))
+    }
+    let status = try run("\(command) --status")
+    #expect(status.output.contains("another version") && status.errors.contains("teacher"))
+    #expect(try run("\(grade) old").output.contains(",ok,10,"))
+  }
+
+  @Test func `a renamed challenge keeps its points and its best result`() throws {
+    try run("\(command) two-down --plain", win)
+    try run("netsplit challenges two-down --lessons course --plain", win)
+    try editChallenge("s/^id: two-down/id: pair\\\nformerly: [two-down]/")
+    #expect(try run("\(command) two-down --plain").output.contains("solved in 2 moves"))
+    try run("netsplit challenges --lessons course && netsplit progress export | grep pair")
+  }
+
   @Test(.long, arguments: [SIGHUP, SIGKILL])
   func `a finished incident is handed in even if netsplit is killed`(_ signal: Int32) throws {
     _ = try home.write("pager.txt", "netsplit assignment 1\nname week\non-call timeouts\n")

@@ -16,12 +16,16 @@ package struct Challenge: Equatable, Sendable {
   package var par = 0
   /// The id of the lesson that teaches what it takes to win.
   package var lesson: String?
+  /// The ids that it had before, oldest first.
+  var formerIDs: [String] = []
 
   /// The name of the learner's run.
   static let runName = "attempt"
 
   var header: DocumentHeader {
-    DocumentHeader(id: id, title: title, chapter: 0, minutes: 0, summary: summary)
+    var header = DocumentHeader(id: id, title: title, chapter: 0, minutes: 0, summary: summary)
+    header.formerIDs = formerIDs
+    return header
   }
 
   /// Compares a number of moves with par, as in `4 moves, 1 over par`.
@@ -45,6 +49,7 @@ extension Challenge {
       default: lesson = frontMatter.parseIdentifier(text, location)
       }
     }
+    formerIDs = frontMatter.identifiers(in: "formerly")
     guard frontMatter.problems.isEmpty else { return nil }
   }
 }

@@ -77,6 +77,8 @@ package struct LessonLibrary: Sendable {
   package private(set) var challenges: [Challenge] = []
   /// Each challenge's file, by id.
   private var challengePaths: [String: String] = [:]
+  /// The lessons and challenges that have replaced each id that's no longer in use, in course order.
+  package private(set) var successors: [String: [String]] = [:]
   /// Errors that aren't recorded in an entry, such as a duplicate lesson id.
   package private(set) var problems: [String] = []
   /// The entries in the user's own glossaries.
@@ -121,6 +123,7 @@ package struct LessonLibrary: Sendable {
     for own in searchPaths.ownFolders { add(LessonLibrary.files(in: own), isUserLesson: true) }
     for path in ownDocuments where path.hasSuffix("/" + Glossary.fileName) { addGlossary(at: path) }
     sortChallenges()
+    findSuccessors()
     guard let seeds = coursework?.seeds else { return }
     entries.removeAll { seeds[$0.header?.id ?? ""] == nil }
     challenges.removeAll { seeds[$0.id] == nil }
@@ -133,9 +136,9 @@ package struct LessonLibrary: Sendable {
     track.isWholeCourse ? entries : track.lessons.compactMap { id in entries.first { $0.header?.id == id } }
   }
 
-  /// Reads and validates the lesson or the challenge with this id.
+  /// Reads and validates the lesson or the challenge with this id, or the first one that replaced it.
   package func lesson(_ id: String) throws(LessonFileError) -> Lesson {
-    var lesson = try read(id)
+    var lesson = try read(successors[id]?.first ?? id)
     lesson.withholdsSolutions = withholdsSolutions
     return coursework?.seeds[lesson.header.id].map(lesson.seeded) ?? lesson
   }
@@ -226,6 +229,12 @@ package struct LessonLibrary: Sendable {
       challengePaths[id] = path
     } catch {
       problems += error.lines.prefix(1)
+    }
+  }
+
+  private mutating func findSuccessors() {
+    for header in entries.compactMap(\.header) + challenges.map(\.header) {
+      for id in header.formerIDs where path(of: id) == nil { successors[id, default: []].append(header.id) }
     }
   }
 

@@ -54,8 +54,11 @@ package struct LessonOrder: Sendable {
     }
     let needs = lesson.header.prerequisites.compactMap { problem(needing: $0, at: index) }
     let deeper = lesson.header.deeperLessons.compactMap { problem(pointingTo: $0, at: index) }
+    let taken = lesson.header.formerIDs
+      .filter { id in id != lesson.header.id && entries.contains { $0.header?.id == id } }
+      .map { "another lesson still has the id \"\($0)\"; rename that one too, or remove it from formerly" }
     return diagnostics(needs, at: "needs:") + diagnostics(deeper, at: "deeper:")
-      + earlyTerms(in: lesson, at: index)
+      + diagnostics(taken, at: "formerly:") + earlyTerms(in: lesson, at: index)
   }
 
   private func problem(pointingTo id: String, at index: Int) -> String? {

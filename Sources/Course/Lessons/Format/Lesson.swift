@@ -46,7 +46,7 @@ package struct Lesson: Equatable, Sendable {
 
 /// A `##` section of a lesson, shown as one or more pages.
 package struct LessonStep: Equatable, Sendable {
-  /// A stable identifier. Saved progress refers to it, so it must never change.
+  /// Saved progress refers to it, so changing it loses the place of anyone who stopped here.
   package var id: String
   package var title: String
   package var line: Int

@@ -54,9 +54,10 @@ package enum LessonHelp {
       "It starts with front matter between two --- lines: id, title, minutes, and optionally "
         + "chapter (by default, the number of its folder), "
         + "subtitle, summary, needs: [lesson ids], deeper: [lesson ids], breaks: [M1, M4], concepts: "
-        + "[search terms, such as Lamport clock].",
-      "Then come the steps: ## step-id · Title. Never change a step's id, because saved progress "
-        + "depends on it. The learner reads everything outside the fences: **term** is a new term, in "
+        + "[search terms, such as Lamport clock]. If you change the id, add formerly: [the old id], so that "
+        + "learners keep their progress.",
+      "Then come the steps: ## step-id · Title. If you change a step's id, anyone who stopped there "
+        + "starts over. The learner reads everything outside the fences: **term** is a new term, in "
         + "bold, `code` is something to type, <kbd>p</kbd> is a key, and {n1.epoch} is a live value from "
         + "the simulation (or its final value, once the run is over). At 80x24, about 85 words fit below "
         + "the picture, including a page's question or goal. `netsplit check` reports a page that's too "

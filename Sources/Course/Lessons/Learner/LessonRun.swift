@@ -41,9 +41,7 @@ package struct LessonRun: Sendable {
   /// Restores the answers and goals that were saved for this lesson, except those that it no longer has.
   package mutating func restore(_ progress: CourseProgress) {
     answerSheet.restore(progress.latestAnswers(in: lesson))
-    let savedKeys = progress.reachedGoals(in: lesson.header.id)
-    tasks.previouslyCompletedIDs = outline.entries.map(\.page)
-      .filter { $0.taskKey.map(savedKeys.contains) == true }.compactMap(\.taskID)
+    tasks.previouslyCompletedIDs = progress.completedTaskIDs(in: lesson)
     if progress.win(of: lesson.header.id) != nil {
       tasks.previouslyCompletedIDs = outline.entries.compactMap(\.page.goal?.id)
     }

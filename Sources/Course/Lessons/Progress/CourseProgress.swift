@@ -13,7 +13,7 @@ package struct CourseProgress: VersionedJSON, Hashable, Sendable {
 
   /// One answer to a quiz question or prediction.
   package struct Answer: Codable, Hashable, Sendable {
-    package let lesson: String
+    package fileprivate(set) var lesson: String
     package let question: String
     /// The question's fingerprint at the time.
     package let fingerprint: String
@@ -83,6 +83,9 @@ package struct CourseProgress: VersionedJSON, Hashable, Sendable {
     var goals: [String] = []
     /// The keys of the answered questions that reviews don't ask.
     var retiredQuestions: [String] = []
+    /// The lessons that replaced this one, and have been given its progress. The record stays, in case the
+    /// learner goes back to a course that still has it.
+    var heirs: [String]?
   }
 
   /// One record per lesson, in the order they were first opened.
@@ -101,7 +104,7 @@ package struct CourseProgress: VersionedJSON, Hashable, Sendable {
 
   package var isEmpty: Bool { applying([.track(nil)]) == CourseProgress() }
   /// The ids of all lessons with any progress, in the order they were first opened.
-  package var lessonIDs: [String] { records.map(\.lesson) }
+  package var lessonIDs: [String] { records.filter { $0.heirs == nil }.map(\.lesson) }
 
   package func state(of lesson: String) -> State {
     guard let record = records.first(where: { $0.lesson == lesson }) else { return .notStarted }
@@ -149,7 +152,7 @@ package struct CourseProgress: VersionedJSON, Hashable, Sendable {
 
   /// Returns the number of finished lessons other than the given one.
   package func finishedCount(excluding lesson: String) -> Int {
-    records.count { $0.isDone && $0.lesson != lesson }
+    records.count { $0.isDone && $0.heirs == nil && $0.lesson != lesson }
   }
 
   /// Returns the goals reached in a lesson since it was last finished.
@@ -183,6 +186,8 @@ package struct CourseProgress: VersionedJSON, Hashable, Sendable {
     case retire(question: String, lesson: String)
     case win(Win)
     case forget(String)
+    /// Passes the progress in a lesson or a challenge on to one that has replaced it.
+    case inherit(from: String, heir: String)
     /// The learner chose the track with this name.
     case track(String?)
     case pass(track: String)
@@ -205,11 +210,35 @@ package struct CourseProgress: VersionedJSON, Hashable, Sendable {
     case .retire(let key, let lesson): retire(question: key, of: lesson)
     case .win(let win): record(win)
     case .forget(let lesson): forget(lesson)
+    case .inherit(let old, let heir): inherit(from: old, heir: heir)
     case .track(let name): track = name
     case .pass(let name): if !hasPassed(track: name) { passedTracks = (passedTracks ?? []) + [name] }
     case .merge(let other): merge(other)
     case .drill(let attempt, let previous): drills.record(attempt, replacing: previous)
     }
+  }
+
+  /// Returns the changes that bring progress along to the lessons and challenges that have new ids.
+  package func changes(followingRenamesIn library: LessonLibrary) -> [Change] {
+    (records.map(\.lesson) + wins.map(\.challenge))
+      .flatMap { old in (library.successors[old] ?? []).map { Change.inherit(from: old, heir: $0) } }
+      .filter { applying([$0]) != self }
+  }
+
+  private mutating func inherit(from old: String, heir: String) {
+    if let win = win(of: old) { record(Win(challenge: heir, moveCount: win.moveCount)) }
+    guard let index = records.firstIndex(where: { $0.lesson == old }) else { return }
+    var inherited = CourseProgress()
+    inherited.answers = answers.filter { $0.lesson == old }
+    for offset in inherited.answers.indices { inherited.answers[offset].lesson = heir }
+    answers.removeAll { $0.lesson == old }
+    let heirs = records[index].heirs ?? []
+    if !heirs.contains(heir) {
+      inherited.records = [records[index]]
+      inherited.records[0].lesson = heir
+      records[index].heirs = heirs + [heir]
+    }
+    merge(inherited)
   }
 
   /// Records that the learner has reached a step.
@@ -235,6 +264,7 @@ package struct CourseProgress: VersionedJSON, Hashable, Sendable {
     records[index].goals = []
     records[index].isDone = true
     records[index].isRead = false
+    records[index].heirs = nil
   }
 
   /// Records that the learner has tested out of the lesson's chapter.

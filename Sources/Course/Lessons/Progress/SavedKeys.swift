@@ -23,11 +23,30 @@ extension Page {
   /// The key under which the page's goal or replay is saved as completed.
   var taskKey: String? {
     guard let goal else { return taskID }
-    return taskID.map { savedKey($0, Digest.short(of: goal.parts.map(\.condition.text))) }
+    return savedKey(goal.id, goal.fingerprint)
   }
 }
 
+extension Goal {
+  fileprivate var fingerprint: String { Digest.short(of: parts.map(\.condition.text)) }
+}
+
 extension CourseProgress {
+  /// Returns the ids of a lesson's goals and replays that were saved as completed. A renamed goal is
+  /// recognized by its conditions, unless another goal has the same ones.
+  func completedTaskIDs(in lesson: Lesson) -> [String] {
+    let keys = reachedGoals(in: lesson.header.id)
+    let pages = lesson.steps.flatMap(Page.pages)
+    let fingerprints = pages.compactMap(\.goal?.fingerprint)
+    let completed = pages.filter { page in
+      guard let hash = page.goal?.fingerprint, fingerprints.count(where: { $0 == hash }) == 1 else {
+        return page.taskKey.map(keys.contains) == true
+      }
+      return keys.contains { $0.hasSuffix("-\(hash)") }
+    }
+    return completed.compactMap(\.taskID)
+  }
+
   /// Returns what to tell a learner who resumes a lesson that no longer has their step, or the answer and
   /// goal that they saved last. Otherwise, returns nil.
   package func revisionNotice(resuming lesson: Lesson) -> String? {

@@ -2,6 +2,8 @@ import Platform
 import Sessions
 
 /// A value that's saved as a JSON object, along with the name and version of its format.
+///
+/// Readers skip the fields that they don't know, so adding an optional one needs no new version.
 package protocol VersionedJSON: Codable {
   static var format: FileFormat { get }
   /// Checks whatever the types of the fields don't, such as the ranges of numbers.
@@ -74,11 +76,23 @@ extension VersionedJSON {
   }
 
   /// The contents of the file. Parsing this text produces an equal value.
-  package var text: String {
+  package var text: String { Self.text(of: Document(self)) }
+
+  /// Returns the contents with which to replace a file, keeping any fields that a later release added to it.
+  package func text(replacingFileAt path: String) -> String {
+    func tree(_ text: String) -> JSONTree? { try? JSONDecoder().decode(JSONTree.self, from: Data(text.utf8)) }
+    guard FilePath(path).metadata?.isRegularFile == true, let oldText = try? TextFile(reading: path).text,
+      let knownText = try? Self(parsing: oldText).text, knownText != oldText,
+      let original = tree(oldText), let known = tree(knownText), let new = tree(text)
+    else { return text }
+    return Self.text(of: new.restoringFields(of: original, missingFrom: known))
+  }
+
+  private static func text(of value: some Encodable) -> String {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-    guard let data = try? encoder.encode(Document(self)) else {
-      preconditionFailure("strings and integers can always be encoded")
+    guard let data = try? encoder.encode(value) else {
+      preconditionFailure("strings and finite numbers can always be encoded")
     }
     // JSON allows some characters that `TextFile` would refuse to read back.
     return escapingControls(String(decoding: data, as: UTF8.self), keepsNewlines: true) + "\n"

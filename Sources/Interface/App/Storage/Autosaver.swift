@@ -26,6 +26,7 @@ struct Autosaver {
     recorder = Recorder(files: files, storageProblem: storageProblem)
     tracker = ProgressTracker(outcome.progress, files: files, storageProblem: storageProblem)
     submissionFile = library.coursework.map { SubmissionFile($0, files: files) }
+    _ = tracker.apply(progress.changes(followingRenamesIn: library))
     tracker.importLabStages(in: library)
   }
 

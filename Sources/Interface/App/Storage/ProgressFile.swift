@@ -72,7 +72,7 @@ package struct ProgressFile: Sendable {
         outcome.problem = "Nothing was reset: couldn't back up \(printablePath(path))."
         return (outcome, nil)
       }
-      write(&outcome)
+      write(&outcome, keepsUnknownFields: lesson != nil)
       return (outcome, backupPath)
     }
     return result ?? (lockTimeoutOutcome(Lessons.CourseProgress()), nil)
@@ -106,10 +106,11 @@ package struct ProgressFile: Sendable {
 
   // MARK: Writing
 
-  private func write(_ outcome: inout Outcome) {
+  private func write(_ outcome: inout Outcome, keepsUnknownFields: Bool = true) {
+    let text = keepsUnknownFields ? outcome.progress.text(replacingFileAt: path) : outcome.progress.text
     let target = FilePath(path).resolvingSymlinks()
     do {
-      try target.replaceFile(with: outcome.progress.text)
+      try target.replaceFile(with: text)
       outcome.isWritten = true
     } catch {
       let failure = "Progress could not be saved: \(printablePath(target.string)): \(error)."

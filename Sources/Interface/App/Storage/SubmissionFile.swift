@@ -58,7 +58,7 @@ package struct SubmissionFile {
     guard let (goal, position) = run.reachedGoal(in: session) else { return nil }
     if let lastWin, lastWin == (id, goal.id, position, session.generation) { return nil }
     lastWin = (id, goal.id, position, session.generation)
-    let bestMoveCount = submission.win(of: goal.id, in: id).flatMap { try? goal.judge($0) }
+    let bestMoveCount = goal.win(in: submission).flatMap { try? goal.judge($0) }
     guard bestMoveCount == nil || run.challenge != nil, let win = run.recordedWin(in: session) else {
       return nil
     }
@@ -134,7 +134,7 @@ package struct SubmissionFile {
           "Only one attempt at \(names) can be handed in. The other was kept in \(printablePath(backup)).")
       }
       do {
-        try OutputFile(path, replacing: .anything, inputs: []).write(submission.text)
+        try OutputFile(path, replacing: .anything, inputs: []).write(submission.text(replacingFileAt: path))
       } catch { failures.append("Your work on the assignment couldn't be saved: \(error).") }
     }
     return (failures, warnings)

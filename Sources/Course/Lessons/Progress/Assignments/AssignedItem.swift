@@ -7,6 +7,14 @@ package struct AssignedItem: Sendable {
     case drill(DrillID)
     /// `file` is the path of a teacher's own lab.
     case lab(file: String?)
+
+    init(kind: String, id: String, labFile: String?, library: LessonLibrary) throws(LessonFileError) {
+      if let drillKind = DrillRecord.Kind(rawValue: kind) {
+        self = .drill(DrillID(drillKind, id))
+      } else {
+        self = kind == "lab" ? .lab(file: labFile) : .lesson(try library.lesson(id))
+      }
+    }
   }
 
   /// The first word of its line, such as `challenge`.

@@ -56,23 +56,24 @@ package struct Assignment: Sendable {
         name = words[1]
       } else if let ids = known[kind], (2...3).contains(words.count) {
         let ownLab = kind == "lab" && words[1].hasSuffix(".md") ? try readLab(words[1]) : nil
-        let id = ownLab?.id ?? words[1]
+        let successors = library.successors[words[1]]?.filter(ids.contains) ?? []
+        guard successors.count <= 1 else {
+          throw problem("\(words[1]) has been split into \(listed(successors)); list those instead")
+        }
+        let id = ownLab?.id ?? successors.first ?? words[1]
         guard ownLab != nil || ids.contains(id) else {
           throw problem("no \(kind) \(quotedForMessage(id))\(didYouMean(id, among: ids))")
         }
         if items.contains(where: { $0.kind == kind && $0.id == id }) {
-          throw problem("\(id) is listed twice")
+          throw problem(
+            "\(id) is listed twice" + (successors.isEmpty ? "" : ", since it replaced \(words[1])"))
         }
         guard let points = words.count == 3 ? Int(words[2]) : Self.defaultPoints, (0...1_000).contains(points)
         else { throw problem("points are a whole number from 0 to 1000") }
-        var work = AssignedItem.Work.lab(file: ownLab?.path)
-        if let drillKind = DrillRecord.Kind(rawValue: kind) {
-          work = .drill(DrillID(drillKind, id))
-        } else if kind != "lab" {
-          do {
-            work = .lesson(try library.lesson(id))
-          } catch { throw problem("\(id) can't be loaded: \(error.lines.first ?? "")") }
-        }
+        let work: AssignedItem.Work
+        do {
+          work = try .init(kind: kind, id: id, labFile: ownLab?.path, library: library)
+        } catch { throw problem("\(id) can't be loaded: \(error.lines.first ?? "")") }
         if case .lesson(let lesson) = work, lesson.gradedGoals.isEmpty, points > 0 {
           throw problem("\(id) has no goals to grade, so give it 0 points")
         }
@@ -87,6 +88,12 @@ package struct Assignment: Sendable {
       throw Diagnostic(
         line: 1, column: 1, "an assignment needs a name, and a lesson, challenge, drill or lab")
     }
+  }
+
+  /// Whether any of a student's wins may be from another version of these lessons.
+  package func hasChanged(since work: Submission) -> Bool {
+    let versions = lessons.map(LessonVersion.init(of:))
+    return work.wins.contains { $0.version.map(versions.contains) != true }
   }
 
   /// What `isValid(name:)` accepts.
@@ -118,10 +125,8 @@ package struct Assignment: Sendable {
   /// - Parameter claimed: The seed that a submission used. It's spared the proof, which can take seconds, but
   ///   only after every earlier candidate has failed. Otherwise copied moves could be tried on all of them.
   package func seed(of student: String, in lesson: Lesson, claimed: UInt64? = nil) -> UInt64 {
-    let candidates = (0..<Self.candidateCount).map {
-      Digest(lines: [name, Self.canonical(student), lesson.header.id, "\($0)"]).value >> 24
-    }
-    let seed = candidates.first { seed in
+    // Use the oldest id, so that renaming a lesson changes nobody's seed.
+    let seed = candidateSeeds(of: student, inLesson: lesson.header.allIDs[0]).first { seed in
       if seed == claimed { return true }
       let seeded = lesson.seeded(seed)
       // The first check is much faster, and rules out most of the seeds that the second would.
@@ -129,6 +134,10 @@ package struct Assignment: Sendable {
         && Proof.findings(for: seeded, seeds: 0..<0).allSatisfy(\.holds)
     }
     return seed ?? lesson.scenario.seed
+  }
+
+  func candidateSeeds(of student: String, inLesson id: String) -> [UInt64] {
+    (0..<Self.candidateCount).map { Digest(lines: [name, Self.canonical(student), id, "\($0)"]).value >> 24 }
   }
 }
 
@@ -166,7 +175,9 @@ package struct Coursework: Sendable {
 
   /// Replays a win, and returns its number of moves, or nil if it would earn nothing.
   func moveCount(of win: Submission.Win) -> Int? {
-    try? lessons.first { $0.header.id == win.lesson }?.gradedGoals.first { $0.id == win.goal }?.judge(win)
+    let goals = lessons.filter { $0.header.allIDs.contains(win.lesson) }.flatMap(\.gradedGoals)
+    guard let goal = goals.first(where: { $0.id == win.goal }) else { return nil }
+    return try? win.version == goal.version ? goal.judge(win) : goal.judge(movesOf: win)
   }
 }
 

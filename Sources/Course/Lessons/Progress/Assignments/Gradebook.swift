@@ -5,6 +5,8 @@ import Sessions
 package struct GradedSubmission: Codable, Sendable {
   /// The result in one item, whose points are shared equally among its parts: its goals or its stages.
   package struct Score: Codable, Equatable, Sendable {
+    static let otherVersionText = "not graded: the work is from another version"
+
     package var solvedCount = 0
     package var partCount = 1
     /// The result in words, such as `2 of 3 goals`.
@@ -59,45 +61,41 @@ package struct GradedSubmission: Codable, Sendable {
     } else if !isNamedAfterStudent {
       rejections = [Rejection(.otherID, "it's the work of \(student), who isn't in the file's name")]
     }
-    for (index, item) in assignment.items.enumerated() where isAccepted {
-      switch item.work {
-      case .lesson(let lesson): grade(lesson, at: index, in: submission, for: assignment)
-      case .drill(let id):
-        if let record = submission.drill(id)?.record { grade(record, at: index, for: assignment) }
-      case .lab: break
-      }
-    }
+    if isAccepted { grade(submission, for: assignment) }
     // Some goals don't depend on the seed, so a relabeled file may have earned points before it was noticed.
     if !isAccepted { scores = assignment.items.map { Score(text: "rejected", maxPoints: $0.points) } }
   }
 
   package var points: Double { Double(scores.map(\.hundredths).reduce(0, +)) / 100 }
   /// Whether the file counts, even if some of its runs don't.
-  package var isAccepted: Bool { rejections.allSatisfy { [.invalidRun, .incomplete].contains($0.kind) } }
+  package var isAccepted: Bool { rejections.allSatisfy(\.kind.isPartial) }
+  /// Whether a change to the course may have cost the student points.
+  package var needsOtherVersion: Bool { isAccepted && rejections.contains { $0.kind == .otherVersion } }
 
-  private mutating func grade(
-    _ lesson: Lesson, at index: Int, in work: Submission, for assignment: Assignment
-  ) {
-    let id = lesson.header.id
-    hintCount += work.hints[id] ?? 0
-    if work.readLessons.contains(id) { scores[index].text = "only read" }
-    guard let lastWin = work.wins.last(where: { $0.lesson == id }) else { return }
-    let claimedSeed = try? lastWin.parse(system: lesson.scenario.system).run.scenario.seed
-    let goals = lesson.seeded(assignment.seed(of: student, in: lesson, claimed: claimedSeed)).gradedGoals
-    for goal in goals {
-      guard let win = work.win(of: goal.id, in: id) else { continue }
-      do {
-        let moveCount = try goal.judge(win)
-        scores[index].solvedCount += 1
-        scores[index].partCount = goals.count
-        let share = "\(scores[index].solvedCount) of \(counted(goals.count, "goal"))"
-        scores[index].text = lesson.challenge == nil ? share : "solved in \(counted(moveCount, "move"))"
-      } catch { rejections.append(Rejection(error.kind, "\(id), goal \(goal.id): \(error.reason)")) }
+  private mutating func grade(_ work: Submission, for assignment: Assignment) {
+    let grader = LessonGrader(work, for: assignment)
+    rejections += grader.rejections
+    hintCount = Set(assignment.lessons.flatMap(\.header.allIDs)).compactMap { work.hints[$0] }.reduce(0, +)
+    for (index, item) in assignment.items.enumerated() where isAccepted {
+      switch item.work {
+      case .lesson(let lesson): scores[index] = grader.score(in: lesson, outOf: item.points)
+      case .drill(let id): if let drill = work.drill(id) { grade(drill, at: index, for: assignment) }
+      case .lab: break
+      }
+    }
+    // One drill too many and another too few is what a renamed alert or brief looks like.
+    let missingKinds = assignment.drills.filter { work.drill($0) == nil }.map(\.kind)
+    for id in work.drills.map({ DrillID(of: $0.record) })
+    where missingKinds.contains(id.kind) && !assignment.drills.contains(id) {
+      let reason = "\(printablePath(id.description)): this version of the assignment doesn't have it"
+      rejections.append(Rejection(.otherVersion, reason))
     }
   }
 
-  private mutating func grade(_ record: DrillRecord, at index: Int, for assignment: Assignment) {
-    let id = DrillID(of: record)
+  private mutating func grade(_ drill: SavedDrill, at index: Int, for assignment: Assignment) {
+    let id = DrillID(of: drill.record)
+    // Take only the seed and the moves. If the file could name the cause, a student could pick an easy one.
+    let record = DrillRecord(id.kind, subject: id.subject, seed: drill.record.seed, lines: drill.record.lines)
     let seed = assignment.seed(of: student, in: id)
     guard record.seed == seed else {
       return rejections.append(
@@ -108,7 +106,16 @@ package struct GradedSubmission: Codable, Sendable {
       scores[index].text = result?.text ?? "unfinished"
       scores[index].solvedCount = result?.isPassed == true ? 1 : 0
       hintCount += record.adviceCount
-    } catch { rejections.append(Rejection(.invalidRun, "\(id): \(error)")) }
+      guard let saved = drill.result, result?.isPassed != true, result?.isPassed != saved.isPassed else {
+        return
+      }
+      let claim = saved.isPassed ? "passed" : "finished"
+      rejections.append(
+        Rejection(.otherVersion, "\(id): it was saved as \(claim), but isn't when replayed on this version"))
+    } catch {
+      scores[index].text = Score.otherVersionText
+      rejections.append(Rejection(.otherVersion, "\(id): it doesn't replay on this version (\(error))"))
+    }
   }
 
   /// Whether the file's name has the ID as a whole word. Course websites add their own words around it.
@@ -120,13 +127,9 @@ package struct GradedSubmission: Codable, Sendable {
   private static func fingerprints(of submission: Submission, for assignment: Assignment) -> [UInt64] {
     var marks = [["student", Assignment.canonical(submission.student)]]
     for lesson in assignment.lessons {
-      for goal in lesson.gradedGoals {
-        guard let win = submission.win(of: goal.id, in: lesson.header.id),
-          let run = try? win.parse(system: lesson.scenario.system).run
-        else { continue }
-        // The moves prove nothing, because everyone who has the same idea makes them at the same turns.
-        if run.scenario.seed != lesson.scenario.seed { marks.append(["seed", "\(run.scenario.seed)"]) }
-      }
+      // The moves prove nothing, because everyone who has the same idea makes them at the same turns.
+      let wins = submission.wins.filter { lesson.header.allIDs.contains($0.lesson) }
+      marks += wins.compactMap { $0.studentSeed(in: lesson) }.map { ["seed", "\($0)"] }
     }
     for record in assignment.drills.compactMap({ submission.drill($0)?.record }) {
       marks.append(["seed", "\(record.seed)"])
@@ -168,6 +171,10 @@ package struct Gradebook: Sendable {
     package let matches: [String]
   }
 
+  /// Students read this too, on Gradescope.
+  private static let otherVersionAdvice =
+    "the teacher can grade this against the student's version: see `netsplit help teaching`"
+
   package let rows: [Row]
   private let assignment: Assignment
 
@@ -179,8 +186,7 @@ package struct Gradebook: Sendable {
     }
     rows = files.enumerated().map { index, file in
       let others = Set(file.fingerprints.flatMap { owners[$0] ?? [] }).subtracting([index]).sorted()
-      let rejection =
-        file.isAccepted ? file.rejections.first : file.rejections.first { $0.kind != .invalidRun }
+      let rejection = file.rejections.first { !$0.kind.isPartial } ?? file.rejections.first
       let source = Source(
         file: file.path, id: file.student,
         status: rejection?.kind.rawValue ?? (others.isEmpty ? "ok" : "match"),
@@ -188,7 +194,8 @@ package struct Gradebook: Sendable {
       let tests = zip(assignment.items, file.scores).map {
         Test(name: $0.name, score: $1.points, maxScore: $0.points, output: $1.text)
       }
-      let problems = file.rejections.map(\.reason).joined(separator: "; ")
+      let advice = file.needsOtherVersion ? [Self.otherVersionAdvice] : []
+      let problems = (file.rejections.map(\.reason) + advice).joined(separator: "; ")
       return Row(score: file.points, output: problems, tests: tests, source: source)
     }
   }

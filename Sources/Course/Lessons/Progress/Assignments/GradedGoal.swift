@@ -16,6 +16,7 @@ package struct GradedGoal: Sendable {
   private let goal: Goal
   private let entry: LessonOutline.Entry
   private var activity: Activity { entry.page.activity ?? Activity() }
+  var version: LessonVersion { LessonVersion(of: lesson) }
 
   /// Fails unless the page has a goal, which either has a run of its own or asks about an earlier
   /// one. Any other goal depends on what the learner did on other pages.
@@ -36,7 +37,12 @@ package struct GradedGoal: Sendable {
     run.digest = RunDigest(of: WorldDriver(playing: run, maxEvents: LessonLimits.maxEvents).world)
     let view = attempt.hasUsedNodeView ? run.scenario.roster.nodes.prefix(1).map { "node-view \($0)" } : []
     let lines = RecordingText.lines(of: run) + attempt.claims.map(\.text) + view
-    return Submission.Win(lesson: lesson.header.id, goal: id, lines: lines)
+    return Submission.Win(lesson: lesson.header.id, goal: id, lines: lines, version: version)
+  }
+
+  /// Returns a student's win of this goal on this version of the lesson.
+  package func win(in submission: Submission) -> Submission.Win? {
+    submission.wins.first { $0.lesson == lesson.header.id && $0.goal == id && $0.version == version }
   }
 
   /// The win of a learner who follows the author's solution, or nil if there's none.
@@ -85,8 +91,31 @@ package struct GradedGoal: Sendable {
     return lesson.moveCount(of: attempt.run)
   }
 
+  /// Makes the moves of a win from another version in this goal's own scenario, and returns their number.
+  /// The recorded scenario is ignored, since a student could have made it easier.
+  ///
+  /// - Throws: `Rejection` unless the moves are allowed and reach the goal.
+  func judge(movesOf win: Submission.Win) throws(Rejection) -> Int {
+    guard entry.page.hasOwnRun else { return try judge(win) }
+    var attempt = try win.parse(system: lesson.scenario.system)
+    let scenario = expectedScenario(of: attempt.run)
+    let printer = CommandText(roster: attempt.run.scenario.roster)
+    let parser = CommandText(roster: scenario.roster, schema: scenario.system.schema)
+    let moves = attempt.run.commands.compactMap { move in
+      (try? parser.parse(printer.print(move.content))).map { Timed(move.position, $0) }
+    }
+    // A recording stops at the moment of its win, which may come later now. Claims are about the run so far.
+    let canWait = attempt.claims.isEmpty
+    let extraTime = (lesson.solution(of: id)?.end.instant ?? .zero) - Instant.zero
+    let end = canWait ? Position(attempt.run.end.instant + extraTime) : attempt.run.end
+    attempt.run = Run(name: "main", scenario: scenario, branches: Branches(commands: moves, end: end))
+    try checkMoves(of: attempt.run)
+    _ = try replay(attempt, stopsAtGoal: canWait)
+    return lesson.moveCount(of: attempt.run)
+  }
+
   /// Returns the world at the end of an attempt, provided that it reaches the goal.
-  private func replay(_ attempt: Attempt) throws(Rejection) -> any World {
+  private func replay(_ attempt: Attempt, stopsAtGoal: Bool = false) throws(Rejection) -> any World {
     let run = attempt.run
     var state = LearnerState(commandNames: run.commands.map(\.content.name))
     if attempt.hasUsedNodeView { state.commandNames.append("node_view") }
@@ -95,6 +124,7 @@ package struct GradedGoal: Sendable {
     // Count steps rather than events, because a workload whose senders are down takes steps without any.
     var stepCount = 0
     while driver.step(run.commands, limit: run.end) {
+      if stopsAtGoal, (driver.observer as? LessonObserver)?.isGoalReached == true { break }
       stepCount += 1
       guard stepCount <= LessonLimits.maxEvents else {
         throw Rejection(.damaged, "the run has more than \(LessonLimits.maxEvents) events")
@@ -114,20 +144,24 @@ package struct GradedGoal: Sendable {
     return driver.world
   }
 
+  /// Returns the goal's scenario, with as many nodes as a run has if that's up to the learner.
+  private func expectedScenario(of run: Run) -> Scenario {
+    let scenario = lesson.scenario(for: activity)
+    guard run.scenario.roster != scenario.roster, let name = scenario.system.schema.nodeCountParameter?.name,
+      activity.permitsSetting(name)
+    else { return scenario }
+    let resize = Command.set(parameter: name, to: .int(run.scenario.roster.nodes.count))
+    // Parsing checks the range, as it does when a learner types the command.
+    let text = CommandText(roster: scenario.roster, schema: scenario.system.schema)
+    return (try? text.parse(text.print(resize))) == nil ? scenario : scenario.starting(with: resize)
+  }
+
   /// Checks that a run starts from the goal's scenario, apart from what the learner may choose.
   private func checkSetup(of run: Run) throws(Rejection) {
-    var expected = lesson.scenario(for: activity)
+    let expected = expectedScenario(of: run)
     var actual = run.scenario
     guard actual.seed == expected.seed else {
       throw Rejection(.otherID, "the run has the seed \(actual.seed), but this ID gets \(expected.seed)")
-    }
-    if actual.roster != expected.roster, let name = expected.system.schema.nodeCountParameter?.name,
-      activity.permitsSetting(name)
-    {
-      let resize = Command.set(parameter: name, to: .int(actual.roster.nodes.count))
-      // Parsing checks the range, as it does when a learner types the command.
-      let text = CommandText(roster: expected.roster, schema: expected.system.schema)
-      if (try? text.parse(text.print(resize))) != nil { expected = expected.starting(with: resize) }
     }
     actual.version = expected.version
     guard ScenarioText.print(actual) == ScenarioText.print(expected) else {
@@ -148,6 +182,13 @@ package struct GradedGoal: Sendable {
 }
 
 extension Submission.Win {
+  /// Returns the run's seed, unless it's an author's, which many students can share.
+  func studentSeed(in lesson: Lesson) -> UInt64? {
+    guard let seed = try? parse(system: lesson.scenario.system).run.scenario.seed else { return nil }
+    // We don't know the author's seed in other versions, but people choose short ones, and ours have 40 bits.
+    return seed == lesson.scenario.seed || seed < 100_000_000 ? nil : seed
+  }
+
   /// Parses the recording. Only the given system is known to the parser, so nothing can name a program.
   func parse(system: SystemEntry) throws(Rejection) -> GradedGoal.Attempt {
     // One line can expand to thousands of commands, so limit the runs before parsing any of them.

@@ -13,6 +13,12 @@ package struct Submission: Equatable, Sendable {
     package let goal: String
     /// The lines of a recording with one run, without the header.
     package var lines: [String]
+    /// Nil if netsplit 1.0 recorded the win.
+    var version: LessonVersion?
+
+    fileprivate func competes(with other: Win) -> Bool {
+      lesson == other.lesson && goal == other.goal && version == other.version
+    }
   }
 
   package static let fileExtension = ".submission"
@@ -24,7 +30,7 @@ package struct Submission: Equatable, Sendable {
   package var student: String
   /// The ids of the lessons that the student paged through to the end.
   package private(set) var readLessons: [String] = []
-  /// At most one per goal.
+  /// At most one per goal and version, since the teacher may have any version of a lesson.
   package private(set) var wins: [Win] = []
   /// At most one per alert or brief.
   package private(set) var drills: [SavedDrill] = []
@@ -38,13 +44,11 @@ package struct Submission: Equatable, Sendable {
     self.student = student
   }
 
-  package func win(of goal: String, in lesson: String) -> Win? {
-    wins.first { $0.lesson == lesson && $0.goal == goal }
-  }
+  func hasRead(_ lesson: Lesson) -> Bool { lesson.header.allIDs.contains(where: readLessons.contains) }
 
-  /// Adds a win, replacing any earlier one of the same goal.
+  /// Adds a win, replacing any earlier one of the same goal on the same version.
   package mutating func record(_ win: Win) {
-    wins.removeAll { $0.lesson == win.lesson && $0.goal == win.goal }
+    wins.removeAll(where: win.competes)
     wins.append(win)
   }
 
@@ -74,7 +78,7 @@ package struct Submission: Equatable, Sendable {
     for lesson in other.readLessons { markRead(lesson) }
     hints.merge(other.hints, uniquingKeysWith: max)
     for new in other.wins where !wins.contains(new) {
-      if let current = win(of: new.goal, in: new.lesson) {
+      if let current = wins.first(where: new.competes) {
         guard coursework.moveCount(of: new) ?? .max < coursework.moveCount(of: current) ?? .max else {
           continue
         }
@@ -92,7 +96,9 @@ package struct Submission: Equatable, Sendable {
 }
 
 extension Submission: VersionedJSON {
-  private enum CodingKeys: CodingKey { case assignment, student, readLessons, wins, drills, hints, checksum }
+  private enum CodingKeys: CodingKey {
+    case assignment, student, readLessons, wins, drills, hints, checksum, release
+  }
 
   package static let format = FileFormat(format: "netsplit submission", version: 1)
 
@@ -131,6 +137,7 @@ extension Submission: VersionedJSON {
     try fields.encode(drills, forKey: .drills)
     try fields.encode(hints, forKey: .hints)
     try fields.encode(checksum, forKey: .checksum)
+    try fields.encode(Release.current, forKey: .release)
   }
 
   package func validate() throws(FormatError) {
@@ -147,6 +154,8 @@ extension Submission: VersionedJSON {
   }
 
   /// Covers the values rather than the text, so that spacing and line endings don't matter.
+  ///
+  /// Never add a field to it: a release that skips the field would then report the file as edited.
   private var checksum: String {
     var groups = [[assignment, student], readLessons] + wins.map { [$0.lesson, $0.goal] + $0.lines }
     groups.append(hints.map { "\($0) \($1)" }.sorted())
@@ -173,6 +182,11 @@ package struct Rejection: Error, Codable, Equatable, Sendable {
     case invalidRun = "invalid run"
     /// A program was handed in, but some of its stages have no verdict.
     case incomplete
+    /// Some work was, or may have been, done on another version of the course, and could earn more there.
+    case otherVersion = "other version"
+
+    /// Whether the rest of the file still counts.
+    var isPartial: Bool { [.invalidRun, .incomplete, .otherVersion].contains(self) }
   }
 
   package let kind: Kind

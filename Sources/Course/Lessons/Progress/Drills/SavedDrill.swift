@@ -1,7 +1,7 @@
 /// A drill as it's kept in a file: what the learner did, and how it went.
 package struct SavedDrill: Codable, Hashable, Sendable {
   package let record: DrillRecord
-  /// Nil until it's over. It saves lists a replay, and grading ignores it.
+  /// Nil until it's over. It saves lists a replay, but never earns points.
   package let result: DrillResult?
 
   package init(_ record: DrillRecord, result: DrillResult? = nil) {
