@@ -87,11 +87,12 @@ struct ExportSource: ParsableArguments {
       throw unknownRun(among: (recording.bookmarks + recording.runs).map(\.name))
     }
     let footage = Footage(chosenRun, of: recording)
-    guard let mismatch = footage.mismatch else { return footage }
-    if mismatch.preventsPlaying {
+    if let mismatch = footage.mismatch, mismatch.preventsPlaying {
       throw ReplayError.mismatch(mismatch, release: recording.release).failingExport(of: path)
     }
-    printError("netsplit: \(printablePath(path)): \(mismatch.summary)")
+    if let warning = footage.mismatch?.summary ?? footage.stopReason {
+      printError("netsplit: \(printablePath(path)): \(warning)")
+    }
     return footage
   }
 

@@ -58,8 +58,10 @@ package struct Footage: Sendable {
   /// Replays one of a recording's runs.
   package init(_ run: Run, of recording: Recording) {
     var (session, mismatch) = Session.replaying(run)
+    let world = session.world
     session.seek(to: .zero)
     self.init(PlayScreen(session))
+    stopReason = world.stopReason?.message(in: world.roster)
     self.mismatch = mismatch
     if let text = recording.notes.last, run.name == recording.runs.last?.name {
       note = String(text.unicodeScalars.prefix(Self.maxNoteLength))
@@ -105,6 +107,8 @@ package struct Footage: Sendable {
 
   /// How a recording differs from its replay, or nil if it doesn't.
   package private(set) var mismatch: ReplayMismatch?
+  /// Why a recorded run stopped early, such as for lack of memory; nil if it didn't.
+  package private(set) var stopReason: String?
 
   /// Opens a view, as `:view` does.
   package mutating func show(_ view: StagedView) {
