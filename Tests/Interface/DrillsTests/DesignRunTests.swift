@@ -81,7 +81,8 @@ import Testing
     var test = TestRun(interview.design, round: interview.round, seed: interview.seed)
     _ = test.finish()
     session.advance(by: test.now - session.now)
-    #expect(session.world.digest(stride: 1) == test.simulation.digest(stride: 1))
+    #expect(
+      session.world.digest(of: .everything, stride: 1) == test.simulation.digest(of: .everything, stride: 1))
   }
 
   @Test func `plain mode goes to the run and back`() throws {
