@@ -166,7 +166,8 @@ let netsplit = executable(
   "Sources/netsplit",
   uses: [
     "App", "ArgumentParser", "CSupervisor", "Checkers", "Console", "Curses", "Documents", "Drills", "Engine",
-    "Export", "Incidents", "Interviews", "Labs", "LessonTexts", "Lessons", "Maelstrom", "ModelChecking",
+    "Export", "Figures", "Incidents", "Interviews", "Labs", "LessonTexts", "Lessons", "Maelstrom",
+    "ModelChecking",
     "NodeRunner", "Panels", "Platform", "Sessions", "Stage", "Systems", "TUI",
   ])
 
@@ -234,7 +235,7 @@ let testTargets = [
     ]),
   tests(
     "Tests/netsplit/EndToEndTests",
-    uses: ["App", "Lessons", "Sampling", "Sessions", "Systems", "TUI", "TestSupport", "netsplit"]),
+    uses: ["App", "Engine", "Lessons", "Sampling", "Sessions", "Systems", "TUI", "TestSupport", "netsplit"]),
   library("Tests/Benchmarks/Workloads", uses: ["Engine"]),
   executable(
     "Tests/Benchmarks/netsplit-bench",

@@ -65,7 +65,11 @@ private func parseRecording(_ path: String) throws -> Recording {
   let textFile = try readTextFile(path, mayBeTruncated: true)
   do throws(Diagnostic) {
     let result = try RecordingText.read(textFile.text, systems: .netsplit.readingProgramRecordings)
-    for warning in result.warnings { printError(locatedMessage(path, warning)) }
+    // Every run in a sitting has the same warning about its model's version.
+    var messages: Set<String> = []
+    for warning in result.warnings where messages.insert(warning.message).inserted {
+      printError(locatedMessage(path, warning))
+    }
     return result.recording
   } catch { throw ExitStatus.badInput.error(withLocation: locatedMessage(path, error)) }
 }

@@ -31,7 +31,8 @@ struct RunReport {
   private func printProgramFindings() {
     printIgnoredCommands()
     for notice in testFailure.map({ [$0] }) ?? world.programProblems {
-      printLine(sanitizedForTerminal("\(notice.title) at \((notice.time - .zero).text):\n\(notice.text)"))
+      printLine(
+        sanitizedForTerminal("\(notice.title) at \(preciseText(notice.time - .zero)):\n\(notice.text)"))
     }
     if testFailure == nil { printLine("violations: not checked; use `netsplit test` to check your nodes") }
   }

@@ -206,7 +206,7 @@ import Testing
     _ = drill.respond(to: "wait 3")
     #expect(drill.duty.shift.moves.map(\.second) == [0, 5, 7])
     var resumed = try open(incident, drill.record.lines)
-    #expect(resumed.record == drill.record && resumed.report == drill.report)
+    #expect(resumed.record.lines == drill.record.lines && resumed.report == drill.report)
     #expect(resumed.respond(to: "traces").lines == drill.respond(to: "traces").lines)
   }
 

@@ -67,7 +67,7 @@ import Testing
     let replay = try Replay(reading: paths[0], files: home.files, library: app.library, drills: catalog)
     var playback = try #require(try replay.playback(ofAttempt: 0) as? DrillPlayback)
     playback.seek(to: playback.end)
-    #expect(replay.attempts.count == 1 && playback.record == record)
+    #expect(replay.attempts.count == 1 && playback.record.lines == record?.lines)
   }
 
   @Test func `a failure opens the run that was judged, at its moment`() throws {

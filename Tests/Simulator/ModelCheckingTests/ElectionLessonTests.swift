@@ -49,6 +49,16 @@ import Testing
     #expect(try mostLeadersInOneTerm(following: pseudocode.replacing(right, with: wrong)) == 2)
   }
 
+  @Test(.long) func `every server but the leader always has an election timer`() throws {
+    func canLoseTimer(_ text: String) throws -> Bool {
+      ElectionModel(code: try ElectionPseudocode(text), timeouts: 2, crashes: 1).canLoseTimer()
+    }
+    #expect(try !canLoseTimer(pseudocode))
+    for line in ["if we're the leader, start the election timer", "    start the election timer"] {
+      #expect(try canLoseTimer(pseudocode.replacing(line, with: "")), "without \(line)")
+    }
+  }
+
   @Test func `only the marked voting rule does what the question asks`() throws {
     let rules: [Substring: VotingRule] = [
       "Vote for the candidate with the highest term.": { _, _ in true },

@@ -10,6 +10,7 @@ struct ElectionModel {
     var vote: Int?
     var role = Role.follower
     var supporters: Set<Int> = []
+    var hasTimer = true
     var savedTerm = 0
     var savedVote: Int?
   }
@@ -73,8 +74,10 @@ struct ElectionModel {
       case .requestVotes: broadcast(.request)
       case .sendHeartbeats: broadcast(.heartbeat)
       case .grantVote: if let message { send(.vote, to: message.from) }
-      // A timer can fire at any moment, and `receive` drops the stale messages.
-      case .restartTimer, .resetTimer, .rejectRequest, .ignoreReply: break
+      case .restartTimer, .resetTimer, .startTimer: server.hasTimer = true
+      case .startTimerIfLeader: if server.role == .leader { server.hasTimer = true }
+      // `receive` drops the stale messages.
+      case .rejectRequest, .ignoreReply: break
       }
     }
 
@@ -82,7 +85,10 @@ struct ElectionModel {
       server.role = role
       server.supporters = []
       let term = server.term
-      if role == .leader { state.leaders[term, default: []].insert(id) }
+      guard role == .leader else { return }
+      state.leaders[term, default: []].insert(id)
+      // Its timer expires sooner or later, and a leader ignores that.
+      server.hasTimer = false
     }
 
     private mutating func broadcast(_ kind: Message.Kind) {
@@ -100,16 +106,27 @@ struct ElectionModel {
 
   /// Returns 0 if no run elects anyone, 2 if some run has two leaders in one term, and otherwise 1.
   func mostLeadersInOneTerm() -> Int {
+    var most = 0
+    _ = reaches { state in
+      for leaders in state.leaders.values { most = max(most, leaders.count) }
+      return most == 2
+    }
+    return most
+  }
+
+  /// Returns whether a follower or a candidate can be left without a timer, and so never start an election.
+  func canLoseTimer() -> Bool { reaches { $0.servers.contains { $0.role != .leader && !$0.hasTimer } } }
+
+  private func reaches(_ isGoal: (State) -> Bool) -> Bool {
     var seen: Set = [State()]
     var pending = [State()]
-    var most = 0
-    while most < 2, let state = pending.popLast() {
-      for leaders in state.leaders.values { most = max(most, leaders.count) }
+    while let state = pending.popLast() {
+      if isGoal(state) { return true }
       for next in successors(of: state) where next != state && seen.insert(next).inserted {
         pending.append(next)
       }
     }
-    return most
+    return false
   }
 
   private func successors(of state: State) -> [State] {
@@ -119,6 +136,7 @@ struct ElectionModel {
     where state.timeoutCount < timeouts && state.servers[id].role != .leader {
       var handler = Handler(id: id, state: state)
       handler.state.timeoutCount += 1
+      handler.server.hasTimer = false
       handler.run(code[.timeout])
       handlers.append(handler)
     }
@@ -150,7 +168,8 @@ struct ElectionModel {
   private func reboot(_ id: Int, in state: State) -> State {
     var handler = Handler(id: id, state: state)
     handler.state.crashCount += 1
-    handler.server = Server(savedTerm: handler.server.savedTerm, savedVote: handler.server.savedVote)
+    handler.server = Server(
+      hasTimer: false, savedTerm: handler.server.savedTerm, savedVote: handler.server.savedVote)
     handler.run(code[.restart])
     return handler.state
   }

@@ -13,7 +13,7 @@ struct ElectionPseudocode {
       and the candidate's log is at least as up to date as ours:
       """
     case majority = "on votes for the current term from a majority of servers, while still a candidate:"
-    case restart = "on restart:"
+    case restart = "on startup or restart:"
   }
 
   enum Statement: String, CaseIterable {
@@ -30,11 +30,13 @@ struct ElectionPseudocode {
     case load = "load the term and the vote from disk"
     case requestVotes = "send RequestVote(term, last log index, last log term) to all"
     case grantVote = "grant it"
-    case sendHeartbeats = "start sending heartbeats"
+    case sendHeartbeats = "send heartbeats until we step down"
     case rejectRequest = "reject it if it's a request"
     case ignoreReply = "ignore it if it's a reply"
-    case restartTimer = "restart the timer with a new random timeout"
-    case resetTimer = "reset the election timeout"
+    case restartTimer = "restart the election timer with a new random timeout"
+    case resetTimer = "restart the election timer"
+    case startTimer = "start the election timer"
+    case startTimerIfLeader = "if we're the leader, start the election timer"
   }
 
   struct UnknownPhrase: Error { let text: String }

@@ -17,8 +17,8 @@ package struct RecapIndex: Sendable {
   /// Reads each lesson. Unreadable files are left out.
   package init(_ library: LessonLibrary) {
     for entry in library.entries {
-      guard let id = entry.header?.id, let file = try? LessonFile.text(of: entry.path) else { continue }
-      for text in Self.recapParagraphs(in: file.lines) {
+      guard let id = entry.header?.id, let lines = LessonFile.linesToSearch(in: entry.path) else { continue }
+      for text in Self.recapParagraphs(in: lines) {
         passages.append(Passage(lesson: id, text: text, lowercasedText: text.lowercased()))
       }
     }

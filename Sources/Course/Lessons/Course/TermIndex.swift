@@ -9,8 +9,8 @@ package struct TermIndex: Sendable {
   /// Reads each lesson. Unreadable files are left out.
   package init(_ library: LessonLibrary) {
     for entry in library.entries {
-      guard let id = entry.header?.id, let file = try? LessonFile.text(of: entry.path) else { continue }
-      termsByLesson[id] = Self.boldTerms(in: file.lines)
+      guard let id = entry.header?.id, let lines = LessonFile.linesToSearch(in: entry.path) else { continue }
+      termsByLesson[id] = Self.boldTerms(in: lines)
     }
   }
 

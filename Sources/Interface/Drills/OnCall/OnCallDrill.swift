@@ -157,6 +157,7 @@ struct OnCallDrill: Drill {
     var start = record
     start.lines = record.flags.map(\.rawValue)
     let hasBegun = start != record
+    start.causeKey = nil
     let warning = "You've seen this incident now, so your next result will be marked as a repeat."
     return Control(
       "0", "start over", command: "start over", warning: hasBegun ? warning : nil,

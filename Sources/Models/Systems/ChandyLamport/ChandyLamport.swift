@@ -80,7 +80,7 @@ struct ChandyLamport: System {
   ]
 
   static let eventualInvariants = [
-    Invariant<Branch>("every audit finishes") { branches in
+    Invariant<Branch>("no branch is left waiting on an audit") { branches in
       branches.allSatisfy { $0.pendingAuditCount == 0 }
     }
   ]

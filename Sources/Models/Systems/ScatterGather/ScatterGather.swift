@@ -104,7 +104,7 @@ struct ScatterGather: System {
   ]
 
   static let eventualInvariants = [
-    Invariant<Machine>("every search finishes") { machines in
+    Invariant<Machine>("no server is left waiting on a search") { machines in
       machines.allSatisfy { $0.pendingCount == 0 }
     }
   ]

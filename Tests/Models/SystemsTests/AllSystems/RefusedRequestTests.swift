@@ -23,6 +23,11 @@ import Testing
     ("heartbeat-failover", writeAtBackup + "3s crash n2\n3s restart n2"),
     ("crdt", unlike),
     (
+      "chandy-lamport",
+      "set senders 0\n1s op auditor pay bern 101\n2s op rome pay oslo 50\n"
+        + lateCopy(of: "auditor>oslo pay#1", at: "1s")
+    ),
+    (
       "primary-backup",
       "1s op n2 promote\n2s op user add oak\n3s op n1 promote\n" + lateCopy(of: "user>n1 add#1", at: "2s")
     ),

@@ -195,7 +195,8 @@ import Testing
         && recording.bookmarks.count == 1)
     #expect(parsedBookmark.scenario.script == bookmark.scenario.script)
     #expect(parsedBookmark.scenario.roster == bookmark.scenario.roster)
-    #expect(recording.runs[1].digest?.bits == expected.world.digest && recording.runs[1].commands == commands)
+    #expect(
+      recording.runs[1].digest == RunDigest(of: expected.world) && recording.runs[1].commands == commands)
   }
 
   @Test func `an observer sees every event and command exactly once`() throws {

@@ -80,7 +80,7 @@ import Testing
     walk.session.finish()
     let text = ([RecordingText.header] + walk.session.takeLines()).joined(separator: "\n") + "\n"
     let run = try #require(try RecordingText.read(text, systems: .netsplit).recording.runs.last)
-    #expect(run.digest?.bits == walk.session.worldAtEnd.digest)
+    #expect(WorldDriver(playing: run).world.digest == walk.session.worldAtEnd.digest)
     #expect(run.isInSync(with: WorldDriver(playing: run).world) == true, "walk \(seed): \(walk.log)")
   }
 }
