@@ -14,7 +14,7 @@ struct RunReport {
 
   func print() {
     let system = world.schema.description
-    let length = "\((world.now - .zero).text), \(world.eventCount) events"
+    let length = "\((world.now - .zero).text), \(counted(world.eventCount, "event"))"
     printLine("\(system.name) version \(system.version), seed \(world.setup.seed), \(length)")
     let kinds = (0..<world.traceCount).map(world.traceKind)
     func count(_ kind: TraceEntry.Kind) -> Int { kinds.count { $0 == kind } }

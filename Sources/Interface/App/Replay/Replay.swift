@@ -154,6 +154,7 @@ package enum ReplayError: Error, Equatable, Sendable, CustomStringConvertible {
   /// The moves can't have led to the recorded result.
   case wrongResult(AttemptSummary.Result)
   case drill(String)
+  case canceled
   /// Says which of a sitting's attempts failed, counting from 1.
   indirect case attempt(Int, ReplayError)
 
@@ -164,6 +165,7 @@ package enum ReplayError: Error, Equatable, Sendable, CustomStringConvertible {
       "The recording says that this attempt was \(result.rawValue), but replaying it shows that it wasn't. "
         + "If the file was edited, use the original."
     case .drill(let reason): "This attempt can't be replayed: \(reason)\(reason.hasSuffix(".") ? "" : ".")"
+    case .canceled: "The replay was canceled."
     case .attempt(let number, let error): "Attempt \(number): \(error)"
     }
   }

@@ -27,6 +27,7 @@ struct RunPlayback: Playback {
     throws(ReplayError)
   {
     let (session, mismatch) = Session.replaying(run)
+    if Cancellation.isRequested { throw .canceled }
     if let mismatch, mismatch.preventsPlaying { throw .mismatch(mismatch, release: replay.recording.release) }
     let installed = step.flatMap { try? replay.library.lesson($0.lesson) }
     verdict = try CheckedVerdict(of: attempt) {

@@ -24,7 +24,7 @@ import Testing
     ("crdt", unlike),
     (
       "chandy-lamport",
-      "set senders 0\n1s op auditor pay bern 101\n2s op rome pay oslo 50\n"
+      "set senders 0\n1s op auditor pay bern 450\n2s op rome pay oslo 200\n"
         + lateCopy(of: "auditor>oslo pay#1", at: "1s")
     ),
     (
