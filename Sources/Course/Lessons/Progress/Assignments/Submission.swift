@@ -97,7 +97,7 @@ package struct Submission: Equatable, Sendable {
 
 extension Submission: VersionedJSON {
   private enum CodingKeys: CodingKey {
-    case assignment, student, readLessons, wins, drills, hints, checksum, release
+    case assignment, student, readLessons, wins, drills, hints, checksum, release, versionChecksum
   }
 
   package static let format = FileFormat(format: "netsplit submission", version: 1)
@@ -126,6 +126,10 @@ extension Submission: VersionedJSON {
     drills = try fields.decode([SavedDrill].self, forKey: .drills)
     hints = try fields.decode([String: Int].self, forKey: .hints)
     isIntact = try fields.decodeIfPresent(String.self, forKey: .checksum) == checksum
+    if let saved = try fields.decodeIfPresent(String.self, forKey: .versionChecksum), saved != versionChecksum
+    {
+      isIntact = false
+    }
   }
 
   package func encode(to encoder: any Encoder) throws {
@@ -137,6 +141,7 @@ extension Submission: VersionedJSON {
     try fields.encode(drills, forKey: .drills)
     try fields.encode(hints, forKey: .hints)
     try fields.encode(checksum, forKey: .checksum)
+    try fields.encode(versionChecksum, forKey: .versionChecksum)
     try fields.encode(Release.current, forKey: .release)
   }
 
@@ -163,7 +168,17 @@ extension Submission: VersionedJSON {
       groups.append([DrillID(of: drill.record).description, "\(drill.record.seed)"] + drill.record.lines)
       groups.append(drill.result.map { [$0.text, "\($0.score)"] } ?? [])
     }
-    return RecordingText.digestText(Digest(lines: groups.flatMap { ["\($0.count)"] + $0 }).value)
+    return Self.checksum(of: groups)
+  }
+
+  /// Covers the fields that say which version of the course the work is from, which release 1.0 lacked.
+  private var versionChecksum: String {
+    let versions: [[String]] = wins.map { win in win.version.map { [$0.release, $0.hash] + $0.goals } ?? [] }
+    return Self.checksum(of: versions + [drills.map { $0.record.causeKey ?? "" }])
+  }
+
+  private static func checksum(of groups: [[String]]) -> String {
+    RecordingText.digestText(Digest(lines: groups.flatMap { ["\($0.count)"] + $0 }).value)
   }
 }
 
