@@ -51,7 +51,9 @@ import Testing
 
   @Test(.long) func `every server but the leader always has an election timer`() throws {
     func canLoseTimer(_ text: String) throws -> Bool {
-      ElectionModel(code: try ElectionPseudocode(text), timeouts: 2, crashes: 1).canLoseTimer()
+      // Granting a vote restarts the timer too, so one candidate has to be refused for its short log.
+      ElectionModel(code: try ElectionPseudocode(text), timeouts: 2, crashes: 1, logLengths: [1, 1, 0])
+        .canLoseTimer()
     }
     #expect(try !canLoseTimer(pseudocode))
     for line in ["if we're the leader, start the election timer", "    start the election timer"] {

@@ -1,4 +1,4 @@
-/// Tries every run of three servers that follow an `ElectionPseudocode` and have equal logs.
+/// Tries every run of three servers that follow an `ElectionPseudocode`.
 ///
 /// A message can arrive any number of times, or never. A server can crash between any two statements, and
 /// keeps only what it was told to save.
@@ -103,6 +103,8 @@ struct ElectionModel {
   let code: ElectionPseudocode
   let timeouts: Int
   let crashes: Int
+  /// The length of each server's log, which never changes. A server refuses a candidate with a shorter one.
+  var logLengths = [0, 0, 0]
 
   /// Returns 0 if no run elects anyone, 2 if some run has two leaders in one term, and otherwise 1.
   func mostLeadersInOneTerm() -> Int {
@@ -131,8 +133,9 @@ struct ElectionModel {
 
   private func successors(of state: State) -> [State] {
     var handlers = state.messages.map { receive($0, in: state) }
-    // The servers are interchangeable, so they might as well time out for the first time in order.
-    for id in state.servers.indices.prefix(state.timeoutCount + 1)
+    // Servers with equal logs are interchangeable, so they might as well first time out in order.
+    let eligible = Set(logLengths).count == 1 ? state.timeoutCount + 1 : logLengths.count
+    for id in state.servers.indices.prefix(eligible)
     where state.timeoutCount < timeouts && state.servers[id].role != .leader {
       var handler = Handler(id: id, state: state)
       handler.state.timeoutCount += 1
@@ -156,6 +159,7 @@ struct ElectionModel {
     switch message.kind {
     case .heartbeat: handler.run(code[.heartbeat])
     case .request:
+      guard logLengths[message.from] >= logLengths[message.to] else { break }
       if handler.server.vote == nil || handler.server.vote == message.from { handler.run(code[.request]) }
     case .vote:
       guard handler.server.role == .candidate else { break }
