@@ -14,6 +14,12 @@ package struct RowSet: Sendable {
 
 /// The grid of cells that everything is drawn on. Drawing outside the canvas or its `clip` has no effect.
 package struct Canvas: Equatable, Sendable {
+  /// An area in which a click presses a key.
+  package struct Button: Equatable, Sendable {
+    package let key: Key
+    package let rect: Rect
+  }
+
   package let size: Size
   /// The cells in row-major order, as they were drawn. To display them, use `visibleCells`.
   package private(set) var cells: [Cell]
@@ -26,6 +32,8 @@ package struct Canvas: Equatable, Sendable {
   package var cursor: Point?
   /// The rows drawn on since the caller last cleared this set. In a new canvas, every row is dirty.
   package var dirtyRows = RowSet.all
+  /// The keys that have been drawn, from back to front. Filling an area removes the ones in it.
+  package private(set) var buttons: [Button] = []
 
   package init(_ size: Size) {
     self.size = size
@@ -34,7 +42,7 @@ package struct Canvas: Equatable, Sendable {
     effectiveClip = clip
   }
 
-  /// Compares everything except `dirtyRows`.
+  /// Compares everything except `dirtyRows` and `buttons`.
   package static func == (lhs: Canvas, rhs: Canvas) -> Bool {
     lhs.size == rhs.size && lhs.clip == rhs.clip && lhs.cursor == rhs.cursor && lhs.cells == rhs.cells
   }
@@ -81,6 +89,7 @@ package struct Canvas: Equatable, Sendable {
   package mutating func fill(_ rect: Rect, with cell: Cell = .blank) {
     let rect = rect.intersection(effectiveClip)
     guard rect.width > 0 else { return }
+    removeButtons(in: rect)
     let width = size.width
     for y in rect.y..<rect.maxY { dirtyRows.insert(y) }
     cells.withUnsafeMutableBufferPointer { cells in
@@ -90,7 +99,20 @@ package struct Canvas: Equatable, Sendable {
     }
   }
 
-  /// Returns a copy of `rect` as a new canvas. Any part outside this canvas is blank.
+  /// Makes a click in the visible part of `rect` press a key.
+  package mutating func addButton(_ key: Key, in rect: Rect) {
+    let visible = rect.intersection(effectiveClip)
+    if !visible.isEmpty { buttons.append(Button(key: key, rect: visible)) }
+  }
+
+  package mutating func removeButtons(in rect: Rect) {
+    buttons.removeAll { !$0.rect.intersection(rect).isEmpty }
+  }
+
+  /// Returns the key that a click at `point` presses, if any.
+  package func key(at point: Point) -> Key? { buttons.last { $0.rect.contains(point) }?.key }
+
+  /// Returns the cells in `rect` as a new canvas. Any part outside this canvas is blank.
   package func cropped(to rect: Rect) -> Canvas {
     var result = Canvas(Size(rect.width, rect.height))
     let overlap = rect.intersection(Rect(size))
@@ -103,7 +125,7 @@ package struct Canvas: Equatable, Sendable {
     return result
   }
 
-  /// Copies `other` onto this canvas with its top left corner at `origin`, respecting `clip`.
+  /// Copies the cells of `other`, with its top left corner at `origin`, respecting `clip`.
   ///
   /// - Parameter rows: The rows of this canvas to update. All others are skipped.
   package mutating func put(_ other: Canvas, at origin: Point, rows: RowSet = .all) {

@@ -25,6 +25,16 @@ extension Key {
     return Int(scalar.value) - Int(UInt8(ascii: "0"))
   }
 
+  /// Parses key names that are separated by spaces, such as `+ =` or `up down`. `1-3` is three digits.
+  package static func list(_ names: String) -> [Key] {
+    names.split(separator: " ").flatMap { name in
+      let ends = name.split(separator: "-").compactMap { Int($0) }
+      let names =
+        ends.count == 2 ? stride(from: ends[0], through: ends[1], by: 1).map(String.init) : ["\(name)"]
+      return names.compactMap { Key($0) }
+    }
+  }
+
   /// Creates the key for a scalar read from the terminal. A control character maps to the key that sends it.
   package init(typed scalar: Unicode.Scalar) {
     switch scalar.value {

@@ -85,8 +85,3 @@ package struct KeyBinding: Sendable {
     return binding
   }
 }
-
-extension Key {
-  /// Parses key names that are separated by spaces, such as `+ =`.
-  static func list(_ names: String) -> [Key] { names.split(separator: " ").compactMap { Key(String($0)) } }
-}

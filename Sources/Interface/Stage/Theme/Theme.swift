@@ -109,10 +109,13 @@ package protocol Pane {
 package struct Span: Equatable {
   package var text: String
   package var style: Style
+  /// The key that a click on the text presses.
+  package var key: Key?
 
-  package init(_ text: String, _ style: Style = .plain) {
+  package init(_ text: String, _ style: Style = .plain, key: Key? = nil) {
     self.text = text
     self.style = style
+    self.key = key
   }
 }
 
@@ -130,7 +133,9 @@ extension Canvas {
   package mutating func write(_ spans: [Span], at point: Point, width: Int) -> Int {
     var x = point.x
     for span in spans where x < point.x + width {
+      let start = x
       x = write(span.text.truncated(to: point.x + width - x), at: Point(x, point.y), style: span.style)
+      if let key = span.key { addButton(key, in: Rect(x: start, y: point.y, width: x - start, height: 1)) }
     }
     return x
   }
