@@ -124,7 +124,7 @@ struct ExportCommand: ParsableCommand {
     let drills = DrillCatalog(library: library)
     let files = UserFiles(environment: ProcessInfo.processInfo.environment)
     let replay = try withDrillErrors {
-      try Replay(reading: path, files: files, library: library, drills: drills)
+      try LoadedRecording(reading: path, files: files, library: library, drills: drills)
     }
     if let damage = replay.damage { printError(damage) }
     do {

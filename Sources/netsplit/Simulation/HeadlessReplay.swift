@@ -25,7 +25,7 @@ struct HeadlessReplay {
 
   private func reportSitting() throws {
     let drills = DrillCatalog(library: library)
-    if let replay = Replay(recording, title: path, library: library, drills: drills) {
+    if let replay = LoadedRecording(recording, title: path, library: library, drills: drills) {
       for index in replay.attempts.indices { try report(attempt: index, of: replay, drills: drills) }
     } else {
       printLine("This recording has no attempts.")
@@ -34,18 +34,18 @@ struct HeadlessReplay {
     if let lastRun = recording.runs.last { _ = try verifiedWorld(of: lastRun) }
   }
 
-  private func report(attempt index: Int, of replay: Replay, drills: DrillCatalog) throws {
-    let playback: any Playback
+  private func report(attempt index: Int, of replay: LoadedRecording, drills: DrillCatalog) throws {
+    let replayed: any ReplayedAttempt
     do {
-      playback = try replay.playback(ofAttempt: index)
+      replayed = try replay.simulate(attempt: index)
     } catch { throw failure(.checkFailed, "\(ReplayError.attempt(index + 1, error))") }
     let attempt = replay.attempts[index]
     if index > 0 { printLine("") }
     printLine("Attempt \(index + 1) of \(replay.attempts.count): \(attempt.summary.title)")
-    if let verdict = playback.verdict { printLine(verdict.text) }
+    if let verdict = replayed.verdict { printLine(verdict.text) }
     if case .run(let run, _) = attempt.content {
       try report(run, endingIn: verifiedWorld(of: run))
-    } else if let record = (playback as? DrillPlayback)?.recorded {
+    } else if let record = (replayed as? ReplayedDrill)?.recorded {
       let drill = try withDrillErrors { try drills.caughtUp(with: record) }
       printLine("\n" + sanitizedForTerminal(drill.report.markdown), terminator: "")
     }

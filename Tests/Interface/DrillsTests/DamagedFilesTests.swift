@@ -94,7 +94,7 @@ import Testing
     if files.listRecordings().contains(where: { $0.path == path }) {
       _ = app.perform([.openRecording(path)])
       messages += app.play?.status ?? app.menu.status
-      damageOnScreen = (app.screen as? ReplayScreen)?.replay.damage
+      damageOnScreen = (app.screen as? ReplayScreen)?.recording.damage
     }
     let answerCount = app.autosaver.progress.answers.count
     #expect(throws: Never.self, hint) { try work(in: &app) }

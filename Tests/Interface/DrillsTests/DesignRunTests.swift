@@ -64,10 +64,11 @@ import Testing
     app.close()
     let paths = home.files.listRecordings().map(\.path)
     try #require(paths.count == 1)
-    let replay = try Replay(reading: paths[0], files: home.files, library: app.library, drills: catalog)
-    var playback = try #require(try replay.playback(ofAttempt: 0) as? DrillPlayback)
-    playback.seek(to: playback.end)
-    #expect(replay.attempts.count == 1 && playback.record.lines == record?.lines)
+    let replay = try LoadedRecording(
+      reading: paths[0], files: home.files, library: app.library, drills: catalog)
+    var replayed = try #require(try replay.simulate(attempt: 0) as? ReplayedDrill)
+    replayed.seek(to: replayed.end)
+    #expect(replay.attempts.count == 1 && replayed.record.lines == record?.lines)
   }
 
   @Test func `a failure opens the run that was judged, at its moment`() throws {

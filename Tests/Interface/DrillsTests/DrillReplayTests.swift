@@ -39,18 +39,19 @@ import Testing
       records.append(app.drill?.record)
     }
     let file = try TextFile(reading: #require(home.files.listRecordings().first).path)
-    func read(_ text: String) throws -> Replay {
-      try Replay(Array(text.utf8), from: file.path, files: home.files, library: app.library, drills: catalog)
+    func read(_ text: String) throws -> LoadedRecording {
+      try LoadedRecording(
+        Array(text.utf8), from: file.path, files: home.files, library: app.library, drills: catalog)
     }
     let replay = try read(file.text)
     try #require(replay.attempts.count == 2)
     for (index, record) in records.enumerated() {
-      var playback = try #require(try replay.playback(ofAttempt: index) as? DrillPlayback)
-      playback.seek(to: playback.end)
-      #expect(playback.record.lines == record?.lines && !playback.narration.isEmpty)
+      var replayed = try #require(try replay.simulate(attempt: index) as? ReplayedDrill)
+      replayed.seek(to: replayed.end)
+      #expect(replayed.record.lines == record?.lines && !replayed.narration.isEmpty)
     }
     let changed = try read(
       file.text.replacing("restart web1", with: "restart db1").replacing("\"test\"", with: "\"next\""))
-    #expect(throws: ReplayError.self) { try changed.playback(ofAttempt: 0) }
+    #expect(throws: ReplayError.self) { try changed.simulate(attempt: 0) }
   }
 }

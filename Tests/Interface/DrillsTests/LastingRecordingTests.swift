@@ -38,9 +38,10 @@ import Testing
     return (App(files: home.files, library: library, theme: Theme(), drills: drills), drills)
   }
 
-  private func replay(_ text: String) throws -> Replay {
+  private func replay(_ text: String) throws -> LoadedRecording {
     let (app, drills) = makeApp()
-    return try Replay(Array(text.utf8), from: "sent", files: home.files, library: app.library, drills: drills)
+    return try LoadedRecording(
+      Array(text.utf8), from: "sent", files: home.files, library: app.library, drills: drills)
   }
 
   private func fixture(_ name: String) throws -> String {
@@ -80,7 +81,7 @@ import Testing
   }
 
   @Test(.long) func `an interview from 1.0 still plays`() throws {
-    _ = try replay(fixture("Version1Recordings/interview")).playback(ofAttempt: 0)
+    _ = try replay(fixture("Version1Recordings/interview")).simulate(attempt: 0)
   }
 
   // MARK: Verdicts
@@ -89,20 +90,20 @@ import Testing
     let text = try fixture("Version1/sitting")
     let swapped = text.replacing("1 lost", with: "1 won").replacing("2 won", with: "2 lost")
     for (index, claimed) in [AttemptSummary.Result.won, .lost].enumerated() {
-      #expect(try replay(text).playback(ofAttempt: index).verdict?.isConfirmed == true)
-      #expect(throws: ReplayError.wrongResult(claimed)) { try replay(swapped).playback(ofAttempt: index) }
+      #expect(try replay(text).simulate(attempt: index).verdict?.isConfirmed == true)
+      #expect(throws: ReplayError.wrongResult(claimed)) { try replay(swapped).simulate(attempt: index) }
     }
   }
 
   @Test(.long, arguments: ["violation", "incident", "interview"])
   func `free play or an unfinished drill can't be edited into a win`(_ name: String) throws {
     let text = try fixture("Version1Recordings/\(name)").replacing(" played ", with: " won ")
-    #expect(throws: ReplayError.wrongResult(.won)) { try replay(text).playback(ofAttempt: 0) }
+    #expect(throws: ReplayError.wrongResult(.won)) { try replay(text).simulate(attempt: 0) }
   }
 
   @Test func `a verdict on an earlier version of a lesson is shown, but not vouched for`() throws {
     try edit("Version1/takeover.lesson.md", "## first", "## renamed")
-    #expect(try replay(fixture("Version1/sitting")).playback(ofAttempt: 1).verdict?.isConfirmed == false)
+    #expect(try replay(fixture("Version1/sitting")).simulate(attempt: 1).verdict?.isConfirmed == false)
   }
 
   @Test func `a checksum catches an edited result, and forging it confirms nothing`() throws {
@@ -111,8 +112,8 @@ import Testing
         end: nil, digest: nil)
       return try fixture("Version1/sitting").replacing(#/attempt 1 lost .*"/#, with: start)
     }
-    #expect(try replay(text(.lost)).playback(ofAttempt: 0).verdict?.isConfirmed == true)
-    #expect(try replay(text(.won)).playback(ofAttempt: 0).verdict?.isConfirmed == false)
+    #expect(try replay(text(.lost)).simulate(attempt: 0).verdict?.isConfirmed == true)
+    #expect(try replay(text(.won)).simulate(attempt: 0).verdict?.isConfirmed == false)
     let edited = try text(.lost).replacing("1 lost", with: "1 won")
     #expect(try replay(edited).damage != nil && replay(edited).attempts[0].summary.result != .won)
     #expect(RecordingSummary(Array(edited.utf8))?.attempts[0].result == .played)
@@ -133,8 +134,8 @@ import Testing
     try edit("on-call/timeouts.alert.md", "slow-primary\n", "slow-primary new\n")
     try #require(try cause(of: start) != original)
     for text in recordings {
-      let playback = try #require(try replay(text).playback(ofAttempt: 0) as? DrillPlayback)
-      #expect(try cause(of: playback.record) == original && !text.contains(original))
+      let replayed = try #require(try replay(text).simulate(attempt: 0) as? ReplayedDrill)
+      #expect(try cause(of: replayed.record) == original && !text.contains(original))
     }
     let progress: CourseProgress? = try home.files.progressFile.peek()
     #expect(try cause(of: #require(progress?.drills.attempts.first).drill.record) == original)
@@ -149,11 +150,11 @@ import Testing
     let text = try record(DrillRecord(kind, subject: "\(course)/\(file)", seed: 1), [move])
     #expect(!text.contains(home.folder) && text.contains(Release.current))
     try FileManager.default.removeItem(atPath: course)
-    let playback = try #require(try replay(text).playback(ofAttempt: 0) as? DrillPlayback)
+    let replayed = try #require(try replay(text).simulate(attempt: 0) as? ReplayedDrill)
     var viewer = makeApp().app
-    try viewer.open(.practice(playback.record))
+    try viewer.open(.practice(replayed.record))
     // Progress files and submissions mustn't be able to bring their own rules.
     #expect(
-      try JSONDecoder().decode(DrillRecord.self, from: JSONEncoder().encode(playback.record)).documents == [])
+      try JSONDecoder().decode(DrillRecord.self, from: JSONEncoder().encode(replayed.record)).documents == [])
   }
 }

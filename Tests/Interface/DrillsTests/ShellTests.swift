@@ -40,7 +40,7 @@ private struct DigitsSeries: DrillSeries {
     return Digits(record: record)
   }
 
-  func play(_ record: DrillRecord, into playback: inout DrillPlayback) -> [UInt64] { [] }
+  func play(_ record: DrillRecord, into replayed: inout ReplayedDrill) -> [UInt64] { [] }
 }
 
 /// A learner's empty home folder.

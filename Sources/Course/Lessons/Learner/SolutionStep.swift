@@ -30,7 +30,7 @@ extension LessonRun {
         return order.map { .claim(.label(EventLabel(pair[0], pair[1], $0))) }
       }
     }
-    if var game = puzzle.map(Playthrough.init), (try? game.playSolution()) != nil, game.verdict == .won {
+    if var game = puzzle.map(HeadlessGame.init), (try? game.playSolution()) != nil, game.verdict == .won {
       return game.steps.map {
         if case .move(let move) = $0.content { .move(move.command) } else { .run(until: nil) }
       }

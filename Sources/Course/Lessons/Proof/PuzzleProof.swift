@@ -16,7 +16,7 @@ struct PuzzleProof {
 
   /// Returns the findings and, if the solution wins, its run with the moves at their turns.
   func check(seeds: Range<UInt64>) -> (findings: [ProofFinding], win: Run?) {
-    let start = Playthrough(puzzle)
+    let start = HeadlessGame(puzzle)
     var game = start
     do { try game.playSolution() } catch { return ([failure(of: game, error), watch(from: start)], nil) }
     let solution = finding(game.verdict == .won && game.passCount <= Self.maxPasses, "by turns", game.summary)
@@ -26,7 +26,7 @@ struct PuzzleProof {
   }
 
   /// Checks that someone who only presses Space gets a verdict in good time.
-  private func watch(from start: Playthrough) -> ProofFinding {
+  private func watch(from start: HeadlessGame) -> ProofFinding {
     var game = start
     while game.verdict == nil, game.passCount <= Self.maxPasses { game.run() }
     let needsMoves = puzzle.solution?.script.commands.isEmpty == false
@@ -43,10 +43,11 @@ struct PuzzleProof {
   }
 
   /// Reports how often luck wins. Whether that's too often is the author's call, so it isn't a failure.
-  private func playAtRandom(from start: Playthrough, plan: RandomPlan, seeds: Range<UInt64>) -> [ProofFinding]
+  private func playAtRandom(from start: HeadlessGame, plan: RandomPlan, seeds: Range<UInt64>)
+    -> [ProofFinding]
   {
     var eventsLeft = seeds.count * Self.eventsPerSeed
-    var wins: [(seed: UInt64, game: Playthrough)] = []
+    var wins: [(seed: UInt64, game: HeadlessGame)] = []
     var attemptCount = 0
     for seed in seeds where eventsLeft > 0 {
       var game = start
@@ -68,7 +69,7 @@ struct PuzzleProof {
   }
 
   /// Plays one attempt to its verdict. Returns a failure if an offered move is refused or can't be undone.
-  private func play(_ game: inout Playthrough, plan: RandomPlan, random: inout Random) -> ProofFinding? {
+  private func play(_ game: inout HeadlessGame, plan: RandomPlan, random: inout Random) -> ProofFinding? {
     var movesLeft = plan.moveCount + random.integer(below: 2)
     var beforeLastMove: Session?
     for _ in 0..<1_000 where game.verdict == nil {
@@ -113,7 +114,7 @@ struct PuzzleProof {
 
   // MARK: Findings
 
-  private func failure(of game: Playthrough, _ obstacle: Playthrough.Obstacle) -> ProofFinding {
+  private func failure(of game: HeadlessGame, _ obstacle: HeadlessGame.Obstacle) -> ProofFinding {
     let printer = game.session.commandText
     let problem =
       switch obstacle {
@@ -136,7 +137,7 @@ struct PuzzleProof {
   }
 }
 
-extension Playthrough {
+extension HeadlessGame {
   fileprivate var passCount: Int { steps.count { $0.content == .run } }
 
   fileprivate var stepTexts: [String] {

@@ -41,7 +41,7 @@ package protocol DrillSeries: Sendable {
   /// - Throws: `DrillError` if the subject can't be loaded, or a line makes no sense.
   func resume(_ record: DrillRecord) throws(DrillError) -> any Drill
   /// Plays a record through for a replay, and returns the digests that its `DrillAttempt` can end with.
-  func play(_ record: DrillRecord, into playback: inout DrillPlayback) throws(DrillError) -> [UInt64]
+  func play(_ record: DrillRecord, into replayed: inout ReplayedDrill) throws(DrillError) -> [UInt64]
   /// Returns what a recording's record could mean, with the likeliest first. Its digest tells them apart.
   func interpretations(of record: DrillRecord) -> [DrillRecord]
 }

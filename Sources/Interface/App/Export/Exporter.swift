@@ -30,12 +30,12 @@ package struct Exporter: Sendable {
   ///
   /// - Throws: `ReplayError` if an attempt can't be played, or `ExportError.canceled` if `progress` says so.
   package func text(
-    of replay: Replay, stillAt moment: Instant? = nil,
+    of recording: LoadedRecording, stillAt moment: Instant? = nil,
     progress: (any ProgressReporting)? = nil
   )
     throws -> String
   {
-    let film = ReplayFilm(replay: replay, camera: camera, progress: progress)
+    let film = ReplayFilm(recording: recording, camera: camera, progress: progress)
     return text(of: try moment.map { try film.still(at: $0) } ?? film.film())
   }
 

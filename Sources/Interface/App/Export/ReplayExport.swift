@@ -11,22 +11,22 @@ import TUI
 struct ReplayExport: FileJob {
   typealias Page = (fileStem: String, html: String)
 
-  private let load: @Sendable () throws -> Replay
+  private let load: @Sendable () throws -> LoadedRecording
   private let report: ReferenceCard?
   private let exporter: Exporter
   private let files: UserFiles
 
   /// Fails unless the screen is a drill, a replay, or the menu with a recording selected.
   init?(of screen: any Screen, loader: ReplayLoader, size: Size, theme: Theme) {
-    if let replay = (screen as? ReplayScreen)?.replay {
-      load = { replay }
+    if let recording = (screen as? ReplayScreen)?.recording {
+      load = { recording }
     } else if let drill = screen as? any Drill {
       var record = drill.record
       record.documents = drill.attempt.drill.record.documents
       let saved = SavedDrill(record, result: drill.result)
-      load = { Replay(saved, library: loader.library, drills: loader.drills) }
+      load = { LoadedRecording(saved, library: loader.library, drills: loader.drills) }
     } else if case .recording(let source) = (screen as? Menu)?.selectedItem {
-      load = { try loader.replay(of: source) }
+      load = { try loader.recording(of: source) }
     } else {
       return nil
     }
@@ -37,8 +37,8 @@ struct ReplayExport: FileJob {
 
   func render(_ progress: JobProgress) -> Result<Page, any Error> {
     Result {
-      let replay = try load()
-      return (replay.fileStem, try exporter.text(of: replay, progress: progress))
+      let recording = try load()
+      return (recording.fileStem, try exporter.text(of: recording, progress: progress))
     }
   }
 

@@ -8,48 +8,49 @@ struct ReplayFilm {
   static let tick = Duration.milliseconds(100)
   private static let maxFramesPerAttempt = 300
 
-  let replay: Replay
+  let recording: LoadedRecording
   let camera: Camera
   let progress: (any ProgressReporting)?
 
   /// Returns where the player is at each tick, from the start of an attempt until it moves on.
-  static func moments(of playback: any Playback, progress: (any ProgressReporting)?) throws(ExportError)
+  static func moments(of replayed: any ReplayedAttempt, progress: (any ProgressReporting)?)
+    throws(ExportError)
     -> [Instant]
   {
-    var player = Player(playback)
+    var autoplay = Autoplay(replayed)
     var moments: [Instant] = []
-    while !player.isFinished {
-      let now = player.playback.now
-      let fraction = Double(now.microseconds) / Double(max(1, playback.end.microseconds))
+    while !autoplay.isFinished {
+      let now = autoplay.replayed.now
+      let fraction = Double(now.microseconds) / Double(max(1, replayed.end.microseconds))
       if progress?.report(fraction) == false { throw .canceled }
       moments.append(now)
-      player.tick(tick)
+      autoplay.tick(tick)
     }
     return moments
   }
 
   /// Returns one moment of the last attempt.
   func still(at moment: Instant) throws(ReplayError) -> Film {
-    let index = replay.attempts.count - 1
-    var playback = try replay.playback(ofAttempt: index, progress: progress)
-    playback.seek(to: moment)
-    var film = camera.makeFilm(titled: replay.title)
-    film.append(screen(of: playback, attempt: index), showing: playback.now, for: Camera.finalHold)
+    let index = recording.attempts.count - 1
+    var replayed = try recording.simulate(attempt: index, progress: progress)
+    replayed.seek(to: moment)
+    var film = camera.makeFilm(titled: recording.title)
+    film.append(screen(of: replayed, attempt: index), showing: replayed.now, for: Camera.finalHold)
     return film
   }
 
   /// - Throws: `ReplayError` if an attempt can't be played, or `ExportError.canceled`.
   func film() throws -> Film {
-    var film = camera.makeFilm(titled: replay.title)
-    for (index, attempt) in replay.attempts.enumerated() {
-      let label = "Attempt \(index + 1) of \(replay.attempts.count): \(attempt.summary.title)"
-      progress?.start("Exporting attempt \(index + 1) of \(replay.attempts.count)")
-      if replay.attempts.count > 1 {
+    var film = camera.makeFilm(titled: recording.title)
+    for (index, attempt) in recording.attempts.enumerated() {
+      let label = "Attempt \(index + 1) of \(recording.attempts.count): \(attempt.summary.title)"
+      progress?.start("Exporting attempt \(index + 1) of \(recording.attempts.count)")
+      if recording.attempts.count > 1 {
         film.markers.append(Film.Marker(frameIndex: film.frames.count, kind: .setting, label: label))
       }
       do {
-        try append(replay.playback(ofAttempt: index, progress: progress), attempt: index, to: &film)
-      } catch let error as ReplayError where replay.attempts.count > 1 {
+        try append(recording.simulate(attempt: index, progress: progress), attempt: index, to: &film)
+      } catch let error as ReplayError where recording.attempts.count > 1 {
         throw ReplayError.attempt(index + 1, error)
       }
     }
@@ -57,7 +58,7 @@ struct ReplayFilm {
   }
 
   /// Adds an attempt, with as many frames as its share of the camera's budget allows.
-  private func append(_ start: any Playback, attempt: Int, to film: inout Film) throws(ExportError) {
+  private func append(_ start: any ReplayedAttempt, attempt: Int, to film: inout Film) throws(ExportError) {
     let moments = try Self.moments(of: start, progress: progress)
     let news = Set(start.narration.count > Self.maxFramesPerAttempt ? [] : start.narration.map(\.time)).union(
       [start.end])
@@ -65,41 +66,42 @@ struct ReplayFilm {
     var step = moments.count / Self.maxFramesPerAttempt + 1
     repeat {
       film = earlier
-      var playback = start
+      var replayed = start
       var lines = start.narration[...]
       let ticks = moments.indices.filter {
         $0 == 0 || moments[$0] != moments[$0 - 1] && ($0.isMultiple(of: step) || news.contains(moments[$0]))
       }
       for (tick, next) in zip(ticks, ticks.dropFirst() + [moments.count]) {
         if progress?.report(Double(tick) / Double(moments.count)) == false { throw .canceled }
-        playback.seek(to: moments[tick])
+        replayed.seek(to: moments[tick])
         var duration = Self.tick * (next - tick)
-        playback.rewindInstant()
-        while playback.isBetweenMoves {
-          if duration >= Player.moveHold * 2 {
+        replayed.rewindInstant()
+        while replayed.isBetweenMoves {
+          if duration >= Autoplay.moveHold * 2 {
             film.append(
-              self.screen(of: playback, attempt: attempt), showing: playback.now, for: Player.moveHold)
-            duration -= Player.moveHold
+              self.screen(of: replayed, attempt: attempt), showing: replayed.now, for: Autoplay.moveHold)
+            duration -= Autoplay.moveHold
           }
-          playback.step(isForward: true)
+          replayed.step(isForward: true)
         }
-        while let line = lines.first, line.time <= playback.now {
+        while let line = lines.first, line.time <= replayed.now {
           film.markers.append(Self.marker(for: lines.removeFirst(), at: film.frames.count))
         }
-        let screen = screen(of: playback, attempt: attempt, isMoving: playback.now < playback.end)
-        film.append(screen, showing: playback.now, for: duration)
+        let screen = screen(of: replayed, attempt: attempt, isMoving: replayed.now < replayed.end)
+        film.append(screen, showing: replayed.now, for: duration)
       }
       let weight = film.frames[earlier.frames.count...].map(\.weight).reduce(0, +)
-      if weight <= camera.budget / replay.attempts.count { return }
+      if weight <= camera.budget / recording.attempts.count { return }
       step *= 2
     } while step < moments.count
   }
 
-  private func screen(of playback: any Playback, attempt: Int, isMoving: Bool = false) -> Canvas {
-    var view = ReplayView(replay: replay, attemptIndex: attempt, playback: playback, theme: camera.theme)
+  private func screen(of replayed: any ReplayedAttempt, attempt: Int, isMoving: Bool = false) -> Canvas {
+    var view = ReplayView(
+      recording: recording, attemptIndex: attempt, replayed: replayed, theme: camera.theme)
     view.isPlaying = isMoving
     view.showsPlayState = false
-    view.status = joinedNotices(replay.damage, (playback as? RunPlayback)?.remark) ?? ""
+    view.status = joinedNotices(recording.damage, (replayed as? ReplayedRun)?.remark) ?? ""
     var canvas = Canvas(camera.size)
     view.draw(on: &canvas, in: Rect(camera.size))
     return canvas

@@ -18,7 +18,7 @@ struct RunController: Sendable {
   var isPlaying = false
   /// Whether the learner has changed, annotated or rewound a run. From then on, only they start a new one.
   var isTouched = false
-  @Boxed var clock = PlaybackClock()
+  @Boxed var clock = SpeedControl()
   /// The end of a script that's playing outside a lesson, which playback should reach in good time.
   var scriptEnd: Instant?
   /// Who is looking, which limits what's shown.

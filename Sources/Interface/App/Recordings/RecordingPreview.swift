@@ -5,12 +5,12 @@ import Sessions
 /// the background once the selection has rested.
 struct RecordingPreview: Sendable {
   struct Contents: Sendable {
-    var replay: Replay?
+    var recording: LoadedRecording?
     /// The last attempt that was won, or else the last one, at its end.
-    var picture: (any Playback)?
+    var picture: (any ReplayedAttempt)?
     var problem: String?
 
-    var isDamaged: Bool { replay == nil || replay?.damage != nil }
+    var isDamaged: Bool { recording == nil || recording?.damage != nil }
   }
 
   private enum State {
@@ -42,7 +42,7 @@ struct RecordingPreview: Sendable {
     case .loading(let job):
       guard let loaded = job.takeOutput(within: .zero) else { return }
       contents = loaded
-      state = .timing(Job { Self.length(of: loaded.replay, progress: $0) })
+      state = .timing(Job { Self.length(of: loaded.recording, progress: $0) })
     case .timing(let job): if let length = job.takeOutput(within: .zero) { state = .done(length: length) }
     case .done: break
     }
@@ -53,22 +53,22 @@ struct RecordingPreview: Sendable {
   {
     var contents = Contents()
     do {
-      let replay = try loader.replay(of: source)
-      contents = Contents(replay: replay, problem: replay.damage)
-      let index = replay.attempts.lastIndex { $0.summary.result == .won } ?? replay.attempts.count - 1
-      var playback = try replay.playback(ofAttempt: index, progress: progress)
-      playback.seek(to: playback.end)
-      contents.picture = playback
+      let recording = try loader.recording(of: source)
+      contents = Contents(recording: recording, problem: recording.damage)
+      let index = recording.attempts.lastIndex { $0.summary.result == .won } ?? recording.attempts.count - 1
+      var replayed = try recording.simulate(attempt: index, progress: progress)
+      replayed.seek(to: replayed.end)
+      contents.picture = replayed
     } catch { contents.problem = joinedNotices(contents.problem, "\(error)") }
     return contents
   }
 
-  private static func length(of replay: Replay?, progress: JobProgress) -> Duration {
-    guard let replay else { return .zero }
+  private static func length(of recording: LoadedRecording?, progress: JobProgress) -> Duration {
+    guard let recording else { return .zero }
     var length = Duration.zero
-    for index in replay.attempts.indices where !progress.isCanceled {
+    for index in recording.attempts.indices where !progress.isCanceled {
       let moments = try? ReplayFilm.moments(
-        of: replay.playback(ofAttempt: index, progress: progress), progress: progress)
+        of: recording.simulate(attempt: index, progress: progress), progress: progress)
       length += ReplayFilm.tick * (moments?.count ?? 0)
     }
     return length

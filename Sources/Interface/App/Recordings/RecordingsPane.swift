@@ -100,7 +100,7 @@ struct RecordingsPane {
     let fitsBeside = entry.title.columns + length.columns + 2 <= area.width
     write(title, note: fitsBeside ? length : "", on: &canvas, in: area)
     if !fitsBeside { canvas.write(length, at: Point(area.x, area.y + 1), style: muted) }
-    let attempts = contents?.replay?.attempts.map(\.summary) ?? entry.attempts
+    let attempts = contents?.recording?.attempts.map(\.summary) ?? entry.attempts
     var text = TextRows(width: area.width, theme: theme)
     for row in rows(of: attempts, width: area.width, maxCount: max(3, area.height / 4)) { text.addRow(row) }
     if let problem = contents?.problem { text.add(problem, style: theme.style(.bad)) }

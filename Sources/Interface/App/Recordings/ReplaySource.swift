@@ -21,18 +21,20 @@ struct ReplayLoader: Sendable {
   let drills: DrillCatalog
 
   /// - Throws: `StoreError` or `LessonFileError` if there's nothing to watch.
-  func replay(of source: ReplaySource) throws -> Replay {
+  func recording(of source: ReplaySource) throws -> LoadedRecording {
     switch source {
-    case .file(let path): return try Replay(reading: path, files: files, library: library, drills: drills)
+    case .file(let path):
+      return try LoadedRecording(reading: path, files: files, library: library, drills: drills)
     case .classic(let failure):
       guard let attempt = failure.attempt(in: try library.lesson(failure.lesson)) else {
         throw StoreError(
           message: "The lesson \(failure.lesson) has no solution for the goal \(failure.goal). "
             + "Correct its line in \(CourseOutline.fileName).")
       }
-      var replay = Replay(title: failure.title, attempts: [attempt], library: library, drills: drills)
-      replay.fileStem = failure.lesson
-      return replay
+      var recording = LoadedRecording(
+        title: failure.title, attempts: [attempt], library: library, drills: drills)
+      recording.fileStem = failure.lesson
+      return recording
     }
   }
 }

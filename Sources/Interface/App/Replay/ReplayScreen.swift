@@ -8,16 +8,16 @@ import TUI
 
 /// Plays a recording's attempts, one after another.
 package struct ReplayScreen: Screen {
-  private typealias Loaded = Result<any Playback, ReplayError>
+  private typealias Loaded = Result<any ReplayedAttempt, ReplayError>
 
   private static let speeds = Speed.all.filter { (0.1...10).contains($0.rate) }
   /// How many presses of an arrow key cross the timeline.
   private static let scrubSteps = 20
 
-  @Boxed package private(set) var replay: Replay
+  @Boxed package private(set) var recording: LoadedRecording
   package var status = ""
   private(set) var attemptIndex = 0
-  private var player: Player?
+  private var autoplay: Autoplay?
   /// Simulates the attempt in the background, so that keys still work.
   private var job: Job<Loaded>?
   private(set) var failure: ReplayError?
@@ -29,34 +29,34 @@ package struct ReplayScreen: Screen {
   private var picker: SettingPicker?
   private var notices: NoticeDialog?
 
-  init(_ replay: Replay, isPlaying: Bool = true) {
+  init(_ recording: LoadedRecording, isPlaying: Bool = true) {
     self.isPlaying = isPlaying
-    self.replay = replay
+    self.recording = recording
     open(attempt: 0)
   }
 
-  var playback: (any Playback)? { player?.playback }
-  private var run: RunPlayback? { playback as? RunPlayback }
-  private var isComparing: Bool { playback is ComparisonPlayback }
-  private var isAtEnd: Bool { playback?.isAtEnd == true }
-  private var hasNextAttempt: Bool { !isComparing && attemptIndex + 1 < replay.attempts.count }
+  var replayed: (any ReplayedAttempt)? { autoplay?.replayed }
+  private var run: ReplayedRun? { replayed as? ReplayedRun }
+  private var isComparing: Bool { replayed is ReplayedComparison }
+  private var isAtEnd: Bool { replayed?.isAtEnd == true }
+  private var hasNextAttempt: Bool { !isComparing && attemptIndex + 1 < recording.attempts.count }
 
   // MARK: Loading and time
 
   package var hasPendingWork: Bool { job != nil }
-  package var isAnimating: Bool { isPlaying && player != nil && picker == nil && notices == nil }
+  package var isAnimating: Bool { isPlaying && autoplay != nil && picker == nil && notices == nil }
 
   private mutating func open(attempt index: Int) {
     attemptIndex = index
-    load { [replay] progress in
-      Result { () throws(ReplayError) in try replay.playback(ofAttempt: index, progress: progress) }
+    load { [recording] progress in
+      Result { () throws(ReplayError) in try recording.simulate(attempt: index, progress: progress) }
     }
   }
 
   private mutating func load(_ work: @escaping @Sendable (JobProgress) -> Loaded) {
     job = Job(work)
     hasStepped = false
-    player = nil
+    autoplay = nil
     failure = nil
     // Most attempts are ready at once, and a progress bar would only flicker.
     finishLoading(within: .milliseconds(100))
@@ -68,7 +68,7 @@ package struct ReplayScreen: Screen {
     guard let loaded = job?.takeOutput(within: timeout) else { return }
     job = nil
     switch loaded {
-    case .success(let playback): player = Player(playback)
+    case .success(let replayed): autoplay = Autoplay(replayed)
     case .failure(let error): failure = error
     }
     notices = run?.testFailure.map { NoticeDialog([$0]) }
@@ -76,10 +76,10 @@ package struct ReplayScreen: Screen {
 
   package mutating func tick(_ elapsed: Duration) {
     guard isAnimating else { return }
-    player?.tick(speed.simulatedTime(in: elapsed))
+    autoplay?.tick(speed.simulatedTime(in: elapsed))
     if !hasNextAttempt {
       isPlaying = !isAtEnd
-    } else if player?.isFinished == true {
+    } else if autoplay?.isFinished == true {
       open(attempt: attemptIndex + 1)
     }
   }
@@ -96,15 +96,15 @@ package struct ReplayScreen: Screen {
       moves = [Control("esc", "Back to the recording"), Control("tab", "Other run")]
     } else if let run, run.play.world.hasPrograms {
       moves = run.notices.isEmpty ? [] : [Control("!", "What went wrong")]
-    } else if player != nil {
+    } else if autoplay != nil {
       moves = [Control("enter", "Take over from here")]
       if run?.play.world.schema.parameters.isEmpty == false {
         moves.append(Control("R", "Replay with a setting changed"))
       }
     }
-    if player != nil, !isComparing { moves.append(Control("X", "Export", request: .exportReplay)) }
-    var footer = [Control("[ ]", replay.attempts.count > 1 ? "attempt" : "jump")]
-    if player != nil {
+    if autoplay != nil, !isComparing { moves.append(Control("X", "Export", request: .exportReplay)) }
+    var footer = [Control("[ ]", recording.attempts.count > 1 ? "attempt" : "jump")]
+    if autoplay != nil {
       footer = [Control("space", isPlaying ? "pause" : "play"), Control(", .", "step")] + footer
       if let run, run.play.lesson == nil { footer.append(Control("tab", "view")) }
       footer += [
@@ -127,19 +127,19 @@ package struct ReplayScreen: Screen {
     status = ""
     switch key {
     case .escape where isComparing:
-      player = (playback as? ComparisonPlayback).map { Player($0.original) }
+      autoplay = (replayed as? ReplayedComparison).map { Autoplay($0.original) }
       isPlaying = false
     case .escape, .character("q"): return [.openMenu]
     case .character("["), .character("]"): skip(by: key == .character("[") ? -1 : 1)
     case .enter where run?.play.world.hasPrograms == true:
       status = "Opening a recording never starts a program. To go on, run: netsplit play RECORDING -- COMMAND"
     case .enter where controls?[key] != nil:
-      let isOwn = replay.isOwn && replay.attempts[attemptIndex].inheritedCount == 0
+      let isOwn = recording.isOwn && recording.attempts[attemptIndex].inheritedCount == 0
       if let run {
-        let recording = run.recordingSoFar(in: replay, keepsOpeningMoves: hasStepped)
-        return [.takeOver(recording, isOwn: isOwn, hasLostLesson: run.hasLostLesson)]
+        let part = run.recordingSoFar(in: recording, keepsOpeningMoves: hasStepped)
+        return [.takeOver(part, isOwn: isOwn, hasLostLesson: run.hasLostLesson)]
       }
-      if let drill = playback as? DrillPlayback { return [.openDrill(.practice(drill.record))] }
+      if let drill = replayed as? ReplayedDrill { return [.openDrill(.practice(drill.record))] }
     case .character("R") where controls?[key] != nil: picker = run.map { SettingPicker($0.settings) }
     case .character("!") where controls?[key] != nil: notices = run.map { NoticeDialog($0.notices) }
     default: if !movePlayhead(key), !look(key, on: size) { status = Controls.refusal(of: key) }
@@ -149,12 +149,12 @@ package struct ReplayScreen: Screen {
 
   /// Goes to another attempt or, if there's only one, to another line of its narration.
   private mutating func skip(by offset: Int) {
-    if replay.attempts.count == 1, let playback {
-      let times = playback.narration.map(\.time)
-      let time = offset < 0 ? times.last { $0 < playback.now } : times.first { $0 > playback.now }
-      return pause(at: time ?? (offset < 0 ? .zero : playback.end))
+    if recording.attempts.count == 1, let replayed {
+      let times = replayed.narration.map(\.time)
+      let time = offset < 0 ? times.last { $0 < replayed.now } : times.first { $0 > replayed.now }
+      return pause(at: time ?? (offset < 0 ? .zero : replayed.end))
     }
-    guard replay.attempts.indices.contains(attemptIndex + offset) else {
+    guard recording.attempts.indices.contains(attemptIndex + offset) else {
       status = "This is the \(offset < 0 ? "first" : "last") attempt."
       return
     }
@@ -164,7 +164,7 @@ package struct ReplayScreen: Screen {
 
   /// Returns false if the key isn't about time.
   private mutating func movePlayhead(_ key: Key) -> Bool {
-    guard let now = playback?.now, let end = playback?.end else { return false }
+    guard let now = replayed?.now, let end = replayed?.end else { return false }
     let stride = (end - .zero) / Self.scrubSteps
     switch key {
     case .character(" "):
@@ -173,7 +173,7 @@ package struct ReplayScreen: Screen {
     case .character(","), .character("."):
       isPlaying = false
       hasStepped = key == .character(".")
-      player?.playback.step(isForward: key == .character("."))
+      autoplay?.replayed.step(isForward: key == .character("."))
     case .character("+"), .character("="): speed = Self.speeds.first { $0.rate > speed.rate } ?? speed
     case .character("-"): speed = Self.speeds.last { $0.rate < speed.rate } ?? speed
     case .character("0"), .home: startOver()
@@ -187,35 +187,35 @@ package struct ReplayScreen: Screen {
 
   private mutating func startOver() {
     hasStepped = false
-    player?.playback.seek(to: .zero)
-    player = playback.map(Player.init)
+    autoplay?.replayed.seek(to: .zero)
+    autoplay = replayed.map(Autoplay.init)
   }
 
   private mutating func pause(at time: Instant) {
     isPlaying = false
     hasStepped = false
-    player?.playback.seek(to: time)
+    autoplay?.replayed.seek(to: time)
   }
 
   /// Returns false if the key doesn't change the view.
   private mutating func look(_ key: Key, on size: Size) -> Bool {
-    if var both = playback as? ComparisonPlayback, key == .tab || key == .backTab {
+    if var both = replayed as? ReplayedComparison, key == .tab || key == .backTab {
       _ = both.comparison.highlightOtherRun()
-      player?.playback = both
+      autoplay?.replayed = both
       return true
     }
     guard var run, run.play.lesson == nil,
       key.digit != nil || [.tab, .backTab, .up, .down, .pageUp, .pageDown].contains(key)
     else { return false }
     run.look(with: key, on: size)
-    player?.playback = run
+    autoplay?.replayed = run
     return true
   }
 
   private mutating func scrub(with mouse: Mouse, in area: Rect) {
     let row = area.split(bottom: 1).1
     if mouse.action != .drag { isScrubbing = mouse.action == .press && row.contains(mouse.point) }
-    guard isScrubbing, let timeline = playback?.timeline(theme: Theme()) else { return }
+    guard isScrubbing, let timeline = replayed?.timeline(theme: Theme()) else { return }
     pause(at: timeline.time(at: mouse.point.x, in: row))
   }
 
@@ -225,7 +225,7 @@ package struct ReplayScreen: Screen {
     guard let setting = picker?.handle(key, in: area), let run else { return }
     picker = nil
     isPlaying = true
-    load { .success(ComparisonPlayback(of: run, with: setting, progress: $0)) }
+    load { .success(ReplayedComparison(of: run, with: setting, progress: $0)) }
   }
 
   // MARK: Drawing
@@ -235,14 +235,15 @@ package struct ReplayScreen: Screen {
 
   package func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
     let area = Self.area(on: canvas.size)
-    var view = ReplayView(replay: replay, attemptIndex: attemptIndex, playback: playback, theme: theme)
+    var view = ReplayView(recording: recording, attemptIndex: attemptIndex, replayed: replayed, theme: theme)
     view.isPlaying = isAnimating
     view.speed = speed
-    view.status = status.isEmpty ? joinedNotices(replay.damage, run?.remark) ?? "" : status
+    view.status = status.isEmpty ? joinedNotices(recording.damage, run?.remark) ?? "" : status
     view.draw(on: &canvas, in: area)
     if let job {
       ProgressPane(
-        replay.title, fraction: job.progress.current.fraction, detail: "Preparing the replay.", theme: theme
+        recording.title, fraction: job.progress.current.fraction, detail: "Preparing the replay.",
+        theme: theme
       )
       .draw(on: &canvas, in: area)
     }

@@ -6,10 +6,10 @@ import TUI
 
 /// One frame of a replay: the title, the picture, what has happened so far, and the timeline.
 struct ReplayView: Pane {
-  let replay: Replay
+  let recording: LoadedRecording
   let attemptIndex: Int
   /// Nil while the attempt is loading, or if it can't be shown.
-  let playback: (any Playback)?
+  let replayed: (any ReplayedAttempt)?
   let theme: Theme
   var isPlaying = true
   /// False in an export, which can't know whether its viewer has paused it.
@@ -21,7 +21,7 @@ struct ReplayView: Pane {
     let (title, body) = rect.split(top: 1)
     titleBar(width: rect.width).draw(on: &canvas, in: title)
     // A comparison has timelines of its own.
-    let isComparing = playback is ComparisonPlayback
+    let isComparing = replayed is ReplayedComparison
     let (upper, timeline) = body.split(bottom: isComparing ? 0 : 1)
     let statusBar = StatusBar(text: status, theme: theme)
     let statusRows = status.isEmpty ? 0 : statusBar.preferredRows(width: rect.width)
@@ -29,11 +29,11 @@ struct ReplayView: Pane {
     let (stage, lower) = upper.split(bottom: max(storyRows, statusRows + (isComparing ? 0 : 3)))
     let (story, statusArea) = lower.split(bottom: statusRows)
     statusBar.draw(on: &canvas, in: statusArea)
-    guard let playback, !stage.isEmpty else { return }
-    canvas.withClip(to: stage) { playback.draw(on: &$0, in: stage, theme: theme, isPlaying: isPlaying) }
+    guard let replayed, !stage.isEmpty else { return }
+    canvas.withClip(to: stage) { replayed.draw(on: &$0, in: stage, theme: theme, isPlaying: isPlaying) }
     guard !isComparing else { return }
-    canvas.withClip(to: story) { drawNarration(of: playback, on: &$0, in: story.inset(left: 1, right: 1)) }
-    playback.timeline(theme: theme).draw(on: &canvas, in: timeline)
+    canvas.withClip(to: story) { drawNarration(of: replayed, on: &$0, in: story.inset(left: 1, right: 1)) }
+    replayed.timeline(theme: theme).draw(on: &canvas, in: timeline)
     theme.applyASCIIFallback(&canvas, in: rect)
   }
 
@@ -41,27 +41,27 @@ struct ReplayView: Pane {
     let speedText = speed == .realTime ? nil : "\(speed.text)×"
     // The clock and the gaps take the rest.
     let room = width - (speedText == nil ? 30 : 37)
-    let title = replay.title.truncated(to: max(10, room - 16))
-    var bar = TitleBar(title: title, isPlaying: isPlaying, now: playback?.now ?? .zero, theme: theme)
+    let title = recording.title.truncated(to: max(10, room - 16))
+    var bar = TitleBar(title: title, isPlaying: isPlaying, now: replayed?.now ?? .zero, theme: theme)
     let place =
-      replay.attempts.count > 1 ? "Replay \(attemptIndex + 1) of \(replay.attempts.count)" : "Replay"
-    let name = replay.attempts[attemptIndex].summary.title
-    let hasName = name != replay.title && room - title.columns - place.columns > 10
+      recording.attempts.count > 1 ? "Replay \(attemptIndex + 1) of \(recording.attempts.count)" : "Replay"
+    let name = recording.attempts[attemptIndex].summary.title
+    let hasName = name != recording.title && room - title.columns - place.columns > 10
     bar.details = [hasName ? "\(place): \(name)".truncated(to: room - title.columns) : place]
-    bar.showsPlayState = showsPlayState && playback != nil
+    bar.showsPlayState = showsPlayState && replayed != nil
     bar.speed = speedText
     return bar
   }
 
-  private func drawNarration(of playback: any Playback, on canvas: inout Canvas, in rect: Rect) {
+  private func drawNarration(of replayed: any ReplayedAttempt, on canvas: inout Canvas, in rect: Rect) {
     guard !rect.isEmpty else { return }
     let (heading, list) = rect.split(top: 1)
     canvas.fill(heading, with: Cell("─", theme.style(.faint)))
     canvas.write("What happened ", at: heading.origin, style: Style(attributes: .bold))
-    let lines = playback.narrationSoFar.suffix(list.height)
+    let lines = replayed.narrationSoFar.suffix(list.height)
     var text = TextRows(width: list.width, theme: theme)
     if lines.isEmpty { text.add("Nothing yet.", prefix: [Span("  ")], style: theme.style(.muted)) }
-    let timeWidth = timestampText(playback.end).columns
+    let timeWidth = timestampText(replayed.end).columns
     for (index, line) in zip(lines.indices, lines) {
       let mark = Span(index == lines.endIndex - 1 ? "▌ " : "  ", theme.style(.waiting))
       let time = Span("\(timestampText(line.time).rightAligned(to: timeWidth)) s  ", theme.style(.muted))

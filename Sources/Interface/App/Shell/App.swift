@@ -130,12 +130,14 @@ package struct App {
   package mutating func follow(_ track: CourseOutline.Track) { screens.update(Menu.self) { $0.open(track) } }
   package mutating func showRecordings() { screens.update(Menu.self) { $0.open(.recordings) } }
 
-  package mutating func watch(_ path: String) throws(StoreError) { watch(try launcher.replay(at: path)) }
+  package mutating func watch(_ path: String) throws(StoreError) {
+    watch(try launcher.loadRecording(at: path))
+  }
 
   /// Plays a recording from its start. With reduced motion, it opens paused.
-  package mutating func watch(_ replay: Replay) {
+  package mutating func watch(_ recording: LoadedRecording) {
     close()
-    screens.show(ReplayScreen(replay, isPlaying: settings.isMotionSmooth))
+    screens.show(ReplayScreen(recording, isPlaying: settings.isMotionSmooth))
   }
 
   /// Opens a review or a test. Returns an explanation if there's nothing to ask.
@@ -433,7 +435,7 @@ package struct App {
     case .openSystem(let name): try open(system: name)
     case .openRecording(let path): try resume(path)
     case .watch(let path): try watch(path)
-    case .watchClassic(let failure): watch(try launcher.replays.replay(of: .classic(failure)))
+    case .watchClassic(let failure): watch(try launcher.replays.recording(of: .classic(failure)))
     case .takeOver(let recording, let isOwn, let hasLostLesson):
       load(launcher.takeover(of: recording, isOwn: isOwn, hasLostLesson: hasLostLesson))
     case .review(let kind): if let message = openReview(kind) { showMenu(status: message) }

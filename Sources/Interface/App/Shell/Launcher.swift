@@ -154,8 +154,8 @@ struct Launcher {
     }
   }
 
-  func replay(at path: String) throws(StoreError) -> Replay {
-    try Replay(reading: path, files: files, library: library, drills: drills)
+  func loadRecording(at path: String) throws(StoreError) -> LoadedRecording {
+    try LoadedRecording(reading: path, files: files, library: library, drills: drills)
   }
 
   /// Prepares to go on from the end of a recording's only run.

@@ -37,20 +37,20 @@ package struct InterviewSeries: DrillSeries {
     return drill
   }
 
-  package func play(_ record: DrillRecord, into playback: inout DrillPlayback) throws(DrillError) -> [UInt64]
+  package func play(_ record: DrillRecord, into replayed: inout ReplayedDrill) throws(DrillError) -> [UInt64]
   {
     let recorded = try InterviewDrill(brief(in: record), record: record).interview
     var interview = Interview(recorded.brief, seed: record.seed)
     var focus = InterviewScreen.Focus()
     func addFrame() throws(DrillError) {
       let fraction = Double(interview.moves.count) / Double(max(1, recorded.moves.count))
-      try playback.append(lines: interview.moves.map(\.line), fraction: fraction) {
+      try replayed.append(lines: interview.moves.map(\.line), fraction: fraction) {
         [interview, focus] canvas, theme in
         InterviewScreen(interview, focus: focus, size: canvas.size, theme: theme).draw(
           on: &canvas, status: "")
       }
     }
-    playback.margins = (2, 3)
+    replayed.margins = (2, 3)
     try addFrame()
     for move in recorded.moves {
       let words = interview.narration(of: move)
@@ -61,14 +61,14 @@ package struct InterviewSeries: DrillSeries {
       focus.showsReasons = interview.stage == .followUps && move != .next
       while interview.isBehind { interview.doPendingWork() }
       try addFrame()
-      playback.narrate(move: words)
+      replayed.narrate(move: words)
       guard move == .test else { continue }
       let hasPassed = interview.hasPassedRound
-      playback.narrate(
+      replayed.narrate(
         "The design \(hasPassed ? "passed" : "failed") the test.", as: hasPassed ? .success : .failure)
       try addFrame()
     }
-    playback.possibleResults = interview.stage == .verdict ? [interview.isPassed ? .won : .lost] : []
+    replayed.possibleResults = interview.stage == .verdict ? [interview.isPassed ? .won : .lost] : []
     return interview.digestsSoFar + interview.release1Digests
   }
 

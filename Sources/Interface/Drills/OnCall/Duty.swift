@@ -91,29 +91,29 @@ struct Duty: Sendable {
   }
 
   /// Catches up with the attempt, and keeps the console of each second.
-  mutating func play(into playback: inout DrillPlayback) throws(DrillError) {
-    playback.rate = 5
-    playback.margins = (2, ConsoleScreen.barHeight + 2)
+  mutating func play(into replayed: inout ReplayedDrill) throws(DrillError) {
+    replayed.rate = 5
+    replayed.margins = (2, ConsoleScreen.barHeight + 2)
     while hasPendingWork {
       let actionCount = shift.actions.count
       advance()
       guard shift.phase != .quiet else { continue }
-      try playback.append(
+      try replayed.append(
         lines: Attempt(moves: shift.moves, second: shift.second, flags: attempt.flags).lines,
         fraction: Double(shift.second) / Double(max(1, targetSecond))
       ) { [situation] canvas, theme in
         ConsoleScreen(console: Console(situation), situation: situation, size: canvas.size, theme: theme)
           .draw(on: &canvas)
       }
-      if shift.second == 0 { playback.narrate("The pager went off.", as: .event) }
+      if shift.second == 0 { replayed.narrate("The pager went off.", as: .event) }
       for (_, action) in shift.actions.dropFirst(actionCount) {
-        playback.narrate(move: "chose \"\(action.title)\"")
+        replayed.narrate(move: "chose \"\(action.title)\"")
       }
     }
     // Passing also takes a diagnosis, which a recording leaves out.
-    playback.possibleResults = !shift.isOver ? [] : shift.restoredSecond == nil ? [.lost] : [.won, .lost]
-    if attempt.hasGivenUp { playback.narrate(move: "gave up") }
-    if shift.isOver { playback.narrate(shift.ending, as: shift.restoredSecond == nil ? .failure : .success) }
+    replayed.possibleResults = !shift.isOver ? [] : shift.restoredSecond == nil ? [.lost] : [.won, .lost]
+    if attempt.hasGivenUp { replayed.narrate(move: "gave up") }
+    if shift.isOver { replayed.narrate(shift.ending, as: shift.restoredSecond == nil ? .failure : .success) }
   }
 
   // MARK: Time

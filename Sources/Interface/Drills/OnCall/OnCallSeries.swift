@@ -23,10 +23,10 @@ package struct OnCallSeries: DrillSeries {
     try OnCallDrill(incident(in: record), record: record, library: library)
   }
 
-  package func play(_ record: DrillRecord, into playback: inout DrillPlayback) throws(DrillError) -> [UInt64]
+  package func play(_ record: DrillRecord, into replayed: inout ReplayedDrill) throws(DrillError) -> [UInt64]
   {
     var duty = try OnCallDrill(incident(in: record), record: record).duty
-    try duty.play(into: &playback)
+    try duty.play(into: &replayed)
     return duty.digest.map { [$0] } ?? []
   }
 

@@ -17,7 +17,7 @@ struct Pitfall: Sendable {
     guard let goal = run.page.goal else { return [] }
     var pitfalls = goal.failures.map(\.pause.message).uniqued().map { Pitfall(explanation: $0) }
     guard let puzzle = run.puzzle else { return pitfalls }
-    let start = Playthrough(puzzle)
+    let start = HeadlessGame(puzzle)
     let solution = run.lesson.solution(of: goal.id)?.script.commands ?? []
     var eventsLeft = eventBudget
     for moves in attempts(near: solution, from: start).prefix(maxAttemptCount) {
@@ -35,8 +35,9 @@ struct Pitfall: Sendable {
   }
 
   /// Returns likely mistakes: doing nothing, leaving out a move, making only one, or changing the last one.
-  private static func attempts(near solution: [Timed<Command>], from start: Playthrough) -> [[Timed<Command>]]
-  {
+  private static func attempts(near solution: [Timed<Command>], from start: HeadlessGame) -> [[Timed<
+    Command
+  >]] {
     let omissions = solution.indices.map { Array(solution[..<$0] + solution[($0 + 1)...]) }
     let moves = start.puzzle.legalMoves(in: start.session).all
     // A setting can have dozens of values, and those at its ends are the likeliest to lose.

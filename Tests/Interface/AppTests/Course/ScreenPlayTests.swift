@@ -31,7 +31,7 @@ import Testing
   }
 
   private func win(at place: Place, using device: ScreenPlayer.Device) throws {
-    var playthrough = Playthrough(try #require(puzzle(at: place)))
+    var playthrough = HeadlessGame(try #require(puzzle(at: place)))
     try playthrough.playSolution()
     let player = try player(at: place, using: device)
     let height = try player.play.layout[.diagram]?.height

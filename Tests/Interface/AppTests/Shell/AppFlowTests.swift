@@ -170,8 +170,8 @@ import Testing
     guard result.recording.attempts?.isEmpty == false else { return }
     var app = Home().app()
     try app.watch(entry.path)
-    let replay = try #require(app.screen as? ReplayScreen).replay
-    for index in replay.attempts.indices { _ = try replay.playback(ofAttempt: index) }
+    let replay = try #require(app.screen as? ReplayScreen).recording
+    for index in replay.attempts.indices { _ = try replay.simulate(attempt: index) }
     for key in ["space", "+", "]", "c", "tab", "w", "z", "0", "?", "esc", "q"] {
       _ = app.update(try #require(Key(key)))
       app.tick(.milliseconds(30))

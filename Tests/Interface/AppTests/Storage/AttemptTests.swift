@@ -50,10 +50,10 @@ import Testing
     press(keys, in: &app)
     #expect(try #require(app.play).isShowingSolution == keys.hasSuffix("H"))
     try app.watch(newestPath())
-    let replay = try player(in: app).replay
+    let replay = try player(in: app).recording
     #expect(replay.attempts.map(\.summary.result) == results)
     #expect(try RecordingSummary(reading: newestPath())?.attempts == replay.attempts.map(\.summary))
-    for index in replay.attempts.indices { _ = try replay.playback(ofAttempt: index) }
+    for index in replay.attempts.indices { _ = try replay.simulate(attempt: index) }
   }
 
   @Test(arguments: [Array("nonsense\n".utf8), [0xFF, 0x0A], Array("1s cra".utf8)])
@@ -65,23 +65,23 @@ import Testing
     try Data(TextFile.bytes(of: path) + damage).write(to: URL(filePath: path))
     try RecordingSummary.rename(path, to: "My \"best\"")
     try app.watch(path)
-    let replay = try player(in: app).replay
+    let replay = try player(in: app).recording
     #expect(replay.damage != nil && replay.title == "My \"best\"")
-    #expect(try replay.playback(ofAttempt: 0).narration.map(\.kind) == [.move, .event, .failure])
+    #expect(try replay.simulate(attempt: 0).narration.map(\.kind) == [.move, .event, .failure])
   }
 
   @Test func `moves at the same instant play one by one`() throws {
     var app = try openLesson()
     press("1 c 3 c", in: &app)
     try app.watch(newestPath())
-    var player = Player(try player(in: app).replay.playback(ofAttempt: 0))
+    var autoplay = Autoplay(try player(in: app).recording.simulate(attempt: 0))
     var counts: Set<[Int]> = []
     for _ in 0..<50 {
-      let run = try #require(player.playback as? RunPlayback)
+      let run = try #require(autoplay.replayed as? ReplayedRun)
       counts.insert([
         run.narrationSoFar.count, run.play.roster.ids.count { run.play.world.condition(of: $0) == .down },
       ])
-      player.tick(.milliseconds(100))
+      autoplay.tick(.milliseconds(100))
     }
     #expect(counts == [[0, 0], [1, 1], [2, 2]])
   }
@@ -94,9 +94,9 @@ import Testing
       while app.hasPendingWork { app.doPendingWork() }
     }
     try app.watch(newestPath())
-    var player = Player(try player(in: app).replay.playback(ofAttempt: 0))
-    for _ in 0..<150 { player.tick(.milliseconds(100)) }
-    #expect(player.isFinished && player.playback.now == .zero + .seconds(3_600))
+    var autoplay = Autoplay(try player(in: app).recording.simulate(attempt: 0))
+    for _ in 0..<150 { autoplay.tick(.milliseconds(100)) }
+    #expect(autoplay.isFinished && autoplay.replayed.now == .zero + .seconds(3_600))
   }
 
   @Test func `scrubbing and comparing change no file`() throws {
@@ -105,15 +105,15 @@ import Testing
     let original = try TextFile(reading: newestPath())
     try app.watch(original.path)
     press("+ click-3-21", in: &app)
-    #expect(try player(in: app).playback?.now == .zero)
+    #expect(try player(in: app).replayed?.now == .zero)
     press("drag-40-10 release-40-10", in: &app)
-    let middle = try #require(try player(in: app).playback)
+    let middle = try #require(try player(in: app).replayed)
     #expect(middle.now > .zero && middle.now < middle.end)
     press("c z R enter enter", in: &app)
-    let both = try #require(try player(in: app).playback as? ComparisonPlayback).comparison.runs
+    let both = try #require(try player(in: app).replayed as? ReplayedComparison).comparison.runs
     #expect(both.left.scenario != both.right.scenario && both.now >= middle.end)
     press("esc", in: &app)
-    #expect(try player(in: app).playback?.now == middle.now)
+    #expect(try player(in: app).replayed?.now == middle.now)
     #expect(try TextFile(reading: newestPath()) == original)
   }
 }

@@ -21,7 +21,7 @@ import Testing
   }
 
   @Test func `a recording still replays its loss and its win`() throws {
-    let replay = try Replay(
+    let replay = try LoadedRecording(
       reading: Self.folder + "/sitting.netsplit", files: UserFiles(environment: [:]), library: library,
       drills: DrillCatalog())
     #expect(replay.damage == nil && replay.attempts.map(\.summary.result) == [.lost, .won])
@@ -30,7 +30,7 @@ import Testing
       guard case .run(let run, let step) = attempt.content else { continue }
       #expect(step?.lesson == "takeover" && run.digest != nil)
       moveCounts.append(run.commands.count)
-      _ = try replay.playback(ofAttempt: index)
+      _ = try replay.simulate(attempt: index)
     }
     #expect(moveCounts == [1, 1])
   }

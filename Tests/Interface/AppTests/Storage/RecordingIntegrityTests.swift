@@ -113,7 +113,7 @@ import Testing
     try app.watch(path)
     while app.hasPendingWork { app.doPendingWork() }
     #expect(screen(of: &app).contains(sample.notice))
-    #expect(((app.screen as? ReplayScreen)?.playback == nil) == sample.isAltered)
+    #expect(((app.screen as? ReplayScreen)?.replayed == nil) == sample.isAltered)
 
     try app.resume(path)
     #expect(screen(of: &app).contains(sample.notice))

@@ -34,7 +34,7 @@ final class ScreenPlayer {
   private var rows: [String] { app.frame(Self.size).rows }
 
   /// Takes a step, and waits for the clock to stop.
-  func take(_ step: Playthrough.Step) throws {
+  func take(_ step: HeadlessGame.Step) throws {
     if case .move(let move) = step { try make(move) } else { try press("run", in: .footer) }
     for _ in 0..<100_000 where app.isAnimating { app.tick(.seconds(1)) }
   }

@@ -67,7 +67,7 @@ import Testing
     #expect(sittings(in: list()).count < 50)
 
     var app = list(after: typing("/zq") + [.enter])
-    #expect((app.screen as? ReplayScreen)?.replay.title == title)
+    #expect((app.screen as? ReplayScreen)?.recording.title == title)
     _ = app.update(.character("q"))
     #expect(app.menu.selectedItem == .recording(.file(path)))
     #expect(sittings(in: app).count == 1_002 && sittings(in: app).last?.group == day)
@@ -103,10 +103,10 @@ import Testing
 
   @Test(.long) func `the list, the player and the subcommand export the same narrated attempts`() throws {
     let path = try record()
-    let replay = try loader.replay(of: .file(path))
+    let replay = try loader.recording(of: .file(path))
     try #require(replay.attempts.count == 2)
-    let narration = try (0..<2).flatMap { try replay.playback(ofAttempt: $0).narration.map(\.text) }
-    let film = try ReplayFilm(replay: replay, camera: Camera(), progress: nil).film()
+    let narration = try (0..<2).flatMap { try replay.simulate(attempt: $0).narration.map(\.text) }
+    let film = try ReplayFilm(recording: replay, camera: Camera(), progress: nil).film()
     #expect(narration.count >= 2 && film.markers.filter { $0.kind != .setting }.map(\.label) == narration)
     _ = list(after: [.character("X")])
     var app = list(after: [.enter])
@@ -120,9 +120,9 @@ import Testing
     let entries = try #require(list().menu.recordings?.entries)
     #expect(entries.count >= 3 && Studio.library.outline.problems.isEmpty)
     for entry in entries {
-      let playback = try loader.replay(of: entry.source).playback(ofAttempt: 0)
-      #expect((playback as? RunPlayback)?.play.lesson != nil, "\(entry.title)")
-      #expect(playback.narration.contains { $0.kind == .move }, "\(entry.title)")
+      let replayed = try loader.recording(of: entry.source).simulate(attempt: 0)
+      #expect((replayed as? ReplayedRun)?.play.lesson != nil, "\(entry.title)")
+      #expect(replayed.narration.contains { $0.kind == .move }, "\(entry.title)")
     }
   }
 }

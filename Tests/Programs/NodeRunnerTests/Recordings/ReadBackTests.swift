@@ -128,7 +128,7 @@ import Testing
       #expect(recording.claims.first == note && recording.claims == play.controller.claims)
     }
     let replay = try recorded.replay(at: #require(recorded.files.listRecordings().first).path)
-    for index in replay.attempts.indices { _ = try replay.playback(ofAttempt: index) }
+    for index in replay.attempts.indices { _ = try replay.simulate(attempt: index) }
     return session
   }
 

@@ -56,8 +56,9 @@ struct RecordedApp {
     try files.readRecording(files.path(typed: name), systems: Self.systems).recording
   }
 
-  func replay(at name: String) throws -> Replay {
-    try Replay(reading: files.path(typed: name), files: files, library: app.library, drills: DrillCatalog())
+  func replay(at name: String) throws -> LoadedRecording {
+    try LoadedRecording(
+      reading: files.path(typed: name), files: files, library: app.library, drills: DrillCatalog())
   }
 
   /// Quits, and reads back every automatic recording, newest first.

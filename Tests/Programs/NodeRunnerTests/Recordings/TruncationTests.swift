@@ -37,7 +37,7 @@ import Testing
     recorded.type("save-run big.netsplit")
     let statusWhenSaved = try recorded.play.status
     let saved = try recorded.read("big.netsplit")
-    let replay = try recorded.replay(at: "big.netsplit").playback(ofAttempt: 0) as? RunPlayback
+    let replay = try recorded.replay(at: "big.netsplit").simulate(attempt: 0) as? ReplayedRun
     guard let replay, let cut = try truncation(of: saved) else {
       Issue.record("The replay doesn't know that it was cut short")
       return

@@ -45,11 +45,11 @@ import Testing
     }
   }
 
-  private func replay(_ play: PlayScreen, notes: [String] = []) throws -> Replay {
+  private func replay(_ play: PlayScreen, notes: [String] = []) throws -> LoadedRecording {
     let lines = RecordingText.lines(of: play.session, in: nil) + notes.map { Claim.note($0).text }
     let text = lines.joined(separator: "\n") + "\n"
     let recorded = try RecordedApp()
-    return try Replay(
+    return try LoadedRecording(
       Array(text.utf8), from: "saved", files: recorded.files, library: recorded.app.library,
       drills: DrillCatalog())
   }
@@ -122,7 +122,7 @@ import Testing
     screen.drawWithControls(on: &canvas, theme: Theme())
     #expect(["One.", "Two."].allSatisfy(canvas.rows.joined().contains))
     for key in Key.list("esc ]") { _ = screen.update(key, on: canvas.size) }
-    #expect(screen.playback?.now == failureTime)
+    #expect(screen.replayed?.now == failureTime)
     #expect(screen.update(.enter, on: canvas.size) == [] && screen.status.contains("netsplit play"))
   }
 }

@@ -5,7 +5,7 @@ import Stage
 import TUI
 
 /// One attempt with a playhead: a run, a drill, or two runs side by side.
-package protocol Playback: Sendable {
+package protocol ReplayedAttempt: Sendable {
   var now: Instant { get }
   var end: Instant { get }
   /// What happened in the whole attempt, in order.
@@ -28,7 +28,7 @@ package protocol Playback: Sendable {
   func draw(on canvas: inout Canvas, in rect: Rect, theme: Theme, isPlaying: Bool)
 }
 
-extension Playback {
+extension ReplayedAttempt {
   package var narrationSoFar: ArraySlice<NarrationLine> { narration.prefix { $0.time <= now } }
   package var isBetweenMoves: Bool { false }
   package mutating func rewindInstant() {}
@@ -53,11 +53,11 @@ extension NarrationLine {
 }
 
 /// An attempt next to the same moves with one setting changed.
-struct ComparisonPlayback: Playback {
+struct ReplayedComparison: ReplayedAttempt {
   var comparison: RunComparison
-  let original: RunPlayback
+  let original: ReplayedRun
 
-  init(of original: RunPlayback, with setting: Command, progress: JobProgress) {
+  init(of original: ReplayedRun, with setting: Command, progress: JobProgress) {
     self.original = original
     var run = original.finished.run.copy(named: "recorded")
     // The change can make a request take longer than the recording lasts.

@@ -7,7 +7,7 @@ import Stage
 import TUI
 
 /// A recorded run, with its lesson's picture if it has one.
-struct RunPlayback: Playback {
+struct ReplayedRun: ReplayedAttempt {
   /// With more responses than this, only those to the learner's own requests are narrated.
   private static let maxResponseCount = 16
   /// Showing a single move replays the run, which is too slow after this many events.
@@ -23,13 +23,15 @@ struct RunPlayback: Playback {
   @Boxed private(set) var finished: Session
   private let lessonStep: StepReference?
 
-  init(_ run: Run, at step: StepReference?, of attempt: RecordedAttempt, in replay: Replay)
+  init(_ run: Run, at step: StepReference?, of attempt: RecordedAttempt, in recording: LoadedRecording)
     throws(ReplayError)
   {
     let (session, mismatch) = Session.replaying(run)
     if Cancellation.isRequested { throw .canceled }
-    if let mismatch, mismatch.preventsPlaying { throw .mismatch(mismatch, release: replay.recording.release) }
-    let installed = step.flatMap { try? replay.library.lesson($0.lesson) }
+    if let mismatch, mismatch.preventsPlaying {
+      throw .mismatch(mismatch, release: recording.contents.release)
+    }
+    let installed = step.flatMap { try? recording.library.lesson($0.lesson) }
     verdict = try CheckedVerdict(of: attempt) {
       // Free play has no goal to win or lose.
       guard let step else { return [] }
@@ -46,16 +48,16 @@ struct RunPlayback: Playback {
     play.controller.session = session
     play.workspace.focus = .diagram
     play.workspace.detail = nil
-    let failure = replay.recording.testFailure
+    let failure = recording.contents.testFailure
     testFailure = failure
     remark =
       mismatch.map { "\($0.summary)." }
       ?? (session.world.hasPrograms ? nil : play.playhead.stopReason)
-      ?? (failure == nil ? replay.recording.notes.last.map { "Note: \($0)" } : nil)
+      ?? (failure == nil ? recording.contents.notes.last.map { "Note: \($0)" } : nil)
     lessonStep = step
     self.play = play
     finished = session
-    narration = narrate(attempt, isOwn: replay.isOwn)
+    narration = narrate(attempt, isOwn: recording.isOwn)
     seek(to: play.lesson?.page.activity?.start ?? .zero)
   }
 
@@ -80,8 +82,8 @@ struct RunPlayback: Playback {
   /// Returns a recording that ends at the playhead. Someone else's run leaves its lesson behind.
   ///
   /// - Parameter keepsOpeningMoves: Whether moves stay made even if the clock hasn't left the start.
-  func recordingSoFar(in replay: Replay, keepsOpeningMoves: Bool) -> Recording {
-    var recording = Recording()
+  func recordingSoFar(in recording: LoadedRecording, keepsOpeningMoves: Bool) -> Recording {
+    var part = Recording()
     var session = play.session
     // A puzzle allows no moves while it's being set up.
     let start = play.lesson?.page.activity?.start ?? .zero
@@ -90,12 +92,12 @@ struct RunPlayback: Playback {
       session = play.lesson?.puzzle?.makeSession() ?? Session(finished.scenario)
       if session.now < start { session.advance(by: start - session.now) }
     }
-    recording.runs = [session.runUpToPlayhead(named: play.session.name)]
-    guard replay.isOwn, play.lesson != nil else { return recording }
-    recording.lesson = lessonStep
+    part.runs = [session.runUpToPlayhead(named: play.session.name)]
+    guard recording.isOwn, play.lesson != nil else { return part }
+    part.lesson = lessonStep
     // These are from the end of the sitting, so this run's own would be a later attempt.
-    recording.bookmarks = replay.recording.bookmarks.filter { $0.name != play.session.name }
-    return recording
+    part.bookmarks = recording.contents.bookmarks.filter { $0.name != play.session.name }
+    return part
   }
 
   // MARK: Playing

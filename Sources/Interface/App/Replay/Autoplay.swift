@@ -1,7 +1,7 @@
 import Engine
 
 /// Plays one attempt at a pace for watching: it lingers on each move, and hurries when nothing's happening.
-package struct Player: Sendable {
+package struct Autoplay: Sendable {
   // These are all wall-clock times.
   static let moveHold = Duration.milliseconds(900)
   private static let finalHold = Duration.seconds(3)
@@ -9,44 +9,44 @@ package struct Player: Sendable {
   private static let patience = Duration.seconds(6)
   private static let hurryTime = Duration.seconds(2)
 
-  package var playback: any Playback {
+  package var replayed: any ReplayedAttempt {
     didSet { timeSinceNews = .zero }
   }
-  private var hold = Player.moveHold
+  private var hold = Autoplay.moveHold
   private var timeSinceNews = Duration.zero
 
-  package init(_ playback: any Playback) {
-    self.playback = playback
-    self.playback.rewindInstant()
+  package init(_ replayed: any ReplayedAttempt) {
+    self.replayed = replayed
+    self.replayed.rewindInstant()
   }
 
   /// Whether the end has been on the screen for long enough.
-  package var isFinished: Bool { playback.isAtEnd && timeSinceNews >= Self.finalHold }
+  package var isFinished: Bool { replayed.isAtEnd && timeSinceNews >= Self.finalHold }
 
   package mutating func tick(_ elapsed: Duration) {
     guard hold <= .zero else {
       hold -= elapsed
       return
     }
-    if playback.isBetweenMoves {
-      playback.step(isForward: true)
+    if replayed.isBetweenMoves {
+      replayed.step(isForward: true)
       hold = Self.moveHold
       return
     }
     var quietTime = timeSinceNews + elapsed
     defer { timeSinceNews = quietTime }
-    let now = playback.now
-    guard now < playback.end else { return }
-    let news = playback.narration.first { $0.time > now }?.time ?? playback.end
-    var span = playback.simulatedTime(for: elapsed)
+    let now = replayed.now
+    guard now < replayed.end else { return }
+    let news = replayed.narration.first { $0.time > now }?.time ?? replayed.end
+    var span = replayed.simulatedTime(for: elapsed)
     if quietTime > Self.patience {
       span = max(span, (news - now) * (elapsed / max(elapsed, Self.patience + Self.hurryTime - quietTime)))
     }
-    playback.seek(to: min(news, now + span))
-    guard playback.now >= news else { return }
+    replayed.seek(to: min(news, now + span))
+    guard replayed.now >= news else { return }
     quietTime = .zero
-    let moveCount = playback.narration.count { $0.time == news && $0.kind == .move }
-    if moveCount > 1 { playback.rewindInstant() }
-    if moveCount > 0, !playback.isBetweenMoves { hold = Self.moveHold }
+    let moveCount = replayed.narration.count { $0.time == news && $0.kind == .move }
+    if moveCount > 1 { replayed.rewindInstant() }
+    if moveCount > 0, !replayed.isBetweenMoves { hold = Self.moveHold }
   }
 }

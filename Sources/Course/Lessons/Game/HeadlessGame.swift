@@ -3,7 +3,7 @@ import Sessions
 
 /// An attempt at a puzzle that's played as a person would play it: only with the moves that the action bar
 /// offers, and only while the game waits.
-package struct Playthrough: Sendable {
+package struct HeadlessGame: Sendable {
   /// One thing that the player does.
   package enum Step: Equatable, Sendable {
     /// Presses Space, and waits for the clock to stop.

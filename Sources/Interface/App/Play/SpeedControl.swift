@@ -2,7 +2,7 @@ import Panels
 import Sessions
 
 /// Converts wall-clock time to simulated time, at a constant speed or at the automatic one.
-struct PlaybackClock: Sendable {
+struct SpeedControl: Sendable {
   /// The speed that the learner chose, or nil for the automatic one.
   var chosenSpeed: Speed?
 

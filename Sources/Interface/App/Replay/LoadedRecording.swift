@@ -5,7 +5,7 @@ import Platform
 import Sessions
 
 /// A recording that's ready to watch. Opening one simulates nothing, changes no file and starts no program.
-package struct Replay: Sendable {
+package struct LoadedRecording: Sendable {
   package let title: String
   /// There's at least one.
   package let attempts: [RecordedAttempt]
@@ -20,7 +20,7 @@ package struct Replay: Sendable {
   let library: LessonLibrary
   private let drills: DrillCatalog
   /// The bookmarks and notes that go with the attempts.
-  private(set) var recording = Recording()
+  private(set) var contents = Recording()
 
   package init(title: String, attempts: [RecordedAttempt], library: LessonLibrary, drills: DrillCatalog) {
     precondition(!attempts.isEmpty, "A replay needs an attempt.")
@@ -39,10 +39,10 @@ package struct Replay: Sendable {
       }
     guard !attempts.isEmpty else { return nil }
     self.init(title: title, attempts: attempts, library: library, drills: drills)
-    self.recording = recording
+    self.contents = recording
   }
 
-  /// Creates the replay of a single incident or interview.
+  /// Creates the recording of a single incident or interview.
   init(_ drill: SavedDrill, library: LessonLibrary, drills: DrillCatalog) {
     let attempt = RecordedAttempt(drill.summary(number: 1), .drill(drill.record.entries, digest: nil))
     self.init(title: drills.title(of: drill.record), attempts: [attempt], library: library, drills: drills)
@@ -71,11 +71,11 @@ package struct Replay: Sendable {
     if let system = recording.runs.last?.scenario.system.schema.description, title == system.name {
       title = system.title
     }
-    guard let replay = Replay(recording, title: title, library: library, drills: drills) else {
+    guard let loaded = LoadedRecording(recording, title: title, library: library, drills: drills) else {
       let empty = Diagnostic(line: 1, column: 1, "the recording contains no run that anyone played")
       throw StoreError(message: locatedMessage(path, problem ?? empty))
     }
-    self = replay
+    self = loaded
     fileStem = stem
     damage = problem.map {
       "This recording is damaged, so it stops at line \($0.line): \(escapingControls($0.message))."
@@ -113,38 +113,38 @@ package struct Replay: Sendable {
   /// Simulates an attempt, which can take seconds, and returns it at its start.
   ///
   /// - Throws: `ReplayError` unless it plays out as it did when it was recorded.
-  package func playback(ofAttempt index: Int, progress: (any ProgressReporting)? = nil) throws(ReplayError)
-    -> any Playback
+  package func simulate(attempt index: Int, progress: (any ProgressReporting)? = nil) throws(ReplayError)
+    -> any ReplayedAttempt
   {
     let attempt = attempts[index]
     switch attempt.content {
-    case .run(let run, let step): return try RunPlayback(run, at: step, of: attempt, in: self)
+    case .run(let run, let step): return try ReplayedRun(run, at: step, of: attempt, in: self)
     case .drill(let entries, let digest):
       guard let record = DrillRecord(entries: entries) else { throw .drill("its record is incomplete") }
-      var playback: DrillPlayback
-      do { playback = try play(record, matching: digest, progress: progress) } catch {
+      var replayed: ReplayedDrill
+      do { replayed = try play(record, matching: digest, progress: progress) } catch {
         throw .drill("\(error)")
       }
-      let verdict = try CheckedVerdict(of: attempt) { playback.possibleResults }
-      playback.conclude(with: verdict)
-      return playback
+      let verdict = try CheckedVerdict(of: attempt) { replayed.possibleResults }
+      replayed.conclude(with: verdict)
+      return replayed
     }
   }
 
   private func play(_ record: DrillRecord, matching digest: RunDigest?, progress: (any ProgressReporting)?)
-    throws(DrillError) -> DrillPlayback
+    throws(DrillError) -> ReplayedDrill
   {
     let series = try drills.series(of: record.kind)
     var firstError: DrillError?
     for candidate in series.interpretations(of: record) {
-      var playback = DrillPlayback(of: candidate, isOwn: isOwn, progress: progress)
+      var replayed = ReplayedDrill(of: candidate, isOwn: isOwn, progress: progress)
       do {
-        let digests = try series.play(candidate, into: &playback)
-        if digest.map({ digests.contains($0.bits) }) != false { return playback }
+        let digests = try series.play(candidate, into: &replayed)
+        if digest.map({ digests.contains($0.bits) }) != false { return replayed }
       } catch { firstError = firstError ?? error }
     }
     throw firstError
-      ?? DrillError("it doesn't play out as it was recorded. " + ReplayError.advice(for: recording.release))
+      ?? DrillError("it doesn't play out as it was recorded. " + ReplayError.advice(for: contents.release))
   }
 }
 

@@ -7,7 +7,7 @@ import TUI
 
 /// An incident or an interview as a series of pictures, one for each second. A drill can't rewind, so its
 /// series plays it through once to fill this in.
-package struct DrillPlayback: Playback {
+package struct ReplayedDrill: ReplayedAttempt {
   package typealias Picture = @Sendable (inout Canvas, Theme) -> Void
 
   /// How many of the drill's seconds play in one.
