@@ -30,7 +30,7 @@ package struct Counterexample {
       branches: Branches(commands: commands, end: position(steps.count)))
     let world = WorldDriver(playing: run).world
     let timerCount = (0..<world.traceCount).count { world.traceKind($0) == .timer }
-    guard timerCount == commands.count(where: { $0.content.name == "fire" }), world.ignoredCommands.isEmpty,
+    guard timerCount == commands.count(where: { $0.content.kind == .fire }), world.ignoredCommands.isEmpty,
       RunVerdict(of: world, requiresProgress: false).violations.contains(where: { $0.guarantee == guarantee })
     else { return nil }
     run.digest = RunDigest(of: world)

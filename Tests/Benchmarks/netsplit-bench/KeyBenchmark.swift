@@ -57,7 +57,7 @@ struct KeyBenchmark: ParsableCommand {
       Self.enterCommand("view \(panel.rawValue)", into: &focusedApp)
       Self.enterCommand("focus \(panel.rawValue)", into: &focusedApp)
       let bindings = CommandTable.bindings.filter { $0.panel == nil || $0.panel == panel }
-      for key in bindings.compactMap(\.keys.first) + Move.faultKeys.compactMap({ Key(String($0.key)) }) {
+      for key in bindings.compactMap(\.keys.first) + MoveKey.faults.compactMap({ Key(String($0.rawValue)) }) {
         timings.append(Self.measure("\(key)", in: panel, focusedApp) { _ = $0.update(key) })
       }
     }

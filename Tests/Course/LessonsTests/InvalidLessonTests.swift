@@ -72,9 +72,9 @@ private func problems(_ text: String) -> [String] {
     let text = validLesson.replacing("allow: crash op", with: "allow: \(commandNames)")
     let lesson = try #require(parseLesson(text).lesson)
     let allowedCommands = lesson.steps.flatMap(\.blocks).compactMap { block in
-      if case .activity(let activity) = block.content { activity.allowedCommands } else { nil }
+      if case .activity(let activity) = block.content { activity.listedKinds } else { nil }
     }
-    #expect(allowedCommands == [CommandText.commandNames])
+    #expect(allowedCommands == [Command.Kind.allCases])
   }
 
   @Test func `the valid lesson parses without errors`() throws {

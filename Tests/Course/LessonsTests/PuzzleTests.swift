@@ -117,7 +117,7 @@ import Testing
     var game = try Game("allow: op crash\noffer: op n1 read cart\noffer: op west read cart")
     let key = game.moves.last?.key
     try game.make("crash n1")
-    #expect(game.moves.filter { $0.command.name == "op" }.map(\.key) == [key])
+    #expect(game.moves.filter { $0.command.kind == .request }.map(\.key) == [key])
   }
 
   @Test(arguments: ["sends heartbeat", "every 700ms", "changes count(messages) -> \"Traffic.\""])

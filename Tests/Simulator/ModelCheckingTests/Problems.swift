@@ -15,8 +15,8 @@ func problem(
   var problem = try #require(SearchProblem(Catalog.netsplit.entry(named: system), nodeCount: nodes))
   let commandText = CommandText(roster: problem.roster, schema: problem.entry.schema)
   let parsed = try commands.map { try commandText.parse($0) }
-  let requests = parsed.filter { $0.name == "op" }
-  problem.settings = parsed.filter { $0.name == "set" }
+  let requests = parsed.filter { $0.kind == .request }
+  problem.settings = parsed.filter { $0.kind == .set }
   if !requests.isEmpty { problem.requests = requests }
   problem.steps = steps ?? problem.steps
   problem.timers = timers ?? problem.timers

@@ -73,9 +73,9 @@ struct ChallengeRules: ProblemCollector {
   }
 
   private mutating func check(_ activity: Activity, line: Int) {
-    if !activity.allowedCommands.contains(where: CommandText.commandNames.contains) {
+    if activity.listedKinds.isEmpty {
       report(line, 1, "list the moves that the challenge allows, such as allow: crash restart op")
-    } else if activity.permits("set"), activity.allowedSettings.isEmpty {
+    } else if activity.permits(.set), activity.allowedSettings.isEmpty {
       report(line, 1, "list the settings that the learner may change, such as settings: timeout retries")
     }
     if activity.maxMoves != nil { report(line, 1, "a challenge has a par instead of moves:") }

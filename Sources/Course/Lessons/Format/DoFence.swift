@@ -21,7 +21,7 @@ extension LessonReader {
     for (text, location) in statements(fence) {
       let (key, rest, start) = splitAtColon(text, at: location) ?? ("", "", location)
       switch key {
-      case "allow": activity.allowedCommands = commandNames(rest, at: start)
+      case "allow": activity.permissions = permissions(rest, at: start)
       case "settings": activity.allowedSettings = settingNames(rest, at: start)
       case "reset":
         if !rest.isIdentifier(allowingDashes: false) { report(start, "reset: needs the name of one run") }
@@ -32,9 +32,10 @@ extension LessonReader {
         if rest.isEmpty { report(start, "given: needs a sentence about the step's settings and script") }
         activity.given = rest
       case "forbid":
-        activity.forbiddenCommands = rest.words.map(\.text)
-        if rest.isEmpty || !activity.forbiddenCommands.allSatisfy(Command.inverseNames.contains) {
-          report(start, "forbid: takes only \(listed(Command.inverseNames))")
+        activity.forbiddenRepairs = rest.words.compactMap { Command.Kind(rawValue: $0.text) }.filter(
+          \.isRepair)
+        if rest.isEmpty || activity.forbiddenRepairs.count < rest.words.count {
+          report(start, "forbid: takes only \(listed(Command.Kind.repairs.map(\.rawValue)))")
         }
       case "offer", "values", "turns", "wait":
         do { try readRule(key, rest, at: start, into: &activity) } catch { report([error]) }
@@ -104,12 +105,12 @@ extension LessonReader {
       if activity.refusal(of: Timed(Position(activity.start), offer.command), after: []) != nil {
         report(line, 1, "\(text) is offered, but allow: or settings: leaves it out")
       } else if case .fault(let fault) = offer.command,
-        fault.endpoints.isEmpty || offer.command.name == "restore"
+        fault.endpoints.isEmpty || offer.command.kind == .restore
       {
         report(line, 1, "\(text) can't be offered; offer: takes a request, or a fault of one node or link")
       }
       guard let key = offer.key else { continue }
-      if offer.command.name != "op" || !key.isRequestKey || usedKeys.contains(key) {
+      if offer.command.kind != .request || !key.isRequestKey || usedKeys.contains(key) {
         let taken = String(usedKeys.uniqued().sorted())
         report(
           line, 1, "\(text) can't have the key \(key); a request takes any lowercase letter but \(taken)")
@@ -193,14 +194,13 @@ extension LessonReader {
     }
   }
 
-  private mutating func commandNames(_ text: String, at start: SourceLocation) -> [String] {
-    let names = CommandNames.all + [Activity.wipe]
+  private mutating func permissions(_ text: String, at start: SourceLocation) -> [Permission] {
     if text.isEmpty { report(start, "allow: needs command names; omit it to allow everything") }
-    for (word, column) in text.words where !names.contains(word.replacing("-", with: "_")) {
-      let suggestion = didYouMean(word, among: names)
+    for (word, column) in text.words where Permission(name: word) == nil {
+      let suggestion = didYouMean(word, among: Permission.all.map(\.name))
       report(start.line, start.column + column - 1, "\(quotedForMessage(word)) is not a command\(suggestion)")
     }
-    return text.words.map { $0.text.replacing("-", with: "_") }.filter(names.contains)
+    return text.words.compactMap { Permission(name: $0.text) }
   }
 
   private mutating func settingNames(_ text: String, at start: SourceLocation) -> [String] {

@@ -11,13 +11,10 @@ package struct Activity: Equatable, Sendable {
     package var key: Character?
   }
 
-  /// The name in `allow:` for a crash that also erases the disk.
-  static let wipe = "wipe"
-
-  /// The names of the allowed commands. An empty list allows everything.
-  package var allowedCommands: [String] = []
+  /// What `allow:` lists. An empty list allows everything.
+  package var permissions: [Permission] = []
   /// The inverses that don't come with their moves, such as `restart` if crashed nodes stay down.
-  package var forbiddenCommands: [String] = []
+  package var forbiddenRepairs: [Command.Kind] = []
   /// The names of the settings that `set` may change. An empty list allows all of them.
   package var allowedSettings: [String] = []
   package var offers: [Offer] = []
@@ -43,21 +40,37 @@ package struct Activity: Equatable, Sendable {
   var seed: UInt64?
 
   /// Whether the learner can change the run, as opposed to only looking at it or answering questions.
-  package var hasMoves: Bool { CommandText.commandNames.contains(where: permits) }
+  package var hasMoves: Bool { Command.Kind.allCases.contains(where: permits) }
 
   /// Whether the learner changes settings and has nothing to select, which leaves the arrow keys free.
   package var isAboutSettings: Bool {
-    permits("set") && CommandText.commandNames.filter(permits).allSatisfy(["set", "op"].contains)
+    permits(.set) && permittedKinds.allSatisfy([Command.Kind.set, .request].contains)
+  }
+
+  /// The kinds of command that `allow:` covers.
+  var permittedKinds: [Command.Kind] { Command.Kind.allCases.filter(permits) }
+
+  /// The kinds of command that `allow:` spells out, in its order.
+  package var listedKinds: [Command.Kind] {
+    permissions.compactMap { if case .command(let kind) = $0 { kind } else { nil } }
+  }
+
+  /// Whether there are moves for which a node has to be selected.
+  package var hasNodeFaults: Bool {
+    [MoveKey.crash, .freeze, .slow, .clock, .links].flatMap(\.kinds).contains(where: permits)
+  }
+
+  package func permits(_ permission: Permission) -> Bool {
+    permissions.isEmpty || permissions.contains(permission)
   }
 
   /// Whether `allow:` covers a command. Allowing `partition` also allows `isolate`, which creates one.
-  package func permits(_ name: String) -> Bool {
-    allowedCommands.isEmpty || allowedCommands.contains(name)
-      || (name == "isolate" && allowedCommands.contains("partition"))
+  package func permits(_ kind: Command.Kind) -> Bool {
+    permits(.command(kind)) || kind == .isolate && permits(.command(.partition))
   }
 
   package func permitsSetting(_ name: String) -> Bool {
-    permits("set") && (allowedSettings.isEmpty || allowedSettings.contains(name))
+    permits(.set) && (allowedSettings.isEmpty || allowedSettings.contains(name))
   }
 
   /// Returns the author's words for a move, if there are any.
@@ -67,21 +80,21 @@ package struct Activity: Equatable, Sendable {
   package func refusal(of move: Timed<Command>, after earlierMoves: [Timed<Command>]) -> MoveRefusal? {
     let command = move.content
     if move.position.instant < start { return .tooEarly(start: start) }
-    if forbiddenCommands.contains(command.name) { return .permanent }
+    if forbiddenRepairs.contains(command.kind) { return .permanent }
     if earlierMoves.ledger.openFaults.contains(where: command.reverses) { return nil }
-    guard permits(command.name) else {
-      return .notAllowed(allowed: allowedCommands.filter(CommandText.commandNames.contains))
+    guard permits(command.kind) else {
+      return .notAllowed(allowed: listedKinds)
     }
     if case .fault(let fault) = command, isOffLimits(fault) { return .offLimits }
     switch command {
     case .call(let sender, _) where !offeredSenders.isEmpty && !offeredSenders.contains(sender):
-      if !allowedCommands.isEmpty { return .offLimits }
+      if !permissions.isEmpty { return .offLimits }
     case .set(let name, _) where !permitsSetting(name): return .fixedSetting(allowed: allowedSettings)
-    case .fault(.crash(_, .wipe)) where !permits(Self.wipe): return .diskDamage
+    case .fault(.crash(_, .wipe)) where !permits(.wipe): return .diskDamage
     // Losing the last write can undo any acknowledgment, which would make most goals trivial.
     case .fault(.crash(_, .unsynced)), .fault(.crash(_, .torn)):
-      if !allowedCommands.isEmpty { return .diskDamage }
-    case .fault(.freeze(_, for: _?)) where forbiddenCommands.contains("thaw"): return .permanent
+      if !permissions.isEmpty { return .diskDamage }
+    case .fault(.freeze(_, for: _?)) where forbiddenRepairs.contains(.thaw): return .permanent
     default: break
     }
     guard let maxMoves, (earlierMoves + [move]).ledger.cost > maxMoves else { return nil }
@@ -95,23 +108,20 @@ package struct Activity: Equatable, Sendable {
 
   /// Returns whether the step offers this kind of fault, but only for other nodes or links.
   private func isOffLimits(_ fault: Fault) -> Bool {
-    let targets = offeredFaults(named: Command.fault(fault).name)?.map { Set($0.endpoints) }
+    let targets = offeredFaults(of: fault.kind)?.map { Set($0.endpoints) }
     return targets?.contains(Set(fault.endpoints)) == false
   }
 
   /// Returns the step's offers of one kind of fault, or nil if it has none, so that the usual ones apply.
-  func offeredFaults(named name: String) -> [Fault]? {
+  func offeredFaults(of kind: Command.Kind) -> [Fault]? {
     let faults = offers.compactMap { offer in
-      if case .fault(let fault) = offer.command, offer.command.name == name { fault } else { nil }
+      if case .fault(let fault) = offer.command, fault.kind == kind { fault } else { nil }
     }
     return faults.isEmpty ? nil : faults
   }
 }
 
 extension Command {
-  /// The names of the commands that end a fault.
-  package static let inverseNames = ["restart", "thaw", "release", "restore", "heal"]
-
   /// Returns whether this command ends a fault, as a release ends a hold.
   func reverses(_ fault: Fault) -> Bool {
     guard case .fault(let repair) = self else { return false }

@@ -31,7 +31,7 @@ package struct LegalMoves {
   }
 
   private var roster: Roster { world.roster }
-  private var isUnrestricted: Bool { activity.allowedCommands.isEmpty }
+  private var isUnrestricted: Bool { activity.permissions.isEmpty }
 
   /// Returns why a move can't be made now, or nil if it can.
   package func refusal(of command: Command) -> MoveRefusal? {
@@ -54,13 +54,24 @@ package struct LegalMoves {
       .first { !world.settingConflicts(assuming: [:]).contains($0) }.map(MoveRefusal.settingConflict)
   }
 
-  /// Returns why the rules leave out a whole kind of move right now, given the names of its commands.
-  package func refusal(ofAny names: [String]) -> MoveRefusal? {
+  /// Returns why the rules leave out all of these kinds of move right now.
+  package func refusal(ofAny kinds: [Command.Kind]) -> MoveRefusal? {
     if phase == .lost { return .lost }
-    guard names.contains(where: activity.permits) else {
-      return .notAllowed(allowed: activity.allowedCommands.filter(CommandText.commandNames.contains))
+    guard kinds.contains(where: activity.permits) else {
+      return .notAllowed(allowed: activity.listedKinds)
     }
     return activity.maxMoves.flatMap { earlierMoves.ledger.cost >= $0 ? .outOfMoves(limit: $0) : nil }
+  }
+
+  /// Returns why nothing can be done to a node or a client, on a page that has faults for nodes.
+  package func refusal(ofMovesOn id: NodeID) -> MoveRefusal? {
+    guard activity.hasNodeFaults, moves(on: id).isEmpty else { return nil }
+    if phase == .predicting { return .awaitingPrediction }
+    if let refusal = refusal(ofAny: activity.permittedKinds) { return refusal }
+    if world.now < activity.start { return .tooEarly(start: activity.start) }
+    if world.condition(of: id) == .down { return .staysDown(node: roster.name(id)) }
+    let targets = world.idsInUse.filter { !moves(on: $0).isEmpty }
+    return .notATarget(node: roster.name(id), targets: targets.map(roster.name))
   }
 
   /// Every move, apart from the partitions. It's too slow to call for each frame.
@@ -81,30 +92,30 @@ package struct LegalMoves {
   /// Returns the faults and repairs for a node or a client, including those for its clock and its links.
   package func moves(on id: NodeID) -> [Move] {
     let isNode = !roster.isClient(id)
-    func choices(_ name: String, usually faults: [Fault]) -> [Fault] {
-      activity.offeredFaults(named: name)?.filter { $0.endpoints.contains(id) } ?? faults
+    func choices(_ kind: Command.Kind, usually faults: [Fault]) -> [Fault] {
+      activity.offeredFaults(of: kind)?.filter { $0.endpoints.contains(id) } ?? faults
     }
     // Puzzles are about the servers, so a client can be harmed only if the step offers that.
     let isTarget = isNode || isUnrestricted
     let crashKinds: [CrashKind] = isNode ? [.plain, .wipe] : [.plain]
-    let crashes = choices("crash", usually: isTarget ? crashKinds.map { .crash(id, $0) } : [])
+    let crashes = choices(.crash, usually: isTarget ? crashKinds.map { .crash(id, $0) } : [])
     var faults: [Fault] =
       switch world.condition(of: id) {
       case .down: [.restart(id)]
       case .frozen: crashes + [.thaw(id)]
-      case .up: crashes + choices("freeze", usually: isTarget ? [.freeze(id, for: nil)] : [])
+      case .up: crashes + choices(.freeze, usually: isTarget ? [.freeze(id, for: nil)] : [])
       }
-    if isNode, activity.permits("slow") {
+    if isNode, activity.permits(.slow) {
       let isSlow = world.node(id).slowdown > 1
-      faults += isSlow ? [.slow(id, times: 1)] : choices("slow", usually: [.slow(id, times: 10)])
+      faults += isSlow ? [.slow(id, times: 1)] : choices(.slow, usually: [.slow(id, times: 10)])
     }
-    faults += choices("clock", usually: isNode ? Self.clockPresets(for: id) : [])
-    if activity.permits("cut") || activity.permits("restore") {
+    faults += choices(.clock, usually: isNode ? Self.clockPresets(for: id) : [])
+    if activity.permits(.cut) || activity.permits(.restore) {
       let links = world.idsInUse.filter { $0 != id && (isNode || !roster.isClient($0)) }
         .flatMap { [LinkSet.both(min(id, $0), max(id, $0)), .one(from: id, to: $0), .one(from: $0, to: id)] }
-      faults += choices("cut", usually: links.map { .cut($0) }).map(restoringIfCut)
+      faults += choices(.cut, usually: links.map { .cut($0) }).map(restoringIfCut)
     }
-    return legal(faults + choices("link", usually: []) + choices("clog", usually: []), on: .node(id))
+    return legal(faults + choices(.link, usually: []) + choices(.clog, usually: []), on: .node(id))
   }
 
   private static func clockPresets(for id: NodeID) -> [Fault] {
@@ -138,14 +149,14 @@ package struct LegalMoves {
 
   /// The step's own requests, from all of their senders, or nil if it leaves that to the system's examples.
   package var offeredRequests: [Move]? {
-    let offers = activity.offers.filter { $0.command.name == "op" }
+    let offers = activity.offers.filter { $0.command.kind == .request }
     return offers.isEmpty ? nil : legalRequests(offers)
   }
 
   /// Returns what a client can send or, in a system without clients, what a node can be asked.
   package func requests(from sender: NodeID) -> [Move] {
     if let offeredRequests { return offeredRequests.filter { $0.subject == .request(from: sender) } }
-    guard activity.permits("op"), roster.clients.isEmpty || roster.isClient(sender) else { return [] }
+    guard activity.permits(.request), roster.clients.isEmpty || roster.isClient(sender) else { return [] }
     let parser = CommandText(roster: roster, schema: world.schema)
     let examples = world.schema.description.examples.compactMap {
       try? parser.parse("op \(roster.name(sender)) \($0)")
@@ -189,7 +200,7 @@ package struct LegalMoves {
     guard refusal(of: .set(parameter: setting.name, to: setting.value)) == nil else { return [] }
     return values(of: setting).filter { $0 != setting.value }.map { value in
       Move(
-        subject: .setting(setting.name), key: Move.settingsKey, menu: "Settings",
+        subject: .setting(setting.name), key: MoveKey.settings.rawValue, menu: MoveKey.settings.menu,
         label: "Set \(setting.label) to \(value)", command: .set(parameter: setting.name, to: value))
     }
     .filter { conflict(causedBy: $0.command) == nil }
@@ -210,14 +221,14 @@ package struct Mnemonics {
 
 extension Mnemonics {
   /// Also leaves out the letters that every drill uses, and j and k, which people press to scroll.
-  package init(excluding letters: String) { taken = Set("cpqzjk" + letters) }
+  package init(excluding letters: String) { taken = Set(ReservedKey.inDrills + letters) }
 }
 
 extension Activity {
   /// The letters that a request can't have, because the screen or one of the step's faults uses them.
   var reservedKeys: [Character] {
-    let faultKeys = Move.faultKeys.filter { $0.commands.contains(where: permits) }.map(\.key)
-    return Array("cphmqvz") + faultKeys + (permits("set") ? [Move.settingsKey] : [])
+    let moveKeys = MoveKey.allCases.filter { $0.kinds.contains(where: permits) }
+    return ReservedKey.inRuns + moveKeys.map(\.rawValue).filter(\.isRequestKey)
   }
 }
 

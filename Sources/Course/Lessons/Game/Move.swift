@@ -22,16 +22,9 @@ package struct Move: Equatable, Sendable {
   /// A few words, such as `Crash` or `Run 90% slow`.
   package let label: String
   package let command: Command
-
-  package static let partitionKey: Character = "p"
-  package static let settingsKey: Character = "a"
-
-  /// The key for each fault, which it shares with its inverse.
-  package static let faultKeys: [(key: Character, commands: [String])] = [
-    ("c", ["crash", "restart"]), ("f", ["freeze", "thaw"]), ("s", ["slow"]), ("k", ["clock"]),
-    ("x", ["cut", "restore", "link", "clog"]), (partitionKey, ["partition", "isolate"]), ("h", ["heal"]),
-    ("d", ["drop"]), ("u", ["duplicate"]), ("o", ["hold", "release"]), ("g", ["deliver"]),
-  ]
+  /// The submenus that lead to the move from its key's menu, outermost first, such as `n2` and then `Cut`.
+  /// The menu skips any that leave nothing to choose, so the label has to make sense without them.
+  package var submenus: [String] = []
 }
 
 extension Move {
@@ -39,21 +32,11 @@ extension Move {
   ///
   /// - Parameter customLabel: The author's words for it.
   init?(_ fault: Fault, on subject: Subject, in roster: Roster, label customLabel: String? = nil) {
-    let command = Command.fault(fault)
-    guard var key = Self.faultKeys.first(where: { $0.commands.contains(command.name) })?.key else {
-      return nil
-    }
-    if case .crash(_, .wipe) = fault { key = "C" }
-    let menu: String? =
-      switch fault {
-      case .clock: "Clock"
-      case .cut, .restore, .link, .clog: "Links"
-      case .partition, .isolate: "Partition"
-      default: nil
-      }
+    guard let key = MoveKey(fault) else { return nil }
     self.init(
-      subject: subject, key: key, menu: menu, label: customLabel ?? Self.label(of: fault, in: roster),
-      command: command)
+      subject: subject, key: key.rawValue, menu: key.menu,
+      label: customLabel ?? Self.label(of: fault, in: roster),
+      command: .fault(fault))
   }
 
   private static func label(of fault: Fault, in roster: Roster) -> String {

@@ -3,7 +3,7 @@ import Engine
 /// Why a lesson or a challenge doesn't accept a move.
 package enum MoveRefusal: Error, Equatable, Sendable {
   case awaitingPrediction
-  case notAllowed(allowed: [String])
+  case notAllowed(allowed: [Command.Kind])
   case fixedSetting(allowed: [String])
   /// The system can't honor the new value, for this reason.
   case settingConflict(String)
@@ -11,6 +11,9 @@ package enum MoveRefusal: Error, Equatable, Sendable {
   case permanent
   /// The step allows this kind of move, but not for this node, client or link.
   case offLimits
+  /// The step has no fault for this node or client right now, though it may for others.
+  case notATarget(node: String, targets: [String])
+  case staysDown(node: String)
   case diskDamage
   case tooEarly(start: Instant)
   case outOfMoves(limit: Int)
@@ -21,12 +24,16 @@ package enum MoveRefusal: Error, Equatable, Sendable {
     switch self {
     case .awaitingPrediction: "Make your prediction first: press an option's number."
     case .notAllowed([]): "There are no moves to make on this page."
-    case .notAllowed(let names):
-      "That move isn't part of this puzzle, which uses \(listed(names.map(Self.plainName)))."
+    case .notAllowed(let kinds):
+      "That move isn't part of this puzzle, which uses \(listed(kinds.map(Self.plainName)))."
     case .fixedSetting(let names): "Here, you can change only \(listed(names))."
     case .settingConflict(let reason): "\(reason)."
     case .permanent: "In this puzzle, that fault is permanent. Press z to take a move back."
     case .offLimits: "That target is off limits in this puzzle."
+    case .notATarget(let node, []): "This puzzle has no faults for \(node) right now."
+    case .notATarget(let node, let targets):
+      "\(node) is off limits here. Try \(targets.count > 4 ? "another node" : alternatives(targets))."
+    case .staysDown(let node): "\(node) is down, and you can't restart it in this puzzle."
     case .diskDamage: "These disks keep what's written to them. You can damage one in free play."
     case .tooEarly(let start):
       "Your turn starts at \((start - .zero).text), so you can't change what came before."
@@ -37,7 +44,11 @@ package enum MoveRefusal: Error, Equatable, Sendable {
     }
   }
 
-  private static func plainName(of command: String) -> String {
-    ["op": "requests", "set": "settings"][command] ?? command
+  private static func plainName(of kind: Command.Kind) -> String {
+    switch kind {
+    case .request: "requests"
+    case .set: "settings"
+    default: kind.rawValue
+    }
   }
 }

@@ -102,7 +102,7 @@ package struct Puzzle: Sendable {
     let cause = session.movesSoFar.isEmpty ? "Waiting alone didn't do it" : "That didn't do it"
     let pause = Pause(message: "\(cause). Still to do: \"\(unmet.label)\".")
     // Where the learner sends the requests, running out the clock misses nothing, so they may carry on.
-    let mayCarryOn = activity.permits("op") && hasMovesLeft(in: session) && world.now >= deadline
+    let mayCarryOn = activity.permits(.request) && hasMovesLeft(in: session) && world.now >= deadline
     return .lost(Setback(pause: pause, time: min(deadline, world.now), isFinal: !mayCarryOn))
   }
 
@@ -181,7 +181,7 @@ package struct Puzzle: Sendable {
       return TurnDetector(rules, of: activity, in: session)
     }
     // With no moves left, there's nothing to decide unless one of them can still be reversed.
-    let canReverse = legalMoves(in: session).all.contains { $0.command.name != "set" }
+    let canReverse = legalMoves(in: session).all.contains { $0.command.kind != .set }
     return TurnDetector(canReverse ? rules : [], of: activity, in: session)
   }
 

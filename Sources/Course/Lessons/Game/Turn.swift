@@ -31,8 +31,10 @@ enum TurnRule: Equatable, Sendable {
 
   /// Returns the rules for a step that has no `turns:` line.
   static func defaults(for activity: Activity) -> [TurnRule] {
-    if ["drop", "hold", "duplicate"].contains(where: activity.permits) { return [.sends(kinds: [])] }
-    let timedMoves = CommandText.commandNames.filter { !["set", "op", "deliver"].contains($0) }
-    return timedMoves.contains(where: activity.permits) ? [.every(.seconds(1))] : []
+    if [Command.Kind.drop, .hold, .duplicate].contains(where: activity.permits) {
+      return [.sends(kinds: [])]
+    }
+    let hasTimedMoves = !activity.permittedKinds.allSatisfy([Command.Kind.set, .request, .deliver].contains)
+    return hasTimedMoves ? [.every(.seconds(1))] : []
   }
 }

@@ -23,7 +23,7 @@ struct TurnDetector {
     values = Self.values(of: rules, in: world)
     nextTick = rules.compactMap(\.interval).map { world.now.next(multipleOf: $0, from: activity.start) }.min()
 
-    let requests = session.movesSoFar.filter { $0.content.name == "op" }
+    let requests = session.movesSoFar.filter { $0.content.kind == .request }
     let operations = (requests.isEmpty ? [] : world.history).filter { operation in
       requests.contains {
         $0.position.instant == operation.invoked && $0.content == .call(operation.client, operation.words)

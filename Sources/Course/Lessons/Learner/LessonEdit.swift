@@ -73,7 +73,8 @@ extension Lesson {
     default: break
     }
     if let activity = page.activity {
-      lines += activity.allowedCommands.sorted() + activity.forbiddenCommands.sorted().map { "forbid \($0)" }
+      lines += activity.permissions.map(\.name).sorted()
+      lines += activity.forbiddenRepairs.map { "forbid \($0.rawValue)" }.sorted()
       lines += activity.settings.map(printer.print)
       if activity.start > .zero { lines.append("start \(Position(activity.start).text)") }
       if let seed = activity.seed { lines.append("seed \(seed)") }

@@ -106,44 +106,44 @@ struct ParProof {
         planned[index].position = randomPosition()
       }
     }
-    var improvised: [Timed<String>] = []
+    var improvised: [Timed<Command.Kind>] = []
     let addedCount = par - 1 - planned.count
     // Try the same kind of move at the same time, but with another target or value.
     if moves.random.flipCoin(), let index = moves.pick(Array(planned.indices)) {
       let move = planned.remove(at: index)
-      improvised.append(Timed(move.position, move.content.name))
+      improvised.append(Timed(move.position, move.content.kind))
     }
     for _ in 0..<addedCount {
-      let name = moves.commandName()
+      let kind = moves.kind()
       // A setting at the very start may change the number of nodes, so it has to be known in advance.
-      if name == "set", moves.random.flipCoin(), let setting = moves.setting(in: scenario.system.schema) {
+      if kind == .set, moves.random.flipCoin(), let setting = moves.setting(in: scenario.system.schema) {
         planned.append(Timed(start, setting))
       } else {
-        improvised.append(Timed(randomPosition(), name))
+        improvised.append(Timed(randomPosition(), kind))
       }
     }
     return play(sortedByPosition(planned), improvising: sortedByPosition(improvised), until: patientEnd) {
-      moves.move(named: $0, in: $1)
+      moves.move(of: $0, in: $1)
     }
   }
 
   /// Plays moves that are sorted by position.
   ///
   /// - Parameters:
-  ///   - improvised: The names of more moves, which `improvise` fills in when they're due.
+  ///   - improvised: The kinds of more moves, which `improvise` fills in when they're due.
   private func play(
-    _ moves: [Timed<Command>], improvising improvised: [Timed<String>] = [], until end: Instant,
-    improvise: (String, any World) -> Command? = { _, _ in nil }
+    _ moves: [Timed<Command>], improvising improvised: [Timed<Command.Kind>] = [], until end: Instant,
+    improvise: (Command.Kind, any World) -> Command? = { _, _ in nil }
   ) -> ChallengeAttempt {
     let (scenario, moves) = scenario.preparing(for: moves)
     var attempt = ChallengeAttempt(goal, in: scenario, until: end, maxEvents: LessonLimits.maxEvents)
     var remainingMoves = moves[...]
-    for name in improvised {
-      while let move = remainingMoves.first, move.position <= name.position {
+    for kind in improvised {
+      while let move = remainingMoves.first, move.position <= kind.position {
         attempt.make(remainingMoves.removeFirst())
       }
-      attempt.advance(to: name.position)
-      if let move = improvise(name.content, attempt.world) { attempt.make(Timed(name.position, move)) }
+      attempt.advance(to: kind.position)
+      if let move = improvise(kind.content, attempt.world) { attempt.make(Timed(kind.position, move)) }
     }
     for move in remainingMoves { attempt.make(move) }
     attempt.advance(to: Position(end))

@@ -20,18 +20,15 @@ struct RandomMoves {
     .milliseconds(1 + random.below(max(1, limit.inMicroseconds / 1_000)))
   }
 
-  /// Returns the name of an allowed command.
-  mutating func commandName() -> String {
-    let names = CommandText.commandNames.filter { activity.permits($0) }
-    return pick(names) ?? ""
-  }
+  /// Returns one of the allowed kinds of command. Every challenge has some.
+  mutating func kind() -> Command.Kind { random.element(of: activity.permittedKinds) }
 
-  /// Returns a command with this name, or nil if the world has nothing for it to act on.
-  mutating func move(named name: String, in world: any World) -> Command? {
-    switch name {
-    case "set": setting(in: world.schema)
-    case "op": request(in: world).flatMap { isAllowed($0) ? $0 : nil }
-    default: pick(faults(in: world).map(Command.fault).filter { $0.name == name && isAllowed($0) })
+  /// Returns a command of this kind, or nil if the world has nothing for it to act on.
+  mutating func move(of kind: Command.Kind, in world: any World) -> Command? {
+    switch kind {
+    case .set: setting(in: world.schema)
+    case .request: request(in: world).flatMap { isAllowed($0) ? $0 : nil }
+    default: pick(faults(in: world).map(Command.fault).filter { $0.kind == kind && isAllowed($0) })
     }
   }
 

@@ -8,10 +8,10 @@ struct CommandParser {
     case node, link, message
 
     init?(commandName: Substring) {
-      switch commandName {
-      case "crash", "restart", "freeze", "thaw", "isolate", "slow", "clock", "fire": self = .node
-      case "cut", "restore", "clog", "link": self = .link
-      case "drop", "duplicate", "hold", "release", "deliver", "corrupt": self = .message
+      switch Command.Kind(rawValue: String(commandName)) {
+      case .crash, .restart, .freeze, .thaw, .isolate, .slow, .clock, .fire: self = .node
+      case .cut, .restore, .clog, .link: self = .link
+      case .drop, .duplicate, .hold, .release, .deliver, .corrupt: self = .message
       default: return nil
       }
     }

@@ -6,25 +6,68 @@ import TUI
 
 /// The moves that share a key, such as a clock's presets. They take the place of the action bar's buttons.
 struct MoveMenu: Sendable {
-  static let footer: [Footer.Item] = [("left right", "select"), ("enter", "confirm"), ("esc", "cancel")]
+  static let footer: [Footer.Item] = [("left right", "select"), ("enter", "confirm"), ("esc", "back")]
+
+  /// One button of the menu. It opens a submenu if it has several moves.
+  struct Choice: Sendable {
+    let name: String
+    let moves: [Move]
+
+    var label: String { moves.count == 1 ? moves[0].label : "\(name)…" }
+  }
 
   let title: String
-  let moves: [Move]
-  /// The index of the move that Enter makes.
+  var moves: [Move]
+  /// The index of the choice that Enter picks.
   var cursor = 0
+  /// The index of the choice that opened each submenu, outermost first.
+  private var path: [Int] = []
 
-  func pages(in play: PlayScreen) -> BarPages { BarPages(title, moves.map { (nil, $0.label) }, in: play) }
+  init(title: String, moves: [Move]) {
+    precondition(!moves.isEmpty, "a menu needs something to choose")
+    self.title = title
+    self.moves = moves
+  }
+
+  /// The choices in the submenu that's open.
+  var choices: [Choice] { Self.choices(among: openSubmenus.last?.moves ?? moves) }
+
+  private var openSubmenus: [Choice] {
+    path.reduce(into: []) { $0.append(Self.choices(among: $0.last?.moves ?? moves)[$1]) }
+  }
+
+  /// Groups moves by the first submenu that they don't all share.
+  private static func choices(among moves: [Move]) -> [Choice] {
+    let shared = moves[0].submenus.enumerated().prefix { depth, name in
+      moves.allSatisfy { $0.submenus[ifPresent: depth] == name }
+    }
+    var submenus = Dictionary(grouping: moves) { $0.submenus[ifPresent: shared.count] }
+    return moves.compactMap { move in
+      guard let name = move.submenus[ifPresent: shared.count] else {
+        return Choice(name: move.label, moves: [move])
+      }
+      return submenus.removeValue(forKey: name).map { Choice(name: name, moves: $0) }
+    }
+  }
+
+  func pages(in play: PlayScreen) -> BarPages {
+    BarPages(openSubmenus.first?.name ?? title, choices.map { (nil, $0.label) }, in: play)
+  }
 
   mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {
     let pages = pages(in: play)
     switch key {
+    case .escape where !path.isEmpty: cursor = path.removeLast()
     case .escape, .character("q"): return [.close]
     case .left, .up: cursor = max(0, cursor - 1)
-    case .right, .down: cursor = min(moves.count - 1, cursor + 1)
+    case .right, .down: cursor = min(choices.count - 1, cursor + 1)
     case BarPages.more.key: cursor = pages.startOfPage(after: cursor)
     default:
       guard let index = key == .enter ? cursor : pages.index(of: key, near: cursor) else { break }
-      return [.close, .run(SubmitCommand(moves[index].command))]
+      let moves = choices[index].moves
+      if moves.count == 1 { return [.close, .run(SubmitCommand(moves[0].command, startsClock: true))] }
+      path.append(index)
+      cursor = 0
     }
     return []
   }

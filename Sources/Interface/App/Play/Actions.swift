@@ -29,7 +29,7 @@ struct Actions {
     }
     // A pause may move the selection to a message, but that mustn't take away the key that ends a fault.
     if case .message = play.selection, let node = play.selectionState.lastNode {
-      let repairs = add(play.moves(on: .node(node)).filter { Command.inverseNames.contains($0.command.name) })
+      let repairs = add(play.moves(on: .node(node)).filter(\.command.kind.isRepair))
       if !repairs.isEmpty { groups.append(ActionBar.Group(play.roster.name(node), repairs)) }
     }
     let requests = requests
@@ -49,11 +49,7 @@ struct Actions {
 
   /// Returns why one of the moves' keys does nothing right now, or nil if it isn't such a key.
   func explanation(of key: Key) -> String? {
-    let (letter, isWipe) = (key.description.lowercased(), key == .character("C"))
-    let settings = (key: Move.settingsKey, commands: ["set"])
-    guard let names = (Move.faultKeys + [settings]).first(where: { String($0.key) == letter })?.commands,
-      isWipe || key.description == letter
-    else { return nil }
+    guard let moveKey = MoveKey.allCases.first(where: { Key(letter: $0.rawValue) == key }) else { return nil }
     if let refusal = play.controller.refusal(traits: []) {
       return refusal.message(for: key.description)
     }
@@ -65,10 +61,11 @@ struct Actions {
     case .message: return "Select a message first: press m."
     default: break
     }
-    if isWipe, let refusal = legalMoves.refusal(of: .fault(.crash(NodeID(0), .wipe))) {
+    if moveKey == .wipe, let refusal = legalMoves.refusal(of: .fault(.crash(NodeID(0), .wipe))) {
       return refusal.message
     }
-    return legalMoves.refusal(ofAny: names)?.message ?? "There's nothing to \(names[0]) right now."
+    return legalMoves.refusal(ofAny: moveKey.kinds)?.message
+      ?? "There's nothing to \(moveKey.kinds[0].rawValue) right now."
   }
 
   private var selectionName: String {
@@ -149,18 +146,18 @@ struct Actions {
     var buttons: [ActionBar.Button] = []
     let viewer = play.controller.audience.node
     if legalMoves.canPartition {
-      buttons.append(add(Move.partitionKey, "Partition…", EditPartitionCommand()))
+      buttons.append(add(MoveKey.partition.rawValue, "Partition…", EditPartitionCommand()))
     }
     // No node knows whether there's anything to heal.
     if viewer == nil { buttons += add(legalMoves.networkMoves) }
     if play.world.parameters.contains(where: {
       legalMoves.refusal(of: .set(parameter: $0.name, to: $0.value)) == nil
     }) {
-      let button = add(Move.settingsKey, "Settings", OpenSettingsCommand())
+      let button = add(MoveKey.settings.rawValue, "Settings", OpenSettingsCommand())
       if play.workspace.focus != .settings { buttons.append(button) }
     }
     if let node = play.selection?.node,
-      viewer != nil || play.lesson?.page.activity?.permits(ViewCommandName.nodeView.name) != false
+      viewer != nil || play.lesson?.page.activity?.permits(.view(.nodeView)) != false
     {
       buttons.append(.init(.character("v"), node == viewer ? "Show everything" : "View as \(selectionName)"))
     }

@@ -103,7 +103,8 @@ struct Demonstration: Sendable {
   private func pointOut(_ command: Command, in play: inout PlayScreen) -> String {
     if case .set(let name, let value) = command {
       let opening =
-        play.workspace.focus == .settings ? "" : "<kbd>\(Move.settingsKey)</kbd> opens the settings, "
+        play.workspace.focus == .settings
+        ? "" : "<kbd>\(MoveKey.settings.rawValue)</kbd> opens the settings, "
       play.workspace.focus = .settings
       play.send(.selectSetting(name), to: .settings)
       let label = play.world.schema.label(ofSetting: name)
@@ -112,7 +113,7 @@ struct Demonstration: Sendable {
     play.workspace.focus = play.workspace.actionPanel(in: play.context)
     if case .fault(.partition(let sides)) = command {
       let names = sides.map(play.roster.list).joined(separator: " from ")
-      return "<kbd>\(Move.partitionKey)</kbd> **Partition**, to separate \(names)."
+      return "<kbd>\(MoveKey.partition.rawValue)</kbd> **Partition**, to separate \(names)."
     }
     guard let move = play.controller.legalMoves.all.first(where: { $0.command == command }) else {
       return "Press <kbd>?</kbd> and type `\(play.commandText.print(command))`."

@@ -56,7 +56,7 @@ extension PlayScreen {
   private func isMeantForNextTurn(_ key: Key) -> Bool {
     guard controller.openPuzzle != nil else { return false }
     return key.digit ?? 0 > 0 || key == .character("m") || Actions(self).commands[key] != nil
-      || Move.faultKeys.contains { Key(letter: $0.key) == key }
+      || MoveKey.faults.contains { Key(letter: $0.rawValue) == key }
   }
 
   private mutating func activate(_ binding: KeyBinding) -> [Request] {

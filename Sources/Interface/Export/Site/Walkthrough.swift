@@ -148,8 +148,9 @@ struct Walkthrough {
     }
     let requests = (moves.offeredRequests ?? []).map(\.label).uniqued()
     if !requests.isEmpty { choices.append("**Requests:** \(requests.joined(separator: " · "))") }
-    var faults = Move.faultKeys.flatMap(\.commands).filter { activity.allowedCommands.contains($0) }
-    if activity.allowedCommands.contains("wipe") { faults.append("wipe a disk") }
+    var faults = MoveKey.faults.flatMap(\.kinds).uniqued().filter(activity.listedKinds.contains).map(
+      \.rawValue)
+    if activity.permissions.contains(.wipe) { faults.append("wipe a disk") }
     if !faults.isEmpty { choices.append("**Faults:** \(alternatives(faults))") }
     if let limit = activity.maxMoves { choices.append("**Limit:** \(counted(limit, "move"))") }
     return choices

@@ -65,7 +65,7 @@ struct HistoryPanel: Panel {
     let isScriptedRun = context.lesson?.taskState == .open && context.lesson?.runEnd != nil
     let canSend =
       !context.isReplay && !context.world.schema.requests.isEmpty
-      && context.lesson?.awaitsPrediction != true && context.lesson?.page.activity?.permits("op") != false
+      && context.lesson?.awaitsPrediction != true && context.lesson?.page.activity?.permits(.request) != false
     return canSend && !isScriptedRun ? "Send a request to start it." : ""
   }
 

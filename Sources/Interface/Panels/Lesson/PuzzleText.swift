@@ -25,7 +25,7 @@ struct PuzzleText {
     init(_ page: Page, briefing: Briefing?) {
       clue = page.typicalProse
       facts = briefing?.openingFacts ?? Briefing.Facts()
-      hasSettings = page.activity?.allowedCommands.contains("set") == true
+      hasSettings = page.activity?.listedKinds.contains(.set) == true
       let advice = PuzzleText.advice(hasSettings: hasSettings).replacing("<kbd>z</kbd>", with: "[z]")
       let hints = page.hints.flatMap(\.texts).map { "Hint 1: \($0)" }
       let losses = (page.goal?.failures ?? []).map { "x \($0.pause.message) \(advice)" }

@@ -140,12 +140,9 @@ package struct ViewContext {
   /// Whether anything on this page depends on which node is selected.
   private var actsOnNodes: Bool {
     guard let activity = lesson?.page.activity else { return true }
-    let commands = [
-      "crash", "restart", "freeze", "thaw", "slow", "clock", "cut", "restore", "link", "clog", "partition",
-      "node_view",
-    ]
-    let needsSender = activity.permits("op") && !activity.offers.contains { $0.command.name == "op" }
-    return needsSender || commands.contains(where: activity.permits)
+    let needsSender = activity.permits(.request) && !activity.offers.contains { $0.command.kind == .request }
+    return needsSender || activity.hasNodeFaults || activity.permits(.partition)
+      || activity.permits(.view(.nodeView))
   }
 
   // MARK: The screen

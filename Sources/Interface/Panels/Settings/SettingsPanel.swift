@@ -146,13 +146,13 @@ struct SettingsPanel: Panel {
     let regions = regions(for: settings, in: rect)
     let isScrolling = regions.visible.count < Self.rows(for: settings).count
     let position = isScrolling ? "\(selected + 1) of \(settings.count)" : ""
-    let canChange = context.lesson?.page.activity?.permits("set") == true && !context.isReplay
+    let canChange = context.lesson?.page.activity?.permits(.set) == true && !context.isReplay
     var metrics = Self.metrics(in: context)
     // The frame has room for one row of metrics, and the others go above it.
     let lastRow = Self.takeRow(from: &metrics, width: rect.width - 4)
     canvas.withClip(to: rect) { canvas in
       theme.frame(
-        "Settings", right: isFocused ? position : canChange ? "press \(Move.settingsKey)" : "",
+        "Settings", right: isFocused ? position : canChange ? "press \(MoveKey.settings.rawValue)" : "",
         note: lastRow, isFocused: isFocused
       ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
       for case (let y, .heading(let title)) in zip(regions.list.y..., regions.visible) {

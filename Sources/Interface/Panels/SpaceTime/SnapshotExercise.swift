@@ -19,8 +19,8 @@ struct SnapshotExercise: Sendable {
   /// Returns whether the page is about snapshots, in which case the diagram highlights the snapshot's
   /// contents.
   static func isPageAboutSnapshots(in context: ViewContext) -> Bool {
-    let allowed = context.lesson?.page.activity?.allowedCommands ?? []
-    return allowed.contains("snapshot") && !allowed.contains("label")
+    let allowed = context.lesson?.page.activity?.permissions ?? []
+    return allowed.contains(.view(.snapshot)) && !allowed.contains(.view(.label))
   }
 
   /// Returns whether the page is still waiting for a snapshot, in which case Enter draws the line.

@@ -1,3 +1,4 @@
+import Conditions
 import Engine
 import Lessons
 import TUI
@@ -6,11 +7,14 @@ import TUI
 /// buttons change, and `netsplit check` can tell how many rows are left for the page.
 struct ActionSpace {
   /// About how many columns the buttons for each command take.
-  private static let nodeButtons = [
-    "crash": 13, "wipe": 25, "freeze": 12, "slow": 18, "clock": 22, "cut": 22, "node_view": 17,
+  private static let nodeButtons: [Permission: Int] = [
+    .command(.crash): 13, .wipe: 25, .command(.freeze): 12, .command(.slow): 18, .command(.clock): 22,
+    .command(.cut): 22, .view(.nodeView): 17,
   ]
-  private static let messageButtons = ["drop": 10, "hold": 13, "duplicate": 15, "deliver": 36]
-  private static let otherButtons = ["partition": 38, "set": 50]
+  private static let messageButtons: [Permission: Int] = [
+    .command(.drop): 10, .command(.hold): 13, .command(.duplicate): 15, .command(.deliver): 36,
+  ]
+  private static let otherButtons: [Permission: Int] = [.command(.partition): 38, .command(.set): 50]
 
   /// Whether the bar shows a menu, which gets any rows that can be spared.
   var isMenuOpen = false
@@ -20,7 +24,7 @@ struct ActionSpace {
 
   /// - Parameter activity: The page's rules, or nil if anything goes.
   init(_ activity: Activity?, roster: Roster) {
-    func width(of buttons: [String: Int], adding subject: Int = 0) -> Int {
+    func width(of buttons: [Permission: Int], adding subject: Int = 0) -> Int {
       let total = buttons.filter { activity?.permits($0.key) != false }.values.reduce(0, +)
       return total == 0 ? 0 : total + subject
     }
@@ -37,7 +41,7 @@ struct ActionSpace {
         requests += (roster.names[ifPresent: sender.index]?.columns ?? 0) + 3
       }
     }
-    if senders.isEmpty { requests = width(of: ["op": 70]) }
+    if senders.isEmpty { requests = width(of: [.command(.request): 70]) }
     let selector = min(node, message) > 0 ? 14 : 0
     columns = max(node, message) + selector + width(of: Self.otherButtons) + requests
   }

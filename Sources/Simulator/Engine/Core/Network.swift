@@ -223,7 +223,7 @@ struct Network: Sendable {
   /// Whether every link is as the scenario set it up, with no cuts, partitions or clogs.
   var matchesScenario: Bool {
     !hasBlockedLinks && clogs.isEmpty && defaultRule == scenario.defaultRule
-      && overrides == scenario.overrides
+      && overrides.allSatisfy { $0.value == scenario.overrides[$0.key] ?? defaultRule }
   }
 
   init(setup: Setup, model: NetworkModel, kinds: [String]) {

@@ -72,8 +72,9 @@ extension Core {
 
   func link(from: NodeID, to: NodeID) -> LinkSnapshot {
     let rule = network.rule(from: from.index, to: to.index)
+    let usual = network.scenarioRule(from: from.index, to: to.index)
     return LinkSnapshot(
-      delay: rule.delay, defaultDelay: network.scenarioRule(from: from.index, to: to.index).delay,
+      delay: rule.delay, defaultDelay: usual.delay, defaultLossPPM: usual.lossPPM,
       lossPPM: rule.lossPPM, duplicatePPM: rule.duplicatePPM, reorderPPM: rule.reorderPPM,
       isCut: network.isCut(from: from.index, to: to.index),
       cutKinds: kinds.indices.filter { network.isCut(from: from.index, to: to.index, kind: $0) }

@@ -26,10 +26,7 @@ public struct CommandText: Sendable {
   }
 
   /// The names of all commands.
-  public static let commandNames = [
-    "crash", "restart", "freeze", "thaw", "slow", "partition", "isolate", "cut", "restore", "clog", "heal",
-    "link", "drop", "duplicate", "hold", "release", "deliver", "corrupt", "clock", "fire", "op", "set",
-  ]
+  public static let commandNames = Command.Kind.allCases.map(\.rawValue)
 
   /// Returns whether a command can start with `word`.
   public static func isCommand(_ word: String) -> Bool {
@@ -81,16 +78,16 @@ public struct CommandText: Sendable {
   /// Parses the rest of a line into one or more commands.
   public func parse(_ reader: inout TokenReader) throws(Diagnostic) -> [Command] {
     let start = reader
-    guard let commandName = reader.take(anyOf: CommandText.commandNames) else {
+    guard let kind = reader.take(anyOf: CommandText.commandNames).flatMap(Command.Kind.init) else {
       throw reader.unexpected(
         "a command (\(CommandText.commandNames.joined(separator: ", ")))",
         suggesting: CommandText.commandNames)
     }
     let commands: [Command]
-    switch commandName {
-    case "op": commands = [try call(&reader)]
-    case "set": commands = [try setting(&reader)]
-    default: commands = try faults(commandName, &reader).map { .fault($0) }
+    switch kind {
+    case .request: commands = [try call(&reader)]
+    case .set: commands = [try setting(&reader)]
+    default: commands = try faults(kind, &reader).map { .fault($0) }
     }
     guard !commands.isEmpty else { throw start.diagnostic("no node or link matches this", at: start.peek) }
     return commands

@@ -1,12 +1,12 @@
 /// Parsing the arguments of fault commands.
 extension CommandText {
-  /// Parses the arguments of the fault command with the given name. A group expands to one fault per node
+  /// Parses the arguments of a fault command. A group expands to one fault per node
   /// or link.
-  func faults(_ name: String, _ reader: inout TokenReader) throws(Diagnostic) -> [Fault] {
-    switch name {
-    case "partition": return [try partition(&reader)]
-    case "isolate": return [try isolation(&reader)]
-    case "cut", "restore":
+  func faults(_ command: Command.Kind, _ reader: inout TokenReader) throws(Diagnostic) -> [Fault] {
+    switch command {
+    case .partition: return [try partition(&reader)]
+    case .isolate: return [try isolation(&reader)]
+    case .cut, .restore:
       let links = try links(&reader)
       var kind: String?
       if reader.take(word: "kind") {
@@ -14,50 +14,53 @@ extension CommandText {
         kind = try messageKind(&reader)
       }
       try reader.expectEnd(or: kind == nil ? ["kind"] : [])
-      return links.map { name == "cut" ? .cut($0, kind: kind) : .restore($0, kind: kind) }
-    case "clog":
+      return links.map { command == .cut ? .cut($0, kind: kind) : .restore($0, kind: kind) }
+    case .clog:
       let links = try links(&reader)
       try reader.expect(word: "for")
       let duration = try reader.time("a time such as 3s")
       try reader.expectEnd()
       return links.map { .clog($0, for: duration) }
-    case "link":
+    case .link:
       let links = try links(&reader)
       let change = try linkChange(&reader)
       return links.map { .link($0, change) }
-    case "heal":
+    case .heal:
       try reader.expectEnd()
       return [.heal]
-    case "drop", "duplicate", "hold", "release", "deliver", "corrupt":
-      return try messageFaults(name, &reader)
+    case .drop, .duplicate, .hold, .release, .deliver, .corrupt:
+      return try messageFaults(command, &reader)
     default:
-      return try nodeFaults(name, &reader)
+      return try nodeFaults(command, &reader)
     }
   }
 
-  private func messageFaults(_ name: String, _ reader: inout TokenReader) throws(Diagnostic) -> [Fault] {
+  private func messageFaults(_ command: Command.Kind, _ reader: inout TokenReader) throws(Diagnostic)
+    -> [Fault]
+  {
     let start = reader.peek
     let messages = try messages(&reader)
-    if name == "corrupt", let schema, !schema.modelsCorruption, let message = messages.first {
+    if command == .corrupt, let schema, !schema.modelsCorruption, let message = messages.first {
       throw diagnostic(.corruptionUnsupported(message, system: schema.description.name), at: start, reader)
     }
     try reader.expectEnd(or: messages.first?.copy == nil ? ["copy"] : [])
     return messages.map { message in
-      switch name {
-      case "drop": .drop(message)
-      case "duplicate": .duplicate(message)
-      case "hold": .hold(message)
-      case "release": .release(message)
-      case "corrupt": .corrupt(message)
+      switch command {
+      case .drop: .drop(message)
+      case .duplicate: .duplicate(message)
+      case .hold: .hold(message)
+      case .release: .release(message)
+      case .corrupt: .corrupt(message)
       default: .deliver(message)
       }
     }
   }
 
-  private func nodeFaults(_ name: String, _ reader: inout TokenReader) throws(Diagnostic) -> [Fault] {
+  private func nodeFaults(_ command: Command.Kind, _ reader: inout TokenReader) throws(Diagnostic) -> [Fault]
+  {
     let nodes = try nodes(&reader)
-    switch name {
-    case "crash":
+    switch command {
+    case .crash:
       let kinds = CrashKind.allCases.filter { $0 != .plain }.map(\.rawValue)
       let token = reader.peek
       reader.offer(words: kinds.filter { $0 != CrashKind.torn.rawValue || schema?.modelsTornWrites != false })
@@ -68,22 +71,22 @@ extension CommandText {
       }
       try reader.expectEnd(or: kind == .plain ? kinds : [])
       return nodes.map { .crash($0, kind) }
-    case "restart":
+    case .restart:
       try reader.expectEnd()
       return nodes.map { .restart($0) }
-    case "thaw":
+    case .thaw:
       try reader.expectEnd()
       return nodes.map { .thaw($0) }
-    case "freeze":
+    case .freeze:
       let duration = reader.take(word: "for") ? try reader.time("a time such as 3s") : nil
       try reader.expectEnd(or: duration == nil ? ["for"] : [])
       return nodes.map { .freeze($0, for: duration) }
-    case "slow":
+    case .slow:
       reader.offer(words: ["10", "1"])
       let times = try reader.integer("how many times slower,", in: 1...10_000)
       try reader.expectEnd()
       return nodes.map { .slow($0, times: times) }
-    case "fire":
+    case .fire:
       let isNumbered = reader.peek?.text.contains("#") == true
       reader.splitAtNumberSign()
       let timer = try timer(&reader)

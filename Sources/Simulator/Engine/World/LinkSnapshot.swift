@@ -5,6 +5,9 @@ public struct LinkSnapshot: Sendable {
   /// The delay that the scenario gives this link.
   public let defaultDelay: Delay
 
+  /// The loss that the scenario gives this link, in parts per million.
+  public let defaultLossPPM: Int
+
   // Probabilities per message, in parts per million.
   public let lossPPM: Int
   public let duplicatePPM: Int
@@ -26,11 +29,13 @@ public struct LinkSnapshot: Sendable {
   public let isChanged: Bool
 
   public init(
-    delay: Delay, defaultDelay: Delay? = nil, lossPPM: Int, duplicatePPM: Int, reorderPPM: Int, isCut: Bool,
+    delay: Delay, defaultDelay: Delay? = nil, defaultLossPPM: Int = 0, lossPPM: Int, duplicatePPM: Int,
+    reorderPPM: Int, isCut: Bool,
     cutKinds: [String] = [], cloggedUntil: Instant? = nil, isPartitioned: Bool, isChanged: Bool
   ) {
     self.delay = delay
     self.defaultDelay = defaultDelay ?? delay
+    self.defaultLossPPM = defaultLossPPM
     self.lossPPM = lossPPM
     self.duplicatePPM = duplicatePPM
     self.reorderPPM = reorderPPM

@@ -87,7 +87,7 @@ import Testing
     _ = try runCommand(&app, "cut n1>n2")
     let play = try runCommand(&app, "select n1>n2")
     #expect(play.status.contains(" takes 20 ms, is cut."))
-    #expect(play.offeredMoves.contains { $0.command.name == "restore" })
+    #expect(play.offeredMoves.contains { $0.command.kind == .restore })
   }
 
   @Test func `clicking a message selects it and pauses`() throws {

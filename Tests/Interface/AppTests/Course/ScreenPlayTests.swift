@@ -57,7 +57,7 @@ import Testing
 
   @Test(arguments: ScreenPlayer.Device.allCases)
   func `an exercise is answered in the action bar`(_ device: ScreenPlayer.Device) throws {
-    let place = try Self.places.get().first { $0.page.activity?.allowedCommands == ["label"] }
+    let place = try Self.places.get().first { $0.page.activity?.permissions == [.view(.label)] }
     let player = try player(at: #require(place), using: device)
     for _ in 0..<20 where try player.play.lesson?.taskState == .open {
       let play = try player.play

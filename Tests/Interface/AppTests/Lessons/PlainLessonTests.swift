@@ -198,7 +198,7 @@ import Testing
     #expect(learner.transcript.contains { $0.hasPrefix("- partition ") })
     let play = try #require(learner.play)
     let listing = MoveList(play: play, limit: .max).lines.joined()
-    for move in play.controller.legalMoves.all where move.command.name != "set" {
+    for move in play.controller.legalMoves.all where move.command.kind != .set {
       #expect(listing.contains(play.commandText.print(move.command)))
     }
     let puzzle = try #require(play.controller.openPuzzle)

@@ -19,7 +19,7 @@ import Testing
     for name in ["east", "west"] {
       _ = play.run(line: "select \(name)")
       let sender = try #require(play.roster.id(named: name))
-      let requests = play.offeredMoves.filter { $0.command.name == "op" }
+      let requests = play.offeredMoves.filter { $0.command.kind == .request }
       #expect(!requests.isEmpty && requests.allSatisfy { $0.subject == .request(from: sender) })
     }
   }

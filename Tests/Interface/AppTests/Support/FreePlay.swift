@@ -53,7 +53,7 @@ extension PlayScreen {
 
 extension Key {
   /// The keys of the faults and the settings, which belong to the action bar and so have no binding.
-  static let moveKeys = (Move.faultKeys.map(\.key) + ["C", Move.settingsKey]).map { Key(letter: $0) }
+  static let moveKeys = MoveKey.allCases.map { Key(letter: $0.rawValue) }
 }
 
 extension NamedCommand {

@@ -59,7 +59,8 @@ final class PlainLearner {
       switch step {
       case .run(let time): time.map { "seek \(($0 - .zero).text)" } ?? "play"
       // If the solution decides when time passes, a request mustn't wait for its response.
-      case .move(let command): play.commandText.print(command) + (isTimed && command.name == "op" ? " &" : "")
+      case .move(let command):
+        play.commandText.print(command) + (isTimed && command.kind == .request ? " &" : "")
       case .viewNode(let name): "node-view \(name)"
       case .view(let name): ViewCommandName.allCases.first { $0.name == name }?.rawValue ?? name
       case .claim(let claim): claim.text
