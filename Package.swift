@@ -116,7 +116,7 @@ let course = [
   library("Sources/Course/Embedding/LessonTexts", uses: [], plugins: ["EmbedLessons"]),
   library(
     "Sources/Course/Lessons",
-    uses: ["Conditions", "Documents", "Engine", "LessonTexts", "Platform", "Sessions"]),
+    uses: ["Conditions", "Documents", "Engine", "Figures", "LessonTexts", "Platform", "Sessions"]),
   library(
     "Sources/Course/Labs", uses: ["Documents", "Engine", "LessonTexts", "Lessons"], settings: unoptimized),
   library("Sources/Course/Incidents", uses: ["Conditions", "Documents", "Engine", "Lessons", "Sessions"]),

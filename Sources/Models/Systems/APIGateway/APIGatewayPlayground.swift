@@ -5,6 +5,7 @@ extension APIGateway: Playable {
   static let playground = Playground(
     slowdown: 1,
     workload: [.timer("arrive")],
+    featuredMoves: [.set, .crash, .freeze],
     experiments: [
       Experiment(
         "Slow a dependency, with no protection",

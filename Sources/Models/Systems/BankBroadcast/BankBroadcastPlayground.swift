@@ -7,6 +7,11 @@ extension BankBroadcast: Playable {
     workload: [
       .requests(every: .milliseconds(700), ["n2 deposit", "n3 interest"]), .restart(after: .seconds(4)),
     ],
+    requests: [
+      RequestPreset("e", "Deposit", "deposit"),
+      RequestPreset("i", "Pay interest", "interest"),
+    ],
+    featuredMoves: [.crash, .hold, .cut, .set],
     experiments: [
       Experiment(
         "Race two updates under causal broadcast",

@@ -9,6 +9,29 @@ extension Bigtable: Playable {
         every: .milliseconds(400),
         ["west write ana $n", "east read ana", "east write tom $n", "west read tom"])
     ],
+    requests: [
+      RequestPreset(
+        "w", "Write",
+        choices: [
+          "Set ana to 20": "write ana 20", "Set ana to 90": "write ana 90", "Set tom to 50": "write tom 50",
+          "Set tom to 70": "write tom 70", "Set ana:pet to cat": "write ana:pet cat",
+        ]),
+      RequestPreset(
+        "r", "Read",
+        choices: [
+          "Read ana": "read ana", "Read tom": "read tom", "Read ana:pet": "read ana:pet",
+          "Scan ana's row": "scan ana",
+        ]),
+      RequestPreset("e", "Delete", "delete {}", values: ["ana", "tom", "ana:pet"]),
+      RequestPreset(
+        "t", "Compact",
+        choices: [
+          "Flush ana's memtable": "flush ana", "Merge ana's SSTables": "merge ana",
+          "Compact ana's tablet": "compact ana", "Flush tom's memtable": "flush tom",
+          "Merge tom's SSTables": "merge tom", "Compact tom's tablet": "compact tom",
+        ]),
+    ],
+    featuredMoves: [.crash, .freeze, .partition],
     experiments: [
       Experiment(
         "Crash a tablet server",

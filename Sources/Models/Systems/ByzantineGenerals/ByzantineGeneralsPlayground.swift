@@ -5,6 +5,7 @@ extension ByzantineGenerals: Playable {
   static let playground = Playground(
     slowdown: 4,
     workload: [.timer("begin")],
+    featuredMoves: [.set, .drop, .crash],
     experiments: [
       Experiment(
         "Leave only three generals",

@@ -5,6 +5,9 @@ extension CDN: Playable {
   static let playground = Playground(
     slowdown: 1,
     workload: [.timer("film"), .timer("episode"), .timer("show")],
+    keepsWorkload: true,
+    requests: [RequestPreset("w", "Publish a new version", "publish").sent(by: "origin")],
+    featuredMoves: [.crash, .set, .cut],
     experiments: [
       Experiment(
         "Release a series to cold caches",

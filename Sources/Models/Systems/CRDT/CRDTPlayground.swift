@@ -2,12 +2,23 @@ import Engine
 import Figures
 
 extension CRDT: Playable {
+  private static let items = ["milk", "eggs", "tea", "jam"]
+
   static let playground = Playground(
     slowdown: 2,
     setup: ["link all 150ms"],
     workload: [
       .requests(every: .milliseconds(400), ["ann like", "ben like", "eve like", "ann like", "ben unlike"])
     ],
+    requests: [
+      RequestPreset("l", "Like", "like"),
+      RequestPreset("y", "Unlike", "unlike"),
+      RequestPreset("i", "Add", "add {}", values: items, suggesting: .fresh),
+      RequestPreset("e", "Remove", "remove {}", values: items, suggesting: .latest),
+      RequestPreset("r", "Read", "read"),
+    ],
+    timers: [TimerPreset("t", "Sync now", timer: "send")],
+    featuredMoves: [.partition, .set, .duplicate],
     experiments: [
       Experiment(
         "Partition the replicas",
@@ -25,4 +36,13 @@ extension CRDT: Playable {
           "op ben add milk",
         ]),
     ])
+
+  /// Only the counter or the cart is on the screen, so a change to the other would seem to do nothing.
+  static func offers(_ request: Request, from sender: NodeID, in run: Simulation<Self>) -> Bool {
+    switch request {
+    case .like, .unlike: !run.system.type.isSet
+    case .add, .remove: run.system.type.isSet
+    case .read: true
+    }
+  }
 }

@@ -5,6 +5,12 @@ extension ChandyLamport: Playable {
   static let playground = Playground(
     slowdown: 2,
     workload: [.timer("pay"), .requests(every: .seconds(2), ["auditor audit"])],
+    requests: [
+      RequestPreset("r", "Audit", "audit"),
+      RequestPreset("t", "Pay", forEachNode: "pay {} 50", labeled: "Pay {} 50 coins").sent(
+        by: "oslo", "bern", "rome"),
+    ],
+    featuredMoves: [.hold, .set, .crash],
     experiments: [
       Experiment(
         "Audit without a snapshot",

@@ -6,6 +6,13 @@ extension ClockSync: Playable {
     slowdown: 2,
     setup: ["set poll 1s", "clock site +400ms"],
     workload: [.timer("poll")],
+    keepsWorkload: true,
+    requests: [
+      RequestPreset(
+        "l", "Take a lease", "lease {}s", values: ["2", "5", "10"], labeled: "Lease for {} seconds"
+      ).sent(by: "site")
+    ],
+    featuredMoves: [.clock, .link, .set],
     experiments: [
       Experiment(
         "Make the network asymmetric",

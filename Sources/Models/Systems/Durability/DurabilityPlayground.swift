@@ -5,6 +5,7 @@ extension Durability: Playable {
   static let playground = Playground(
     slowdown: 1,
     workload: [.timer("week")],
+    featuredMoves: [.crash, .set],
     experiments: [
       Experiment(
         "Lose a data center",

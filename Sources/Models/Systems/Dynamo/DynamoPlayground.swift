@@ -2,6 +2,8 @@ import Engine
 import Figures
 
 extension Dynamo: Playable {
+  private static let items = ["pen", "mug", "book", "hat"]
+
   static let playground = Playground(
     slowdown: 10,
     workload: [
@@ -12,6 +14,12 @@ extension Dynamo: Playable {
           "tom remove cart hat",
         ])
     ],
+    requests: [
+      RequestPreset("i", "Add", "add cart {}", values: items, suggesting: .fresh),
+      RequestPreset("e", "Remove", "remove cart {}", values: items, suggesting: .latest),
+      RequestPreset("r", "Read", "read cart"),
+    ],
+    featuredMoves: [.partition, .crash, .set],
     experiments: [
       Experiment(
         "Partition the ring",

@@ -6,6 +6,9 @@ extension FactoryFloor: Playable {
     slowdown: 2,
     setup: ["set fire_at 0s"],
     workload: [.timer("measure")],
+    keepsWorkload: true,
+    requests: [RequestPreset("i", "Install version 2", "upgrade").sent(by: "s1", "s2", "s3")],
+    featuredMoves: [.set, .cut, .crash],
     experiments: [
       Experiment(
         "Upgrade a sensor before the gateway",

@@ -6,6 +6,7 @@ extension FailureDetector: Playable {
     slowdown: 2,
     setup: ["link all 60ms"],
     workload: [],
+    featuredMoves: [.crash, .freeze, .link, .set],
     experiments: [
       Experiment(
         "Pause a healthy node",

@@ -12,6 +12,16 @@ extension Forum: Playable {
           "carol read answer", "carol read question",
         ])
     ],
+    requests: [
+      RequestPreset(
+        "w", "Ask", "write question {}", values: ["lunch", "dinner", "snack", "party"],
+        labeled: "Ask about {}", suggesting: .fresh),
+      RequestPreset(
+        "e", "Answer", "write answer {}", values: ["pizza", "sushi", "tacos", "curry"], suggesting: .fresh),
+      RequestPreset(
+        "r", "Read", "read {}", values: ["question", "answer"], labeled: "Read the {}", suggesting: .latest),
+    ],
+    featuredMoves: [.cut, .crash, .set],
     experiments: [
       Experiment(
         "Move alice to a lagging replica",

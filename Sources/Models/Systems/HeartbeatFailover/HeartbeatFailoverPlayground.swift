@@ -5,6 +5,12 @@ extension HeartbeatFailover: Playable {
   static let playground = Playground(
     slowdown: 4,
     workload: [.requests(every: .milliseconds(400), ["west write cart book$n", "west read cart"])],
+    requests: [
+      RequestPreset(
+        "w", "Write", "write cart {}", values: ["book", "lamp", "pen", "mug", "hat"], suggesting: .fresh),
+      RequestPreset("r", "Read", "read cart"),
+    ],
+    featuredMoves: [.crash, .freeze, .partition],
     experiments: [
       Experiment(
         "Cut the primary off",

@@ -6,6 +6,15 @@ extension Kafka: Playable {
     slowdown: 4,
     setup: ["link all 50ms"],
     workload: [.requests(every: .milliseconds(250), ["producer send ana $n", "producer send ben $n"])],
+    requests: [
+      RequestPreset(
+        "w", "Send for ana", "send ana {}", values: ["200", "300", "400", "500"], labeled: "Send {} for ana",
+        suggesting: .fresh),
+      RequestPreset(
+        "b", "Send for ben", "send ben {}", values: ["600", "700", "800", "900"], labeled: "Send {} for ben",
+        suggesting: .fresh),
+    ],
+    featuredMoves: [.crash, .freeze, .set, .cut],
     experiments: [
       Experiment(
         "Pause a follower",

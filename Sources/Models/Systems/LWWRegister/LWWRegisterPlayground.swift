@@ -5,6 +5,12 @@ extension LWWRegister: Playable {
   static let playground = Playground(
     slowdown: 4,
     workload: [.requests(every: .milliseconds(500), ["ann write title draft$n", "ben write title final$n"])],
+    requests: [
+      RequestPreset(
+        "w", "Write", "write title {}", values: ["draft", "edited", "final", "extra"], suggesting: .fresh),
+      RequestPreset("r", "Read", "read title"),
+    ],
+    featuredMoves: [.clock, .partition, .set],
     experiments: [
       Experiment(
         "Set one clock ahead",

@@ -6,6 +6,8 @@ extension LamportClocks: Playable {
     slowdown: 2,
     setup: ["set every 1500ms", "link all uniform 100ms 400ms"],
     workload: [.timer("talk")],
+    requests: [RequestPreset("t", "Send a message", forEachNode: "tell {}", labeled: "Send to node {}")],
+    featuredMoves: [.hold, .link, .partition],
     experiments: [
       Experiment(
         "Isolate a node",

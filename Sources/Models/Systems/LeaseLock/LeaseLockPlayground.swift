@@ -6,6 +6,12 @@ extension LeaseLock: Playable {
     slowdown: 1,
     setup: ["set edit 500ms", "set save 100ms"],
     workload: [.requests(every: .milliseconds(1500), ["worker1 add a$n", "worker2 add b$n"])],
+    requests: [
+      RequestPreset("w", "Add", "add {}", values: ["nuts", "aspirin", "latex", "pollen"], suggesting: .fresh)
+        .sent(by: "worker1", "worker2"),
+      RequestPreset("r", "Read", "read").sent(by: "storage"),
+    ],
+    featuredMoves: [.freeze, .set, .hold, .clock],
     experiments: [
       Experiment(
         "Pause the lease holder, without fencing",

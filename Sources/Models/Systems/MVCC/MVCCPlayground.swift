@@ -9,6 +9,15 @@ extension MVCC: Playable {
         every: .milliseconds(400),
         (turns(1, 2, 1, 2, 1, 2) + ["retry t2", "finish t2", "reset"]).map { "app \($0)" })
     ],
+    requests: [
+      RequestPreset("l", "Step t1", "next t1"),
+      RequestPreset("r", "Step t2", "next t2"),
+      RequestPreset("t", "Step t3", "next t3"),
+      RequestPreset("e", "Reset", "reset"),
+      RequestPreset("y", "Retry", "retry {}", values: ["t1", "t2", "t3"]),
+      RequestPreset("i", "Finish", "finish {}", values: ["t1", "t2", "t3"]),
+    ],
+    featuredMoves: [.set, .crash],
     experiments: [
       experiment(
         "Cause write skew", watch: "Each doctor sees two on call, so both leave. Nothing aborts.", .onCall,
@@ -32,5 +41,13 @@ extension MVCC: Playable {
     ]
     return Experiment(
       title, watch: watch, steps: setup + ["op app reset"] + turns.flatMap { ["wait 300ms", "op app \($0)"] })
+  }
+
+  /// Most applications have only two transactions.
+  static func offers(_ request: Request, from sender: NodeID, in run: Simulation<Self>) -> Bool {
+    switch request {
+    case .next(let name), .finish(let name), .retry(let name): run.sessions.all.contains { $0.name == name }
+    case .reset: true
+    }
   }
 }

@@ -5,6 +5,7 @@ extension MapReduce: Playable {
   static let playground = Playground(
     slowdown: 1,
     workload: [.restart(after: .seconds(18))],
+    featuredMoves: [.crash, .slow, .set],
     experiments: [
       Experiment(
         "Slow one worker",

@@ -5,6 +5,7 @@ extension Microservices: Playable {
   static let playground = Playground(
     slowdown: 10,
     workload: [.timer("visit")],
+    featuredMoves: [.crash, .cut, .set],
     experiments: [
       Experiment(
         "Crash a service, with no safety net",

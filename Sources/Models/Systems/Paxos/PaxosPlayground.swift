@@ -8,6 +8,11 @@ extension Paxos: Playable {
       .requests(every: .milliseconds(150), ["p1 propose mia", "p2 propose tom"]),
       .restart(after: .seconds(1)),
     ],
+    requests: [
+      RequestPreset("w", "Propose", "propose {}", values: ["mia", "tom", "zoe", "raj"], suggesting: .fresh)
+        .sent(by: "p1", "p2")
+    ],
+    featuredMoves: [.crash, .hold, .partition],
     experiments: [
       Experiment(
         "Let two proposers compete",

@@ -5,6 +5,7 @@ extension QueueServer: Playable {
   static let playground = Playground(
     slowdown: 1,
     workload: [.timer("arrive")],
+    featuredMoves: [.freeze, .set, .crash],
     experiments: [
       Experiment(
         "Start a retry storm",

@@ -5,6 +5,12 @@ extension QuorumKV: Playable {
   static let playground = Playground(
     slowdown: 10,
     workload: [.requests(every: .milliseconds(150), ["west write price $n0", "mid read price"])],
+    requests: [
+      RequestPreset(
+        "w", "Write", "write price {}", values: ["95", "75", "55", "35", "15"], suggesting: .fresh),
+      RequestPreset("r", "Read", "read price"),
+    ],
+    featuredMoves: [.crash, .partition, .set],
     experiments: [
       Experiment(
         "Shrink the quorums",

@@ -2,10 +2,18 @@ import Engine
 import Figures
 
 extension RPC: Playable {
+  private static let orders = ["lamp", "book", "mug", "sofa"]
+
   static let playground = Playground(
     slowdown: 4,
     setup: ["set opening 10000"],
     workload: [.requests(every: .milliseconds(600), ["user pay o$n 10"])],
+    requests: [
+      RequestPreset("w", "Pay", "pay {} 100", values: orders, labeled: "Pay for the {}", suggesting: .fresh),
+      RequestPreset(
+        "r", "Check", "check {}", values: orders, labeled: "Check the {} order", suggesting: .latest),
+    ],
+    featuredMoves: [.drop, .set, .crash],
     experiments: [
       Experiment(
         "Lose a reply, with no idempotency key",

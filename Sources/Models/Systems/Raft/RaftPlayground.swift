@@ -8,6 +8,13 @@ extension Raft: Playable {
       .requests(
         every: .milliseconds(200), ["west write cart book", "east write cart lamp", "west write cart vase"])
     ],
+    requests: [
+      RequestPreset(
+        "w", "Write", "write cart {}", values: ["pen", "mug", "hat", "book", "lamp"], suggesting: .fresh),
+      RequestPreset("r", "Read", "read cart"),
+    ],
+    timers: [TimerPreset("t", "Time out", timer: "election")],
+    featuredMoves: [.crash, .partition, .fire],
     experiments: [
       Experiment(
         "Crash the leader",

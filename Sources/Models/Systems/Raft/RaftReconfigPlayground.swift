@@ -5,6 +5,25 @@ extension RaftReconfig: Playable {
   static let playground = Playground(
     slowdown: 20,
     workload: [.requests(every: .milliseconds(200), ["west write cart book", "west write cart lamp"])],
+    requests: [
+      RequestPreset(
+        "j", "Add",
+        choices: [
+          "Add n4": "add n4", "Add n5": "add n5", "Add n4 and n5": "add n4 n5", "Add n1": "add n1",
+          "Add n2": "add n2", "Add n3": "add n3",
+        ]),
+      RequestPreset(
+        "l", "Remove",
+        choices: [
+          "Remove n1": "remove n1", "Remove n2": "remove n2", "Remove n3": "remove n3",
+          "Remove n4": "remove n4", "Remove n5": "remove n5", "Remove n4 and n5": "remove n4 n5",
+        ]),
+      RequestPreset(
+        "w", "Write", "write cart {}", values: ["pen", "mug", "hat", "book", "lamp"], suggesting: .fresh),
+      RequestPreset("r", "Read", "read cart"),
+    ],
+    timers: [TimerPreset("t", "Time out", timer: "election")],
+    featuredMoves: [.crash, .partition, .set],
     experiments: [
       Experiment(
         "Grow to five servers",

@@ -5,6 +5,12 @@ extension ReplicatedKV: Playable {
   static let playground = Playground(
     slowdown: 10,
     workload: [.requests(every: .milliseconds(150), ["user write greeting hello$n", "user read greeting"])],
+    requests: [
+      RequestPreset(
+        "w", "Write", "write greeting {}", values: ["bye", "hola", "ciao", "salut"], suggesting: .fresh),
+      RequestPreset("r", "Read", "read greeting"),
+    ],
+    featuredMoves: [.crash, .cut, .partition],
     experiments: [
       Experiment(
         "Crash the client's server",

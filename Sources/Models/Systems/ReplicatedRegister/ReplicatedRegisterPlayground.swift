@@ -5,6 +5,12 @@ extension ReplicatedRegister: Playable {
   static let playground = Playground(
     slowdown: 10,
     workload: [.requests(every: .milliseconds(200), ["west write phone v$n", "east read phone"])],
+    requests: [
+      RequestPreset(
+        "w", "Write", "write phone {}", values: ["safe", "stolen", "found", "sold"], suggesting: .fresh),
+      RequestPreset("r", "Read", "read phone"),
+    ],
+    featuredMoves: [.partition, .set, .crash],
     experiments: [
       Experiment(
         "Partition, and stay available",

@@ -5,6 +5,7 @@ extension SWIM: Playable {
   static let playground = Playground(
     slowdown: 2,
     workload: [],
+    featuredMoves: [.crash, .freeze, .cut, .partition],
     experiments: [
       Experiment(
         "Crash a member",

@@ -5,6 +5,11 @@ extension ScatterGather: Playable {
   static let playground = Playground(
     slowdown: 20,
     workload: [.requests(every: .milliseconds(120), ["user search slow server", "user search lost order"])],
+    requests: [
+      RequestPreset(
+        "r", "Search", "search {}", values: ["slow server", "lost order"], labeled: "Search for \"{}\"")
+    ],
+    featuredMoves: [.set, .slow, .crash],
     experiments: [
       Experiment(
         "Stop hedging",

@@ -2,12 +2,19 @@ import Engine
 import Figures
 
 extension SeatBooking: Playable {
+  private static let seatChoices = ["12A", "12B", "12C"]
+
   static let playground = Playground(
     slowdown: 10,
     workload: [
       .requests(
         every: .milliseconds(250), ["ana book 12B", "ben book 12C", "ana cancel 12B", "ben cancel 12C"])
     ],
+    requests: [
+      RequestPreset("b", "Book", "book {}", values: seatChoices),
+      RequestPreset("e", "Cancel", "cancel {}", values: seatChoices, suggesting: .latest),
+    ],
+    featuredMoves: [.set, .hold, .crash],
     experiments: [
       Experiment(
         "Race for the last seat",

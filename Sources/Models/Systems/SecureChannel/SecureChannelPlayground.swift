@@ -5,6 +5,15 @@ extension SecureChannel: Playable {
   static let playground = Playground(
     slowdown: 4,
     workload: [.requests(every: .seconds(1), ["ana pay 10"])],
+    requests: [
+      RequestPreset("w", "Pay", "pay {}", values: ["100", "50", "20"], labeled: "Pay ${}").sent(by: "ana"),
+      RequestPreset(
+        "b", "Flip", "flip {}", values: ["128", "64", "32", "16", "8", "4", "2", "1"], labeled: "Flip bit {}"
+      ).sent(by: "eve"),
+      RequestPreset("r", "Replay", "send").sent(by: "eve"),
+      RequestPreset("e", "Renumber", "renumber").sent(by: "eve"),
+    ],
+    featuredMoves: [.set, .drop, .duplicate],
     experiments: [
       Experiment(
         "Tamper with an encrypted order",

@@ -5,6 +5,27 @@ extension ServiceIdentity: Playable {
   static let playground = Playground(
     slowdown: 4,
     workload: [.requests(every: .milliseconds(700), ["gateway home ana", "gateway account ben"])],
+    requests: [
+      RequestPreset(
+        "r", "Open a page",
+        choices: [
+          "Open ana's home page": "home ana", "Open ana's account page": "account ana",
+          "Open ben's home page": "home ben", "Open ben's account page": "account ben",
+        ]
+      ).sent(by: "gateway"),
+      RequestPreset(
+        "t", "Steal",
+        choices: [
+          "Ask billing for ana's card": "ask billing card ana",
+          "Ask billing for ben's card": "ask billing card ben",
+          "Ask profile for ana's card": "ask profile card ana",
+          "Ask profile for ben's card": "ask profile card ben",
+          "Ask profile for ana's movies": "ask profile movies ana",
+          "Ask profile for ben's movies": "ask profile movies ben",
+        ]
+      ).sent(by: "recs"),
+    ],
+    featuredMoves: [.set, .clock, .crash],
     experiments: [
       Experiment(
         "Trust the internal network",

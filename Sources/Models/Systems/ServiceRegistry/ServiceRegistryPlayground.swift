@@ -5,6 +5,7 @@ extension ServiceRegistry: Playable {
   static let playground = Playground(
     slowdown: 2,
     workload: [.timer("visit")],
+    featuredMoves: [.crash, .set, .partition],
     experiments: [
       Experiment(
         "Crash an instance, with no retries",

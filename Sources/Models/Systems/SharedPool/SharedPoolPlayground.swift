@@ -5,6 +5,7 @@ extension SharedPool: Playable {
   static let playground = Playground(
     slowdown: 1,
     workload: [.timer("arrive")],
+    featuredMoves: [.set, .crash],
     experiments: [
       Experiment(
         "Let a noisy neighbor in",

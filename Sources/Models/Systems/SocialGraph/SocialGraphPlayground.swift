@@ -8,6 +8,7 @@ extension SocialGraph: Playable {
       "region europe oslo rome bonn kyiv", "region america lima reno quito miami", "link europe-america 40ms",
     ],
     workload: [.timer("open"), .timer("post")],
+    featuredMoves: [.set, .crash],
     experiments: [
       Experiment(
         "Raise the traffic",

@@ -5,6 +5,7 @@ extension StreamingService: Playable {
   static let playground = Playground(
     slowdown: 4,
     workload: [.timer("viewer")],
+    featuredMoves: [.crash, .set, .slow],
     experiments: [
       .init(
         "Expose a hidden dependency",

@@ -6,6 +6,8 @@ extension TokenRing: Playable {
     slowdown: 2,
     setup: ["link all 60ms"],
     workload: [.requests(every: .milliseconds(900), ["user use"])],
+    requests: [RequestPreset("t", "Use the token", "use")],
+    featuredMoves: [.crash, .drop, .cut],
     experiments: [
       Experiment(
         "Crash a station",

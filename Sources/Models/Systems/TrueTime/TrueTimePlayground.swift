@@ -10,6 +10,29 @@ extension TrueTime: Playable {
         every: .milliseconds(250),
         ["app transfer x y", "app audit east now", "app transfer y x", "app audit east now"])
     ],
+    requests: [
+      RequestPreset(
+        "w", "Commit",
+        choices: [
+          "Commit on shard X": "commit x", "Commit on shard Y": "commit y",
+          "Shard X, then shard Y": "chain x y", "Shard Y, then shard X": "chain y x",
+          "Commit five at once": "burst x 5",
+        ]
+      ).sent(by: "app"),
+      RequestPreset(
+        "t", "Transfer",
+        choices: ["Move $10 to account y": "transfer x y", "Move $10 to account x": "transfer y x"]
+      ).sent(by: "app"),
+      RequestPreset(
+        "r", "Read",
+        choices: [
+          "Read both in west": "audit west now", "Read both in north": "audit north now",
+          "Read both in east": "audit east now", "Read as of 100 ms": "audit north 100ms",
+          "Read as of 500 ms": "audit north 500ms",
+        ]
+      ).sent(by: "app"),
+    ],
+    featuredMoves: [.set, .clock, .crash],
     experiments: [
       Experiment(
         "Crash the coordinator's region",

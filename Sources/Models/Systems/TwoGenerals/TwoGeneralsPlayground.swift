@@ -6,6 +6,7 @@ extension TwoGenerals: Playable {
     slowdown: 1,
     setup: ["set nights 10000", "set dawn 4s"],
     workload: [.timer("dusk")],
+    featuredMoves: [.drop, .link, .set],
     experiments: [
       Experiment(
         "Capture the acknowledgment",

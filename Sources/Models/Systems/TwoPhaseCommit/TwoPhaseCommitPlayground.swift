@@ -5,6 +5,17 @@ extension TwoPhaseCommit: Playable {
   static let playground = Playground(
     slowdown: 10,
     workload: [.requests(every: .milliseconds(300), ["ana transfer 100", "ana return 100"])],
+    requests: [
+      RequestPreset(
+        "t", "Transfer",
+        choices: [
+          "Move 100 to milan": "transfer 100", "Move 100 to lyon": "return 100",
+          "Overdraw lyon": "transfer 5000", "Overdraw milan": "return 5000",
+        ]
+      ).sent(by: "ana"),
+      RequestPreset("b", "Balance", "balance").sent(by: "shop", "ben"),
+    ],
+    featuredMoves: [.crash, .drop, .partition, .set],
     experiments: [
       Experiment(
         "Crash the coordinator after the votes",

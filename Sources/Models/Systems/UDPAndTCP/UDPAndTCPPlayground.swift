@@ -6,6 +6,7 @@ extension UDPAndTCP: Playable {
     slowdown: 4,
     setup: ["set count 12", "set interval 200ms"],
     workload: [.timer("next"), .restart(after: .seconds(3))],
+    featuredMoves: [.drop, .link, .set],
     experiments: [
       Experiment(
         "Lose, delay and duplicate messages",

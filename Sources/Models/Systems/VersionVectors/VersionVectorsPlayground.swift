@@ -9,6 +9,16 @@ extension VersionVectors: Playable {
         every: .milliseconds(300),
         ["ann read plan", "ann write plan tea$n", "ben read plan", "ben write plan cake$n"])
     ],
+    requests: [
+      RequestPreset(
+        "w", "Write", "write plan {}", values: ["tea", "cake", "hike", "movie"], suggesting: .fresh),
+      RequestPreset("r", "Read", "read plan"),
+      RequestPreset(
+        "e", "Merge", "merge plan {}", values: ["both", "picnic", "party"], labeled: "Merge to {}",
+        suggesting: .fresh),
+    ],
+    timers: [TimerPreset("t", "Sync now", timer: "sync")],
+    featuredMoves: [.partition, .set, .crash],
     experiments: [
       Experiment(
         "Write on both sides of a partition",

@@ -7,6 +7,8 @@ extension Voting: Playable {
     workload: [
       .requests(every: .milliseconds(600), ["n1 campaign", "n2 campaign"]), .restart(after: .seconds(3)),
     ],
+    requests: [RequestPreset("e", "Campaign", "campaign")],
+    featuredMoves: [.crash, .partition, .set],
     experiments: [
       Experiment(
         "Trust a timeout",

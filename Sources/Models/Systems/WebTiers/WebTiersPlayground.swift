@@ -5,6 +5,7 @@ extension WebTiers: Playable {
   static let playground = Playground(
     slowdown: 1,
     workload: [.timer("arrive")],
+    featuredMoves: [.set, .crash],
     experiments: [
       Experiment(
         "Overload the site",

@@ -13,6 +13,68 @@ extension Workload {
 
   /// Whether a node can serve every request without talking to another.
   fileprivate var isLocal: Bool { self == .echo || self == .uniqueIDs }
+
+  fileprivate var requestPresets: [RequestPreset] {
+    // The keys are 0 and 1, and the background requests write numbers from 10 up.
+    let numbers = (2...9).map(String.init)
+    return switch self {
+    case .echo:
+      [RequestPreset("e", "Echo", "echo {}", values: ["hello", "hola", "ciao"], suggesting: .fresh)]
+    case .uniqueIDs: [RequestPreset("i", "Generate an ID", "generate")]
+    case .broadcast:
+      [
+        RequestPreset("b", "Broadcast", "broadcast {}", values: numbers, suggesting: .fresh),
+        RequestPreset("r", "Read", "read"),
+      ]
+    case .gSet:
+      [
+        RequestPreset("i", "Add", "add {}", values: numbers, suggesting: .fresh),
+        RequestPreset("r", "Read", "read"),
+      ]
+    case .gCounter:
+      [RequestPreset("i", "Add", "add {}", values: ["1", "2", "5"]), RequestPreset("r", "Read", "read")]
+    case .pnCounter:
+      [
+        RequestPreset("i", "Add", "add {}", values: ["1", "2", "5"]),
+        RequestPreset("e", "Subtract", "add -{}", values: ["1", "2", "5"]),
+        RequestPreset("r", "Read", "read"),
+      ]
+    case .linKV:
+      [
+        RequestPreset("w", "Write", "write 0 {}", values: numbers, suggesting: .fresh),
+        RequestPreset("r", "Read", "read 0"),
+        RequestPreset(
+          "e", "Swap", "cas 0 {} 0", values: numbers, labeled: "Swap {} for 0", suggesting: .latest),
+      ]
+    case .txnListAppend:
+      [
+        RequestPreset(
+          "w", "Append to 0", "txn append 0 {} r 1", values: numbers, labeled: "Append {} to key 0",
+          suggesting: .fresh),
+        RequestPreset(
+          "e", "Append to 1", "txn r 0 append 1 {}", values: numbers, labeled: "Append {} to key 1",
+          suggesting: .fresh), RequestPreset("r", "Read both", "txn r 0 r 1"),
+      ]
+    case .txnRWRegister:
+      [
+        RequestPreset(
+          "w", "Write key 0", "txn w 0 {} r 1", values: numbers, labeled: "Set key 0 to {}",
+          suggesting: .fresh),
+        RequestPreset(
+          "e", "Write key 1", "txn r 0 w 1 {}", values: numbers, labeled: "Set key 1 to {}",
+          suggesting: .fresh), RequestPreset("r", "Read both", "txn r 0 r 1"),
+      ]
+    case .kafka:
+      [
+        RequestPreset("w", "Send", "send a {}", values: numbers, suggesting: .fresh),
+        RequestPreset("r", "Poll", "poll a 0"),
+        RequestPreset(
+          "t", "Commit", "commit_offsets a {}", values: ["0", "1", "2", "3"], labeled: "Commit offset {}"),
+        RequestPreset("l", "List offsets", "list_committed_offsets a"),
+      ]
+    case .election: []
+    }
+  }
 }
 
 extension ClusterOptions {
@@ -22,7 +84,7 @@ extension ClusterOptions {
     let interval = Duration.milliseconds(workload.isLocal ? 500 : max(100, min(400, 1_250 / nodeCount)))
     return Playground(
       slowdown: slowdown, workload: requests.isEmpty ? [] : [.requests(every: interval, requests)],
-      experiments: experiments)
+      requests: workload.requestPresets, experiments: experiments)
   }
 
   /// A slowdown that keeps a message on the screen long enough to follow.

@@ -1,6 +1,6 @@
 import Engine
 
-/// How a system opens in free play: what keeps it busy, how fast it plays, and what to try first.
+/// How a system opens in free play: what keeps it busy, how fast it plays, and what the learner can try.
 public struct Playground: Sendable {
   /// One source of activity. The learner switches all of them off and on with one key.
   public enum Activity: Sendable {
@@ -27,13 +27,30 @@ public struct Playground: Sendable {
   /// The commands that run at the start, such as `set count 20`.
   public let setup: [String]
   public let workload: [Activity]
+  /// Whether the workload carries on after the learner's first request, because it's the system's subject.
+  public let keepsWorkload: Bool
+  /// The requests in the action bar, most important first. With none, it offers the system's examples.
+  public let requests: [RequestPreset]
+  public let timers: [TimerPreset]
+  /// The kinds of move that matter most for the system, in the order in which the action bar leads with them.
+  public let featuredMoves: [Command.Kind]
   /// Two or three experiments, starting with the system's signature failure.
   public let experiments: [Experiment]
 
-  public init(slowdown: Int, setup: [String] = [], workload: [Activity], experiments: [Experiment]) {
+  public init(
+    slowdown: Int, setup: [String] = [], workload: [Activity], keepsWorkload: Bool = false,
+    requests: [RequestPreset] = [], timers: [TimerPreset] = [],
+    featuredMoves: [Command.Kind] = [.crash, .freeze, .partition], experiments: [Experiment]
+  ) {
+    let keys = requests.map(\.key) + timers.map(\.key)
+    precondition(Set(keys).count == keys.count, "each request and timer needs a key of its own")
     self.slowdown = slowdown
     self.setup = setup
     self.workload = workload
+    self.keepsWorkload = keepsWorkload
+    self.requests = requests
+    self.timers = timers
+    self.featuredMoves = featuredMoves
     self.experiments = experiments
   }
 
@@ -65,15 +82,30 @@ public struct Playground: Sendable {
 /// A system that declares how it opens in free play.
 public protocol Playable: System {
   static var playground: Playground { get }
+
+  /// Returns whether one of the playground's requests is worth offering right now. By default, they all are.
+  static func offers(_ request: Process.Request, from sender: NodeID, in run: Simulation<Self>) -> Bool
+}
+
+extension Playable {
+  public static func offers(_ request: Process.Request, from sender: NodeID, in run: Simulation<Self>) -> Bool
+  { true }
 }
 
 /// A world whose system is `Playable`.
 protocol PlayableWorld {
   var declaredPlayground: Playground { get }
+
+  func offers(_ request: [Word], from sender: NodeID) -> Bool
 }
 
 extension Simulation: PlayableWorld where S: Playable {
   var declaredPlayground: Playground { S.playground }
+
+  func offers(_ request: [Word], from sender: NodeID) -> Bool {
+    // Hiding a request that doesn't parse would hide its author's mistake too.
+    system.parseRequest(request).map { S.offers($0, from: sender, in: self) } ?? true
+  }
 }
 
 extension World {
