@@ -56,6 +56,8 @@ extension RunController {
         run.replacedMoves = !session.branches.commands.allSatisfy(isPartOfExperiment)
       }
       session = controller.session
+      if run.replacedRun { didOpenRun() }
+      didPlay()
       self.experiment = run
       isPlaying = true
       return .message(about: session, run.caption)
@@ -69,6 +71,7 @@ extension RunController {
       session.isAtLatest, session.now >= .zero + delay
     else { return }
     startNewRun(seed: session.scenario.seed &+ 1)
+    didOpenRun()
   }
 
   /// Whether playback should carry on although nothing is scheduled, because a new run is coming.

@@ -15,6 +15,7 @@ struct RunController: Sendable {
 
   var session: Session
   var mode: Mode
+  var attempts = Attempts()
   var isPlaying = false
   /// Whether the learner has changed, annotated or rewound a run. From then on, only they start a new one.
   var isTouched = false
@@ -108,6 +109,7 @@ struct RunController: Sendable {
       guard let reason = mode.comparison?.advance(by: span) else { return nil }
       return pause(with: reason)
     }
+    defer { didPlay() }
     if let openPuzzle { return advance(openPuzzle, by: span, maxEvents: maxEvents) }
     if let requestForMove { return pause(with: requestForMove) }
     var span = span
@@ -162,6 +164,7 @@ struct RunController: Sendable {
   mutating func step() -> CommandOutcome {
     isPlaying = false
     if isAtPlayEnd { return endOfRunOutcome }
+    defer { didPlay() }
     if let node = audience.node { return step(toEventKnownTo: node) }
     let traceCount = world.traceCount
     let queueLengths = world.nodes.map(\.queueLength)
@@ -214,7 +217,9 @@ struct RunController: Sendable {
   mutating func seek(to time: Instant) -> CommandOutcome? {
     isTouched = true
     guard time > session.end else {
+      let isForward = time > session.now
       session.seek(to: time)
+      if isForward { didPlay() }
       return .seekFinished
     }
     if isAtPlayEnd { return pause(with: endOfRunOutcome) }
@@ -228,6 +233,7 @@ struct RunController: Sendable {
   /// Simulates toward a time, and returns nil if it runs out of events first. A setback always stops it.
   mutating func simulate(to end: Instant, maxEvents: Int) -> CommandOutcome? {
     let hadSetback = lesson?.setback(in: session) != nil
+    defer { didPlay() }
     while true {
       switch session.advance(to: end, maxEvents: maxEvents) {
       case .inProgress: return nil
@@ -276,7 +282,9 @@ struct RunController: Sendable {
     if sequel == .startedOver {
       isPlaying = false
       prefix = "Back at the start: "
+      didOpenRun()
     }
+    didPlay()
     let description = StatusSentence.describe(command, in: world)
     let line = StatusLine(text: prefix + description) { [prefix] in
       StatusSentence.stillHolds(description, of: command, in: $0.world) ? prefix + description : nil
@@ -300,6 +308,7 @@ struct RunController: Sendable {
     }
     isPlaying = false
     let alert = session.advance(by: .zero) ? nil : takeAlert()
+    didPlay()
     return updateLesson() ?? goalOutcome ?? alert ?? .describeCurrentEvent
   }
 
@@ -328,6 +337,7 @@ struct RunController: Sendable {
     beforeRestart = nil
     session.open(run)
     if let earlierLesson { mode.lesson?.undoRestart(from: earlierLesson, in: &session) }
+    didOpenRun()
     return .message("Restored the run from before \(endsExperiment ? "the experiment" : "you started over").")
   }
 
@@ -339,6 +349,7 @@ struct RunController: Sendable {
       // Let the receivers respond again.
       if redoneCommand.isDelivery { session.advance(by: .zero) }
     }
+    didPlay()
     return .message("Redone.")
   }
 
@@ -351,6 +362,7 @@ struct RunController: Sendable {
   /// Restarts the lesson's current step, or in free play the whole run, with the same seed.
   mutating func restart() -> CommandOutcome {
     saveForUndo()
+    defer { didOpenRun() }
     guard lesson != nil else {
       session.start(session.scenario, name: session.name)
       return .message("Started over with the same seed. Press z to undo.")
@@ -364,6 +376,7 @@ struct RunController: Sendable {
     saveForUndo()
     if !session.scenario.hasWorkload { isPlaying = false }
     session.start(session.scenario.starting(with: setting), name: session.name)
+    didOpenRun()
     return .message("Started a new run with \(nodeCount) nodes. Press z to undo.")
   }
 
@@ -396,6 +409,7 @@ struct RunController: Sendable {
       lesson.refresh(&session)
     }
     mode.lesson = lesson
+    didCheckGoal()
     guard wasTaskOpen, lesson.taskState == .done, lesson.goal != nil else { return nil }
     return .goalReached(byAnswer: commandName.map(Claim.commandNames.contains) == true)
   }
@@ -426,6 +440,7 @@ struct RunController: Sendable {
   mutating func startPage(of lesson: LessonRun) {
     beforeRestart = nil
     audience = .everyone
+    didOpenRun()
     isPlaying = lesson.page.activity?.startsPlaying == true && lesson.taskState == .open && !lesson.isFinished
   }
 

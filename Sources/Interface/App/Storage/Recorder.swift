@@ -35,8 +35,7 @@ struct Recorder {
   private var sittingLine = ""
   /// Whether the sitting began with moves already made, so that even taking them back is worth saving.
   private var beganWithMoves = false
-  private var attempts = AttemptTracker()
-  private var drillAttempts = DrillAttemptTracker()
+  private var drillAttempts = DrillAttempts()
   private var timeSinceCheckpoint = Duration.zero
 
   /// - Parameter storageProblem: Why nothing can be saved; nil if the files are writable.
@@ -50,27 +49,28 @@ struct Recorder {
   /// Starts recording a run. The previous recording must already be closed.
   mutating func start(_ destination: Destination, for play: inout PlayScreen) {
     let title = play.lesson?.lesson.header.title ?? "\(play.world.schema.description.title), free play"
+    play.controller.attempts = Attempts()
+    play.controller.didOpenRun()
     switch destination {
     case .newFile(let name): start(named: name, title: title)
     case .continuation(let name, let isOwn):
       start(named: name, title: title, lines: play.controller.takeFullRecording().dropFirst())
       beganWithMoves = !play.session.branches.commands.isEmpty
-      if !isOwn { attempts.inheritedMoves = play.session.branches.commands }
+      play.controller.attempts.inheritedMoves = isOwn ? [] : play.session.branches.commands
     }
   }
 
   /// Starts recording a drill. Unless the previous recording was closed, it's another attempt in that one.
   mutating func start(_ drill: any Drill, title: String) {
     if case .stopped = state { start(named: drill.record.fileStem, title: title) }
-    drillAttempts.start(drill)
+    drillAttempts.open(drill)
   }
 
   private mutating func start(named name: String, title: String, lines: ArraySlice<String> = []) {
     self.name = name
     beganWithMoves = false
     sittingLine = RecordingText.sittingLine(title: title)
-    attempts = AttemptTracker()
-    drillAttempts = DrillAttemptTracker()
+    drillAttempts = DrillAttempts()
     if isEnabled { state = .buffering([sittingLine] + lines) }
   }
 
@@ -79,7 +79,9 @@ struct Recorder {
     var lines = newLines
     // A long seek is recorded when it ends. Its outcome would replace any problem that we reported earlier.
     guard !lines.isEmpty || !play.hasLongTask else { return }
-    let attempt = attempts.update(from: play, after: lines)
+    // A run that's playing records its position regularly, and that's often enough.
+    guard !lines.isEmpty || !play.isAnimating else { return }
+    let attempt = play.controller.takeAttemptLine()
     if attempt != nil, lines.isEmpty {
       // This also writes out what the learner's programs have done.
       play.controller.recordPosition()
@@ -101,7 +103,7 @@ struct Recorder {
 
   /// Appends what has changed in a drill. Returns a message if that fails.
   mutating func append(_ drill: any Drill) -> String? {
-    let lines = drillAttempts.update(from: drill)
+    let lines = drillAttempts.takeLines(for: drill.attempt)
     return write(lines, isWorthSaving: !lines.isEmpty)
   }
 

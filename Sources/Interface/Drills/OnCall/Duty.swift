@@ -19,6 +19,8 @@ struct Duty: Sendable {
   var console: Console
   /// What the learner has done. The shift catches up with it as pending work.
   private(set) var attempt: Attempt
+  /// How often the learner has undone an action, or gone back to practice.
+  private(set) var rewindCount = 0
   private var performedCount = 0
   /// The shift before each action that was started in this second, and so has had no effect yet.
   private var undoStack: [Shift] = []
@@ -50,6 +52,7 @@ struct Duty: Sendable {
   /// Goes back to an earlier moment of the same incident, and pauses there.
   mutating func branch(to earlier: Shift) {
     shift = earlier
+    rewindCount += 1
     attempt = Attempt(moves: earlier.moves, second: earlier.second, adviceCount: attempt.adviceCount)
     performedCount = attempt.moves.count
     targetSecond = earlier.second
@@ -222,6 +225,7 @@ struct Duty: Sendable {
       return
     }
     shift = before
+    rewindCount += 1
     attempt.moves.removeLast()
     performedCount -= 1
     status = "Canceled: \(action.title)."

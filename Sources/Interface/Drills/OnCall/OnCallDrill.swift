@@ -43,7 +43,8 @@ struct OnCallDrill: Drill {
     var shown = record
     shown.lines = duty.attempt.lines
     shown.documents = duty.shift.incident.documents
-    return DrillAttempt(shown, result: result(of: debrief), digest: duty.digest)
+    return DrillAttempt(
+      shown, result: result(of: debrief), digest: duty.digest, rewindCount: duty.rewindCount)
   }
 
   var status: String {

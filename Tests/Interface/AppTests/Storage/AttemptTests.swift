@@ -44,6 +44,8 @@ import Testing
     ("1 c space z 2 f space", [AttemptSummary.Result.lost, .won]), ("1 c z 3 c", [.played, .played]),
     ("space 0 space", [.lost, .lost]), ("1 c space , , , space", [.lost]),
     ("2 f space enter space backspace space", [.won]), ("1 c space H H", [.lost]),
+    ("1 c space z 1 c space", [.lost]), ("1 c space 0 z space", [.lost]),
+    ("1 c space 0 z z 2 f space", [.lost, .won]), ("2 f space space", [.won]),
   ])
   func `only the learner's own runs are attempts`(keys: String, results: [AttemptSummary.Result]) throws {
     var app = try openLesson()
@@ -54,6 +56,25 @@ import Testing
     #expect(replay.attempts.map(\.summary.result) == results)
     #expect(try RecordingSummary(reading: newestPath())?.attempts == replay.attempts.map(\.summary))
     for index in replay.attempts.indices { _ = try replay.simulate(attempt: index) }
+  }
+
+  @Test(arguments: [
+    (["seek 1s", "crash n1", "seek 2s", "seek start", "seek 3s"], [1]),
+    (["crash n1", "seek 1s", "undo", "redo", "seek 2s", "crash n2"], [2]),
+    (["seek 1s", "crash n1", "crash n2", "seek start", "crash n3"], [2, 1]),
+    (["crash n1", "reset step", "crash n1"], [1, 1]), (["seek 1s", "reset step", "seek 2s"], [0]),
+  ])
+  func `in free play, it takes a new run or a different move to start an attempt`(
+    lines: [String], moveCounts: [Int]
+  ) throws {
+    var app = home.app()
+    try app.openIdle(system: "replicated-kv")
+    for line in lines { _ = app.updatePlay { $0.run(line: line) } }
+    try app.watch(newestPath())
+    let recording = try player(in: app).recording
+    let replayed = try recording.attempts.indices.map { try recording.simulate(attempt: $0) }
+    #expect(replayed.map { $0.narration.count { $0.kind == .move } } == moveCounts)
+    #expect(recording.attempts.map(\.summary.number) == Array(1...moveCounts.count))
   }
 
   @Test(arguments: [Array("nonsense\n".utf8), [0xFF, 0x0A], Array("1s cra".utf8)])

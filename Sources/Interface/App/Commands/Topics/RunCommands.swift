@@ -105,6 +105,7 @@ struct RerunCommand: NamedCommand {
     play.controller.session.open(Session.makeReplay(of: run, named: newName, with: command))
     play.controller.session.bookmark(newName)
     play.controller.changeLesson { $0.resetObserver(in: &$1) }
+    play.controller.didOpenRun()
     return .message("This run is \(newName), with \(change). Try :compare \(originalName) \(newName).")
   }
 

@@ -1,0 +1,179 @@
+import Engine
+import Lessons
+import Sessions
+
+/// Divides a sitting into attempts. `RunController` says when it opens a run, and when the learner plays.
+///
+/// ```text
+/// open ──▶ ready ── play ──▶ playing ── verdict ──▶ over
+///   │        ▲ rewind           ▲                    │
+///   └──▶ decided                └─ play differently ─┘
+/// ```
+/// Rewinding ends nothing, since the learner may only want another look. The next attempt starts when they
+/// play differently from there.
+struct Attempts: Sendable {
+  enum State: Equatable, Sendable {
+    /// A run is open, and the learner has yet to do anything with it.
+    case ready
+    /// The run already had its verdict when it was opened, so there's nothing to attempt without rewinding.
+    case decided
+    /// An attempt is under way, and has come this far.
+    case playing(Run)
+    /// The attempt got its verdict here. The clock can run on, but that's not part of it.
+    case over(Run, AttemptSummary.Result)
+  }
+
+  /// What the recording has yet to be told about the latest attempt.
+  private enum News { case started, continued }
+
+  @Boxed private(set) var state = State.ready
+  /// How many attempts have been reported.
+  private(set) var count = 0
+  /// The moves of the latest attempt, even if another run has been opened since.
+  private(set) var latestMoves: [Timed<Command>] = []
+  /// Someone else's moves, which were already made when the learner took over.
+  var inheritedMoves: [Timed<Command>] = []
+  private var news: News?
+
+  /// The attempt on the open run, if there is one.
+  var current: (run: Run, result: AttemptSummary.Result)? {
+    switch state {
+    case .ready, .decided: nil
+    case .playing(let run): (run, .played)
+    case .over(let run, let result): (run, result)
+    }
+  }
+
+  /// Ends any attempt, because another run or another page has been opened.
+  mutating func open(hasVerdict: Bool) {
+    state = hasVerdict ? .decided : .ready
+    news = nil
+  }
+
+  mutating func rewindPastVerdict() {
+    if case .decided = state { state = .ready }
+  }
+
+  /// Starts, continues or ends an attempt, now that the learner has played up to the end of `run`.
+  mutating func play(_ run: Run, result: AttemptSummary.Result) {
+    switch state {
+    case .decided: return
+    case .ready: news = .started
+    case .playing(let attempt):
+      // They're watching it again.
+      if attempt.includes(run), result == .played { return }
+      let isSameAttempt = run.includes(attempt) || run.commands == attempt.commands && attempt.includes(run)
+      news = isSameAttempt ? news ?? .continued : .started
+    case .over(let attempt, _):
+      if run.includes(attempt) { return }
+      if attempt.includes(run), result == .played || run.commands == attempt.commands { return }
+      news = .started
+    }
+    state = result == .played ? .playing(run) : .over(run, result)
+    latestMoves = run.commands
+  }
+
+  /// Returns the latest attempt's number and result, if it has changed since the last call.
+  ///
+  /// - Parameter run: The run up to the playhead. News waits while that's behind the attempt, because the
+  ///   recording takes its digest from there.
+  mutating func takeNews(at run: Run) -> (number: Int, result: AttemptSummary.Result)? {
+    assert(news == nil || current != nil, "Only an attempt can have news.")
+    guard news != nil, let current, run.includes(current.run) else { return nil }
+    if news.take() == .started { count += 1 }
+    assert(count > 0, "An attempt has to start before it continues.")
+    return (count, current.result)
+  }
+}
+
+/// The rules for what counts as an attempt.
+extension RunController {
+  /// An attempt's digest is written every second, so it has to fit into a frame.
+  private static let digestSampleSize = 1_000
+
+  private var runSoFar: Run { session.runUpToPlayhead(named: session.name) }
+
+  private var resultSoFar: AttemptSummary.Result {
+    lesson?.goalTime(in: session) != nil ? .won : lesson?.setback(in: session) == nil ? .played : .lost
+  }
+
+  /// Ends any attempt. Call it after replacing the run or turning the page.
+  mutating func didOpenRun() {
+    attempts.open(hasVerdict: resultSoFar != .played)
+    guard let lesson else { return }
+    // A page without a run of its own goes on with the last one, which may be the author's.
+    let moves = runSoFar.commands
+    let isOwn = lesson.page.activity?.newRunName != nil || attempts.latestMoves.starts(with: moves)
+    attempts.inheritedMoves = isOwn ? [] : moves
+  }
+
+  /// Starts or continues an attempt. Call it after the learner has made a move or let time pass.
+  mutating func didPlay() {
+    let (run, result) = (runSoFar, resultSoFar)
+    if result == .played { attempts.rewindPastVerdict() }
+    if isAttempt(run, result) { attempts.play(run, result: result) }
+  }
+
+  /// Ends the attempt if it has a verdict, which an answer or a look at a view can bring about too.
+  mutating func didCheckGoal() {
+    if resultSoFar == .played { attempts.rewindPastVerdict() } else { didPlay() }
+  }
+
+  private func isAttempt(_ run: Run, _ result: AttemptSummary.Result) -> Bool {
+    // A setting may still be on its way to another value.
+    if result == .played, let last = run.commands.last, case .set = last.content,
+      last.position.instant == run.end.instant
+    {
+      return false
+    }
+    let hasMoves = !attempts.inheritedMoves.starts(with: run.commands)
+    guard let lesson else {
+      // Free play starts new runs by itself, and one that's only watched is enough.
+      let isFirstRun = attempts.count == 0 && run.end.instant > .zero
+      return hasMoves || isFirstRun || attempts.current?.run.commands == run.commands
+    }
+    guard lesson.page.activity != nil, !lesson.isShowingSolution(in: session) else { return false }
+    return hasMoves || result != .played && lesson.hasOwnRun
+  }
+
+  /// Returns a line for the recording if an attempt has started, moved on or ended since the last call.
+  mutating func takeAttemptLine() -> String? {
+    let run = runSoFar
+    guard let (number, result) = attempts.takeNews(at: run) else { return nil }
+    let moves = lesson == nil ? run.tally : counted(run.commands.count, "move")
+    let summary = AttemptSummary(
+      number: number, result: result, title: lesson?.step.title ?? "Seed \(run.scenario.seed)",
+      detail: lesson?.setback(in: session)?.reason ?? moves)
+    return summary.line(
+      end: run.end, inheritedCount: zip(attempts.inheritedMoves, run.commands).prefix { $0 == $1 }.count,
+      digest: RunDigest(of: session.world, sampleSize: Self.digestSampleSize))
+  }
+}
+
+extension Run {
+  /// Returns whether the other run is this one, up to some moment.
+  fileprivate func includes(_ other: Run) -> Bool {
+    commands.starts(with: other.commands) && !end.precedes(other.end)
+      && commands[ifPresent: other.commands.count]?.position.precedes(other.end) != true
+      && scenario == other.scenario
+  }
+
+  /// A phrase such as `2 crashes, 1 partition`.
+  fileprivate var tally: String {
+    var (crashes, partitions, requests, others) = (0, 0, 0, 0)
+    for command in commands {
+      switch command.content {
+      case .fault(.crash): crashes += 1
+      case .fault(.partition), .fault(.isolate): partitions += 1
+      case .call: requests += 1
+      default: others += 1
+      }
+    }
+    var parts: [String] = []
+    if crashes > 0 { parts.append(counted(crashes, "crash", plural: "crashes")) }
+    if partitions > 0 { parts.append(counted(partitions, "partition")) }
+    if requests > 0 { parts.append(counted(requests, "request")) }
+    if others > 0 { parts.append(counted(others, parts.isEmpty ? "move" : "other move")) }
+    return parts.isEmpty ? "no moves" : parts.joined(separator: ", ")
+  }
+}
