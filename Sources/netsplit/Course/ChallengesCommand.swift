@@ -41,7 +41,7 @@ struct ChallengesCommand: ParsableCommand {
   }
 
   private func open(_ id: String) throws {
-    try screen.runLesson(isPlain: plain) { app in
+    try screen.run(isPlain: plain) { app in
       do {
         try app.open(lesson: id)
       } catch let error as LessonFileError { throw ExitCode(error.report().rawValue) }

@@ -74,7 +74,7 @@ struct DrillOptions: ParsableArguments {
     }
     let choice = try choice(
       of: kind, named: name, among: standings, history: history, files: files, isLive: isLive)
-    try screen.runLesson(isPlain: plain) { app in try withDrillErrors { try app.open(choice) } }
+    try screen.run(isPlain: plain) { app in try withDrillErrors { try app.open(choice) } }
   }
 
   private func choice(

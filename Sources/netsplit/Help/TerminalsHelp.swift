@@ -75,7 +75,15 @@ enum TerminalsHelp {
       """)
     page.addParagraph(
       """
-      `netsplit review --plain` does the same for review questions, and `netsplit recap LESSON` prints a \
+      `netsplit play SYSTEM --plain` opens free play in the same way, with any of its options or with your \
+      own program. An empty line runs to the next notable event, and `play 2s` runs for that long. `moves` \
+      lists what you can do, and `moves n1` what you can do to one node. There's also `experiments`, \
+      `settings`, `traffic off`, `messages`, `history` and `guarantees`. When you quit, netsplit says where \
+      the recording is.
+      """)
+    page.addParagraph(
+      """
+      `netsplit review --plain` asks review questions line by line, and `netsplit recap LESSON` prints a \
       lesson's recap. Other full-screen subcommands exit with status \(ExitStatus.noTerminal.rawValue) if \
       there's no terminal.
       """)

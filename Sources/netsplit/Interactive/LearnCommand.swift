@@ -85,8 +85,8 @@ struct ScreenOptions: ParsableArguments {
     if let notice { printError("netsplit: \(notice)") }
   }
 
-  /// Runs the lesson or the drill that `open` opens, in plain mode if asked to or if there's no terminal.
-  func runLesson(isPlain: Bool, coursework: Coursework? = nil, _ open: (inout App) throws -> Void) throws {
+  /// Runs whatever `open` opens, in plain mode if asked to or if there's no terminal.
+  func run(isPlain: Bool, coursework: Coursework? = nil, _ open: (inout App) throws -> Void) throws {
     if isPlain {
       let environment = ProcessInfo.processInfo.environment
       let files = UserFiles(environment: environment, coursework: coursework)
@@ -162,7 +162,7 @@ struct LearnCommand: ParsableCommand {
   }
 
   func run() throws {
-    try screen.runLesson(isPlain: plain, open)
+    try screen.run(isPlain: plain, open)
   }
 
   private func open(_ app: inout App) throws {

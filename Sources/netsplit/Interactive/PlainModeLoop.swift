@@ -3,7 +3,7 @@ import Console
 import Platform
 import Stage
 
-/// Runs a lesson, a drill or a review in plain mode, line by line on standard input and output.
+/// Runs a lesson, free play, a drill or a review in plain mode, line by line on standard input and output.
 struct PlainModeLoop {
   private var dialogue: PlainMode
   /// Whether the input comes from a terminal, which echoes each line for us.

@@ -22,6 +22,9 @@ struct PlayCommand: ParsableCommand {
       + "experiment. With a script or a fault plan, there's no workload, and the run opens paused at time "
       + "0 with timeline markers at any violations. `netsplit chaos` prints the `netsplit play` command that "
       + "reproduces a failure.\n\n"
+      + "With --plain, or without a capable terminal (TERM=dumb, a pipe), the system is described in words, "
+      + "and reads commands such as `crash n1` and `play 2s` from standard input. Its clock only runs when "
+      + "you ask. Type moves or help to see what you can do.\n\n"
       + "With a command, the nodes are copies of your own program, as in: netsplit play broadcast -- python3 "
       + "node.py. So that you can see the messages, the latency defaults to 50 or 100 ms here. Name a "
       + "recording instead of a workload to put your program through the same requests and faults again. "
@@ -35,17 +38,25 @@ struct PlayCommand: ParsableCommand {
   @Option(help: "How much to simulate in advance, such as 10s. Playback still starts at 0.")
   var until: String?
   @Flag(help: "Open paused, without the background workload.") var idle = false
+  @Flag(help: "Use plain text, line by line, for screen readers, serial lines and scripts.")
+  var plain = false
   @OptionGroup var screen: ScreenOptions
   @OptionGroup(title: "With your own program") var cluster: ClusterArguments
+
+  func validate() throws {
+    if plain { try reject(["--theme": screen.theme != nil], with: "--plain") }
+  }
 
   func run() throws {
     // The command is what tells a workload from a system of the same name.
     guard cluster.commandWords.isEmpty else { return try playProgram() }
     if Catalog.netsplit[system] == nil, Workload(rawValue: system) != nil || isRecording {
-      let example = "netsplit play \(shellQuoted(system)) -- python3 node.py"
-      var alternative =
-        isRecording
-        ? "To only watch it, use `netsplit replay`." : "`netsplit new node` writes a starter file."
+      let example = "netsplit play \(shellQuoted(system))\(plain ? " --plain" : "") -- python3 node.py"
+      let replay =
+        plain
+        ? "To print its results, use `netsplit replay --headless`."
+        : "To only watch it, use `netsplit replay`."
+      var alternative = isRecording ? replay : "`netsplit new node` writes a starter file."
       if let lesson = try? LessonLibrary().lesson(system) {
         alternative += "\nFor the lesson's system, use `netsplit play \(lesson.scenario.system.name)`."
       }
@@ -67,7 +78,7 @@ struct PlayCommand: ParsableCommand {
         "--set": !options.settings.isEmpty, "--script": options.script != nil,
         "--faults": options.faults != nil, "--kinds": options.kinds != nil, "--until": until != nil,
       ], with: "your own program")
-    let play = ProgramPlay(arguments: cluster, screen: screen)
+    let play = ProgramPlay(arguments: cluster, screen: screen, isPlain: plain)
     guard isRecording else { return try play.start(try find(workload: system), seed: seed, isIdle: idle) }
     try reject(["--idle": idle, "--seed": seed != 1], with: "a recording")
     try play.resume(recordingAt: system)
@@ -79,7 +90,7 @@ struct PlayCommand: ParsableCommand {
     try options.checkCombination()
     let settingCommands = try parseSettings(options.settings, for: entry)
     if !idle, options.script == nil, options.faults == nil, until == nil {
-      try screen.run { try $0.open(system: system, seed: seed, settings: settingCommands) }
+      try screen.run(isPlain: plain) { try $0.open(system: system, seed: seed, settings: settingCommands) }
       return
     }
     let commandText = CommandText(roster: entry.schema.roster(with: settingCommands), schema: entry.schema)
@@ -97,6 +108,6 @@ struct PlayCommand: ParsableCommand {
       system: entry, version: description.version, seed: seed, roster: commandText.roster,
       script: settingCommands.map { Timed(.start, $0) } + script.commands)
     let end = script.until?.instant ?? script.commands.last?.position.instant
-    try screen.run { $0.open(scenario, named: system, playedTo: end) }
+    try screen.run(isPlain: plain) { $0.open(scenario, named: system, playedTo: end) }
   }
 }

@@ -16,6 +16,7 @@ struct ProgramPlay {
 
   let arguments: ClusterArguments
   let screen: ScreenOptions
+  let isPlain: Bool
 
   /// Opens a new run of a workload.
   ///
@@ -49,7 +50,7 @@ struct ProgramPlay {
   private func show(_ cluster: ProgramCluster, _ launch: (Scenario) -> ProgramLaunch) throws {
     defer { cluster.stop() }
     try requireStart(of: cluster)
-    try screen.run { $0.open(launch(cluster.scenario)) }
+    try screen.run(isPlain: isPlain) { $0.open(launch(cluster.scenario)) }
   }
 
   /// Starts the first node, and throws if its program ends before it has answered `init`.

@@ -56,7 +56,7 @@ struct AssignmentCommand: ParsableCommand {
     if plain { list(assignment, for: student) }
     if !status { prepare(coursework, of: assignment, files: files) }
     if let item {
-      try screen.runLesson(isPlain: plain, coursework: coursework) { app in
+      try screen.run(isPlain: plain, coursework: coursework) { app in
         guard !ids.contains(item), let drill = assignment.drills.first(where: { $0.subject == item }) else {
           return try app.open(lesson: item)
         }

@@ -14,7 +14,7 @@ import Testing
 
   @Test func `the types that hold the program's state take at most 2 KB`() {
     let types: [Any.Type] = [
-      App.self, PlainMode.self, PlainLesson.self, PlayScreen.self, RunController.self, Menu.self,
+      App.self, PlainMode.self, PlainRun.self, PlayScreen.self, RunController.self, Menu.self,
       Review.self, ViewContext.self, LessonRun.self, Session.self, OnCallDrill.self, Debrief.self,
       Postmortem.self, TestRun.self,
     ]

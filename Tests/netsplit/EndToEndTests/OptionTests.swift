@@ -30,7 +30,7 @@ import Testing
   }
 
   @Test(arguments: [
-    "learn split-brain --plain --theme=dark", "review --plain --theme=dark",
+    "learn split-brain --plain --theme=dark", "review --plain --theme=dark", "play raft --plain --theme=dark",
     "replay some.netsplit --headless --glyphs=ascii", "replay some.netsplit --headless --theme=light",
     "chaos udp-and-tcp --digests --linearizable", "play udp-and-tcp --until=1s/3",
   ])

@@ -222,7 +222,7 @@ import Testing
     #expect(try pty.exitStatus() == .exited(0))
   }
 
-  @Test(arguments: [[], ["course"], ["play", "udp-and-tcp"]])
+  @Test(arguments: [[], ["course"], ["replay"]])
   func `without a terminal, the only output is a one-line error`(_ arguments: [String]) throws {
     let run = try Home(["TERM": "xterm-256color"]).run(arguments)
     #expect(run.status == .exited(69))

@@ -56,7 +56,7 @@ struct CommandTraits: OptionSet, Sendable {
   static let hiddenInNodeView = CommandTraits(rawValue: 1 << 1)
   /// The command only affects the full-screen interface, so plain mode has nothing to report.
   static let needsScreen = CommandTraits(rawValue: 1 << 2)
-  /// The command works in plain mode, but isn't worth a line in the help there.
+  /// Plain mode's help lists the command only in free play, while it can be used.
   static let omittedFromPlainHelp = CommandTraits(rawValue: 1 << 3)
   /// The command saves something that only makes sense if the run can be replayed from a file.
   static let needsRecording = CommandTraits(rawValue: 1 << 5)

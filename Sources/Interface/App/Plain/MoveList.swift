@@ -1,6 +1,7 @@
 import Engine
 import Lessons
 import Sessions
+import Stage
 
 /// The legal moves as lines to type, which take the place of the action bar in plain mode.
 struct MoveList {
@@ -9,17 +10,76 @@ struct MoveList {
   var limit = 6
 
   /// A line for each request, each kind of fault and each setting.
-  var lines: [String] {
-    guard play.takesMoves else { return [] }
-    let legalMoves = play.controller.legalMoves
-    // The other nodes' moves would reveal which of them are down.
-    let moves =
-      play.controller.audience == .everyone ? legalMoves.all : play.offeredMoves
-    var lines = moves.map(kind).uniqued().map { name in describe(moves.filter { kind(of: $0) == name }) }
-    if legalMoves.canPartition {
-      lines.append("partition \(play.roster.names[0]) | rest, or any other split")
+  var lines: [String] { lines(for: moves) + partition }
+
+  /// An example of each request and each kind of fault, since free play has hundreds of moves.
+  var overview: [String] {
+    let moves = moves.filter { if case .setting = $0.subject { false } else { true } }
+    let requests = moves.filter { if case .request = $0.subject { true } else { false } }
+    let faults = moves.filter { if case .request = $0.subject { false } else { true } }
+    let advice =
+      play.controller.audience == .everyone
+      ? "For more, name a node, a kind of move or both, as in moves \(play.roster.names[0]) cut. "
+        + "You can also type settings or experiments."
+      : "Type node-view off to see the other moves."
+    return (requests.isEmpty ? [] : ["Requests (help op explains them):"] + lines(for: requests, limit: 1))
+      + ["Faults and repairs (help moves explains them):"] + lines(for: faults, limit: 1) + partition + [
+        advice
+      ]
+  }
+
+  /// Returns the moves that match every word, each of which names a node, a client or a command.
+  func lines(matching words: [String]) -> [String] {
+    let names = play.roster.names + CommandText.commandNames
+    if let word = words.first(where: { !names.contains($0) }) {
+      return [unknownNameMessage("No node, client or kind of move named", word, among: names)]
     }
-    return lines.map { "- " + $0 }
+    let matches = moves.filter { Set(keywords(of: $0)).isSuperset(of: words) }
+    let isOneKind = words.contains(where: CommandText.commandNames.contains)
+    let limit = words.count > 1 ? .max : isOneKind ? 3 * limit : limit
+    let output = lines(for: matches, limit: limit) + (words.contains("partition") ? partition : [])
+    guard !output.isEmpty else { return ["No such move is on offer now. Type help moves for more to type."] }
+    guard groups(of: matches).contains(where: { commands(of: $0).count > limit }), words != ["set"] else {
+      return output
+    }
+    return output + [
+      "For the rest, type moves \(words[0]) and then \(isOneKind ? "a node" : "a kind of move")."
+    ]
+  }
+
+  private var moves: [Move] {
+    guard play.takesMoves else { return [] }
+    // The other nodes' moves would reveal which of them are down.
+    return play.controller.audience == .everyone ? play.controller.legalMoves.all : play.offeredMoves
+  }
+
+  private var partition: [String] {
+    guard play.takesMoves, play.controller.legalMoves.canPartition else { return [] }
+    return ["- partition \(play.roster.names[0]) | rest, or any other split"]
+  }
+
+  private func keywords(of move: Move) -> [String] {
+    let nodes: [NodeID] =
+      switch move.subject {
+      case .node(let id), .request(let id): [id]
+      case .message(let name): [name.from, name.to]
+      case .network, .setting: []
+      }
+    return nodes.map(play.roster.name) + [move.command.name]
+  }
+
+  private func lines(for moves: [Move], limit: Int? = nil) -> [String] {
+    groups(of: moves).map { "- " + describe($0, limit: limit ?? self.limit, isWholeList: limit == nil) }
+  }
+
+  private func groups(of moves: [Move]) -> [[Move]] {
+    let movesByKind = Dictionary(grouping: moves, by: kind)
+    return moves.map(kind).uniqued().compactMap { movesByKind[$0] }
+  }
+
+  private func commands(of moves: [Move]) -> [String] {
+    let printer = play.commandText
+    return moves.map { printer.print($0.command) }.uniqued()
   }
 
   /// Returns what the moves on one line have in common.
@@ -31,15 +91,15 @@ struct MoveList {
     }
   }
 
-  private func describe(_ moves: [Move]) -> String {
-    let commands = moves.map { play.commandText.print($0.command) }.uniqued()
+  private func describe(_ moves: [Move], limit: Int, isWholeList: Bool) -> String {
+    let commands = commands(of: moves)
     if case .setting(let name) = moves[0].subject {
       let values = commands.map { String($0.trimmingPrefix("set \(name) ")) }
       let range = "from \(values[0]) to \(values[values.count - 1])"
       return "set \(name) VALUE: \(values.count > limit ? range : values.joined(separator: ", "))"
     }
-    let rest = commands.count > limit ? ["and \(commands.count - limit) more (type moves)"] : []
-    let text = (commands.prefix(limit) + rest).joined(separator: ", ")
+    let advice = isWholeList ? " (type moves)" : ""
+    let text = commands.limited(to: limit) { "and \($0) more\(advice)" }.joined(separator: ", ")
     guard case .request = moves[0].subject, !text.contains(moves[0].label.lowercased()) else { return text }
     return "\(text) (\(moves[0].label))"
   }

@@ -5,7 +5,7 @@ import Sessions
 /// The commands that only plain mode has. They print things that the full-screen interface shows all the
 /// time.
 enum PlainCommand: String, CaseIterable, Sendable {
-  case moves, status, page, events, help
+  case moves, status, settings, messages, history, guarantees, traffic, page, events, help
 
   static let names = allCases.map(\.rawValue)
 
@@ -20,30 +20,39 @@ enum PlainCommand: String, CaseIterable, Sendable {
     return "\(quotedForMessage(word)) isn't a command\(ending) Type help for a list."
   }
 
-  /// Returns the output of `help`: the commands with their keys, and the requests that this system takes.
-  static func helpText(for world: any World) -> [String] {
-    var output = [
-      "Type one command per line. Enter continues the lesson; a number answers or selects a node.",
-      "",
-      "- moves: every move that you can make now",
-      "- status: the current state; status n2, status n1>n2: details of one node or link",
-      "- page: show this page again",
-      "- events: all recent events",
-      "- events n2: n2's events, numbered for commands such as label n1 3 n2 5 before",
-    ]
-    for binding in CommandTable.bindings
-    where !binding.example.isEmpty && binding.traits.isDisjoint(with: [.needsScreen, .omittedFromPlainHelp])
-      && binding.simulationCommandName == nil
-    {
-      let key = binding.keys.first.map { " (\($0))" } ?? ""
-      output.append("- \(binding.example): \(binding.help)\(key)")
+  /// Returns the command that a line of free play is short for, or else the line itself.
+  static func expandingShorthand(_ line: String, in play: PlayScreen) -> String {
+    if let match = line.wholeMatch(of: /play (\d.*)/) { return "\(SeekCommand.name) +\(match.1)" }
+    if let match = line.wholeMatch(of: /traffic (on|off)/), StatusReport(play).traffic != nil {
+      return "set workload \(match.1)"
     }
-    let sender = world.roster.exampleSender
-    if !world.schema.requests.isEmpty { output += ["", "Requests that \(sender) can send:"] }
-    output += world.schema.requests.map { "- op \(sender) \($0.text): \($0.summary)" }
-    if !world.schema.requests.isEmpty {
-      output.append("A request runs until it has a response. End the line with & to only send it.")
+    if let match = line.wholeMatch(of: /inspect( .*|)/) { return "\(status)\(match.1)" }
+    return switch line {
+    case "", "enter", "next": PlayPauseCommand.name
+    case "experiments": ExperimentCommand.name
+    case "reset", "start over": ResetCommand(scope: .step).text
+    default: line
     }
-    return output + ["", "Nodes and clients: \(world.roster.names.joined(separator: ", "))."]
+  }
+
+  /// Whether the command is refused in a lesson, where it could give away the answer to a question.
+  var needsFreePlay: Bool { self == .guarantees || self == .traffic }
+  var isHiddenInNodeView: Bool { [.settings, .messages, .guarantees, .traffic].contains(self) }
+
+  /// Returns the help's entry, or nil if the command isn't worth one.
+  func help(node: String, isFreePlay: Bool) -> String? {
+    guard isFreePlay || !needsFreePlay else { return nil }
+    return switch self {
+    case .moves: "moves: what you can do now; moves \(node), moves crash: one node's moves, or one kind"
+    case .status: "status: the current state; status \(node), status FROM>TO: details of one node or link"
+    case .settings: "settings: their values; settings NAME: what one does"
+    case .messages: "messages: the messages in flight; messages \(node): those to or from \(node)"
+    case .history: "history: the latest requests and their responses"
+    case .guarantees: "guarantees: which hold, and which have been violated"
+    case .traffic: "traffic: whether background traffic is on; traffic on, traffic off: switch it"
+    case .page: isFreePlay ? "page: show the introduction again" : "page: show this page again"
+    case .events: "events: all recent events; events \(node): one node's, numbered for commands such as label"
+    case .help: nil
+    }
   }
 }

@@ -11,7 +11,7 @@ package struct PlainMode {
   package private(set) var farewell: [String] = []
   @Boxed private var app: App
   /// Takes over the app while a run is open, since a run is narrated as it plays.
-  @Boxed private var lesson: PlainLesson?
+  @Boxed private var run: PlainRun?
   /// Why there's nothing to review.
   private var refusal: String?
   private let width: Int
@@ -35,8 +35,8 @@ package struct PlainMode {
   /// Returns the opening lines of the current screen, starting with `notice` if there is one.
   package mutating func start(notice: String? = nil) -> [String] {
     if app.play != nil {
-      lesson = PlainLesson(app, width: width, options: options)
-      return lesson?.start(notice: notice) ?? []
+      run = PlainRun(app, width: width, options: options)
+      return run?.start(notice: notice) ?? []
     }
     isOver = app.isInMenu
     let notices = formatter.lines(of: [notice, app.notice, refusal].compactMap(\.self))
@@ -45,7 +45,7 @@ package struct PlainMode {
 
   /// Handles a line of input, and returns the lines to print.
   package mutating func respond(to line: String) -> [String] {
-    if let output = lesson?.respond(to: line) { return output + returnFromLesson() }
+    if let output = run?.respond(to: line) { return output + returnFromRun() }
     let text = echo(line.split(whereSeparator: \.isWhitespace).joined(separator: " "))
     guard !text.hasPrefix("#"), let controls = app.screen.controls else { return [] }
     if text == "moves" { return controls.lines.flatMap(format) }
@@ -60,9 +60,9 @@ package struct PlainMode {
   /// Ends the exchange. Returns a message if something couldn't be saved.
   @discardableResult
   package mutating func close() -> String? {
-    if lesson != nil {
-      defer { farewell = lesson?.farewell ?? [] }
-      return lesson?.close()
+    if run != nil {
+      defer { farewell = run?.farewell ?? [] }
+      return run?.close()
     }
     app.close()
     let problem = app.finishSaving()
@@ -75,12 +75,12 @@ package struct PlainMode {
     return problem
   }
 
-  /// Takes the app back if the lesson has led to another screen, and introduces that.
-  private mutating func returnFromLesson() -> [String] {
-    isOver = lesson?.isOver == true
-    guard !isOver, let lesson, lesson.app.play == nil else { return [] }
-    app = lesson.app
-    self.lesson = nil
+  /// Takes the app back if the run has led to another screen, and introduces that.
+  private mutating func returnFromRun() -> [String] {
+    isOver = run?.isOver == true
+    guard !isOver, let run, run.app.play == nil else { return [] }
+    app = run.app
+    self.run = nil
     return update { ($0.introduce(), []) }
   }
 

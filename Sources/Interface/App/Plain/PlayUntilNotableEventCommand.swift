@@ -2,16 +2,16 @@ import Engine
 import Lessons
 import Sessions
 
-/// Plays the run in plain mode, which has no real-time playback.
+/// Plays a lesson's run in plain mode, which has no real-time playback.
 ///
 /// A puzzle runs to its next turn or its verdict. Any other run goes on until the lesson pauses it, it ends,
 /// or something notable happens: a part of the goal is met, a client gets a response, a new epoch starts,
 /// or a guarantee is violated.
 struct PlayUntilNotableEventCommand: UserCommand {
   /// The most simulated time that one command plays if nothing notable happens.
-  private static let maxSpan = Duration.seconds(5)
+  static let maxSpan = Duration.seconds(5)
   /// The longest wait for a request that may never get a response.
-  private static let maxWait = Duration.seconds(60)
+  static let maxWait = Duration.seconds(60)
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if case .lost = play.lesson?.puzzle?.verdict(in: play.session) {

@@ -5,10 +5,12 @@ import Sessions
 import Stage
 import TUI
 
-/// Describes the current state of a run, for the `status` and `events` commands of plain mode.
+/// Describes the current state of a run, for `status` and plain mode's other reports.
 struct StatusReport {
   /// How many events `events` lists.
   private static let eventLimit = 40
+  /// How many messages or links to list in free play, which can have hundreds.
+  private static let listLimit = 20
 
   private let play: PlayScreen
   private let world: any WorldView
@@ -21,20 +23,81 @@ struct StatusReport {
 
   /// The time, the nodes, the network, the panels and the goal. A node's view omits what the node can't know.
   var overview: [String] {
-    let session = play.session
-    let latest = world.now + (session.end - session.now)
-    let rewindNote = session.now < session.end ? ", rewound from \(stopwatchText(latest))" : ""
-    var output = [
-      "At \(stopwatchText(world.now)) of the run \(session.name), seed \(world.setup.seed)\(rewindNote)."
-    ]
+    var output = [position]
     if let viewer = world.audience.node {
       output.append("Showing only what \(roster.name(viewer)) knows. Type node-view off to exit.")
       output.append(describe(world.node(viewer)))
     } else {
       output += world.nodes.filter { !$0.isSpare }.map(describe)
-      output += network + settings + messagesInFlight
+      output += network + settings + describe(world.inFlightMessages)
     }
     return output + play.workspace.describe(in: play.context) + goal
+  }
+
+  /// What the screen shows in free play. The settings, the messages and the history have their own commands.
+  var summary: [String] {
+    guard world.audience == .everyone else { return overview }
+    let nodes = world.nodes.filter { !$0.isSpare }
+    let picture = play.workspace.describe([.diagram], in: play.context)
+    // A picture may use other names than the ones to type, and may leave out a node that's down.
+    let groups = [
+      ("Nodes", nodes.filter { !roster.isClient($0.id) }),
+      ("Clients", nodes.filter { roster.isClient($0.id) }),
+      ("Down", nodes.filter { $0.condition == .down }), ("Frozen", nodes.filter { $0.condition == .frozen }),
+      ("Slowed", nodes.filter { $0.slowdown > 1 }),
+    ]
+    var output = [position] + [traffic].compactMap(\.self)
+    output += groups.filter { !$1.isEmpty }.map { "\($0): \(listed($1.map(\.name)))." }
+    output += network.limited(to: Self.listLimit) { "And \(counted($0, "more changed link"))." }
+    output += picture.isEmpty ? nodes.map(describe) : picture
+    if world.hasInFlightMessages {
+      output.append("\(counted(world.inFlightMessages.count, "message")) in flight.")
+    }
+    return output + GuaranteeReport(play.world).violations.map(GuaranteeReport.sentence)
+  }
+
+  /// Whether the background traffic is on, or nil if the run has none.
+  var traffic: String? {
+    let workload = play.session.scenario.workload
+    guard !workload.requests.isEmpty || !workload.timers.isEmpty else { return nil }
+    return play.world.isWorkloadOn
+      ? "Background traffic is on. Type traffic off to stop it."
+      : "Background traffic is off. Type traffic on to start it."
+  }
+
+  var history: [String] {
+    world.operationCount == 0
+      ? ["The history has no requests yet."] : play.workspace.describe([.history], in: play.context)
+  }
+
+  /// Lists the settings, or explains one of them.
+  func settings(named name: String?) -> [String] {
+    let all = world.parameters
+    guard !all.isEmpty else { return ["This system has no settings."] }
+    guard let name else {
+      return ["Type set NAME VALUE to change a setting, or settings NAME to learn what it does."]
+        + all.map { "- \($0.name) \($0.value) (\($0.label))" }
+    }
+    guard let setting = all.first(where: { $0.name == name }) else {
+      return [unknownNameMessage("No setting named", name, among: all.map(\.name))]
+    }
+    return [
+      "\(setting.label): \(setting.summary).", "It's \(setting.value) now, and can be \(setting.rangeText).",
+    ]
+  }
+
+  /// Lists the messages in flight, or those to and from one node.
+  func messages(of name: String?) -> [String] {
+    guard let name else {
+      return describe(world.inFlightMessages).limited(to: Self.listLimit) {
+        "And \($0) more. Type messages NODE for one node's."
+      }
+    }
+    guard let node = roster.id(named: name) else { return [unknownNodeMessage(name)] }
+    let lines = world.inFlightMessages.filter { [$0.name.from, $0.name.to].contains(node) }.map(listItem)
+    return lines.isEmpty
+      ? ["No messages are in flight to or from \(name)."]
+      : lines.limited(to: Self.eventLimit) { "And \($0) more." }
   }
 
   /// Everything about the selected node, link or message.
@@ -48,9 +111,7 @@ struct StatusReport {
 
   /// Returns one node's recent events, numbered the way the `label` command expects.
   func recentEvents(of name: String) -> [String] {
-    guard let node = roster.id(named: name) else {
-      return [unknownNameMessage("No node or client named", name, among: roster.names)]
-    }
+    guard let node = roster.id(named: name) else { return [unknownNodeMessage(name)] }
     guard world.audience.canSee(node) else { return ["\(name) is hidden in this node's view."] }
     let events = (0..<world.traceCount).lazy.map(world.traceEvent).filter {
       $0.ticksLogicalClock && $0.node == node
@@ -60,6 +121,18 @@ struct StatusReport {
     return numberedEvents.map { number, event in
       "\(name) \(number), at \(timestampText(event.time))s: \(world.traceView(event.index).sentence)"
     }
+  }
+
+  private func unknownNodeMessage(_ name: String) -> String {
+    unknownNameMessage("No node or client named", name, among: roster.names)
+  }
+
+  private var position: String {
+    let session = play.session
+    let latest = world.now + (session.end - session.now)
+    let relation = play.isFreePlay ? "simulated up to" : "rewound from"
+    let note = session.now < session.end ? ", \(relation) \(stopwatchText(latest))" : ""
+    return "At \(stopwatchText(world.now)) of the run \(session.name), seed \(world.setup.seed)\(note)."
   }
 
   private func describe(_ node: NodeSnapshot) -> String {
@@ -97,8 +170,7 @@ struct StatusReport {
     return values.isEmpty ? [] : ["Settings: \(values.joined(separator: ", "))."]
   }
 
-  private var messagesInFlight: [String] {
-    let messages = world.inFlightMessages
+  private func describe(_ messages: [MessageSnapshot]) -> [String] {
     guard !messages.isEmpty else { return ["No messages are in flight."] }
     if play.workspace.actionPanel(in: play.context) == .deliveries {
       let lines = DeliveryLine.lines(of: messages).map {
@@ -106,11 +178,12 @@ struct StatusReport {
       }
       return ["In flight (type a message's number to deliver it):"] + numberedList(lines)
     }
-    let lines = messages.map { message in
-      let state = message.deliveryState(at: world.now) + (message.willBeBlocked ? ", its link is cut" : "")
-      return "- \(play.commandText.print(message.name)) \(state), says: \(message.payload.roundedText)"
-    }
-    return ["In flight:"] + lines
+    return ["In flight:"] + messages.map(listItem)
+  }
+
+  private func listItem(for message: MessageSnapshot) -> String {
+    let state = message.deliveryState(at: world.now) + (message.willBeBlocked ? ", its link is cut" : "")
+    return "- \(play.commandText.print(message.name)) \(state), says: \(message.payload.roundedText)"
   }
 
   private var goal: [String] {

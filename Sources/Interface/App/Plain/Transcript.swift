@@ -1,4 +1,5 @@
 import Engine
+import Figures
 import Lessons
 import Panels
 import Sessions
@@ -7,9 +8,15 @@ import TUI
 /// Runs the learner's input lines in plain mode and describes the results. It remembers what it has already
 /// printed, so that it only adds what's new.
 struct Transcript: Sendable {
+  /// In free play, events are summed up once they'd take more sentences than this.
+  private static let maxSentences = 16
+  /// Beyond this many records, it's not worth finding out how many sentences they'd take.
+  private static let maxNarratedRecords = 500
+
   private let commands: SuggestedCommands
   private var narrator = Narrator()
   @Boxed private var page: PageNarration?
+  private var freePlay: FreePlayNarration?
   /// The time and the moves of the turn that was last announced.
   private var turn: (time: Instant, moves: [String])?
   private var output: [String] = []
@@ -24,7 +31,7 @@ struct Transcript: Sendable {
     return output
   }
 
-  /// Switches the run to plain mode, and introduces the lesson and its current page.
+  /// Switches the run to plain mode, and introduces the system, or the lesson and its current page.
   mutating func start(_ play: inout PlayScreen) {
     play.hasScreen = false
     if play.isPartOfDrill {
@@ -32,9 +39,9 @@ struct Transcript: Sendable {
       output += [play.status] + diagram(of: play)
       return output.append("Type play, crash NODE, seek -2s or undo. Type help for more, or q to go back.")
     }
+    guard let lesson = play.lesson else { return startFreePlay(&play) }
     narrator.skip(to: play.visibleWorld)
     Self.cancelAutoplay(in: &play)
-    guard let lesson = play.lesson else { return }
     output.append(lesson.lesson.header.title)
     output.append(
       "Type one command or key per line: help lists them, status shows the current state, and quit exits.")
@@ -51,6 +58,7 @@ struct Transcript: Sendable {
     play.workspace.focus = Self.focus(for: line, in: play)
     let commandCount = play.session.branches.commands.count
     let start = play.session.now
+    let generation = play.session.generation
     let requests = run(line, in: &play)
     let didSubmit = play.session.branches.commands.count > commandCount
     narrateDemonstration(in: &play)
@@ -66,7 +74,21 @@ struct Transcript: Sendable {
       summarize(&play, since: start)
       return requests
     }
+    if play.isFreePlay {
+      continueFreePlay(&play, didSubmit: didSubmit, didEdit: play.session.generation != generation)
+      return requests.compactMap { adaptToFreePlay($0) }
+    }
+    continueLesson(&play, after: line, didSubmit: didSubmit)
+    // Plain mode covers one lesson at a time, and its last page says how to open the next.
+    return requests.map { request in
+      switch request {
+      case .openDrill, .openLesson, .review: .openMenu
+      default: request
+      }
+    }
+  }
 
+  private mutating func continueLesson(_ play: inout PlayScreen, after line: String, didSubmit: Bool) {
     // A command, or the start of a replay, is reported before the events that it causes.
     let startedReplay =
       play.controller.isPlaying && play.session.now == .zero
@@ -91,13 +113,83 @@ struct Transcript: Sendable {
         play.visibleWorld, collapsingRepeats: true, omittingCommand: false)
     }
     describePage(in: play)
-    // Plain mode covers one lesson at a time, and its last page says how to open the next.
-    return requests.map { request in
-      switch request {
-      case .openDrill, .openLesson, .review: .openMenu
-      default: request
+  }
+
+  // MARK: Free play
+
+  private mutating func startFreePlay(_ play: inout PlayScreen) {
+    play.controller.isPlaying = false
+    // The nodes have no state to describe until they've booted.
+    if play.session.now == .zero { play.advance(by: .zero, maxEvents: play.controller.eventBudget) }
+    narrator.jump(to: play.visibleWorld)
+    output += FreePlayNarration.introduction(to: play)
+    if let end = play.controller.scriptEnd {
+      output.append(
+        "Type mark next to jump to each event on the timeline, or seek end for \(stopwatchText(end)).")
+    }
+    replaceOverlayWithText(in: &play)
+    describeChanges(in: play, mentionsTraffic: false)
+  }
+
+  /// Reports a line's outcome, runs the clock if the line started it, and describes what came of that.
+  ///
+  /// - Parameter didEdit: Whether the line changed the run, as opposed to moving through it or looking at it.
+  private mutating func continueFreePlay(_ play: inout PlayScreen, didSubmit: Bool, didEdit: Bool) {
+    if play.workspace.focus == .settings { run(.settings, argument: nil, in: &play) }
+    if didEdit, case .status = play.lastOutcome {
+      output.append(play.status)
+      play.clearOutcome()
+      let experiment = play.controller.experiment
+      if play.controller.isPlaying, let experiment, experiment.caption(at: play.session) != nil {
+        output += FreePlayNarration.steps(of: experiment, in: play)
+        narrator.jump(to: play.visibleWorld)
+      } else if didSubmit {
+        narrateBriefly(play.visibleWorld, omittingCommand: true)
+      } else {
+        narrator.jump(to: play.visibleWorld)
       }
     }
+    if play.controller.isPlaying {
+      play.clearOutcome()
+      play.perform(AdvanceFreePlayCommand())
+    }
+    narrateBriefly(play.visibleWorld, omittingCommand: false)
+    replaceOverlayWithText(in: &play)
+    let trafficSwitch = Command.workload(isOn: play.world.isWorkloadOn)
+    describeChanges(
+      in: play, mentionsTraffic: !didSubmit || play.session.branches.commands.last?.content != trafficSwitch)
+    if let text = describeOutcome(in: play, pageHasChanged: false), !text.isEmpty { output.append(text) }
+  }
+
+  /// Narrates the new events if there are only a few, and otherwise sums them up.
+  private mutating func narrateBriefly(_ world: any WorldView, omittingCommand: Bool) {
+    var detailed = narrator
+    let records = narrator.jump(to: world)
+    guard !records.isEmpty else { return }
+    if records.count <= Self.maxNarratedRecords {
+      let sentences = detailed.narrate(
+        world, collapsingRepeats: records.count > Self.maxSentences, omittingCommand: omittingCommand)
+      if sentences.count <= Self.maxSentences {
+        narrator = detailed
+        output += sentences
+        return
+      }
+    }
+    output += EventSummary(of: records, in: world).sentences
+  }
+
+  private mutating func describeChanges(in play: PlayScreen, mentionsTraffic: Bool) {
+    guard play.controller.audience == .everyone else { return }
+    let current = FreePlayNarration(play)
+    if let freePlay { output += current.changes(since: freePlay, mentionsTraffic: mentionsTraffic) }
+    freePlay = current
+  }
+
+  /// There's no menu to go back to, so leaving quits, and choosing a challenge mustn't cost the run.
+  private mutating func adaptToFreePlay(_ request: Request) -> Request? {
+    guard case .openLesson(let id, _) = request else { return request == .openMenu ? .quit : request }
+    output += ["To take that challenge, quit and run:", commands.challenge(id)]
+    return nil
   }
 
   // MARK: Input
@@ -146,6 +238,7 @@ struct Transcript: Sendable {
       }
       if ["", "enter", "esc"].contains(line) { return [] }
     }
+    let line = play.isFreePlay ? PlainCommand.expandingShorthand(line, in: play) : line
     if line.isEmpty { return press(.enter, in: &play) }
     let words = line.split(separator: " ", maxSplits: 1).map(String.init)
     if let command = ["?", ":"].contains(line) ? .help : PlainCommand(rawValue: words[0]) {
@@ -166,9 +259,27 @@ struct Transcript: Sendable {
   }
 
   private mutating func run(_ command: PlainCommand, argument: String?, in play: inout PlayScreen) {
+    if command.needsFreePlay, !play.isFreePlay {
+      return play.show(.invalid("That only works in free play: netsplit play SYSTEM --plain."))
+    }
+    if command.isHiddenInNodeView, play.controller.audience != .everyone {
+      return play.show(.invalid("That's hidden in a node's view. Type node-view off to exit."))
+    }
     switch (command, argument) {
-    case (.help, _): output += PlainCommand.helpText(for: play.world)
-    case (.moves, _):
+    case (.help, nil): output += PlainHelp(play: play).overview
+    case (.help, let name?): output += PlainHelp(play: play).entries(for: name)
+    case (.settings, _): output += StatusReport(play).settings(named: argument)
+    case (.messages, _): output += StatusReport(play).messages(of: argument)
+    case (.history, _): output += StatusReport(play).history
+    case (.guarantees, _): output += GuaranteeReport(play.world).paragraphs
+    case (.traffic, _):
+      output.append(StatusReport(play).traffic ?? "This run has no traffic to switch on or off.")
+    case (.page, _) where play.isFreePlay: output += FreePlayNarration.introduction(to: play)
+    case (.status, nil) where play.isFreePlay: output += StatusReport(play).summary
+    case (.moves, nil) where play.isFreePlay: output += MoveList(play: play).overview
+    case (.moves, let words?):
+      output += MoveList(play: play).lines(matching: words.split(separator: " ").map(String.init))
+    case (.moves, nil):
       let lines = MoveList(play: play, limit: .max).lines
       output += lines.isEmpty ? ["There are no moves to make now."] : lines
     case (.page, _):
@@ -242,6 +353,19 @@ struct Transcript: Sendable {
     case .prompt(let prompt):
       play.closeOverlay()
       play.show(.message("Type the whole command, starting with: \(prompt.text)"))
+    case .notices(let dialog):
+      play.closeOverlay()
+      for notice in dialog.notices {
+        output.append("\(notice.title), at \(timestampText(notice.time))s:")
+        output += notice.text.split(separator: "\n").map(String.init)
+      }
+    case .task where play.isFreePlay:
+      let eventLimit = play.world.eventCount + play.controller.maxEventsPerLine
+      while play.hasLongTask, play.world.eventCount < eventLimit { play.advanceLongTask() }
+      guard play.hasLongTask else { return }
+      play.closeOverlay()
+      play.status =
+        "Stopped early, at \(stopwatchText(play.visibleWorld.now)): that's a lot to simulate at once."
     case .task: play.finishLongTask()
     default: break
     }

@@ -144,6 +144,7 @@ package struct PlayScreen: Sendable {
   /// Parses and prints simulation commands with this run's names.
   var commandText: CommandText { controller.session.commandText }
   var lesson: LessonRun? { controller.mode.lesson }
+  var isFreePlay: Bool { lesson == nil && !isPartOfDrill }
 
   var selection: Selection? {
     get { selectionState.selection }

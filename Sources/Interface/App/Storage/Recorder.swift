@@ -45,6 +45,8 @@ struct Recorder {
   }
 
   var isEnabled: Bool { storageProblem == nil }
+  /// The file that's being written, if any.
+  var path: String? { if case .writing(let file) = state { file.path } else { nil } }
 
   /// Starts recording a run. The previous recording must already be closed.
   mutating func start(_ destination: Destination, for play: inout PlayScreen) {

@@ -66,6 +66,20 @@ package struct Narrator: Sendable {
     while processedCount < world.traceCount { _ = consumeNextRecord(world) }
   }
 
+  /// Like `skip(to:)`, but takes no time, because it doesn't learn which events repeat.
+  ///
+  /// - Returns: The indices of the records that were passed over; none if the run was rewound or replaced.
+  @discardableResult
+  package mutating func jump(to world: any WorldView) -> Range<Int> {
+    let records = isContinued(in: world) ? processedCount..<world.traceCount : nil
+    if records == nil { historyBySignature = [:] }
+    processedCount = world.traceCount
+    lastRecord = processedCount > 0 ? world.traceView(processedCount - 1) : nil
+    audience = world.audience
+    endedWithLatestEvent = false
+    return records ?? 0..<0
+  }
+
   /// Consumes the next trace record, and reports whether it deserves its own sentence.
   private mutating func consumeNextRecord(_ world: any WorldView) -> (record: TraceEntry, needsSentence: Bool)
   {
@@ -174,7 +188,7 @@ package struct Narrator: Sendable {
     (0..<trace.traceCount).suffix(limit).map { sentence(trace.traceView($0), in: trace.roster) }
   }
 
-  fileprivate static func sentence(_ record: TraceEntry, in roster: Roster) -> String {
+  package static func sentence(_ record: TraceEntry, in roster: Roster) -> String {
     "At \(timestampText(record.time))s "
       + (record.kind == .command ? "command: \(record.text)." : record.sentence)
   }

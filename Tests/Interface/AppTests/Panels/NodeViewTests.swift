@@ -140,7 +140,7 @@ import Testing
     }
     let lines = [
       "status n1", "status n3", "status n1>n2", "events", "events n1", "events n3", "select n1",
-      "select n3", ".", ",", "play", "status",
+      "select n3", ".", ",", "play", "status", "messages", "history", "guarantees", "settings", "page",
     ]
     Self.expectSameTranscript(baseline, variant, lines, "\(commands)")
   }

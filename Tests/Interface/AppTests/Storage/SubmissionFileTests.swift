@@ -40,10 +40,10 @@ import Testing
     try Data(bytes).write(to: URL(filePath: path))
   }
 
-  private func openChallenge() throws -> PlainLesson {
+  private func openChallenge() throws -> PlainRun {
     var app = App(files: files, library: library, theme: Theme())
     try app.open(lesson: SampleChallenge.id)
-    var lesson = PlainLesson(app, width: 1_000)
+    var lesson = PlainRun(app, width: 1_000)
     _ = lesson.start()
     return lesson
   }

@@ -9,7 +9,7 @@ import Sessions
 
 /// A simulated learner who takes lessons in plain mode and knows every answer and solution.
 final class PlainLearner {
-  var lesson: PlainLesson
+  var lesson: PlainRun
   /// The lines typed so far.
   private(set) var typedLines: [String] = []
   /// Everything printed so far, including the echoed input.
@@ -18,7 +18,7 @@ final class PlainLearner {
   private(set) var paragraphs: [Paragraph] = []
 
   init(_ app: App, width: Int = PlainText.comfortableWidth) {
-    lesson = PlainLesson(app, width: width)
+    lesson = PlainRun(app, width: width)
     transcript = lesson.start()
   }
 

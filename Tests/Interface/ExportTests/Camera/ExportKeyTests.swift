@@ -22,7 +22,7 @@ import Testing
     let studio = try Studio()
     var app = studio.makeApp()
     try app.open(lesson: "raft-leader-election")
-    var lesson = PlainLesson(app, width: 200)
+    var lesson = PlainRun(app, width: 200)
     _ = lesson.start()
     #expect(lesson.respond(to: "export").joined().contains("asciinema"))
     #expect(lesson.respond(to: "4").joined().contains(studio.folder))

@@ -2,20 +2,22 @@ import Engine
 import Lessons
 import Stage
 
-/// A lesson in plain mode, where output is only ever appended.
+/// A lesson or free play in plain mode, where output is only ever appended.
 ///
 /// It shares runs, recordings and progress with the full-screen interface. It doesn't depend on real time, so
 /// the same input always gives the same output.
-package struct PlainLesson {
+package struct PlainRun {
   @Boxed package private(set) var app: App
   package private(set) var isOver = false
   private var transcript: Transcript
   private let width: Int
   private var resumePoint: ResumePoint?
+  /// Where free play has been recorded.
+  private var recordingPath: String?
   private let commands: SuggestedCommands
 
   /// - Parameters:
-  ///   - app: An app that has a lesson open.
+  ///   - app: An app that has a run open.
   ///   - options: What to add to any command that's suggested.
   package init(_ app: App, width: Int = PlainText.comfortableWidth, options: [String] = []) {
     self.app = app
@@ -46,6 +48,12 @@ package struct PlainLesson {
   }
 
   package var farewell: [String] {
+    if let recordingPath, app.autosaver.recorder.failure == nil {
+      return formatter.lines(of: [
+        "Recorded. Run this to play it back, or add --headless for just its results:"
+      ])
+        + ["  " + PlainText().sanitized("netsplit replay \(shellQuoted(recordingPath))")]
+    }
     guard let resumePoint else { return [] }
     var advice =
       "Progress saved. Run this to resume at step \(resumePoint.stepNumber) of \(resumePoint.stepCount):"
@@ -71,6 +79,7 @@ package struct PlainLesson {
     var paragraphs = transcript.takeOutput() + app.autosaver.takeSubmissionNotices()
     self.transcript = transcript
     self.resumePoint = resumePoint
+    if app.play?.isFreePlay == true { recordingPath = app.autosaver.recorder.path }
     if app.isInMenu || outcome == .quit { isOver = true }
     // Only the app knows whether a file was written, and it says so in the status line.
     if requests.contains(where: \.writesFile), let status = app.play?.status { paragraphs.append(status) }

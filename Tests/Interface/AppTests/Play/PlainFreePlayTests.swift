@@ -1,0 +1,111 @@
+import Engine
+import Figures
+import Lessons
+import Sampling
+import Sessions
+import Testing
+
+@testable import App
+
+/// Free play in plain mode.
+@Suite struct PlainFreePlayTests {
+  private let home = AppFlowTests.Home()
+
+  private func open(_ system: String) throws -> PlainLearner {
+    var app = home.app()
+    try app.open(system: system)
+    return PlainLearner(app, width: 10_000)
+  }
+
+  @Test(.long, arguments: systemsToCheck)
+  func `every system answers each line briefly, and waits for the next`(_ system: String) throws {
+    let learner = try open(system)
+    let play = try #require(learner.play)
+    let node = play.roster.names[0]
+    var lines = [
+      "step", "play 100ms", "moves", "status \(node)", "settings", "traffic", "messages", "history",
+      "crash \(node)", "status", "guarantees", "undo", "start over",
+    ]
+    if isSweep {
+      lines += play.world.playground.experiments.indices.flatMap {
+        ["experiment \($0 + 1)", "", "", "status"]
+      }
+    }
+    for line in lines {
+      let output = learner.type(line)
+      let steps: Comment = "netsplit play \(system) --plain, then \(learner.typedLines)"
+      #expect((1...60).contains(output.count), steps)
+      #expect(learner.play?.lastOutcome?.isFailure != true && learner.play?.isAnimating == false, steps)
+    }
+  }
+
+  @Test func `every legal move can be found by its node and its kind`() throws {
+    let learner = try open("heartbeat-failover")
+    let play = try #require(learner.play)
+    let overview = learner.type("moves").joined()
+    let client = try #require(play.roster.id(named: "west"))
+    let legalMoves = play.controller.legalMoves
+    for (name, moves) in [
+      ("n1", legalMoves.moves(on: NodeID(0))), ("west", legalMoves.requests(from: client)),
+    ] {
+      for (kind, moves) in Dictionary(grouping: moves, by: \.command.name) {
+        let listing = learner.type("moves \(name) \(kind)").joined()
+        #expect(overview.contains("- \(kind) "))
+        #expect(moves.allSatisfy { listing.contains(play.commandText.print($0.command)) }, "\(listing)")
+      }
+    }
+  }
+
+  @Test func `the clock runs only on request, and the traffic can be switched`() throws {
+    let learner = try open("heartbeat-failover")
+    let whileOn = learner.type("traffic")
+    learner.type("traffic off")
+    #expect(learner.type("traffic") != whileOn && learner.play?.session.now == .zero)
+    learner.type("play 2s")
+    #expect(learner.play?.session.now == .zero + .seconds(2) && learner.play?.world.operationCount == 0)
+    #expect(learner.type("undo").contains(whileOn[0]))
+    learner.type("")
+    #expect(try #require(learner.play).world.operationCount > 1)
+  }
+
+  @Test func `the response to your own request isn't lost among the others`() throws {
+    let learner = try open("raft")
+    for line in ["play 1s", "op west write pet okapi &", "traffic on"] { learner.type(line) }
+    let output = learner.type("play 2s")
+    #expect(output.count < 25 && output.contains { $0.contains("write pet okapi: ok") }, "\(output)")
+  }
+
+  @Test func `a violation is announced when it happens, and forgotten on starting over`() throws {
+    let learner = try open("heartbeat-failover")
+    let opening = learner.type("guarantees")
+    let output = ["partition n1 west | rest", "play 2s", "op west write cart pen", "heal", "play 2s"]
+      .flatMap { learner.type($0) }
+    let verdict = RunVerdict(of: try #require(learner.play).world, requiresProgress: false)
+    let guarantee = try #require(verdict.violations.first).guarantee
+    #expect(output.joined().contains(guarantee) && learner.type("status").joined().contains(guarantee))
+    #expect(!learner.type("step").joined().contains(guarantee))
+    #expect(learner.type("guarantees").first != opening.first)
+    learner.type("start over")
+    #expect(learner.type("guarantees").first == opening.first)
+  }
+
+  @Test func `an experiment gives its prediction and its steps, and can be undone`() throws {
+    let learner = try open("heartbeat-failover")
+    learner.type("experiments")
+    let output = learner.type("1").joined()
+    let play = try #require(learner.play)
+    let experiment = try #require(play.controller.experiment)
+    #expect(output.contains(experiment.prediction))
+    #expect(experiment.commands.allSatisfy { output.contains(play.commandText.print($0.content)) })
+    learner.type("undo")
+    #expect(learner.play?.session.branches.commands.isEmpty == true)
+  }
+
+  @Test(.long) func `a very long wait stops early`() throws {
+    let learner = try open("raft")
+    learner.type("traffic off")
+    #expect(learner.type("play 3000s").count < 25)
+    let play = try #require(learner.play)
+    #expect(play.overlay == nil && play.session.now > .zero && play.session.now < .zero + .seconds(3_000))
+  }
+}
