@@ -51,21 +51,33 @@ public protocol Illustrated: System {
   ///
   /// This is called about ten times a second, so its cost mustn't grow with the length of the run.
   ///
-  /// - Parameter topics: The names on the lesson's `fields:` line, which say what the page is about. Empty in
-  ///   free play.
+  /// - Parameter topics: The names on the lesson's `fields:` line, which say what the page is about. In free
+  ///   play, they're empty until the learner chooses another of the `pictures`.
   static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram
+
+  /// Lists the pictures that topics lead to, starting with the usual one. It's empty if that's the only one.
+  static func pictures(of run: Simulation<Self>) -> [PictureChoice]
+}
+
+extension Illustrated {
+  public static func pictures(of run: Simulation<Self>) -> [PictureChoice] { [] }
 }
 
 /// A world whose system is `Illustrated`.
 protocol IllustratedWorld {
+  var declaredPictures: [PictureChoice] { get }
   func diagram(topics: [String]) -> Diagram
 }
 
 extension Simulation: IllustratedWorld where S: Illustrated {
+  var declaredPictures: [PictureChoice] { S.pictures(of: self) }
   func diagram(topics: [String]) -> Diagram { S.diagram(of: self, topics: topics) }
 }
 
 extension World {
+  /// The pictures to choose from in free play, or none if the system has only one.
+  public var pictures: [PictureChoice] { (self as? any IllustratedWorld)?.declaredPictures ?? [] }
+
   /// Returns the system's diagram of the current moment, or nil if it doesn't declare one.
   public func declaredDiagram(topics: [String] = []) -> Diagram? {
     (self as? any IllustratedWorld)?.diagram(topics: topics)

@@ -198,6 +198,7 @@ extension PlayScreen {
     case .seek(let time): perform(SeekCommand(target: .time(min(time, session.end) - .zero)))
     case .jump(let index): perform(JumpCommand(index: index))
     case .set(let parameter, let value): perform(SubmitCommand(.set(parameter: parameter, to: value)))
+    case .submit(let command): perform(SubmitCommand(command, startsClock: true))
     case .deliver(let messages): perform(DeliverCommand(messages: messages))
     case .switchSide(let node): _ = apply(overlay?.partitionEditor?.switchSide(of: node) ?? [])
     case .record(let claim): controller.record(claim)

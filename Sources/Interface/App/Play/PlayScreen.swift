@@ -187,6 +187,8 @@ package struct PlayScreen: Sendable {
     context.isMenuOpen = overlay?.isDialog == false
     context.isPlaying = controller.isPlaying
     context.isBeforeRun = controller.isBeforeScriptedRun
+    context.topics = controller.topics
+    context.otherPictures = controller.otherPictures.map(\.title)
     context.searchText = search.text
     context.status = overlay?.isDialog == true ? nil : visibleStatusLine
     context.partitionSides = overlay?.partitionEditor?.sides

@@ -75,7 +75,7 @@ struct RunComparison: Sendable {
     return [divergenceSummary, heading] + differences
   }
 
-  func pane(lesson: LessonRun?, theme: Theme) -> ComparePane {
+  func pane(lesson: LessonRun?, topics: [String] = [], theme: Theme) -> ComparePane {
     func side(_ session: Session, uniqueCommands: [Timed<Command>]) -> ComparePane.Side {
       var timeline = TimelinePane(session, lesson: lesson, theme: theme)
       timeline.minEnd = max(runs.left.end, runs.right.end)
@@ -85,7 +85,7 @@ struct RunComparison: Sendable {
       let subtitle = Self.summary(of: uniqueCommands, in: session)
       return ComparePane.Side(
         name: session.name, uniqueCommands: subtitle, world: session.world,
-        topics: lesson?.layout.fields ?? [], timeline: timeline)
+        topics: lesson?.layout.fields ?? topics, timeline: timeline)
     }
     let commands = runs.uniqueCommands
     var pane = ComparePane(

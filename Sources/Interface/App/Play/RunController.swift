@@ -26,6 +26,8 @@ struct RunController: Sendable {
   var audience = Audience.everyone {
     didSet { if audience != oldValue { session.record(audience) } }
   }
+  /// The picture that the learner has chosen in free play, if any.
+  var picture: PictureChoice?
   /// Saves `visibleRun` from scanning the whole trace every time.
   private var knownRecords = KnownRecords()
   /// The message that the latest turn is about, until the screen has selected it.
@@ -78,12 +80,20 @@ struct RunController: Sendable {
     return reason
   }
 
+  /// What the picture is about.
+  var topics: [String] { lesson.map(\.layout.fields) ?? picture?.topics ?? [] }
+
+  /// The pictures that the learner could switch to. A lesson chooses its own.
+  var otherPictures: [PictureChoice] {
+    lesson == nil ? session.world.pictures.filter { $0.topics != topics } : []
+  }
+
   /// What the automatic speed needs to know about the run.
   var plan: Pacer.Plan {
     let expectedEnd = mode.comparison?.runs.end ?? lesson?.runEnd ?? lesson?.estimatedRunEnd ?? scriptEnd
     return Pacer.Plan(
       length: expectedEnd.map { $0 - .zero }, end: lesson?.playbackEnd,
-      topics: lesson?.layout.fields ?? [])
+      topics: topics)
   }
 
   /// The speed of playback, or nil while it's paced by events.

@@ -4,8 +4,14 @@ import TUI
 
 /// A run's views, as tabs.
 package struct ViewTabs: Equatable, Sendable {
+  /// The key that switches between a system's pictures.
+  package static let pictureKey = "V"
+
   package var panels: [PanelID] = []
   package var current = PanelID.diagram
+
+  /// The titles of the system's pictures, apart from the current one.
+  var otherPictures: [String] = []
 
   var width: Int { bar(Theme()).width + 2 }
 
@@ -19,6 +25,19 @@ package struct ViewTabs: Equatable, Sendable {
 
   package func draw(on canvas: inout Canvas, in rect: Rect, theme: Theme) {
     bar(theme).draw(on: &canvas, in: rect.inset(left: 1))
+    drawPictureButton(on: &canvas, in: rect.inset(left: width, right: 1), theme: theme)
+  }
+
+  private func drawPictureButton(on canvas: inout Canvas, in rect: Rect, theme: Theme) {
+    guard let title = otherPictures.first, let key = Key(Self.pictureKey) else { return }
+    let cap = Span(KeyCaps.cap(for: Self.pictureKey), theme.palette.keyCap)
+    let labels = otherPictures.count == 1 ? [title, "Picture"] : ["More pictures…", "Pictures…"]
+    let buttons = labels.map { [cap, Span(" \($0)")] }
+    guard let spans = buttons.first(where: { $0.columns <= rect.width }) else { return }
+    let area = rect.split(right: spans.columns).1
+    canvas.write(spans, at: area.origin, width: area.width)
+    canvas.addButton(key, in: area)
+    theme.applyASCIIFallback(&canvas, in: area)
   }
 
   private func bar(_ theme: Theme) -> TabBar {

@@ -74,6 +74,7 @@ struct DiagramPanel: Panel {
   private func pane(in context: ViewContext, scene: Scene, theme: Theme) -> StagePane {
     var pane = StagePane(diagram(in: context), scene: scene, theme: theme, options: context.stageOptions)
     pane.history = history
+    pane.coveredRows = context.coveredDiagramRows
     return pane
   }
 
@@ -114,7 +115,23 @@ struct DiagramPanel: Panel {
   private func handle(_ click: Click, in context: ViewContext) -> [Intent] {
     if context.partitionSides != nil { return click.target?.node.map { [.switchSide($0)] } ?? [] }
     if let loss = click.loss, let intents = inspect(loss, in: context.world) { return intents }
+    let backdrop = context.rect.map {
+      pane(in: context, scene: context.scene, theme: Theme()).backdrop(in: $0)
+    }
+    if let request = backdrop?.request(at: click.point) { return [.submit(request)] }
+    if let intents = click.target?.node.flatMap({ choose($0, in: context) }) { return intents }
     return click.target.map { [.select($0)] } ?? []
+  }
+
+  /// Makes a node the value of the setting that a puzzle is about. Returns nil if no setting can name it.
+  private func choose(_ node: NodeID, in context: ViewContext) -> [Intent]? {
+    guard context.lesson?.page.activity?.isAboutSettings == true, !context.isReplay else { return nil }
+    let legalMoves = context.run.legalMoves(in: context.lesson)
+    let value = Value.text(context.roster.name(node))
+    let setting = context.world.parameters.first { setting in
+      legalMoves.moves(on: setting).contains { $0.command == .set(parameter: setting.name, to: value) }
+    }
+    return setting.map { [.set(parameter: $0.name, to: value), .focus(.settings)] }
   }
 
   /// Describes a lost message. Returns nil if it was lost too long ago to find in the trace.

@@ -31,6 +31,8 @@ package enum Intent: Sendable {
   // The run
   /// Changes one of the system's settings.
   case set(parameter: String, to: Value)
+  /// Makes a move, or says why the rules forbid it.
+  case submit(Command)
   case deliver([MessageName])
   /// Moves a node to the other side of the partition that's being edited.
   case switchSide(NodeID)

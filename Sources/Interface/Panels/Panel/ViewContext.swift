@@ -25,6 +25,9 @@ package struct ViewContext {
   /// Where the panel that's handling an event is on the screen, or nil if it isn't visible.
   var rect: Rect?
 
+  /// How many rows of the diagram, below its rectangle, are behind a long status.
+  var coveredDiagramRows = 0
+
   /// Whether Enter acts on the focused panel instead of continuing the lesson. It's set only while drawing.
   var isEnterTaken = false
 
@@ -78,6 +81,7 @@ package struct ViewContext {
     self.size = size
     self.progress = progress
     isPredictionOpen = lesson?.isPrediction == true && lesson?.isQuestionOpen == true
+    topics = lesson?.layout.fields ?? []
     focus = workspace.focus
     stage = workspace.stage
     let panels = (lesson?.layout.panels ?? []).compactMap(PanelID.init(named:)).filter { $0 != .diagram }
@@ -109,8 +113,11 @@ package struct ViewContext {
 
   // MARK: The stage
 
-  /// The names on the lesson's `fields:` line, which say what the page is about.
-  var topics: [String] { lesson?.layout.fields ?? [] }
+  /// What the picture is about, according to the lesson's page or the learner's choice in free play.
+  package var topics: [String]
+
+  /// The titles of the pictures that the learner could switch to.
+  package var otherPictures: [String] = []
 
   /// The state of the cluster. Every access builds a new scene, so use `PanelFrame.scene` when drawing.
   package var scene: Scene { Scene(world) }

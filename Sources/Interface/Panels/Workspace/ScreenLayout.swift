@@ -8,6 +8,7 @@ import TUI
 ///
 /// A compact window, such as 80x24, has no room for both a page and a large diagram, so it has one layout
 /// for reading and one for watching. A page on which the learner acts has a third, which shows everything.
+/// A larger window changes to another arrangement only if that leaves the diagram as much room as 80x24 does.
 package struct ScreenLayout: Equatable, Sendable {
   /// A panel that shares the screen with the diagram.
   struct Companion {
@@ -53,11 +54,17 @@ package struct ScreenLayout: Equatable, Sendable {
   /// The height of the strip below the diagram at 80x24, including its heading.
   private static let stripRows = 9
 
+  /// The height that the strip can grow to for a long page, in a window that has the rows.
+  private static let maxStripRows = 15
+
   /// The rows below the diagram while watching: two for the lesson and the status, and the timeline's.
   private static let watchingRows = 3
 
   /// The size that diagrams are designed for.
   private static let fullDiagram = Size(76, 13)
+
+  /// The most room that a lesson's diagram gets at 80x24.
+  private static let watchedDiagram = Size(80, 19)
 
   /// The smallest size at which a diagram is still worth showing.
   private static let smallDiagram = Size(40, 11)
@@ -69,6 +76,9 @@ package struct ScreenLayout: Equatable, Sendable {
 
   /// The row for the diagram's headlines, above a page that has taken the diagram's place.
   package private(set) var headlines: Rect?
+
+  /// How many rows at the bottom of the diagram are behind a long status, and so not part of its rectangle.
+  private(set) var coveredDiagramRows = 0
 
   package private(set) var tabs = ViewTabs()
 
@@ -106,10 +116,7 @@ package struct ScreenLayout: Equatable, Sendable {
     minActionRows = actions?.rows(on: size) ?? 0
     isMenuOpen = actions?.isMenuOpen == true
     if let lesson, zoomed == nil {
-      // If a column of text and a narrow panel would squeeze out the diagram, the text goes below both.
-      let isCrowded =
-        size.width < 112 && companions.contains { $0.priority == .required && $0.space.isNarrow }
-      place(lesson, in: body, statusRows: statusRows, allowsColumn: !isCrowded)
+      place(lesson, in: body, statusRows: statusRows)
     } else {
       panels[zoomed ?? .diagram] = placeBars(in: body, statusRows: statusRows, keepsTimeline: true)
       if lesson != nil { addTextTab(isCurrent: zoomed == .lesson) }
@@ -123,14 +130,8 @@ package struct ScreenLayout: Equatable, Sendable {
       // A lesson has no row to spare, and only a few tabs.
       divide(title.split(right: min(self.tabs.width, size.width * 3 / 5)), between: .title, and: .tabs)
     }
-    if zoomed != nil { return }
-    // Narrow panels go first if there's a column, because they can share it only while it's still whole.
-    let hasColumn = (panels[.lesson]?.x ?? 0) > 0
-    let early = companions.filter { hasColumn && $0.space.isNarrow }
-    let late = companions.filter { !hasColumn || !$0.space.isNarrow }
-    // In a compact window, a panel that nobody needs would make the diagram change size for nothing.
-    let isTight = lesson != nil && Self.isCompact(size)
-    for companion in early + late where !isTight || companion.priority != .low { place(companion) }
+    if zoomed == nil { place(companions, hasLesson: lesson != nil) }
+    growStatus(to: statusRows)
   }
 
   /// Lays out only a stage, without the bars or the lesson.
@@ -151,23 +152,39 @@ package struct ScreenLayout: Equatable, Sendable {
   package static func fitsOnlyOnePanel(_ size: Size) -> Bool { size.width < 60 || size.height < 20 }
 
   /// Returns whether a lesson on this screen alternates between a layout for reading and one for watching.
-  package static func isCompact(_ size: Size) -> Bool { columnWidth(on: size) == nil && !isTall(size) }
+  package static func isCompact(_ size: Size) -> Bool {
+    // From this height on, the strip and the bars leave room for `watchedDiagram`.
+    columnWidth(on: size) == nil && size.height < 34
+  }
 
   private static func isTall(_ size: Size) -> Bool { size.height >= 30 }
 
-  /// Returns the width of the lesson's column, or nil if a column couldn't hold what a strip does.
+  /// Returns the width of the lesson's column, or nil if a column would squeeze the diagram or
+  /// couldn't hold what a strip does.
   private static func columnWidth(on size: Size) -> Int? {
-    let width = min(60, max(35, min(40, size.width - 80), min(size.width / 4 + 5, size.width / 6 + 17)))
+    let width = min(60, max(36, min(40, size.width - 80), min(size.width / 4 + 5, size.width / 6 + 17)))
     let textCells = (width - 4) * (size.height - 8)
-    return size.width >= 100 && textCells >= 80 * (stripRows - 1) ? width : nil
+    return size.width - width >= watchedDiagram.width && textCells >= 80 * (stripRows - 1) ? width : nil
   }
 
   /// Places the bars at the bottom of `body`, and returns the area above them.
   private mutating func placeBars(in body: Rect, statusRows: Int, keepsTimeline: Bool) -> Rect {
     let aboveTimeline = take(keepsTimeline || statusRows <= 1 ? 1 : 0, from: body, for: .timeline)
     let aboveActions = take(minActionRows == 1 ? 2 : minActionRows, from: aboveTimeline, for: .actions)
-    let content = take(max(1, statusRows), from: aboveActions, for: .status)
+    let content = take(panels[.timeline] == nil ? 2 : 1, from: aboveActions, for: .status)
     return content.split(top: Self.isTall(size) ? 1 : 0).1
+  }
+
+  /// Lets a message that has run out of rows to borrow cover what's above it, so that nothing is rearranged.
+  private mutating func growStatus(to rows: Int) {
+    guard let status = panels[.status], status.height < rows else { return }
+    let grown = Rect(x: status.x, y: status.maxY - rows, width: status.width, height: rows)
+    for (panel, rect) in visiblePanels where !rect.intersection(grown).isEmpty {
+      let (visible, covered) = rect.split(bottom: rect.intersection(grown).height)
+      panels[panel] = visible.isEmpty ? nil : visible
+      if panel == .diagram { coveredDiagramRows = covered.height }
+    }
+    panels[.status] = grown
   }
 
   /// Gives the bottom rows of an area to a panel, unless there are none, and returns the rest.
@@ -180,19 +197,17 @@ package struct ScreenLayout: Equatable, Sendable {
 
   // MARK: The lesson
 
-  private mutating func place(_ lesson: LessonSpace, in body: Rect, statusRows: Int, allowsColumn: Bool) {
-    if allowsColumn, let width = Self.columnWidth(on: size) {
+  private mutating func place(_ lesson: LessonSpace, in body: Rect, statusRows: Int) {
+    if let width = Self.columnWidth(on: size) {
       let content = placeBars(in: body, statusRows: statusRows, keepsTimeline: lesson.keepsTimeline)
       divide(content.split(right: width), between: .diagram, and: .lesson)
       return
     }
     if minActionRows > 0 { return placeForActing(lesson, in: body, statusRows: statusRows) }
-    let rows =
-      Self.isTall(size)
-      ? Self.stripRows + (size.height - 30) / 3 : min(Self.stripRows, body.height - Self.fullDiagram.height)
+    let rows = stripHeight(for: lesson, in: body)
     if lesson.isReading, !lesson.fits(Size(size.width, rows)) {
       placeTextAlone(in: body, statusRows: statusRows)
-    } else if Self.isTall(size) {
+    } else if !Self.isCompact(size) {
       let content = placeBars(in: body, statusRows: statusRows, keepsTimeline: lesson.keepsTimeline)
       divide(content.split(bottom: rows), between: .diagram, and: .lesson)
       if !lesson.fits(Size(size.width, rows)) { addTextTab(isCurrent: false) }
@@ -203,6 +218,13 @@ package struct ScreenLayout: Equatable, Sendable {
     } else {
       placeForWatching(lesson, in: body, statusRows: statusRows)
     }
+  }
+
+  /// Returns one of only two heights, so that the diagram doesn't change size with every page.
+  private func stripHeight(for lesson: LessonSpace, in body: Rect) -> Int {
+    let usual = Self.stripRows + (Self.isCompact(size) ? 0 : (size.height - 30) / 3)
+    let isLong = lesson.isReading && !lesson.fits(Size(size.width, usual))
+    return min(isLong ? max(usual, Self.maxStripRows) : usual, body.height - Self.fullDiagram.height)
   }
 
   private mutating func addTextTab(isCurrent: Bool) {
@@ -234,6 +256,7 @@ package struct ScreenLayout: Equatable, Sendable {
     // the page, so the diagram holds still.
     var extraStatusRows = max(0, statusRows - 1)
     var timelineRows = spareRows > extraActionRows ? 1 : 0
+    let diagramRows = sharedRows - pageRows - extraActionRows - timelineRows
     if timelineRows > 0, extraStatusRows > 0, !lesson.keepsTimeline {
       timelineRows = 0
       extraStatusRows -= 1
@@ -246,13 +269,15 @@ package struct ScreenLayout: Equatable, Sendable {
     if extraStatusRows > headingRows, !isMenuOpen { extraActionRows = 0 }
     rest = take(minActionRows + extraActionRows + menuRows, from: rest, for: .actions)
     rest = take(max(Self.watchingRows, pageRows - headingRows - missingRows), from: rest, for: .lesson)
-    let diagram = take(max(isMenuOpen ? 0 : 1, statusRows), from: rest, for: .status)
+    let freeRows = max(1, rest.height - diagramRows)
+    let diagram = take(min(freeRows, max(isMenuOpen ? 0 : 1, statusRows)), from: rest, for: .status)
     panels[.diagram] = diagram
   }
 
   /// Gives the diagram all but three rows. If the lesson and the status need all three, the timeline goes.
   private mutating func placeForWatching(_ lesson: LessonSpace, in body: Rect, statusRows: Int) {
-    let (diagram, strip) = body.split(bottom: max(Self.watchingRows, statusRows))
+    let (diagram, strip) = body.split(bottom: Self.watchingRows)
+    let statusRows = min(statusRows, strip.height)
     let freeRows = strip.height - statusRows
     let hasTimeline = freeRows > 0 && (lesson.keepsTimeline || lesson.noteRows(freeRows) < freeRows)
     let aboveTimeline = take(hasTimeline ? 1 : 0, from: strip, for: .timeline)
@@ -264,9 +289,20 @@ package struct ScreenLayout: Equatable, Sendable {
 
   // MARK: Other panels
 
+  private mutating func place(_ companions: [Companion], hasLesson: Bool) {
+    // Narrow panels go first if there's a column, because they can share it only while it's still whole.
+    let hasColumn = (panels[.lesson]?.x ?? 0) > 0
+    let early = companions.filter { hasColumn && $0.space.isNarrow }
+    let late = companions.filter { !hasColumn || !$0.space.isNarrow }
+    // In a compact window, a panel that nobody needs would make the diagram change size for nothing.
+    let isTight = hasLesson && Self.isCompact(size)
+    for companion in early + late where !isTight || companion.priority != .low { place(companion) }
+  }
+
   private mutating func place(_ companion: Companion) {
     guard let area = panels[.diagram] else { return }
-    if place(companion, in: area, leaving: Self.fullDiagram) || placeBelowLesson(companion) { return }
+    let roomy = companion.priority == .low ? Self.watchedDiagram : Self.fullDiagram
+    if place(companion, in: area, leaving: roomy) || placeBelowLesson(companion) { return }
     if companion.priority == .low || place(companion, in: area, leaving: Self.smallDiagram) { return }
     if companion.priority == .required {
       panels[companion.id] = area

@@ -56,7 +56,9 @@ package struct Workspace: Sendable {
   package mutating func send(_ event: PanelEvent, to id: PanelID, in context: ViewContext) -> [Intent]? {
     guard let index = index(of: id, receiving: event, in: context) else { return nil }
     var context = context
-    context.rect = layout(in: context)[id]
+    let layout = layout(in: context)
+    context.rect = layout[id]
+    context.coveredDiagramRows = layout.coveredDiagramRows
     return panels[index].handle(event, in: context)
   }
 
@@ -107,6 +109,7 @@ package struct Workspace: Sendable {
     }
     var context = context
     context.isEnterTaken = id == .lesson && status(of: focus, in: context).handlesEnter
+    if id == .diagram { context.coveredDiagramRows = coveredRows(below: rect, in: context) }
     panels[index].draw(on: &canvas, in: rect, context, frame)
     if !context.searchText.isEmpty, id == focus, id.info?.traits.contains(.searchable) == true {
       canvas.highlight(context.searchText, in: rect.inset(by: 1))
@@ -146,13 +149,24 @@ package struct Workspace: Sendable {
     var actions =
       context.hasActionBar ? ActionSpace(context.lesson?.page.activity, roster: context.roster) : nil
     actions?.isMenuOpen = context.isMenuOpen
-    let status = context.status.map { StatusBar($0, theme: Theme()) }
     return ScreenLayout(
       size, lesson: lessonSpace(for: size, in: context), companions: companions(in: context),
       zoomed: onlyPanel(on: size, in: context),
-      statusRows: context.status?.fullText == "" ? 0 : status?.preferredRows(width: size.width) ?? 1,
+      statusRows: statusRows(on: size, in: context),
       actions: actions,
       tabs: tabs(in: context))
+  }
+
+  private func statusRows(on size: Size, in context: ViewContext) -> Int {
+    guard let status = context.status else { return 1 }
+    return status.fullText.isEmpty ? 0 : StatusBar(status, theme: Theme()).preferredRows(width: size.width)
+  }
+
+  /// Returns how many of the diagram's rows the status covers, if `rect` is its place on the screen.
+  private func coveredRows(below rect: Rect, in context: ViewContext) -> Int {
+    guard statusRows(on: context.size, in: context) > 1 else { return 0 }
+    let layout = layout(in: context)
+    return layout[.diagram] == rect ? layout.coveredDiagramRows : 0
   }
 
   /// Returns the panel that has the screen to itself, if any.
@@ -231,6 +245,8 @@ package struct Workspace: Sendable {
     guard let rect = size.map({ Rect($0) }) ?? layout(in: context)[.diagram],
       let index = PanelID.diagram.index
     else { return nil }
+    var context = context
+    context.coveredDiagramRows = coveredRows(below: rect, in: context)
     return panels[index].map(in: rect, context)
   }
 
@@ -259,7 +275,7 @@ package struct Workspace: Sendable {
     let open = [detail, stage].compactMap(\.self).filter { $0 != .settings }
     return ViewTabs(
       panels: ([.diagram] + usual.filter { $0 != .settings } + open).uniqued(),
-      current: open.first ?? .diagram)
+      current: open.first ?? .diagram, otherPictures: context.otherPictures)
   }
 
   // MARK: Focus

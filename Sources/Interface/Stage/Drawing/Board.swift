@@ -22,6 +22,9 @@ package struct Board {
   /// Whether what's being drawn keeps its color at a lesson's pause.
   private var isDrawingLit = false
 
+  /// The node that what's being drawn is part of.
+  var owner: NodeID?
+
   init(_ size: Size, scene: Scene, theme: Theme, options: StageOptions) {
     canvas = Canvas(size)
     occupancy = Occupancy(size)
@@ -52,6 +55,9 @@ package struct Board {
   func isFree(_ cell: Point) -> Bool { !occupancy[cell].isReserved }
 
   func isFree(_ area: Rect) -> Bool { area.isEmpty || occupancy.hasRoom(for: area, over: .anything) }
+
+  /// Returns whether a cell is free and has no text in it, not even text that a label may replace.
+  func isOpen(_ cell: Point) -> Bool { isFree(cell) && content(at: cell) != .text }
 
   /// Returns whether a cell is free and has nothing in it.
   func isEmpty(_ cell: Point) -> Bool { isFree(cell) && content(at: cell) == .empty }
@@ -92,11 +98,11 @@ package struct Board {
 
   // MARK: Shapes
 
-  /// Draws one character, unless its cell is reserved.
+  /// Draws one character, unless its cell is reserved or holds text.
   mutating func put(
     _ scalar: Unicode.Scalar, _ style: Style, at cell: Point, as content: Occupancy.Content = .shape
   ) {
-    guard isFree(cell) else { return }
+    guard isOpen(cell) else { return }
     canvas[cell] = Cell(scalar, style)
     occupancy[cell] = Occupancy.Occupant(content: content, isLit: isDrawingLit)
   }
@@ -117,7 +123,9 @@ package struct Board {
     _ text: String, _ style: Style, at point: Point, as content: Occupancy.Content = .text
   ) -> Int {
     let end = canvas.write(text, at: point, style: style)
-    record(content, in: Rect(x: point.x, y: point.y, width: end - point.x, height: 1))
+    let area = Rect(x: point.x, y: point.y, width: end - point.x, height: 1)
+    record(content, in: area)
+    map.texts.append(PlacedText(text: text, area: area, owner: owner))
     return end
   }
 

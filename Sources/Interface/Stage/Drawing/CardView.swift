@@ -75,7 +75,7 @@ struct CardView {
   func drawName(on board: inout Board, at point: Point, _ alignment: Board.Alignment = .left) -> Rect {
     let area = board.write([Span(name, highlight ?? theme.fill(state))], at: point, alignment)
     if let number, board.isFree(Rect(x: area.x - 3, y: area.y, width: 3, height: 1)) {
-      board.overwrite("\(number) ", theme.style(.accent), at: Point(area.x - 2, area.y), as: .shape)
+      board.overwrite("\(number) ", theme.style(.accent), at: Point(area.x - 2, area.y))
     }
     if let marker { board.overwrite(marker, theme.style(state), at: Point(area.x - 1, area.y), as: .shape) }
     register(area, on: &board)

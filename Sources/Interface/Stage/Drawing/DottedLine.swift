@@ -11,8 +11,13 @@ struct DottedLine {
   init(from source: Rect, to target: Rect) {
     // Always trace in the same direction, so that a reply retraces its request.
     let isReversed = (source.x, source.y) > (target.x, target.y)
-    let start = Self.centerDot(of: isReversed ? target : source)
-    let end = Self.centerDot(of: isReversed ? source : target)
+    var start = Self.centerDot(of: isReversed ? target : source)
+    var end = Self.centerDot(of: isReversed ? source : target)
+    // The centers of level boxes can be half a row apart, which would put a step in the line.
+    if source.middle.y == target.middle.y {
+      start.y = max(start.y, end.y)
+      end.y = start.y
+    }
     let steps = max(abs(end.x - start.x), abs(end.y - start.y), 1)
     for step in 0...steps {
       let dot = Point(start.x + (end.x - start.x) * step / steps, start.y + (end.y - start.y) * step / steps)

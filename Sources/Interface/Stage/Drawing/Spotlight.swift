@@ -70,10 +70,13 @@ package struct Spotlight: Equatable, Sendable {
 
 extension Board {
   /// Draws something that belongs to a node, such as its log or its queue. It stays in color at a pause
-  /// that's about the node, unless that singles out an item.
+  /// that's about the node, unless that singles out an item, and a click on its text selects the node.
   mutating func draw(partOf node: NodeID?, _ body: (inout Board) -> Void) {
     let spotlight = options.spotlight
     let isOnItem = if case .item? = spotlight.callout?.target { true } else { false }
+    let previousOwner = owner
+    owner = node ?? owner
     draw(lit: !isOnItem && node.map(spotlight.nodes.contains) == true, body)
+    owner = previousOwner
   }
 }

@@ -50,6 +50,12 @@ package struct StageMap: Sendable {
   /// Messages and markers that a figure draws by itself, as a sequence diagram does with its arrows.
   var targets: [(area: Rect, selection: Selection)] = []
 
+  /// The parts of a figure that send a request when they're clicked, such as a bit that can be flipped.
+  var requests: [(area: Rect, command: Command)] = []
+
+  /// Everything that's been written, from back to front.
+  var texts: [PlacedText] = []
+
   package var defects: [Defect] = []
 
   mutating func place(_ node: NodeID, at rect: Rect) { places[node, default: []].append(rect) }
@@ -125,14 +131,20 @@ package struct StageMap: Sendable {
     return cells
   }
 
-  /// Returns what a click selects: a node, or else the nearest message or link within a cell or two.
-  func target(at point: Point, among messages: [MessageSnapshot]) -> Selection? {
+  /// Returns what a click selects: a node by its card, its name or any text that's part of it, or else the
+  /// nearest message or link within a cell or two.
+  func target(at point: Point, among messages: [MessageSnapshot], in roster: Roster) -> Selection? {
     if let node = places.keys.sorted().first(where: {
       places[$0, default: []].contains { $0.contains(point) }
     }) {
       return .node(node)
     }
     if let target = targets.last(where: { $0.area.contains(point) }) { return target.selection }
+    if let text = texts.last(where: { $0.area.contains(point) }),
+      let node = text.node(namedAt: point.x, in: roster) ?? text.owner
+    {
+      return .node(node)
+    }
     func isNear(_ cell: Point) -> Bool { abs(cell.x - point.x) <= 2 && abs(cell.y - point.y) <= 1 }
     if let message = messages.first(where: { cell(of: $0, motion: .smooth).map(isNear) == true }) {
       return .message(message.name)

@@ -12,6 +12,9 @@ package struct StagePane: Pane {
   /// The headlines' past, or nil to draw them without it.
   package var history: HeadlineHistory?
 
+  /// How many more rows the picture has than its rectangle. Something else is covering them for now.
+  package var coveredRows = 0
+
   /// - Parameter scene: The same moment as `diagram`, for the same audience.
   package init(_ diagram: Diagram, scene: Scene, theme: Theme, options: StageOptions = StageOptions()) {
     self.diagram = diagram
@@ -26,7 +29,8 @@ package struct StagePane: Pane {
 
   /// Draws everything that doesn't move, so that several frames can share it.
   package func backdrop(in rect: Rect) -> Backdrop {
-    var board = Board(Size(rect.width, rect.height), scene: scene, theme: theme, options: options)
+    var board = Board(
+      Size(rect.width, rect.height + coveredRows), scene: scene, theme: theme, options: options)
     let inside = board.bounds.inset(left: 1, right: 1)
     let headlines = HeadlineBar(headlines: diagram.headlines, history: history)
     let (top, rest) = inside.split(top: headlines.height(in: inside, glyphs: theme.glyphs))
@@ -46,7 +50,7 @@ package struct StagePane: Pane {
     board.scene.inFlightMessages = []
     board.scene.history = []
     board.resetDirtyRows()
-    return Backdrop(board: board, captions: diagram.messages, origin: rect.origin)
+    return Backdrop(board: board, captions: diagram.messages, rect: rect)
   }
 
   /// The figures to draw. A lesson's pause replaces their captions, and its callout the remarks on its node.
@@ -80,8 +84,10 @@ package struct Backdrop {
   package let board: Board
   let captions: MessageCaptions
 
-  /// Where the board's top left corner is on the screen.
-  let origin: Point
+  /// Where the visible part of the board is on the screen.
+  let rect: Rect
+
+  var origin: Point { rect.origin }
 
   /// Draws the backdrop with messages on top of it, and returns the screen rows that the messages touch.
   ///
@@ -99,15 +105,17 @@ package struct Backdrop {
       Traffic(messages: messages, captions: captions).draw(at: now ?? board.scene.now, on: &board)
     }
     var trafficRows = RowSet.none
-    for y in 0..<board.bounds.height where board.canvas.dirtyRows.contains(y) {
+    for y in 0..<rect.height where board.canvas.dirtyRows.contains(y) {
       trafficRows.insert(origin.y + y)
     }
     var rows = staleRows
     rows.formUnion(trafficRows)
     var picture = board.canvas
     board.theme.applyASCIIFallback(&picture, in: board.bounds)
-    canvas.put(picture, at: origin, rows: rows)
-    if let cursor = board.canvas.cursor { canvas.cursor = Point(origin.x + cursor.x, origin.y + cursor.y) }
+    canvas.withClip(to: rect) { $0.put(picture, at: origin, rows: rows) }
+    if let cursor = board.canvas.cursor, cursor.y < rect.height {
+      canvas.cursor = Point(origin.x + cursor.x, origin.y + cursor.y)
+    }
     return trafficRows
   }
 
@@ -117,11 +125,16 @@ package struct Backdrop {
       .loss
   }
 
+  /// Returns the request that a click at a point on the screen sends, if any.
+  package func request(at point: Point) -> Command? {
+    board.map.requests.last { $0.area.contains(Point(point.x - origin.x, point.y - origin.y)) }?.command
+  }
+
   /// Returns what a click at a point on the screen selects.
   func target(at point: Point, among messages: [MessageSnapshot]) -> Selection? {
+    guard rect.contains(point) else { return nil }
     let point = Point(point.x - origin.x, point.y - origin.y)
-    guard board.bounds.contains(point) else { return nil }
-    let target = board.map.target(at: point, among: messages)
+    let target = board.map.target(at: point, among: messages, in: board.scene.roster)
     return board.options.audience == .everyone || target?.node != nil ? target : nil
   }
 }

@@ -106,10 +106,10 @@ package struct Traffic {
 
     /// Moves the dot off any text or arrowhead. Returns nil if its route is too short to be worth a dot.
     func movedToOpenCell(on board: Board) -> Dot? {
-      let open = route.indices.filter { board.isFree(route[$0]) && !board.isMarker(route[$0]) }
+      let open = route.indices.filter { board.isOpen(route[$0]) && !board.isMarker(route[$0]) }
       if isRoutine, open.count < 3 { return nil }
       let mustShow = isSingledOut || message.due == nil || message.isCorrupt
-      let fallback = mustShow ? route.firstIndex(where: board.isFree) : nil
+      let fallback = mustShow ? route.firstIndex(where: board.isOpen) : nil
       guard let nearest = open.last(where: { $0 <= index }) ?? open.first ?? fallback else { return nil }
       var dot = self
       dot.index = nearest

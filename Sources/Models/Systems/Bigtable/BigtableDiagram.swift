@@ -2,6 +2,10 @@ import Engine
 import Figures
 
 extension Bigtable: Illustrated {
+  static func pictures(of run: Simulation<Bigtable>) -> [PictureChoice] {
+    [PictureChoice("Tablet servers"), PictureChoice("SSTables", topics: ["sstables"])]
+  }
+
   static func diagram(of run: Simulation<Bigtable>, topics: [String]) -> Diagram {
     let captions = MessageCaptions { view in
       switch message(in: view) {

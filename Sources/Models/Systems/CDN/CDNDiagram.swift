@@ -2,6 +2,13 @@ import Engine
 import Figures
 
 extension CDN: Illustrated {
+  static func pictures(of run: Simulation<CDN>) -> [PictureChoice] {
+    [
+      PictureChoice("Movies"), PictureChoice("New episodes", topics: ["episodes", "waiting", "queue"]),
+      PictureChoice("Local shows", topics: ["cities"]),
+    ]
+  }
+
   static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
     let delivery = Delivery(run, topics: topics)
     return Diagram(

@@ -2,6 +2,10 @@ import Engine
 import Figures
 
 extension Kafka: Illustrated {
+  static func pictures(of run: Simulation<Kafka>) -> [PictureChoice] {
+    [PictureChoice("Replication"), PictureChoice("Consumer lag", topics: ["reads"])]
+  }
+
   /// A page that asks for `reads` gets the consumer lag as a headline, instead of the in-sync replicas.
   static func diagram(of run: Simulation<Kafka>, topics: [String]) -> Diagram {
     let replicas = run.replicas

@@ -2,6 +2,10 @@ import Engine
 import Figures
 
 extension LamportClocks: Illustrated {
+  static func pictures(of run: Simulation<LamportClocks>) -> [PictureChoice] {
+    [PictureChoice("With clocks"), PictureChoice("Without clocks", topics: ["up"])]
+  }
+
   /// The fields on a page that hasn't introduced clocks yet. Its `topology: up` line leaves out the counter.
   private static let topicsWithoutClocks = ["up"]
 

@@ -2,6 +2,10 @@ import Engine
 import Figures
 
 extension MapReduce: Illustrated {
+  static func pictures(of run: Simulation<MapReduce>) -> [PictureChoice] {
+    [PictureChoice("Tasks"), PictureChoice("Word counts", topics: ["words"])]
+  }
+
   /// The tasks come first, unless the topic is `words`.
   static func diagram(of run: Simulation<MapReduce>, topics: [String]) -> Diagram {
     let picture = JobPicture(run)

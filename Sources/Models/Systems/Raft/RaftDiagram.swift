@@ -2,6 +2,13 @@ import Engine
 import Figures
 
 extension Raft: Illustrated {
+  static func pictures(of run: Simulation<Raft>) -> [PictureChoice] {
+    [
+      PictureChoice("Cluster"), PictureChoice("Logs", topics: ["log"]),
+      PictureChoice("Reads", topics: ["store"]),
+    ]
+  }
+
   /// A page that asks only for `store` gets a picture of the reads, and so does free play with leases.
   static func diagram(of run: Simulation<Raft>, topics: [String]) -> Diagram {
     let isAboutReads = topics == ["store"] || (topics.isEmpty && run.system.config.readMode == .lease)
@@ -14,6 +21,10 @@ extension Raft: Illustrated {
 }
 
 extension RaftReconfig: Illustrated {
+  static func pictures(of run: Simulation<RaftReconfig>) -> [PictureChoice] {
+    [PictureChoice("Cluster"), PictureChoice("Logs", topics: ["log"])]
+  }
+
   static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
     replicationDiagram(of: run, topics: topics)
   }

@@ -130,14 +130,18 @@ private struct OrderVersions {
   private var isNumbered: Bool { system.protection == .numbered }
 
   var packet: Packet {
-    let amount = Packet.Field(
+    let nodes = run.replicas.map(\.id)
+    let attackers = nodes.dropFirst().dropLast().suffix(1)
+    var amount = Packet.Field(
       "amount",
       cellLabels: (0..<8).map { "\(128 >> $0)" }, cellWidth: 3, isBracketed: system.hasMAC)
+    if let attacker = attackers.first {
+      amount.cellRequests = amount.cellLabels.map { .call(attacker, [Word("flip"), Word($0)]) }
+    }
     let fields = arranged(
       number: Packet.Field("seq", cellWidth: 3, isBracketed: system.macCoversNumber), amount: amount,
       mac: Packet.Field("MAC", cellWidth: 4))
-    let nodes = run.replicas.map(\.id)
-    let rows = customerRows(nodes[0]) + nodes.dropFirst().dropLast().suffix(1).map(attackerRow)
+    let rows = customerRows(nodes[0]) + attackers.map(attackerRow)
     return Packet(
       fields: fields, rows: rows + nodes.suffix(1).map(bankRow),
       bracket: Caption("covered by the MAC", state: .good))

@@ -2,6 +2,12 @@ import Engine
 import Figures
 
 extension ServiceIdentity: Illustrated {
+  static func pictures(of run: Simulation<ServiceIdentity>) -> [PictureChoice] {
+    // A token without a scope always shows its expiry.
+    guard run.system.checkLevel == .scoped else { return [] }
+    return [PictureChoice("Token scope"), PictureChoice("Token expiry", topics: ["expires"])]
+  }
+
   static func diagram(of run: Simulation<ServiceIdentity>, topics: [String]) -> Diagram {
     let picture = Picture(run: run, topics: topics)
     let captions = MessageCaptions(areShownWhilePlaying: true, caption: caption)

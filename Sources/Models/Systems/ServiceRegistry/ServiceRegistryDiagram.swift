@@ -57,8 +57,15 @@ extension ServiceRegistry: Illustrated {
       if list.isEmpty {
         return Card.Line("\(title): empty", or: "empty", state: run.now > .zero ? .bad : .muted)
       }
-      let numbers = list.map { "\($0.index)" }.joined(separator: " ")
-      return Card.Line(Caption("\(title): \(numbers)", or: numbers, "lists \(list.count)"))
+      let names = list.map(run.roster.name)
+      // A bare number would look like the key that selects some other node, so the short form is "recs1,2,3".
+      let stem = names[0].prefix { !$0.isNumber }
+      let brief = ([names[0]] + names.dropFirst().map { String($0.trimmingPrefix(stem)) }).joined(
+        separator: ",")
+      return Card.Line(
+        Caption(
+          "\(title): \(names.joined(separator: " "))", or: "\(title): \(brief)", "has \(brief)", brief,
+          "lists \(list.count)"))
     }
 
     /// The visitors, and the gateway below them.

@@ -2,6 +2,10 @@ import Engine
 import Figures
 
 extension TrueTime: Illustrated {
+  static func pictures(of run: Simulation<TrueTime>) -> [PictureChoice] {
+    [PictureChoice("Regions"), PictureChoice("Clock uncertainty", topics: ["clock"])]
+  }
+
   /// A page that asks for `clock` gets the leaders' clocks on a time ruler, instead of the regions' replicas.
   static func diagram(of run: Simulation<TrueTime>, topics: [String]) -> Diagram {
     guard topics.contains("clock") else {

@@ -2,6 +2,10 @@ import Engine
 import Figures
 
 extension WebTiers: Illustrated {
+  static func pictures(of run: Simulation<WebTiers>) -> [PictureChoice] {
+    [PictureChoice("Without prices"), PictureChoice("With prices", topics: ["price"])]
+  }
+
   static func diagram(of run: Simulation<WebTiers>, topics: [String]) -> Diagram {
     let picture = Picture(run: run, showsPrices: topics.contains("price"))
     return Diagram(headlines: picture.headlines, picture.flow, messages: .unlabeled)

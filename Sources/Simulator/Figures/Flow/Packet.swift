@@ -15,6 +15,9 @@ public struct Packet: Equatable, Sendable {
     /// Whether the packet's bracket spans this field.
     public let isBracketed: Bool
 
+    /// The request that a click on each cell sends, or none if the cells can't be changed.
+    public var cellRequests: [Command] = []
+
     public init(_ title: Caption, cellLabels: [String] = [""], cellWidth: Int, isBracketed: Bool = false) {
       self.title = title
       self.cellLabels = cellLabels

@@ -84,6 +84,27 @@ import Testing
     }
   }
 
+  @Test(arguments: [Size(80, 24), Size(120, 35)], 2...4)
+  func `a status that has no rows to borrow leaves the picture as it was`(_ size: Size, _ rows: Int) throws {
+    var play = try PlayScreen.free("raft", size)
+    let before = play.renderScreen()
+    play.status = String(repeating: "word ", count: (rows - 1) * size.width / 5 + 1)
+    let picture = try #require(play.layout[.diagram])
+    #expect(play.layout[.status]?.height == rows)
+    #expect(play.renderScreen().cropped(to: picture).rows == before.cropped(to: picture).rows)
+  }
+
+  @Test(arguments: [true, false])
+  func `a bigger window never has a smaller diagram than 80x24`(_ isReading: Bool) throws {
+    let lesson = ScreenLayout.LessonSpace(isReading: isReading)
+    let history = ScreenLayout.Companion(id: .history, space: .standard, priority: .low)
+    let small = try #require(ScreenLayout(Size(80, 24), lesson: lesson, companions: [history])[.diagram])
+    for size in (80...200).flatMap({ width in (24...60).map { Size(width, $0) } }) {
+      let diagram = try #require(ScreenLayout(size, lesson: lesson, companions: [history])[.diagram])
+      try #require(diagram.width >= small.width && diagram.height >= small.height, "\(size)")
+    }
+  }
+
   @Test(arguments: [
     (Size(120, 35), Size(80, 30)), (Size(140, 40), Size(100, 35)), (Size(200, 60), Size(150, 55)),
   ])

@@ -22,6 +22,22 @@ struct BoardTests {
     #expect(board.canvas.rows == ["   │ │ ", "─a─┼─▼─", "   │   "])
   }
 
+  @Test func `a dot never lands in text, even if the text isn't reserved`() {
+    var board = board(4, 1)
+    board.overwrite("a b", .plain, at: Point(0, 0))
+    board.fill(board.bounds, with: "●", .plain)
+    #expect(board.canvas.rows == ["a b●"])
+  }
+
+  @Test(arguments: 1...6, 1...6)
+  func `a line between level boxes stays in one row`(_ leftHeight: Int, _ rightHeight: Int) {
+    let left = Rect(x: 0, y: 5, width: 8, height: leftHeight)
+    let boxes = (0...10).map { Rect(x: 30, y: $0, width: 8, height: rightHeight) }
+    for right in boxes where right.middle.y == left.middle.y {
+      #expect(Set(DottedLine(from: left, to: right).cells.map(\.y)).count == 1)
+    }
+  }
+
   @Test func `an arrowhead follows its last step, unless it touches its target`() {
     var board = board(6, 2)
     board.arrow(through: [Point(0, 0), Point(2, 1)], style: .plain)

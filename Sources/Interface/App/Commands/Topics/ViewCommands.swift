@@ -1,5 +1,6 @@
 import Conditions
 import Engine
+import Figures
 import Lessons
 import Panels
 import Sessions
@@ -9,7 +10,7 @@ extension CommandTopic {
   /// Changing what's shown, and searching.
   static let views = CommandTopic([
     ShowViewCommand.self, LabelCommand.self, OrderCommand.self, SnapshotCommand.self,
-    FindCommand.self, NodeViewCommand.self,
+    FindCommand.self, PictureCommand.self, NodeViewCommand.self,
     ProblemsCommand.self,
   ])
 }
@@ -29,6 +30,51 @@ struct ShowViewCommand: NamedCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     play.putOnStage(view)
     return nil
+  }
+}
+
+/// Switches to another of the pictures that a system's lessons use.
+struct PictureCommand: NamedCommand {
+  static let name = "picture"
+  static let bindings = [
+    KeyBinding(
+      ViewTabs.pictureKey, "switch to another picture", example: "picture 2", PictureCommand(number: nil)
+    )
+    .refused { $0.lesson == nil ? nil : .needsFreePlay }
+  ]
+
+  /// The picture's number, starting at 1; nil for the only other one, or else to let the learner pick.
+  let number: Int?
+  var arguments: String { number.map(String.init) ?? "" }
+  var traits: CommandTraits { .omittedFromPlainHelp }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    Self(number: reader.isAtEnd ? nil : try reader.integer("the number of a picture", in: 1...99))
+  }
+
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    guard play.lesson == nil else { return .refused(.needsFreePlay, command: Self.name) }
+    let pictures = play.world.pictures
+    let others = play.controller.otherPictures
+    guard !others.isEmpty else { return .message("This system has only one picture.") }
+    if let number {
+      guard let picture = pictures[ifPresent: number - 1] else {
+        return .invalid("There's no picture \(number). Choose one from 1 to \(pictures.count).")
+      }
+      return show(picture, in: &play)
+    }
+    if others.count == 1 { return show(others[0], in: &play) }
+    let rows = zip(1..., pictures).map { Picker.Row(title: $1.title, detail: "", command: Self(number: $0)) }
+    let current = pictures.firstIndex { !others.contains($0) } ?? 0
+    return .present(.picker(Picker(title: "Choose a picture", rows: rows, selectedIndex: current)))
+  }
+
+  private func show(_ picture: PictureChoice, in play: inout PlayScreen) -> CommandOutcome {
+    play.controller.picture = picture
+    play.putOnStage(.cluster)
+    // Another picture may have other nodes for the digits to select.
+    play.updateSelection(isNewPage: true)
+    return .message("Picture: \(picture.title).")
   }
 }
 

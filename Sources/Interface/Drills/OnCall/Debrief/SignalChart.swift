@@ -15,6 +15,9 @@ struct SignalChart: Pane {
 
   private static let labelWidth = 7
 
+  /// What tells the runs' lines apart, in order, if there's no color to do it.
+  private var symbols: [Unicode.Scalar] { theme.palette.variant == .mono ? ["o", "+", "x"] : [] }
+
   private var moves: [TimedAction] { runs.contains { $0.plan == .yours } ? shift.moves : [] }
   private var labelRows: Int { moves.isEmpty ? 1 : 2 }
 
@@ -30,13 +33,18 @@ struct SignalChart: Pane {
     canvas.write("0", at: Point(rect.x, plot.maxY - 1), style: muted)
     let scale = Plot(rows: plot.height, range: 0...max(0, top.amount ?? 0))
     // Where lines meet, the one that's drawn first keeps its color.
-    for run in runs {
+    for (index, run) in runs.enumerated() {
       var line = DotCanvas(plot, glyphs: theme.glyphs)
       let dots = points(of: run.plan).map { second, value in
         Point(dotColumn(of: second, in: plot), plot.y * 4 + scale.dotRow(for: value.amount ?? 0))
       }
       for (start, end) in zip(dots, dots.dropFirst()) { line.addLine(from: start, to: end) }
       line.draw(on: &canvas, style: theme.style(run.role))
+      guard let symbol = symbols[ifPresent: index] else { continue }
+      // The runs take turns, so that a stretch that they share shows all of their symbols.
+      for (cell, _) in line.cells where cell.x % symbols.count == index {
+        canvas[cell] = Cell(symbol, theme.style(run.role))
+      }
     }
     drawAxis(on: &canvas, below: plot, from: rect.x)
   }
@@ -53,7 +61,9 @@ struct SignalChart: Pane {
 
   private func drawHeading(on canvas: inout Canvas, in rect: Rect) {
     canvas.fill(rect.split(top: 1).0, with: Cell("─", theme.style(.faint)))
-    let legend = runs.map { Span("  ● \($0.name)", theme.style($0.role)) }
+    let legend = runs.enumerated().map {
+      Span("  \(symbols[ifPresent: $0] ?? "●") \($1.name)", theme.style($1.role))
+    }
     let x = max(rect.x, rect.maxX - legend.map(\.text.columns).reduce(0, +))
     let title = shift.signalName.replacing("_", with: " ").capitalizedFirst + " "
     canvas.write([Span(title, Style(attributes: .bold))], at: rect.origin, width: x - rect.x)

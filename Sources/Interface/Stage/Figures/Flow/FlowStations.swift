@@ -85,7 +85,7 @@ struct FlowStations {
       for (station, frame) in zip(column.tier.stations, column.frames) {
         guard let summary = CardView(station.card, on: board).summary else { continue }
         let spot = Spot(frame.middle.x, frame.maxY, .center, width: frame.width + 2)
-        board.label(summary, at: [spot], over: .background)
+        board.draw(partOf: station.node) { $0.label(summary, at: [spot], over: .background) }
       }
     }
   }

@@ -62,6 +62,11 @@ struct PacketView {
     for (cell, label) in field.cellLabels.enumerated() {
       board.label(Caption(label, state: .muted), at: [Spot(center(ofCell: cell), box.maxY - 1, .center)])
     }
+    for (cell, command) in field.cellRequests.enumerated() {
+      let x = center(ofCell: cell) - field.cellWidth / 2
+      board.map.requests.append(
+        (Rect(x: x, y: box.y + 1, width: field.cellWidth, height: box.height - 1), command))
+    }
     for (rowIndex, row) in packet.rows.enumerated() where row.cells.indices.contains(index) {
       for (cell, caption) in row.cells[index].enumerated() {
         let isMarked = caption.state == .bad

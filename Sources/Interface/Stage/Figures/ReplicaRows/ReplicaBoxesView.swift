@@ -69,14 +69,14 @@ struct ReplicaBoxesView {
       board.route(
         from: client.node, to: replica.node, along: Wire.cells(through: corners), isDrawn: index == target)
       guard index == target else { continue }
+      // Starting behind the client's card gives a wire that turns right away its corner.
+      let path = [Point(start.x, client.area.y)] + corners
       // A client that hasn't sent anything gets no arrowhead.
       guard party.target != nil else {
-        let cells = board.wire(through: corners, style: board.theme.style(Role.faint))
-        // A wire of one cell has no direction of its own.
-        if cells.count == 1 { board.put("│", board.theme.style(Role.faint), at: start, as: .line) }
+        board.wire(through: path, style: board.theme.style(Role.faint))
         continue
       }
-      board.arrow(through: corners, into: replica.area, style: board.theme.style(Role.muted))
+      board.arrow(through: path, into: replica.area, style: board.theme.style(Role.muted))
       // The only cell of a short link has to stay free for its messages and faults.
       if start.y > replica.area.maxY { board.reserve(corners[1]) }
     }
@@ -120,12 +120,12 @@ struct ReplicaBoxesView {
     return [Point(left.area.x + 1, y), Point(left.area.x + 1, layout.archY), Point(right.area.maxX - 2, y)]
   }
 
-  /// Names the links. The label isn't reserved, so that messages pass through it.
+  /// Names the links.
   private func drawLinkLabel(on board: inout Board) {
     let label = " replication "
     let spot = Rect(x: replicas[0].area.x + 4, y: layout.archY, width: label.columns, height: 1)
     guard replicas.count > 2, board.isFree(spot) else { return }
-    board.overwrite(label, board.theme.style(Role.muted), at: spot.origin)
+    board.write(label, .muted, at: spot.origin)
   }
 
   // MARK: Quorums

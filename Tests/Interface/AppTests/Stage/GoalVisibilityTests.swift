@@ -1,0 +1,56 @@
+import Foundation
+import Lessons
+import Sampling
+import TUI
+import Testing
+
+@testable import App
+
+/// Every goal is written for 80x24 and won there, so what that window shows is the state that it needs.
+@Suite struct GoalVisibilityTests {
+  /// Common windows, and those on either side of a change of layout.
+  private static let sizes =
+    ProcessInfo.processInfo.environment["NETSPLIT_SIZES"]?.split(separator: ",").map { text in
+      let parts = text.split(separator: "x").compactMap { Int($0) }
+      return Size(parts[0], parts[1])
+    } ?? [
+      Size(80, 40), Size(90, 27), Size(100, 30), Size(116, 28), Size(120, 35), Size(140, 24), Size(160, 45),
+      Size(200, 60),
+    ]
+
+  private static var lessonIDs: [String] {
+    let library = AppFlowTests.Home().app().library
+    let ids = library.course.map(\.id) + library.challenges.map(\.id)
+    let step = max(1, ids.count / sampleSize(quick: 2, long: 12, sweep: ids.count))
+    return (["paxos"] + stride(from: 0, to: ids.count, by: step).map { ids[$0] }).uniqued()
+  }
+
+  @Test(arguments: lessonIDs)
+  func `a bigger window shows all the state of a goal that 80x24 does`(_ id: String) throws {
+    let lesson = try AppFlowTests.Home().app().library.lesson(id)
+    guard systemsToCheck.contains(lesson.scenario.system.name) else { return }
+    for step in lesson.steps {
+      for (index, page) in Page.pages(of: step).enumerated() {
+        guard case .goal = page.task else { continue }
+        var play = PlayScreen(lesson, step: step.id, isPreview: true)
+        if index != play.lesson?.pageIndex { play.turnPage { $0.open(page: index, in: &$1) } }
+        let reproduction = "netsplit learn \(id) --step \(step.id), page \(index + 1)"
+        expectNothingMissing(in: play, reproduction)
+        expectNothingMissing(in: HintedSolution(from: play).play, "\(reproduction), solved")
+      }
+    }
+  }
+
+  private func expectNothingMissing(in small: PlayScreen, _ reproduction: String) {
+    let essential = VisibleState(of: small)
+    for size in Self.sizes {
+      var play = small
+      play.size = size
+      let missing = essential.missing(from: VisibleState(of: play))
+      guard !missing.isEmpty else { continue }
+      Issue.record(
+        "Missing \(missing.joined(separator: "; ")): \(play.report(reproduction))\n\(small.report("Compare"))"
+      )
+    }
+  }
+}

@@ -1,0 +1,54 @@
+import Engine
+import Figures
+import Lessons
+import Sampling
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+@testable import Stage
+
+/// The lessons' pictures in free play.
+@Suite struct PictureChoiceTests {
+  @Test func `one key switches to TrueTime's intervals and back`() throws {
+    var play = try PlayScreen.free("truetime")
+    let key = try #require(Key(ViewTabs.pictureKey))
+    for showsRuler in [true, false] {
+      #expect(play.renderScreen().buttons.contains { $0.key == key })
+      _ = play.update(key)
+      let figure = play.world.declaredDiagram(topics: play.context.topics)?.figures.first
+      #expect((figure is TimeRuler) == showsRuler)
+    }
+  }
+
+  @Test(.long) func `free play offers every kind of figure that a lesson asks for`() throws {
+    for lesson in try TextScenes.lessonPaths.map(TextScenes.lesson) {
+      let world = LessonRun.makeSession(for: lesson).world
+      func kinds(_ topics: [String]) -> [String] {
+        world.declaredDiagram(topics: topics)?.figures.map { "\(type(of: $0))" } ?? []
+      }
+      let offered = [kinds([])] + world.pictures.map { kinds($0.topics) }
+      for topics in lesson.steps.compactMap(\.layout?.fields) {
+        #expect(offered.contains(kinds(topics)), "Add \(topics) to \(lesson.scenario.system.name)'s pictures")
+      }
+    }
+  }
+
+  @Test(.long, arguments: systemsToCheck)
+  func `each picture is clean, and differs from the others`(_ name: String) throws {
+    var play = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
+    guard !play.world.pictures.isEmpty else { return }
+    play.advance(by: .seconds(2))
+    var seen: Set<[String]> = []
+    for number in 1...play.world.pictures.count {
+      _ = play.run(line: "picture \(number)")
+      let reproduction = "netsplit play \(name), then picture \(number) at 2s"
+      expectCleanScreens(play, reproduction)
+      let rows = play.renderScreen().cropped(to: try #require(play.layout[.diagram])).rows
+      let isNew = seen.insert(rows).inserted
+      #expect(isNew, play.report(reproduction))
+    }
+  }
+}
