@@ -1,4 +1,5 @@
 import Engine
+import Figures
 import Sessions
 
 /// The moves that the learner can make at the playhead.
@@ -13,6 +14,8 @@ package struct LegalMoves {
 
   private let world: any World
   private let activity: Activity
+  /// Whether there's no `do` fence, so that the moves in the system's playground apply.
+  private let usesPlayground: Bool
   private let phase: Phase
   private let earlierMoves: [Timed<Command>]
   private let script: [Timed<Command>]
@@ -21,6 +24,7 @@ package struct LegalMoves {
   package init(in session: Session) { self.init(in: session, activity: nil, phase: .playing) }
 
   init(in session: Session, activity: Activity?, phase: Phase) {
+    usesPlayground = activity == nil
     var activity = activity ?? Activity()
     if phase == .won { activity.maxMoves = nil }
     self.activity = activity
@@ -78,7 +82,7 @@ package struct LegalMoves {
   package var all: [Move] {
     let ids = world.idsInUse
     return ids.flatMap { moves(on: $0) } + world.inFlightMessages.flatMap { moves(on: $0) }
-      + ids.flatMap(requests) + networkMoves + world.parameters.flatMap { moves(on: $0) }
+      + requests + networkMoves + world.parameters.flatMap { moves(on: $0) }
   }
 
   private func legal(_ faults: [Fault], on subject: Move.Subject) -> [Move] {
@@ -116,6 +120,17 @@ package struct LegalMoves {
       faults += choices(.cut, usually: links.map { .cut($0) }).map(restoringIfCut)
     }
     return legal(faults + choices(.link, usually: []) + choices(.clog, usually: []), on: .node(id))
+      + timerMoves(on: id)
+  }
+
+  private func timerMoves(on id: NodeID) -> [Move] {
+    guard usesPlayground, !world.schema.isExternal, world.condition(of: id) == .up else { return [] }
+    return world.playground.timers.compactMap { preset in
+      let command = Command.fault(.fire(id, timer: preset.timer, number: 1))
+      guard world.node(id).timers.contains(where: { $0.name == preset.timer }), refusal(of: command) == nil
+      else { return nil }
+      return Move(subject: .node(id), key: preset.key, menu: nil, label: preset.label, command: command)
+    }
   }
 
   private static func clockPresets(for id: NodeID) -> [Fault] {
@@ -147,37 +162,36 @@ package struct LegalMoves {
 
   // MARK: Requests
 
-  /// The step's own requests, from all of their senders, or nil if it leaves that to the system's examples.
+  /// The step's own requests, from all of their senders, or nil if it leaves that to the system.
   package var offeredRequests: [Move]? {
-    let offers = activity.offers.filter { $0.command.kind == .request }
-    return offers.isEmpty ? nil : legalRequests(offers)
+    RequestMoves(world: world, activity: activity).offered?.filter(canSend)
   }
 
-  /// Returns what a client can send or, in a system without clients, what a node can be asked.
-  package func requests(from sender: NodeID) -> [Move] {
-    if let offeredRequests { return offeredRequests.filter { $0.subject == .request(from: sender) } }
-    guard activity.permits(.request), roster.clients.isEmpty || roster.isClient(sender) else { return [] }
-    let parser = CommandText(roster: roster, schema: world.schema)
-    let examples = world.schema.description.examples.compactMap {
-      try? parser.parse("op \(roster.name(sender)) \($0)")
-    }
-    return legalRequests(examples.map { Activity.Offer(command: $0) }).filter { move in
-      // The examples are for any node, so some of them would have this one address itself.
-      guard case .call(_, let words) = move.command, !roster.isClient(sender) else { return true }
-      return !words.dropFirst().contains { $0.text == roster.name(sender) }
-    }
+  /// Every request, from each of its senders.
+  package var requests: [Move] {
+    if let offeredRequests { return offeredRequests }
+    guard activity.permits(.request) else { return [] }
+    let source = RequestMoves(world: world, activity: activity)
+    // A step without offers gets the examples, which are what its solution was written with.
+    let moves = (usesPlayground ? source.presets : nil) ?? source.examples
+    let senders = Set(moves.compactMap(\.sender)).filter { world.node($0).inspection?.isSpare != true }
+    return moves.filter { $0.sender.map(senders.contains) == true && canSend($0) }
   }
 
-  /// Assigns the keys before it filters, so that a key keeps its meaning for the whole step.
-  private func legalRequests(_ offers: [Activity.Offer]) -> [Move] {
-    var letters = Mnemonics(taken: Set(activity.reservedKeys + offers.compactMap(\.key)))
-    return offers.compactMap { offer in
-      guard case .call(let sender, let words) = offer.command else { return nil }
-      let label = offer.label ?? words.map(\.text).joined(separator: " ").capitalizedFirst
-      guard let key = offer.key ?? letters.take(for: label, by: roster.name(sender)).first else { return nil }
-      guard world.condition(of: sender) != .down, refusal(of: offer.command) == nil else { return nil }
-      return Move(subject: .request(from: sender), key: key, menu: nil, label: label, command: offer.command)
-    }
+  /// Returns what a client can send, or what a node can be asked.
+  package func requests(from sender: NodeID) -> [Move] { requests.filter { $0.sender == sender } }
+
+  /// Returns the request that a menu opens on, such as a write of a value that hasn't been used yet.
+  package func suggestion(among moves: [Move]) -> Move? {
+    guard let first = moves.first, let sender = first.sender,
+      let preset = world.playground.requests.first(where: { $0.key == first.key }),
+      let choice = preset.suggestion(for: sender, in: world)
+    else { return nil }
+    return moves.first { $0.command == .call(sender, choice.words) }
+  }
+
+  private func canSend(_ request: Move) -> Bool {
+    request.sender.map(world.condition) != .down && refusal(of: request.command) == nil
   }
 
   // MARK: Settings

@@ -59,6 +59,8 @@ package enum MoveKey: Character, CaseIterable, Sendable {
 /// The letters that screens keep for themselves, so that no move may take them.
 package enum ReservedKey: Character, Sendable {
   case messages = "m"
+  /// Only where the requests are the system's, since a step's own offers each have one sender.
+  case nextSender = "n"
   case quit = "q"
   case nodeView = "v"
   case undo = "z"

@@ -45,12 +45,13 @@ struct PaletteContents {
     guard play.takesMoves, play.controller.audience == .everyone else { return [] }
     let legalMoves = play.controller.legalMoves
     let offered = play.offeredMoves
-    let moves = play.visibleNodes.flatMap { legalMoves.moves(on: $0) + legalMoves.requests(from: $0) }
+    let moves = play.visibleNodes.flatMap { legalMoves.moves(on: $0) }
       .filter { $0.menu == nil && !offered.contains($0) }
+    let requests = legalMoves.requests.filter { !offered.contains($0) }
     let settings = play.world.parameters.filter { !legalMoves.moves(on: $0).isEmpty }.map {
       Entry("Set \($0.name)…", detail: $0.summary, isSuggested: false, action: .type("set \($0.name) "))
     }
-    return (offered.filter { $0.menu != nil } + moves).map(entry) + settings
+    return (offered.filter { $0.menu != nil } + moves + requests).map(entry) + settings
   }
 
   private func entry(for move: Move) -> Entry {

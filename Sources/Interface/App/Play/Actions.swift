@@ -32,9 +32,12 @@ struct Actions {
       let repairs = add(play.moves(on: .node(node)).filter(\.command.kind.isRepair))
       if !repairs.isEmpty { groups.append(ActionBar.Group(play.roster.name(node), repairs)) }
     }
-    let requests = requests
-    for id in play.roster.ids where play.controller.audience.canSee(id) {
-      let buttons = add(requests.filter { $0.subject == .request(from: id) })
+    let row = RequestRow(play, legalMoves: legalMoves)
+    for id in row.senders {
+      var buttons = add(row.moves.filter { $0.sender == id })
+      if id == row.senders.last, let (label, command) = row.senderSwitch {
+        buttons.append(add(ReservedKey.nextSender.rawValue, label, command))
+      }
       let name = play.roster.name(id)
       if groups.first?.subject == name {
         groups[0] = ActionBar.Group(name, groups[0].buttons + buttons, isSelected: true)
@@ -84,28 +87,18 @@ struct Actions {
     return arrows.last { $0.name == name }?.label.wordings.first { (1...12).contains($0.columns) }
   }
 
-  /// The step's requests or else those of the selection, of a client near it, or of the first sender.
-  private var requests: [Move] {
-    if let offered = legalMoves.offeredRequests { return offered }
-    let roster = play.roster
-    let selected = play.controller.audience.node ?? play.selection?.node
-    let nearby = roster.ids.filter { roster.client($0)?.nearestNode == selected.map(roster.name) }
-    for sender in [selected].compactMap(\.self) + nearby + roster.ids {
-      let requests = legalMoves.requests(from: sender)
-      if !requests.isEmpty, !play.world.node(sender).isSpare { return requests }
-    }
-    return []
-  }
-
   /// Returns a button for each key. A key that has several moves opens a menu of them.
   private mutating func add(_ newMoves: [Move]) -> [ActionBar.Button] {
     moves += newMoves
     return newMoves.map(\.key).uniqued().map { key in
       let choices = newMoves.filter { $0.key == key }
       let first = choices[0]
-      if choices.count == 1 { return add(key, first.label, SubmitCommand(first.command, startsClock: true)) }
+      if choices.count == 1, first.sender == nil || first.menu == nil {
+        return add(key, first.label, SubmitCommand(first.command, startsClock: true))
+      }
       let title = first.menu ?? first.command.name.capitalizedFirst
-      return add(key, "\(title)…", OpenMoveMenuCommand(menu: MoveMenu(title: selectionName, moves: choices)))
+      let subject = first.sender.map(play.roster.name) ?? selectionName
+      return add(key, "\(title)…", OpenMoveMenuCommand(menu: MoveMenu(title: subject, moves: choices)))
     }
   }
 

@@ -1,4 +1,5 @@
 import Engine
+import Figures
 import Lessons
 import Panels
 import Sessions
@@ -29,11 +30,36 @@ struct AwaitedRequest: Sendable {
   }
 
   /// Returns a sentence about how the request ended, or nil if the trace has none.
-  func result(in world: any World, activity: Activity?) -> String? {
+  func result(in world: any World, label: (Command) -> String?) -> String? {
     guard arrival == nil, number < world.operationCount, let index = world.operation(number).endTraceIndex,
       index < world.traceCount
     else { return nil }
-    return world.traceView(index).responseSentence { activity?.label(of: $0) }
+    return world.traceView(index).responseSentence(label: label)
+  }
+}
+
+/// Putting the learner's requests into the words of the buttons that sent them.
+extension RunController {
+  func label(ofRequest command: Command) -> String? {
+    if let lesson { return lesson.page.activity?.label(of: command) }
+    guard case .call(_, let words) = command else { return nil }
+    let world = session.world
+    return world.playground.requests.compactMap { $0.label(of: words, in: world.roster) }.first
+  }
+
+  /// Returns what the status says about one of free play's own requests, or nil for any other command.
+  func sentence(forRequest command: Command) -> String? {
+    guard lesson == nil, case .call(let sender, _) = command else { return nil }
+    return label(ofRequest: command).map { "\(session.world.roster.name(sender)) requests: \($0)." }
+  }
+
+  /// How the learner's last move in free play ended, if it was a request.
+  var lastResponse: String? {
+    let world = session.world
+    guard lesson == nil, audience == .everyone, !world.isWorkloadOn, world.operationCount > 0,
+      session.branches.commands.last?.content.kind == .request
+    else { return nil }
+    return AwaitedRequest(number: world.operationCount - 1).result(in: world, label: label)
   }
 }
 
@@ -63,7 +89,7 @@ extension PlayScreen {
     if case .goalReached = lastOutcome { return }
     if hasScreen {
       let result =
-        controller.audience == .everyone ? request.result(in: world, activity: lesson?.page.activity) : nil
+        controller.audience == .everyone ? request.result(in: world, label: controller.label) : nil
       show(.message(result ?? "Paused.", hint: "Press Space to keep playing."))
     } else {
       show(.stoppedInPlainMode(at: visibleWorld.now))

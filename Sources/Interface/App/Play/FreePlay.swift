@@ -29,7 +29,7 @@ extension PlayScreen {
   }
 }
 
-/// Experiments, and the restarts that keep a system busy after it has finished its work.
+/// Experiments, and the other reasons that free play starts a new run.
 extension RunController {
   /// How long a run plays before an experiment, at the system's usual speed, so that there's state to break.
   private static let warmUpTime = Duration.seconds(5)
@@ -37,11 +37,12 @@ extension RunController {
   /// Carries out an experiment and starts playing it.
   ///
   /// It continues the current run if it can. An earlier experiment's damage would spoil it, though, so in
-  /// that case it gets a new run.
+  /// that case it gets a new run. So it does if the run began without the traffic that it counts on.
   mutating func run(_ experiment: Experiment) -> CommandOutcome {
     let startsAtZero = experiment.needsNewRun || session.scenario.workload.restartDelay != nil
     let followsAnother = session.branches.commands.contains(where: isPartOfExperiment)
-    let needsNewRun = startsAtZero || followsAnother
+    let lacksTraffic = session.scenario != session.scenario.startingWithTraffic(true)
+    let needsNewRun = startsAtZero || followsAnother || lacksTraffic
     for isNewRun in needsNewRun ? [true] : [false, true] {
       var controller = self
       if isNewRun { controller.startNewRun(seed: session.scenario.seed) }
@@ -65,6 +66,15 @@ extension RunController {
     return .invalid("This experiment doesn't work with the current nodes and settings.")
   }
 
+  /// Starts a new run for a setting that changes the number of nodes, which is fixed during a run.
+  mutating func restart(with setting: Command, nodeCount: Int) -> CommandOutcome {
+    saveForUndo()
+    if !session.scenario.hasWorkload { isPlaying = false }
+    session.start(session.scenarioForNewRun.starting(with: setting), name: session.name)
+    didOpenRun()
+    return .message("Started a new run with \(nodeCount) nodes. Press z to undo.")
+  }
+
   /// Starts the next run if the workload asks for one, and the learner has only been watching.
   mutating func restartIfFinished() {
     guard case .free = mode, awaitsRestart, let delay = session.scenario.workload.restartDelay,
@@ -86,7 +96,7 @@ extension RunController {
 
   /// Starts a new run that keeps the settings that the learner chose, but not those of an experiment.
   private mutating func startNewRun(seed: UInt64) {
-    var scenario = session.scenario
+    var scenario = session.scenario.startingWithTraffic(true)
     if let experiment, experiment.scenario == scenario { scenario = experiment.originalScenario }
     scenario.seed = seed
     for command in session.branches.commands where !isPartOfExperiment(command) {

@@ -36,6 +36,7 @@ struct RunController: Sendable {
   var undoneMove: Command?
   /// The last experiment, whose commands undo and redo treat as one action.
   @Boxed var experiment: ExperimentRun?
+  private var trafficStops = TrafficStops()
   /// The notes and answers so far, for saving a run that has no lesson to keep track of them.
   var claims: [Claim] = []
   /// The titles of the programs' problems that the learner has been told about.
@@ -165,7 +166,7 @@ struct RunController: Sendable {
     if lesson?.setback(in: session)?.isFinal == true { return .stalled(MoveRefusal.lost.message) }
     return world.inFlightMessages.contains(where: \.isAwaitingDelivery)
       ? .stalled("Messages are waiting. Press m to select one, then g to deliver it.")
-      : .stalled("Nothing else is scheduled, so the clock waits for a move.")
+      : .stalled(lastResponse ?? "Nothing else is scheduled, so the clock waits for a move.")
   }
 
   // MARK: Stepping and seeking
@@ -272,11 +273,14 @@ struct RunController: Sendable {
     }
     var prefix = session.isAtLatest || lesson?.puzzle != nil ? "" : "New branch (z to undo). "
     let earlierWatch = lesson?.pendingWatch(in: session)
+    var suffix = ""
     var sequel = Puzzle.Sequel.wait(nil)
     do {
       if let puzzle = lesson?.puzzle, endsMove {
         sequel = try puzzle.make(command, in: &session)
         beforeRestart = nil
+      } else if lesson == nil {
+        suffix = try trafficStops.submit(command, to: &session, during: experiment).map { " \($0)" } ?? ""
       } else {
         try session.submit(command)
       }
@@ -295,7 +299,7 @@ struct RunController: Sendable {
       didOpenRun()
     }
     didPlay()
-    let description = StatusSentence.describe(command, in: world)
+    let description = (sentence(forRequest: command) ?? StatusSentence.describe(command, in: world)) + suffix
     let line = StatusLine(text: prefix + description) { [prefix] in
       StatusSentence.stillHolds(description, of: command, in: $0.world) ? prefix + description : nil
     }
@@ -339,6 +343,7 @@ struct RunController: Sendable {
     let endsExperiment = experiment?.isUndoneByRestoring(in: session) == true && beforeRestart != nil
     if !endsExperiment, let undoneCommand = session.branches.commands.last, session.undo() {
       while let last = session.branches.commands.last, isOneAction(last, undoneCommand), session.undo() {}
+      if trafficStops.endsHalfway(session) { _ = session.undo() }
       if isPartOfExperiment(undoneCommand) { return .message("Back to before the experiment.") }
       let retreat = Puzzle.Retreat.beforeMove(undoneCommand.content)
       return .message(retreat.sentence(in: session.scenario, activity: lesson?.page.activity))
@@ -353,6 +358,7 @@ struct RunController: Sendable {
 
   mutating func redo() -> CommandOutcome {
     guard session.redo() else { return .message("Nothing to redo.") }
+    if trafficStops.endsHalfway(session) { _ = session.redo() }
     if let redoneCommand = session.branches.commands.last {
       while let next = session.branches.nextRedoCommand, isOneAction(next, redoneCommand), session.redo() {}
       if isPartOfExperiment(redoneCommand) { session.seek(to: redoneCommand.position.instant) }
@@ -374,20 +380,12 @@ struct RunController: Sendable {
     saveForUndo()
     defer { didOpenRun() }
     guard lesson != nil else {
-      session.start(session.scenario, name: session.name)
-      return .message("Started over with the same seed. Press z to undo.")
+      session.start(session.scenarioForNewRun, name: session.name)
+      let traffic = world.isWorkloadOn ? "" : ", and the traffic still off"
+      return .message("Started over with the same seed\(traffic). Press z to undo.")
     }
     mode.lesson?.restart(in: &session)
     return .message("Started this step over with the same seed. Press z to undo.")
-  }
-
-  /// Starts a new run for a setting that changes the number of nodes, which is fixed during a run.
-  private mutating func restart(with setting: Command, nodeCount: Int) -> CommandOutcome {
-    saveForUndo()
-    if !session.scenario.hasWorkload { isPlaying = false }
-    session.start(session.scenario.starting(with: setting), name: session.name)
-    didOpenRun()
-    return .message("Started a new run with \(nodeCount) nodes. Press z to undo.")
   }
 
   mutating func saveForUndo() {

@@ -6,7 +6,10 @@ import TUI
 /// The selected node, link or message, which is what keys act on.
 struct SelectionState: Sendable {
   var selection: Selection? {
-    didSet { if case .node(let id) = selection { lastNode = id } }
+    didSet {
+      guard case .node(let id) = selection else { return }
+      recentNodes = [id] + recentNodes.filter { $0 != id }
+    }
   }
   /// Whether the learner hasn't selected anything since the page opened.
   var isDefault = true
@@ -14,8 +17,11 @@ struct SelectionState: Sendable {
   private var lastStop: Instant?
   /// The nodes and clients worth selecting, and the settings under which they were found.
   fileprivate var cast: (ids: [NodeID], settings: [Value], rosterCount: Int) = ([], [], 0)
+  /// The nodes and clients that have been selected, most recent first.
+  private(set) var recentNodes: [NodeID] = []
+
   /// The most recently selected node, which is selected again once a selected message has arrived.
-  private(set) var lastNode: NodeID?
+  var lastNode: NodeID? { recentNodes.first }
 
   init(in roster: Roster) { select(nil, in: roster) }
 
@@ -24,7 +30,7 @@ struct SelectionState: Sendable {
   mutating func replaceIfMissing(in world: any World) {
     let roster = world.roster
     func isMissing(_ id: NodeID) -> Bool { id.index >= roster.count }
-    if let node = lastNode, isMissing(node) { lastNode = nil }
+    recentNodes.removeAll(where: isMissing)
     switch selection {
     case .node(let id) where isMissing(id): select(nil, in: roster)
     case .link(let link) where isMissing(link.from) || isMissing(link.to): select(nil, in: roster)
@@ -131,7 +137,7 @@ extension Command {
     return switch fault {
     case .drop(let name), .hold(let name), .release(let name), .duplicate(let name), .deliver(let name):
       .message(name)
-    case .restart(let id), .thaw(let id): .node(id)
+    case .restart(let id), .thaw(let id), .fire(let id, _, _): .node(id)
     default: fault.endpoints.first.map(Selection.node)
     }
   }

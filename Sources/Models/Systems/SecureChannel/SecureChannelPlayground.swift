@@ -10,7 +10,7 @@ extension SecureChannel: Playable {
       RequestPreset(
         "b", "Flip", "flip {}", values: ["128", "64", "32", "16", "8", "4", "2", "1"], labeled: "Flip bit {}"
       ).sent(by: "eve"),
-      RequestPreset("r", "Replay", "send").sent(by: "eve"),
+      RequestPreset("r", "Resend", "send").sent(by: "eve"),
       RequestPreset("e", "Renumber", "renumber").sent(by: "eve"),
     ],
     featuredMoves: [.set, .drop, .duplicate],

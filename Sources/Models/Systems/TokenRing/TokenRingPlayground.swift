@@ -6,6 +6,7 @@ extension TokenRing: Playable {
     slowdown: 2,
     setup: ["link all 60ms"],
     workload: [.requests(every: .milliseconds(900), ["user use"])],
+    // A request with `values:` opens a menu of them. See `RequestPreset` for the keys that are free.
     requests: [RequestPreset("t", "Use the token", "use")],
     featuredMoves: [.crash, .drop, .cut],
     experiments: [

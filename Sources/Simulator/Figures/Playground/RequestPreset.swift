@@ -39,8 +39,8 @@ public struct RequestPreset: Sendable {
     case forEachNode(Choice)
   }
 
-  /// How many operations a suggestion looks back on. The action bar is rebuilt for every frame.
-  private static let lookback = 40
+  /// How many operations a suggestion looks back on.
+  private static let lookback = 200
 
   public let key: Character
   /// The button's label: a word or two.
@@ -100,19 +100,26 @@ public struct RequestPreset: Sendable {
 
   /// Returns the choices that make sense for a sender right now.
   public func choices(for sender: NodeID, in world: any World) -> [Choice] {
-    let roster = world.roster
-    guard senders(in: roster).contains(sender) else { return [] }
-    let all =
-      switch choices {
-      case .listed(let all): all
-      case .forEachNode(let pattern): roster.nodes.filter { $0 != roster.name(sender) }.map(pattern.filled)
-      }
+    let all = allChoices(among: world.roster.nodes.filter { $0 != world.roster.name(sender) })
     guard let world = world as? any PlayableWorld else { return all }
     return all.filter { world.offers($0.words, from: sender) }
   }
 
+  /// Returns the label of a request, or nil if it isn't one of the choices.
+  public func label(of words: [Word], in roster: Roster) -> String? {
+    allChoices(among: roster.nodes).first { $0.words == words }?.label
+  }
+
+  private func allChoices(among nodes: [String]) -> [Choice] {
+    switch choices {
+    case .listed(let all): all
+    case .forEachNode(let pattern): nodes.map(pattern.filled)
+    }
+  }
+
   /// Returns the choice that the menu opens on.
-  public func suggestion(among choices: [Choice], in world: any World) -> Choice? {
+  public func suggestion(for sender: NodeID, in world: any World) -> Choice? {
+    let choices = choices(for: sender, in: world)
     if suggestion == .first { return choices.first }
     let recent = (0..<world.operationCount).suffix(Self.lookback).map(world.operation)
     let ranks = choices.map { choice in

@@ -10,8 +10,8 @@ package enum StatusSentence {
     case .set("scheduling", .text("manual")):
       return "Manual delivery: press m to select a message, then g to deliver it."
     case .set("scheduling", _): return "Messages are delivered automatically again."
-    case .set("workload", .bool(true)): return "The workload is running again."
-    case .set("workload", _): return "The workload is off."
+    case .set("workload", .bool(true)): return "The background traffic is running again."
+    case .set("workload", _): return "The background traffic is off."
     case .set(let parameter, let value): return "\(world.schema.label(ofSetting: parameter)) set to \(value)."
     case .call(let id, let request):
       return "\(name(id)) requests: \(request.map(\.text).joined(separator: " "))."

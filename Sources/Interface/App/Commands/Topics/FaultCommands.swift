@@ -84,7 +84,13 @@ enum TypedFaults: CommandDefinition {
 struct OpenMoveMenuCommand: UserCommand {
   let menu: MoveMenu
 
-  func run(in play: inout PlayScreen) -> CommandOutcome? { .present(.moveMenu(menu), message: "") }
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    var menu = menu
+    if let move = play.controller.legalMoves.suggestion(among: menu.moves) {
+      menu.cursor = menu.choices.firstIndex { $0.moves.contains(move) } ?? 0
+    }
+    return .present(.moveMenu(menu), message: "")
+  }
 }
 
 /// Opens the partition editor in the action bar.

@@ -1,0 +1,68 @@
+import Engine
+import Figures
+
+/// Gives requests their keys and labels. That happens before the rules leave any out, so that a key keeps its
+/// meaning whoever is selected, and whoever is down.
+struct RequestMoves {
+  let world: any World
+  let activity: Activity
+
+  /// The step's own requests, or nil if it has none.
+  var offered: [Move]? {
+    let offers = activity.offers.filter { $0.command.kind == .request }
+    if offers.isEmpty { return nil }
+    var letters = Mnemonics(taken: Set(activity.reservedKeys + offers.compactMap(\.key)))
+    return offers.compactMap { offer in
+      guard case .call(let sender, let words) = offer.command else { return nil }
+      let label = offer.label ?? Self.label(of: words)
+      let key = offer.key ?? letters.take(for: label, by: world.roster.name(sender)).first
+      return key.map { Move(words, from: sender, key: $0, label: label) }
+    }
+  }
+
+  /// The requests that the system declares for free play, or nil if it has none.
+  var presets: [Move]? {
+    let presets = world.playground.requests
+    if presets.isEmpty { return nil }
+    return presets.flatMap { preset in
+      let menu = preset.hasMenu ? preset.label : nil
+      return preset.senders(in: world.roster).flatMap { sender in
+        preset.choices(for: sender, in: world).map {
+          Move($0.words, from: sender, key: preset.key, menu: menu, label: $0.label)
+        }
+      }
+    }
+  }
+
+  /// The system's examples, from each of its usual senders.
+  var examples: [Move] {
+    let roster = world.roster
+    let parser = CommandText(roster: roster, schema: world.schema)
+    var letters = Mnemonics(taken: Set(activity.reservedKeys + [ReservedKey.nextSender.rawValue]))
+    return world.schema.description.examples.flatMap { example -> [Move] in
+      guard case .call(_, let words)? = try? parser.parse("op \(roster.names[0]) \(example)"),
+        let key = letters.take(for: example).first
+      else { return [] }
+      // The examples are for any node, so some of them would have one address itself.
+      return roster.usualSenders
+        .filter { roster.isClient($0) || !words.dropFirst().contains(Word(roster.name($0))) }
+        .map { Move(words, from: $0, key: key, label: Self.label(of: words)) }
+    }
+  }
+
+  /// Spells out a request that has no label. A letter gets quotes, or it would look like a key.
+  private static func label(of words: [Word]) -> String {
+    words.map(\.text).map { $0.count == 1 && $0.allSatisfy(\.isLetter) ? "\"\($0)\"" : $0 }
+      .joined(separator: " ").capitalizedFirst
+  }
+}
+
+extension Move {
+  fileprivate init(_ words: [Word], from sender: NodeID, key: Character, menu: String? = nil, label: String) {
+    self.init(
+      subject: .request(from: sender), key: key, menu: menu, label: label, command: .call(sender, words))
+  }
+
+  /// Who sends the request, or nil if the move isn't one.
+  package var sender: NodeID? { if case .request(let sender) = subject { sender } else { nil } }
+}
