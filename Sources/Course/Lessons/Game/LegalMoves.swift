@@ -78,7 +78,14 @@ package struct LegalMoves {
     return .notATarget(node: roster.name(id), targets: targets.map(roster.name))
   }
 
-  /// Every move, apart from the partitions. It's too slow to call for each frame.
+  /// Whether there's a fault, a repair or a request to make.
+  var hasActions: Bool {
+    canPartition || !networkMoves.isEmpty
+      || world.idsInUse.contains { !moves(on: $0).isEmpty || !requests(from: $0).isEmpty }
+      || world.inFlightMessages.contains { !moves(on: $0).isEmpty }
+  }
+
+  /// Every move, apart from the partitions and the link changes. It's too slow to call for each frame.
   package var all: [Move] {
     let ids = world.idsInUse
     return ids.flatMap { moves(on: $0) } + world.inFlightMessages.flatMap { moves(on: $0) }
@@ -119,8 +126,35 @@ package struct LegalMoves {
         .flatMap { [LinkSet.both(min(id, $0), max(id, $0)), .one(from: id, to: $0), .one(from: $0, to: id)] }
       faults += choices(.cut, usually: links.map { .cut($0) }).map(restoringIfCut)
     }
-    return legal(faults + choices(.link, usually: []) + choices(.clog, usually: []), on: .node(id))
-      + timerMoves(on: id)
+    let moves = legal(faults + choices(.link, usually: []) + choices(.clog, usually: []), on: .node(id))
+    // An author's own links are few enough for one list.
+    return activity.offeredFaults(of: .cut) == nil ? moves.map { filedByPeer($0, of: id) } : moves
+  }
+
+  /// Puts a move that cuts or restores a link in the submenu for the link's other end.
+  private func filedByPeer(_ move: Move, of id: NodeID) -> Move {
+    guard case .fault(let fault) = move.command, [.cut, .restore].contains(fault.kind) else { return move }
+    var move = move
+    move.submenus =
+      fault.endpoints.filter { $0 != id }.map(roster.name) + [move.command.name.capitalizedFirst]
+    return move
+  }
+
+  /// Returns the moves that slow a link, make it lossy or put it back, given the move that would cut it.
+  ///
+  /// A large cluster has far too many of these to list for each frame, so a menu asks for them as it opens.
+  package func linkChanges(besides cut: Move) -> [Move] {
+    guard isUnrestricted, case .fault(.cut(let links, nil)) = cut.command else { return [] }
+    let states = links.directions(in: roster).map { world.link(from: $0.from, to: $0.to) }
+    return LinkPreset.all(for: states).compactMap { preset in
+      let changes = states.map(preset.change)
+      guard let change = changes[0], changes.allSatisfy({ $0 == change }) else { return nil }
+      let command = Command.fault(.link(links, change))
+      guard refusal(of: command) == nil else { return nil }
+      return Move(
+        subject: cut.subject, key: cut.key, menu: cut.menu, label: preset.label(link: links.name(in: roster)),
+        command: command, submenus: cut.submenus.prefix(1) + [preset.submenu])
+    }
   }
 
   private func timerMoves(on id: NodeID) -> [Move] {

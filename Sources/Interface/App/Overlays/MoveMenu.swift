@@ -17,7 +17,7 @@ struct MoveMenu: Sendable {
   }
 
   let title: String
-  var moves: [Move]
+  let moves: [Move]
   /// The index of the choice that Enter picks.
   var cursor = 0
   /// The index of the choice that opened each submenu, outermost first.
@@ -51,7 +51,8 @@ struct MoveMenu: Sendable {
   }
 
   func pages(in play: PlayScreen) -> BarPages {
-    BarPages(openSubmenus.first?.name ?? title, choices.map { (nil, $0.label) }, in: play)
+    let subject = openSubmenus.first.map { "\(title): \($0.name)" } ?? title
+    return BarPages(subject, choices.map { (nil, $0.label) }, in: play)
   }
 
   mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {

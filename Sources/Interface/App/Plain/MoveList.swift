@@ -34,7 +34,9 @@ struct MoveList {
     if let word = words.first(where: { !names.contains($0) }) {
       return [unknownNameMessage("No node, client or kind of move named", word, among: names)]
     }
-    let matches = moves.filter { Set(keywords(of: $0)).isSuperset(of: words) }
+    let asksForLinks = words.contains(Command.Kind.link.rawValue)
+    let linkChanges = asksForLinks ? moves.flatMap(play.controller.legalMoves.linkChanges) : []
+    let matches = (moves + linkChanges).filter { Set(keywords(of: $0)).isSuperset(of: words) }
     let isOneKind = words.contains(where: CommandText.commandNames.contains)
     let limit = words.count > 1 ? .max : isOneKind ? 3 * limit : limit
     let output = lines(for: matches, limit: limit) + (words.contains("partition") ? partition : [])

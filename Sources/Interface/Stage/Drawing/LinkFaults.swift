@@ -42,7 +42,7 @@ enum LinkFaults {
       } else if let cell = ownCell(of: fault, on: board), !isCrowded || board.map.isDrawn(fault.direction) {
         mark(fault, at: cell, on: &board)
         marks.append((fault, cell))
-      } else if fault.stopsMessages {
+      } else if fault.stopsMessages || fault.link.isChanged && !isCrowded {
         unmarked.append(fault)
       }
     }
@@ -112,7 +112,9 @@ enum LinkFaults {
     let caption =
       isTraceable && !needsName
       ? Caption(full, or: fault.text, brief, state: fault.state) : Caption(named, state: fault.state)
-    if board.label(caption, near: cell) == nil, fault.stopsMessages { mention([fault], on: &board) }
+    if board.label(caption, near: cell) == nil, fault.stopsMessages || fault.link.isChanged {
+      mention([fault], on: &board)
+    }
   }
 
   /// Names the faults that have no place of their own, next to one of their ends if there's room.
@@ -121,7 +123,8 @@ enum LinkFaults {
     let symbol = symbol(of: first.link, board.theme)
     let text =
       faults.count > 1
-      ? "\(faults.count) links blocked" : "\(first.name(in: board.scene.roster)) \(first.text)"
+      ? "\(faults.count) links \(faults.allSatisfy(\.stopsMessages) ? "blocked" : "affected")"
+      : "\(first.name(in: board.scene.roster)) \(first.text)"
     let caption = Caption("\(symbol) \(text)", or: text, state: first.state)
     for place in [first.direction.from, first.direction.to].flatMap({ board.map.places[$0] ?? [] })
     where board.label(caption, at: Spot.around(place), over: .background) != nil { return }

@@ -38,6 +38,8 @@ package enum StatusSentence {
       case .restore(let links, _) where isPartitioned(links, in: world):
         return
           "The partition still blocks \(links == .all ? "some links" : linksText(links, roster)); h heals it."
+      case .restore(let links, _) where isLossy(links, in: world):
+        return "The cut is gone, but some messages are still lost on \(linksText(links, roster))."
       case .restore(let links, let kind):
         return "\(kind.map { "Every \($0)" } ?? "Everything") gets through \(linksText(links, roster)) again."
       case .clog(let links, let duration):
@@ -83,6 +85,10 @@ package enum StatusSentence {
 
   private static func partitionSentence(_ sides: [[NodeID]], _ roster: Roster) -> String {
     "A partition separates \(sides.map(roster.list).joined(separator: " from "))."
+  }
+
+  private static func isLossy(_ links: LinkSet, in world: any World) -> Bool {
+    links.directions(in: world.roster).contains { world.link(from: $0.from, to: $0.to).lossPPM > 0 }
   }
 
   private static func isPartitioned(_ links: LinkSet, in world: any World) -> Bool {

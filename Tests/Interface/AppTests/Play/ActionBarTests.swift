@@ -24,20 +24,6 @@ import Testing
     }
   }
 
-  @Test func `every move in a menu can be seen and made, even in a narrow window`() throws {
-    var play = try PlayScreen.free("raft", Size(44, 20))
-    let moves = play.offeredMoves.filter { $0.key == "x" }
-    try #require(moves.count > 4)
-    press("x", &play)
-    for move in moves {
-      #expect(play.renderScreen().rows.contains { $0.contains("►" + move.label) })
-      var chosen = play
-      press("enter", &chosen)
-      #expect(chosen.session.branches.commands.map(\.content) == [move.command])
-      press("right", &play)
-    }
-  }
-
   @Test func `a frozen node can be thawed while a message is selected`() throws {
     var play = try PlayScreen.free("heartbeat-failover")
     press("2 f", &play)

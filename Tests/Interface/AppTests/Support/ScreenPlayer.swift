@@ -91,6 +91,11 @@ final class ScreenPlayer {
     case .network, .setting: break
     }
     if try button(move.label) == nil { try press("\(move.menu ?? move.command.name.capitalizedFirst)…") }
+    while case .moveMenu(let menu) = try play.overlay,
+      let submenu = menu.choices.first(where: { $0.moves.count > 1 && $0.moves.contains(move) })
+    {
+      try press(submenu.label)
+    }
     try press(move.label)
   }
 

@@ -85,7 +85,10 @@ struct OpenMoveMenuCommand: UserCommand {
   let menu: MoveMenu
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    var menu = menu
+    let linkChanges = self.menu.moves.flatMap(play.controller.legalMoves.linkChanges)
+    // Before the first event, a change to a link would count as the scenario's, and nothing would heal it.
+    if !linkChanges.isEmpty, play.world.eventCount == 0 { _ = play.controller.session.advance(by: .zero) }
+    var menu = MoveMenu(title: self.menu.title, moves: self.menu.moves + linkChanges)
     if let move = play.controller.legalMoves.suggestion(among: menu.moves) {
       menu.cursor = menu.choices.firstIndex { $0.moves.contains(move) } ?? 0
     }
