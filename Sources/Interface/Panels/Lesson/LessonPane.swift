@@ -52,6 +52,16 @@ package struct LessonPane: Pane {
     (PuzzleText(packedText(width: width))?.rowCount ?? stripRows(width: width)) + 1
   }
 
+  /// Returns the height at which a puzzle's page shows a loss or a new hint along with its instructions, or 0
+  /// if it has neither. A strip does without its heading.
+  func rowsWithNews(as form: Form, width: Int) -> Int {
+    let text =
+      form == .column
+      ? PageText(view, theme: theme, width: width - 4, density: .packed) : packedText(width: width)
+    let rows = PuzzleText(text)?.rowCountWithNews ?? 0
+    return rows > 0 && form == .column ? rows + 4 : rows
+  }
+
   /// Returns how many rows of an area the notes need.
   func noteRows(within size: Size) -> Int {
     packedText(width: size.width).requiredNotes(height: size.height).count
@@ -96,6 +106,7 @@ package struct LessonPane: Pane {
     var top = form == .notes ? 0 : rect.height >= 16 ? 2 : 1
     let spareRows = rect.height - stripRows(width: rect.width)
     if spareRows >= 0, view.recap.isEmpty { top = min(top, spareRows) }
+    if rect.height - top < rowsWithNews(as: form, width: rect.width) { top = 0 }
     let width = Self.stripTextWidth(in: rect.width)
     return Rect(
       x: rect.x + (rect.width - width) / 2, y: rect.y + top, width: width, height: rect.height - top)

@@ -10,7 +10,8 @@ import TUI
 /// □ Sell 12A twice
 /// Rule: Keep both servers up
 /// ```
-/// If there's no room for a hint or a loss, it takes the clue's place, so the page never has to grow.
+/// A loss or a new hint goes below the goals, in rows that the layout lends to the page. Only a window that
+/// can't spare them puts it on a sheet of its own.
 struct PuzzleText {
   typealias Block = PageText.Block
 
@@ -46,7 +47,7 @@ struct PuzzleText {
   private var view: LessonView { page.view }
   private var theme: Theme { page.theme }
 
-  /// The rows that the page needs, whatever happens in the run.
+  /// The rows that the page keeps, whatever happens in the run.
   var rowCount: Int {
     let clue = extent.clue.map { text in page.block { $0.add(text) } }
     let facts = factsBlock(extent.facts, maxRows: 2)
@@ -55,6 +56,13 @@ struct PuzzleText {
     let newsRows = max(extent.hasSettings ? 3 : 2, page.block { $0.add(extent.longestNews) }.count)
     let goals = goalBlock
     return max(page.joined(clue + [facts, goals]).count + spareRows, newsRows + goals.count)
+  }
+
+  /// The rows that show a loss or a new hint along with the instructions, or 0 if there's neither.
+  var rowCountWithNews: Int {
+    let news = [view.setback == nil ? nil : newsBlock, page.newHint].compactMap(\.self)
+    guard !news.isEmpty else { return 0 }
+    return page.joined(page.proseBlocks + [factsBlock(view.facts, maxRows: 2), goalBlock] + news).count
   }
 
   /// Splits the page into sheets that each have the goals. The latest hint comes first, and then the clue.
@@ -81,6 +89,11 @@ struct PuzzleText {
       let padding = Block(
         repeating: TextRows.Row(spans: []), count: max(0, min(height, rowCount) - rows.count))
       return [Array(rows.dropLast(goals.count)) + padding + goals]
+    }
+    // The learner has read the loss by the time they ask for a hint, so it's the one to give way.
+    if page.density == .packed, let newHint, let whole = sheet(clue, above: [goals, newHint], height: height)
+    {
+      return [whole]
     }
     if newsBlock != nil {
       let rest = page.density == .packed ? [] : sheets(clue)

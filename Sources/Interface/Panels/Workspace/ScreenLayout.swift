@@ -43,6 +43,9 @@ package struct ScreenLayout: Equatable, Sendable {
 
     /// Returns how many rows the whole page needs while the learner acts, including its heading.
     var puzzleRows: () -> Int = { 0 }
+
+    /// Returns how many rows the page needs to add a loss or a new hint, or 0 if it has neither.
+    var rowsWithNews: (LessonPane.Form, _ width: Int) -> Int = { _, _ in 0 }
   }
 
   /// Returns how many rows a puzzle's page can take, with its heading, without squeezing the diagram.
@@ -131,6 +134,7 @@ package struct ScreenLayout: Equatable, Sendable {
       divide(title.split(right: min(self.tabs.width, size.width * 3 / 5)), between: .title, and: .tabs)
     }
     if zoomed == nil { place(companions, hasLesson: lesson != nil) }
+    if let lesson { growColumn(for: lesson) }
     growStatus(to: statusRows)
   }
 
@@ -203,7 +207,10 @@ package struct ScreenLayout: Equatable, Sendable {
       divide(content.split(right: width), between: .diagram, and: .lesson)
       return
     }
-    if minActionRows > 0 { return placeForActing(lesson, in: body, statusRows: statusRows) }
+    if minActionRows > 0 {
+      placeForActing(lesson, in: body, statusRows: statusRows)
+      return growStrip(for: lesson, in: body, statusRows: statusRows)
+    }
     let rows = stripHeight(for: lesson, in: body)
     if lesson.isReading, !lesson.fits(Size(size.width, rows)) {
       placeTextAlone(in: body, statusRows: statusRows)
@@ -272,6 +279,44 @@ package struct ScreenLayout: Equatable, Sendable {
     let freeRows = max(1, rest.height - diagramRows)
     let diagram = take(min(freeRows, max(isMenuOpen ? 0 : 1, statusRows)), from: rest, for: .status)
     panels[.diagram] = diagram
+  }
+
+  /// Lends the page the rows for a loss or a new hint, so that it needn't hide its instructions. The diagram
+  /// is the last to give any up.
+  private mutating func growStrip(for lesson: LessonSpace, in body: Rect, statusRows: Int) {
+    guard let page = panels[.lesson], panels[.diagram] != nil, !isMenuOpen else { return }
+    let neededRows = lesson.rowsWithNews(.strip, page.width)
+    guard neededRows > page.height else { return }
+    var heights = panels.mapValues(\.height)
+    var pageRows = page.height
+    let lenders: [(PanelID, keeps: Int)] = [
+      (.status, statusRows), (.actions, minActionRows), (.timeline, lesson.keepsTimeline ? 1 : 0),
+      (.diagram, Self.smallDiagram.height),
+    ]
+    for (panel, keeps) in lenders {
+      let rows = min(neededRows - pageRows, max(0, heights[panel, default: 0] - keeps))
+      heights[panel]? -= rows
+      pageRows += rows
+    }
+    heights[.lesson] = pageRows
+    var rest = body
+    for panel in [PanelID.timeline, .actions, .lesson, .status, .diagram] {
+      panels[panel] = nil
+      rest = take(heights[panel, default: 0], from: rest, for: panel)
+    }
+    assert(rest.isEmpty, "lending rows must neither add nor lose any")
+  }
+
+  /// Does the same in a column, at the expense of the panel below the page, which can scroll.
+  private mutating func growColumn(for lesson: LessonSpace) {
+    let minPanelRows = 5
+    guard let page = panels[.lesson], page.x > 0,
+      let (panel, below) = visiblePanels.first(where: { $1.x == page.x && $1.y > page.y })
+    else { return }
+    let rows = min(lesson.rowsWithNews(.column, page.width) - page.height, below.height - minPanelRows)
+    guard rows > 0 else { return }
+    panels[.lesson] = Rect(x: page.x, y: page.y, width: page.width, height: page.height + rows)
+    panels[panel] = below.split(top: rows).1
   }
 
   /// Gives the diagram all but three rows. If the lesson and the status need all three, the timeline goes.
