@@ -132,9 +132,36 @@ import Testing
 
   @Test func `with no move left to make, the clock runs straight to the verdict`() throws {
     var game = try Game("allow: crash\nforbid: restart\nmoves: 1")
-    try game.make("crash n2")
+    let sequel = try game.make("crash n2")
     game.run()
-    #expect(game.puzzle.verdict(in: game.session) == .won)
+    #expect(sequel == .run && game.puzzle.verdict(in: game.session) == .won)
+  }
+
+  @Test(arguments: [Duration.seconds(60), .microseconds(7_001)])
+  func `a win takes no more turns, but a loss that can be averted does`(frame: Duration) throws {
+    var winning = try Game("allow: crash")
+    var losing = winning
+    try winning.make("crash n2")
+    try losing.make("crash n3")
+    let stops = [winning.finish(frame: frame), losing.finish(frame: frame)]
+    #expect(stops.map(\.count) == [1, 2])
+  }
+
+  @Test func `every turn has a move to offer`() throws {
+    var game = try Game("allow: drop\nturns: every 70ms\nwait: 2s")
+    var offers: [[String]] = []
+    while case .turn = game.puzzle.advance(&game.session) { offers.append(game.offered) }
+    #expect(!offers.isEmpty && !offers.contains([]))
+  }
+
+  @Test(arguments: [
+    ("allow: crash", nil), ("allow: drop", nil),
+    ("allow: crash\noffer: crash n2", MoveRefusal.notATarget(node: "n1", targets: ["n2"])),
+    ("allow: crash\nworkload: at 0s crash n1", .staysDown(node: "n1")),
+  ])
+  func `a node that has none of the page's faults says why`(rules: String, refusal: MoveRefusal?) throws {
+    let game = try Game(rules)
+    #expect(game.puzzle.legalMoves(in: game.session).refusal(ofMovesOn: NodeID(0)) == refusal)
   }
 
   @Test func `a request runs until just after its response`() throws {

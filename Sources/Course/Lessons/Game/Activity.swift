@@ -55,6 +55,9 @@ package struct Activity: Equatable, Sendable {
     permissions.compactMap { if case .command(let kind) = $0 { kind } else { nil } }
   }
 
+  /// Whether `allow:` lists a way of looking at the run, which the goal may depend on.
+  var asksToLook: Bool { permissions.contains { if case .view = $0 { true } else { false } } }
+
   /// Whether there are moves for which a node has to be selected.
   package var hasNodeFaults: Bool {
     [MoveKey.crash, .freeze, .slow, .clock, .links].flatMap(\.kinds).contains(where: permits)

@@ -36,6 +36,9 @@ package struct HeadlessGame: Sendable {
     _ = puzzle.advance(&session)
   }
 
+  /// Passes all of the remaining turns, without counting them as steps.
+  mutating func finish() { _ = puzzle.finish(&session) }
+
   /// Makes a move, provided that it's on offer.
   package mutating func make(_ command: Command) throws(Obstacle) {
     let move = try offeredMove(for: command)

@@ -27,7 +27,7 @@ package struct Puzzle: Sendable {
   package enum Sequel: Equatable, Sendable {
     /// It's still the learner's turn. If the move sent a message that's worth a turn, this is about it.
     case wait(Turn?)
-    /// The move was a request, so the clock runs to the next turn.
+    /// The move was a request, or left nothing to decide, so the clock runs to the next turn.
     case run
     /// The move was a setting that took the run back to its start.
     case startedOver
@@ -44,6 +44,9 @@ package struct Puzzle: Sendable {
 
   /// How often the goal is checked when nothing happens, since the passage of time can decide it.
   private static let checkInterval = Duration.milliseconds(50)
+
+  /// The most events to simulate in order to see whether waiting wins, which keeps a frame from stalling.
+  private static let maxLookahead = 5_000
 
   let goal: Goal
   let activity: Activity
@@ -129,10 +132,52 @@ package struct Puzzle: Sendable {
 
   // MARK: Turns
 
+  /// Returns whether the learner has anything to do at the playhead, other than to run the clock.
+  package func hasChoice(in session: Session) -> Bool {
+    activity.asksToLook || activity.permits(.set) && hasMovesLeft(in: session)
+      || legalMoves(in: session).hasActions
+  }
+
   /// Runs the clock to the next turn or the verdict. Returns nil if it reaches one of the limits first.
+  ///
+  /// It skips the turns with nothing to decide: there's no move to make, or the moves so far already win.
   ///
   /// - Parameter maxEvents: About how many events to simulate.
   package func advance(_ session: inout Session, to limit: Instant? = nil, maxEvents: Int = .max) -> Stop? {
+    let firstEvent = session.world.eventCount
+    var eventsLeft = maxEvents
+    var isWinning = false
+    repeat {
+      let stop = advanceToAnyStop(&session, to: limit, maxEvents: eventsLeft)
+      guard case .turn = stop else { return stop }
+      if !isWinning, hasChoice(in: session) {
+        guard winsByWaiting(session) else { return stop }
+        isWinning = true
+      }
+      eventsLeft = maxEvents - (session.world.eventCount - firstEvent)
+    } while eventsLeft > 0 && limit.map { session.now < $0 } != false
+    return nil
+  }
+
+  /// Passes every turn. Returns the verdict, or nil if it takes more than about `maxEvents` events.
+  func finish(_ session: inout Session, maxEvents: Int = .max) -> Stop? {
+    let firstEvent = session.world.eventCount
+    var eventsLeft = maxEvents
+    while eventsLeft > 0, let stop = advanceToAnyStop(&session, to: nil, maxEvents: eventsLeft) {
+      if stop.isVerdict { return stop }
+      eventsLeft = maxEvents - (session.world.eventCount - firstEvent)
+    }
+    return nil
+  }
+
+  private func winsByWaiting(_ session: Session) -> Bool {
+    // Looking ahead is costly, and it mustn't take away a turn at which the author's solution moves.
+    guard session.movesSoFar.count >= max(1, solution?.script.commands.count ?? 0) else { return false }
+    var future = session
+    return finish(&future, maxEvents: Self.maxLookahead) == .won
+  }
+
+  private func advanceToAnyStop(_ session: inout Session, to limit: Instant?, maxEvents: Int) -> Stop? {
     session.updateObserver { (observer: inout LessonObserver, _) in observer.alert = nil }
     if let verdict = verdict(in: session) { return verdict }
     var detector = detector(in: session)
@@ -177,12 +222,9 @@ package struct Puzzle: Sendable {
 
   private func detector(in session: Session) -> TurnDetector {
     let rules = activity.turnRules ?? TurnRule.defaults(for: activity)
-    if hasMovesLeft(in: session) {
-      return TurnDetector(rules, of: activity, in: session)
-    }
     // With no moves left, there's nothing to decide unless one of them can still be reversed.
-    let canReverse = legalMoves(in: session).all.contains { $0.command.kind != .set }
-    return TurnDetector(canReverse ? rules : [], of: activity, in: session)
+    let mayMove = hasMovesLeft(in: session) || legalMoves(in: session).hasActions
+    return TurnDetector(mayMove ? rules : [], of: activity, in: session)
   }
 
   // MARK: Moves
@@ -200,6 +242,7 @@ package struct Puzzle: Sendable {
     let traceCount = session.world.traceCount
     try session.submit(command)
     if case .fault(.deliver) = command { session.finishInstant(session.now) }
+    if verdict(in: session) == nil, !hasChoice(in: session) { return .run }
     guard case .call = command else { return .wait(nil) }
     let detector = detector(in: session)
     if let turn = detector.send(among: traceCount..<session.world.traceCount, in: session.world) {
@@ -258,7 +301,8 @@ package struct Puzzle: Sendable {
       let turn = turnTimes(since: last.position.instant, in: session, limit: 1).first
     {
       session.seek(to: last.position.instant)
-      if case .call = last.content, detector(in: session).awaitsRequest { session.seek(to: turn) }
+      let awaitsRequest = last.content.kind == .request && detector(in: session).awaitsRequest
+      if awaitsRequest || !hasChoice(in: session) { session.seek(to: turn) }
       return .beforeWaiting(after: last.content)
     }
     repeat {

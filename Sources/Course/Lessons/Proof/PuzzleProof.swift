@@ -76,7 +76,7 @@ struct PuzzleProof {
       // The solution's last pass only shows the result.
       let wantsToMove = random.integer(below: max(1, plan.moveCount + plan.passCount - 1)) < plan.moveCount
       guard movesLeft > 0, wantsToMove, let command = randomMove(in: game.session, random: &random) else {
-        game.run()
+        if movesLeft > 0 { game.run() } else { game.finish() }
         continue
       }
       let before = game.session

@@ -19,7 +19,7 @@ struct RunTitle {
       now: controller.mode.comparison?.runs.now ?? now, theme: theme)
     if lesson?.challenge == nil { bar.step = lesson.map { ($0.stepIndex + 1, $0.lesson.steps.count) } }
     bar.isLearnersTurn =
-      !controller.isPlaying && controller.openPuzzle != nil
+      !controller.isPlaying && controller.openPuzzle?.hasChoice(in: controller.session) == true
       && lesson?.isShowingSolution(in: controller.session) == false
     bar.notices = notices
     bar.details = details

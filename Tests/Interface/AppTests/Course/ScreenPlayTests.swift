@@ -91,6 +91,61 @@ import Testing
     }
   }
 
+  private func place(_ lesson: String, _ step: String) throws -> Place {
+    try #require(
+      Self.places.get().first { $0.lesson.header.id == lesson && $0.step.id == step && $0.page.goal != nil })
+  }
+
+  @Test(arguments: [("cap-theorem", "theft", 0), ("unreliable-networks", "act", 1)])
+  func `the clock doesn't wait after the winning move`(lesson: String, step: String, passes: Int) throws {
+    var game = HeadlessGame(try #require(puzzle(at: place(lesson, step))))
+    try game.playSolution()
+    #expect(game.verdict == .won && game.steps.reversed().prefix { $0.content == .run }.count == passes)
+  }
+
+  @Test(arguments: ["ann", "ben"], 0...2)
+  func `a merge wins one turn after the network heals`(client: String, earlierTurns: Int) throws {
+    var game = HeadlessGame(try #require(puzzle(at: place("vector-clocks", "resolve"))))
+    for _ in 0..<earlierTurns { game.run() }
+    try game.make(.fault(.heal))
+    game.run()
+    try game.make(game.session.commandText.parse("op \(client) merge plan picnic"))
+    #expect(game.verdict == .won)
+  }
+
+  /// Asks for each hint, and loses by waiting.
+  private func expectInstructions(at place: Place) throws {
+    func expect(_ news: String, in play: PlayScreen) throws {
+      for size in [Size(80, 24), Size(100, 30), Size(120, 35)] {
+        var play = play
+        play.size = size
+        let view = try #require(play[LessonPanel.self].pane(in: play.context)?.view)
+        let texts = view.prose + view.goalParts.map(\.label) + [place.page.activity?.given ?? news, news]
+        let isShown = texts.allSatisfy(play.showsInLesson)
+        #expect(isShown, play.report("netsplit learn \(place.lesson.header.id) --step \(place.step.id)"))
+      }
+    }
+    var lost = try player(at: place, using: .keys).play
+    var hinted = lost
+    for hint in place.page.hints.flatMap(\.texts) {
+      _ = hinted.update(.character("H"))
+      try expect(hint, in: hinted)
+    }
+    for _ in 0..<100 where lost.controller.openPuzzle != nil {
+      lost.controller.isPlaying = true
+      lost.advance(by: .seconds(600))
+    }
+    if let setback = lost.lesson?.setback(in: lost.session) { try expect(setback.reason, in: lost) }
+  }
+
+  @Test func `a hint or a loss never hides the instructions`() throws {
+    let all = try Self.places.get().filter {
+      systemsToCheck.contains($0.lesson.scenario.system.name) && puzzle(at: $0) != nil
+    }
+    let examples = try [place("scaling-bottlenecks", "budget"), place("cap-theorem", "theft")]
+    for place in isSweep ? all : examples { try expectInstructions(at: place) }
+  }
+
   /// `prove` already wins every puzzle, so only the sweep takes all of them through the screen.
   @Test(.long) func `puzzles are won with the keys on the screen`() throws {
     let places = try Self.places.get().filter {
