@@ -59,6 +59,13 @@ struct Shop: System {
     Warehouse.self,
   ]
 
+  static let labels = Labels([
+    .choice("aside"): "cache-aside", .choice("through"): "write-through", .choice("order_id"): "order ID",
+    .field("rps"): "requests/s", .field("top_rps"): "their requests/s", .field("mean"): "mean latency",
+    .field("p50"): "p50 latency", .field("p99"): "p99 latency", .field("db_epoch"): "epoch",
+    .field("flag_on"): "feature flag",
+  ])
+
   static let parameters = Parameter<Shop>.groups([
     "Users": Users.parameters,
     "Load balancer": LoadBalancer.parameters,

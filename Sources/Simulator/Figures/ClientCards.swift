@@ -34,6 +34,7 @@ extension Card {
 
 extension Operation {
   fileprivate var outcomeCaption: Caption {
+    let kind = spelledOut(kind)
     switch status {
     case .pending:
       return attempts > 1

@@ -3,6 +3,21 @@ import Engine
 /// What the stage shows for a system at one moment: a few headline numbers and one or two figures.
 ///
 /// A diagram says what there is to see, never where it goes. The views lay it out for the space they have.
+///
+/// This one illustrates the example in `System`:
+///
+/// ```swift
+/// extension PingPong: Illustrated {
+///   static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+///     let members = run.replicas.map { node in
+///       let line = Card.Line(counted(node.process?.pongCount ?? 0, "pong"))
+///       return Cluster.Member(Card(node.id, [line]))
+///     }
+///     let traffic = Headline(count: run.inFlightMessages.count, "message", "in flight")
+///     return Diagram(headlines: [traffic], Cluster(members, lineCount: 1, in: run))
+///   }
+/// }
+/// ```
 public struct Diagram: Sendable {
   /// One or two numbers that say how the system is doing, most important first.
   public var headlines: [Headline]

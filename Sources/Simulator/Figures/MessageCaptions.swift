@@ -14,7 +14,7 @@ public struct MessageCaptions: Sendable {
   public private(set) var areAllRoutine = false
 
   /// For systems with so much traffic that no single message matters.
-  public static let routine = MessageCaptions(routine: { Caption($0.name.kind, state: .muted) })
+  public static let routine = MessageCaptions(routine: { Caption($0.label, state: .muted) })
 
   /// Like `routine`, for messages whose names would add nothing to the picture.
   public static let unlabeled = MessageCaptions(routine: { _ in .unlabeled })

@@ -38,6 +38,23 @@ public func truncatedList(_ names: [String]) -> String {
   names.prefix(12).joined(separator: ", ") + (names.count > 12 ? ", ..." : "")
 }
 
+/// Spells out an identifier in snake case or camel case: `voted for`, `order ID`. A flag loses its `is`.
+public func spelledOut(_ identifier: String) -> String {
+  var words = [""]
+  for character in identifier {
+    if character == "_" || character.isUppercase && words.last?.last?.isLowercase == true { words.append("") }
+    if character != "_" { words[words.count - 1].append(character) }
+  }
+  guard words.count > 1 else { return identifier }
+  if words[0] == "is" { words.removeFirst() }
+  return words.map { $0.contains(where: \.isLowercase) ? $0.lowercased() : $0 }.joined(separator: " ")
+}
+
+/// Joins items with spaces, or with commas if the spaces inside them would hide where each one ends.
+public func separated(_ items: [String]) -> String {
+  items.joined(separator: items.contains { $0.contains(" ") } ? ", " : " ")
+}
+
 extension StringProtocol {
   /// The text with its first letter in uppercase.
   public var capitalizedFirst: String { prefix(1).uppercased() + dropFirst() }

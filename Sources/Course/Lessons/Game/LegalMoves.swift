@@ -48,7 +48,7 @@ package struct LegalMoves {
       default: activity.refusal(of: Timed(Position(world.now), command), after: earlierMoves)
       }
     guard case .fixedSetting(let names) = refusal else { return refusal ?? conflict(causedBy: command) }
-    return .fixedSetting(allowed: names.map(world.schema.label(ofSetting:)))
+    return .fixedSetting(allowed: names.map { world.labels[.setting($0)] })
   }
 
   /// A conflict that a script has left behind doesn't stand in the way of other changes.
@@ -244,12 +244,25 @@ package struct LegalMoves {
       including: [setting.value, initialValue].compactMap(\.self))
   }
 
+  /// Returns those of a control's values that the other settings rule out for now.
+  package func conflictingValues(of setting: ParameterSchema) -> [Value] {
+    func conflicts(_ value: Value) -> Bool {
+      conflict(causedBy: .set(parameter: setting.name, to: value)) != nil
+    }
+    let values = values(of: setting)
+    guard setting.limits != nil else { return values.filter(conflicts) }
+    // Conflicts bound a number from below or above. This runs for each frame, so it skips what's between.
+    let lowest = values.prefix(while: conflicts)
+    return Array(lowest) + values.dropFirst(lowest.count).reversed().prefix(while: conflicts).reversed()
+  }
+
   package func moves(on setting: ParameterSchema) -> [Move] {
     guard refusal(of: .set(parameter: setting.name, to: setting.value)) == nil else { return [] }
     return values(of: setting).filter { $0 != setting.value }.map { value in
       Move(
         subject: .setting(setting.name), key: MoveKey.settings.rawValue, menu: MoveKey.settings.menu,
-        label: "Set \(setting.label) to \(value)", command: .set(parameter: setting.name, to: value))
+        label: "Set \(setting.label) to \(world.labels.text(ofSetting: value))",
+        command: .set(parameter: setting.name, to: value))
     }
     .filter { conflict(causedBy: $0.command) == nil }
   }

@@ -6,9 +6,10 @@ extension Command {
   ///
   /// - Parameter activity: The rules that the move was made under, whose offers may have a name for it.
   package func narration(in scenario: Scenario, activity: Activity?) -> String {
+    let labels = scenario.system.schema.labels
     switch self {
-    case .set(let name, let value): return "set \(scenario.system.schema.label(ofSetting: name)) to \(value)"
-    case .fault(let fault): return fault.narration(in: scenario.roster)
+    case .set(let name, let value): return "set \(labels[.setting(name)]) to \(labels.text(ofSetting: value))"
+    case .fault(let fault): return labels.applied(to: fault).narration(in: scenario.roster)
     case .call(let id, let words):
       let name = scenario.roster.name(id)
       let request =

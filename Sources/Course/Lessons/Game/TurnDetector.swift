@@ -75,8 +75,8 @@ struct TurnDetector {
       guard let first = messages.first else { continue }
       let receivers = messages.filter { $0.from == first.from && $0.kind == first.kind }
         .map { world.roster.name($0.to) }.uniqued()
-      let sentence =
-        "\(world.roster.name(first.from)) has sent \"\(first.kind)\" to \(listedBriefly(receivers))."
+      let kind = world.labels[.message(first.kind)]
+      let sentence = "\(world.roster.name(first.from)) has sent \"\(kind)\" to \(listedBriefly(receivers))."
       return Turn(sentence: sentence, message: first)
     }
     return nil

@@ -76,7 +76,8 @@ package struct Briefing: Sendable {
         history == [usualSetting(named: name)]
         && (activity.given == nil || !activity.settings.contains { $0.settingName == name })
       guard case .set(_, let value) = history.last, !isUsual else { continue }
-      facts.settings.append("\(lessonScenario.system.schema.label(ofSetting: name)) **\(value)**")
+      let labels = lessonScenario.system.schema.labels
+      facts.settings.append("\(labels[.setting(name)]) **\(labels.text(ofSetting: value))**")
     }
     let upcoming = entries.map { Entry(phrase: $0.phrase, times: $0.times.filter { $0 > now }) }
     let occasional = upcoming.filter { $0.times.count < 3 }.flatMap { entry in
@@ -116,10 +117,11 @@ extension Command {
 
   /// Returns the command as something that's going to happen, such as `ben books 12A`.
   fileprivate func forecast(in scenario: Scenario) -> String {
+    let labels = scenario.system.schema.labels
     switch self {
     case .set(let name, let value):
-      return "\(scenario.system.schema.label(ofSetting: name)) changes to \(value)"
-    case .fault(let fault): return fault.forecast(in: scenario.roster)
+      return "\(labels[.setting(name)]) changes to \(labels.text(ofSetting: value))"
+    case .fault(let fault): return labels.applied(to: fault).forecast(in: scenario.roster)
     case .call(let id, let request):
       let sender = scenario.roster.name(id)
       let ending = sender == "you" ? "" : "s"

@@ -223,7 +223,7 @@ extension Menu {
     return Row(
       item: .system(description.name),
       view: MenuView.Row(
-        description.title, subtitle: description.name,
+        description.title, subtitle: "netsplit play \(description.name)",
         details: [description.summary, "Left out: \(description.omissions)."]
           + description.sources.map { "Source: \($0)." }, action: "Play with this system"),
       keywords: [description.name, description.summary])
@@ -288,7 +288,9 @@ extension Menu {
     guard let summary = RecordingSummary(reading: recording.path), let system = summary.system else { return }
     if let id = summary.lesson, progress.state(of: id) == .done { return }
     if summary.lesson.flatMap(progress.win) != nil { return }
-    let subject = summary.lesson.map { library.title(of: $0) ?? $0 } ?? system
+    let subject =
+      summary.lesson.map { library.title(of: $0) ?? $0 } ?? library.systems[system]?.schema.description.title
+      ?? system
     let row = Row(
       item: .resume(path: recording.path),
       view: MenuView.Row(

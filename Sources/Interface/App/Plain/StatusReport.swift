@@ -138,7 +138,7 @@ struct StatusReport {
   private func describe(_ node: NodeSnapshot) -> String {
     // A running client has no fields to list.
     guard let client = roster.client(node.id), node.condition == .up else {
-      return StatusSentence.describe(node)
+      return StatusSentence.describe(node, in: world.schema)
     }
     return "\(node.name): a client near \(client.nearestNode)."
   }
@@ -166,7 +166,7 @@ struct StatusReport {
   }
 
   private var settings: [String] {
-    let values = world.parameters.map { "\($0.name) \($0.value)" }
+    let values = world.parameters.map { "\($0.label) \(world.labels.text(ofSetting: $0.value))" }
     return values.isEmpty ? [] : ["Settings: \(values.joined(separator: ", "))."]
   }
 
@@ -183,7 +183,7 @@ struct StatusReport {
 
   private func listItem(for message: MessageSnapshot) -> String {
     let state = message.deliveryState(at: world.now) + (message.willBeBlocked ? ", its link is cut" : "")
-    return "- \(play.commandText.print(message.name)) \(state), says: \(message.payload.roundedText)"
+    return "- \(play.commandText.print(message.name)) \(state), says: \(message.labeledPayload.roundedText)"
   }
 
   private var goal: [String] {

@@ -75,7 +75,8 @@ struct Actions {
     switch play.selection {
     case .node(let id): play.roster.name(id)
     case .link(let link): "\(play.roster.name(link.from)) → \(play.roster.name(link.to))"
-    case .message(let name): name.words(in: play.roster, label: arrowLabel(of: name))
+    case .message(let name):
+      name.words(in: play.roster, label: arrowLabel(of: name) ?? play.world.labels[.message(name.kind)])
     case nil: ""
     }
   }

@@ -107,7 +107,8 @@ struct Demonstration: Sendable {
         ? "" : "<kbd>\(MoveKey.settings.rawValue)</kbd> opens the settings, "
       play.workspace.focus = .settings
       play.send(.selectSetting(name), to: .settings)
-      let label = play.world.schema.label(ofSetting: name)
+      let label = play.world.labels[.setting(name)]
+      let value = play.world.labels.text(ofSetting: value)
       return "\(opening)<kbd>↑↓</kbd> select **\(label)**, then <kbd>←→</kbd> set it to **\(value)**."
     }
     play.workspace.focus = play.workspace.actionPanel(in: play.context)
@@ -124,7 +125,7 @@ struct Demonstration: Sendable {
       return "\(action), from \(play.roster.name(sender))."
     case .node(let node), .request(let node): return "\(pointOut(node, in: &play)), then \(action)."
     case .message(let name):
-      let subject = name.phrase(in: play.roster)
+      let subject = play.world.labels.applied(to: name).phrase(in: play.roster)
       if play.selection == .message(name) { return "\(action) \(subject)." }
       play.selection = .message(name)
       return "<kbd>m</kbd> selects \(subject), then \(action)."

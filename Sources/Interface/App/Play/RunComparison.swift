@@ -68,11 +68,15 @@ struct RunComparison: Sendable {
   /// Plain mode's description of where the runs diverge and how they differ now.
   var paragraphs: [String] {
     let differences = runs.differences.map { difference in
-      "\(difference.label(in: runs.left.world.roster)): \(difference.left) | \(difference.right)."
+      "\(difference.label(in: runs.left.world.roster)): \(contrast(difference))."
     }
     let time = stopwatchText(runs.now)
-    let heading = differences.isEmpty ? "No differences at \(time)." : "Differences at \(time), \(title):"
+    let heading = differences.isEmpty ? "No differences at \(time)." : "Differences at \(time):"
     return [divergenceSummary, heading] + differences
+  }
+
+  private func contrast(_ difference: Difference) -> String {
+    "\(difference.left) in \"\(runs.left.name)\", but \(difference.right) in \"\(runs.right.name)\""
   }
 
   func pane(lesson: LessonRun?, topics: [String] = [], theme: Theme) -> ComparePane {
@@ -98,15 +102,21 @@ struct RunComparison: Sendable {
     return pane
   }
 
-  /// Returns a phrase such as `with set rule majority and 2 more`.
+  /// Returns a phrase such as `(Failover rule: majority, and 2 more changes)`.
   private static func summary(of commands: [Timed<Command>], in session: Session) -> String {
     guard let first = commands.first else { return "" }
     let time = first.position.instant == .zero ? "" : " at \(secondsText(first.position.instant - .zero))"
-    let others = commands.count > 1 ? " and \(commands.count - 1) more" : ""
-    return "with \(session.commandText.print(first.content))\(time)\(others)"
+    let others = commands.count > 1 ? ", and " + counted(commands.count - 1, "more change") : ""
+    let labels = session.world.labels
+    let change =
+      switch first.content {
+      case .set(let name, let value): "\(labels[.setting(name)]): \(labels.text(ofSetting: value))"
+      default: first.content.narration(in: session.scenario, activity: nil)
+      }
+    return "(\(change)\(time)\(others))"
   }
 
-  /// A sentence such as `Identical until 4.210 s; then only in alone: n2 takes over.`
+  /// A sentence such as `Identical until 4.210 s. Only in "alone", n2 takes over.`
   private var divergenceSummary: String {
     guard let divergence = runs.firstDifference else {
       return "Identical as far as both have run, up to \(timestampText(runs.end)) s."
@@ -122,11 +132,13 @@ struct RunComparison: Sendable {
     if isRoutine, let difference = divergence.nodeDifferences.first(where: { $0.node != nil }),
       case .node(let id, let field) = difference.subject
     {
-      let values = "\(difference.left) in \(runs.left.name), \(difference.right) in \(runs.right.name)"
-      return "\(opening); then \(runs.left.world.roster.name(id)) has \(field) \(values)."
+      let owner = runs.left.world.roster.possessive(id)
+      return "\(opening). The first difference is \(owner) \(field): \(contrast(difference))."
     }
     guard let headline else { return opening + "." }
-    return "\(opening); then only in \(headline.run): \(headline.event.sentence)"
+    let move = headline.event.command?.narration(in: runs.left.scenario, activity: nil)
+    if let move { return "\(opening). Only \"\(headline.run)\" \(move)." }
+    return "\(opening). Only in \"\(headline.run)\", \(headline.event.sentence)"
   }
 
   /// Events with this rank or higher, such as timers, happen all the time and explain little.

@@ -66,10 +66,12 @@ struct RecordingIndex: Sendable {
     let isEmpty = summary?.attempts.isEmpty ?? true
     if isEmpty, !(isDamaged(file) ?? (summary == nil)) { return nil }
     let time = LocalTime(file.modified)
+    // Without a title of its own, a recording goes by its system's identifier.
+    let title = (summary?.title).map { systems[$0]?.schema.description.title ?? $0 }
     return Entry(
       source: .file(file.path),
       group: [today: "Today", today - 1: "Yesterday"][time.dayNumber] ?? time.dateText,
-      title: summary?.title ?? printablePath(file.name), time: "\(time.hour):\(time.minute)",
+      title: title ?? printablePath(file.name), time: "\(time.hour):\(time.minute)",
       summary: summary?.line ?? "",
       keywords: [summary?.lesson, summary?.system].compactMap(\.self), attempts: summary?.attempts ?? [],
       isDamaged: isEmpty ? true : nil, file: file)

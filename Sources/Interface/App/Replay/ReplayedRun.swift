@@ -75,7 +75,7 @@ struct ReplayedRun: ReplayedAttempt {
     start.seek(to: .zero)
     let moves = LegalMoves(in: start)
     return start.world.parameters.map {
-      ("\(start.world.schema.label(ofSetting: $0.name).capitalizedFirst): \($0.value)", moves.moves(on: $0))
+      ("\($0.label): \(start.world.labels.text(ofSetting: $0.value))", moves.moves(on: $0))
     }.filter { !$0.1.isEmpty }
   }
 

@@ -3,9 +3,6 @@ import Lessons
 
 /// How a review or a test is going.
 struct ReviewScore: Sendable {
-  /// As many lessons as there are number keys to open them with.
-  private static let maxLessonsToRevisit = 9
-
   let questionCount: Int
   let challengeCount: Int
   private(set) var correctCount = 0
@@ -29,7 +26,7 @@ struct ReviewScore: Sendable {
   var lessonsToRevisit: [DocumentHeader] {
     let firstMisses = missedLessons.indices.filter { missedLessons.firstIndex(of: missedLessons[$0]) == $0 }
     let sortKeys = firstMisses.map { index in (-missedLessons.count { $0 == missedLessons[index] }, index) }
-    return sortKeys.sorted { $0 < $1 }.prefix(Self.maxLessonsToRevisit).map { missedLessons[$0.1] }
+    return sortKeys.sorted { $0 < $1 }.map { missedLessons[$0.1] }
   }
 
   mutating func recordAnswer(from lesson: DocumentHeader, isCorrect: Bool) {

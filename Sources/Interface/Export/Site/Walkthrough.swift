@@ -142,9 +142,9 @@ struct Walkthrough {
     guard run.puzzle != nil, let activity = run.page.activity else { return [] }
     let moves = run.legalMoves(in: session)
     var choices = session.world.parameters.filter { !moves.moves(on: $0).isEmpty }.map { setting -> String in
-      let values = moves.values(of: setting).map { "\($0)" }
+      let values = moves.values(of: setting).map(session.world.labels.text)
       let range = values.count > 10 ? "\(values[0]) to \(values[values.count - 1])" : alternatives(values)
-      return "**\(setting.label):** \(range) (now \(setting.value))"
+      return "**\(setting.label):** \(range) (now \(session.world.labels.text(ofSetting: setting.value)))"
     }
     let requests = (moves.offeredRequests ?? []).map(\.label).uniqued()
     if !requests.isEmpty { choices.append("**Requests:** \(requests.joined(separator: " · "))") }

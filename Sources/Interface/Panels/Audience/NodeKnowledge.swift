@@ -83,7 +83,8 @@ struct NodeKnowledge: WorldView {
   func traceKind(_ index: Int) -> TraceEntry.Kind { truth.traceKind(known.traceIndices[index]) }
 
   func traceView(_ index: Int) -> TraceEntry {
-    TraceEntry(traceEvent(index), truth.traceView(known.traceIndices[index]).content, roster: roster)
+    TraceEntry(
+      traceEvent(index), truth.traceView(known.traceIndices[index]).content, roster: roster, labels: labels)
   }
 
   /// Returns a record without its Lamport timestamp, which counts events on other nodes.

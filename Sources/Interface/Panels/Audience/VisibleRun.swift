@@ -45,7 +45,18 @@ package struct VisibleRun {
 
   /// Returns the system's own diagram, or nil if it doesn't declare one.
   func declaredDiagram(topics: [String]) -> Diagram? {
-    truth.world.declaredDiagram(topics: topics).map(restricted)
+    guard var diagram = truth.world.declaredDiagram(topics: topics).map(restricted) else { return nil }
+    // A rate counts the recent past, so it can't fall until some time has passed.
+    for index in diagram.headlines.indices {
+      guard case .rate(1..., _) = diagram.headlines[index].value, hasJustCrashed else { continue }
+      diagram.headlines[index].detail = "before the crash"
+    }
+    return diagram
+  }
+
+  private var hasJustCrashed: Bool {
+    world.audience == .everyone
+      && world.roster.ids.contains { world.condition(of: $0) == .down && world.node($0).since == world.now }
   }
 
   /// Returns the diagram that lists the nodes' fields.

@@ -62,7 +62,7 @@ struct BarsPanel: Panel {
     let showsAll = rows.count <= inside.height
     let offset = offset.clamped(toLast: rows.count - inside.height)
     theme.frame(
-      "\(table.name): \(field.name)",
+      [table.name, field.name].map { context.world.labels[.field($0)] }.joined(separator: ": "),
       right: showsAll ? "" : "\(offset + 1) to \(min(offset + inside.height, rows.count)) of \(rows.count)",
       note: isFocused ? "left right change column" : "", isFocused: isFocused
     ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
@@ -120,7 +120,8 @@ struct BarsPanel: Panel {
     }
     return [
       .showMessage(
-        quantity(in: context).map { "\($0.field.name): \($0.field.summary)" } ?? "No numeric data.")
+        quantity(in: context).map { "\(context.world.labels[.field($0.field.name)]): \($0.field.summary)" }
+          ?? "No numeric data.")
     ]
   }
 

@@ -11,7 +11,7 @@ package struct ComparePane: Pane {
   package struct Side {
     var name: String
 
-    /// The commands that only this run has, such as `with set rule majority`.
+    /// The commands that only this run has, such as `(Failover rule: majority)`.
     var uniqueCommands: String
 
     var diagram: Diagram
@@ -196,12 +196,12 @@ package struct ComparePane: Pane {
 }
 
 extension Difference {
-  /// Names what differs, such as `n2 epoch`.
+  /// Names what differs, such as `n2's epoch`.
   package func label(in roster: Roster) -> String {
     switch subject {
     case .count(let name): name
-    case .node(let id, let field): "\(roster.name(id)) \(field)"
-    case .operation(let client, let words): "\(roster.name(client)) \(words)"
+    case .node(let id, let field): "\(roster.possessive(id)) \(field)"
+    case .operation(let client, let words): "\(roster.possessive(client)) \"\(words)\""
     }
   }
 }

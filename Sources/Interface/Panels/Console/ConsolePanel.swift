@@ -42,7 +42,11 @@ struct ConsolePanel: Panel {
     if !isFresh, var dashboard = (session.world as? any Monitored)?.dashboard(since: start) {
       let commands = sortedByPosition(session.scenario.script + session.branches.commands)
       dashboard.changes = commands.filter { $0.position.instant <= context.now }.suffix(50).reversed().map {
-        Dashboard.Entry(context.commandText.print($0.content), at: $0.position.instant)
+        guard case .set(let name, let value) = $0.content else {
+          return Dashboard.Entry(context.commandText.print($0.content), at: $0.position.instant)
+        }
+        return Dashboard.Entry(
+          context.world.labels.change(ofSetting: name, to: value), at: $0.position.instant)
       }
       if browser == nil { browser = DashboardBrowser(dashboard) } else { browser?.update(dashboard) }
     }

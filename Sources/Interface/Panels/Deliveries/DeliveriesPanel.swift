@@ -111,7 +111,7 @@ package struct DeliveryLine: Sendable {
   /// Groups messages into lines, in the order in which they were sent.
   package static func lines(of messages: [MessageSnapshot]) -> [DeliveryLine] {
     messages.reduce(into: []) { lines, message in
-      let payload = message.payload
+      let payload = message.labeledPayload
       let fields = payload.parts.filter { $0.value != .none }.map(\.roundedText)
       let text = ([payload.name] + fields).joined(separator: " ")
       if let index = lines.lastIndex(where: { $0.canInclude(message.name, text) }) {

@@ -169,7 +169,7 @@ package struct EventsPane: Pane {
     guard text.columns > width, record.lossReason == .partition, let payload = record.payload else {
       return text
     }
-    return "\(payload.roundedText) is lost: partitioned"
+    return "\(record.labels.applied(to: payload).roundedText) is lost: partitioned"
   }
 
   private func style(_ kind: TraceEntry.Kind) -> Style {

@@ -144,6 +144,6 @@ struct EventsPanel: Panel {
   /// Returns the lowercase text that searches are matched against.
   private static func searchableText(_ record: TraceEntry, _ roster: Roster) -> String {
     let endpoints = [record.node, record.peer].compactMap { $0.map(roster.name) }.joined(separator: " ")
-    return "\(endpoints) \(record.roundedText)".lowercased()
+    return "\(endpoints) \(record.roundedText) \(record.message?.kind ?? "")".lowercased()
   }
 }

@@ -76,13 +76,14 @@ struct LastStep {
     guard let old, let node = records[0].node, let new = world.node(node).inspection else { return nil }
     let changed = new.fields.compactMap { field -> String? in
       guard let before = old[field.name], before != field.value else { return nil }
-      let difference = ValueDifference(of: field.value, comparedTo: before)
-      return difference.isAppend ? "\(difference.text) in \(field.name)" : "\(field.name) \(difference.text)"
+      let shown = world.schema.labeled(field)
+      let difference = ValueDifference(of: shown.value, comparedTo: before)
+      return difference.isAppend ? "\(difference.text) in \(shown.name)" : "\(shown.name) \(difference.text)"
     }
     return changed.isEmpty ? nil : "Now \(changed.prefix(3).joined(separator: ", "))."
   }
 
-  /// Describes the messages that the event sent: `n2 sends syncLog, heartbeat to n1, n3.`
+  /// Describes the messages that the event sent: `n2 sends vote, heartbeat to n1, n3.`
   private func describeSends(by event: TraceEntry) -> String? {
     let sends = records.dropFirst().filter { $0.kind == .send && $0.node == event.node && $0.peer != nil }
     guard let first = sends.first, let node = event.node else { return nil }
@@ -92,7 +93,8 @@ struct LastStep {
     var kinds: [String] = []
     var names: [String] = []
     for send in sends {
-      let name = sends.count == 1 ? send.message?.kindAndNumber : send.message?.kind
+      let message = send.message.map(send.labels.applied)
+      let name = sends.count == 1 ? message?.kindAndNumber : message?.kind
       let kind = (namesMessagesByPayload ? send.payload?.name : name) ?? send.roundedText
       if !kinds.contains(kind) { kinds.append(kind) }
       if let name = send.peer.map(roster.name), !names.contains(name) { names.append(name) }
@@ -136,12 +138,13 @@ struct ValueDifference {
       text =
         added.count > 3
         ? "\(added.count) more entries"
-        : added.map(abbreviated).joined(separator: " ").truncatedAtWord(to: Self.maxWidth)
+        : separated(added.map(abbreviated)).truncatedAtWord(to: Self.maxWidth)
       isAppend = true
       return
     }
     isAppend = false
-    if case .list(let items)? = new, abbreviated(.list(items)).columns > Self.maxWidth, let last = items.last
+    if case .list(let items)? = new, abbreviated(.list(items)).columns > Self.maxWidth, items.count > 1,
+      let last = items.last
     {
       text = "\(items.count) entries, the last \(abbreviated(last).truncatedAtWord(to: Self.maxWidth))"
       return

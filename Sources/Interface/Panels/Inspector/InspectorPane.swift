@@ -129,12 +129,14 @@ package struct InspectorPane: Pane {
     case .paragraph(let text, let style):
       return flow(text, from: 0, style).map { Line(row: index, segments: [$0]) }
     case .pair(let name, let value, let style):
-      var lines = flow(value, from: indent + 1, style).map { Line(row: index, segments: [$0]) }
-      if lines.isEmpty { lines = [Line(row: index, segments: [])] }
-      let nameWidth = value.isEmpty ? width : indent
-      lines[0].segments.insert(Segment(column: 0, text: name.truncated(to: nameWidth), style: muted), at: 0)
+      // A long name pushes its value to the right, or else onto the next line.
+      let column = name.columns + value.columns < width ? max(indent, name.columns) : indent
+      var lines = flow(value, from: column + 1, style).map { Line(row: index, segments: [$0]) }
+      if lines.isEmpty || name.columns > column { lines.insert(Line(row: index, segments: []), at: 0) }
+      lines[0].segments.insert(Segment(column: 0, text: name.truncated(to: width), style: muted), at: 0)
       return lines
     case .bar(let name, let fraction, let suffix):
+      let indent = max(indent, min(name.columns, width - suffix.columns - 2))
       let length = max(0, width - indent - suffix.columns - 2)
       return [
         Line(
@@ -213,7 +215,8 @@ package struct InspectorPane: Pane {
     case .message(let name):
       if let viewer { return Content(title: "Message", badge: "?", rows: placeholderRows(viewer)) }
       if let message = scene.inFlightMessages.first(where: { $0.name == name }) {
-        return Content(title: name.kindAndNumber, badge: state(message), rows: rows(message))
+        return Content(
+          title: scene.labels.applied(to: name).kindAndNumber, badge: state(message), rows: rows(message))
       }
     case .link(let direction):
       if let viewer {

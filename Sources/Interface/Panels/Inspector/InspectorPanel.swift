@@ -47,7 +47,7 @@ struct InspectorPanel: Panel {
       switch context.selection {
       case .node(let id): roster.name(id)
       case .link(let link): "\(roster.name(link.from))>\(roster.name(link.to))"
-      case .message(let name): context.commandText.print(name)
+      case .message(let name): context.world.labels.applied(to: name).phrase(in: roster)
       case nil: nil
       }
     return PanelStatus(title: name.map { "The inspector for \($0)" })

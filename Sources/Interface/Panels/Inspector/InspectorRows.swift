@@ -106,7 +106,7 @@ struct BeliefCheck: Equatable, Sendable {
       guard case .int(let number)? = node.inspection?[field] else { return nil }
       return (node.name, number)
     }
-    let belief = "believes \(believedValue) is the latest \(field)"
+    let belief = "believes \(believedValue) is the latest \(scene.labels[.field(field)])"
     guard let highest = values.max(by: { $0.number < $1.number }), highest.number > believedValue else {
       return BeliefCheck(field: field, summary: "\(belief): true", isTrue: true)
     }
@@ -158,7 +158,8 @@ extension InspectorPane {
       let duration = Double((timer.due - timer.setAt).inMicroseconds)
       let remaining = timer.due - scene.now
       let fraction = duration > 0 ? Double(remaining.inMicroseconds) / duration : 0
-      let name = timer.detail.isEmpty ? timer.name : "\(timer.name) \(timer.detail)"
+      let label = scene.labels[.timer(timer.name)]
+      let name = timer.detail.isEmpty ? label : "\(label) \(timer.detail)"
       rows.append(.init(.bar(name, fraction, "in \(abbreviated(remaining))")))
     }
     rows += clockRows(node)
@@ -178,7 +179,7 @@ extension InspectorPane {
   private func memoryRows(_ field: Field, _ node: NodeSnapshot) -> [InspectorRow] {
     let style =
       field.name == scene.epochField ? theme.palette.identityColor(scene.colorIndex(of: node.id)) : .plain
-    return rows(field, style)
+    return rows(scene.schema?.labeled(field) ?? field, style)
   }
 
   /// Returns a field's row. If the field is a table, a row for each entry follows, with the columns aligned.
@@ -198,7 +199,7 @@ extension InspectorPane {
 
   /// Returns a section that lists a log's entries, newest first. A value that isn't a list gets one row.
   private func logRows(_ field: Field) -> [InspectorRow] {
-    let name = field.name.capitalizedFirst
+    let name = scene.labels[.field(field.name)].capitalizedFirst
     guard case .list(let items) = field.value, !items.isEmpty else {
       return InspectorRow.heading(name) + [.init(.pair("", text(field.value)))]
     }
@@ -241,7 +242,7 @@ extension InspectorPane {
 
   func rows(_ message: MessageSnapshot) -> [InspectorRow] {
     var rows: [InspectorRow] = [.init(.pair("route", route(Direction(message.name.from, message.name.to))))]
-    rows += message.payload.parts.map { .init(.pair($0.label ?? "", $0.roundedText)) }
+    rows += message.labeledPayload.parts.map { .init(.pair($0.label ?? "", $0.roundedText)) }
     rows.append(
       .init(.pair("sent", "\(timestampText(message.sentAt)), \(abbreviated(scene.now - message.sentAt)) ago"))
     )
@@ -265,7 +266,7 @@ extension InspectorPane {
   private func blockReason(_ message: MessageSnapshot) -> String {
     let link = scene.links[Direction(message.name.from, message.name.to)]
     if link?.isPartitioned == true { return "at the partition" }
-    return link?.isCut == true ? "its link is cut" : "its link is cut for \(message.name.kind)"
+    return link?.isCut == true ? "its link is cut" : "its link is cut for \(message.label)"
   }
 
   // MARK: Links
@@ -279,13 +280,13 @@ extension InspectorPane {
       rows.append(.init(.pair("state", "normal")))
     }
     if let loss = scene.losses.last(where: { Direction($0.message.from, $0.message.to) == direction }) {
-      rows.append(
-        .init(.pair("lost", "\(loss.message.kind) at \(timestampText(loss.time)): \(loss.reason.label)")))
+      let kind = scene.labels[.message(loss.message.kind)]
+      rows.append(.init(.pair("lost", "\(kind) at \(timestampText(loss.time)): \(loss.reason.label)")))
     }
     if !messages.isEmpty { rows += InspectorRow.heading("In flight") }
     for message in messages.prefix(50) {
       let status = message.due.map { "in \(abbreviated($0 - scene.now))" } ?? Self.waitReason(message)
-      rows.append(.init(.pair(message.name.kindAndNumber, status)))
+      rows.append(.init(.pair(scene.labels.applied(to: message.name).kindAndNumber, status)))
     }
     return rows
   }
@@ -301,7 +302,9 @@ extension InspectorPane {
     if link.isPartitioned {
       rows.append(.init(.pair("state", "blocked by the partition", theme.style(.bad))))
     }
-    for kind in link.cutKinds { rows.append(.init(.pair("state", "cut for \(kind)", theme.style(.bad)))) }
+    for kind in link.cutKinds {
+      rows.append(.init(.pair("state", "cut for \(scene.labels[.message(kind)])", theme.style(.bad))))
+    }
     if let end = link.cloggedUntil {
       rows.append(.init(.pair("state", "clogged for \(abbreviated(end - scene.now))", theme.style(.waiting))))
     }

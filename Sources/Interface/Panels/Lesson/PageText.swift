@@ -110,12 +110,15 @@ struct PageText {
   var proseBlocks: [Block] {
     if view.isLessonFinished { return [] }
     let links = block { rows in
-      for (number, link) in zip(1..., view.links) {
+      for (number, link) in zip(1...9, view.links) {
         rows.add("<kbd>\(number)</kbd> \(link)", key: Key("\(number)"))
       }
     }
     let prose = view.prose.map { paragraph in block { $0.add(paragraph) } }
-    return prose + (links.isEmpty ? [] : [links]) + recapBlocks
+    // The digits run out after nine.
+    let others =
+      view.links.count > 9 ? [block { $0.add("Also: \(view.links[9...].joined(separator: "; ")).") }] : []
+    return prose + (links.isEmpty ? [] : [links]) + others + recapBlocks
   }
 
   /// The recap's paragraphs. A heading is part of the paragraph after it, so that it never ends a sheet.

@@ -2,9 +2,10 @@ import Engine
 import Stage
 import TUI
 
-/// The control to the right of a setting's label. A number has a slider if there's room.
+/// The control to the right of a setting's label. A number has a slider if there's room, with `×` for the
+/// values that the other settings rule out.
 /// ```
-/// ►Timeout     ━━━━●──── ◄ 150ms ►
+/// ►Timeout     ━━━━●──── ◄ 150 ms ►
 ///  PreVote               ◄  off  ►
 ///  Reads             ◄ confirmed ►
 /// ```
@@ -12,8 +13,12 @@ struct SettingControl {
   let setting: ParameterSchema
   /// The values that the control offers, in order.
   let stops: [Value]
+  /// The stops that would be refused. Choosing one says why.
+  var conflicts: [Value] = []
+  var labels = Labels()
 
   var isSlider: Bool { setting.type == .int || setting.type == .time }
+  private var text: String { labels.text(ofSetting: setting.value) }
   private var index: Int { stops.firstIndex(of: setting.value) ?? 0 }
 
   /// Returns the next value up or down, or nil at the end of a slider. Toggles and choices wrap around.
@@ -40,7 +45,7 @@ struct SettingControl {
   /// Returns the slider's columns, which are none if there's no slider.
   func track(in area: Rect) -> Range<Int> {
     let width = area.width - stepperWidth - 1
-    return area.x..<area.x + (isSlider && width >= 4 ? width : 0)
+    return area.x..<area.x + (isSlider && width >= 3 ? width : 0)
   }
 
   func draw(on canvas: inout Canvas, in area: Rect, isSelected: Bool, theme: Theme) {
@@ -54,17 +59,22 @@ struct SettingControl {
         Span(String(repeating: "─", count: trackWidth - knob - 1), theme.style(.faint)),
       ]
       canvas.write(spans, at: Point(area.x, area.y), width: trackWidth)
+      for x in track(in: area) where value(onTrackAt: x, in: area).map(conflicts.contains) == true {
+        canvas.write("×", at: Point(x, area.y), style: theme.style(.faint))
+      }
     }
     let width = stepperWidth
-    let text = setting.value.description
     let centered = String(repeating: " ", count: (width - 2 - text.columns) / 2) + text
-    let spans = [Span("◄", quiet), Span(centered.padded(to: width - 2), active), Span("►", quiet)]
+    func arrow(_ symbol: String, step: Int) -> Span {
+      Span(value(after: step).map(conflicts.contains) == true ? "×" : symbol, quiet)
+    }
+    let spans = [arrow("◄", step: -1), Span(centered.padded(to: width - 2), active), arrow("►", step: 1)]
     canvas.write(spans, at: Point(area.maxX - width, area.y), width: width)
   }
 
   /// The width of the value and its arrows. A number's stay put, for clicking again and again, and a long
   /// choice reaches into the label's column.
-  private var stepperWidth: Int { max(9, setting.value.description.columns + (isSlider ? 2 : 4)) }
+  private var stepperWidth: Int { max(10, text.columns + (isSlider ? 2 : 4)) }
 
   private func knobColumn(in area: Rect) -> Int {
     let lastStop = max(1, stops.count - 1)

@@ -64,10 +64,16 @@ struct SettingsPanel: Panel {
     }
   }
 
+  private static func requestedMetrics(in context: ViewContext) -> [String] {
+    requestedNames(in: context).filter(context.world.schema.metrics.map(\.name).contains)
+  }
+
   private static func metrics(in context: ViewContext) -> [String] {
-    let metricNames = context.world.schema.metrics.map(\.name)
-    return requestedNames(in: context).filter(metricNames.contains).compactMap { name in
-      context.world.global(name).map { "\(name) \(abbreviated($0))" }
+    requestedMetrics(in: context).compactMap { name in
+      // A metric that has no samples yet has nothing to say.
+      guard let value = context.world.global(name), value != .none else { return nil }
+      let metric = context.world.schema.labeled(Field(name: name, value: value))
+      return "\(metric.name): \(abbreviated(metric.value))"
     }
   }
 
@@ -81,12 +87,19 @@ struct SettingsPanel: Panel {
   }
 
   private static func control(for setting: ParameterSchema, in context: ViewContext) -> SettingControl {
-    SettingControl(setting: setting, stops: context.run.legalMoves(in: context.lesson).values(of: setting))
+    let moves = context.run.legalMoves(in: context.lesson)
+    return SettingControl(
+      setting: setting, stops: moves.values(of: setting), conflicts: moves.conflictingValues(of: setting),
+      labels: context.world.labels)
   }
 
-  private static func description(of setting: ParameterSchema, width: Int, theme: Theme) -> TextRows {
+  private static func description(
+    of setting: ParameterSchema, in context: ViewContext, width: Int, theme: Theme
+  ) -> TextRows {
     var text = TextRows(width: width, theme: theme)
-    text.add("`\(setting.name)`: \(setting.summary)", style: theme.style(.muted))
+    text.add(setting.summary.capitalizedFirst, style: theme.style(.muted))
+    // A lesson never needs a typed command.
+    if context.lesson == nil { text.add("`:set \(setting.name)`", style: theme.style(.muted)) }
     return text
   }
 
@@ -95,13 +108,13 @@ struct SettingsPanel: Panel {
     if measuredSchema !== schema {
       measuredSchema = schema
       let heights = settings(in: context).map {
-        Self.description(of: $0, width: Self.width - 3, theme: Theme()).rows.count
+        Self.description(of: $0, in: context, width: Self.width - 3, theme: Theme()).rows.count
       }
       descriptionRows = heights.max() ?? 0
     }
     let rows = Self.rows(for: settings(in: context)).count
     // Several metrics may need a second row.
-    let metricRows = Self.metrics(in: context).count > 1 ? 1 : 0
+    let metricRows = Self.requestedMetrics(in: context).count > 1 ? 1 : 0
     preferredSize = .column(width: Self.width, rows: rows + descriptionRows + metricRows + 3)
   }
 
@@ -169,7 +182,7 @@ struct SettingsPanel: Panel {
         if isSelected { canvas.moveCursor(to: Point(row.x, row.y)) }
       }
       if let setting = settings[ifPresent: selected] {
-        Self.description(of: setting, width: regions.description.width, theme: theme)
+        Self.description(of: setting, in: context, width: regions.description.width, theme: theme)
           .draw(on: &canvas, in: regions.description)
       }
       var y = rect.maxY - 2
@@ -187,9 +200,10 @@ struct SettingsPanel: Panel {
     let all = settings(in: context)
     let requested = all.filter { Self.requestedNames(in: context).contains($0.name) }
     let settings = (requested.isEmpty || context.lesson?.page.activity != nil ? all : requested).map {
-      "- \($0.name) \($0.value) (\($0.label), \($0.rangeText)): \($0.summary)"
+      "- \($0.label): \(context.world.labels.text(ofSetting: $0.value)). \($0.summary.capitalizedFirst). "
+        + "Type set \($0.name), followed by \($0.rangeText)."
     }
-    return ["Settings (change one with set NAME VALUE):"] + settings + Self.metrics(in: context)
+    return ["Settings:"] + settings + Self.metrics(in: context)
   }
 
   func status(in context: ViewContext) -> PanelStatus {

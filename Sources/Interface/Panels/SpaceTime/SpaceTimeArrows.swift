@@ -142,7 +142,7 @@ struct SpaceTimeArrows {
     if world.hasPrograms, let type = arrow.sendIndex.flatMap({ world.traceView($0).payload?.name }) {
       return [type, "#\(arrow.name.number)"]
     }
-    return [arrow.name.kindAndNumber, "#\(arrow.name.number)"]
+    return [world.labels.applied(to: arrow.name).kindAndNumber, "#\(arrow.name.number)"]
   }
 
   private mutating func addMarkers(_ arrow: Arrow, _ points: [Point], _ style: Style) {
@@ -206,7 +206,7 @@ struct SpaceTimeArrows {
   ) {
     let name = arrow.name
     guard arrow.isLostEarly else {
-      addMarker(end, "×", Self.lossLabels(name.kindAndNumber, cause), style)
+      addMarker(end, "×", Self.lossLabels(pane.world.labels.applied(to: name).kindAndNumber, cause), style)
       return
     }
     // Lanes on adjacent rows have no space between them, so put the symbol on the sender's lane.
@@ -230,7 +230,7 @@ struct SpaceTimeArrows {
   /// Gives each group of lost messages its count and labels, now that all of its members are known.
   private mutating func labelLossGroups() {
     for group in lossGroups {
-      let names = group.names
+      let names = group.names.map(pane.world.labels.applied)
       let kinds = Set(names.map(\.kind))
       let distinctNames = Set(names.map(\.kindAndNumber))
       let commonKind = kinds.count == 1 ? names[0].kind : "messages"
@@ -264,7 +264,7 @@ struct SpaceTimeArrows {
       let near = dot(event.time, isSend ? 0 : 1)
       let far = isSend ? dot(event.time + length, gap) : dot(event.time - length, 1 - gap)
       layers.add(isSend ? [near, far] : [far, near], style)
-      addMarker(cell(far), nil, [name.kindAndNumber], style)
+      addMarker(cell(far), nil, [pane.world.labels.applied(to: name).kindAndNumber], style)
       if !isSend { addArrowhead(name, cell(near), style) }
     }
     layers.draw(on: &canvas, backgroundStyles: [])

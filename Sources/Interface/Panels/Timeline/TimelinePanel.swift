@@ -85,7 +85,7 @@ extension TimelinePane {
     var settings = Dictionary(world.schema.parameters.map { ($0.name, $0.value) }) { first, _ in first }
     var otherMarkers: [Marker] = []
     for marker in session.markers.all where marker.kind != .epoch {
-      let label = Self.label(for: marker.kind, in: world.roster, settings: settings)
+      let label = Self.label(for: marker.kind, in: world, settings: settings)
       if case .command(.set(let name, let value)) = marker.kind { settings[name] = value }
       guard !Self.isSetup(marker) else { continue }
       otherMarkers.append(Marker(marker.instant, TimelinePanel.markerKind(of: marker.kind), label: label))
@@ -101,16 +101,17 @@ extension TimelinePane {
   }
 
   /// - Parameter settings: The settings' values just before the marker.
-  private static func label(for kind: TimelineMarkers.Kind, in roster: Roster, settings: [String: Value])
+  private static func label(for kind: TimelineMarkers.Kind, in world: any World, settings: [String: Value])
     -> String
   {
     switch kind {
-    case .violation: "violation"
-    case .operation(let request): request
-    case .command(.fault(let fault)): label(for: fault, in: roster)
+    case .violation: return "violation"
+    case .operation(let request): return request
+    case .command(.fault(let fault)): return label(for: world.labels.applied(to: fault), in: world.roster)
     case .command(.set(let name, let value)):
-      settings[name].flatMap { $0 == value ? nil : "\(name) \($0) → \(value)" } ?? "\(name) \(value)"
-    case .command(.call), .epoch: ""
+      let values = [settings[name] ?? value, value].uniqued().map(world.labels.text)
+      return "\(world.labels[.setting(name)]) \(values.joined(separator: " → "))"
+    case .command(.call), .epoch: return ""
     }
   }
 

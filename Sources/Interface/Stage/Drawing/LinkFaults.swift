@@ -58,7 +58,6 @@ enum LinkFaults {
   /// Returns the faults that no wall explains, starting with those of the links that are drawn.
   private static func faults(on board: borrowing Board) -> [Fault] {
     let links = board.scene.links
-    let now = board.scene.now
     let showsPartition = !board.map.wallCells.isEmpty || board.map.showsTopology
     let faulty = links.filter { $0.value.hasOwnFault || !showsPartition }.keys
       .sorted { ($0.from, $0.to) < ($1.from, $1.to) }
@@ -68,8 +67,8 @@ enum LinkFaults {
       guard let link = links[direction], seen.insert(direction).inserted,
         board.map.wall(across: direction) == nil || link.isCut && board.map.hasDirectedWires
       else { continue }
-      let text = text(of: link, now: now)
-      let isTwoWay = links[direction.reversed].map { Self.text(of: $0, now: now) } == text
+      let text = text(of: link, in: board.scene)
+      let isTwoWay = links[direction.reversed].map { Self.text(of: $0, in: board.scene) } == text
       if isTwoWay { seen.insert(direction.reversed) }
       faults.append(Fault(direction: direction, link: link, text: text, isTwoWay: isTwoWay))
     }
@@ -83,7 +82,7 @@ enum LinkFaults {
       board.isFree(cell)
         && board.map.links(sharing: cell, with: fault.direction).allSatisfy { other in
           [other, other.reversed].contains {
-            scene.links[$0].map { text(of: $0, now: scene.now) } == fault.text
+            scene.links[$0].map { text(of: $0, in: scene) } == fault.text
           }
         }
     }
@@ -143,12 +142,13 @@ enum LinkFaults {
   }
 
   /// Describes a link's faults, such as `cut`, `no vote`, `clogged 2.1s` or `200ms 1% lost`.
-  private static func text(of link: LinkSnapshot, now: Instant) -> String {
+  private static func text(of link: LinkSnapshot, in scene: Scene) -> String {
     if link.isCut { return "cut" }
     if link.isPartitioned { return "partition" }
     var parts: [String] = []
-    if let end = link.cloggedUntil { parts.append("clogged \(secondsText(end - now))") }
-    if !link.cutKinds.isEmpty { parts.append("no \(link.cutKinds.joined(separator: ", "))") }
+    if let end = link.cloggedUntil { parts.append("clogged \(secondsText(end - scene.now))") }
+    let kinds = link.cutKinds.map { scene.labels[.message($0)] }
+    if !kinds.isEmpty { parts.append("no \(kinds.joined(separator: ", "))") }
     guard link.isChanged else { return parts.joined(separator: " ") }
     parts.append(link.delay.abbreviated)
     if link.lossPPM > 0 { parts.append("\(percentText(ppm: link.lossPPM)) lost") }

@@ -133,9 +133,9 @@ package struct Traffic {
   }
 
   private static func defaultCaption(for message: MessageSnapshot) -> Caption {
-    let kind = message.name.kind
-    if kind == "heartbeat" { return Caption(kind, state: .muted) }
-    return Caption(message.labels.candidates(preferringValue: false)[0], or: kind)
+    let kind = message.label
+    if message.name.kind == "heartbeat" { return Caption(kind, state: .muted) }
+    return Caption(message.possibleLabels.candidates(preferringValue: false)[0], or: kind)
   }
 
   /// Draws the way to a message's receiver, or to the wall that will stop it.

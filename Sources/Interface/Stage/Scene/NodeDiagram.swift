@@ -14,6 +14,7 @@ package struct NodeDiagram {
   var links: [Cluster.Link] = []
 
   var minLineCount = 1
+  var labels = Labels()
 
   private static let maxFields = 5
 
@@ -50,7 +51,8 @@ package struct NodeDiagram {
       case .waiting: .waiting
       case .bad: .bad
       }
-    var card = Card(node.id, names.map { Self.line($0, inspection[$0] ?? .none) }, state: state)
+    var card = Card(
+      node.id, names.map { Self.line(labels[.field($0)], inspection[$0] ?? .none) }, state: state)
     if hasBadge || inspection["role"] != nil {
       let role = inspection["role"].map(abbreviated) ?? inspection.badge
       card.lines.insert(Card.Line(role, or: inspection.badge, state: state), at: 0)
@@ -81,7 +83,7 @@ package struct NodeDiagram {
     guard case .list(let items) = field.value, items.count <= roster.count else { return [] }
     return items.compactMap { item in
       guard case .text(let name) = item, let id = roster.id(named: name) else { return nil }
-      return Remark(Caption(field.name, state: .waiting), about: id)
+      return Remark(Caption(labels[.field(field.name)], state: .waiting), about: id)
     }
   }
 }
@@ -96,6 +98,7 @@ extension NodeDiagram {
       fields: fields, operations: world.latestOperations, links: Array(links.reversed().uniqued().prefix(24)))
     // A hidden node's card says when it was last heard from, and what it said.
     if world.audience != .everyone { minLineCount = 2 }
+    labels = world.labels
   }
 }
 

@@ -79,6 +79,10 @@ package struct Scene: Sendable {
   /// The list field, such as a log, that the inspector lists entry by entry.
   package let stripField: String?
 
+  /// The system's schema, or nil for a scene that doesn't come from a run.
+  package private(set) var schema: Schema?
+  package var labels: Labels { schema?.labels ?? Labels() }
+
   package var audience = Audience.everyone
   package var roster: Roster
   package var now: Instant
@@ -124,6 +128,7 @@ package struct Scene: Sendable {
     self.init(
       epochField: description.epochField, stripField: description.stripField, roster: world.roster,
       now: world.now, nodes: world.nodes)
+    schema = world.schema
     audience = world.audience
     if audience.node != nil { lastHeard = Self.lastMessages(in: world) }
     inFlightMessages = world.inFlightMessages
@@ -163,7 +168,7 @@ package struct Scene: Sendable {
         continue
       }
       // Shorten `heartbeat count=26` to `heartbeat 26`.
-      let words = [payload.name] + payload.parts.prefix(1).map(\.roundedText)
+      let words = [trace.labels[.message(payload.name)]] + payload.parts.prefix(1).map(\.roundedText)
       messages[peer] = HeardMessage(words.joined(separator: " "), at: event.time)
       if messages.count == trace.roster.count - 1 { break }
     }

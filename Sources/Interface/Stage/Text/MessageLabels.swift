@@ -4,10 +4,10 @@ import TUI
 
 extension MessageSnapshot {
   /// The possible labels for this message in a diagram.
-  var labels: MessageLabels {
+  var possibleLabels: MessageLabels {
     let copySuffix = name.copy.map { String(repeating: "'", count: min(2, max(1, $0))) } ?? ""
-    let firstField = payload.parts.first.flatMap { $0.roundedText.columns <= 12 ? $0 : nil }
-    return MessageLabels(kind: name.kind, firstField: firstField, copySuffix: copySuffix)
+    let firstField = labeledPayload.parts.first.flatMap { $0.roundedText.columns <= 12 ? $0 : nil }
+    return MessageLabels(kind: label, firstField: firstField, copySuffix: copySuffix)
   }
 }
 

@@ -151,7 +151,7 @@ extension Shop.LoadBalancer {
       "the rate limit: fixed or sliding window, or token bucket"),
     .count(
       "limit", label: "Rate limit", \.balancer.limit.count, 1...1_000,
-      "each customer's requests per limit_window"),
+      "each customer's requests per limit window"),
     .time(
       "limit_window", \.balancer.limit.window, .seconds(1)...(.seconds(60)), "the period of the rate limit"),
     .count("bucket_size", \.balancer.limit.bucketSize, 1...1_000, "how many tokens a customer can save up"),

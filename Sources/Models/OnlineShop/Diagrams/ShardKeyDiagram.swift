@@ -29,7 +29,7 @@ extension Shop {
       }
 
       if let users = run.topology.nodes(.users).first {
-        let key = run.system.sharding.orderKey.rawValue
+        let key = run.labels[.choice(run.system.sharding.orderKey.rawValue)]
         flow.remarks = [Remark(Caption("Orders are sharded by \(key)", state: .muted), about: users)]
       }
 

@@ -11,7 +11,7 @@ extension Shop {
 
     static let parameters: [Parameter<Shop>] = [
       .count(
-        "stall_node", \.stalls.position, 0...64,
+        "stall_node", label: "Stalling node", \.stalls.position, 0...64,
         "the position among the nodes of a web server or database that keeps pausing, or 0 for none"
       )
       .countingNodes(),

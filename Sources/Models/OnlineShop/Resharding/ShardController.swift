@@ -38,7 +38,9 @@ extension Shop {
     private var sharding: Sharding { host.shop.sharding }
 
     static let parameters: [Parameter<Shop>] = [
-      Parameter<Shop>.choice("order_key", \.sharding.orderKey, "the shard key of the orders").fixedAfterStart,
+      Parameter<Shop>.choice(
+        "order_key", label: "Shard key", \.sharding.orderKey, "the shard key of the orders"
+      ).fixedAfterStart,
       Parameter<Shop>.count(
         "buckets", \.sharding.movableBucketCount, 1...64, "with a controller: how many buckets there are"
       ).fixedAfterStart,

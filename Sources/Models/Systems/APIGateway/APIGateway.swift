@@ -60,7 +60,8 @@ struct APIGateway: System {
     .count("threads", \.threadCount, 2...400, "how many threads the gateway has"),
     .time("recs_latency", \.recsLatency, .milliseconds(1)...(.seconds(10)), "how long recs takes on average"),
     .count(
-      "recs_errors", \.recsErrorPercent, 0...100, "the percentage of calls to recs that return an error"),
+      "recs_errors", label: "Recs errors (%)", \.recsErrorPercent, 0...100,
+      "the percentage of calls to recs that return an error"),
   ]
 
   static let metrics: [Metric<Self>] = [

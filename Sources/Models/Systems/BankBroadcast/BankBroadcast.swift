@@ -31,6 +31,8 @@ struct BankBroadcast: System {
   static let resendInterval = Duration.seconds(1)
   static let sequencer = NodeID(0)
 
+  static let labels = Labels([.choice("fifo"): "FIFO"])
+
   static let parameters: [Parameter<Self>] = [
     Parameter.choice("broadcast", \.guarantee, "what the broadcast protocol guarantees").fixedAfterStart
   ]

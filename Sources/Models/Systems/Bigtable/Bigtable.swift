@@ -63,6 +63,8 @@ struct Bigtable: System {
   /// Leases assume that all clocks run at about the same rate.
   static let survives = FaultKind.defaultKinds.filter { $0 != .clock }
 
+  static let labels = Labels([.field("sstables"): "SSTables"])
+
   static let parameters: [Parameter<Bigtable>] = [
     .flag(
       "check", label: "Check the lock", \.checksLock,

@@ -190,7 +190,7 @@ private struct TabletAssignments {
       }.joined(separator: "   ")
     }
     let content = Caption(
-      summary(entryCount: 3), or: summary(entryCount: 2), summary(entryCount: 1), "\(logs.count) logs",
+      summary(entryCount: 3), or: summary(entryCount: 2), summary(entryCount: 1), counted(logs.count, "log"),
       state: .good)
     return Card(
       Bigtable.gfs, tag: Caption("shared file system: commit logs", or: "commit logs", state: .muted),

@@ -48,9 +48,9 @@ struct ByzantineGenerals: System {
 
   static let parameters: [Parameter<Self>] = [
     .choice("traitor", \.traitor, "who lies: nobody, commander, bob, or both of them"),
-    .choice("to_ann", \.toAnn, "what a traitor tells ann"),
-    .choice("to_bob", \.toBob, "what a traitor tells bob"),
-    .choice("to_cal", \.toCal, "what a traitor tells cal"),
+    .choice("to_ann", label: "Lie to ann", \.toAnn, "what a traitor tells ann"),
+    .choice("to_bob", label: "Lie to bob", \.toBob, "what a traitor tells bob"),
+    .choice("to_cal", label: "Lie to cal", \.toCal, "what a traitor tells cal"),
     .choice("order", \.order, "what a loyal commander orders"),
     .choice("tie", label: "On a tie", \.tieBreaker, "what a lieutenant does without a majority"),
     .flag(

@@ -22,7 +22,7 @@ extension CDN: Illustrated {
     case .video: Caption("", state: .good)
     case .notModified: Caption("not modified", state: .muted)
     case .heartbeat, .route: .unlabeled
-    case .purge, nil: Caption(view.name.kind, state: .strong)
+    case .purge, nil: Caption(view.label, state: .strong)
     }
   }
 }

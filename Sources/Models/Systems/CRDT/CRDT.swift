@@ -54,6 +54,11 @@ struct CRDT: System {
 
   static let latency = Duration.milliseconds(20)
 
+  static let labels = Labels([
+    .choice("g-counter"): "G-Counter", .choice("pn-counter"): "PN-Counter", .choice("lww-set"): "LWW-Set",
+    .choice("or-set"): "OR-Set",
+  ])
+
   static let parameters: [Parameter<CRDT>] = [
     .choice("type", label: "Data type", \.type, "the data type; switching types starts from empty")
   ]

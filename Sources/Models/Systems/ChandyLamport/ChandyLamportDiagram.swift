@@ -45,7 +45,8 @@ extension ChandyLamport: Illustrated {
       case .coins where showsMiscount: Caption("later transfer", state: .identity(7))
       case .coins(let coins):
         Caption(
-          "\(coins) coins to \(receiver)", or: "\(coins) to \(receiver)", "\(coins)", state: .identity(7))
+          "\(counted(coins, "coin")) to \(receiver)", or: "\(coins) to \(receiver)", "\(coins)",
+          state: .identity(7))
       case .marker: Caption("MARKER to \(receiver)", or: "MARKER", state: .identity(3))
       case .request: "balance?"
       case .report(_, let held, _): Caption("report \(held)", or: "report")
@@ -139,7 +140,8 @@ extension ChandyLamport: Illustrated {
 
   private static func card(for branch: Branch, _ id: NodeID, _ audit: Branch.Audit?) -> Card {
     let coins = branch.disk.coins
-    let balance = Card.Line(Caption("holds \(coins) coins", or: "\(coins) coins", "\(coins)", state: .strong))
+    let balance = Card.Line(
+      Caption("holds \(counted(coins, "coin"))", or: counted(coins, "coin"), "\(coins)", state: .strong))
     let tag = Caption("branch", state: .muted)
     guard let snapshot = branch.snapshots.last, snapshot.auditNumber == audit?.call.number else {
       var lines = [balance]

@@ -48,7 +48,7 @@ struct ClockSync: System {
       "samples", \.filterSize, 1...64,
       "how many recent samples are kept; the one with the lowest delay is used"),
     .time(
-      "step_above", \.stepThreshold, .zero...(.seconds(86_400)),
+      "step_above", label: "Step threshold", \.stepThreshold, .zero...(.seconds(86_400)),
       "the step threshold: larger offsets are stepped, and smaller ones slewed"),
     .count("slew", label: "Slew rate", \.slewRate, 1...100_000, "the slew rate, in microseconds per second"),
     .time("turnaround", \.turnaround, .zero...(.seconds(10)), "how long the server takes to respond"),

@@ -51,6 +51,8 @@ struct ConsistentHashing: System {
 
   static let latency = Duration.milliseconds(50)
 
+  static let labels = Labels([.choice("mod"): "hash mod N"])
+
   static let parameters: [Parameter<ConsistentHashing>] = [
     .choice("placement", \.placement, "how keys are placed: hash mod N, or a hash ring"),
     .count("virtual_nodes", \.virtualNodes, 1...200, "how many positions each server has on the ring"),

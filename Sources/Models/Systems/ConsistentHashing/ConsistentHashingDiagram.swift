@@ -10,7 +10,7 @@ extension ConsistentHashing: Illustrated {
 
   @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
-    case .keys(let keys, _, _): Caption("\(keys.count) keys", or: "keys", state: .waiting)
+    case .keys(let keys, _, _): Caption(counted(keys.count, "key"), or: "keys", state: .waiting)
     case .list: Caption("member list", state: .muted)
     case .listAck, .ack: Caption("ack", state: .muted)
     case nil: nil
@@ -221,7 +221,8 @@ private struct Rebalancing {
     else { return nil }
     let sent = transfers.filter { $0.from == left && $0.to == heir }.reduce(0) { $0 + $1.keys.count }
     let count = sent + stored[left.index].intersection(newest.keyMap.keys(of: heir)).count
-    let caption = Caption("\(run.roster.name(left))'s \(count) keys", or: "\(count) keys", state: .waiting)
+    let caption = Caption(
+      "\(run.roster.name(left))'s \(counted(count, "key"))", or: counted(count, "key"), state: .waiting)
     return (HashRing.fraction(of: position), LinkRemark(caption, from: left, to: heir))
   }
 
@@ -247,9 +248,11 @@ private struct Rebalancing {
 
   private func problem(with handoffs: [LinkRemark]) -> Caption? {
     let lostCount = keyCount - surviving.count
-    if lostCount > 0, areMissingKeysLost { return Caption("\(lostCount) keys are lost", state: .bad) }
+    if lostCount > 0, areMissingKeysLost {
+      return Caption(counted(lostCount, "key is", plural: "keys are") + " lost", state: .bad)
+    }
     if !unavailable.isEmpty {
-      let text = "\(unavailable.count) keys are unavailable"
+      let text = counted(unavailable.count, "key is", plural: "keys are") + " unavailable"
       return Caption("\(text): no running server has a copy", or: text, state: .bad)
     }
     let blocked = handoffs.first { !run.canTalk($0.from, $0.to) }

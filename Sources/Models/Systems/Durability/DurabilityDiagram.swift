@@ -83,7 +83,7 @@ extension Durability: Illustrated {
       failedCount > 0
       ? Card.Line(
         Caption(
-          "\(failedCount) of \(diskCount) disks failed", or: "\(failedCount) disks failed",
+          "\(failedCount) of \(diskCount) disks failed", or: "\(counted(failedCount, "disk")) failed",
           "\(failedCount) failed", "", state: .waiting))
       : Card.Line("\(diskCount) disks", or: "", state: .muted)
     var row = PlacementGrid.Row(Card(site.id, tag: tag, [disks]), copies: copies)
@@ -104,7 +104,7 @@ extension Durability: Illustrated {
       return Card(users, [Card.Line("read every photo weekly", or: "", state: .muted)])
     }
     let caption = Caption(
-      "read \(count) photos last week", or: "read \(count) photos", "read \(count)",
+      "read \(counted(count, "photo")) last week", or: "read \(counted(count, "photo"))", "read \(count)",
       state: count < photos.count ? .bad : .normal)
     return Card(users, [Card.Line(caption)])
   }

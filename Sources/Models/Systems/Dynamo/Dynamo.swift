@@ -41,16 +41,18 @@ struct Dynamo: System {
   static let keepsOnlyLastWrite = false
   static let hasOrderedReads = false
 
+  static let labels = Labels([.message("getReply"): "versions"])
+
   static let parameters: [Parameter<Dynamo>] = [
-    .count("n", label: "Replicas (N)", \.n, 1...5, "N: how many home replicas each cart has")
+    .count("n", label: "Replicas (N)", \.n, 1...5, "how many home replicas each cart has")
       .countingNodes(),
-    .count("r", label: "Read quorum (R)", \.r, 1...5, "R: how many nodes a read waits for"),
+    .count("r", label: "Read quorum (R)", \.r, 1...5, "how many nodes a read waits for"),
     .count(
       "w", label: "Write quorum (W)", \.w, 1...5,
-      "W: how many nodes must store a write before it's acknowledged"),
+      "how many nodes must store a write before it's acknowledged"),
     .flag(
       "handoff", label: "Hinted handoff", \.usesHandoff,
-      "hinted handoff: whether other nodes cover for unreachable replicas"),
+      "whether other nodes cover for unreachable replicas"),
     .flag(
       "context", label: "Write context", \.sendsContext,
       "whether a write includes the versions its client has read"),

@@ -9,7 +9,7 @@ extension Dynamo: Illustrated {
 
   @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
-    case .get, .put: Caption(view.name.kind)
+    case .get, .put: Caption(view.label)
     case .stored: "ack"
     case .getReply: "versions"
     case nil: nil
@@ -85,7 +85,10 @@ private struct FollowedCart {
       .hashed(tokens: [], labeled: tokens),
       members: preferenceList.enumerated().map(replica)
         + clients.map { RingFigure.Member(card(ofClient: $0)) },
-      inscription: [Caption("Hash ring", state: .strong), "the next \(system.n) nodes store the key"])
+      inscription: [
+        Caption("Hash ring", state: .strong),
+        system.n == 1 ? "the next node stores the key" : "the next \(system.n) nodes store the key",
+      ])
     let quorums = "N=\(system.n) R=\(system.r) W=\(system.w)"
     figure.tableTitle = Caption(
       "Preference list for \"\(key)\", \(quorums)", or: "Preference list, \(quorums)", quorums)

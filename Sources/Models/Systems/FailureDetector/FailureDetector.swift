@@ -46,7 +46,7 @@ struct FailureDetector: System {
       "threshold", label: "Phi threshold", \.threshold, 1...100,
       "with phi: the suspicion threshold; 3 means 1 mistake in 1,000 for normally distributed intervals"),
     .time(
-      "min_deviation", \.minDeviation, .milliseconds(1)...(.seconds(10)),
+      "min_deviation", label: "Minimum deviation", \.minDeviation, .milliseconds(1)...(.seconds(10)),
       "with phi: the minimum standard deviation of the intervals"),
     .time("heartbeat", \.heartbeatInterval, .milliseconds(10)...(.seconds(10)), "the heartbeat interval"),
     .time(
@@ -59,7 +59,9 @@ struct FailureDetector: System {
       "late_by", \.maxLateness, .milliseconds(1)...(.seconds(10)),
       "the maximum delay of a late heartbeat (uniformly distributed)"
     ),
-    .flag("take_back", \.clearsSuspicions, "whether a heartbeat clears the suspicion of its sender"),
+    .flag(
+      "take_back", label: "Clear suspicions", \.clearsSuspicions,
+      "whether a heartbeat clears the suspicion of its sender"),
   ]
 
   static let eventualInvariants = [

@@ -82,7 +82,7 @@ private struct FailureDetectorPicture {
       suspects.isEmpty
       ? Card.Line("no suspects", or: "none")
       : Card.Line(
-        "suspects \(suspects.joined(separator: ", "))", or: "\(suspects.count) suspects", state: .bad)
+        "suspects \(suspects.joined(separator: ", "))", or: counted(suspects.count, "suspect"), state: .bad)
     let detector = Card.Line(settings.detector == .fixed ? "fixed timeout" : "phi accrual", state: .muted)
     var lane = TimeRuler.Lane(Card(monitor.id, [status, detector]))
     lane.periods = verdicts.suffix(24).map(\.suspicion).map { suspicion in

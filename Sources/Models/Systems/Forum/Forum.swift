@@ -41,6 +41,8 @@ struct Forum: System {
 
   static let latency = Duration.milliseconds(40)
 
+  static let labels = Labels([.choice("fifo"): "FIFO"])
+
   static let parameters: [Parameter<Forum>] = [
     .choice(
       "token", label: "Session token", \.tokenScope,

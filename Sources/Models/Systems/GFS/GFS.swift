@@ -76,6 +76,8 @@ struct GFS: System {
 
   static let keepsOnlyLastWrite = false
 
+  static let labels = Labels([.field("gets"): "receiving", .field("open"): "open requests"])
+
   static let parameters: [Parameter<GFS>] = [
     .choice("placement", \.placement, "where replicas go: any servers, or different racks when possible"),
     .choice(

@@ -44,6 +44,8 @@ struct HeartbeatFailover: System {
   static let latency = Duration.milliseconds(20)
   static let keepsOnlyLastWrite = false
 
+  static let labels = Labels([.message("syncLog"): "whole log", .message("requestVote"): "vote request"])
+
   static let parameters: [Parameter<HeartbeatFailover>] = [
     .choice(
       "rule", label: "Failover rule", \.rule,

@@ -33,7 +33,7 @@ extension HeartbeatFailover: Illustrated {
 
   @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
-    case .heartbeat, .ack: Caption(view.name.kind, state: .muted)
+    case .heartbeat, .ack: Caption(view.label, state: .muted)
     case .requestVote: Caption("vote request", state: .waiting)
     case .vote: Caption("vote", state: .good)
     case .syncLog: Caption("whole log", or: "log", state: .strong)
@@ -131,6 +131,7 @@ extension Card.Line {
     let earlier = log.count > 2 ? "\(log.count - 2) older, " : ""
     let full = log.count == 1 ? last.text : earlier + values
     self.init(
-      Caption("log: \(full)", or: "log: \(earlier)\(values)", "last: \(last.value)", "\(log.count) writes"))
+      Caption(
+        "log: \(full)", or: "log: \(earlier)\(values)", "last: \(last.value)", counted(log.count, "write")))
   }
 }

@@ -65,6 +65,8 @@ struct Kafka: System {
 
   static let keepsOnlyLastWrite = false
 
+  static let labels = Labels([.choice("zero"): "0", .choice("one"): "1", .message("alterISR"): "ISR change"])
+
   static let parameters: [Parameter<Kafka>] = [
     .choice(
       "acks", \.acks,

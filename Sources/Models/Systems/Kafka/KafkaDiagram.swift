@@ -43,9 +43,9 @@ extension Kafka: Illustrated {
 
   @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
-    case .fetch, .metadata, .posted, .committed: Caption(view.name.kind, state: .muted)
+    case .fetch, .metadata, .posted, .committed: Caption(view.label, state: .muted)
     case .records(let records, _, _, _, _) where records.isEmpty: Caption("watermark", state: .muted)
-    case .records, .post, .truncate: Caption(view.name.kind)
+    case .records, .post, .truncate: Caption(view.label)
     case .commit: Caption("commit offset", or: "commit")
     default: nil
     }
@@ -80,7 +80,8 @@ extension Kafka: Illustrated {
       headline.detail = "\(counted(offlineCount, "partition")) offline"
       headline.state = .bad
     } else if partitions.contains(where: { $0.uncommittedCount > 1 }) {
-      headline.detail = "\(partitions.map(\.uncommittedCount).reduce(0, +)) records not readable yet"
+      headline.detail =
+        "\(counted(partitions.map(\.uncommittedCount).reduce(0, +), "record")) not readable yet"
       if headline.state == .normal { headline.state = .waiting }
     } else if counts.max() != inSync {
       headline.detail = "in partition \(counts.firstIndex(of: inSync) ?? 0)"

@@ -37,6 +37,8 @@ struct LWWRegister: System {
 
   static let witness: (any Witness<Register>)? = Defeats()
 
+  static let labels = Labels([.field("stamp"): "timestamp"])
+
   static let parameters: [Parameter<LWWRegister>] = [
     .choice(
       "stamp", label: "Order writes by", \.timestampKind,

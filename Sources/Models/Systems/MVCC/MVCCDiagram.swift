@@ -37,8 +37,9 @@ extension MVCC: Illustrated {
     guard run.condition(of: server) != .up, let saved = run.replicas[server.index].disk?.sessions.application,
       saved != run.system.application
     else { return nil }
-    let fact = "The disk still has the \(saved.rawValue) table"
-    return Caption("\(fact), not the \(run.system.application.rawValue) table", or: fact, state: .waiting)
+    let fact = "The disk still has the \(run.labels[.choice(saved.rawValue)]) table"
+    let wanted = run.labels[.choice(run.system.application.rawValue)]
+    return Caption("\(fact), not the \(wanted) table", or: fact, state: .waiting)
   }
 }
 

@@ -22,7 +22,7 @@ extension MapReduce: Illustrated {
     case .report: .unlabeled
     case .run: Caption("next task", or: "task")
     case .fetch, .counts: Caption("shuffle")
-    case .rename, .renamed, .append, .appended: Caption(view.name.kind)
+    case .rename, .renamed, .append, .appended: Caption(view.label)
     case nil: nil
     }
   }
@@ -170,7 +170,8 @@ private struct JobPicture {
     // The master notices a dead worker only when another one reports, so these may not all be alive.
     let count = run.replicas[master.id.index].process?.master.liveWorkerCount ?? 0
     let status: Card.Line =
-      attempts.isEmpty ? "assigns tasks" : Card.Line("tracks \(count) workers", or: "\(count) workers")
+      attempts.isEmpty
+      ? "assigns tasks" : Card.Line("tracks \(counted(count, "worker"))", or: counted(count, "worker"))
     var masterLane = TimeRuler.Lane(Card(master.id, [status]), isMinor: true)
     let reduced = master.disk.completedReduceTasks.count
     let isMapping = master.master.completedMapCount < TaskID.maps.count
@@ -178,7 +179,8 @@ private struct JobPicture {
       masterLane.remark = Caption(
         "assigns \(isMapping ? "map" : "reduce") tasks", or: "assigns tasks", state: .muted)
     }
-    let output = Card.Line("output: \(index.totalCount) words", or: "\(index.totalCount) words")
+    let output = Card.Line(
+      "output: \(counted(index.totalCount, "word"))", or: counted(index.totalCount, "word"))
     var storeLane = TimeRuler.Lane(Card(store.id, [output]), isMinor: true)
     if let completionTime {
       let state: State = index.isCorrect ? .good : .bad

@@ -41,6 +41,8 @@ struct PrimaryBackup: System {
   static let latency = Duration.milliseconds(20)
   static let keepsOnlyLastWrite = false
 
+  static let labels = Labels([.field("open"): "open requests"])
+
   static let parameters: [Parameter<PrimaryBackup>] = [
     .choice(
       "mode", label: "Replication", \.mode,

@@ -104,7 +104,7 @@ extension PrimaryBackup: Illustrated {
         lines[1] = Card.Line("\(count) waiting", or: "\(count) wait", state: .waiting)
       }
       let cells = window.filter(disk.log.indices.contains).map { cell(for: disk.log[$0], at: $0) }
-      let behind = Caption("\(lag) writes behind", or: "\(lag) behind", state: .waiting)
+      let behind = Caption("\(counted(lag, "write")) behind", or: "\(lag) behind", state: .waiting)
       let confirmed = isPrimary ? replica.process?.ackedCount : nil
       var row = ReplicaTable.Row(
         Card(replica.id, lines, state: isPrimary ? .strong : .normal), cells: cells,

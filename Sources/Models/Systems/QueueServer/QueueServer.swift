@@ -42,6 +42,8 @@ struct QueueServer: System {
 
   static let latency = Duration.milliseconds(1)
 
+  static let labels = Labels([.choice("fifo"): "FIFO", .choice("lifo"): "LIFO"])
+
   static let parameters: [Parameter<QueueServer>] = [
     .count("max_retries", \.maxRetries, 0...10, "how many times a client retries"),
     .choice("backoff", \.backoff, "the delay before a retry: none, or random up to 1s, 2s, 4s ..."),

@@ -61,7 +61,9 @@ extension QueueServer: Illustrated {
       var lines = [
         Card.Line("\(calls) new req/s", or: "\(calls) new"),
         Card.Line(
-          Caption("+ \(retries) retries/s", or: "\(retries) retries", "+\(retries)", state: retryState)),
+          Caption(
+            "+ \(counted(retries, "retry"))/s", or: counted(retries, "retry"), "+\(retries)",
+            state: retryState)),
         Card.Line("timeout \(abbreviated(settings.timeout))", or: "", state: .muted),
       ]
       if settings.usesRetryBudget {

@@ -48,17 +48,19 @@ struct QuorumKV: System {
 
   static let latency = Duration.milliseconds(20)
 
+  static let labels = Labels([.field("stamps"): "timestamps", .field("open"): "open requests"])
+
   static let parameters: [Parameter<QuorumKV>] = [
     .count(
-      "n", label: "Replicas (N)", \.n, 1...9, "N: how many nodes count as replicas, starting from the first"
+      "n", label: "Replicas (N)", \.n, 1...9, "how many nodes count as replicas, starting from the first"
     )
     .countingNodes(),
     .count(
       "w", label: "Write quorum (W)", \.w, 1...9,
-      "W: how many replicas must have a write before it's acknowledged"
+      "how many replicas must have a write before it's acknowledged"
     )
     .countingNodes(),
-    .count("r", label: "Read quorum (R)", \.r, 1...9, "R: how many replicas a read waits for")
+    .count("r", label: "Read quorum (R)", \.r, 1...9, "how many replicas a read waits for")
       .countingNodes(),
     .choice(
       "reads", \.readMode, "who serves a read: R replicas, the leader, or any node from its local copy"),

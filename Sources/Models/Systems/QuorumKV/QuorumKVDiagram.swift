@@ -11,7 +11,7 @@ extension QuorumKV: Illustrated {
     let n = min(system.n, replicas.count)
     let w = min(system.w, n)
     let r = system.readMode == .quorum ? min(system.r, n) : 1
-    let title = Caption("Quorum replication: N=\(n), W=\(w), R=\(r)", or: "N=\(n) copies", "N=\(n)")
+    let title = Caption("Quorum replication: N=\(n), W=\(w), R=\(r)", or: "N=" + counted(n, "copy"), "N=\(n)")
     var table = values.table(title) { node in
       system.card(of: node)
     } stampText: {
@@ -25,7 +25,8 @@ extension QuorumKV: Illustrated {
     let quorums = LatestQuorums(merging: replicas.compactMap { $0.process?.quorums })
     table.quorums = quorums.columns(w: w, r: r)
     let statesRule = topics != ["values"]
-    let sizes = Caption("Writes wait for \(w) of \(n) replicas, and reads for \(r)", or: "", state: .muted)
+    let sizes = Caption(
+      "Writes wait for \(w) of \(counted(n, "replica")), and reads for \(r)", or: "", state: .muted)
     table.remark =
       quorums.shortfall(w: w, r: r) ?? (statesRule ? system.guarantee(overlaps: r + w > n) : sizes)
     if let read = recent.latestReadIfStale {

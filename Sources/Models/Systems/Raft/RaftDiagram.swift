@@ -50,7 +50,7 @@ extension RaftSystem {
 
   /// When the subject is throughput, no single write is worth slowing down for.
   @Sendable private static func captionUnderLoad(for view: MessageSnapshot) -> Caption? {
-    let caption = caption(for: view) ?? Caption(view.name.kind)
+    let caption = caption(for: view) ?? Caption(view.label)
     return [.normal, .strong].contains(caption.state) ? caption.with(.muted) : caption
   }
 

@@ -176,6 +176,6 @@ struct RaftLogRows<S: RaftSystem> {
     }
     let missing = commitIndex - log.count
     return missing > 1
-      ? Caption("\(missing) entries behind", or: "\(missing) behind", state: .waiting) : nil
+      ? Caption("\(counted(missing, "entry")) behind", or: "\(missing) behind", state: .waiting) : nil
   }
 }

@@ -11,6 +11,13 @@ protocol RaftSystem: System where Process == RaftStore<Request> {
 }
 
 extension RaftSystem {
+  static var labels: Labels {
+    Labels([
+      .message("requestVote"): "RequestVote", .message("appendEntries"): "AppendEntries",
+      .message("preVote"): "PreVote", .message("preVoteReply"): "PreVote reply",
+    ])
+  }
+
   static var timingParameters: [Parameter<Self>] {
     [
       .time(
@@ -36,11 +43,11 @@ extension RaftSystem {
     [
       .flag(
         "prevote", label: "PreVote", \.config.preVote,
-        "PreVote: whether a server checks that it could win before it starts a term"
+        "whether a server checks that it could win before it starts a term"
       ),
       .flag(
-        "check_quorum", \.config.checkQuorum,
-        "CheckQuorum: whether a leader steps down when it stops hearing from a majority"),
+        "check_quorum", label: "CheckQuorum", \.config.checkQuorum,
+        "whether a leader steps down when it stops hearing from a majority"),
     ]
   }
 

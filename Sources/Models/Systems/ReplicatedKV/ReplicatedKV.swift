@@ -36,6 +36,8 @@ struct ReplicatedKV: System {
 
   static let latency = Duration.milliseconds(20)
 
+  static let labels = Labels([.field("acked"): "acknowledged"])
+
   static let parameters: [Parameter<ReplicatedKV>] = [
     .choice(
       "ack", label: "Acknowledge", \.ack,

@@ -46,6 +46,8 @@ struct ReplicatedRegister: System {
 
   static let latency = Duration.milliseconds(20)
 
+  static let labels = Labels([.field("stamps"): "timestamps", .field("open"): "open requests"])
+
   static let parameters: [Parameter<ReplicatedRegister>] = [
     .choice("mode", \.mode, "who serves a request: a majority of replicas, or each replica alone"),
     .flag("write_back", \.writesBack, "whether a read writes its value back to a majority before returning"),

@@ -55,6 +55,10 @@ struct SWIM: System {
     omissions: "new members joining, and adapting the protocol period to measured delays",
     nodes: (1...12).map { "n\($0)" })
 
+  static let labels = Labels([
+    .choice("swim"): "SWIM", .choice("all_to_all"): "all-to-all", .message("pingReq"): "ping-req",
+  ])
+
   static let parameters: [Parameter<SWIM>] = [
     .nodes("members", \.members, 6...64, "how many members there are"),
     .choice("detector", \.detector, "who monitors whom: one member at a time, or all-to-all"),

@@ -7,7 +7,7 @@ extension SWIM: Illustrated {
     let captions = MessageCaptions { view in
       if case .pingReq = message(in: view) { return Caption("ping-req", state: .strong) }
       // The links show the rumor's hops, and most messages only repeat it to members that know.
-      return Caption(view.name.kind, state: .muted)
+      return Caption(view.label, state: .muted)
     }
     return Diagram(headlines: [overview.spread, overview.load], overview.cluster, messages: captions)
   }

@@ -44,6 +44,8 @@ struct ScatterGather: System {
 
   static let latency = Duration.milliseconds(4)
 
+  static let labels = Labels([.field("slow"): "slow searches"])
+
   static let parameters: [Parameter<ScatterGather>] = [
     .time(
       "hedge", label: "Hedge after", \.hedgeDelay, .zero...(.seconds(1)),

@@ -38,12 +38,16 @@ struct SeatBooking: System {
 
   static let latency = Duration.milliseconds(20)
 
+  static let labels = Labels([
+    .field("open"): "open requests", .choice("compare_and_set"): "compare-and-set",
+  ])
+
   static let parameters: [Parameter<Self>] = [
     .choice(
       "mode", label: "Booking rule", \.mode, "when a claim is granted, and which node's records decide"),
     .time(
       "exchange", label: "Sync interval", \.exchangeInterval, .milliseconds(10)...(.seconds(60)),
-      "in per_region mode: how often a server sends its sales to the others"),
+      "with the per region rule: how often a server sends its sales to the others"),
   ]
 
   static let metrics = [

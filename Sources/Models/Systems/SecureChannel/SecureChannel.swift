@@ -37,6 +37,8 @@ struct SecureChannel: System {
 
   static let latency = Duration.milliseconds(100)
 
+  static let labels = Labels([.choice("mac"): "MAC", .field("seq"): "sequence number"])
+
   static let parameters: [Parameter<Self>] = [
     .choice("protection", \.protection, "how orders are protected; each level includes those before it"),
     .flag(

@@ -47,6 +47,8 @@ struct ServiceRegistry: System {
 
   static let latency = Duration.milliseconds(20)
 
+  static let labels = Labels([.field("missed"): "unanswered calls"])
+
   static let parameters: [Parameter<ServiceRegistry>] = [
     .time(
       "heartbeat", \.heartbeatInterval, intervalRange,
@@ -67,7 +69,7 @@ struct ServiceRegistry: System {
       "whether evictions stop when too few instances report (Eureka's self-preservation)"),
     .count(
       "threshold", \.renewalThreshold, 1...100,
-      "with preserve: the percentage of instances that must report"),
+      "with self-preservation: the percentage of instances that must report"),
   ]
 
   private static let intervalRange = Duration.milliseconds(200)...Duration.seconds(30)

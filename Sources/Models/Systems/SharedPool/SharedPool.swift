@@ -42,6 +42,8 @@ struct SharedPool: System {
 
   static let latency = Duration.microseconds(500)
 
+  static let labels = Labels([.choice("fifo"): "FIFO", .field("p99"): "p99 latency"])
+
   static let parameters: [Parameter<SharedPool>] = [
     .choice("policy", \.policy, "scheduling policy: oldest request first, round-robin by tenant, or quotas"),
     .count("servers", \.serverCount, 1...100, "how many servers there are; each costs a coin"),

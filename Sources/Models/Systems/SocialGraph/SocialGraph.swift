@@ -42,6 +42,8 @@ struct SocialGraph: System {
 
   static let latency = Duration.milliseconds(1)
 
+  static let labels = Labels([.field("latency_p90"): "p90 latency"])
+
   static let parameters: [Parameter<SocialGraph>] = [
     .choice("placement", \.placement, "how users' posts are sharded: by hash or by town"),
     .choice(

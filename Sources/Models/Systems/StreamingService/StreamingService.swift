@@ -67,6 +67,8 @@ struct StreamingService: System, Equatable {
 
   static let latency = Duration.milliseconds(8)
 
+  static let labels = Labels([.message("signIn"): "sign-in"])
+
   static let parameters: [Parameter<StreamingService>] = [
     .choice("target", \.target, "which service the monkey takes down"),
     .count("blast_radius", \.blastRadius, 5...100, "the percentage of viewers affected; 100 is a real crash"),

@@ -21,6 +21,8 @@ struct TokenRing: System {
     nodes: ["n1", "n2", "n3"],
     clients: [Client(name: "user", near: "n1", timeout: .seconds(2))], examples: ["use"])
 
+  static let labels = Labels([.message("taken"): "ack"])
+
   static let parameters: [Parameter<Self>] = [
     .time(
       "hold", label: "Hold time", \.holdTime, .milliseconds(10)...(.seconds(1)),

@@ -42,6 +42,10 @@ struct TrueTime: System {
     nodes: ["app", "west", "north", "east"],
     examples: ["transfer x y", "audit north now", "commit x", "chain x y", "burst x 5"], firstVoter: 1)
 
+  static let labels = Labels([
+    .message("txn"): "transaction", .message("nextBallot"): "ballot", .field("safe"): "safe time",
+  ])
+
   static let parameters: [Parameter<TrueTime>] = [
     .flag(
       "wait", label: "Commit wait", \.usesCommitWait,

@@ -51,8 +51,12 @@ struct TwoGenerals: System {
   static let parameters: [Parameter<TwoGenerals>] = [
     .count(
       "k", label: "Acknowledgments", \.k, 0...6, "how many acknowledgments go back and forth after the plan"),
-    .choice("g1_rule", label: "Rule for g1", \.g1Rule, "g1 attacks if it has sent or received that message"),
-    .choice("g2_rule", label: "Rule for g2", \.g2Rule, "g2 attacks if it has sent or received that message"),
+    .choice(
+      "g1_rule", label: "Rule for g1", \.g1Rule,
+      "the message that g1 has to send or receive in order to attack"),
+    .choice(
+      "g2_rule", label: "Rule for g2", \.g2Rule,
+      "the message that g2 has to send or receive in order to attack"),
     .count("copies", label: "Messengers", \.copies, 1...20, "how many messengers carry each message"),
     .time("dawn", \.dawn, .seconds(1)...(.seconds(86_400)), "the time from dusk to dawn"),
     .count("nights", \.nights, 1...10_000, "how many nights to run, each with a new plan; a day lasts 1s"),

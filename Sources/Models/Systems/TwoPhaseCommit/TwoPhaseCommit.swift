@@ -47,7 +47,7 @@ struct TwoPhaseCommit: System {
       "Gray & Lamport, Consensus on Transaction Commit, ACM Transactions on Database Systems 31(1), 2006",
       "Garcia-Molina & Salem, Sagas, SIGMOD 1987",
     ],
-    omissions: "cooperative termination in two_phase, and coordinator replicas on separate machines",
+    omissions: "cooperative termination in two-phase mode, and coordinator replicas on separate machines",
     nodes: ["paris", "lyon", "milan"],
     clients: [
       Client(name: "ana", near: "paris"), Client(name: "shop", near: "lyon"),
@@ -56,6 +56,11 @@ struct TwoPhaseCommit: System {
     examples: ["transfer 100", "return 100", "balance"])
 
   static let latency = Duration.milliseconds(20)
+
+  static let labels = Labels([
+    .choice("two_phase"): "two-phase", .message("nextBallot"): "new ballot",
+    .message("getDecision"): "decision request",
+  ])
 
   static let parameters: [Parameter<Self>] = [
     .choice(

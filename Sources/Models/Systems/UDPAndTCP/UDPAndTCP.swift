@@ -29,6 +29,8 @@ struct UDPAndTCP: System {
 
   static let latency = Duration.milliseconds(40)
 
+  static let labels = Labels([.choice("tcp"): "TCP", .message("syn"): "SYN", .message("synack"): "SYN-ACK"])
+
   static let parameters: [Parameter<UDPAndTCP>] = [
     .choice("transport", \.transport, "raw datagrams, or a TCP-like stream on top of them"),
     .count("count", label: "Numbers to send", \.count, 1...50, "how many numbers n1 sends"),
@@ -37,10 +39,10 @@ struct UDPAndTCP: System {
       "the time between sends"),
     .time(
       "rto", label: "Resend timeout", \.rto, .milliseconds(1)...(.seconds(10)),
-      "with tcp: the retransmission timeout, which doubles on each retry"),
+      "with TCP: the retransmission timeout, which doubles on each retry"),
     .time(
       "give_up_after", \.giveUpAfter, .milliseconds(1)...(.seconds(600)),
-      "with tcp: how long n1 goes without an ack before it reconnects"),
+      "with TCP: how long n1 goes without an ack before it reconnects"),
   ]
 
   static let invariants = [

@@ -39,6 +39,8 @@ struct VersionVectors: System {
   static let keepsOnlyLastWrite = false
   static let hasOrderedReads = false
 
+  static let labels = Labels([.choice("lamport"): "Lamport"])
+
   static let parameters: [Parameter<VersionVectors>] = [
     .choice(
       "rule", label: "Conflict rule", \.rule,

@@ -59,6 +59,10 @@ struct WebTiers: System {
 
   static let latency = Duration.milliseconds(1)
 
+  static let labels = Labels([
+    .field("rps"): "requests/s", .field("latency_p50"): "p50 latency", .field("latency_p99"): "p99 latency",
+  ])
+
   static let parameters: [Parameter<WebTiers>] = [
     .count("web", label: "Web servers", \.webServerCount, 1...1_000, "how many web servers are in use")
       .countingNodes(except: 5),
@@ -70,7 +74,7 @@ struct WebTiers: System {
       "balancers", label: "Load balancers", \.balancerCount, 0...2,
       "how many load balancers are in use; with 0, users pick a web server"),
     .count(
-      "slow_web", \.slowServerNumber, 0...1_000,
+      "slow_web", label: "Slow web server", \.slowServerNumber, 0...1_000,
       "which web server has a failing disk, and is ten times slower; 0 for none"
     )
     .countingNodes(except: 5),

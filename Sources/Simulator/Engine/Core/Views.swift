@@ -67,7 +67,7 @@ extension Core {
           || network.isCut(from: from, to: to, kind: kind)),
       isClogged: message.state == .clogged, isCorrupt: message.isCorrupt,
       isAwaitingDelivery: isAwaitingDelivery,
-      deliveriesSinceSent: manualDeliveryCount(since: message.messageIndex))
+      deliveriesSinceSent: manualDeliveryCount(since: message.messageIndex), labels: schema.labels)
   }
 
   func link(from: NodeID, to: NodeID) -> LinkSnapshot {
@@ -87,7 +87,7 @@ extension Core {
   // MARK: The trace
 
   func traceView(_ index: Int, _ payloads: MessagePayloads) -> TraceEntry {
-    TraceEntry(traceEvent(index), content(of: index, payloads), roster: setup.roster)
+    TraceEntry(traceEvent(index), content(of: index, payloads), roster: setup.roster, labels: schema.labels)
   }
 
   private func content(of index: Int, _ payloads: MessagePayloads) -> TraceContent {

@@ -1,8 +1,8 @@
 extension ParameterSchema {
   /// The built-in `workload` parameter, which switches a scenario's background workload off and on.
   package static let workload = ParameterSchema(
-    name: "workload", type: .bool, summary: "whether the background workload is running",
-    rangeText: "on or off", value: .bool(true))
+    name: "workload", type: .bool, summary: "whether the background traffic is running",
+    rangeText: "on or off", value: .bool(true), label: "Traffic")
 }
 
 extension Command {

@@ -3,6 +3,38 @@
 /// A node is a value that does all of its work in four handlers: `start`, `receive`, `wake` and `serve`.
 /// Each handler runs to completion and may use only its arguments, the node's own state and `io`. That
 /// keeps runs deterministic, and makes any copy of a node a snapshot.
+///
+/// This node pings its peers, and counts their answers:
+///
+/// ```swift
+/// struct Pinger: Node {
+///   typealias Request = Never
+///   enum Message: NamedKinds { case ping, pong }
+///   enum Timer: NamedKinds { case ping }
+///
+///   let peers: [NodeID]
+///   var interval: Duration
+///   var pongCount = 0
+///
+///   static let fields: [NodeField<Self>] = [
+///     NodeField("pongs", .int, "how many answers it has received") { .int($0.pongCount) }
+///   ]
+///
+///   mutating func start(_ io: inout Effects<Self>) { io.setTimer(.ping, after: interval) }
+///
+///   mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+///     io.broadcast(.ping, to: peers)
+///     io.setTimer(.ping, after: interval)
+///   }
+///
+///   mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+///     switch message {
+///     case .ping: io.send(.pong, to: sender)
+///     case .pong: pongCount += 1
+///     }
+///   }
+/// }
+/// ```
 public protocol Node: Sendable {
   /// The messages that nodes send to each other.
   associatedtype Message: NamedKinds

@@ -28,20 +28,10 @@ extension Simulation {
     }
     return Mirror(reflecting: disk).children.compactMap { child in
       child.label.map {
-        Field(name: displayName($0), value: Value(reflecting: child.value).resolvingNames(in: setup.roster))
+        Field(name: spelledOut($0), value: Value(reflecting: child.value).resolvingNames(in: setup.roster))
       }
     }
   }
-}
-
-/// Converts a property name to a label: `isTorn` becomes `torn`, and `votedFor` becomes `voted for`.
-private func displayName(_ name: String) -> String {
-  var label = ""
-  for character in name {
-    if character.isUppercase { label += " " }
-    label += character.lowercased()
-  }
-  return label.hasPrefix("is ") ? String(label.dropFirst(3)) : label
 }
 
 extension Value {

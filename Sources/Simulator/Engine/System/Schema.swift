@@ -90,10 +90,10 @@ public struct ParameterSchema: Equatable, Sendable {
   public let isNodeCount: Bool
   /// The heading that a large system lists the parameter under.
   public let group: String?
-  private let customLabel: String?
+  let customLabel: String?
 
   /// The name in plain words, such as `Write quorum`.
-  public var label: String { customLabel ?? String(name.map { $0 == "_" ? " " : $0 }).capitalizedFirst }
+  public var label: String { customLabel ?? spelledOut(name).capitalizedFirst }
 
   public init(
     name: String, type: ValueType, summary: String, rangeText: String, value: Value,
@@ -152,13 +152,14 @@ public final class Schema: Sendable {
   public let hasOrderedReads: Bool
   /// Whether the nodes are real programs instead of models.
   public let isExternal: Bool
+  public let labels: Labels
 
   public init(
     description: SystemDescription, parameters: [ParameterSchema], requests: [Usage], messageKinds: [String],
     timers: [String], nodeFields: [FieldSchema], globals: [FieldSchema], tables: [TableSchema],
     modelsCorruption: Bool = false, modelsTornWrites: Bool = false,
     guarantees: Guarantees = Guarantees(), keepsOnlyLastWrite: Bool = true, hasOrderedReads: Bool = true,
-    isExternal: Bool = false
+    isExternal: Bool = false, labels: Labels = Labels()
   ) {
     self.description = description
     self.parameters = parameters
@@ -174,6 +175,7 @@ public final class Schema: Sendable {
     self.keepsOnlyLastWrite = keepsOnlyLastWrite
     self.hasOrderedReads = hasOrderedReads
     self.isExternal = isExternal
+    self.labels = (isExternal ? .verbatim : labels).including(parameters)
   }
 
   /// Every kind of message in a run: those between nodes, then the kinds of request, then `reply`.
@@ -239,12 +241,5 @@ public struct SystemDescription: Equatable, Sendable {
     self.conservedQuantity = conservedQuantity
     self.firstVoter = firstVoter
     self.replicaCount = replicaCount
-  }
-}
-
-extension Schema {
-  /// Returns a setting's name in plain words.
-  package func label(ofSetting name: String) -> String {
-    parameters.first { $0.name == name }?.label ?? name.capitalizedFirst
   }
 }

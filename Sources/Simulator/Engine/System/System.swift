@@ -3,6 +3,28 @@
 /// A system is a struct whose stored properties are its settings. It must provide `description`, `init()`,
 /// `boot` and `reconfigure`. Every other requirement has a default. `TokenRing` is a small, complete
 /// example.
+///
+/// This system runs two of the nodes from the example in `Node`:
+///
+/// ```swift
+/// struct PingPong: System {
+///   var interval = Duration.seconds(1)
+///
+///   static let description = SystemDescription(
+///     name: "ping-pong", version: 1, title: "Ping-pong", summary: "Two nodes ping each other.",
+///     sources: ["RFC 792"], omissions: "timeouts", nodes: ["n1", "n2"])
+///
+///   static let parameters: [Parameter<Self>] = [
+///     .time("interval", \.interval, .milliseconds(10) ... .seconds(5), "the time between pings")
+///   ]
+///
+///   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Pinger {
+///     Pinger(peers: nodes.filter { $0 != id }, interval: interval)
+///   }
+///
+///   func reconfigure(_ node: inout Pinger) { node.interval = interval }
+/// }
+/// ```
 public protocol System: Sendable {
   /// The type of the system's nodes. If they play different roles, this one type covers all of them.
   associatedtype Process: Node
@@ -21,6 +43,9 @@ public protocol System: Sendable {
 
   /// Tables that conditions and views can read, in addition to the built-in ones.
   static var tables: [Table<Self>] { get }
+
+  /// What the screen calls the choices, fields, messages and timers whose names aren't plain enough.
+  static var labels: Labels { get }
 
   /// The initial one-way delay of the links between nodes. The default is 10 ms.
   static var latency: Duration { get }
@@ -179,6 +204,7 @@ public enum PowerOn<Disk: Sendable>: Sendable {
 extension System {
   public static var parameters: [Parameter<Self>] { [] }
   public static var metrics: [Metric<Self>] { [] }
+  public static var labels: Labels { Labels() }
   public static var tables: [Table<Self>] { [] }
   public static var invariants: [Invariant<Process>] { [] }
   public static var witness: (any Witness<Process>)? { nil }

@@ -96,6 +96,7 @@ extension Schema {
         eventualInvariants: S.eventualInvariants.map(\.name),
         progressProperties: S.progressProperties.map(\.schema), survives: S.survives,
         recoveryTime: S.defaultRecoveryTime),
-      keepsOnlyLastWrite: S.keepsOnlyLastWrite, hasOrderedReads: S.hasOrderedReads, isExternal: S.isExternal)
+      keepsOnlyLastWrite: S.keepsOnlyLastWrite, hasOrderedReads: S.hasOrderedReads, isExternal: S.isExternal,
+      labels: S.labels)
   }
 }

@@ -19,6 +19,19 @@ public func preciseText(_ time: Duration) -> String {
   return fixedPointText(milliseconds, places: 3) + " s"
 }
 
+/// Formats a duration that somebody chose, with all of its digits: `150 ms`, `1.25 s`, `10 min`, `7 days`.
+func unroundedText(_ time: Duration) -> String {
+  let microseconds = time.inMicroseconds
+  let minute: Int64 = 60_000_000
+  if (1..<1_000_000).contains(microseconds) { return millisecondsText(microseconds) + " ms" }
+  guard microseconds > 0, microseconds.isMultiple(of: minute) else {
+    return fixedPointText(microseconds, scale: 1_000_000) + " s"
+  }
+  let minutes = Int(microseconds / minute)
+  if minutes.isMultiple(of: 24 * 60) { return counted(minutes / (24 * 60), "day") }
+  return minutes.isMultiple(of: 60) ? "\(minutes / 60) h" : "\(minutes) min"
+}
+
 /// Formats microseconds as an exact number of milliseconds, without the unit: `1014` or `1014.5`.
 public func millisecondsText(_ microseconds: Int64) -> String { fixedPointText(microseconds, scale: 1_000) }
 
@@ -39,8 +52,9 @@ public func stopwatchText(_ instant: Instant) -> String {
 /// Formats a value compactly. Lists have no brackets, and durations use the most readable unit.
 public func abbreviated(_ value: Value) -> String {
   switch value {
-  case .list(let items): items.isEmpty ? "-" : items.map(abbreviated).joined(separator: " ")
-  case .table(let rows): rows.isEmpty ? "-" : rows.map { abbreviated(.list($0)) }.joined(separator: ", ")
+  case .list(let items): items.isEmpty ? "-" : separated(items.map(abbreviated))
+  case .table(let rows):
+    rows.isEmpty ? "-" : rows.map { $0.map(abbreviated).joined(separator: " ") }.joined(separator: ", ")
   case .time(let time): abbreviated(time)
   case .clock(let entries): "[" + entries.map(String.init).joined(separator: " ") + "]"
   default: value.description

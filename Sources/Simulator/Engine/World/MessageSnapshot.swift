@@ -14,6 +14,13 @@ public struct MessageSnapshot: Sendable {
   /// The message's content. It's computed on demand, because most payloads are never displayed.
   public var payload: Payload { payloads(index) }
 
+  /// What the screen calls this kind of message.
+  public var label: String { labels[.message(name.kind)] }
+
+  /// The content as the screen shows it.
+  public var labeledPayload: Payload { labels.applied(to: payload) }
+
+  private let labels: Labels
   private let payloads: MessagePayloads
   var nodeMessages: NodeMessages = { _ in nil }
   public let sentAt: Instant
@@ -52,9 +59,10 @@ public struct MessageSnapshot: Sendable {
     name: MessageName, index: UInt32 = 0, payloads: @escaping @Sendable (UInt32) -> Payload, sentAt: Instant,
     due: Instant?, progress: Double, isRequest: Bool, isReply: Bool, willBeBlocked: Bool,
     isClogged: Bool = false, isCorrupt: Bool = false, isAwaitingDelivery: Bool = false,
-    deliveriesSinceSent: Int = 0
+    deliveriesSinceSent: Int = 0, labels: Labels = Labels()
   ) {
     self.name = name
+    self.labels = labels
     self.index = index
     self.payloads = payloads
     self.sentAt = sentAt

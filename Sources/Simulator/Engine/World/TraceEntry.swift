@@ -9,11 +9,13 @@ public struct TraceEntry: Equatable, Sendable {
 
   /// The run's nodes and clients, for looking up names.
   public let roster: Roster
+  public let labels: Labels
 
-  public init(_ event: TraceEvent, _ content: TraceContent, roster: Roster) {
+  public init(_ event: TraceEvent, _ content: TraceContent, roster: Roster, labels: Labels = Labels()) {
     self.event = event
     self.content = content
     self.roster = roster
+    self.labels = labels
   }
 
   public var index: Int { event.index }

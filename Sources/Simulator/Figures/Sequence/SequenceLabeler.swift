@@ -58,6 +58,7 @@ private struct SequenceReader<Labeler: SequenceLabeler> {
   typealias Content = TypedContent<Labeler.Process>
 
   private var labeler: Labeler
+  private var labels = Labels()
   private var events = SequenceEvents()
 
   /// Each message's index in `events.messages`.
@@ -69,6 +70,7 @@ private struct SequenceReader<Labeler: SequenceLabeler> {
   init(labeler: Labeler) { self.labeler = labeler }
 
   mutating func read<S>(_ world: Simulation<S>) -> SequenceEvents where S.Process == Labeler.Process {
+    labels = world.labels
     let indices = Self.indices(in: world)
     guard let first = indices.first else { return events }
     for index in indices { read(world.traceView(index), world.content(ofRecord: index)) }
@@ -154,7 +156,9 @@ private struct SequenceReader<Labeler: SequenceLabeler> {
       case .reply(let value, let status): labeler.label(ofReply: value, status: status)
       default: nil
       }
-    return label ?? Caption(payload.description, or: payload.name)
+    if let label { return label }
+    let payload = labels.applied(to: payload)
+    return Caption(payload.description, or: payload.name)
   }
 
   /// Returns a message's index, or nil if its send wasn't read. A duplicate has no send of its own, so it's

@@ -107,16 +107,16 @@ package struct Difference: Equatable, Sendable {
   package enum Subject: Equatable, Sendable {
     /// A count, such as the number of leaders.
     case count(String)
-    /// A field of a node, or the node's condition (up, frozen or down).
+    /// The label of a node's field, or the node's condition (up, frozen or down).
     case node(NodeID, field: String)
     /// A client operation, with the text of its request.
     case operation(NodeID, request: String)
   }
 
   package let subject: Subject
-  /// The value in the left world, or `-` if it's missing there.
+  /// The value in the left world, in words.
   package let left: String
-  /// The value in the right world, or `-` if it's missing there.
+  /// The value in the right world, in words.
   package let right: String
 
   /// The node that differs, or nil if the subject is a count or an operation.
@@ -139,7 +139,7 @@ package struct Difference: Equatable, Sendable {
   }
 
   private static func countDifferences(_ left: any World, _ right: any World) -> [Difference] {
-    let names = ["leaders", "acknowledged and lost", "stale reads", "violations"]
+    let names = ["leaders", "acknowledged writes lost", "stale reads", "violations"]
     return zip(names, zip(countedValues(left), countedValues(right))).compactMap { name, pair in
       Difference(.count(name), String(pair.0), String(pair.1))
     }
@@ -161,19 +161,29 @@ package struct Difference: Equatable, Sendable {
     guard id.index < right.roster.count else { return [] }
     let leftNode = left.node(id)
     let rightNode = right.node(id)
-    // A crashed node's inspection is the memory that it has lost.
-    let leftState = leftNode.condition == .down ? nil : leftNode.inspection
-    let rightState = rightNode.condition == .down ? nil : rightNode.inspection
-    var names = (leftState?.fields ?? []).map(\.name)
-    names += (rightState?.fields ?? []).map(\.name).filter { !names.contains($0) }
-    let fields = names.compactMap { name -> Difference? in
-      let leftValue = leftState?[name]?.description
-      let rightValue = rightState?[name]?.description
-      return Difference(.node(id, field: name), leftValue ?? "-", rightValue ?? "-")
-    }
     let condition = Difference(
-      .node(id, field: "condition"), leftNode.condition.rawValue, rightNode.condition.rawValue)
-    return (condition.map { [$0] } ?? []) + fields
+      .node(id, field: "state"), leftNode.condition.rawValue, rightNode.condition.rawValue)
+    let conditions = condition.map { [$0] } ?? []
+    // A crashed node's inspection is the memory that it has lost, so there's nothing more to compare.
+    guard leftNode.condition != .down, rightNode.condition != .down else { return conditions }
+    let states = [leftNode.inspection, rightNode.inspection]
+    let names = states.flatMap { $0?.fields ?? [] }.map(\.name).uniqued()
+    return conditions
+      + names.filter { states[0]?[$0] != states[1]?[$0] }.compactMap { name in
+        let values = states.map { left.schema.labeled(Field(name: name, value: $0?[name] ?? .none)).value }
+        let subject = Subject.node(id, field: left.labels[.field(name)])
+        // Rounding can hide a difference.
+        return Difference(subject, text(of: values[0]), text(of: values[1]))
+          ?? Difference(subject, values[0].description, values[1].description)
+      }
+  }
+
+  private static func text(of value: Value) -> String {
+    switch value {
+    case .none: "none"
+    case .list([]), .table([]), .text(""): "empty"
+    default: abbreviated(value)
+    }
   }
 
   private static func operationDifferences(_ left: any World, _ right: any World) -> [Difference] {
@@ -184,10 +194,10 @@ package struct Difference: Equatable, Sendable {
         $0.client == operation.client && $0.words == operation.words
       }
       let match = index.map { unmatchedOperations.remove(at: $0) }
-      let difference = Difference(subject(operation), outcome(operation), match.map(outcome) ?? "-")
+      let difference = Difference(subject(operation), outcome(operation), match.map(outcome) ?? "not sent")
       if let difference { differences.append(difference) }
     }
-    return differences + unmatchedOperations.compactMap { Difference(subject($0), "-", outcome($0)) }
+    return differences + unmatchedOperations.compactMap { Difference(subject($0), "not sent", outcome($0)) }
   }
 
   private static func subject(_ operation: Operation) -> Subject {
@@ -195,7 +205,7 @@ package struct Difference: Equatable, Sendable {
   }
 
   private static func outcome(_ operation: Operation) -> String {
-    let response = operation.output.map { $0 == .none ? "" : " \($0)" } ?? ""
-    return operation.status == .pending ? "waits" : operation.status.text + response
+    let response = operation.output.map { $0 == .none ? "" : " (\(text(of: $0)))" } ?? ""
+    return operation.status == .pending ? "pending" : operation.status.text + response
   }
 }

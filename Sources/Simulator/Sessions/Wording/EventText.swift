@@ -4,13 +4,14 @@ import Engine
 extension TraceEntry {
   /// A description of the event that omits when and where it happened. Durations are exact:
   /// `answer t1=1500ms`.
-  package var text: String { text(formattingValuesWith: \.description) }
+  package var text: String { text(formattingValuesWith: \.description, labels: .verbatim) }
 
-  /// Like `text`, but with rounded durations: `answer t1=1.5 s`.
-  package var roundedText: String { text(formattingValuesWith: readableText) }
+  /// Like `text`, but with labels and rounded durations: `answer t1=1.5 s`.
+  package var roundedText: String { text(formattingValuesWith: readableText, labels: labels) }
 
   /// A full sentence for the status line, such as `n2 receives from n1: vote epoch=2.`
   package var sentence: String {
+    if case .set(let name, let value) = command { return labels.change(ofSetting: name, to: value) + "." }
     let name = node.map(roster.name) ?? ""
     let peerName = peer.map(roster.name) ?? ""
     return switch kind {
@@ -18,7 +19,7 @@ extension TraceEntry {
     case .receive: "\(name) receives from \(peerName): \(roundedText)."
     case .lost: "\(name) to \(peerName): \(roundedText)."
     case .command: "Command: \(text)."
-    case .timer: "\(name): \(text) fires."
+    case .timer: "\(name): \(roundedText) fires."
     default: name.isEmpty ? "\(roundedText)." : "\(name) \(roundedText)."
     }
   }
@@ -46,17 +47,18 @@ extension TraceEntry {
     return "\(title): \(roster.name(node)) got \(result)\(delay)."
   }
 
-  private func text(formattingValuesWith format: (Value) -> String) -> String {
-    switch content {
+  private func text(formattingValuesWith format: (Value) -> String, labels: Labels) -> String {
+    func text(of payload: Payload) -> String { labels.applied(to: payload).text(format) }
+    return switch content {
     case .command(let command): CommandText(roster: roster).print(command)
     case .refusal(let error, let command): error.message(in: roster, of: command)
     case .boot: "starts"
-    case .message(let payload): payload.text(format)
-    case .loss(let payload, let reason): "\(payload.text(format)) is lost: \(explanation(for: reason))"
+    case .message(let payload): text(of: payload)
+    case .loss(let payload, let reason): "\(text(of: payload)) is lost: \(explanation(for: reason))"
     case .corruption(let name, let old, let new):
-      "\(CommandText(roster: roster).print(name)) is corrupted: "
-        + "\(old.text(format)) became \(new.text(format))"
-    case .timer(let name): "timer \(name)"
+      "\(CommandText(roster: roster).print(labels.applied(to: name))) is corrupted: "
+        + "\(text(of: old)) became \(text(of: new))"
+    case .timer(let name): "timer \(labels[.timer(name)])"
     case .request(let request): requestText(request)
     case .note(let note): note.text(in: roster, format)
     case .retry(let previous, let timeout, let next):
@@ -81,6 +83,9 @@ extension TraceEntry {
     }
   }
 
+  /// What the screen calls the kind of message that the record is about, if any.
+  package var messageLabel: String? { message.map { labels[.message($0.kind)] } }
+
   /// Why the message was lost, such as `partition between n2 and n1`, or nil if this isn't a loss record.
   package var lossText: String? { lossReason.map(explanation(for:)) }
 
@@ -90,7 +95,7 @@ extension TraceEntry {
     return switch reason {
     case .random: "the network lost it"
     case .cut: "the link \(from)>\(to) is cut"
-    case .messageKindCut: "the link \(from)>\(to) is cut for \(message?.kind ?? "it")"
+    case .messageKindCut: "the link \(from)>\(to) is cut for \(messageLabel ?? "it")"
     case .partition: "partition between \(from) and \(to)"
     case .receiverDown: "\(to) is down"
     case .receiverCrashed: "\(to) crashed before handling it"
@@ -144,7 +149,7 @@ extension Note {
 private func readableText(_ value: Value) -> String {
   switch value {
   case .time(let time): preciseText(time)
-  case .list(let values): "[" + values.map(readableText).joined(separator: " ") + "]"
+  case .list(let values): "[" + separated(values.map(readableText)) + "]"
   default: value.description
   }
 }

@@ -189,8 +189,11 @@ package struct Narrator: Sendable {
   }
 
   package static func sentence(_ record: TraceEntry, in roster: Roster) -> String {
-    "At \(timestampText(record.time))s "
-      + (record.kind == .command ? "command: \(record.text)." : record.sentence)
+    let time = "At \(timestampText(record.time))s"
+    return switch record.command {
+    case .fault, .call: "\(time) command: \(record.text)."
+    case .set, nil: "\(time) \(record.sentence)"
+    }
   }
 
   private static func truncated(_ sentences: [String]) -> [String] {
@@ -244,8 +247,8 @@ private struct RepeatCounter {
   /// Counts a received or lost message. Ignores sends and timers, so each message is counted once.
   mutating func add(_ record: TraceEntry) {
     switch record.kind {
-    case .receive: increment(record.message?.kind ?? record.text)
-    case .lost: increment("lost \(record.message?.kind ?? record.text)")
+    case .receive: increment(record.messageLabel ?? record.text)
+    case .lost: increment("lost \(record.messageLabel ?? record.text)")
     default: break
     }
   }
@@ -262,7 +265,7 @@ private struct RepeatCounter {
   /// Returns no lines if nothing was counted.
   mutating func flush() -> [String] {
     guard !counts.isEmpty else { return [] }
-    // Some kinds of message, such as appendEntries, are already plural.
+    // Some kinds of message, such as AppendEntries, are already plural.
     let summary = counts.map { counted($0.count, $0.label, plural: $0.label.hasSuffix("s") ? $0.label : nil) }
     counts = []
     return ["... " + summary.joined(separator: ", ")]

@@ -27,3 +27,10 @@ extension LinkSet {
     }
   }
 }
+
+extension Labels {
+  /// Returns a phrase such as `Balancing set to two choices`.
+  package func change(ofSetting name: String, to value: Value) -> String {
+    "\(self[.setting(name)]) set to \(text(ofSetting: value))"
+  }
+}

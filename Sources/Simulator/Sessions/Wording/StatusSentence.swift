@@ -12,11 +12,11 @@ package enum StatusSentence {
     case .set("scheduling", _): return "Messages are delivered automatically again."
     case .set("workload", .bool(true)): return "The background traffic is running again."
     case .set("workload", _): return "The background traffic is off."
-    case .set(let parameter, let value): return "\(world.schema.label(ofSetting: parameter)) set to \(value)."
+    case .set(let parameter, let value): return world.labels.change(ofSetting: parameter, to: value) + "."
     case .call(let id, let request):
       return "\(name(id)) requests: \(request.map(\.text).joined(separator: " "))."
     case .fault(let fault):
-      switch fault {
+      switch world.labels.applied(to: fault) {
       case .crash(let id, .plain):
         return "\(name(id)) is down: it lost its memory and timers, but its disk is intact."
       case .crash(let id, .wipe): return "\(name(id)) is down, and its disk is empty."
@@ -100,10 +100,11 @@ package enum StatusSentence {
 
   private static func corruptionSentence(_ name: MessageName, in world: any World) -> String {
     let subject = name.phrase(in: world.roster)
-    guard let message = world.inFlightMessages.first(where: { $0.name == name }) else {
+    guard let message = world.inFlightMessages.first(where: { world.labels.applied(to: $0.name) == name })
+    else {
       return "\(subject) will be corrupted in transit."
     }
-    return "\(subject) is corrupted. It now says \(message.payload.roundedText)."
+    return "\(subject) is corrupted. It now says \(message.labeledPayload.roundedText)."
   }
 
   /// Describes what a link does after a change, such as `takes 1 s, loses 30%`. Set `plural` if the subject
@@ -123,9 +124,9 @@ package enum StatusSentence {
   }
 
   /// Describes a node by its condition and its first four nonempty fields.
-  package static func describe(_ node: NodeSnapshot) -> String {
+  package static func describe(_ node: NodeSnapshot, in schema: Schema) -> String {
     let nonemptyFields = node.inspection?.fields.filter { !isBlank($0.value) } ?? []
-    let fields = nonemptyFields.prefix(4).map { field in
+    let fields = nonemptyFields.prefix(4).map(schema.labeled).map { field in
       // A long log would fill the status, and push a lesson's goal off a small screen.
       guard case .list(let items) = field.value, items.count > 8 else {
         return "\(field.name) \(abbreviated(field.value))"

@@ -42,7 +42,7 @@ extension Violation {
     guard let node = event.node.map(roster.name) else { return nil }
     switch event.content {
     case .boot: return "\(node) started"
-    case .timer: return "\(node) fired its \(event.text)"
+    case .timer: return "\(node) fired its \(event.roundedText)"
     case .request: return "\(node) was asked to \(event.text)"
     case .message:
       guard let message = event.message else { return nil }

@@ -149,7 +149,7 @@ import Testing
     #expect(status.contains("timer promote fires. n"), "\(status)")
     #expect(status.contains("gets no heartbeats and promotes itself; takes over as primary in epoch 2."))
     #expect(status.contains("Now role primary, epoch 2, primary n"), "\(status)")
-    #expect(status.contains(" sends syncLog, heartbeat to n1, n"), "\(status)")
+    #expect(status.contains(" sends whole log, heartbeat to n1, n"), "\(status)")
     _ = play.update(.character("."))
     _ = play.update(.character(","))
     #expect(play.status == status, "stepping forward or back to a moment gives the same status")

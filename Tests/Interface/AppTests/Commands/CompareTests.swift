@@ -31,7 +31,7 @@ import Testing
   @Test func `the difference in leaders is visible without color`() throws {
     let text = Golden.text(try Self.scene(Size(100, 30)).renderScreen(Theme(.mono, glyphs: .ascii)))
     #expect(text.contains("! leaders  2 | 1"), "\(text)")
-    #expect(text.contains("majority with set rule majority"))
+    #expect(text.contains("majority (Failover rule: majority)"))
     #expect(text.contains("Identical until"))
   }
 
@@ -107,7 +107,7 @@ import Testing
     var play = try Self.scene(Size(70, 24))
     #expect(Golden.text(play.renderScreen()).contains("►alone ─"))
     _ = play.update(.tab)
-    #expect(Golden.text(play.renderScreen()).contains("►majority with set rule majority ─"))
+    #expect(Golden.text(play.renderScreen()).contains("►majority (Failover rule: majority) ─"))
   }
 }
 

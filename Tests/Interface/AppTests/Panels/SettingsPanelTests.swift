@@ -104,7 +104,10 @@ import Testing
     let panel = try #require(play.layout[.settings])
     for setting in play.world.parameters {
       let rows = play.renderScreen().rows.map { $0.dropFirst(panel.x) }
-      #expect(rows.contains { $0.contains("►\(setting.label) ") && $0.contains("\(setting.value)") })
+      #expect(
+        rows.contains {
+          $0.contains("►\(setting.label) ") && $0.contains(play.world.labels.text(ofSetting: setting.value))
+        })
       #expect(
         rows.joined().lowercased().filter(\.isLetter).contains(
           setting.summary.lowercased().filter(\.isLetter)))

@@ -9,6 +9,15 @@ import Testing
 @testable import Stage
 
 @Suite struct FrozenNodeTests {
+  @Test func `a rate says that it predates a crash until the clock moves`() throws {
+    var play = try PlayScreen.free("queue-server")
+    func isQualified() -> Bool { play.renderScreen().rows.contains { $0.contains("before the crash") } }
+    for line in ["seek 2s", "crash server"] { _ = play.run(line: line) }
+    #expect(isQualified())
+    _ = play.run(line: "seek +1s")
+    #expect(!isQualified())
+  }
+
   @Test func `the diagram and the inspector agree about a frozen server`() throws {
     var play = try PlayScreen.free("web-tiers")
     for line in ["seek 2s", "freeze db1", "seek 4s"] { _ = play.run(line: line) }

@@ -23,6 +23,27 @@ import Testing
     #expect(moves.moves(on: setting).allSatisfy { moves.refusal(of: $0.command) == nil })
   }
 
+  @Test(arguments: ["quorum-kv", "scatter-gather", "shop"])
+  func `a control marks exactly the values that would be refused`(system: String) throws {
+    let play = try PlayScreen.free(system)
+    let moves = play.controller.legalMoves
+    for setting in play.world.parameters {
+      let refused = moves.values(of: setting).filter {
+        moves.refusal(of: .set(parameter: setting.name, to: $0)) != nil
+      }
+      #expect(moves.conflictingValues(of: setting) == refused, "\(setting.name)")
+    }
+  }
+
+  @Test func `a slider's mark goes away with its conflict`() throws {
+    var play = try PlayScreen.free("quorum-kv")
+    func isMarked() -> Bool { play.renderScreen().rows.contains { $0.contains("(W)") && $0.contains("×") } }
+    _ = play.update(.character("a"))
+    #expect(isMarked())
+    _ = play.run(line: "set n 4")
+    #expect(!isMarked())
+  }
+
   @Test func `a recorded conflict still plays, and doesn't block other changes`() throws {
     var play = try PlayScreen.free("quorum-kv")
     try play.controller.session.submit(.set(parameter: "n", to: .int(7)))

@@ -218,7 +218,9 @@ struct SelectTargetCommand: UserCommand {
       }
       // Why the puzzle has stopped matters more, and the action bar names the selection.
       if play.visibleStatusLine.isPause, play.hasScreen { return nil }
-      return .message(about: play.session) { StatusSentence.describe(audience.view(of: id, in: $0.world)) }
+      return .message(about: play.session) {
+        StatusSentence.describe(audience.view(of: id, in: $0.world), in: $0.world.schema)
+      }
     case .link(let link): return describe(link, in: play)
     case .message(let name):
       play.controller.isPlaying = false
@@ -239,15 +241,15 @@ struct SelectTargetCommand: UserCommand {
     var facts = ["takes \(link.delay.abbreviated)"]
     if link.isCut { facts.append("is cut") }
     if link.isPartitioned { facts.append("is blocked by the partition") }
-    facts += link.cutKinds.map { "blocks \($0)" }
+    facts += link.cutKinds.map { "blocks \(world.labels[.message($0)])" }
     if let end = link.cloggedUntil { facts.append("is clogged for \(abbreviated(end - world.now))") }
     if link.lossPPM > 0 { facts.append("loses \(percentText(ppm: link.lossPPM))") }
     return facts.joined(separator: ", ")
   }
 
   private func describe(_ message: MessageSnapshot, in play: PlayScreen) -> CommandOutcome {
-    var subject = message.name.words(in: play.roster)
-    if let field = message.payload.parts.first {
+    var subject = message.name.words(in: play.roster, label: message.label)
+    if let field = message.labeledPayload.parts.first {
       subject += " (\(field.label.map { "\($0)=" } ?? "")\(field.roundedText))"
     }
     let now = play.world.now

@@ -65,7 +65,7 @@ struct SignalChart: Pane {
       Span("  \(symbols[ifPresent: $0] ?? "●") \($1.name)", theme.style($1.role))
     }
     let x = max(rect.x, rect.maxX - legend.map(\.text.columns).reduce(0, +))
-    let title = shift.signalName.replacing("_", with: " ").capitalizedFirst + " "
+    let title = spelledOut(shift.signalName).capitalizedFirst + " "
     canvas.write([Span(title, Style(attributes: .bold))], at: rect.origin, width: x - rect.x)
     canvas.write(legend, at: Point(x, rect.y), width: rect.maxX - x)
   }

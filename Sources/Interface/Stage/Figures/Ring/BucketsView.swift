@@ -128,7 +128,7 @@ struct BucketsView {
     view.drawChip(on: &board, at: Point(middle, floor), .center)
     if let total = server.share?.total, floor > rect.y + 1 {
       let spot = Spot(middle, rect.y + 1, .center, width: right - rect.x - 1)
-      board.label(Caption("\(total) keys", or: "\(total)"), at: [spot])
+      board.label(Caption(counted(total, "key"), or: "\(total)"), at: [spot])
     }
     let remainder = nodes.firstIndex(of: server.card.node).map {
       Caption("hash mod \(nodes.count) = \($0)", or: "mod \(nodes.count) = \($0)", "= \($0)", state: .muted)

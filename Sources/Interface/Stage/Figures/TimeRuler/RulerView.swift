@@ -191,7 +191,7 @@ private struct RulerView {
       if link.cloggedUntil != nil {
         return Caption("▒ link to \(name) is clogged", or: "▒ clogged", state: .waiting)
       }
-      if let kind = link.cutKinds.first {
+      if let kind = link.cutKinds.first.map({ scene.labels[.message($0)] }) {
         return Caption("╱ \(kind) to \(name) is cut", or: "╱ \(kind) cut", state: .waiting)
       }
       // Labeled arrows already show a link's delay.
