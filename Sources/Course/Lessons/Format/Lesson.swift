@@ -258,19 +258,10 @@ package struct ReplayWithChange: Equatable, Sendable {
   /// The command that changes the setting.
   package var command: Command
 
-  /// Returns the change as a phrase that can follow "with", such as `handoff turned on`. Names are marked up
-  /// as code.
+  /// Returns the change as a phrase that can follow "with", such as `Hinted handoff set to on`.
   package func change(printedBy printer: CommandText) -> String {
-    printer.phrase(forSetting: command) ?? "`\(printer.print(command))` at the start"
-  }
-}
-
-extension CommandText {
-  /// Returns a `set` command in words, with names marked up as code. Returns nil for any other command.
-  package func phrase(forSetting command: Command) -> String? {
-    guard case .set(let name, _) = command else { return nil }
-    let value = String(self.print(command).trimmingPrefix("set \(name) "))
-    return ["on", "off"].contains(value) ? "`\(name)` turned \(value)" : "`\(name)` set to `\(value)`"
+    guard case .set(let name, let value) = command else { return "`\(printer.print(command))` at the start" }
+    return (printer.schema?.labels ?? Labels()).change(ofSetting: name, to: value)
   }
 }
 

@@ -1,19 +1,29 @@
 import Engine
+import Figures
 import Sessions
 
 extension Command {
+  /// Returns the label of the button that sends this request, or nil if it doesn't have one.
+  ///
+  /// - Parameter activity: A lesson's rules, or nil in free play.
+  package func requestLabel(in world: any World, activity: Activity?) -> String? {
+    guard case .call(_, let words) = self else { return nil }
+    if let activity { return activity.label(of: self) }
+    return world.playground.requests.lazy.compactMap { $0.label(of: words, in: world.roster) }.first
+  }
+
   /// Returns what the learner did, in words that follow "you", such as `cut off n3 and shop`.
   ///
   /// - Parameter activity: The rules that the move was made under, whose offers may have a name for it.
-  package func narration(in scenario: Scenario, activity: Activity?) -> String {
-    let labels = scenario.system.schema.labels
+  package func narration(in world: any World, activity: Activity?) -> String {
+    let labels = world.labels
     switch self {
     case .set(let name, let value): return "set \(labels[.setting(name)]) to \(labels.text(ofSetting: value))"
-    case .fault(let fault): return labels.applied(to: fault).narration(in: scenario.roster)
+    case .fault(let fault): return labels.applied(to: fault).narration(in: world.roster)
     case .call(let id, let words):
-      let name = scenario.roster.name(id)
+      let name = world.roster.name(id)
       let request =
-        activity?.label(of: self).map { "chose \"\($0.replacing("\"", with: "'"))\"" }
+        requestLabel(in: world, activity: activity).map { "chose \"\($0.replacing("\"", with: "'"))\"" }
         ?? "requested \"\(words.map(\.text).joined(separator: " "))\""
       return name == "you" ? request : "\(request) for \(name)"
     }

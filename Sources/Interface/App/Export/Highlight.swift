@@ -34,7 +34,9 @@ struct Highlight: Sendable {
     let moves = session.branches.commands.compactMap { move -> Highlight? in
       let instant = move.position.instant
       guard Self.kind(of: move.content, isAtStart: instant == .zero) == nil else { return nil }
-      return Highlight(at: instant, kind: .move, label: Self.label(of: move.content, session.commandText))
+      return Highlight(
+        at: instant, kind: .move,
+        label: Self.label(of: move.content, in: session.world.roster, labels: session.world.labels))
     }
     let goal = solution.goalTime.map { Highlight(at: $0, kind: .goal, label: "goal reached") }
     return moves + [goal].compactMap(\.self)
@@ -55,15 +57,18 @@ struct Highlight: Sendable {
     case .command(let command):
       guard let kind = Self.kind(of: command, isAtStart: record.time == .zero) else { return nil }
       self.kind = kind
-      text = Self.label(of: command, CommandText(roster: roster))
+      text = Self.label(of: command, in: roster, labels: record.labels)
     default: return nil
     }
     instant = record.time
     label = text.truncated(to: Self.maxLabelLength)
   }
 
-  private static func label(of command: Command, _ printer: CommandText) -> String {
-    printer.phrase(forSetting: command)?.replacing("`", with: "") ?? printer.print(command)
+  private static func label(of command: Command, in roster: Roster, labels: Labels) -> String {
+    switch command {
+    case .set(let name, let value): labels.change(ofSetting: name, to: value)
+    case .fault, .call: CommandText(roster: roster).print(command)
+    }
   }
 
   /// Returns nil for a request, a manual delivery, or a command that only sets the scene.

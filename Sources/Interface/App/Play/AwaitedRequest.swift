@@ -41,10 +41,7 @@ struct AwaitedRequest: Sendable {
 /// Putting the learner's requests into the words of the buttons that sent them.
 extension RunController {
   func label(ofRequest command: Command) -> String? {
-    if let lesson { return lesson.page.activity?.label(of: command) }
-    guard case .call(_, let words) = command else { return nil }
-    let world = session.world
-    return world.playground.requests.compactMap { $0.label(of: words, in: world.roster) }.first
+    command.requestLabel(in: session.world, activity: lesson?.page.activity)
   }
 
   /// Returns what the status says about one of free play's own requests, or nil for any other command.

@@ -54,11 +54,11 @@ extension RunController {
 }
 
 extension Puzzle.Retreat {
-  func sentence(in scenario: Scenario, activity: Activity?) -> String {
+  func sentence(in world: any World, activity: Activity?) -> String {
     switch self {
-    case .beforeMove(let move): "Back to before you \(move.narration(in: scenario, activity: activity))."
+    case .beforeMove(let move): "Back to before you \(move.narration(in: world, activity: activity))."
     case .beforeWaiting(let move):
-      "Back to just after you \(move.narration(in: scenario, activity: activity))."
+      "Back to just after you \(move.narration(in: world, activity: activity))."
     case .previousTurn: "You're back at the previous turn."
     case .start: "You're back at the start."
     }

@@ -111,7 +111,7 @@ struct RunComparison: Sendable {
     let change =
       switch first.content {
       case .set(let name, let value): "\(labels[.setting(name)]): \(labels.text(ofSetting: value))"
-      default: first.content.narration(in: session.scenario, activity: nil)
+      default: first.content.narration(in: session.world, activity: nil)
       }
     return "(\(change)\(time)\(others))"
   }
@@ -136,7 +136,7 @@ struct RunComparison: Sendable {
       return "\(opening). The first difference is \(owner) \(field): \(contrast(difference))."
     }
     guard let headline else { return opening + "." }
-    let move = headline.event.command?.narration(in: runs.left.scenario, activity: nil)
+    let move = headline.event.command?.narration(in: runs.left.world, activity: nil)
     if let move { return "\(opening). Only \"\(headline.run)\" \(move)." }
     return "\(opening). Only in \"\(headline.run)\", \(headline.event.sentence)"
   }

@@ -336,7 +336,7 @@ struct RunController: Sendable {
     undoneMove = session.branches.commands.last?.content
     if let retreat = lesson?.puzzle?.undo(in: &session) {
       beforeRestart = nil
-      let sentence = retreat.sentence(in: session.scenario, activity: lesson?.page.activity)
+      let sentence = retreat.sentence(in: session.world, activity: lesson?.page.activity)
       return .message(canUndo ? "\(sentence) Press z to go back further." : sentence)
     }
     // An experiment that needed a new run is undone by going back to the old one.
@@ -346,7 +346,7 @@ struct RunController: Sendable {
       if trafficStops.endsHalfway(session) { _ = session.undo() }
       if isPartOfExperiment(undoneCommand) { return .message("Back to before the experiment.") }
       let retreat = Puzzle.Retreat.beforeMove(undoneCommand.content)
-      return .message(retreat.sentence(in: session.scenario, activity: lesson?.page.activity))
+      return .message(retreat.sentence(in: session.world, activity: lesson?.page.activity))
     }
     guard let (run, earlierLesson) = beforeRestart else { return .message("Nothing to undo.") }
     beforeRestart = nil

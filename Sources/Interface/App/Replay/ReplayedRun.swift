@@ -204,7 +204,7 @@ struct ReplayedRun: ReplayedAttempt {
           guard number != nil, testFailure == nil else { continue }
           unanswered.append(command)
         }
-        let words = command.narration(in: finished.scenario, activity: activity)
+        let words = command.narration(in: world, activity: activity)
         if let number {
           lines.append(.init(move: words, at: record.time, isOwn: isOwn && number >= attempt.inheritedCount))
         } else if record.time > .zero, !world.isRefused(record) {
@@ -216,7 +216,9 @@ struct ReplayedRun: ReplayedAttempt {
         guard own != nil || testFailure == nil && world.operationCount <= Self.maxResponseCount else {
           continue
         }
-        if let text = record.responseSentence(label: { activity?.label(of: $0) }) { add(text, .event) }
+        if let text = record.responseSentence(label: { $0.requestLabel(in: world, activity: activity) }) {
+          add(text, .event)
+        }
       case .violation: add("\(record.text.capitalizedFirst).", .failure)
       default: break
       }

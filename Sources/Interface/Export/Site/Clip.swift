@@ -20,7 +20,7 @@ package struct Clip: Sendable {
 
     /// Returns a move in the past tense, with markup.
     func narration(of command: Command) -> String {
-      let words = command.narration(in: session.scenario, activity: lesson.page.activity)
+      let words = command.narration(in: session.world, activity: lesson.page.activity)
       // These words leave out the clock's new speed, which a reader has no other way to know.
       guard case .fault(.clock(_, nil, _)) = command else { return words }
       return "\(words) (`\(session.commandText.print(command))`)"

@@ -41,6 +41,15 @@ package struct VisibleRun {
     world.audience == .everyone ? index : known.traceIndices[ifPresent: index] ?? truth.world.traceCount
   }
 
+  /// Returns the labels of the requests whose buttons use a different verb, such as `Step t1` for `next t1`.
+  func requestLabels(in lesson: LessonRun?) -> [[Word]: String] {
+    // A lesson has its own buttons, which change from page to page.
+    guard lesson == nil else { return [:] }
+    let choices = truth.world.playground.requests.flatMap { $0.allChoices(among: world.roster.nodes) }
+    let reworded = choices.filter { !$0.label.lowercased().hasPrefix($0.request.prefix { $0 != " " }) }
+    return Dictionary(reworded.map { ($0.words, $0.label) }) { first, _ in first }
+  }
+
   // MARK: Diagrams
 
   /// Returns the system's own diagram, or nil if it doesn't declare one.

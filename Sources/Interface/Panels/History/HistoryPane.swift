@@ -21,6 +21,8 @@ package struct HistoryPane: Pane {
   var cursor: Int?
   /// The hint that's shown while there are no operations. It may be empty.
   package var emptyHint = ""
+  /// The labels of the requests that the action bar has other words for.
+  var requestLabels: [[Word]: String] = [:]
 
   /// The learner's ordering, or nil outside the ordering exercise. Setting it drops the operations that can't
   /// be ordered.
@@ -58,6 +60,10 @@ package struct HistoryPane: Pane {
       let old = operations.filter { involved.contains($0.number) && $0.number < firstNumber }
       self.operations.insert(contentsOf: old, at: 0)
     }
+  }
+
+  private func summary(of operation: Operation) -> String {
+    operation.requestSummary(label: requestLabels[operation.words])
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
@@ -273,7 +279,7 @@ package struct HistoryPane: Pane {
       (annotation == nil ? "" : "\(letter) ") + initial + " " + (value.map { abbreviated($0) } ?? "")
     let mediumLabel =
       annotation == nil ? shortLabel : "\(letter) \(operation.kind) \(value.map { abbreviated($0) } ?? "")"
-    let fullLabel = annotation == nil ? operation.requestSummary : "\(letter) \(operation.requestSummary)"
+    let fullLabel = annotation == nil ? summary(of: operation) : "\(letter) \(summary(of: operation))"
     let candidates: [(text: String, status: String)] = [
       (fullLabel, status), (mediumLabel, status), (shortLabel, status), (shortLabel, ""), (letter, status),
       (letter, ""),
@@ -335,12 +341,12 @@ package struct HistoryPane: Pane {
     let time = operation.returned ?? now
     let status = operation.status == .pending ? "WAITS" : operation.status.text
     var outcome = "\(status) \(abbreviated(time - operation.invoked))"
-    var request = "\(operation.requestSummary) → \(roster.name(operation.node))"
+    var request = "\(summary(of: operation)) → \(roster.name(operation.node))"
     if let annotation = order?.byOperation[operation.number] {
       // The exercise is about what clients observed, so it doesn't show which node responded.
       outcome = annotation.effect ?? (operation.status == .ok ? "" : "no answer")
       if operation.status == .refused { outcome = "refused" }
-      request = operation.requestSummary
+      request = summary(of: operation)
     }
     let prefix = orderPrefix(operation)
     let requestWidth = rect.width - nameWidth - outcome.columns - prefix.columns - 2
@@ -349,7 +355,7 @@ package struct HistoryPane: Pane {
       Span(prefix, isCulprit ? theme.style(.bad).adding(.bold) : theme.style(.muted)),
       Span(roster.name(operation.client).padded(to: nameWidth), Style(attributes: .bold)),
       Span(
-        (request.columns <= requestWidth ? request : operation.requestSummary.truncated(to: requestWidth))
+        (request.columns <= requestWidth ? request : summary(of: operation).truncated(to: requestWidth))
           + "  "),
       Span(outcome, statusStyle(operation)),
     ]
@@ -380,8 +386,8 @@ package struct HistoryPane: Pane {
 
 extension Operation {
   /// The request, followed by the result if it's a read, such as `read cart=1`.
-  package var requestSummary: String {
-    var text = words.map(\.text).joined(separator: " ")
+  package func requestSummary(label: String? = nil) -> String {
+    var text = label ?? words.map(\.text).joined(separator: " ")
     if effect == .read, let output { text += "=\(abbreviated(output))" }
     return text
   }

@@ -52,6 +52,7 @@ struct HistoryPanel: Panel {
       counterexample: counterexample(in: context), cursor: operationUnderCursor(in: context)?.number,
       theme: theme,
       isFocused: isFocused)
+    pane.requestLabels = context.run.requestLabels(in: context.lesson)
     pane.emptyHint = emptyHint(in: context)
     pane.isViolated = showsVerdict(in: context) && (checks.isViolated || lostWriteCount(in: context) > 0)
     pane.order = exercise.annotations(in: context)
@@ -103,7 +104,8 @@ struct HistoryPanel: Panel {
     let roster = context.roster
     return context.world.history.suffix(8).map { context.world.interpreted($0) }.map { operation in
       let letter = order?.byOperation[operation.number].map { "\($0.letter): " } ?? ""
-      let request = letter + operation.words.map(\.text).joined(separator: " ")
+      let label = context.run.requestLabels(in: context.lesson)[operation.words]
+      let request = letter + (label ?? operation.words.map(\.text).joined(separator: " "))
       let prefix = "\(roster.name(operation.client)) sent at \(timestampText(operation.invoked))s: \(request)"
       guard let returned = operation.returned else { return "\(prefix); no answer yet." }
       let value = operation.output.map { $0 == .none ? "" : " \(abbreviated($0))" } ?? ""
@@ -230,7 +232,9 @@ struct HistoryPanel: Panel {
     let client = context.roster.name(operation.client)
     let node = context.roster.name(operation.node)
     let sendTime = timestampText(operation.invoked)
-    let prefix = "\(client): \(operation.requestSummary), sent at \(sendTime) s"
+    let request = operation.requestSummary(
+      label: context.run.requestLabels(in: context.lesson)[operation.words])
+    let prefix = "\(client): \(request), sent at \(sendTime) s"
     guard let returned = operation.returned else { return prefix + "; no answer yet." }
     let time = timestampText(returned)
     switch operation.status {

@@ -90,7 +90,7 @@ extension LessonView {
     case .goal(let goal):
       puzzleExtent = PuzzleText.Extent(page, briefing: Briefing(page, of: lesson))
       goalParts = goal.parts.map { GoalPart($0.label, false) }
-    case .replay: replay = Replay(change: "`a_switch` set to `a_value`", isReady: true)
+    case .replay: replay = Replay(change: "Failover rule set to majority", isReady: true)
     case .read, .run, .experiment: break
     }
   }

@@ -110,7 +110,7 @@ public struct RequestPreset: Sendable {
     allChoices(among: roster.nodes).first { $0.words == words }?.label
   }
 
-  private func allChoices(among nodes: [String]) -> [Choice] {
+  package func allChoices(among nodes: [String]) -> [Choice] {
     switch choices {
     case .listed(let all): all
     case .forEachNode(let pattern): nodes.map(pattern.filled)

@@ -66,7 +66,7 @@ import Testing
     var lines = moves.map(\.label) + schema.parameters.map(\.summary) + [schema.description.omissions]
     for command in moves.map(\.command) + faults.map(Command.fault) {
       lines.append(StatusSentence.describe(command, in: play.world))
-      lines.append(command.narration(in: play.session.scenario, activity: nil))
+      lines.append(command.narration(in: play.session.world, activity: nil))
     }
     #expect(Self.linesWithIdentifiers(lines) == [])
   }
@@ -86,6 +86,16 @@ import Testing
     for group in groups {
       #expect(Set(group.map { schema.labels[$0] }).count == Set(group).count, "\(group)")
     }
+  }
+
+  @Test func `a request goes by its button's label in the history and the narration`() throws {
+    var play = try PlayScreen.free("mvcc")
+    for line in ["op app next t1", "seek 1s", "view history"] { _ = play.run(line: line) }
+    let command = try #require(play.session.branches.commands.last?.content)
+    let button = try #require(play.controller.legalMoves.all.first { $0.command == command })
+    let history = play.renderScreen().cropped(to: try #require(play.layout[.history]))
+    #expect(history.rows.contains { $0.contains(button.label) })
+    #expect(command.narration(in: play.world, activity: nil).contains(button.label))
   }
 
   @Test func `data and a learner's own identifiers keep their spelling`() {

@@ -120,7 +120,7 @@ import Testing
   ])
   func `a partition cuts off exactly what's picked`(keys: String, names: String) throws {
     let session = try open(allowing: "partition", pressing: keys).session
-    let moves = session.movesSoFar.map { $0.content.narration(in: session.scenario, activity: nil) }
+    let moves = session.movesSoFar.map { $0.content.narration(in: session.world, activity: nil) }
     #expect(moves == ["cut off \(names)"])
   }
 

@@ -57,7 +57,7 @@ import Testing
     for _ in 0..<4 {
       _ = play.update(.down)
       visitedOperations.append(
-        play[HistoryPanel.self].operationUnderCursor(in: play.context)?.requestSummary ?? "")
+        play[HistoryPanel.self].operationUnderCursor(in: play.context)?.requestSummary() ?? "")
       let rows = try Self.history(play).rows
       #expect(
         rows.contains { $0.contains("►") && $0.contains((visitedOperations.last ?? "?").prefix(9)) },
@@ -78,7 +78,7 @@ import Testing
     play = try Self.staleReadRun(Size(100, 30))
     for key in [Key.down, .enter] { _ = play.update(key) }
     let read = try #require(play.world.history.last)
-    #expect(read.requestSummary == "read cart=1" && read.returned == play.world.now)
+    #expect(read.requestSummary() == "read cart=1" && read.returned == play.world.now)
   }
 
   @Test func `a client's overlapping operations get separate rows`() {
