@@ -24,16 +24,7 @@ struct ScrollingText {
     key.scrollDistance(pageHeight: area.height).map { max(0, offset + min($0, remainingCount)) }
   }
 
-  /// Returns the key that a click stands for.
-  func key(at point: Point) -> Key? {
-    area.contains(point) ? text.rows[ifPresent: offset + point.y - area.y]?.key : nil
-  }
-
   func draw(on canvas: inout Canvas) { text.draw(on: &canvas, in: area, offset: offset) }
-}
-
-extension Key {
-  var isMouse: Bool { if case .mouse = self { true } else { false } }
 }
 
 extension Canvas {

@@ -39,13 +39,13 @@ enum CommandsHelp {
     let bindings = CommandTable.bindings.sorted { $0.keys.isEmpty && !$1.keys.isEmpty }
     return names.flatMap { name in
       bindings.compactMap { binding in
-        let words = binding.example.split(separator: " ")
+        let words = binding.command.split(separator: " ")
         guard words.first.map(String.init) == name, isIncluded(words),
-          seenCommands.insert(binding.example).inserted
+          seenCommands.insert(binding.command).inserted
         else {
           return nil
         }
-        return (binding.example, binding.help + (binding.keys.first.map { " (`\($0)`)" } ?? ""))
+        return (binding.command, binding.label + (binding.keys.first.map { " (`\($0)`)" } ?? ""))
       }
     }
   }

@@ -47,7 +47,7 @@ import Testing
 
   private func screen(_ drill: OnCallDrill, _ size: Size = Size(120, 35)) -> String {
     var canvas = Canvas(size)
-    drill.drawWithControls(on: &canvas, theme: Theme())
+    drill.drawWithKeys(on: &canvas, theme: Theme())
     return canvas.rows.joined(separator: "\n")
   }
 
@@ -76,11 +76,11 @@ import Testing
     let situation = try #require(Situation(drill.duty.shift, adviceCount: 0))
     for service in situation.dashboard.services {
       let groups = situation.actionGroups(for: service.name).filter { !$0.actions.allSatisfy(\.isCurrent) }
-      let moves = try #require(drill.controls).moves
+      let moves = drill.keymap.moves
       #expect(Set(moves.compactMap(\.key)).count == groups.count + 1)
       for size in [Size(80, 24), Size(120, 35), Size(160, 40)] {
         let text = screen(drill, size)
-        #expect(zip(moves, groups).allSatisfy { text.contains("\($0.keys)  \($1.name)") }, "\(text)")
+        #expect(zip(moves, groups).allSatisfy { text.contains("\($0.keys[0])  \($1.name)") }, "\(text)")
       }
       try press("down", &drill)
     }

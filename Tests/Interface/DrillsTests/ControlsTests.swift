@@ -57,11 +57,17 @@ import Testing
   }
 
   private func checkCoreKeys(_ app: App) throws {
-    let controls = try #require(app.screen.controls)
-    #expect(Set(controls.all.map(\.keys)).count == controls.all.count)
-    for control in controls.all { #expect(Self.meanings[control.keys]?.contains(control.label) != false) }
-    for move in controls.moves { #expect(move.keys.count == 1 && ("a"..."y").contains(move.keys)) }
-    for name in "esc space tab shift-tab + - , up down / ? 1 2 9".split(separator: " ") {
+    let keymap = app.screen.keys
+    #expect(Set(keymap.listed.map(\.key)).count == keymap.listed.count)
+    for binding in keymap.listed {
+      #expect(Self.meanings[binding.keys[0].description]?.contains(binding.label) != false)
+    }
+    for name in keymap.moves.map(\.keys[0].description) {
+      #expect(name.count == 1 && ("a"..."y").contains(name))
+    }
+    // Digits make a move only where the footer says so.
+    let digits = keymap.footer.contains { $0.key?.digit == 1 } ? "" : "1 2 9"
+    for name in "esc space tab shift-tab + - , up down / ? \(digits)".split(separator: " ") {
       var copy = app
       #expect(copy.update(try #require(Key(String(name)))) == .proceed)
       #expect(type(of: copy.screen) == type(of: app.screen), "\(name) left the screen")
@@ -84,7 +90,7 @@ import Testing
 
   @Test func `no core key has another meaning on call`() throws {
     var app = try openIncident()
-    for keys in ["", "a", "esc down", "tab", "g enter", "tab", "esc 1 enter 1 enter 1", "enter enter"] {
+    for keys in ["", "a", "esc down", "tab", "g enter", "tab", "esc 1 1", "1 enter"] {
       try app.press(keys)
       try checkCoreKeys(app)
     }
@@ -94,7 +100,7 @@ import Testing
   @Test func `no core key has another meaning in an interview`() throws {
     var app = try openInterview()
     let stages = [
-      "", "enter n enter", "s enter enter", "enter", "n enter", "enter n enter", "1 enter", "enter n enter",
+      "", "enter n enter", "s enter enter", "enter", "n enter", "enter n enter", "1", "enter n enter",
     ]
     for keys in stages {
       try app.press(keys)
@@ -140,8 +146,8 @@ import Testing
     var first = app
     try app.open(.new(start))
     app.catchUp()
-    try first.press("g enter 1 enter 1 enter 1 enter enter")
-    try app.press("g enter 1 enter 1 enter 1 enter enter")
+    try first.press("g enter 1 1 1 enter")
+    try app.press("g enter 1 1 1 enter")
     #expect(first.drill?.result?.summary.contains("repeat") == false)
     #expect(app.drill?.result?.summary.contains("repeat") == true)
   }
@@ -166,7 +172,7 @@ import Testing
 
   @Test func `starting over once the cause is known is only practice`() throws {
     var app = try openIncident()
-    try app.press("c . g enter 1 enter 1 enter 1 enter enter")
+    try app.press("c . g enter 1 1 1 enter")
     let record = app.drill?.record
     try app.press("0 down r . 0 enter")
     #expect(app.drill?.record == record && (app.drill as? OnCallDrill)?.duty.shift.moves == [])
@@ -178,7 +184,11 @@ import Testing
     for _ in 0..<20 where (app.drill as? OnCallDrill)?.debrief == nil { try click("+5 s", in: &app) }
     try click("Changes", "Diagnosis", in: &app)
     for question in try #require((app.drill as? OnCallDrill)?.debrief).form.questions {
-      try click(String(question.text(of: question.truth).prefix(50)), "Enter", in: &app)
+      try click(String(question.text(of: question.truth).prefix(50)), in: &app)
+      // Only nine options have a digit, so a click on any other one selects it.
+      if question.options.dropFirst(9).contains(where: { $0.id == question.truth }) {
+        try click("Enter", in: &app)
+      }
     }
     #expect(app.drill?.result == nil)
     try click("Submit", in: &app)
@@ -190,12 +200,12 @@ import Testing
 
   @Test func `an interview can be passed with only the mouse and typed numbers`() throws {
     var app = try openInterview()
-    try click("What color", "ask", "ask", "continue", in: &app)
+    try click("What color", "Enter  ask", "continue", in: &app)
     try app.press("9 0")
     try click("answer", "continue", "database", "web ×1", "Increase", "►", in: &app)
     try click("test", "move on", "Move on", "continue", in: &app)
     try click("test", "move on", "Move on", in: &app)
-    for _ in 0..<2 { try click(" 1  ", "answer", "continue", in: &app) }
+    for _ in 0..<2 { try click(" 1  ", "continue", in: &app) }
     #expect(app.drill?.result?.isPassed == true && app.drill?.record.lines.first == "ask color")
   }
 }

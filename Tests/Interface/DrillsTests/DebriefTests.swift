@@ -106,7 +106,7 @@ import Testing
   @Test func theDiagramNumbersTheChainAndThePlayheadHidesNoMarker() throws {
     let drill = try drill(typing: ["1", "1", "1"], record: ["at 0 rollback", "reached 1", "gave up"])
     var canvas = Canvas(Size(123, 35))
-    drill.drawWithControls(on: &canvas, theme: Theme())
+    drill.drawWithKeys(on: &canvas, theme: Theme())
     let text = canvas.rows.joined(separator: "\n")
     #expect(text.contains("web1 [2]") && text.contains("lb1 [3]"))
     #expect(canvas.rows.contains { $0.count { $0 == "▲" } == 2 })
@@ -123,7 +123,7 @@ import Testing
     for size in [Size(1, 1), Size(30, 8), Size(80, 24), Size(120, 35)] {
       for _ in PostmortemScreen.Page.allCases {
         var canvas = Canvas(size)
-        drill.drawWithControls(on: &canvas, theme: Theme())
+        drill.drawWithKeys(on: &canvas, theme: Theme())
         _ = drill.update(.tab, on: size)
       }
     }

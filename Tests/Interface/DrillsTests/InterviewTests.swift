@@ -30,7 +30,7 @@ import Testing
 
   private func screen(_ drill: InterviewDrill, _ size: Size) -> String {
     var canvas = Canvas(size)
-    drill.drawWithControls(on: &canvas, theme: Theme())
+    drill.drawWithKeys(on: &canvas, theme: Theme())
     return canvas.rows.joined(separator: "\n")
   }
 
@@ -54,7 +54,7 @@ import Testing
   @Test func `a good design passes by keys`() throws {
     var drill = try open()
     press(
-      "enter n 9 * 1 0 enter enter right right enter enter enter enter enter 1 enter enter n", &drill)
+      "enter n 9 * 1 0 enter enter right right enter enter enter enter enter 1 enter n", &drill)
     press("tab tab tab tab down", &drill)
     #expect(drill.result?.isPassed == true, "\(drill.record.lines)")
     #expect(drill.record.lines.count { $0.hasPrefix("set") } == 1)
@@ -128,7 +128,7 @@ import Testing
       }
       return texts.contains { $0.contains("outage") }
     }
-    for keys in ["2 enter", "n", "s", "enter"] {
+    for keys in ["2", "n", "s", "enter"] {
       press(keys, &drill)
       #expect(!isMentioned(), "after \(drill.record.lines)")
     }

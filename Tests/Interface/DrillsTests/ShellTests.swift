@@ -20,10 +20,12 @@ private struct Digits: Drill {
   var attempt: DrillAttempt { DrillAttempt(record, result: result, digest: nil) }
   var report: ReferenceCard { ReferenceCard(title: "Digits", lines: record.lines.map { .item($0) }) }
 
-  var controls: Controls? { Controls(footer: standardControls) }
+  var keymap: Keymap<Int> {
+    Keymap(footer: standardBindings, others: (1...9).map { Binding("\($0)", "type", $0) })
+  }
 
-  mutating func update(_ key: Key, on size: Size) -> [Request] {
-    if let digit = key.digit, result == nil { record.lines.append("\(digit)") }
+  mutating func perform(_ digit: Int, on size: Size) -> [Request] {
+    if result == nil { record.lines.append("\(digit)") }
     return []
   }
 

@@ -27,7 +27,7 @@ import Testing
     var screens = ""
     for _ in 0..<6 {
       var canvas = Canvas(Size(200, 60))
-      drill.drawWithControls(on: &canvas, theme: Theme())
+      drill.drawWithKeys(on: &canvas, theme: Theme())
       screens += canvas.rows.joined()
       _ = drill.update(.tab, on: canvas.size)
     }

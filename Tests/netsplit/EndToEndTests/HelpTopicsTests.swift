@@ -52,7 +52,7 @@ import Testing
 
   @Test func `the commands topic covers the whole command table`() throws {
     let commands = try help("commands")
-    for example in CommandTable.bindings.map(\.example) where !example.isEmpty {
+    for example in CommandTable.bindings.map(\.command) where !example.isEmpty {
       #expect(commands.contains(" \(example) "), "\(example)")
     }
   }

@@ -11,7 +11,7 @@ struct CommandTopic: Sendable {
   }
 }
 
-/// The index of all commands and bindings. Key handling, the parser, the palette and the help all use it.
+/// The index of a run's commands and their bindings, for `RunKeys`, the parser, the palette and the help.
 package enum CommandTable {
   static let topics: [CommandTopic] = [
     .time, .selection, .faults, .requests, .views, .runs, .lesson, .general,
@@ -19,7 +19,7 @@ package enum CommandTable {
 
   /// Every binding in help order: the global keys, each panel's entries, and then the commands without a key.
   /// The global keys and the keyless commands are each in topic order.
-  package static let bindings: [KeyBinding] = {
+  package static let bindings: [RunBinding] = {
     let all = topics.flatMap(\.definitions).flatMap { $0.bindings }
     return all.filter { !$0.keys.isEmpty } + PanelInfo.all.flatMap(PanelBindings.all)
       + all.filter(\.keys.isEmpty)
@@ -38,14 +38,16 @@ package enum CommandTable {
     return Dictionary(uniqueKeysWithValues: types.map { ($0.name, $0) })
   }()
 
-  /// Returns what a key does while a panel has focus. The panel's own keys take precedence.
-  static func binding(for key: Key, in panel: PanelID?) -> KeyBinding? {
-    if let digit = key.digit, digit > 1 { return DigitCommand.binding(for: digit) }
-    let candidates = bindingsByKey[key] ?? []
-    return candidates.first { $0.panel == panel } ?? candidates.first { $0.panel == nil }
+  /// Returns the bindings that have a key while a panel has focus. The panel's own come first.
+  static func keyedBindings(in panel: PanelID?) -> [RunBinding] {
+    panelKeys.filter { $0.panel == panel } + globalKeys
   }
 
-  private static let bindingsByKey: [Key: [KeyBinding]] = bindings.reduce(into: [:]) { index, binding in
-    for key in binding.keys { index[key, default: []].append(binding) }
+  static func binding(for key: Key, in panel: PanelID?) -> RunBinding? {
+    keyedBindings(in: panel).first { $0.keys.contains(key) }
   }
+
+  private static let panelKeys = bindings.filter { $0.key != nil && $0.panel != nil }
+  private static let globalKeys =
+    bindings.filter { $0.key != nil && $0.panel == nil } + (2...9).map(DigitCommand.binding)
 }

@@ -1,6 +1,7 @@
 import Engine
 import Lessons
 import Sessions
+import TUI
 
 /// Why a command or a key can't be used right now.
 enum Refusal: Equatable, Sendable {
@@ -17,6 +18,8 @@ enum Refusal: Equatable, Sendable {
   case noRequests, noSettings, noWorkload, noHint, nothingToUndo, nothingToRedo
   /// Any other reason, in the words of `reason`.
   case other(String)
+  /// A reason that's a complete sentence.
+  case explained(String)
 
   /// The rest of a sentence that starts with the key or the command.
   var reason: String {
@@ -31,11 +34,12 @@ enum Refusal: Equatable, Sendable {
     case .needsFreePlay: return "only works in free play: press q to pick a system"
     case .noRequests: return "isn't available: this system takes no requests"
     case .noSettings: return "isn't available: this system has no settings"
-    case .noWorkload: return "isn't available: this run has no background workload"
+    case .noWorkload: return "isn't available: this run has no background traffic"
     case .noHint: return "has no hint on this page"
     case .nothingToUndo: return "has nothing to undo"
     case .nothingToRedo: return "has nothing to redo"
     case .other(let reason): return reason
+    case .explained(let sentence): return "isn't available. \(sentence.dropLast())"
     }
   }
 
@@ -43,7 +47,15 @@ enum Refusal: Equatable, Sendable {
   func message(for command: String) -> String {
     switch self {
     case .move(let refusal): refusal.message
+    case .explained(let sentence): sentence
     default: "\(command) \(reason)."
     }
+  }
+
+  /// Returns what to say about a key that has no binding.
+  static func message(forUnbound key: Key) -> String {
+    if case .paste = key { return "You can't paste here." }
+    let name = key.description.count > 1 ? key.description.capitalizedFirst : key.description
+    return "\(name) does nothing here. Press ? to see what you can do."
   }
 }

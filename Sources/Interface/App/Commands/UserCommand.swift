@@ -4,7 +4,7 @@ import Engine
 /// An entry in one of `CommandTable`'s topics: a command, or a group of keys for other commands.
 protocol CommandDefinition: Sendable {
   /// The keys and help entries, in the order in which the help lists them.
-  static var bindings: [KeyBinding] { get }
+  static var bindings: [RunBinding] { get }
 }
 
 /// Something that the learner can do during a run. Keys, clicks, pickers and the prompt all produce these.
@@ -63,7 +63,7 @@ struct CommandTraits: OptionSet, Sendable {
 }
 
 extension UserCommand {
-  static var bindings: [KeyBinding] { [] }
+  static var bindings: [RunBinding] { [] }
   var traits: CommandTraits { [] }
   var viewCommandName: ViewCommandName? { nil }
   func line(in play: PlayScreen) -> String? { nil }

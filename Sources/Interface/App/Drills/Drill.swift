@@ -15,17 +15,17 @@ package protocol Drill: Screen {
 extension Drill {
   package var menuItem: Menu.Item? { .drill(DrillID(of: record)) }
 
-  /// The controls that every drill has: start over, export and leave.
-  package var standardControls: [Control] {
+  /// The keys that every drill has: start over, export and leave.
+  package var standardBindings: [Binding] {
     let record = record
     let losesWork = !record.lines.isEmpty
     let warning =
       result == nil ? "This attempt will be left unfinished." : "Your result is kept, but this page closes."
     return [
-      Control(
-        "0", "start over", command: "start over", warning: losesWork ? warning : nil,
-        request: .openDrill(.new(record.start))),
-      Control("X", "export", command: "export", request: .exportReplay), .leave,
+      Binding(
+        "0", "start over", request: .openDrill(.new(record.start)), command: "start over",
+        warning: losesWork ? warning : nil),
+      Binding("X", "export", request: .exportReplay, command: "export"), .leave,
     ]
   }
 }

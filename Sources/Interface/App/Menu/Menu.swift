@@ -98,7 +98,7 @@ package struct Menu: Screen {
   }
   /// The tabs that have anything in them.
   private var tabs: [MenuPage.Tab] { MenuPage.Tab.allCases.filter(pages.map(\.tab).contains) }
-  private var pageTitles: [String] { pages.filter { $0.tab == tab && !$0.title.isEmpty }.map(\.title) }
+  var pageTitles: [String] { pages.filter { $0.tab == tab && !$0.title.isEmpty }.map(\.title) }
 
   /// Everything that can be opened, once, with a section for each page.
   package var sections: [Section] {
@@ -117,7 +117,7 @@ package struct Menu: Screen {
     openRecordings?.selection.map { .recording($0.source) } ?? rows[ifPresent: selectedIndex]?.item
   }
   /// The recordings, if they're what's listed.
-  private var openRecordings: RecordingsList? { tab == .recordings && query == nil ? recordings : nil }
+  var openRecordings: RecordingsList? { tab == .recordings && query == nil ? recordings : nil }
   private var isRenaming: Bool { openRecordings?.newTitle != nil }
   /// Whether a recap or a lab is open over the list.
   private var isListCovered: Bool { card != nil || lab != nil }
@@ -138,37 +138,7 @@ package struct Menu: Screen {
     return view
   }
 
-  package var controls: Controls? {
-    let scroll = Control("up down", "scroll")
-    let close = Control("esc", "close")
-    if card != nil { return Controls(footer: [scroll, Control("enter", "open the lesson"), close]) }
-    if let lab {
-      let hint = lab.progress.isDone ? [] : [Control("H", "hint")]
-      return Controls(footer: [scroll] + hint + [Control("r", lab.showsRecap ? "brief" : "recap"), close])
-    }
-    let open = Control("enter", "open")
-    var footer = [Control("up down", "choose")]
-    guard query == nil else { return Controls(footer: footer + [open, close]) }
-    if pageTitles.count > 1 { footer.append(Control("left right", tab == .learn ? "track" : "kind")) }
-    footer += [Control("tab", "section"), Control("/", "search")]
-    if let moves = openRecordings?.moves {
-      var controls = Controls(
-        moves: moves, barHeight: 1,
-        footer: isRenaming ? [Control("ctrl-u", "clear")] : footer + [Control("q", "quit")])
-      controls.offersHelp = !isRenaming
-      return controls
-    }
-    footer.append(open)
-    if dueCount > 0 { footer.append(Control("v", "review")) }
-    if case .resume = selectedItem { footer.append(Control("n", "dismiss")) }
-    if case .lesson = selectedItem {
-      if rows[selectedIndex].view.marker == .done { footer.append(Control("r", "recap")) }
-      if hasChapterTests { footer.append(Control("o", "chapter test")) }
-    }
-    if page.collapsesSections { footer.append(Control(Key.pageDown.description, "next chapter")) }
-    return Controls(footer: footer + [Control("q", "quit")])
-  }
-
+  package var keymap: Keymap<MenuAction> { MenuKeys(menu: self).keymap }
   package var isEditingText: Bool { isRenaming || query != nil && !isListCovered }
 
   /// Selects the row at `index`, clamped to the list.
@@ -179,54 +149,55 @@ package struct Menu: Screen {
     status = ""
   }
 
-  package mutating func update(_ key: Key, on size: Size) -> [Request] {
-    if case .mouse(let mouse) = key, !isRenaming { return update(mouse, on: size) }
-    return update(key)
-  }
-
-  package mutating func update(_ key: Key) -> [Request] {
-    if card != nil { return handleCardKey(key) }
-    if lab != nil { return handleLabKey(key) }
-    if query != nil { return handleSearchKey(key) }
-    if tab == .recordings, let message = recordings?.update(key) {
+  package mutating func perform(_ action: MenuAction, on size: Size) -> [Request] {
+    switch action {
+    case .select(let index): select(index)
+    case .switchTab(let step): open(tabs.cycle(from: tab, by: step) ?? tab)
+    case .switchPage(let step): return choosePage(pageTitles.cycle(from: page.title, by: step))
+    case .openSelection: return openSelection()
+    case .dismissResume: dismissResume()
+    case .startSearch: find("")
+    case .endSearch: endSearch()
+    case .openCardLesson: return card.take().map { [.openLesson($0.id, step: nil)] } ?? []
+    case .closeCard:
+      card = nil
+      lab = nil
+      select(selectedIndex)
+    case .toggleLabRecap:
+      lab?.showsRecap.toggle()
+      status = lab?.instructions ?? ""
+    case .renameRecording:
+      recordings?.startRenaming()
+      status = ""
+    case .deleteRecording:
+      let message = recordings?.deleteSelection()
       if case .resume(let path) = pages[0].rows.first?.item, FilePath(path).metadata == nil {
         dismissResume()
       }
-      status = message
-      return []
-    }
-    switch key {
-    case .up: select(selectedIndex - 1)
-    case .down: select(selectedIndex + 1)
-    case .pageUp: select(page.sectionStarts.last { $0 < selectedIndex } ?? 0)
-    case .pageDown: select(page.sectionStarts.first { $0 > selectedIndex } ?? rows.count - 1)
-    case .home: select(0)
-    case .end: select(rows.count - 1)
-    case .tab, .backTab: open(tabs.cycle(from: tab, by: key == .tab ? 1 : -1) ?? tab)
-    case .left, .right: return choosePage(pageTitles.cycle(from: page.title, by: key == .right ? 1 : -1))
-    case .enter: return openSelection()
-    case .character("n") where tab == .learn: dismissResume()
-    case .character("/"): find("")
-    case .character("r"): return requestRecap()
-    case .character("o") where hasChapterTests: return requestChapterTest()
-    case .character("v"): return [.review(.due)]
-    case .character("q"): return [.quit]
-    case .escape: status = "Press q to quit."
-    default: status = Controls.refusal(of: key)
+      status = message ?? ""
     }
     return []
   }
 
-  /// Handles a mouse event. A click selects a row, a click on the selected row opens it, and the wheel moves
-  /// the selection or scrolls the open card.
-  private mutating func update(_ mouse: Mouse, on size: Size) -> [Request] {
-    if isListCovered {
-      switch mouse.action {
-      case .wheelUp: return update(.up)
-      case .wheelDown: return update(.down)
-      case .press, .drag, .release: return []
-      }
+  package mutating func handle(_ input: Key, on size: Size) -> [Request]? {
+    if card != nil {
+      if card?.scroll(with: input) == false { status = Self.cardInstructions }
+    } else if lab != nil {
+      _ = lab?.card.scroll(with: input)
+      if !input.isMouse { status = lab?.instructions ?? "" }
+    } else if case .mouse(let mouse) = input, !isRenaming {
+      return handle(mouse, on: size)
+    } else if let query {
+      edit(query, with: input)
+    } else {
+      guard tab == .recordings, let message = recordings?.handle(input) else { return nil }
+      status = message
     }
+    return []
+  }
+
+  /// A click selects a row, a click on the selected row opens it, and the wheel moves the selection.
+  private mutating func handle(_ mouse: Mouse, on size: Size) -> [Request] {
     switch mouse.action {
     case .wheelUp: select(selectedIndex - 1)
     case .wheelDown: select(selectedIndex + 1)
@@ -262,15 +233,6 @@ package struct Menu: Screen {
       status = problem
       return []
     }
-  }
-
-  /// Requests the test that lets a learner skip the selected lesson's chapter.
-  private mutating func requestChapterTest() -> [Request] {
-    guard case .lesson(let id) = selectedItem else {
-      status = "Select a lesson to take its chapter's test."
-      return []
-    }
-    return [.review(.chapterTest(lesson: id))]
   }
 
   // MARK: Tabs and pages
@@ -343,18 +305,13 @@ package struct Menu: Screen {
       }
   }
 
-  private mutating func handleSearchKey(_ key: Key) -> [Request] {
-    guard let query else { return [] }
+  private mutating func edit(_ query: String, with key: Key) {
     switch key {
-    case .enter: return openSelection()
-    case .up: select(selectedIndex - 1)
-    case .down: select(selectedIndex + 1)
     case .backspace where !query.isEmpty: find(String(query.dropLast()))
-    case .escape, .backspace: endSearch()
+    case .backspace: endSearch()
     case .character(let scalar): find(query + String(Character(scalar)))
     default: break
     }
-    return []
   }
 
   /// Restores the full list and keeps the selection. A term or a recap gives way to its lesson.
@@ -381,34 +338,6 @@ package struct Menu: Screen {
     status = Self.cardInstructions
   }
 
-  private mutating func requestRecap() -> [Request] {
-    guard case .lesson(let id) = selectedItem else {
-      status = "Only lessons have recaps."
-      return []
-    }
-    guard rows[selectedIndex].view.marker == .done else {
-      status = "The recap has the answers, so finish the lesson first."
-      return []
-    }
-    return [.openRecap(id)]
-  }
-
-  private mutating func handleCardKey(_ key: Key) -> [Request] {
-    guard let id = card?.id else { return [] }
-    let didScroll = card?.scroll(with: key) == true
-    if didScroll { return [] }
-    switch key {
-    case .enter:
-      card = nil
-      return [.openLesson(id, step: nil)]
-    case .escape, .character("q"), .character("r"), .backspace:
-      card = nil
-      status = ""
-    default: status = Self.cardInstructions
-    }
-    return []
-  }
-
   // MARK: Labs
 
   /// Opens a lab, and brings the list up to date with any stages that were passed in another terminal.
@@ -424,20 +353,6 @@ package struct Menu: Screen {
     if let index = pages.firstIndex(where: { $0.index(of: .lab(id: update.lab.id)) != nil }) {
       pages[index].sections = [Section(title: "", rows: labs)]
     }
-  }
-
-  private mutating func handleLabKey(_ key: Key) -> [Request] {
-    guard let id = lab?.progress.lab.id else { return [] }
-    switch key {
-    case .character("H"): return [.openLab(id, withHint: true)]
-    case .escape, .character("q"), .backspace:
-      lab = nil
-      select(selectedIndex)
-    default:
-      lab?.handle(key)
-      status = lab?.instructions ?? status
-    }
-    return []
   }
 
   // MARK: The preview

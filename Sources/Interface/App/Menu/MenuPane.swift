@@ -100,7 +100,7 @@ package struct MenuPane: Pane {
   private func drawAction(on canvas: inout Canvas, in rect: Rect) {
     guard let action = view.selectedRow?.action, !action.isEmpty else { return }
     let area = rect.split(left: margin(in: rect)).1
-    let spans = [Span(" Enter ", theme.palette.keyCap), Span(" " + action)]
+    let spans = KeyCap("enter").spans(theme: theme) + [Span(" " + action, key: .enter)]
     canvas.write(spans, at: area.origin, width: area.width)
   }
 

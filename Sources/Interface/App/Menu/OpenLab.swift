@@ -19,7 +19,7 @@ struct OpenLab: Sendable {
   }
 
   let progress: LabProgress
-  private(set) var showsRecap = false
+  var showsRecap = false
   /// The path of a teacher's own lab, quoted for the shell.
   private let file: String?
   private var brief: OpenCard
@@ -35,7 +35,7 @@ struct OpenLab: Sendable {
   }
 
   /// The card on the screen.
-  private(set) var card: OpenCard {
+  var card: OpenCard {
     get { showsRecap ? recap : brief }
     set { if showsRecap { recap = newValue } else { brief = newValue } }
   }
@@ -60,11 +60,6 @@ struct OpenLab: Sendable {
     return isLast
       ? "That's the last hint for stage \(stage.number)."
       : "Here's a hint for stage \(stage.number). Press H for another."
-  }
-
-  /// Scrolls, or switches between the brief and the recap. Other keys do nothing.
-  mutating func handle(_ key: Key) {
-    if key == .character("r") { showsRecap.toggle() } else { _ = card.scroll(with: key) }
   }
 
   mutating func scrollToLatestHint(on size: Size, theme: Theme) {

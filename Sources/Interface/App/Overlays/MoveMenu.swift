@@ -6,7 +6,7 @@ import TUI
 
 /// The moves that share a key, such as a clock's presets. They take the place of the action bar's buttons.
 struct MoveMenu: Sendable {
-  static let footer: [Footer.Item] = [("left right", "select"), ("enter", "confirm"), ("esc", "back")]
+  static let footer: [KeyHint] = [("left right", "select"), ("enter", "confirm"), ("esc", "back")]
 
   /// One button of the menu. It opens a submenu if it has several moves.
   struct Choice: Sendable {

@@ -5,7 +5,7 @@ import TUI
 
 /// Shows notices, such as what's wrong with the learner's program, until the learner has read them.
 struct NoticeDialog: Sendable {
-  static let footer: [Footer.Item] = [("up down", "scroll"), ("esc", "close")]
+  static let footer: [KeyHint] = [("up down", "scroll"), ("esc", "close")]
 
   let notices: [Notice]
   private var offset = 0

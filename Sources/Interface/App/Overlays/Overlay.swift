@@ -33,7 +33,7 @@ indirect enum Overlay: Sendable {
     }
   }
 
-  func footer(in play: PlayScreen) -> [Footer.Item] {
+  func footer(in play: PlayScreen) -> [KeyHint] {
     switch self {
     case .prompt(let prompt): prompt.footer
     case .picker: Picker.footer

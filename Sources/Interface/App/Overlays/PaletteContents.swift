@@ -10,7 +10,7 @@ struct PaletteContents {
   private typealias Entry = Prompt.Entry
 
   /// The keys of the commands that follow the moves, in order.
-  private static let suggestedKeys = Key.list("m v space z 0 H E ! y / X . , + - backspace q")
+  private static let suggestedKeys = Key.list("m v space z 0 H E T ! y / X . , + - backspace q")
 
   let play: PlayScreen
 
@@ -27,14 +27,14 @@ struct PaletteContents {
 
   /// The action bar's buttons, including those that it has no room for.
   private var offeredMoves: [Entry] {
-    let actions = Actions(play)
-    return actions.groups.flatMap { group in
-      group.buttons.compactMap { button -> Entry? in
-        guard let command = actions.commands[button.key] else { return nil }
-        let move = actions.moves.first { Key(letter: $0.key) == button.key }
-        let subject = move == nil || move?.subject == .network ? "" : "\(group.subject): "
+    RunKeys(play).groups.flatMap { group in
+      group.bindings.compactMap { binding -> Entry? in
+        guard let moves = binding.action?.moves, let command = binding.action?.command(play) else {
+          return nil
+        }
+        let subject = moves.allSatisfy { $0.subject == .network } ? "" : "\(group.subject): "
         return Entry(
-          key: button.key.description, subject + button.label,
+          key: binding.key?.description ?? "", subject + binding.label,
           detail: command.line(in: play).map { ":" + $0 } ?? "", action: .run(command))
       }
     }
@@ -49,7 +49,8 @@ struct PaletteContents {
       .filter { $0.menu == nil && !offered.contains($0) }
     let requests = legalMoves.requests.filter { !offered.contains($0) }
     let settings = play.world.parameters.filter { !legalMoves.moves(on: $0).isEmpty }.map {
-      Entry("Set \($0.name)…", detail: $0.summary, isSuggested: false, action: .type("set \($0.name) "))
+      Entry(
+        "Set \($0.label)…", detail: ":set \($0.name) …", isSuggested: false, action: .type("set \($0.name) "))
     }
     return (offered.filter { $0.menu != nil } + moves + requests).map(entry) + settings
   }
@@ -69,25 +70,26 @@ struct PaletteContents {
   private var commands: [Entry] {
     let bindings = CommandTable.bindings.filter { binding in
       // A lesson's moves are listed one by one, since it may refuse any other arguments.
-      let isOpenEnded = binding.keys.isEmpty && binding.simulationCommandName != nil
-      return !binding.example.isEmpty && [nil, play.workspace.focus].contains(binding.panel)
-        && !(isOpenEnded && play.lesson != nil) && binding.refusal(in: play) == nil
+      let isOpenEnded = binding.keys.isEmpty && binding.isSimulationCommand
+      return !binding.command.isEmpty && [nil, play.workspace.focus].contains(binding.panel)
+        && !(isOpenEnded && play.lesson != nil) && binding.resolved(in: play).refusal == nil
     }
     return bindings.sorted { rank(of: $0) ?? .max < rank(of: $1) ?? .max }.compactMap { binding in
-      guard let command = binding.command(play), !(command is HelpCommand || command is DigitCommand) else {
+      guard let command = binding.action?.command(play), !(command is HelpCommand || command is DigitCommand)
+      else {
         return nil
       }
       let line = (command as? OpenPromptCommand).map { $0.text + "…" } ?? command.line(in: play)
       return Entry(
-        key: binding.keys.first?.description ?? "", binding.help.capitalizedFirst,
+        key: binding.keys.first?.description ?? "", binding.label.capitalizedFirst,
         detail: line.map { ":" + $0 } ?? "", isSuggested: rank(of: binding) != nil, action: .run(command))
     }
   }
 
   /// Returns a binding's place in the opening list, or nil if it takes a search to find it.
-  private func rank(of binding: KeyBinding) -> Int? {
+  private func rank(of binding: RunBinding) -> Int? {
     if binding.panel != nil { return -1 }
-    if binding.isSuggested { return Self.suggestedKeys.count }
+    if binding.action?.isSuggested == true { return Self.suggestedKeys.count }
     return binding.keys.first.flatMap(Self.suggestedKeys.firstIndex)
   }
 }

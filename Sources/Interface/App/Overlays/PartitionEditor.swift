@@ -6,7 +6,7 @@ import TUI
 
 /// Lets the learner sort nodes and clients into two sides, and then partitions the network between them.
 struct PartitionEditor: Sendable {
-  static let footer: [Footer.Item] = [("enter", "partition"), ("esc", "cancel")]
+  static let footer: [KeyHint] = [("enter", "partition"), ("esc", "cancel")]
 
   /// The side of each node and client, 0 or 1. Side 1 is the one that's cut off.
   private(set) var sides: [NodeID: Int]

@@ -13,7 +13,7 @@ struct Picker: Sendable {
     var summary: String?
   }
 
-  static let footer: [Footer.Item] = [("enter", "choose"), ("up down", "move"), ("esc", "cancel")]
+  static let footer: [KeyHint] = [("enter", "choose"), ("up down", "move"), ("esc", "cancel")]
 
   let title: String
   let rows: [Row]

@@ -36,7 +36,7 @@ struct Prompt: Sendable {
 
   // MARK: Input
 
-  var footer: [Footer.Item] {
+  var footer: [KeyHint] {
     [("enter", "choose"), ("up down", "move"), ("tab", "complete"), ("esc", "close")]
   }
 
@@ -111,7 +111,7 @@ struct Prompt: Sendable {
     // "clock" is a search so far, and "clock skew" is a term.
     if command == nil, !text.contains(" ") || completions.isEmpty && !terms.isEmpty { return }
     let refusal = command.flatMap { PaletteContents(play: play).refusal(of: $0) }
-    let example = CommandTable.bindings.first { $0.example.hasPrefix(name + " ") }?.example
+    let example = CommandTable.bindings.first { $0.command.hasPrefix(name + " ") }?.command
     let advice = completions.isEmpty ? example.map { "such as :\($0)" } : "keep typing, or choose below"
     let fullLine = ":" + parser.insertingSelection(into: line)
     let summary = palette.rows.first { $0.detail == fullLine }?.title ?? "run this command"

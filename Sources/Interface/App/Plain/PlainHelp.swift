@@ -15,7 +15,7 @@ struct PlainHelp {
     let node = play.roster.names[0]
     let reports = PlainCommand.allCases.compactMap { $0.help(node: node, isFreePlay: play.isFreePlay) }
     return ["Type one command per line. \(instructions)", ""] + reports.map { "- " + $0 }
-      + bindings.filter { $0.simulationCommandName == nil }.map(describe)
+      + bindings.filter { !$0.isSimulationCommand }.map(describe)
       + ["- help moves: how to type each kind of fault"] + requests
       + ["", "Nodes and clients: \(play.roster.names.joined(separator: ", "))."]
   }
@@ -24,24 +24,24 @@ struct PlainHelp {
   func entries(for name: String) -> [String] {
     let report = PlainCommand(rawValue: name)
     let matches = bindings.filter {
-      report == .moves ? $0.simulationCommandName != nil : $0.example.prefix { $0 != " " } == name
+      report == .moves ? $0.isSimulationCommand : $0.command.prefix { $0 != " " } == name
     }
     let own = report?.help(node: play.roster.names[0], isFreePlay: play.isFreePlay)
     let output = (own.map { ["- " + $0] } ?? []) + matches.map(describe) + (name == "op" ? requests : [])
     return output.isEmpty ? ["There's no help on \(quotedForMessage(name)). Type help for a list."] : output
   }
 
-  private var bindings: [KeyBinding] {
+  private var bindings: [RunBinding] {
     CommandTable.bindings.filter { binding in
-      guard !binding.example.isEmpty, !binding.traits.contains(.needsScreen) else { return false }
-      let refusal = binding.refusal(in: play)
+      guard !binding.command.isEmpty, !binding.traits.contains(.needsScreen) else { return false }
+      let refusal = binding.resolved(in: play).refusal
       if binding.traits.contains(.omittedFromPlainHelp) { return play.isFreePlay && refusal == nil }
       return refusal != .needsLesson
     }
   }
 
-  private func describe(_ binding: KeyBinding) -> String {
-    "- \(binding.example): \(binding.help)" + (binding.keys.first.map { " (\($0))" } ?? "")
+  private func describe(_ binding: RunBinding) -> String {
+    "- \(binding.command): \(binding.label)" + (binding.keys.first.map { " (\($0))" } ?? "")
   }
 
   private var requests: [String] {

@@ -47,10 +47,12 @@ package struct PlainMode {
   package mutating func respond(to line: String) -> [String] {
     if let output = run?.respond(to: line) { return output + returnFromRun() }
     let text = echo(line.split(whereSeparator: \.isWhitespace).joined(separator: " "))
-    guard !text.hasPrefix("#"), let controls = app.screen.controls else { return [] }
-    if text == "moves" { return controls.lines.flatMap(format) }
+    guard !text.hasPrefix("#") else { return [] }
+    let keymap = app.screen.keys
+    if text == "moves" { return keymap.lines.flatMap(format) }
     // A typed command is deliberate, so it needs no confirmation.
-    let request = text == "q" ? .openMenu : controls.all.first { $0.command == text }?.request
+    let request =
+      text == "q" ? .openMenu : keymap.listed.first { $0.command == text && !text.isEmpty }?.request
     return update { screen in request.map { ([], [$0]) } ?? screen.respond(to: text) }
   }
 

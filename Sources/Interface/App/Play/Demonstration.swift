@@ -18,7 +18,7 @@ struct Demonstration: Sendable {
   fileprivate(set) var stopTime: Instant?
   fileprivate(set) var isPaused = false
 
-  var footer: [Footer.Item] {
+  var footer: [KeyHint] {
     [("space", isPaused ? "run  " : "pause"), ("enter", "skip ahead"), ("esc", "stop"), ("0", "start over")]
   }
 
@@ -147,25 +147,13 @@ extension PlayScreen {
   }
 
   /// Leaves the solution's run as it is, for the learner to explore.
-  private mutating func stopDemonstration() {
+  fileprivate mutating func stopDemonstration() {
     demonstration = nil
     controller.isPlaying = false
   }
 
   mutating func finishDemonstration() {
     while demonstration != nil { skipDemonstrationStep() }
-  }
-
-  /// Handles a key that acts on the solution as a whole. Returns false for any other key.
-  mutating func controlSolution(with key: Key) -> Bool {
-    switch key {
-    case .character("z"): show(leaveSolution())
-    case .character(" ") where demonstration != nil: demonstration?.isPaused.toggle()
-    case .enter where demonstration != nil: finishDemonstration()
-    case .escape where demonstration != nil: stopDemonstration()
-    default: return false
-    }
-    return true
   }
 
   /// Gives the puzzle back, at its start.
@@ -221,5 +209,30 @@ extension Claim {
       return "The arrows select, and <kbd>Enter</kbd> draws the line after \(listed(events))."
     case .note(let remark): return remark
     }
+  }
+}
+
+/// What some keys do while the solution is showing, in place of their usual commands.
+enum SolutionCommand: UserCommand {
+  case leave, togglePause, finish, stop
+
+  static func bindings(in play: PlayScreen) -> [RunBinding] {
+    guard play.isShowingSolution else { return [] }
+    let undo = RunBinding("z", "undo", leave)
+    guard play.demonstration != nil else { return [undo] }
+    return [
+      undo, RunBinding("space", "run or pause", togglePause), RunBinding("enter", "skip ahead", finish),
+      RunBinding("esc", "stop", stop),
+    ]
+  }
+
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    switch self {
+    case .leave: return play.leaveSolution()
+    case .togglePause: play.demonstration?.isPaused.toggle()
+    case .finish: play.finishDemonstration()
+    case .stop: play.stopDemonstration()
+    }
+    return nil
   }
 }

@@ -6,7 +6,7 @@ import Stage
 /// What a lesson's screen shows, in enough detail to tell whether a command affected the text or the picture.
 struct LessonSnapshot {
   /// What there is to read. It changes when the page turns, and when the page has news.
-  struct Text: Equatable {
+  struct Text: Hashable {
     let lessonID: String
     let stepIndex: Int
     let pageIndex: Int

@@ -12,8 +12,11 @@ extension PlayScreen {
 
   package mutating func update(_ key: Key, on size: Size) -> [Request] {
     takeInput { play in
-      guard case .paste(let text) = key else { return play.update(key) }
-      play.paste(text)
+      switch key {
+      case .mouse(let mouse): return play.update(mouse, on: play.pointer.target, loss: play.pointer.loss)
+      case .paste(let text): play.paste(text)
+      default: return play.update(key)
+      }
       return []
     }
   }
@@ -36,8 +39,8 @@ extension PlayScreen {
       self.overlay = overlay
       return apply(intents)
     }
-    if isShowingSolution, controlSolution(with: key) { return [] }
-    if let time = timeSinceRequest, controller.isPlaying {
+    if key.digit == nil { endKeySequence() }
+    if let time = timeSinceRequest, controller.isPlaying, demonstration == nil {
       // Someone who follows a request with Space means to run the clock, and hasn't seen it start yet.
       if key == .character(" "), time < .milliseconds(500) {
         timeSinceRequest = nil
@@ -45,27 +48,27 @@ extension PlayScreen {
       }
       if isMeantForNextTurn(key) { advance(by: LessonLimits.maxRunDuration) }
     }
-    if let command = Actions(self).commands[key] { return perform(command) }
-    let panel = key == .enter && advancesLessonOnEnter ? nil : workspace.focus
-    if let binding = CommandTable.binding(for: key, in: panel) { return activate(binding) }
-    show(.invalid(Actions(self).explanation(of: key) ?? Controls.refusal(of: key)))
-    return []
+    let keys = RunKeys(self)
+    guard let binding = keys.keymap[key] else {
+      show(.invalid(MoveBindings(self, keys: keys).explanation(of: key) ?? Refusal.message(forUnbound: key)))
+      return []
+    }
+    if let refusal = binding.refusal {
+      show(.unavailable(refusal, key: binding.key))
+      return []
+    }
+    return binding.action.map { perform($0, on: size) } ?? []
+  }
+
+  package mutating func perform(_ action: RunAction, on size: Size) -> [Request] {
+    action.command(self).map { perform($0) } ?? []
   }
 
   /// Returns whether a key makes or prepares a move, which a puzzle takes only at a turn.
   private func isMeantForNextTurn(_ key: Key) -> Bool {
     guard controller.openPuzzle != nil else { return false }
-    return key.digit ?? 0 > 0 || key == .character("m") || Actions(self).commands[key] != nil
-      || MoveKey.faults.contains { Key(letter: $0.rawValue) == key }
-  }
-
-  private mutating func activate(_ binding: KeyBinding) -> [Request] {
-    if let refusal = binding.refusal(in: self) {
-      show(.unavailable(refusal, key: binding.keys.first))
-      return []
-    }
-    guard let command = binding.command(self) else { return [] }
-    return perform(command)
+    return key.digit ?? 0 > 0 || key == .character("m") || keymap[key]?.action?.moves != nil
+      || MoveKey.faults.contains { Key($0) == key }
   }
 
   /// Parses and runs a command line.
@@ -97,7 +100,7 @@ extension PlayScreen {
 
   // MARK: The mouse
 
-  /// Handles a mouse event.
+  /// Handles a mouse event that isn't on a key.
   ///
   /// - Parameters:
   ///   - target: The node, link or message under the pointer in the cluster diagram.
@@ -110,10 +113,6 @@ extension PlayScreen {
         send(.click(Click(at: mouse.point, isDrag: true)), to: draggedPanel)
         return []
       }
-    }
-    if mouse.action == .press, let footer = layout[.footer], footer.contains(mouse.point) {
-      guard let key = Footer(self).bar(theme: Theme()).key(at: mouse.point, in: footer) else { return [] }
-      return update(key)
     }
     if var overlay, overlay.isDialog {
       let intents = overlay.handle(mouse, in: self)
@@ -135,10 +134,7 @@ extension PlayScreen {
   }
 
   private mutating func click(_ click: Click, on panel: PanelID) -> [Request] {
-    guard let rect = layout[panel] else { return [] }
-    if panel == .actions {
-      return actionBar(theme: Theme()).key(at: click.point, in: rect).map { update($0) } ?? []
-    }
+    guard let rect = layout[panel], panel != .actions, panel != .footer else { return [] }
     if overlay?.partitionEditor == nil || panel != .diagram { closeOverlay() }
     if panel == .tabs {
       return layout.tabs.panel(atColumn: click.point.x, in: rect).map { perform(OpenTabCommand(panel: $0)) }
@@ -150,9 +146,8 @@ extension PlayScreen {
     } else if panel != .lesson || !takesMoves {
       workspace.focus = panel
     }
-    let intents = send(.click(click), to: panel)
-    guard case .press(let key) = intents?.first else { return [] }
-    return update(key)
+    send(.click(click), to: panel)
+    return []
   }
 
   /// Scrolls the panel under the pointer, or steps through time if that panel doesn't scroll.
@@ -188,8 +183,6 @@ extension PlayScreen {
     case .status(let line): show(.status(line))
     case .focus(let panel): workspace.focus = panel
     case .closeView: putOnStage(.cluster)
-    // Only a click leads to a key press, and `click(_:on:)` handles that, since it can return requests.
-    case .press: break
     case .prompt(let text): overlay = .prompt(Prompt(text, in: self))
     case .run(let command): perform(ForwardToPanelCommand(payload: command))
     case .select(let target): perform(SelectTargetCommand(target: target))

@@ -21,6 +21,8 @@ package struct PlayScreen: Sendable {
   /// For how much wall-clock time the clock has been running, if a request started it.
   var timeSinceRequest: Duration?
   var demonstration: Demonstration?
+  /// What the picture had under the pointer at the last mouse event.
+  private(set) var pointer: (target: Selection?, loss: Loss?)
 
   var size = Size(80, 24) {
     didSet { if size != oldValue { refreshPanels() } }
@@ -328,7 +330,7 @@ package struct PlayScreen: Sendable {
   }
 
   /// Reports how long it's been since the last key, so that the lesson can offer a hint.
-  mutating func record(idleTime: Duration) {
+  package mutating func record(idleTime: Duration) {
     controller.mode.lesson?.record(idleTime: idleTime)
     if lesson?.shouldSuggestHint(in: session) == true {
       status = "Stuck? Press H for a hint. There's no penalty."
@@ -353,7 +355,7 @@ package struct PlayScreen: Sendable {
   }
 
   /// Adds wall-clock time to the long task's running time.
-  mutating func record(workTime: Duration) {
+  package mutating func record(workTime: Duration) {
     if case .task(let task, let elapsed) = overlay { overlay = .task(task, elapsed: elapsed + workTime) }
   }
 
@@ -414,11 +416,30 @@ package struct PlayScreen: Sendable {
   }
 }
 
-extension PlayScreen: Screen {
-  package var controls: Controls? { nil }
+extension PlayScreen: BackgroundScreen {
+  package var keymap: Keymap<RunAction> { RunKeys(self).keymap }
+  package var drawsOwnKeys: Bool { true }
+  package var pageID: AnyHashable? { LessonSnapshot(self).map { AnyHashable($0.text) } }
+  /// A lesson evaluates its conditions after every event, which can be slow, and a program can hang.
+  var ticksInBackground: Bool { lesson != nil || world.programs?.areAvailable == true }
+  var isAlwaysWorking: Bool { isAnimating && lesson == nil }
   package var hasPendingWork: Bool { hasLongTask || isLoadingPanels }
   package var isEditingText: Bool { if case .prompt? = overlay { true } else { false } }
   package var menuItem: Menu.Item? { lesson.map { Menu.Item($0.lesson) } }
+
+  mutating func beginJob(_ progress: JobProgress) {
+    self.progress = progress
+    progress.willWait(for: world.programs)
+  }
+
+  mutating func endJob() { controller.changeLesson { $0.cacheLiveValues(in: $1) } }
+  mutating func jobWasCanceled() { controller.isPlaying = false }
+
+  package mutating func locate(_ point: Point, in picture: DiagramCache) {
+    pointer = (picture.target(at: point, in: visibleWorld), picture.loss(at: point))
+  }
+
+  package mutating func endKeySequence() { selectionState.isTypingNumber = false }
 
   package mutating func doPendingWork() {
     guard hasLongTask else { return refreshPanels() }

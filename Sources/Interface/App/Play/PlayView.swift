@@ -35,9 +35,20 @@ struct PlayView {
     }
     if let rect = layout[.tabs], comparison == nil { layout.tabs.draw(on: &canvas, in: rect, theme: theme) }
     if let rect = layout.headlines, comparison == nil { draw(.diagram, on: &canvas, in: rect) }
+    // An overlay takes every key, so the ones behind it would no longer do what they say.
+    if play.overlay != nil { canvas.removeButtons(in: Rect(canvas.size)) }
+    drawKeys(on: &canvas, in: layout)
     if let overlay = play.overlay, let status = layout[.actions] ?? layout[.status] {
       overlay.draw(on: &canvas, above: status.maxY, in: play, theme: theme)
     }
+  }
+
+  private func drawKeys(on canvas: inout Canvas, in layout: ScreenLayout) {
+    let keymap = play.keymap
+    if let rect = layout[.actions] {
+      (play.menuBar(theme: theme) ?? keymap.actionBar(theme: theme)).draw(on: &canvas, in: rect)
+    }
+    if let rect = layout[.footer] { keymap.footerBar(theme: theme).draw(on: &canvas, in: rect) }
   }
 
   /// Redraws only the cluster diagram, and any space-time diagram next to it, on top of an earlier frame.
@@ -56,9 +67,7 @@ struct PlayView {
       bar.isPlaying = play.isAnimating
       bar.draw(on: &canvas, in: rect)
     case .status: StatusBar(statusLine, theme: theme).draw(on: &canvas, in: rect)
-    case .actions: play.actionBar(theme: theme).draw(on: &canvas, in: rect)
-    case .tabs: break
-    case .footer: Footer(play).bar(theme: theme).draw(on: &canvas, in: rect)
+    case .actions, .tabs, .footer: break
     default: play.workspace.draw(panel, on: &canvas, in: rect, context, frame)
     }
   }

@@ -4,6 +4,7 @@ import Lessons
 import Panels
 import Sessions
 import Stage
+import TUI
 
 /// Builds the title bar for a run.
 struct RunTitle {
@@ -23,6 +24,7 @@ struct RunTitle {
       && lesson?.isShowingSolution(in: controller.session) == false
     bar.notices = notices
     bar.details = details
+    bar.toggle = traffic
     bar.speed = speed
     return bar
   }
@@ -38,6 +40,13 @@ struct RunTitle {
       return notices + [origin.rawValue.capitalizedFirst]
     }
     return notices + [controller.lesson?.score(in: controller.session)].compactMap(\.self)
+  }
+
+  private var traffic: KeyHint? {
+    guard case .free = controller.mode, controller.session.scenario.hasWorkload,
+      let key = WorkloadKey.bindings[0].key
+    else { return nil }
+    return (key.description, world.isWorkloadOn ? "traffic on " : "traffic off")
   }
 
   private var details: [String] {

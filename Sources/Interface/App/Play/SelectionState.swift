@@ -13,6 +13,8 @@ struct SelectionState: Sendable {
   }
   /// Whether the learner hasn't selected anything since the page opened.
   var isDefault = true
+  /// Whether a digit has only just selected a node, so that another could complete a longer number.
+  var isTypingNumber = false
   /// The time at which the selection last followed the run.
   private var lastStop: Instant?
   /// The nodes and clients worth selecting, and the settings under which they were found.
@@ -102,6 +104,14 @@ extension PlayScreen {
 
   /// The digit that selects each of the first nine.
   var nodeNumbers: [NodeID: Int] { Dictionary(uniqueKeysWithValues: zip(selectableNodes, 1...9)) }
+
+  /// Returns the node that a second digit leads to. Typed quickly, 1 and 7 select n17.
+  func node(completing digit: Int) -> NodeID? {
+    guard selectionState.isTypingNumber, let name = selection?.node.map(roster.name),
+      name.last?.isNumber == true
+    else { return nil }
+    return roster.id(named: "\(name)\(digit)")
+  }
 
   /// The messages in flight that have moves.
   var actionableMessages: [Selection] {

@@ -27,16 +27,15 @@ struct RecordingsList: Sendable {
   var selection: RecordingIndex.Entry? { entries[ifPresent: selectedIndex] }
 
   /// What can be done with the selected recording.
-  var moves: [Control] {
+  var moves: [Menu.Binding] {
     guard let selection else { return [] }
-    if newTitle != nil { return [Control("enter", "Save the name"), Control("esc", "Cancel")] }
-    let watch = Control("enter", "Watch", request: selection.source.watchRequest)
-    let export = Control("X", "Export", request: .exportReplay)
+    let watch = Menu.Binding("enter", "Watch", request: selection.source.watchRequest)
+    let export = Menu.Binding("X", "Export", request: .exportReplay)
     guard selection.file != nil else { return [watch, export] }
     let warning = "The recording \"\(selection.title)\" will be deleted for good. Your progress is kept."
     // Renaming writes to the file, and a damaged one is best left as it is.
-    let rename = selection.isDamaged == true ? [] : [Control("n", "Rename")]
-    return [watch] + rename + [export, Control("del", "Delete", warning: warning)]
+    let rename = selection.isDamaged == true ? [] : [Menu.Binding("n", "Rename", .renameRecording)]
+    return [watch] + rename + [export, Menu.Binding("del", "Delete", .deleteRecording, warning: warning)]
   }
 
   /// Reads every recording, and returns the rows that a search looks through.
@@ -85,21 +84,18 @@ struct RecordingsList: Sendable {
 
   // MARK: Input
 
-  /// Handles a key, and returns the new status line. Returns nil if the key means nothing here.
-  mutating func update(_ key: Key) -> String? {
+  mutating func startRenaming() { newTitle = TextField(selection?.title ?? "") }
+
+  /// Types or scrolls, and returns the new status line. Returns nil if the key means nothing here.
+  mutating func handle(_ key: Key) -> String? {
     if newTitle != nil { return edit(with: key) }
     switch key {
-    case .up: select(selectedIndex - 1)
-    case .down: select(selectedIndex + 1)
     case .pageUp: select(selectedIndex - Self.pageStep)
     case .pageDown: select(selectedIndex + Self.pageStep)
     case .home: select(0)
     case .end:
       read(count: .max)
       select(entries.count - 1)
-    case _ where !moves.contains { $0.key == key }: return nil
-    case .character("n"): newTitle = TextField(selection?.title ?? "")
-    case .delete: return deleteSelection()
     default: return nil
     }
     return ""
@@ -126,7 +122,7 @@ struct RecordingsList: Sendable {
     return "Renamed."
   }
 
-  private mutating func deleteSelection() -> String {
+  mutating func deleteSelection() -> String {
     guard let selection else { return "" }
     do { try selection.file?.delete() } catch { return "\(error.description.capitalizedFirst)." }
     index?.entries.remove(at: selectedIndex)

@@ -86,65 +86,102 @@ package struct ReplayScreen: Screen {
 
   // MARK: Input
 
-  package var controls: Controls? {
-    if picker != nil || notices != nil {
-      let keys = picker == nil ? NoticeDialog.footer : Picker.footer
-      return Controls(footer: keys.map { Control($0.0, $0.1) })
-    }
-    var moves: [Control] = []
-    if isComparing {
-      moves = [Control("esc", "Back to the recording"), Control("tab", "Other run")]
-    } else if let run, run.play.world.hasPrograms {
-      moves = run.notices.isEmpty ? [] : [Control("!", "What went wrong")]
-    } else if autoplay != nil {
-      moves = [Control("enter", "Take over from here")]
-      if run?.play.world.schema.parameters.isEmpty == false {
-        moves.append(Control("R", "Replay with a setting changed"))
-      }
-    }
-    if autoplay != nil, !isComparing { moves.append(Control("X", "Export", request: .exportReplay)) }
-    var footer = [Control("[ ]", recording.attempts.count > 1 ? "attempt" : "jump")]
-    if autoplay != nil {
-      footer = [Control("space", isPlaying ? "pause" : "play"), Control(", .", "step")] + footer
-      if let run, run.play.lesson == nil { footer.append(Control("tab", "view")) }
-      footer += [
-        Control("left right", "scrub"), Control("+", "faster"), Control("-", "slower"),
-        Control("0", "start over"),
-      ]
-    }
-    return Controls(moves: moves, barHeight: 1, footer: footer + [Control("q", "back")])
+  package enum Action: Sendable {
+    case togglePlaying, startOver, goToEnd
+    case step(isForward: Bool)
+    case scrub(isForward: Bool)
+    case skip(by: Int)
+    case changeSpeed(isFaster: Bool)
+    case takeOver, pickSetting, showNotices, endComparison
   }
 
-  package mutating func update(_ key: Key, on size: Size) -> [Request] {
+  package var keymap: Keymap<Action> {
     if picker != nil || notices != nil {
-      updateDialog(key, in: Self.area(on: size))
-      return []
+      return Keymap(footer: Binding.input(picker == nil ? NoticeDialog.footer : Picker.footer))
     }
-    if case .mouse(let mouse) = key {
-      scrub(with: mouse, in: Self.area(on: size))
-      return []
+    let leave = Binding("q esc", "back", request: .openMenu)
+    let skips = [("[", -1), ("]", 1)].map {
+      Binding($0, recording.attempts.count > 1 ? "attempt" : "jump", .skip(by: $1))
     }
+    guard autoplay != nil else { return Keymap(barHeight: 1, footer: skips + [leave]) }
+    var footer = [
+      Binding("space", isPlaying ? "pause" : "play", .togglePlaying),
+      Binding(",", "step", .step(isForward: false)), Binding(".", "step", .step(isForward: true)),
+    ]
+    footer += skips
+    if let run, run.play.lesson == nil { footer += Binding.input([("tab", "view")]) }
+    footer += [
+      Binding("left", "scrub", .scrub(isForward: false)), Binding("right", "scrub", .scrub(isForward: true)),
+      Binding("+ =", "faster", .changeSpeed(isFaster: true)),
+      Binding("-", "slower", .changeSpeed(isFaster: false)),
+      Binding("0 home", "start over", .startOver), leave,
+    ]
+    return Keymap(
+      moves: moves.filter { $0.refusal == nil }, barHeight: 1, footer: footer,
+      others: moves + [Binding("end", "go to the end", .goToEnd)])
+  }
+
+  private var moves: [Binding] {
+    guard !isComparing else {
+      return [Binding("esc", "Back to the recording", .endComparison)] + Binding.input([("tab", "Other run")])
+    }
+    var moves = [Binding("enter", "Take over from here", .takeOver)]
+    if let run, run.play.world.hasPrograms {
+      moves[0] = moves[0].disabled(
+        "Opening a recording never starts a program. To go on, run: netsplit play RECORDING -- COMMAND")
+      if !run.notices.isEmpty { moves.append(Binding("!", "What went wrong", .showNotices)) }
+    } else if run?.play.world.schema.parameters.isEmpty == false {
+      moves.append(Binding("R", "Replay with a setting changed", .pickSetting))
+    }
+    return moves + [Binding("X", "Export", request: .exportReplay)]
+  }
+
+  package mutating func perform(_ action: Action, on size: Size) -> [Request] {
     status = ""
-    switch key {
-    case .escape where isComparing:
+    let (now, end) = (replayed?.now ?? .zero, replayed?.end ?? .zero)
+    switch action {
+    case .togglePlaying:
+      if !isPlaying, isAtEnd, !hasNextAttempt { startOver() }
+      isPlaying.toggle()
+    case .startOver: startOver()
+    case .goToEnd: pause(at: end)
+    case .step(let isForward):
+      isPlaying = false
+      hasStepped = isForward
+      autoplay?.replayed.step(isForward: isForward)
+    case .scrub(let isForward):
+      let stride = (end - .zero) / Self.scrubSteps
+      pause(at: isForward ? now + stride : now - min(stride, now - .zero))
+    case .skip(let offset): skip(by: offset)
+    case .changeSpeed(isFaster: true): speed = Self.speeds.first { $0.rate > speed.rate } ?? speed
+    case .changeSpeed(isFaster: false): speed = Self.speeds.last { $0.rate < speed.rate } ?? speed
+    case .takeOver: return takeOverRequest.map { [$0] } ?? []
+    case .pickSetting: picker = run.map { SettingPicker($0.settings) }
+    case .showNotices: notices = run.map { NoticeDialog($0.notices) }
+    case .endComparison:
       autoplay = (replayed as? ReplayedComparison).map { Autoplay($0.original) }
       isPlaying = false
-    case .escape, .character("q"): return [.openMenu]
-    case .character("["), .character("]"): skip(by: key == .character("[") ? -1 : 1)
-    case .enter where run?.play.world.hasPrograms == true:
-      status = "Opening a recording never starts a program. To go on, run: netsplit play RECORDING -- COMMAND"
-    case .enter where controls?[key] != nil:
-      let isOwn = recording.isOwn && recording.attempts[attemptIndex].inheritedCount == 0
-      if let run {
-        let part = run.recordingSoFar(in: recording, keepsOpeningMoves: hasStepped)
-        return [.takeOver(part, isOwn: isOwn, hasLostLesson: run.hasLostLesson)]
-      }
-      if let drill = replayed as? ReplayedDrill { return [.openDrill(.practice(drill.record))] }
-    case .character("R") where controls?[key] != nil: picker = run.map { SettingPicker($0.settings) }
-    case .character("!") where controls?[key] != nil: notices = run.map { NoticeDialog($0.notices) }
-    default: if !movePlayhead(key), !look(key, on: size) { status = Controls.refusal(of: key) }
     }
     return []
+  }
+
+  package mutating func handle(_ input: Key, on size: Size) -> [Request]? {
+    if picker != nil || notices != nil {
+      updateDialog(input, in: Self.area(on: size))
+    } else if case .mouse(let mouse) = input {
+      scrub(with: mouse, in: Self.area(on: size))
+    } else {
+      guard look(input, on: size) else { return nil }
+      status = ""
+    }
+    return []
+  }
+
+  private var takeOverRequest: Request? {
+    guard let run else { return (replayed as? ReplayedDrill).map { .openDrill(.practice($0.record)) } }
+    let isOwn = recording.isOwn && recording.attempts[attemptIndex].inheritedCount == 0
+    let part = run.recordingSoFar(in: recording, keepsOpeningMoves: hasStepped)
+    return .takeOver(part, isOwn: isOwn, hasLostLesson: run.hasLostLesson)
   }
 
   /// Goes to another attempt or, if there's only one, to another line of its narration.
@@ -160,29 +197,6 @@ package struct ReplayScreen: Screen {
     }
     if isAtEnd, !hasNextAttempt { isPlaying = true }
     open(attempt: attemptIndex + offset)
-  }
-
-  /// Returns false if the key isn't about time.
-  private mutating func movePlayhead(_ key: Key) -> Bool {
-    guard let now = replayed?.now, let end = replayed?.end else { return false }
-    let stride = (end - .zero) / Self.scrubSteps
-    switch key {
-    case .character(" "):
-      if !isPlaying, isAtEnd, !hasNextAttempt { startOver() }
-      isPlaying.toggle()
-    case .character(","), .character("."):
-      isPlaying = false
-      hasStepped = key == .character(".")
-      autoplay?.replayed.step(isForward: key == .character("."))
-    case .character("+"), .character("="): speed = Self.speeds.first { $0.rate > speed.rate } ?? speed
-    case .character("-"): speed = Self.speeds.last { $0.rate < speed.rate } ?? speed
-    case .character("0"), .home: startOver()
-    case .left: pause(at: now - min(stride, now - .zero))
-    case .right: pause(at: now + stride)
-    case .end: pause(at: end)
-    default: return false
-    }
-    return true
   }
 
   private mutating func startOver() {

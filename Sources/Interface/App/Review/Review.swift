@@ -102,52 +102,64 @@ package struct Review: Screen {
 
   // MARK: Keys
 
-  package mutating func update(_ key: Key, on size: Size) -> [Request] {
-    if case .mouse(let mouse) = key { return update(mouse) }
+  package enum Action: Sendable {
+    /// The index counts from 0.
+    case answer(index: Int)
+    case clearSelection, proceed, skipChallenge
+  }
+
+  package var pageID: AnyHashable? {
+    if case .question(let index) = stage { [index, isScored ? 1 : 0] } else { nil }
+  }
+
+  package var keymap: Keymap<Action> {
+    let proceed = Binding("enter", challenge == nil ? "continue" : "start", .proceed, command: "next")
+    var footer = [proceed]
+    var others = [
+      proceed, Binding("esc", "clear", .clearSelection),
+      .unavailable("z", because: "An answer in a review can't be taken back."),
+    ]
+    if challenge != nil {
+      footer.append(
+        Binding("s", "skip", .skipChallenge, command: "skip", warning: "The challenge will count as lost."))
+    } else if let question, isQuestionOpen {
+      footer = Binding.answers(count: question.options.count, selected: selectedOption.map { $0 - 1 }) {
+        .answer(index: $0)
+      }
+      others.append(.unavailable("1-9", because: "There are \(question.options.count) options here."))
+    } else if stage == .results {
+      others += zip(1...9, score.lessonsToRevisit).map {
+        Binding("\($0)", $1.title, request: .openLesson($1.id, step: nil))
+      }
+    }
+    let giveUp = Binding(
+      "q", "give up", request: .openMenu, command: "quit",
+      warning: isTest
+        ? "Once you've answered a question, you can't take this test again until tomorrow."
+        : "Next time, you'll start again from the first question.")
+    return Keymap(footer: footer + [isTestUnderWay ? giveUp : .leave], others: others)
+  }
+
+  package mutating func perform(_ action: Action, on size: Size) -> [Request] {
     status = ""
     defer { if status.isEmpty { status = instructions } }
-    if let digit = key.digit, digit > 0 { return handleDigit(digit) }
-    switch key {
-    case .escape:
-      guard isQuestionOpen else { break }
-      selectedOption = nil
-    case .enter: return proceed()
-    case .character("s") where challenge != nil: return advance()
-    case .character("z"): status = "An answer in a review can't be taken back."
-    case .up: moveSelection(by: -1)
-    case .down: moveSelection(by: 1)
-    case .pageUp: scroll(by: -1)
-    case .pageDown: scroll(by: 1)
-    default: status = Controls.refusal(of: key)
-    }
-    return []
-  }
-
-  private mutating func update(_ mouse: Mouse) -> [Request] {
-    switch mouse.action {
-    case .wheelUp: scroll(by: -1)
-    case .wheelDown: scroll(by: 1)
-    case .press:
-      let rect = ReviewPane.pageRect(of: self, in: Rect(size))
-      let page = ReviewPane(self, theme: Theme()).page
-      if let key = page.key(at: mouse.point, in: rect) { return update(key, on: size) }
-    case .drag, .release: break
-    }
-    return []
-  }
-
-  private mutating func handleDigit(_ digit: Int) -> [Request] {
-    if stage == .results, let lesson = score.lessonsToRevisit[ifPresent: digit - 1] {
-      return [.openLesson(lesson.id, step: nil)]
-    }
-    guard let question, isQuestionOpen else { return [] }
-    guard digit <= question.options.count else {
-      status = "There are \(question.options.count) options here."
+    switch action {
+    case .answer(let index):
+      selectedOption = index + 1
+      return submit()
+    case .clearSelection:
+      if isQuestionOpen { selectedOption = nil }
       return []
+    case .proceed: return proceed()
+    case .skipChallenge: return advance()
     }
-    selectedOption = digit
-    // A test goes straight on to the next question, so it waits for Enter.
-    return isTest ? [] : submit()
+  }
+
+  package mutating func handle(_ input: Key, on size: Size) -> [Request]? {
+    guard let step = input.scrollDistance(pageHeight: 1) else { return nil }
+    if input == .up || input == .down { moveSelection(by: step) } else { scroll(by: step) }
+    status = instructions
+    return []
   }
 
   /// Moves the selection by `step` options, or scrolls if no unanswered question is showing.
@@ -166,9 +178,8 @@ package struct Review: Screen {
 
   // MARK: Moving on
 
-  /// Handles Enter: submits the selected option, scrolls through the page, or moves to the next one.
+  /// Scrolls through the page, or moves to the next one.
   private mutating func proceed() -> [Request] {
-    if isQuestionOpen, selectedOption != nil { return submit() }
     if sheet < lastSheet {
       scroll(by: 1)
       return []
@@ -246,28 +257,11 @@ package struct Review: Screen {
     case .introduction: "Press Enter to start, or q to go back."
     case .question where isScored: "Press Enter to continue."
     case .question where selectedOption != nil: "Press Enter to submit your answer."
-    case .question: isTest ? "Press a number, then Enter." : "Press an option's number."
+    case .question: "Press an option's number."
     case .challenge: "Press Enter to start the challenge, or s to skip it."
     case .results where score.lessonsToRevisit.isEmpty: "Press Enter to return to the course."
     case .results: "Press a lesson's number to open it, or Enter to return to the course."
     }
-  }
-
-  package var controls: Controls? {
-    let giveUp = Control(
-      "q", "give up", command: "quit",
-      warning: isTest
-        ? "Once you've answered a question, you can't take this test again until tomorrow."
-        : "Next time, you'll start again from the first question.",
-      request: .openMenu)
-    var footer = [Control("enter", challenge == nil ? "continue" : "start", command: "next")]
-    if challenge != nil {
-      footer.append(Control("s", "skip", command: "skip", warning: "The challenge will count as lost."))
-    } else if let question, isQuestionOpen {
-      let answer = Control("1-\(question.options.count)", "answer", command: "NUMBER")
-      footer = [selectedOption == nil ? answer : Control("enter", "submit")]
-    }
-    return Controls(footer: footer + [isTestUnderWay ? giveUp : .leave])
   }
 
   // MARK: Drawing
@@ -289,9 +283,7 @@ package struct Review: Screen {
       return ([.text("Type an option's number.")], [])
     }
     let old = self
-    var requests = update(key, on: size)
-    // On the screen, a test waits for Enter to confirm an answer, but a typed line already ends with one.
-    if selectedOption != nil, !isScored { requests += update(.enter, on: size) }
+    let requests = update(key, on: size)
     var output = requests.isEmpty ? [status] : []
     if stage != old.stage {
       output = paragraphs

@@ -62,7 +62,8 @@ package struct App {
   package var hasPendingWork: Bool { !jobs.isRunning && screen.hasPendingWork }
   var isAuthoring: Bool { authoredFile != nil }
   /// Whether keys are queued instead of handled.
-  var isBusy: Bool { jobs.isRunning || play?.hasLongTask == true }
+  var isBusy: Bool { jobs.isRunning || backgroundScreen?.hasLongTask == true }
+  private var backgroundScreen: (any BackgroundScreen)? { screen as? any BackgroundScreen }
 
   // MARK: Opening and closing
 
@@ -212,41 +213,48 @@ package struct App {
 
   // MARK: Input
 
-  package mutating func update(_ key: Key) -> LoopStep {
+  package mutating func update(_ input: Key) -> LoopStep {
     invalidateFrame()
+    if input.isMouse, !settings.isMouseEnabled { return .proceed }
+    let key = input.click.flatMap(key(at:)) ?? input
     if let request = Request(terminalKey: key) {
       if request == .quit { jobs.cancel() }
       return perform([request])
     }
     if isBusy { return updateWhileBusy(key) }
-    if case .mouse = key, !settings.isMouseEnabled { return .proceed }
     // Shortcuts are mapped to Latin letters so that they work on any layout. Text is left as typed.
     guard let latinKey = screens.isEditingText ? key : keyboard.translate(key) else {
       report("\(key) isn't a shortcut. Switch the keyboard to Latin letters (English).")
       return .proceed
     }
-    guard play != nil else { return finishUpdate(screens.update(latinKey, on: size)) }
+    guard let delivered = screens.intercept(latinKey, on: size) else { return .proceed }
     recordPosition()
-    guard case .mouse(let mouse) = key else { return startPlayJob { $0.update(latinKey, on: $0.size) } }
-    // Only a frame knows what's under the pointer, and a burst of keys can leave the last one out of date.
-    if mouse.action == .press {
-      var canvas = Canvas(size)
-      draw(on: &canvas)
+    if case .mouse(let mouse) = delivered { screens.top.locate(mouse.point, in: frameCache.diagram) }
+    return changeScreen { [size] in
+      $0.update(delivered, on: size)
+    } then: {
+      $0.finishUpdate($1)
     }
-    let target = play.flatMap { frameCache.diagram.target(at: mouse.point, in: $0.visibleWorld) }
-    let loss = frameCache.diagram.loss(at: mouse.point)
-    return startPlayJob { play in play.takeInput { $0.update(mouse, on: target, loss: loss) } }
+  }
+
+  /// Only a frame knows what's under the pointer, and a burst of keys can leave the last one out of date.
+  private func key(at point: Point) -> Key? {
+    var canvas = Canvas(size)
+    draw(on: &canvas)
+    return canvas.key(at: point)
   }
 
   private mutating func updateWhileBusy(_ key: Key) -> LoopStep {
     switch key {
     case .character("q") where jobs.isSlow || !screens.isEditingText, .escape:
       let wasRunning = jobs.isRunning
-      // Programs keep a job running for most of every frame, and that mustn't swallow the key.
-      jobs.queuedKeys = key != .escape && play?.isAnimating == true && play?.lesson == nil ? [key] : []
+      jobs.queuedKeys = key != .escape && backgroundScreen?.isAlwaysWorking == true ? [key] : []
       jobs.cancel()
-      if play?.hasLongTask == true { return updatePlay { $0.update(key) } }
-      screens.update(PlayScreen.self) { $0.controller.isPlaying = false }
+      if backgroundScreen?.hasLongTask == true { return finishUpdate(screens.top.update(key, on: size)) }
+      if var screen = backgroundScreen {
+        screen.jobWasCanceled()
+        screens.top = screen
+      }
       if wasRunning { report("Canceled. Nothing was changed.") }
     case .mouse, .resize, .terminated: break
     default: jobs.queuedKeys.append(key)
@@ -280,12 +288,11 @@ package struct App {
   /// Advances the screen by the given wall-clock time.
   package mutating func tick(_ elapsed: Duration) {
     guard isAnimating else { return }
-    // A lesson evaluates its conditions after every event, which can be slow, and a program can hang.
-    guard play?.lesson != nil || play?.world.programs?.areAvailable == true else {
+    guard backgroundScreen?.ticksInBackground == true else {
       screens.top.tick(elapsed)
       return finishTick(elapsed)
     }
-    _ = startPlayJob {
+    _ = changeScreen {
       $0.tick(elapsed)
     } then: { app, _ in
       app.finishTick(elapsed)
@@ -303,21 +310,11 @@ package struct App {
   package mutating func doPendingWork() {
     guard hasPendingWork else { return }
     invalidateFrame()
-    guard play != nil else { return updateScreen { $0.doPendingWork() } }
-    _ = startPlayJob { play in
-      play.doPendingWork()
-      return []
+    _ = changeScreen {
+      $0.doPendingWork()
+    } then: { app, _ in
+      app.finishUpdate([])
     }
-  }
-
-  /// Tells the run how much wall-clock time the last calls to `doPendingWork()` took.
-  mutating func record(workTime: Duration) {
-    screens.update(PlayScreen.self) { $0.record(workTime: workTime) }
-  }
-
-  /// Tells the run how long it's been since the last key.
-  mutating func record(idleTime: Duration) {
-    screens.update(PlayScreen.self) { $0.record(idleTime: idleTime) }
   }
 
   /// Reloads the previewed document if its file has changed. Returns whether the file had changed.
@@ -333,9 +330,12 @@ package struct App {
     } else if play != nil {
       do {
         let lesson = try LessonFile.read(path, systems: library.systems, panels: library.panels)
-        _ = startPlayJob { play in
+        _ = changeScreen { screen in
+          guard var play = screen as? PlayScreen else { return }
           play.reload(lesson)
-          return []
+          screen = play
+        } then: { app, _ in
+          app.finishUpdate([])
         }
       } catch {
         screens.update(PlayScreen.self) { $0.authoring?.problems = Authoring.messages(for: error) }
@@ -371,24 +371,19 @@ package struct App {
     return finishJob(within: maxWait) ?? .proceed
   }
 
-  /// Changes the run in a job, saves the result, and performs the requests that `change` returns.
-  private mutating func startPlayJob(_ change: @escaping @Sendable (inout PlayScreen) -> [Request])
-    -> LoopStep
-  {
-    startPlayJob(change) { $0.finishUpdate($1) }
-  }
-
-  /// Changes the run in a job, since unlike the other screens, it can take any amount of time to respond.
-  private mutating func startPlayJob<Output: Sendable>(
-    _ change: @escaping @Sendable (inout PlayScreen) -> Output,
+  /// Changes the current screen, in a job if it can be slow to respond.
+  private mutating func changeScreen<Output: Sendable>(
+    _ change: @escaping @Sendable (inout any Screen) -> Output,
     then completion: @escaping (inout App, Output) -> LoopStep
   ) -> LoopStep {
-    guard jobs.maxWait != nil, let original = play else {
-      guard let output = screens.update(PlayScreen.self, change) else { return .proceed }
+    guard jobs.maxWait != nil, let original = backgroundScreen else {
+      let output = change(&screens.top)
       return completion(&self, output)
     }
-    return startJob(PlayJob(original: original, change: change).run) { app, result in
-      app.screens.update(PlayScreen.self) { $0 = result.play }
+    return startJob {
+      original.changed(by: change, progress: $0)
+    } then: { app, result in
+      app.screens.top = result.screen
       app.resize(to: app.size)
       return completion(&app, result.output)
     }
@@ -495,6 +490,8 @@ package struct App {
   package func draw(on canvas: inout Canvas) {
     screens.draw(on: &canvas, theme: theme, cache: frameCache.diagram)
     // A long task shows its own progress.
-    if play?.hasLongTask != true { jobs.progressPane(theme: theme)?.draw(on: &canvas, in: Rect(canvas.size)) }
+    if backgroundScreen?.hasLongTask != true {
+      jobs.progressPane(theme: theme)?.draw(on: &canvas, in: Rect(canvas.size))
+    }
   }
 }

@@ -5,10 +5,10 @@ import TUI
 
 /// Asks whether to go ahead with something that can't be undone.
 struct ConfirmationPane: Pane {
-  let control: Control
+  let binding: KeyBinding<Void>
   let theme: Theme
 
-  private var title: String { control.label.capitalizedFirst }
+  private var title: String { binding.label.capitalizedFirst }
 
   private var buttons: ActionBar {
     ActionBar([.init("", [.init(.enter, title), .init(.escape, "Cancel")])], theme: theme)
@@ -16,7 +16,7 @@ struct ConfirmationPane: Pane {
 
   private func layout(in rect: Rect) -> (box: Rect, text: TextRows, buttons: Rect) {
     var text = TextRows(width: min(50, rect.width - 6), theme: theme)
-    text.add(control.warning ?? "")
+    text.add(binding.warning ?? "")
     let box = rect.centered(Size(text.width + 6, text.rows.count + 6))
     return (box, text, box.inset(left: 2, bottom: 1, right: 2).split(bottom: 2).1)
   }
@@ -28,6 +28,4 @@ struct ConfirmationPane: Pane {
     buttons.draw(on: &canvas, in: layout.buttons)
     theme.applyASCIIFallback(&canvas, in: layout.box)
   }
-
-  func key(at point: Point, in rect: Rect) -> Key? { buttons.key(at: point, in: layout(in: rect).buttons) }
 }

@@ -6,22 +6,23 @@ struct DoublePressFilter {
   /// How long new text is protected. It's longer than a key bounces, and shorter than anyone takes to read.
   static let interval = Duration.milliseconds(250)
 
-  private var text: LessonSnapshot.Text?
+  private var page: AnyHashable?
   private var protectedUntil: ContinuousClock.Instant?
   private var lastKey: Key?
 
   /// Notes what the screen shows.
-  mutating func observe(_ play: PlayScreen?, at now: ContinuousClock.Instant) {
-    let current = play.flatMap(LessonSnapshot.init)?.text
-    if current != text { protectedUntil = current == nil ? nil : now + Self.interval }
-    text = current
+  mutating func observe(_ screen: any Screen, at now: ContinuousClock.Instant) {
+    let current = screen.pageID
+    if current != page { protectedUntil = current == nil ? nil : now + Self.interval }
+    page = current
   }
 
   /// Returns whether a key should be handled.
-  mutating func allows(_ key: Key, in play: PlayScreen?, at now: ContinuousClock.Instant) -> Bool {
-    observe(play, at: now)
+  mutating func allows(_ key: Key, in screen: any Screen, at now: ContinuousClock.Instant) -> Bool {
+    observe(screen, at: now)
     defer { lastKey = key }
-    guard let protectedUntil, now < protectedUntil, play?.overlay == nil else { return true }
+    // Only a dialog or a text field withholds help, and then the key isn't meant for the page.
+    guard let protectedUntil, now < protectedUntil, screen.keys.offersHelp else { return true }
     // People who are used to confirming an answer follow its number with Enter.
     let isDoubled =
       key == .enter ? lastKey == .enter || lastKey?.digit != nil : key == lastKey && key.digit != nil

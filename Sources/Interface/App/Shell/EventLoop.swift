@@ -12,6 +12,9 @@ package struct EventLoop {
   /// The idle time after which the loop stops waking up to offer hints.
   private static let maxIdleTime = Duration.seconds(120)
 
+  /// How soon the second digit of a node's number has to follow the first.
+  private static let keySequenceInterval = Duration.seconds(1)
+
   private enum Exit {
     case quit
     case signal(Int32)
@@ -20,6 +23,7 @@ package struct EventLoop {
   private let frameInterval: Duration
   private var lastIteration = ContinuousClock.now
   private var lastFileCheck = ContinuousClock.now
+  private var lastPress = ContinuousClock.now
   private var idleTime = Duration.zero
   private var needsFrame = true
   private var glide = Glide()
@@ -56,7 +60,7 @@ package struct EventLoop {
       let mayGlide = app.settings.isMotionSmooth && app.play?.overlay == nil && !app.isInMenu
       glide.apply(to: &frame, drawnWith: app.frameCache.diagram, isAllowed: mayGlide)
       needsFrame = !terminal.show(frame) || glide.isMoving
-      doublePresses.observe(app.play, at: .now)
+      doublePresses.observe(app.screen, at: .now)
     }
     let key = terminal.nextKey(within: timeout(for: app))
     let now = ContinuousClock.now
@@ -68,7 +72,7 @@ package struct EventLoop {
       idleTime = .zero
     } else if !needsFrame, !app.isAnimating, !app.hasPendingWork, !app.jobs.isRunning {
       idleTime += elapsed
-      app.record(idleTime: idleTime)
+      app.updateScreen { $0.record(idleTime: idleTime) }
       redrawEverything(&app)
     }
     if app.isAuthoring, !app.jobs.isRunning, now - lastFileCheck >= Self.filePollInterval {
@@ -85,7 +89,7 @@ package struct EventLoop {
     if app.hasPendingWork {
       // Work for at most one frame interval, so that the progress bar moves and Esc is noticed.
       repeat { app.doPendingWork() } while app.hasPendingWork && .now - now < frameInterval
-      app.record(workTime: .now - now)
+      app.updateScreen { $0.record(workTime: .now - now) }
       needsFrame = true
     }
     return handleKeys(startingWith: key, in: &app, on: &terminal)
@@ -123,7 +127,10 @@ package struct EventLoop {
 
   private mutating func press(_ key: Key, in app: inout App) -> LoopStep {
     // A busy app queues the key, which comes back here when it's handled.
-    app.isBusy || doublePresses.allows(key, in: app.play, at: .now) ? app.update(key) : .proceed
+    guard !app.isBusy else { return app.update(key) }
+    if .now - lastPress > Self.keySequenceInterval { app.updateScreen { $0.endKeySequence() } }
+    defer { lastPress = .now }
+    return doublePresses.allows(key, in: app.screen, at: .now) ? app.update(key) : .proceed
   }
 
   private mutating func apply(_ outcome: LoopStep, to terminal: inout some Terminal) -> Exit? {

@@ -4,16 +4,23 @@ import TUI
 
 /// Something that fills the terminal: the menu, a run, a review, an incident or an interview.
 ///
-/// A screen lists its controls, and gets the rest from `ScreenStack`: the action bar, the footer, clicks on
-/// both, the palette, and a question before anything irreversible.
+/// A screen lists its keys, and gets the rest from `ScreenStack`: the action bar, the footer, the palette,
+/// and a question before anything irreversible. A click on any key that it draws arrives as that key.
 package protocol Screen: Sendable {
+  /// What its keys can do.
+  associatedtype Action: Sendable
+  typealias Binding = KeyBinding<Action>
   /// What plain mode prints in response to a line, and what the app should then do.
   typealias Reply = (lines: [ProseLine], requests: [Request])
 
   /// The text of the status line.
   var status: String { get set }
-  /// What can be done now. It's nil for a run, whose bars and palette are part of its own layout.
-  var controls: Controls? { get }
+  /// What can be done now.
+  var keymap: Keymap<Action> { get }
+  /// Whether the bars and the palette are part of the screen's own layout.
+  var drawsOwnKeys: Bool { get }
+  /// Identifies a page or a question that a doubled key press mustn't skip.
+  var pageID: AnyHashable? { get }
   /// Whether time is running, so that the screen needs `tick`.
   var isAnimating: Bool { get }
   /// Whether time keeps running behind a dialog.
@@ -24,14 +31,26 @@ package protocol Screen: Sendable {
   /// The row to select on returning to the menu.
   var menuItem: Menu.Item? { get }
 
-  /// Handles a key, a paste or a mouse event, and returns whatever the screen can't do itself.
+  /// Handles a key, a paste or a mouse event, and returns whatever the screen can't do itself. The default
+  /// looks it up in the keymap.
   mutating func update(_ key: Key, on size: Size) -> [Request]
+  mutating func perform(_ action: Action, on size: Size) -> [Request]
+  /// Handles typing, scrolling and the mouse. Returns nil if the input has no use here.
+  mutating func handle(_ input: Key, on size: Size) -> [Request]?
+  /// Notes what the last frame's picture has at a point, just before a mouse event there.
+  mutating func locate(_ point: Point, in picture: DiagramCache)
+  /// Notes that the next key comes too late to go with the last one.
+  mutating func endKeySequence()
+  /// Notes how long it's been since the last key.
+  mutating func record(idleTime: Duration)
+  /// Notes how much wall-clock time the last calls to `doPendingWork()` took.
+  mutating func record(workTime: Duration)
   /// Advances by some wall-clock time.
   mutating func tick(_ elapsed: Duration)
   /// Does one short slice of anything slow, such as a replay.
   mutating func doPendingWork()
   mutating func resize(to size: Size, theme: Theme)
-  /// Fills the canvas, which can have any size, except for the rows that the controls take at the bottom.
+  /// Fills the canvas, which can have any size, except for the rows that the keys take at the bottom.
   func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache)
 
   /// In plain mode, describes where the learner is and what they can type. It finishes any pending work.
@@ -41,23 +60,53 @@ package protocol Screen: Sendable {
 }
 
 extension Screen {
+  package var drawsOwnKeys: Bool { false }
+  package var pageID: AnyHashable? { nil }
   package var isAnimating: Bool { false }
   package var isLive: Bool { false }
   package var hasPendingWork: Bool { false }
   package var isEditingText: Bool { false }
   package var menuItem: Menu.Item? { nil }
 
+  /// The keymap without its actions, for code that works with any screen.
+  package var keys: Keymap<Void> { keymap.map { _ in } }
+
+  package mutating func update(_ key: Key, on size: Size) -> [Request] {
+    let binding = keymap[key]
+    if let refusal = binding?.refusal {
+      status = refusal.message(for: key.description)
+      return []
+    }
+    switch binding?.effect {
+    case .action(let action): return perform(action, on: size)
+    case .request(let request): return [request]
+    case .input, nil:
+      let requests = handle(key, on: size)
+      if requests == nil, !key.isMouse { status = Refusal.message(forUnbound: key) }
+      return requests ?? []
+    }
+  }
+
+  package mutating func handle(_ input: Key, on size: Size) -> [Request]? { nil }
+  package mutating func locate(_ point: Point, in picture: DiagramCache) {}
+  package mutating func endKeySequence() {}
+  package mutating func record(idleTime: Duration) {}
+  package mutating func record(workTime: Duration) {}
   package mutating func tick(_ elapsed: Duration) {}
   package mutating func doPendingWork() {}
   package mutating func resize(to size: Size, theme: Theme) {}
   package mutating func introduce() -> [ProseLine] { [.text(status)] }
   package mutating func respond(to line: String) -> Reply { (introduce(), []) }
 
-  /// Draws the screen and its controls, with only the characters that the theme allows.
-  package func drawWithControls(on canvas: inout Canvas, theme: Theme, cache: DiagramCache = DiagramCache()) {
+  /// Draws the screen and its keys, with only the characters that the theme allows.
+  package func drawWithKeys(on canvas: inout Canvas, theme: Theme, cache: DiagramCache = DiagramCache()) {
     draw(on: &canvas, theme: theme, cache: cache)
-    guard let controls else { return }
-    controls.draw(on: &canvas, theme: theme)
+    guard !drawsOwnKeys else { return }
+    keymap.draw(on: &canvas, theme: theme)
     theme.applyASCIIFallback(&canvas, in: Rect(canvas.size))
   }
+}
+
+extension Key {
+  package var isMouse: Bool { if case .mouse = self { true } else { false } }
 }

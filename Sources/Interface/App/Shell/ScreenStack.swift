@@ -8,8 +8,8 @@ import TUI
 /// selection, and a review stays under the challenge that it has set.
 struct ScreenStack {
   private enum Dialog {
-    case palette(CommandPalette<Control>)
-    case confirmation(Control)
+    case palette(CommandPalette<KeyBinding<Void>>)
+    case confirmation(KeyBinding<Void>)
   }
 
   private var screens: [any Screen]
@@ -69,55 +69,51 @@ struct ScreenStack {
 
   // MARK: Input
 
-  /// Passes a key or a click to the dialog, the controls or the top screen.
-  mutating func update(_ key: Key, on size: Size) -> [Request] {
-    guard let controls = top.controls else { return top.update(key, on: size) }
+  /// Gives a key to the dialog, or opens one for it. Returns the key that the top screen should get, if any.
+  mutating func intercept(_ key: Key, on size: Size) -> Key? {
+    guard !top.drawsOwnKeys else { return key }
     if let dialog { return update(dialog, with: key, on: size) }
-    let key = key.click.flatMap { controls.key(at: $0, on: size) } ?? key
-    if let control = controls[key] { return activate(control, on: size) }
-    guard controls.offersHelp,
+    let keymap = top.keys
+    if let binding = keymap[key] { return activate(binding) == nil ? nil : key }
+    guard keymap.offersHelp,
       key == .character("?") || !top.isEditingText && [.character(":"), .character("/")].contains(key)
-    else { return top.update(key, on: size) }
-    let entries = controls.all.filter { $0.key != nil }.map {
-      CommandPalette<Control>.Entry(key: $0.keys, $0.label.capitalizedFirst, action: $0)
+    else { return key }
+    let entries = keymap.paletteBindings.map {
+      CommandPalette.Entry(key: $0.keys[0].description, $0.label.capitalizedFirst, action: $0)
     }
     dialog = .palette(CommandPalette(entries, ownTerms: ownTerms))
-    return []
+    return nil
   }
 
-  private mutating func update(_ open: Dialog, with input: Key, on size: Size) -> [Request] {
-    let (area, footer) = Rect(size).split(bottom: 1)
+  private mutating func update(_ open: Dialog, with key: Key, on size: Size) -> Key? {
     switch open {
     case .palette(var palette):
-      let key = input.click.flatMap { paletteFooter(Theme()).key(at: $0, in: footer) } ?? input
-      let response = palette.handle(key, in: area)
+      let response = palette.handle(key, in: Rect(size).inset(bottom: 1))
       dialog = response == nil ? .palette(palette) : nil
-      if case .chosen(let control)? = response { return activate(control, on: size) }
-    case .confirmation(let control):
-      let pane = ConfirmationPane(control: control, theme: Theme())
-      let key = input.click.flatMap { pane.key(at: $0, in: area) } ?? input
+      if case .chosen(let binding)? = response { return current(binding).flatMap { activate($0) } }
+    case .confirmation(let binding):
       if [.enter, .escape, .character("q")].contains(key) { dialog = nil }
-      if key == .enter { return activate(control, isConfirmed: true, on: size) }
+      if key == .enter { return current(binding)?.key }
     }
-    return []
+    return nil
   }
 
-  private mutating func activate(_ control: Control, isConfirmed: Bool = false, on size: Size) -> [Request] {
-    // Pending work goes on behind a dialog, so the key may mean something else by now.
-    guard let key = control.key, let current = top.controls?[key], current.label == control.label else {
-      return []
-    }
-    guard isConfirmed || current.warning == nil else {
-      dialog = .confirmation(current)
-      return []
-    }
-    return current.request.map { [$0] } ?? top.update(key, on: size)
+  /// Pending work goes on behind a dialog, so this returns nil if the key means something else by now.
+  private func current(_ binding: KeyBinding<Void>) -> KeyBinding<Void>? {
+    binding.key.flatMap { top.keys[$0] }.flatMap { $0.label == binding.label ? $0 : nil }
+  }
+
+  /// Returns the binding's key, unless the learner has to confirm it first.
+  private mutating func activate(_ binding: KeyBinding<Void>) -> Key? {
+    guard binding.warning != nil, binding.refusal == nil else { return binding.key }
+    dialog = .confirmation(binding)
+    return nil
   }
 
   // MARK: Drawing
 
   func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
-    top.drawWithControls(on: &canvas, theme: theme, cache: cache)
+    top.drawWithKeys(on: &canvas, theme: theme, cache: cache)
     guard let dialog else { return }
     let (area, footer) = Rect(canvas.size).split(bottom: 1)
     canvas.dim(in: area, theme.palette.dimmed)
@@ -125,13 +121,9 @@ struct ScreenStack {
     switch dialog {
     case .palette(let palette):
       palette.draw(on: &canvas, in: area, theme: theme)
-      paletteFooter(theme).draw(on: &canvas, in: footer)
-    case .confirmation(let control):
-      ConfirmationPane(control: control, theme: theme).draw(on: &canvas, in: area)
+      FooterBar(items: type(of: palette).footer, theme: theme).draw(on: &canvas, in: footer)
+    case .confirmation(let binding):
+      ConfirmationPane(binding: binding, theme: theme).draw(on: &canvas, in: area)
     }
-  }
-
-  private func paletteFooter(_ theme: Theme) -> FooterBar {
-    FooterBar(items: CommandPalette<Control>.footer, theme: theme)
   }
 }

@@ -110,48 +110,50 @@ struct InterviewDrill: Drill {
 
   private var moves: InterviewMoves { InterviewMoves(interview: interview, focus: focus) }
 
-  var controls: Controls? {
-    var standard = standardControls
-    if isAssigned, result == nil { standard.removeAll { $0.keys == "0" } }
-    guard !hasPendingWork else { return Controls(footer: standard) }
-    guard !isEditingText else {
-      return Controls(footer: [Control("enter", "answer"), Control("esc", "cancel")])
-    }
-    // An estimate can start with a zero.
-    if interview.openEstimate != nil { standard.removeAll { $0.key?.digit != nil } }
-    let offered = moves.all.map(\.control)
-    var footer = optionCount > 0 ? [Control("up down", focus.tab == 0 ? "select" : "scroll")] : []
-    footer += offered.filter { $0.key == .enter }
-    if !undoStack.isEmpty { footer.append(Control("z", "undo", command: "undo")) }
-    return Controls(
-      subject: moves.choice?.title ?? "", moves: offered.filter { $0.key != .enter }, barHeight: 1,
-      footer: footer + standard)
+  var pageID: AnyHashable? {
+    interview.stage == .followUps ? [interview.moves.count, focus.showsReasons ? 1 : 0] : nil
   }
 
-  mutating func update(_ input: Key, on size: Size) -> [Request] {
+  var keymap: Keymap<InterviewMoves.Action> {
+    var standard = standardBindings
+    // An estimate can start with a zero.
+    if isAssigned && result == nil || interview.openEstimate != nil {
+      standard.removeAll { $0.key?.digit == 0 }
+    }
+    guard !hasPendingWork else { return Keymap(footer: standard) }
+    let cancel = Binding("esc", "cancel", .clearFocus)
+    guard !isEditingText else { return Keymap(footer: Binding.input([("enter", "answer")]) + [cancel]) }
+    let undo = Binding("z", "undo", .undo, command: "undo")
+    var footer = focus.tab == 0 ? moves.answers : []
+    if footer.isEmpty, optionCount > 0 {
+      footer = Binding.input([("up down", focus.tab == 0 ? "select" : "scroll")])
+    }
+    footer += moves.all.filter { $0.key == .enter } + (undoStack.isEmpty ? [] : [undo])
+    let advice = moves.answers.isEmpty ? [] : [Binding.unavailable("enter", because: "Pick an option first.")]
+    return Keymap(
+      subject: moves.choice?.title ?? "", moves: moves.all.filter { $0.key != .enter }, barHeight: 1,
+      footer: footer + standard, others: [undo, cancel] + advice)
+  }
+
+  mutating func handle(_ input: Key, on size: Size) -> [Request]? {
     guard !hasPendingWork else { return [] }
     let screen = InterviewScreen(interview, focus: focus, size: size, theme: Theme())
-    let key = input.click.flatMap(screen.key) ?? input
+    let key = input.click.flatMap(screen.arrow) ?? input
     if !key.isMouse { status = "" }
     if navigate(key, on: screen) || edit(key) { return [] }
-    switch key {
-    case .escape: focus = InterviewScreen.Focus(selection: focus.selection)
-    case .character("z"): undo()
-    case .left, .right: if screen.isChoosing, let move = moves.step(by: key == .left ? -1 : 1) { make(move) }
-    default:
-      if let offer = moves.all.first(where: { $0.control.key == key }) {
-        return perform(offer.action)
-      } else {
-        let advice = interview.stage == .followUps ? "Select an answer first." : "You've already asked that."
-        status = key == .enter && optionCount > 0 ? advice : Controls.refusal(of: key)
-      }
-    }
+    guard key == .left || key == .right else { return nil }
+    if screen.isChoosing, let move = moves.step(by: key == .left ? -1 : 1) { make(move) }
     return []
   }
 
+  mutating func perform(_ action: InterviewMoves.Action, on size: Size) -> [Request] { perform(action) }
+
   private mutating func perform(_ action: InterviewMoves.Action) -> [Request] {
+    status = ""
     switch action {
     case .move(let move): make(move)
+    case .undo: undo()
+    case .clearFocus: focus = InterviewScreen.Focus(selection: focus.selection)
     case .closeReasons: focus = InterviewScreen.Focus()
     case .tryOut:
       let scenario = interview.blueprint.scenario(seed: interview.seed, isTest: false)
@@ -190,7 +192,7 @@ struct InterviewDrill: Drill {
       focus.scroll = 0
     } else if let index = key.click.flatMap(screen.choiceIndex) {
       select(index)
-    } else if let number = key.digit, interview.stage != .design, options.contains(number - 1) {
+    } else if let number = key.digit, interview.stage == .test, options.contains(number - 1) {
       select(number - 1)
     } else if let distance = key.scrollDistance(pageHeight: options.count / 2) {
       // A report goes on below its last failure.
@@ -249,7 +251,7 @@ struct InterviewDrill: Drill {
   /// What's going on, or what to do next.
   private var guidance: String {
     switch interview.stage {
-    case .requirements: return "Press Enter to ask each question. Whatever you don't ask about still applies."
+    case .requirements: return "Ask a question by its number. Whatever you don't ask about still applies."
     case .estimate: return interview.openEstimate?.advice ?? ""
     case .design:
       let busiest = interview.blueprint.demands.max { $0.load < $1.load }
@@ -274,7 +276,7 @@ struct InterviewDrill: Drill {
     finishWork()
     status = ""
     var made: Interview.Move?
-    switch PlainInterview(interview: interview).interpret(line, controls: controls) {
+    switch PlainInterview(interview: interview).interpret(line, keymap: keymap) {
     case .say(let lines): return (lines, [])
     case .open(let action): return ([], perform(action))
     case .undo: made = undo()

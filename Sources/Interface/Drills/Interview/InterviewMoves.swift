@@ -5,19 +5,18 @@ import Lessons
 import Stage
 import TUI
 
-/// The moves that the candidate can make now. It's the list that's shown, and the one that keys are looked
-/// up in.
+/// The moves that the candidate can make now, and their keys.
 struct InterviewMoves {
   enum Action {
     case move(Interview.Move)
-    case closeReasons
+    case closeReasons, undo, clearFocus
     /// Opens the design as a run with no failures but the candidate's own.
     case tryOut
     /// Opens the last test at the failure with this index, or else at its start.
     case watch(Int)
   }
 
-  typealias Offer = (control: Control, action: Action)
+  typealias Offer = KeyBinding<Action>
 
   let interview: Interview
   let focus: InterviewScreen.Focus
@@ -29,24 +28,23 @@ struct InterviewMoves {
 
   var all: [Offer] {
     let proceed = offer("enter", "continue", .next)
-    let tryOut: Offer = (Control("t", "Try it out", command: "try"), .tryOut)
+    let tryOut = Offer("t", "Try it out", .tryOut, command: "try")
     let revise = offer("r", "Revise", .revise)
     switch interview.stage {
     case .requirements where interview.hasQuestionsLeft:
       let warning = "You can't come back to ask more questions."
-      return ask + [offer("n", "Start estimating", .next, warning: warning)]
+      return [offer("n", "Start estimating", .next, warning: warning)]
     case .estimate where interview.openEstimate != nil:
       let skip = offer("s", "Skip this estimate", .estimate(nil), warning: "You can't come back to it.")
       return focus.typed.isEmpty ? [skip] : []
     case .design: return changes + [tryOut, moveOn, offer("enter", "test", .test)]
     case .test where interview.hasPassedRound:
-      return [watch, tryOut, revise, offer("enter", "move on", .next, warning: moveOn.control.warning)]
+      return [watch, tryOut, revise, offer("enter", "move on", .next, warning: moveOn.warning)]
     case .test: return [watch, tryOut, revise, moveOn, offer("enter", "revise", .revise)]
     case .followUps where interview.openFollowUp != nil && focus.showsReasons:
-      return [(Control("enter", "continue"), .closeReasons)]
+      return [Offer("enter", "continue", .closeReasons)]
     case .followUps where interview.openFollowUp != nil:
-      let skip = offer("n", "Skip the rest", .next, warning: "You can't come back to them.")
-      return [skip] + (focus.answer.map { [offer("enter", "answer", .answer($0))] } ?? [])
+      return [offer("n", "Skip the rest", .next, warning: "You can't come back to them.")]
     case .requirements, .estimate, .curveball, .followUps: return [proceed]
     case .verdict: return [tryOut]
     }
@@ -62,21 +60,26 @@ struct InterviewMoves {
 
   private func offer(_ key: String, _ label: String, _ move: Interview.Move, warning: String? = nil) -> Offer
   {
-    (Control(key, label, command: move.line, warning: warning), .move(move))
+    Offer(key, label, .move(move), command: move.line, warning: warning)
   }
 
-  private var ask: [Offer] {
-    guard let question = interview.brief.questions[ifPresent: focus.selection],
-      !interview.asked.contains(question.id)
-    else { return [] }
-    return [offer("enter", "ask", .ask(question.id))]
+  /// The keys that pick a question to ask, or an answer to a follow-up.
+  var answers: [Offer] {
+    if interview.stage == .followUps, !focus.showsReasons, let followUp = interview.openFollowUp {
+      return Offer.answers(count: followUp.options.count, selected: focus.answer) { .move(.answer($0)) }
+    }
+    guard interview.stage == .requirements, interview.hasQuestionsLeft else { return [] }
+    let questions = interview.brief.questions
+    return Offer.answers(count: questions.count, selected: focus.selection, verb: "ask") {
+      .move(.ask(questions[$0].id))
+    }
   }
 
   private var watch: Offer {
     let index = focus.answer ?? 0
     return interview.timedFailures.isEmpty
-      ? (Control("w", "Watch the test", command: "watch"), .watch(0))
-      : (Control("w", "Watch failure \(index + 1)", command: "watch \(index + 1)"), .watch(index))
+      ? Offer("w", "Watch the test", .watch(0), command: "watch")
+      : Offer("w", "Watch failure \(index + 1)", .watch(index), command: "watch \(index + 1)")
   }
 
   private var moveOn: Offer {

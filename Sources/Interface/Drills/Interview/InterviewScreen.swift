@@ -127,11 +127,9 @@ struct InterviewScreen {
   /// Returns the tab that a key or a click switches to, if any.
   func tab(after key: Key) -> Int? { tabBar.index(after: key, in: tabRow) }
 
-  /// Returns the key that a click on a question, an answer or an arrow stands for.
-  func key(at point: Point) -> Key? {
-    guard isChoosing else { return nil }
-    if stage == .design { return choiceList.arrow(at: point, in: editorAreas.list) }
-    return (isTalking ? conversation : text)?.key(at: point)
+  /// Returns the key that a click on one of the selected choice's arrows stands for.
+  func arrow(at point: Point) -> Key? {
+    isChoosing && stage == .design ? choiceList.arrow(at: point, in: editorAreas.list) : nil
   }
 
   /// Returns the index of the choice whose row or card is at a point.

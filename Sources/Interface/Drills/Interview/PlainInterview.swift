@@ -18,20 +18,20 @@ struct PlainInterview {
   private var notes: InterviewNotes { InterviewNotes(interview: interview) }
   private var isDesigning: Bool { interview.stage == .design || interview.stage == .test }
 
-  func interpret(_ line: String, controls: Controls?) -> Intent {
+  func interpret(_ line: String, keymap: Keymap<InterviewMoves.Action>) -> Intent {
     let words = line.split(whereSeparator: \.isWhitespace).map(String.init)
     let command = words.joined(separator: " ")
     switch command {
     case "": return .say([prompt])
     case "help", "?":
       let rest = "`notes` reviews what you know, `look` repeats this stage, and `moves` lists these:"
-      return .say(InterviewNotes.rules.map(\.line) + [prompt, .text(rest)] + (controls?.lines ?? []))
+      return .say(InterviewNotes.rules.map(\.line) + [prompt, .text(rest)] + keymap.lines)
     case "look": return .say(stage(withNotebook: false))
     case "notes": return .say(notes.notebook.map(\.line))
     case "design" where ![.requirements, .estimate].contains(interview.stage):
       return .say(notes.whiteboard.map(\.line))
     case "choices" where isDesigning: return .say(choices)
-    case "try" where controls?.all.contains { $0.command == command } == true: return .open(.tryOut)
+    case "try" where keymap.listed.contains { $0.command == command }: return .open(.tryOut)
     case _ where words[0] == "watch":
       guard interview.report != nil else { return .say([.text("There's no test to watch yet."), prompt]) }
       let numbers = 1...max(1, interview.timedFailures.count)

@@ -185,7 +185,8 @@ struct Duty: Sendable {
     return true
   }
 
-  private mutating func obey(_ order: Console.Order) {
+  mutating func obey(_ order: Console.Order) {
+    status = ""
     console.openGroup = nil
     switch order {
     case _ where shift.isOver: status = "The incident is over."
@@ -238,55 +239,50 @@ struct Duty: Sendable {
     shift.phase == .quiet || hasPendingWork && shift.second < attempt.second
   }
 
-  private var moves: (subject: String, offers: [Console.Offer]) {
-    situation.isOpen ? console.moves(in: situation) : ("", [])
-  }
+  private typealias Offer = Console.Offer
 
-  private var footerOffers: [Console.Offer] {
-    guard situation.isOpen else { return [] }
-    var offers: [Console.Offer] = [
-      (Control(".", "+\(Console.stepSeconds) s", command: "wait"), .wait(seconds: Console.stepSeconds))
+  private static let undoOffer = Offer("z", "undo", .undo, command: "undo")
+
+  private var footerOffers: [Offer] {
+    var offers = [
+      Offer(".", "+\(Console.stepSeconds) s", .wait(seconds: Console.stepSeconds), command: "wait")
     ]
-    if !undoStack.isEmpty { offers.append((Control("z", "undo", command: "undo"), .undo)) }
-    offers.append((Control("H", "hint", command: "hint"), .askColleague))
-    if !isLive { offers.insert((Control("space", isRunning ? "pause" : "run"), .togglePause), at: 0) }
+    if !undoStack.isEmpty { offers.append(Self.undoOffer) }
+    offers.append(Offer("H", "hint", .askColleague, command: "hint"))
+    if !isLive { offers.insert(Offer("space", isRunning ? "pause" : "run", .togglePause), at: 0) }
     // A live shift is allowed more time, so going live later would excuse a delay after the fact.
     if !isLive, targetSecond == 0 {
-      offers.append(
-        (Control("l", "go live", warning: "The clock won't stop again in this incident."), .goLive))
+      offers.append(Offer("l", "go live", .goLive, warning: "The clock won't stop again in this incident."))
     }
-    return offers + [
-      (Control("+", "faster"), .changeSpeed(by: 1)), (Control("-", "slower"), .changeSpeed(by: -1)),
-    ]
+    return offers + [Offer("+ =", "faster", .changeSpeed(by: 1)), Offer("-", "slower", .changeSpeed(by: -1))]
   }
 
-  var controls: Controls {
-    guard !isCatchingUp else { return Controls(footer: []) }
+  var keymap: Keymap<Console.Order> {
+    guard !isCatchingUp else { return Keymap(footer: []) }
     if console.searchField != nil {
-      return Controls(footer: [Control("enter", "done"), Control("esc", "cancel")])
+      return Keymap(footer: Offer.input([("enter", "done"), ("esc", "cancel")]))
     }
     let isSearch = !console.browser.query.isEmpty && console.openGroup == nil
-    let arrows = Control("up down", console.tab.selects && !isSearch ? "select" : "scroll")
-    var footer = [console.openGroup == nil ? arrows : Control("esc", "cancel")] + footerOffers.map(\.control)
-    if isSearch { footer.insert(Control("esc", "close"), at: 1) }
-    footer.insert(Control("/", "search"), at: console.tab == .logs ? 1 : footer.count)
-    let (subject, offers) = moves
-    return Controls(
-      subject: subject, moves: offers.map(\.control), barHeight: ConsoleScreen.barHeight, footer: footer)
+    let arrows = ("up down", console.tab.selects && !isSearch ? "select" : "scroll")
+    let search = Offer.input([("/", "search")])
+    var footer = Offer.input([console.openGroup == nil ? arrows : ("esc", "cancel")])
+    if console.tab == .logs { footer += search }
+    if isSearch { footer += Offer.input([("esc", "close")]) }
+    if situation.isOpen { footer += footerOffers }
+    if console.tab != .logs { footer += search }
+    guard situation.isOpen else { return Keymap(barHeight: ConsoleScreen.barHeight, footer: footer) }
+    let (subject, offers) = console.moves(in: situation)
+    // Even when it isn't on offer, undo explains itself.
+    return Keymap(
+      subject: subject, moves: offers, barHeight: ConsoleScreen.barHeight, footer: footer,
+      others: [Self.undoOffer])
   }
 
-  /// Returns false if the key has no use at the console.
-  mutating func update(_ key: Key, on size: Size) -> Bool {
+  /// Looks around. Returns false if the input has no use at the console.
+  mutating func handle(_ input: Key, on size: Size) -> Bool {
     if isCatchingUp { return true }
-    if console.navigate(key, situation, on: size) {
-      if !key.isMouse { status = "" }
-      return true
-    }
-    let offered = (moves.offers + footerOffers).first { $0.control.key == key }?.order
-    // Even when it isn't on offer, undo explains itself.
-    guard let order = situation.isOpen && key == .character("z") ? .undo : offered else { return false }
-    status = ""
-    obey(order)
+    guard console.navigate(input, situation, on: size) else { return false }
+    if !input.isMouse { status = "" }
     return true
   }
 
@@ -315,9 +311,9 @@ struct Duty: Sendable {
     return [.heading("On call: \(situation.alert.title)")] + plain.status + notice + [.text(next)]
   }
 
-  mutating func respond(to line: String, controls: Controls?) -> [ProseLine] {
+  mutating func respond(to line: String, moves: [ProseLine]) -> [ProseLine] {
     while hasPendingWork { doPendingWork() }
-    let (answer, order) = PlainConsole(situation: situation, moves: controls?.lines ?? []).respond(to: line)
+    let (answer, order) = PlainConsole(situation: situation, moves: moves).respond(to: line)
     guard let order else { return answer }
     var lines = answer
     let actionCount = shift.actions.count
@@ -326,7 +322,6 @@ struct Duty: Sendable {
     if shift.second > typedSecond {
       lines.append(.text("You waited \(shift.second - typedSecond) s for a change in flight."))
     }
-    status = ""
     obey(order)
     lines += shift.actions.dropFirst(actionCount).map {
       .text("Started: \($1.title). It takes \($1.seconds) s.")

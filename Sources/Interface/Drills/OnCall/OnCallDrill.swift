@@ -103,7 +103,6 @@ struct OnCallDrill: Drill {
 
   private mutating func obey(_ order: Debrief.Order) -> [Request] {
     switch order {
-    case .say(let message): status = message
     case .openLesson(let id): return [.openLesson(id, step: nil)]
     case .newCause:
       let incident = duty.shift.incident
@@ -142,42 +141,55 @@ struct OnCallDrill: Drill {
 
   var isEditingText: Bool { duty.console.searchField != nil }
 
-  var controls: Controls? {
-    guard bareResult == nil else { return Controls(footer: standardControls.filter { $0.keys != "0" }) }
-    var controls = visibleDebrief?.controls ?? duty.controls
-    if !isEditingText { controls.footer += standardControls.map { $0.keys == "0" ? startOver : $0 } }
-    if library?.coursework != nil, !canPractice { controls.footer.removeAll { $0.keys == "0" } }
-    return controls
+  var pageID: AnyHashable? { debrief?.isDiagnosed == false ? debrief?.form.answers.count : nil }
+
+  enum Action: Sendable {
+    case console(Console.Order)
+    case debrief(Debrief.Action)
+    case practiceFromStart
   }
 
-  private var startOver: Control {
+  var keymap: Keymap<Action> {
+    let standard = standardBindings.filter { $0.key?.digit != 0 }
+    guard bareResult == nil else { return Keymap(footer: standard) }
+    var keymap = visibleDebrief?.keymap.map(Action.debrief) ?? duty.keymap.map(Action.console)
+    let canStartOver = library?.coursework == nil || canPractice
+    if !isEditingText { keymap.footer += (canStartOver ? [startOver] : []) + standard }
+    return keymap
+  }
+
+  private var startOver: Binding {
     if canPractice {
       let warning = debrief == nil ? "This practice run will be lost." : nil
-      return Control("0", "start over", command: "start over", warning: warning)
+      return Binding("0", "start over", .practiceFromStart, command: "start over", warning: warning)
     }
     var start = record
     start.lines = record.flags.map(\.rawValue)
     let hasBegun = start != record
     start.causeKey = nil
     let warning = "You've seen this incident now, so your next result will be marked as a repeat."
-    return Control(
-      "0", "start over", command: "start over", warning: hasBegun ? warning : nil,
-      request: .openDrill(.new(start.adding(hasBegun ? [.repeated] : []))))
+    return Binding(
+      "0", "start over", request: .openDrill(.new(start.adding(hasBegun ? [.repeated] : []))),
+      command: "start over", warning: hasBegun ? warning : nil)
   }
 
-  mutating func update(_ key: Key, on size: Size) -> [Request] {
-    if bareResult != nil {
-      status = Controls.refusal(of: key)
-    } else if key == .character("0"), canPractice, !isEditingText {
-      practiceFromStart()
-    } else if debrief?.isDiagnosed != true, duty.update(key, on: size) {
+  mutating func perform(_ action: Action, on size: Size) -> [Request] {
+    status = ""
+    switch action {
+    case .console(let order):
+      duty.obey(order)
       startDebriefIfOver()
-    } else if visibleDebrief == nil {
-      status = Controls.refusal(of: key)
-    } else {
-      if !key.isMouse { status = "" }
-      if let order = debrief?.update(key, on: size) { return obey(order) }
+    case .debrief(let action): if let order = debrief?.perform(action) { return obey(order) }
+    case .practiceFromStart: practiceFromStart()
     }
+    return []
+  }
+
+  mutating func handle(_ input: Key, on size: Size) -> [Request]? {
+    guard bareResult == nil else { return nil }
+    if debrief?.isDiagnosed != true, duty.handle(input, on: size) { return [] }
+    guard visibleDebrief != nil, debrief?.handle(input, on: size) == true else { return nil }
+    if !input.isMouse { status = "" }
     return []
   }
 
@@ -208,7 +220,7 @@ struct OnCallDrill: Drill {
       return ([.text(status)] + introduce(), [])
     }
     guard let reply = debrief?.respond(to: line) else {
-      let lines = duty.respond(to: line, controls: controls)
+      let lines = duty.respond(to: line, moves: keymap.lines)
       guard startDebriefIfOver() else { return (lines, []) }
       let note = status.isEmpty ? [] : [ProseLine.text(status)]
       return (lines + note + introduce(), [])

@@ -3,28 +3,36 @@ import TUI
 
 /// The moves that can be made now, in words, grouped by what they act on.
 /// ```
-///  n2    c  Restart
-///  user  r  Read the greeting   w  Write "bye"                ?  2 more
+///  n2:    c  Restart
+///  user:  r  Read the greeting   w  Write "bye"                ?  More…
 /// ```
-/// Whatever doesn't fit is counted at the end, next to the key for the palette, which lists everything.
+/// Whatever doesn't fit gives way to the key for the palette, which lists everything.
 package struct ActionBar: Pane {
   package struct Button: Equatable, Sendable {
-    package let key: Key
+    /// The names of its keys, in the form that `Key.list` reads.
+    package let keys: String
     package let label: String
-    fileprivate let cap: String
+    /// Whether other buttons make room for this one.
+    let isPinned: Bool
 
-    /// - Parameter cap: What the key cap says, if it stands for more keys than the one that a click presses.
-    package init(_ key: Key, _ label: String, cap: String? = nil) {
-      self.cap = KeyCaps.cap(for: cap ?? key.description)
-      self.key = key
+    package init(keys: String, _ label: String, isPinned: Bool = false) {
+      self.keys = keys
       self.label = label
+      self.isPinned = isPinned
     }
+
+    package init(_ key: Key, _ label: String) { self.init(keys: key.description, label) }
+
+    /// Nil if the button has several keys.
+    package var key: Key? { Key(keys) }
+
+    fileprivate var width: Int { KeyCap(keys).text.columns + 1 + label.columns }
   }
 
   package struct Group: Equatable, Sendable {
     package let subject: String
-    package let buttons: [Button]
-    /// Whether the subject is the selection, whose color it then shares.
+    package fileprivate(set) var buttons: [Button]
+    /// Whether the subject is the selection.
     package let isSelected: Bool
 
     package init(_ subject: String, _ buttons: [Button], isSelected: Bool = false) {
@@ -32,19 +40,28 @@ package struct ActionBar: Pane {
       self.buttons = buttons
       self.isSelected = isSelected
     }
+
+    /// The colon keeps a short name from being taken for a key.
+    fileprivate var heading: String { subject.isEmpty || buttons.isEmpty ? subject : subject + ":" }
+
+    /// Removes the least important button. Returns false if they're all pinned.
+    fileprivate mutating func dropButton() -> Bool {
+      buttons.lastIndex { !$0.isPinned }.map { buttons.remove(at: $0) } != nil
+    }
   }
 
   /// A subject or a button, and where it's drawn.
   private struct Piece {
     let rect: Rect
     let spans: [Span]
-    let key: Key?
+    let isButton: Bool
   }
 
   /// Where rows may end, from the tidiest to the most compact.
   private enum Wrapping: CaseIterable { case afterEachGroup, betweenGroups, anywhere }
 
   private static let gap = 2
+  private static let more = Button(keys: "?", "More…", isPinned: true)
 
   package let groups: [Group]
   package var theme: Theme
@@ -65,62 +82,89 @@ package struct ActionBar: Pane {
     }
   }
 
-  /// Returns the key of the button at a point, if there is one.
-  package func key(at point: Point, in rect: Rect) -> Key? {
-    pieces(in: rect).first { $0.rect.contains(point) }?.key
-  }
+  package func fits(in rect: Rect) -> Bool { fitting(groups, in: rect, [.anywhere]) != nil }
 
-  package func fits(in rect: Rect) -> Bool {
-    flow(in: rect, wrapping: .anywhere).allSatisfy { $0.rect.y < rect.maxY }
-  }
-
-  /// Gives each group its own row if that fits, and otherwise runs them together.
+  /// Gives each group its own row if that fits. Otherwise it runs them together, or leaves out some buttons.
   private func pieces(in rect: Rect) -> [Piece] {
-    for wrapping in Wrapping.allCases {
-      let pieces = flow(in: rect, wrapping: wrapping)
+    let hasPins = groups.last?.buttons.contains(where: \.isPinned) == true
+    if let pieces = fitting(
+      groups, in: rect, hasPins ? [.afterEachGroup, .betweenGroups] : Wrapping.allCases)
+    {
+      return pieces
+    }
+    if hasPins, let pieces = keepingPinnedButtons(in: rect) { return pieces }
+    let width = Self.more.width
+    let moreRect = Rect(x: rect.maxX - 1 - width, y: rect.maxY - 1, width: width, height: 1)
+    var shown = flow(groups, in: rect, wrapping: .anywhere).prefix {
+      ($0.rect.y, $0.rect.maxX) < (moreRect.y, moreRect.x)
+    }
+    while shown.last?.isButton == false { shown.removeLast() }
+    return shown + [Piece(rect: moreRect, spans: spans(of: Self.more), isButton: true)]
+  }
+
+  /// Trims all groups but the first to one row, and the first to the rows above that.
+  private func keepingPinnedButtons(in rect: Rect) -> [Piece]? {
+    var (first, rest) = (groups[0], Array(groups.dropFirst()))
+    let (upper, lastRow) = rect.split(bottom: 1)
+    while fitting(rest, in: lastRow, [.anywhere]) == nil {
+      guard rest.indices.reversed().contains(where: { rest[$0].dropButton() }) else { return nil }
+      rest.removeAll { $0.buttons.isEmpty }
+    }
+    first.buttons.append(Self.more)
+    // Without a sender to name, the last row has room for more of the selection's moves.
+    let sharesRow = rest.allSatisfy(\.subject.isEmpty)
+    while fitting([first] + (sharesRow ? rest : []), in: sharesRow ? rect : upper, [.betweenGroups]) == nil {
+      guard first.dropButton() else { return nil }
+    }
+    return fitting([first] + rest, in: rect, Wrapping.allCases)
+  }
+
+  /// Returns the first of these layouts that fits.
+  private func fitting(_ groups: [Group], in rect: Rect, _ wrappings: [Wrapping]) -> [Piece]? {
+    for wrapping in wrappings {
+      let pieces = flow(groups, in: rect, wrapping: wrapping)
       if pieces.allSatisfy({ $0.rect.y < rect.maxY }) { return pieces }
     }
-    let all = flow(in: rect, wrapping: .anywhere)
-    let moreWidth = " ?  99 more".columns
-    let moreRect = Rect(x: rect.maxX - 1 - moreWidth, y: rect.maxY - 1, width: moreWidth, height: 1)
-    var shown = all.prefix { ($0.rect.y, $0.rect.maxX) < (moreRect.y, moreRect.x) }
-    if let last = shown.last, last.key == nil { shown.removeLast() }
-    let more = Button(.character("?"), "\(all.dropFirst(shown.count).count { $0.key != nil }) more")
-    return shown + [Piece(rect: moreRect, spans: spans(of: more), key: more.key)]
+    return nil
   }
 
-  private func flow(in rect: Rect, wrapping: Wrapping) -> [Piece] {
+  private func flow(_ groups: [Group], in rect: Rect, wrapping: Wrapping) -> [Piece] {
     var pieces: [Piece] = []
     let left = rect.x + 1
     var next = Point(left, rect.y)
-    func width(of spans: [Span]) -> Int { spans.reduce(0) { $0 + $1.text.columns } }
-    func add(_ spans: [Span], key: Key?, keepingRoomFor following: Int = 0) {
-      if next.x > left, next.x + width(of: spans) + following >= rect.maxX { next = Point(left, next.y + 1) }
-      let area = Rect(x: next.x, y: next.y, width: min(width(of: spans), rect.width - 2), height: 1)
-      pieces.append(Piece(rect: area, spans: spans, key: key))
-      next.x = area.maxX + Self.gap
+    func add(_ spans: [Span], isButton: Bool = false) {
+      let width = spans.reduce(0) { $0 + $1.text.columns }
+      if next.x > left, next.x + width >= rect.maxX { next = Point(left, next.y + 1) }
+      let area = Rect(x: next.x, y: next.y, width: min(width, rect.width - 2), height: 1)
+      pieces.append(Piece(rect: area, spans: spans, isButton: isButton))
+      next.x = area.maxX + (isButton ? Self.gap : 1)
     }
-    let subjectWidth = wrapping == .afterEachGroup ? groups.map(\.subject.columns).max() ?? 0 : 0
+    let headingWidth = wrapping == .afterEachGroup ? groups.map(\.heading.columns).max() ?? 0 : 0
     for group in groups {
-      let groupWidth = group.buttons.reduce(group.subject.columns) {
-        $0 + width(of: spans(of: $1)) + Self.gap
+      // A subject always shares a row with its first button.
+      let unbroken = group.buttons.prefix(wrapping == .anywhere ? 1 : .max)
+      let width = unbroken.reduce(group.subject.columns) { $0 + $1.width + Self.gap }
+      if next.x > left, wrapping == .afterEachGroup || next.x + 1 + width >= rect.maxX {
+        next = Point(left, next.y + 1)
+      } else if next.x > left {
+        next.x -= 1
+        add([Span("│", theme.style(.faint))])
       }
-      let startsRow =
-        wrapping == .afterEachGroup || wrapping == .betweenGroups && next.x + 1 + groupWidth >= rect.maxX
-      if next.x > left { next = startsRow ? Point(left, next.y + 1) : Point(next.x + 1, next.y) }
-      if subjectWidth > 0 || !group.subject.isEmpty {
-        let style = group.isSelected ? theme.style(.accent).adding(.bold) : theme.style(.muted)
-        let firstWidth = group.buttons.first.map { width(of: spans(of: $0)) + Self.gap } ?? 0
-        add([Span(group.subject.padded(to: subjectWidth), style)], key: nil, keepingRoomFor: firstWidth)
+      if headingWidth > 0 || !group.heading.isEmpty {
+        let style = group.isSelected ? Style(attributes: .bold) : theme.style(.muted)
+        add([Span(group.heading.padded(to: headingWidth), style)])
       }
-      for button in group.buttons { add(spans(of: button), key: button.key) }
+      for button in group.buttons { add(spans(of: button), isButton: true) }
     }
     return pieces
   }
 
   private func spans(of button: Button) -> [Span] {
-    let label =
-      button.key == cursor ? Span("►" + button.label, theme.style(.selection)) : Span(" " + button.label)
-    return [Span(button.cap, theme.palette.keyCap), label]
+    let cap = KeyCap(button.keys)
+    let key = cap.isRange ? cap.keys.first : cap.keys.last
+    let hasCursor = cursor != nil && key == cursor
+    let label = Span(
+      (hasCursor ? "►" : " ") + button.label, hasCursor ? theme.style(.selection) : .plain, key: key)
+    return cap.spans(theme: theme) + [label]
   }
 }

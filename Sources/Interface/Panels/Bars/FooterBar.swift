@@ -3,14 +3,14 @@ import TUI
 
 /// The row of key caps at the bottom of the screen. Keys that don't fit are left out, starting at the end.
 package struct FooterBar: Pane {
-  package var items: [(key: String, label: String)]
+  package var items: [KeyHint]
 
   /// The number of trailing items, typically just help, that are always visible at the right edge.
   package var pinnedCount: Int
 
   package var theme: Theme
 
-  package init(items: [(key: String, label: String)], pinnedCount: Int = 0, theme: Theme) {
+  package init(items: [KeyHint], pinnedCount: Int = 0, theme: Theme) {
     self.items = items
     self.pinnedCount = min(pinnedCount, items.count)
     self.theme = theme
@@ -21,12 +21,6 @@ package struct FooterBar: Pane {
       for group in groups(in: rect) { group.keys.draw(on: &canvas, at: Point(group.x, rect.y), theme: theme) }
       theme.applyASCIIFallback(&canvas, in: rect)
     }
-  }
-
-  /// Returns the key whose item is drawn at a point, or nil if there's no single key there.
-  package func key(at point: Point, in rect: Rect) -> Key? {
-    guard point.y == rect.y else { return nil }
-    return groups(in: rect).compactMap { $0.keys.key(atOffset: point.x - $0.x) }.first
   }
 
   /// Returns the keys on the left and the pinned ones on the right, each with its first column.

@@ -26,10 +26,11 @@ package struct StatusBar: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.withClip(to: rect) { canvas in
-      for (row, line) in lines(width: rect.width - 2 - margin.columns, rows: rect.height).enumerated() {
+      let lines = lines(width: rect.width - 2 - margin.columns, rows: rect.height)
+      let rows = KeyMentions.spans(of: lines, style: margin.isEmpty ? theme.style(.muted) : .plain)
+      for (y, spans) in zip(rect.y..., rows) {
         canvas.write(
-          [Span(margin, theme.style(.waiting)), Span(line, margin.isEmpty ? theme.style(.muted) : .plain)],
-          at: Point(rect.x + 1, rect.y + row), width: rect.width - 2)
+          [Span(margin, theme.style(.waiting))] + spans, at: Point(rect.x + 1, y), width: rect.width - 2)
       }
       theme.applyASCIIFallback(&canvas, in: rect)
     }

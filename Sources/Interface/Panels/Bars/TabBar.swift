@@ -7,19 +7,19 @@ import TUI
 ///  Tab  [Picture] Space-time  Events
 /// ```
 package struct TabBar: Pane {
-  private let cap: String
+  private let cap: KeyCap
   private let labels: [String]
   private let selectedIndex: Int?
   private let theme: Theme
 
   package init(_ titles: [String], selectedIndex: Int?, keys: String = "tab", theme: Theme) {
-    cap = KeyCaps.cap(for: keys)
+    cap = KeyCap(keys)
     labels = titles.enumerated().map { $0 == selectedIndex ? "[\($1)]" : " \($1) " }
     self.selectedIndex = selectedIndex
     self.theme = theme
   }
 
-  var width: Int { cap.columns + labels.map(\.columns).reduce(0, +) }
+  var width: Int { cap.text.columns + labels.map(\.columns).reduce(0, +) }
 
   /// Returns the tab that a key or a click opens, if any.
   package func index(after key: Key, in rect: Rect) -> Int? {
@@ -32,7 +32,7 @@ package struct TabBar: Pane {
 
   /// Returns the tab that a click opens. The key cap opens the next one.
   func index(atColumn column: Int, in rect: Rect) -> Int? {
-    var end = rect.x + cap.columns
+    var end = rect.x + cap.text.columns
     if column < end { return index(after: .tab, in: rect) }
     return labels.firstIndex { label in
       end += label.columns
@@ -44,7 +44,7 @@ package struct TabBar: Pane {
     let spans = labels.enumerated().map {
       Span($1, $0 == selectedIndex ? Style(attributes: .bold) : theme.style(.muted))
     }
-    canvas.write([Span(cap, theme.palette.keyCap)] + spans, at: rect.origin, width: rect.width)
+    canvas.write(cap.spans(theme: theme) + spans, at: rect.origin, width: rect.width)
     theme.applyASCIIFallback(&canvas, in: rect)
   }
 }

@@ -30,7 +30,7 @@ package struct ViewTabs: Equatable, Sendable {
 
   private func drawPictureButton(on canvas: inout Canvas, in rect: Rect, theme: Theme) {
     guard let title = otherPictures.first, let key = Key(Self.pictureKey) else { return }
-    let cap = Span(KeyCaps.cap(for: Self.pictureKey), theme.palette.keyCap)
+    let cap = Span(KeyCap(Self.pictureKey).text, theme.palette.keyCap)
     let labels = otherPictures.count == 1 ? [title, "Picture"] : ["More pictures…", "Pictures…"]
     let buttons = labels.map { [cap, Span(" \($0)")] }
     guard let spans = buttons.first(where: { $0.columns <= rect.width }) else { return }

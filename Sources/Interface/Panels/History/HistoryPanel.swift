@@ -126,7 +126,7 @@ struct HistoryPanel: Panel {
         .init(.enter, label), .init(.character("!"), "No order fits \(letter)"), .init(.escape, "Clear"),
       ]
     } else if isOrdering {
-      status.buttons = [.init(.down, "Select an operation", cap: "up down")]
+      status.buttons = [.init(keys: "up down", "Select an operation")]
     }
     return status
   }

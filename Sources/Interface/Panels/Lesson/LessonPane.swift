@@ -179,19 +179,8 @@ package struct LessonPane: Pane {
   /// Returns the keys that continue from the page, most important first.
   ///
   /// - Parameter rect: Where the page is drawn, or nil if it isn't on the screen.
-  func keys(in rect: Rect?) -> [KeyCaps.Item] {
+  func keys(in rect: Rect?) -> [KeyHint] {
     view.keys(hasMore: rect.map(hasMore) ?? false).filter { offersEnter || $0.key != "enter" }
-  }
-
-  /// Returns the key that's drawn at a point, for the mouse.
-  package func key(at point: Point, in rect: Rect) -> Key? {
-    let area = textArea(in: rect)
-    if area.contains(point) {
-      let sheets = sheets(in: rect)
-      return sheets[ifPresent: visibleIndex(among: sheets)]?[ifPresent: point.y - area.y]?.key
-    }
-    guard Form(rect) == .column, point.y == rect.maxY - 1 else { return nil }
-    return keyCaps(in: rect).key(atOffset: point.x - area.x)
   }
 
   private func keyCaps(in rect: Rect) -> KeyCaps {
@@ -211,7 +200,7 @@ extension LessonView {
   /// Whether the page says if an answer was right.
   var hasVerdict: Bool { !isLessonFinished && (quiz?.state == .scored || !scoredPredictions.isEmpty) }
 
-  fileprivate func keys(hasMore: Bool) -> [KeyCaps.Item] {
+  fileprivate func keys(hasMore: Bool) -> [KeyHint] {
     let hint = offersSolution ? [("H", "show me")] : hasMoreHints && !isTaskDone ? [("H", "hint")] : []
     if !recap.isEmpty, !isLessonFinished {
       return [("enter", hasMore ? "more" : "finish")]
@@ -222,7 +211,7 @@ extension LessonView {
     if isLessonFinished { return [("enter", finalKeyLabel)] }
     if isTaskDone { return [("enter", "next")] }
     if let quiz {
-      return quiz.picked == nil ? [("1-\(quiz.options.count)", "answer")] : [("enter", "submit")]
+      return quiz.picked == nil ? [("1-\(quiz.options.count)", "answer")] : [("enter", "answer")]
     }
     if let run {
       if isPlaying { return [("enter", "skip ahead")] }

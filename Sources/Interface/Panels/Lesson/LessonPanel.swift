@@ -64,7 +64,7 @@ struct LessonPanel: Panel {
     pane(in: context, theme: frame.theme)?.draw(on: &canvas, in: rect)
   }
 
-  func pageKeys(in context: ViewContext) -> [KeyCaps.Item] {
+  func pageKeys(in context: ViewContext) -> [KeyHint] {
     guard context.rect.map(LessonPane.Form.init) != .column else { return [] }
     return pane(in: context)?.keys(in: context.rect) ?? []
   }
@@ -79,9 +79,6 @@ struct LessonPanel: Panel {
     case .advance:
       guard let rect = context.rect, pane(in: context)?.hasMore(in: rect) == true else { return nil }
       sheet += 1
-    case .click(let click):
-      guard let rect = context.rect, let pane = pane(in: context) else { return nil }
-      return pane.key(at: click.point, in: rect).map { [.press($0)] }
     case .hintRevealed:
       sheet = 0
       isHintNew = true

@@ -33,7 +33,7 @@ package struct CommandPalette<Action: Sendable>: Sendable {
   }
 
   /// The keys for the screen's footer.
-  package static var footer: [(key: String, label: String)] {
+  package static var footer: [KeyHint] {
     [("enter", "choose"), ("up down", "move"), ("esc", "close")]
   }
 
@@ -186,7 +186,7 @@ package struct CommandPalette<Action: Sendable>: Sendable {
   }
 
   private func drawRows(from firstIndex: Int, on canvas: inout Canvas, in rect: Rect, theme: Theme) {
-    let caps = rows.map { $0.key.isEmpty ? "" : KeyCaps.cap(for: $0.key) }
+    let caps = rows.map { KeyCap($0.key).text }
     let keyWidth = caps.map(\.columns).max() ?? 0
     let titleWidth = min(rect.width * 3 / 5, rows.map(\.title.columns).max() ?? 0)
     for (y, index) in zip(rect.y..<rect.maxY, firstIndex...) {

@@ -10,8 +10,6 @@ package enum Intent: Sendable {
   case focus(PanelID)
   /// Closes the current view, so that the main area shows the cluster diagram again.
   case closeView
-  /// Does what a key would do.
-  case press(Key)
   /// Opens the command prompt, prefilled with the given text.
   case prompt(String)
   /// Runs a command as if the learner had typed it, so that it counts toward the lesson's task.

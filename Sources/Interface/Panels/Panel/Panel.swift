@@ -40,7 +40,7 @@ protocol Panel: Sendable {
 
   /// Returns the keys that continue from the panel's page, if the footer has to show them. The context's
   /// `rect` is nil while the panel is hidden.
-  func pageKeys(in context: ViewContext) -> [KeyCaps.Item]
+  func pageKeys(in context: ViewContext) -> [KeyHint]
 
   /// Handles an event. Returns the changes that the panel requests, or nil to get the event's default
   /// behavior.
@@ -56,7 +56,7 @@ extension Panel {
   func map(in rect: Rect, _ context: ViewContext) -> StageMap? { nil }
   func describe(in context: ViewContext) -> [String] { [] }
   func status(in context: ViewContext) -> PanelStatus { PanelStatus() }
-  func pageKeys(in context: ViewContext) -> [KeyCaps.Item] { [] }
+  func pageKeys(in context: ViewContext) -> [KeyHint] { [] }
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? { nil }
 
   static var id: PanelID { info.id }

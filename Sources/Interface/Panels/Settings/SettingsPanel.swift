@@ -211,7 +211,7 @@ struct SettingsPanel: Panel {
     let belongsToLesson = context.lessonPanels.contains(Self.id)
     let isMixed = context.lesson?.page.activity?.isAboutSettings == false
     let buttons: [ActionBar.Button] = [
-      .init(.down, "Choose a setting", cap: "up down"), .init(.right, "Change it", cap: "left right"),
+      .init(keys: "up down", "Choose a setting"), .init(keys: "left right", "Change it"),
     ]
     return PanelStatus(
       buttons: buttons

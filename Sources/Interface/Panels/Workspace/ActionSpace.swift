@@ -21,6 +21,8 @@ struct ActionSpace {
 
   /// About how long the bar can get in a single row.
   private let columns: Int
+  /// Free play has more moves than any bar could hold, so its bar leads with a few, and stays small.
+  var isFreePlay = false
 
   /// - Parameter activity: The page's rules, or nil if anything goes.
   init(_ activity: Activity?, roster: Roster) {
@@ -47,7 +49,9 @@ struct ActionSpace {
   }
 
   func rows(on size: Size) -> Int {
+    if isFreePlay { return size.height < 30 || size.width >= 200 ? 2 : 3 }
     // Wrapping leaves part of the first row empty.
-    columns <= size.width ? 1 : columns <= 2 * size.width - 12 || ScreenLayout.fitsOnlyOnePanel(size) ? 2 : 3
+    return columns <= size.width
+      ? 1 : columns <= 2 * size.width - 12 || ScreenLayout.fitsOnlyOnePanel(size) ? 2 : 3
   }
 }

@@ -148,6 +148,7 @@ package struct Workspace: Sendable {
     let size = size ?? context.size
     var actions =
       context.hasActionBar ? ActionSpace(context.lesson?.page.activity, roster: context.roster) : nil
+    actions?.isFreePlay = context.lesson == nil
     actions?.isMenuOpen = context.isMenuOpen
     return ScreenLayout(
       size, lesson: lessonSpace(for: size, in: context), companions: companions(in: context),

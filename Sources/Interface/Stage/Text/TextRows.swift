@@ -48,9 +48,9 @@ package struct TextRows {
     let indent = prefix.reduce(0) { $0 + $1.text.columns }
     for (index, line) in TextFlow(Self.padKeys(in: text), width: max(1, width - indent)).lines.enumerated() {
       let margin = index == 0 ? prefix : [Span(String(repeating: " ", count: indent), fill ?? .plain)]
-      let body = line.runs.map { run in
-        let text = run.emphasis == .key ? run.text.replacing(Self.keyPadding, with: " ") : run.text
-        return Span(text, theme.style(run.emphasis, on: style))
+      let body = line.runs.flatMap { run -> [Span] in
+        guard run.emphasis == .key else { return [Span(run.text, theme.style(run.emphasis, on: style))] }
+        return KeyCap(run.text.replacing(Self.keyPadding, with: "")).spans(theme: theme)
       }
       rows.append(
         Row(spans: indent > 0 ? margin + body : body, fill: fill, isSelected: isSelected && index == 0))
@@ -91,6 +91,9 @@ package struct TextRows {
       let origin = Point(rect.x, rect.y + index)
       if let fill = row.fill {
         canvas.fill(Rect(x: rect.x, y: origin.y, width: rect.width, height: 1), with: Cell(" ", fill))
+      }
+      if let key = row.key {
+        canvas.addButton(key, in: Rect(x: rect.x, y: origin.y, width: rect.width, height: 1))
       }
       canvas.write(row.spans, at: origin, width: rect.width)
       if row.isSelected { canvas.moveCursor(to: origin) }

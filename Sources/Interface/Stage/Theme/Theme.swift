@@ -120,8 +120,9 @@ package struct Span: Equatable {
 }
 
 extension Canvas {
-  /// Applies one style to every cell in a rectangle.
+  /// Applies one style to every cell in a rectangle. Its keys no longer look like keys, or act like them.
   package mutating func dim(in rect: Rect, _ style: Style) {
+    removeButtons(in: rect)
     for y in rect.y..<rect.maxY {
       for x in rect.x..<rect.maxX { self[Point(x, y)].style = style }
     }

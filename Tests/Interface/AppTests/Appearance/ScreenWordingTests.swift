@@ -189,7 +189,9 @@ import Testing
       items: (0..<40).map { ("k\($0)", "does something") } + [("?", "help"), ("q", "leave")], pinnedCount: 2,
       theme: Theme())
     let rect = Rect(x: 0, y: 22, width: 80, height: 2)
-    let keys = (0..<80).flatMap { x in [22, 23].map { bar.key(at: Point(x, $0), in: rect) } }
+    var canvas = Canvas(Size(80, 24))
+    bar.draw(on: &canvas, in: rect)
+    let keys: [Key?] = canvas.buttons.map(\.key)
     #expect(keys.contains(Key("?")))
     #expect(!keys.contains(Key("…")))
   }

@@ -24,32 +24,32 @@ import Testing
     for row in CommandTable.bindings {
       for key in row.keys {
         let found = CommandTable.binding(for: key, in: row.panel ?? .diagram)
-        #expect(found?.keys == row.keys && found?.panel == row.panel && found?.help == row.help, "\(key)")
+        #expect(found?.keys == row.keys && found?.panel == row.panel && found?.label == row.label, "\(key)")
       }
     }
   }
 
   @Test func `every row has a title and a key or command, and its key names round-trip`() {
     for row in CommandTable.bindings {
-      #expect(!row.help.isEmpty && !(row.keys.isEmpty && row.example.isEmpty), "\(row.keys)")
+      #expect(!row.label.isEmpty && !(row.keys.isEmpty && row.command.isEmpty), "\(row.keys)")
       for key in row.keys { #expect(Key(key.description) == key) }
     }
   }
 
   @Test func `every command has a row with help`() {
     let documentedNames = Set(
-      CommandTable.bindings.compactMap { $0.example.split(separator: " ").first.map(String.init) })
+      CommandTable.bindings.compactMap { $0.command.split(separator: " ").first.map(String.init) })
     for name in CommandText.commandNames + CommandTable.names {
       #expect(documentedNames.contains(name), ":\(name) has no row in the table")
     }
-    let words = CommandTable.bindings.map { $0.example.split(separator: " ").map(String.init) }
+    let words = CommandTable.bindings.map { $0.command.split(separator: " ").map(String.init) }
     let settings = Set(words.filter { $0.first == "set" }.map { $0[1] })
     for name in Setting.names { #expect(settings.contains(name), ":set \(name) has no row in the table") }
   }
 
   @Test func `the help explains every command symbol on the timeline`() throws {
     let documentedSymbols = TimelinePane.markerHelp.map(\.symbol).joined(separator: " ").split(separator: " ")
-    let examples = CommandTable.bindings.compactMap { try? Self.exampleParser.parse($0.example) }
+    let examples = CommandTable.bindings.compactMap { try? Self.exampleParser.parse($0.command) }
     let commands = examples + [.set(parameter: "scheduling", to: .text("manual"))]
     for name in CommandText.commandNames where name != "op" {
       let command = try #require(commands.first { $0.name == name }, "\(name) has no example")
@@ -63,7 +63,7 @@ import Testing
   private static let exampleParser = CommandText(
     roster: Roster(nodes: ["n1", "n2", "n3"], clients: [Client(name: "user", near: "n1")]))
 
-  @Test(arguments: CommandTable.bindings.map(\.example).filter { !$0.isEmpty })
+  @Test(arguments: CommandTable.bindings.map(\.command).filter { !$0.isEmpty })
   func `every row's example command parses`(_ line: String) throws {
     if let command = try CommandParser.parseNamed(line) {
       #expect(try command.roundTrips())

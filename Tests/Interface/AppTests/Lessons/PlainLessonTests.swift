@@ -315,7 +315,7 @@ import Testing
     let ids = Self.lessonIDs
     let learner = try Self.learner(ofCourseLesson: ids[random.next(ids.count)])
     let inputs =
-      CommandTable.bindings.map(\.example)
+      CommandTable.bindings.map(\.command)
       + (CommandTable.bindings.flatMap(\.keys) + Key.moveKeys).map(\.description)
       + PlainCommand.names + [
         "", " ", "1", "2", "3", "4", "status n1", "status message", "play", "é\u{301}", "#",

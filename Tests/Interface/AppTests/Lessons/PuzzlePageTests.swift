@@ -192,7 +192,7 @@ import Testing
     var play = try open(pressing: "2 c 3 c enter enter")
     #expect(play.lesson?.origin(in: play.session) == .example)
     let row = try #require(play.renderScreen().rows.firstIndex { $0.contains("It is down.") })
-    _ = play.update(Mouse(.press, Point(8, row)), on: nil)
+    play.click(Point(8, row))
     #expect(play.lesson?.answers.map(\.isCorrect) == [true])
   }
 

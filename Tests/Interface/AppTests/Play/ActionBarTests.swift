@@ -38,6 +38,11 @@ import Testing
     var play = try PlayScreen.free("scatter-gather")
     press("1 7", &play)
     #expect(play.selection?.node == play.roster.id(named: "n17"))
+    for (keys, name) in [("1 0", "n10"), ("1", "n1"), ("1 2", "n12"), ("1", "n1"), ("2", "n2")] {
+      play.endKeySequence()
+      press(keys, &play)
+      #expect(play.selection?.node == play.roster.id(named: name))
+    }
   }
 
   @Test func `a client can be parted from its nearest node`() throws {
@@ -51,7 +56,7 @@ import Testing
     func groups(after lines: [String]) throws -> [ActionBar.Group] {
       var play = try PlayScreen.free("heartbeat-failover")
       for line in lines + ["node-view n3", "select n2"] { _ = play.run(line: line) }
-      return Actions(play).groups
+      return play.keymap.actionBar(theme: Theme()).groups
     }
     #expect(try groups(after: [fault]) == groups(after: []))
   }

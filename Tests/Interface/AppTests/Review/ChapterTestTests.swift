@@ -31,7 +31,7 @@ import Testing
 
   @Test func `a test shows no answers, and its questions don't come up for review`() throws {
     var app = try startTest()
-    try app.press(keys: "enter 1")
+    try app.press(keys: "enter down")
     #expect(course.progress.answers.isEmpty)
     try app.press(keys: "enter")
     #expect(app.review?.stage == .question(1) && !app.screenText.contains("This is"))
@@ -41,7 +41,7 @@ import Testing
 
   @Test func `one answer uses up the day's attempt, and the next starts with unseen questions`() throws {
     var app = try startTest()
-    try app.press(keys: "enter q enter o enter 1 enter esc")
+    try app.press(keys: "enter q enter o enter 1 esc")
     #expect(app.review?.stage == .question(1), "looking is free, and Esc doesn't give up")
     let seenQuestion = try #require(course.progress.answers.first)
     try app.press(keys: "q enter o")
@@ -137,7 +137,7 @@ import Testing
     #expect(app.openReview(.final) == nil)
     var started = try #require(app.review)
     _ = started.advance()
-    #expect(started.controls?[.character("q")]?.warning != nil)
+    #expect(started.keymap[.character("q")]?.warning != nil)
     #expect(try app.answerQuestions(wrongCount: wrongCount).count == 12)
     #expect(app.review?.score.isPassing == (wrongCount <= 2))
     #expect(app.screenText.contains("\(12 - wrongCount) of 12") && app.screenText.contains("pass mark is 10"))

@@ -133,7 +133,7 @@ extension App {
         item.question.options.firstIndex { $0.isCorrect == (asked.count >= wrongCount) })
       asked.append([item.lesson.id, item.question.id])
       try #require(asked.count <= 12)
-      try press(keys: "\(index + 1) enter")
+      try press(keys: review?.isTest == true ? "\(index + 1)" : "\(index + 1) enter")
     }
     return asked
   }

@@ -149,12 +149,12 @@ import Testing
 
   /// Whether the screen says what to press. It takes a status line, unless a page, a bar or a button does it.
   private static func givesGuidance(_ app: App) -> Bool {
-    if app.isInMenu { return !app.menu.view.status.isEmpty || app.menu.controls?[.enter] != nil }
+    if app.isInMenu { return !app.menu.view.status.isEmpty || app.menu.keymap[.enter] != nil }
     guard let player = app.screen as? ReplayScreen else {
       return app.play != nil || !app.screen.status.isEmpty
     }
     var canvas = Canvas(Size(80, 24))
-    player.drawWithControls(on: &canvas, theme: Theme())
+    player.drawWithKeys(on: &canvas, theme: Theme())
     let explainsWait = !player.hasPendingWork || canvas.rows.joined().contains("Preparing")
     return explainsWait && canvas.rows.last?.contains { $0 != " " } == true
   }

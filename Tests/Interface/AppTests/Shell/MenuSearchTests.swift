@@ -9,8 +9,8 @@ import Testing
 @Suite struct MenuSearchTests {
   private static func menu(finding text: String = "") -> Menu {
     var menu = AppFlowTests.Home().app().menu
-    _ = menu.update(.character("/"))
-    for scalar in text.unicodeScalars { _ = menu.update(.character(scalar)) }
+    _ = menu.update(.character("/"), on: Size(80, 24))
+    for scalar in text.unicodeScalars { _ = menu.update(.character(scalar), on: Size(80, 24)) }
     return menu
   }
 
@@ -23,7 +23,7 @@ import Testing
   func `a lesson is found by what it teaches`(_ text: String, _ id: String) {
     var menu = Self.menu(finding: text)
     #expect(menu.rows.first?.item == .lesson(id: id), "\(menu.rows.map(\.view.title))")
-    #expect(menu.update(.enter) == [.openLesson(id, step: nil)])
+    #expect(menu.update(.enter, on: Size(80, 24)) == [.openLesson(id, step: nil)])
   }
 
   @Test func `searching for CAP lists the CAP theorem first`() {
@@ -34,7 +34,9 @@ import Testing
 
   @Test func `a search from free play selects a system, although lessons match too`() {
     var menu = AppFlowTests.Home().app().menu
-    for key in [Key.tab, .tab] + "/raft".unicodeScalars.map(Key.character) { _ = menu.update(key) }
+    for key in [Key.tab, .tab] + "/raft".unicodeScalars.map(Key.character) {
+      _ = menu.update(key, on: Size(80, 24))
+    }
     #expect(menu.rows.first?.isLesson == true)
     #expect(menu.rows[menu.selectedIndex].item == .system("raft"))
   }
@@ -80,7 +82,7 @@ import Testing
   @Test func `Esc restores the full list and keeps the search result selected`() {
     var menu = Self.menu(finding: "TrueTime")
     let searchResult = menu.rows[menu.selectedIndex].item
-    _ = menu.update(.escape)
+    _ = menu.update(.escape, on: Size(80, 24))
     #expect(menu.query == nil && menu.rows.count > 20 && menu.rows[menu.selectedIndex].item == searchResult)
     menu = Self.menu(finding: "zebra")
     #expect(menu.rows.isEmpty && menu.status.contains("Nothing matches"))

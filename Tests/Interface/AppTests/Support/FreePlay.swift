@@ -43,7 +43,12 @@ extension PlayScreen {
     return letters(rows.joined()).contains(letters(text.replacing(#/</?kbd>/#, with: "")))
   }
 
-  var footer: [Footer.Item] { Footer(self).items }
+  var footer: [KeyHint] { keymap.footerBar(theme: Theme()).items }
+
+  /// Clicks a point, as the app would: a key that's drawn there is pressed.
+  mutating func click(_ point: Point) {
+    _ = update(renderScreen().key(at: point) ?? .mouse(Mouse(.press, point)), on: size)
+  }
 
   /// Returns the command line that a picker's row runs, or the text that it puts in the prompt.
   func line(of row: Picker.Row) -> String {

@@ -119,7 +119,7 @@ import Testing
     var screen = ReplayScreen(try replay(live, notes: notes))
     while screen.hasPendingWork { screen.doPendingWork() }
     var canvas = Canvas(Size(80, 24))
-    screen.drawWithControls(on: &canvas, theme: Theme())
+    screen.drawWithKeys(on: &canvas, theme: Theme())
     #expect(["One.", "Two."].allSatisfy(canvas.rows.joined().contains))
     for key in Key.list("esc ]") { _ = screen.update(key, on: canvas.size) }
     #expect(screen.replayed?.now == failureTime)

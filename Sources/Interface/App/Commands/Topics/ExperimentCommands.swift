@@ -8,7 +8,7 @@ import Panels
 struct ExperimentCommand: NamedCommand {
   static let name = "experiment"
   static let bindings = [
-    KeyBinding(
+    RunBinding(
       "E", "try an experiment or a challenge", example: "experiment 1",
       ExperimentCommand(number: nil)
     )
@@ -55,13 +55,12 @@ struct ExperimentCommand: NamedCommand {
   }
 }
 
-/// The entry that switches the background workload off and on.
+/// The key that switches the background traffic off and on.
 enum WorkloadKey: CommandDefinition {
   static let bindings = [
-    KeyBinding("", "switch the workload off or on", example: "set workload off") {
+    RunBinding("T", "turn the background traffic off or on", example: "set workload off") {
       SubmitCommand(.workload(isOn: !$0.world.isWorkloadOn))
     }
-    .suggested()
     .refused { $0.session.scenario.hasWorkload ? nil : .noWorkload }
   ]
 }

@@ -7,7 +7,7 @@ import Sessions
 struct ExportRunCommand: NamedCommand {
   static let name = "export"
   static let bindings = [
-    KeyBinding(
+    RunBinding(
       "X", "export this run to share it", example: "export html",
       ExportRunCommand())
   ]

@@ -51,7 +51,7 @@ struct DeliverCommand: UserCommand {
 
 /// How to type each fault, including the forms that the action bar doesn't offer.
 enum TypedFaults: CommandDefinition {
-  static let bindings: [KeyBinding] =
+  static let bindings: [RunBinding] =
     [
       .prompt(
         "clock ", "jump a clock by any amount, or change its rate", example: "clock n2 +400ms drift 50ppm"),
@@ -74,7 +74,7 @@ enum TypedFaults: CommandDefinition {
 
   private static let messageFaults = ["drop", "duplicate", "hold", "release", "deliver", "corrupt"].map {
     name in
-    KeyBinding.prompt("\(name) ", "\(name) a message", example: "\(name) n1>n2 replicate#1")
+    RunBinding.prompt("\(name) ", "\(name) a message", example: "\(name) n1>n2 replicate#1")
       .adding(.hiddenInNodeView)
       .refused { $0.world.hasInFlightMessages ? nil : .needsMessageInFlight }
   }

@@ -21,7 +21,7 @@ struct OpenPromptCommand: UserCommand {
 struct HelpCommand: SimpleCommand {
   static let name = "help"
   static let bindings = [
-    KeyBinding("? :", "list what you can do", HelpCommand())
+    RunBinding("? :", "list what you can do", HelpCommand())
   ]
   var traits: CommandTraits { .worksWhileComparing }
 
@@ -31,7 +31,7 @@ struct HelpCommand: SimpleCommand {
 /// Backs out of one thing, such as a comparison, a panel shown in place of the cluster, a node's view or
 /// a picked answer.
 struct CloseCommand: UserCommand {
-  static let bindings = [KeyBinding("esc", "close or cancel", CloseCommand())]
+  static let bindings = [RunBinding("esc", "close or cancel", CloseCommand())]
   var traits: CommandTraits { [.worksWhileComparing, .omittedFromPlainHelp] }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
@@ -75,7 +75,7 @@ struct CloseCommand: UserCommand {
 struct QuitCommand: SimpleCommand {
   static let name = "quit"
   static let bindings = [
-    KeyBinding.keyless("quit netsplit", QuitCommand())
+    RunBinding.keyless("quit netsplit", QuitCommand())
   ]
   var traits: CommandTraits { .worksWhileComparing }
 
@@ -86,13 +86,13 @@ struct QuitCommand: SimpleCommand {
 struct PreferenceCommand: NamedCommand {
   static let name = "set"
   static let bindings = [
-    KeyBinding.prompt("set theme ", "colors: dark, light or mono", example: "set theme light"),
-    KeyBinding.prompt("set glyphs ", "characters: braille, plain or ascii", example: "set glyphs ascii"),
-    KeyBinding.prompt(
+    RunBinding.prompt("set theme ", "colors: dark, light or mono", example: "set theme light"),
+    RunBinding.prompt("set glyphs ", "characters: braille, plain or ascii", example: "set glyphs ascii"),
+    RunBinding.prompt(
       "set stamps ", "space-time timestamps: none, lamport or vector", example: "set stamps vector"),
-    KeyBinding.prompt("set mouse ", "turn the mouse off to select text, or on", example: "set mouse off"),
-    KeyBinding.prompt("set motion ", "turn message animation on or off", example: "set motion off"),
-    KeyBinding.prompt("set speed ", "default playback speed", example: "set speed 1/4"),
+    RunBinding.prompt("set mouse ", "turn the mouse off to select text, or on", example: "set mouse off"),
+    RunBinding.prompt("set motion ", "turn message animation on or off", example: "set motion off"),
+    RunBinding.prompt("set speed ", "default playback speed", example: "set speed 1/4"),
   ]
 
   let setting: Setting

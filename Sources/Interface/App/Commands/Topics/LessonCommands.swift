@@ -16,7 +16,7 @@ extension CommandTopic {
 /// Handles the Enter key by running whichever command is the obvious next step.
 struct ConfirmCommand: UserCommand {
   static let bindings = [
-    KeyBinding(
+    RunBinding(
       "enter", "continue", example: "next", ConfirmCommand()
     )
   ]
@@ -81,7 +81,7 @@ struct NextCommand: SimpleCommand {
 struct PreviousCommand: SimpleCommand {
   static let name = "previous"
   static let bindings = [
-    KeyBinding("backspace", "previous page", PreviousCommand())
+    RunBinding("backspace", "previous page", PreviousCommand())
       .refused { $0.lesson == nil ? .needsLesson : nil }
   ]
 
@@ -95,7 +95,7 @@ struct PreviousCommand: SimpleCommand {
 /// The keys that scroll a long page, unless the focused panel scrolls instead.
 enum PagingKeys: CommandDefinition {
   static let bindings = [("pgup", -1), ("pgdn", 1)].map { key, step in
-    KeyBinding(key, "scroll the page", PanelEventCommand(event: .scroll(step), panel: .lesson))
+    RunBinding(key, "scroll the page", PanelEventCommand(event: .scroll(step), panel: .lesson))
       .refused { $0.lesson == nil ? .needsLesson : nil }
   }
 }
@@ -104,7 +104,7 @@ enum PagingKeys: CommandDefinition {
 struct AnswerCommand: NamedCommand {
   static let name = "answer"
   static let bindings = [
-    KeyBinding.prompt("answer ", "answer this page's question directly", example: "answer 2")
+    RunBinding.prompt("answer ", "answer this page's question directly", example: "answer 2")
       .refused { $0.lesson?.isQuestionOpen == true ? nil : .other("needs a question") }
   ]
 
@@ -145,7 +145,7 @@ struct SubmitAnswerCommand: UserCommand {
 struct HintCommand: SimpleCommand {
   static let name = "hint"
   static let bindings = [
-    KeyBinding("H", "hint", HintCommand()).refused { play in
+    RunBinding("H", "hint", HintCommand()).refused { play in
       guard let lesson = play.lesson else { return .needsLesson }
       return lesson.hasHelp ? nil : .noHint
     }
@@ -184,7 +184,7 @@ struct OpenChallengeCommand: UserCommand {
 /// Returns to the course menu, or to the review or the drill that opened the run.
 struct OpenMenuCommand: SimpleCommand {
   static let name = "lessons"
-  static let bindings = [KeyBinding("q", "leave this run", OpenMenuCommand())]
+  static let bindings = [RunBinding("q", "leave this run", OpenMenuCommand())]
   var traits: CommandTraits { .worksWhileComparing }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? { .request(.openMenu) }

@@ -10,16 +10,16 @@ import TUI
 /// Derives bindings from what a panel declares.
 enum PanelBindings {
   /// Returns the bindings for a panel's keys and for its `view` command.
-  static func all(of panel: PanelInfo) -> [KeyBinding] {
+  static func all(of panel: PanelInfo) -> [RunBinding] {
     let keys = panel.keys.map { binding(for: $0, in: panel.id) }
     guard let view = panel.view, let help = view.help else { return keys }
     return keys + [.keyless("view \(help)", ShowViewCommand(view: StagedView(panel: panel.id)))]
   }
 
-  private static func binding(for key: PanelKey, in panel: PanelID) -> KeyBinding {
+  private static func binding(for key: PanelKey, in panel: PanelID) -> RunBinding {
     let command = PanelEventCommand(event: .key(key.key), panel: panel)
-    return KeyBinding(key.key.description, key.help, example: key.example, command)
-      .modified { $0.panel = panel }
+    return RunBinding(key.key.description, key.help, example: key.example, command)
+      .modifyingAction { $0.panel = panel }
       .refused { play in
         guard let requirement = key.requirement, command.preview(in: play) == nil else { return nil }
         return .other(requirement)
@@ -91,7 +91,7 @@ extension ForwardedCommand {
 struct LabelCommand: ForwardedCommand {
   static let name = "label"
   static let bindings = [
-    KeyBinding.prompt(
+    RunBinding.prompt(
       "label ", "say how two events are ordered", example: "label n1 3 n2 5 before"
     )
   ]

@@ -5,7 +5,7 @@ import Figures
 struct ProblemsCommand: SimpleCommand {
   static let name = "problems"
   static let bindings = [
-    KeyBinding("!", "list your program's problems", ProblemsCommand())
+    RunBinding("!", "list your program's problems", ProblemsCommand())
       .refused { $0.world.hasPrograms ? nil : .other("only works when you run your own program") }
   ]
   var traits: CommandTraits { .omittedFromPlainHelp }

@@ -12,11 +12,11 @@ extension CommandTopic {
 /// The requests and the values that the action bar and the settings don't offer.
 enum TypedRequests: CommandDefinition {
   static let bindings = [
-    KeyBinding.prompt("op ", "send a request of your own", example: "op user write x 2")
+    RunBinding.prompt("op ", "send a request of your own", example: "op user write x 2")
       .refused { $0.world.schema.requests.isEmpty ? .noRequests : nil },
-    KeyBinding.prompt("set ", "give a setting an exact value", example: "set rule majority")
+    RunBinding.prompt("set ", "give a setting an exact value", example: "set rule majority")
       .refused { $0.world.schema.parameters.isEmpty ? .noSettings : nil },
-    KeyBinding.prompt(
+    RunBinding.prompt(
       "set scheduling ", "message delivery: automatic or manual", example: "set scheduling manual"),
   ]
 }

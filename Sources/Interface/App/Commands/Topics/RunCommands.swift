@@ -15,7 +15,7 @@ extension CommandTopic {
 struct BookmarkCommand: NamedCommand {
   static let name = "bookmark"
   static let bindings = [
-    KeyBinding("", "bookmark this run under a name", example: "bookmark alone") { play in
+    RunBinding("", "bookmark this run under a name", example: "bookmark alone") { play in
       OpenPromptCommand(text: "bookmark run\(play.session.bookmarks.count + 1)")
     }
   ]
@@ -37,7 +37,7 @@ struct BookmarkCommand: NamedCommand {
 struct RerunCommand: NamedCommand {
   static let name = "replay"
   static let bindings = [
-    KeyBinding(
+    RunBinding(
       "", "replay this run with one setting changed",
       example: "replay alone as majority with set rule majority"
     ) { play in
@@ -127,7 +127,7 @@ enum CompareCommand: NamedCommand {
 
   static let name = "compare"
   static let bindings = [
-    KeyBinding.prompt("compare ", "compare two runs side by side", example: "compare alone majority")
+    RunBinding.prompt("compare ", "compare two runs side by side", example: "compare alone majority")
       .refused { $0.controller.runNames.count > 1 ? nil : .other("needs two runs") }
   ]
 
@@ -189,7 +189,7 @@ extension CommandOutcome {
 struct SaveRunCommand: NamedCommand {
   static let name = "save-run"
   static let bindings = [
-    KeyBinding.prompt(
+    RunBinding.prompt(
       "save-run ", "save this run as a recording you can share", example: "save-run my.netsplit")
   ]
 

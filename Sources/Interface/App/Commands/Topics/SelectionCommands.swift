@@ -21,9 +21,9 @@ struct DigitCommand: UserCommand {
 
   let digit: Int
 
-  static func binding(for digit: Int) -> KeyBinding {
+  static func binding(for digit: Int) -> RunBinding {
     let help = "pick a numbered node or answer"
-    return KeyBinding("\(digit)", help, example: "select n1", DigitCommand(digit: digit))
+    return RunBinding("\(digit)", help, example: "select n1", DigitCommand(digit: digit))
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
@@ -34,15 +34,12 @@ struct DigitCommand: UserCommand {
       if play.turnSheet() { return nil }
       return .redirect(AnswerCommand(option: digit))
     }
-    // In a large cluster, 1 selects n1, and following it with 7 selects n17.
-    let selected = play.selectionState.isDefault ? nil : play.selection?.node.map(play.roster.name)
-    let continued = selected.flatMap {
-      $0.last?.isNumber == true ? play.roster.id(named: "\($0)\(digit)") : nil
-    }
+    let continued = play.node(completing: digit)
     guard let id = continued ?? play.nodeNumbers.first(where: { $0.value == digit })?.key,
       play.isInPicture(id) || !play.moves(on: .node(id)).isEmpty
     else { return .message("Nothing in the picture has the number \(digit).") }
     play.perform(SelectTargetCommand(target: .node(id)))
+    play.selectionState.isTypingNumber = continued == nil
     play.workspace.focus = play.context.homePanel
     return nil
   }
@@ -52,10 +49,10 @@ struct DigitCommand: UserCommand {
 /// node.
 struct MoveCommand: UserCommand {
   static let bindings = [
-    KeyBinding("left", "move the selection", MoveCommand(move: .left)),
-    KeyBinding("right", "move the selection", MoveCommand(move: .right)),
-    KeyBinding("up", "move the selection, or scroll", MoveCommand(move: .up)),
-    KeyBinding("down", "move the selection, or scroll", MoveCommand(move: .down)),
+    RunBinding("left", "move the selection", MoveCommand(move: .left)),
+    RunBinding("right", "move the selection", MoveCommand(move: .right)),
+    RunBinding("up", "move the selection, or scroll", MoveCommand(move: .up)),
+    RunBinding("down", "move the selection, or scroll", MoveCommand(move: .down)),
   ]
 
   let move: ArrowKey
@@ -85,8 +82,8 @@ struct MoveCommand: UserCommand {
 /// Opens the next or previous tab. In a comparison, it highlights the other run.
 struct CycleTabsCommand: UserCommand {
   static let bindings = [
-    KeyBinding("tab", "next tab", CycleTabsCommand(step: 1)),
-    KeyBinding("shift-tab", "previous tab", CycleTabsCommand(step: -1)),
+    RunBinding("tab", "next tab", CycleTabsCommand(step: 1)),
+    RunBinding("shift-tab", "previous tab", CycleTabsCommand(step: -1)),
   ]
 
   let step: Int
@@ -125,7 +122,7 @@ struct OpenTabCommand: UserCommand {
 struct FocusCommand: NamedCommand {
   static let name = "focus"
   static let bindings = [
-    KeyBinding.prompt("focus ", "give a panel the arrow keys", example: "focus inspector")
+    RunBinding.prompt("focus ", "give a panel the arrow keys", example: "focus inspector")
   ]
 
   let panelName: String
@@ -154,7 +151,7 @@ enum SelectCommand: NamedCommand {
 
   static let name = "select"
   static let bindings = [
-    KeyBinding("m", "next message in flight", SelectCommand.nextMessage)
+    RunBinding("m", "next message in flight", SelectCommand.nextMessage)
       .adding(.hiddenInNodeView)
       .refused { $0.world.hasInFlightMessages ? nil : .needsMessageInFlight }
   ]
@@ -215,6 +212,13 @@ struct SelectTargetCommand: UserCommand {
       let audience = play.controller.audience
       guard audience.canSee(id) else {
         return .message("\(play.roster.name(id)) is hidden. Press v to switch to its view.")
+      }
+      // The action bar has no room to say why it offers nothing.
+      if play.takesMoves, play.hasScreen, audience == .everyone,
+        play.offeredMoves.allSatisfy({ $0.subject != .request(from: id) }),
+        let refusal = play.controller.legalMoves.refusal(ofMovesOn: id)
+      {
+        return .message(refusal.message)
       }
       // Why the puzzle has stopped matters more, and the action bar names the selection.
       if play.visibleStatusLine.isPause, play.hasScreen { return nil }

@@ -18,7 +18,7 @@ extension CommandTopic {
 struct PlayPauseCommand: SimpleCommand {
   static let name = "play"
   static let bindings = [
-    KeyBinding("space", "run or pause", example: "play") { play in
+    RunBinding("space", "run or pause", example: "play") { play in
       if play.controller.isPlaying { return PauseCommand() }
       return PlayPauseCommand()
     }
@@ -41,7 +41,7 @@ struct PlayPauseCommand: SimpleCommand {
 struct PauseCommand: SimpleCommand {
   static let name = "pause"
   static let bindings = [
-    KeyBinding.keyless("stop playing", PauseCommand()).refused {
+    RunBinding.keyless("stop playing", PauseCommand()).refused {
       $0.controller.isPlaying ? nil : .other("has nothing to stop")
     }
   ]
@@ -54,8 +54,8 @@ struct PauseCommand: SimpleCommand {
 struct StepCommand: NamedCommand {
   static let name = "step"
   static let bindings = [
-    KeyBinding(".", "step to the next event", StepCommand(isForward: true)),
-    KeyBinding(",", "step back", StepCommand(isForward: false)),
+    RunBinding(".", "step to the next event", StepCommand(isForward: true)),
+    RunBinding(",", "step back", StepCommand(isForward: false)),
   ]
 
   let isForward: Bool
@@ -79,8 +79,8 @@ struct StepCommand: NamedCommand {
 struct MarkerCommand: NamedCommand {
   static let name = "mark"
   static let bindings = [
-    KeyBinding("]", "next marker (fault, epoch, violation)", MarkerCommand(isNext: true)),
-    KeyBinding("[", "previous marker", MarkerCommand(isNext: false)),
+    RunBinding("]", "next marker (fault, epoch, violation)", MarkerCommand(isNext: true)),
+    RunBinding("[", "previous marker", MarkerCommand(isNext: false)),
   ].map { $0.adding(.hiddenInNodeView) }
 
   let isNext: Bool
@@ -120,9 +120,9 @@ struct MarkerCommand: NamedCommand {
 struct SpeedCommand: NamedCommand {
   static let name = "speed"
   static let bindings = [
-    KeyBinding("+ =", "faster", example: "speed 1/4") { SpeedCommand(steppingUp: true, from: $0.controller) },
-    KeyBinding("-", "slower", example: "speed 1/4") { SpeedCommand(steppingUp: false, from: $0.controller) },
-    KeyBinding.prompt("speed ", "play at a constant speed, or auto", example: "speed 1/4"),
+    RunBinding("+ =", "faster", example: "speed 1/4") { SpeedCommand(steppingUp: true, from: $0.controller) },
+    RunBinding("-", "slower", example: "speed 1/4") { SpeedCommand(steppingUp: false, from: $0.controller) },
+    RunBinding.prompt("speed ", "play at a constant speed, or auto", example: "speed 1/4"),
   ]
 
   /// Nil for the automatic speed.
@@ -179,9 +179,9 @@ struct SeekCommand: NamedCommand {
 
   static let name = "seek"
   static let bindings = [
-    KeyBinding.keyless("jump to the start", SeekCommand(target: .start)),
-    KeyBinding.keyless("jump to the latest moment", SeekCommand(target: .end)),
-    KeyBinding.prompt("seek ", "jump to a time in the run", example: "seek 4s"),
+    RunBinding.keyless("jump to the start", SeekCommand(target: .start)),
+    RunBinding.keyless("jump to the latest moment", SeekCommand(target: .end)),
+    RunBinding.prompt("seek ", "jump to a time in the run", example: "seek 4s"),
   ]
 
   let target: Target
@@ -249,8 +249,8 @@ struct ResetCommand: NamedCommand {
 
   static let name = "reset"
   static let bindings = [
-    KeyBinding("0", "start over", ResetCommand(scope: .step)),
-    KeyBinding.keyless("start the whole lesson over", ResetCommand(scope: .lesson))
+    RunBinding("0", "start over", ResetCommand(scope: .step)),
+    RunBinding.keyless("start the whole lesson over", ResetCommand(scope: .lesson))
       .refused { $0.lesson == nil ? .needsLesson : nil },
   ]
 
@@ -288,7 +288,7 @@ struct UndoCommand: SimpleCommand {
   static let name = "undo"
   // If the focused panel has something to undo, the key goes to the panel.
   static let bindings = [
-    KeyBinding("z", "undo", example: "undo") { play in
+    RunBinding("z", "undo", example: "undo") { play in
       guard isHandledByPanel(in: play) else { return UndoCommand() }
       return PanelEventCommand(event: .undo, panel: play.workspace.focus)
     }
@@ -310,7 +310,7 @@ struct UndoCommand: SimpleCommand {
 struct RedoCommand: SimpleCommand {
   static let name = "redo"
   static let bindings = [
-    KeyBinding.keyless("redo", RedoCommand()).suggested()
+    RunBinding.keyless("redo", RedoCommand()).suggested()
       .refused { $0.session.branches.canRedo ? nil : .nothingToRedo }
   ]
 

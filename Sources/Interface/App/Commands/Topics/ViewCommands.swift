@@ -37,7 +37,7 @@ struct ShowViewCommand: NamedCommand {
 struct PictureCommand: NamedCommand {
   static let name = "picture"
   static let bindings = [
-    KeyBinding(
+    RunBinding(
       ViewTabs.pictureKey, "switch to another picture", example: "picture 2", PictureCommand(number: nil)
     )
     .refused { $0.lesson == nil ? nil : .needsFreePlay }
@@ -92,7 +92,7 @@ struct PanelSearch: Sendable {
 struct FindCommand: NamedCommand {
   static let name = "find"
   static let bindings = [
-    KeyBinding("/", "search the events or the page", example: "find vote") { _ in
+    RunBinding("/", "search the events or the page", example: "find vote") { _ in
       OpenPromptCommand(text: "find ")
     }
   ]
@@ -119,7 +119,7 @@ struct FindCommand: NamedCommand {
 struct NodeViewCommand: NamedCommand {
   static let name = "node-view"
   static let bindings = [
-    KeyBinding(
+    RunBinding(
       "v", "show only what this node knows, or everything",
       example: "node-view n3"
     ) { play in

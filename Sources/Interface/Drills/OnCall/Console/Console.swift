@@ -27,7 +27,7 @@ struct Console: Sendable {
     case togglePause, goLive, undo, askColleague, giveUp
   }
 
-  typealias Offer = (control: Control, order: Order)
+  typealias Offer = KeyBinding<Order>
 
   static let stepSeconds = 5
 
@@ -62,15 +62,14 @@ struct Console: Sendable {
       guard let action = group.actions.first(where: situation.canStart) else { continue }
       if group.name == openGroup { return alternatives(in: group, openedWith: key, situation) }
       if group.actions.count == 1 {
-        offers.append(
-          (Control(key, group.name, command: action.id), .perform(action.id)))
+        offers.append(Offer(key, group.name, .perform(action.id), command: action.id))
       } else {
         offers.append(
-          (Control(key, group.name + "…", command: "actions \(service)"), .open(group: group.name)))
+          Offer(key, group.name + "…", .open(group: group.name), command: "actions \(service)"))
       }
     }
     let warning = "Someone else will take over, which ends your attempt."
-    return (service, offers + [(Control("g", "Give up", command: "give up", warning: warning), .giveUp)])
+    return (service, offers + [Offer("g", "Give up", .giveUp, command: "give up", warning: warning)])
   }
 
   private func alternatives(in group: Situation.ActionGroup, openedWith key: String, _ situation: Situation)
@@ -80,9 +79,8 @@ struct Console: Sendable {
     var letters = Mnemonics(excluding: "gl" + key)
     let offers = group.actions.filter(situation.canStart).map { action -> Offer in
       let choice = action.choice ?? action.title
-      return (
-        Control(letters.take(for: choice), choice.capitalizedFirst, command: action.id), .perform(action.id)
-      )
+      return Offer(
+        letters.take(for: choice), choice.capitalizedFirst, .perform(action.id), command: action.id)
     }
     return ("\(group.name) (\(group.facts))", offers)
   }

@@ -10,7 +10,6 @@ import TUI
 struct Debrief: Sendable {
   /// Something that only the drill can do.
   enum Order: Sendable {
-    case say(String)
     /// Go back to the console with this shift, for practice.
     case branch(Shift)
     /// Open the same alert with a different cause.
@@ -112,51 +111,74 @@ struct Debrief: Sendable {
 
   private var variation: String { shift.incident.alert.causes.count > 1 ? "cause" : "seed" }
 
-  var controls: Controls {
-    guard isDiagnosed else { return form.controls }
-    let second = playhead.second.clamped(toLast: lastOpenSecond)
-    let retry = Control("r", "Try something else from \(second) s", command: "retry \(second)")
-    let prevent = shift.incident.followUps.isEmpty ? [] : [Control("p", "Prevent it", command: "prevent")]
-    return Controls(
-      moves: prevent + [retry, Control("n", "Same alert, new \(variation)", command: "next")],
-      barHeight: 1,
-      footer: [
-        Control("space", playhead.isPlaying ? "pause" : "run"), Control(",", "-1 s"),
-        Control(".", "+1 s"), Control("left right", "seek"),
-      ])
+  enum Action: Sendable {
+    case answer(String)
+    case undoAnswer
+    case togglePlaying
+    case movePlayhead(seconds: Int)
+    case showPrevention
+    case pickFollowUp(number: Int)
+    case retry, newCause
   }
 
-  mutating func update(_ input: Key, on size: Size) -> Order? {
-    guard isDiagnosed else {
-      return form.update(input, heading: shift.ending, on: size) ? nil : .say(Controls.refusal(of: input))
+  var keymap: Keymap<Action> {
+    typealias Binding = KeyBinding<Action>
+    guard isDiagnosed else { return form.keymap }
+    let second = playhead.second.clamped(toLast: lastOpenSecond)
+    var moves = [
+      Binding("r", "Try something else from \(second) s", .retry, command: "retry \(second)"),
+      Binding("n", "Same alert, new \(variation)", .newCause, command: "next"),
+    ]
+    var others = [Binding.unavailable("z", because: "The result is final, so there's nothing to undo.")]
+    if page == .story {
+      others += zip(1...9, lessons).map { Binding("\($0)", $1.title, request: .openLesson($1.id, step: nil)) }
     }
-    let screen = PostmortemScreen(self, size: size, theme: Theme())
-    let key = input.click.flatMap(screen.text.key) ?? input
-    if page == .story, let lesson = key.digit.flatMap({ lessons[ifPresent: $0 - 1] }) {
-      return .openLesson(lesson.id)
-    }
-    if page == .prevention, let number = key.digit, pickFollowUp(number) { return nil }
-    if let next = screen.page(after: key == .enter ? .tab : key) {
-      page = next
-      scroll = 0
-      return nil
-    }
-    switch key {
-    case .character(" "): playhead.togglePlaying()
-    case .character(","): playhead.move(by: -1)
-    case .character("."): playhead.move(by: 1)
-    case .left: playhead.move(by: -10)
-    case .right: playhead.move(by: 10)
-    case .character("z"): return .say("The result is final, so there's nothing to undo.")
-    case .character("r"): return branch(at: playhead.second)
-    case .character("n"): return .newCause
-    default:
-      guard let offset = screen.text.offset(after: key) else {
-        return key.isMouse ? nil : .say(Controls.refusal(of: key))
+    if page == .prevention {
+      others += (1...9).prefix(shift.incident.followUps.count).map {
+        Binding("\($0)", "try it", .pickFollowUp(number: $0))
       }
-      scroll = offset
+    } else if !shift.incident.followUps.isEmpty {
+      moves.insert(Binding("p", "Prevent it", .showPrevention, command: "prevent"), at: 0)
+    }
+    let footer = [
+      Binding("space", playhead.isPlaying ? "pause" : "run", .togglePlaying),
+      Binding(",", "-1 s", .movePlayhead(seconds: -1)), Binding(".", "+1 s", .movePlayhead(seconds: 1)),
+      Binding("left", "seek", .movePlayhead(seconds: -10)),
+      Binding("right", "seek", .movePlayhead(seconds: 10)),
+    ]
+    return Keymap(moves: moves, barHeight: 1, footer: footer, others: others)
+  }
+
+  mutating func perform(_ action: Action) -> Order? {
+    switch action {
+    case .answer(let id): _ = form.answer(id)
+    case .undoAnswer: form.goBack()
+    case .togglePlaying: playhead.togglePlaying()
+    case .movePlayhead(let seconds): playhead.move(by: seconds)
+    case .showPrevention: show(.prevention)
+    case .pickFollowUp(let number): _ = pickFollowUp(number)
+    case .retry: return branch(at: playhead.second)
+    case .newCause: return .newCause
     }
     return nil
+  }
+
+  /// Switches tabs, selects or scrolls. Returns false if the input does none of those.
+  mutating func handle(_ input: Key, on size: Size) -> Bool {
+    guard isDiagnosed else { return form.handle(input, heading: shift.ending, on: size) }
+    let screen = PostmortemScreen(self, size: size, theme: Theme())
+    if let next = screen.page(after: input == .enter ? .tab : input) {
+      show(next)
+    } else {
+      guard let offset = screen.text.offset(after: input) else { return false }
+      scroll = offset
+    }
+    return true
+  }
+
+  private mutating func show(_ page: PostmortemScreen.Page) {
+    self.page = page
+    scroll = 0
   }
 
   /// Starts to replay the incident with a follow-up in place. Returns false if none has this number.

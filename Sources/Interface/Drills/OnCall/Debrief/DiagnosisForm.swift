@@ -28,39 +28,35 @@ struct DiagnosisForm: Sendable {
     return true
   }
 
-  private mutating func goBack() {
+  mutating func goBack() {
     guard let id = answers.popLast() else { return }
     cursor = question?.options.firstIndex { $0.id == id }
   }
 
   // MARK: The screen
 
-  var controls: Controls {
-    let submit = Control(
-      "enter", "submit", warning: "The postmortem shows the answers, so your diagnosis is final.")
-    var footer = [Control("up down", "select")]
-    if cursor != nil {
-      footer.append(answers.count + 1 < questions.count ? Control("enter", "answer") : submit)
-    }
-    if !answers.isEmpty { footer.append(Control("z", "undo", command: "undo")) }
-    return Controls(footer: footer)
+  var keymap: Keymap<Debrief.Action> {
+    typealias Binding = KeyBinding<Debrief.Action>
+    let options = question?.options ?? []
+    let isLast = answers.count + 1 == questions.count
+    var footer = Binding.answers(
+      count: options.count, selected: cursor, verb: isLast ? "submit" : "answer",
+      warning: isLast ? "The postmortem shows the answers, so your diagnosis is final." : nil
+    ) { .answer(options[$0].id) }
+    if !answers.isEmpty { footer.append(Binding("z backspace", "undo", .undoAnswer, command: "undo")) }
+    return Keymap(
+      footer: footer, others: [.unavailable("enter", because: "Pick an option first: press its number.")])
   }
 
-  /// Returns false if the key has no use here.
-  mutating func update(_ key: Key, heading: String, on size: Size) -> Bool {
+  /// Moves the cursor. Returns false if the key doesn't.
+  mutating func handle(_ key: Key, heading: String, on size: Size) -> Bool {
     guard let options = question?.options else { return false }
     if let point = key.click {
       let (page, optionRows) = layout(heading: heading, on: size, theme: Theme())
       guard page.area.contains(point) else { return true }
       cursor = optionRows.firstIndex { $0.contains(page.offset + point.y - page.area.y) } ?? cursor
-    } else if let number = key.digit, options.indices.contains(number - 1) {
-      cursor = number - 1
     } else if let distance = key.scrollDistance(pageHeight: size.height) {
       cursor = ((cursor ?? -1) + distance).clamped(toLast: options.count - 1)
-    } else if key == .enter {
-      if let cursor { _ = answer(options[cursor].id) }
-    } else if key == .character("z") || key == .backspace {
-      goBack()
     } else {
       return key.isMouse
     }
@@ -71,7 +67,7 @@ struct DiagnosisForm: Sendable {
   func draw(on canvas: inout Canvas, heading: String, status: String, theme: Theme) {
     let page = layout(heading: heading, on: canvas.size, theme: theme).page
     page.text.drawMarkingOverflow(on: &canvas, in: page.area, offset: page.offset, theme: theme)
-    let advice = "Select an answer, then press Enter. The other tabs have the evidence."
+    let advice = "Press an option's number. The other tabs have the evidence."
     canvas.drawStatus(
       status.isEmpty ? advice : status, below: Rect(canvas.size).inset(bottom: 2), theme: theme)
   }
@@ -93,8 +89,11 @@ struct DiagnosisForm: Sendable {
       let firstRow = text.rows.count
       let isSelected = index == cursor
       let style = theme.style(isSelected ? .selection : .text)
-      let number = Span("\(isSelected ? "►" : " ") " + (index < 9 ? "\(index + 1)" : "").padded(to: 3), style)
-      text.add(option.text, prefix: [number], style: style, fill: style, isSelected: isSelected)
+      let key = Key("\(index + 1)")
+      let cap = key == nil ? [Span("   ", style)] : KeyCap("\(index + 1)").spans(theme: theme)
+      text.add(
+        option.text, prefix: cap + [Span(isSelected ? "►" : " ", style)], style: style, fill: style,
+        isSelected: isSelected, key: key)
       optionRows.append(firstRow..<text.rows.count)
     }
     let cursorEnd = cursor.map { optionRows[$0].upperBound } ?? 0

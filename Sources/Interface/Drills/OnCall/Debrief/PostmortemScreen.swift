@@ -48,8 +48,7 @@ struct PostmortemScreen {
 
   /// Returns the page that a key or a click switches to, if any.
   func page(after key: Key) -> Page? {
-    if key == .character("p"), pages.contains(.prevention) { return .prevention }
-    return tabBar.index(after: key, in: tabRow).map { pages[$0] }
+    tabBar.index(after: key, in: tabRow).map { pages[$0] }
   }
 
   private var tabBar: TabBar {

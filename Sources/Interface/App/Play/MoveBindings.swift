@@ -1,0 +1,261 @@
+import Conditions
+import Engine
+import Figures
+import Lessons
+import Panels
+import Stage
+import TUI
+
+/// Gives the legal moves their buttons in the action bar.
+struct MoveBindings {
+  typealias Group = Keymap<RunAction>.Group
+
+  private let play: PlayScreen
+  private let keys: RunKeys
+  private let legalMoves: LegalMoves
+
+  init(_ play: PlayScreen, keys: RunKeys) {
+    self.play = play
+    self.keys = keys
+    legalMoves = play.controller.legalMoves
+  }
+
+  var groups: [Group] {
+    guard play.takesMoves else { return [] }
+    let own = bindings(for: play.selection.map(play.moves) ?? [])
+    let answers = play.workspace.status(of: play.workspace.focus, in: play.context).buttons.flatMap {
+      keys.bindings(for: ($0.keys, $0.label))
+    }
+    let others = selectors(hasMoves: !own.isEmpty) + generalBindings
+    var first = Group(
+      subject: own.isEmpty ? "" : selectionName, bindings: own + answers + others, isSelected: true)
+    guard play.lesson == nil else { return lessonGroups(startingWith: first) }
+    // In free play, one row is for the selection, and the other is for the system as a whole.
+    let isSettings = { (binding: RunBinding) in binding.key == Key(MoveKey.settings) }
+    first.bindings = answers + byImportance(own + others.filter { !isSettings($0) })
+    var senders = requestGroups
+    var last = senders.popLast() ?? Group(subject: "", bindings: [])
+    let areSettingsFeatured = play.world.playground.featuredMoves.contains(.set)
+    last.bindings += others.filter(isSettings).map { $0.pinned(areSettingsFeatured) }
+    last.bindings += keys.bindings(for: ("E", "Experiments")).map { $0.pinned() }
+    return [first] + repairGroups + senders + [last]
+  }
+
+  private func lessonGroups(startingWith first: Group) -> [Group] {
+    var groups = (first.bindings.isEmpty ? [] : [first]) + repairGroups
+    for group in requestGroups {
+      if groups.first?.subject == group.subject {
+        groups[0].bindings += group.bindings
+      } else {
+        groups.append(group)
+      }
+    }
+    guard groups.isEmpty, !play.controller.isPlaying, play.controller.openPuzzle != nil else { return groups }
+    return [Group(subject: "Nothing to act on right now.", bindings: [])]
+  }
+
+  /// Leads with the moves that matter most for the system, and keeps the ones that end a fault in view.
+  private func byImportance(_ bindings: [RunBinding]) -> [RunBinding] {
+    let featured = play.world.playground.featuredMoves.compactMap { kind in
+      kind.actsOnMessages
+        ? Key(letter: ReservedKey.messages.rawValue)
+        : MoveKey.faults.first { $0.kinds.contains(kind) }.map(Key.init)
+    }
+    let usual = [MoveKey.crash, .freeze, .partition, .heal, .links].map(Key.init)
+    let order =
+      play.selection?.node == nil ? [] : featured + usual + [Key(letter: ReservedKey.messages.rawValue)]
+    func rank(_ binding: RunBinding) -> Int { binding.key.flatMap(order.firstIndex) ?? .max }
+    return bindings.sorted { rank($0) < rank($1) }.map { binding in
+      binding.pinned(binding.action?.moves?.contains(where: \.command.kind.isRepair) == true)
+    }
+  }
+
+  /// A pause may move the selection to a message, but that mustn't take away the key that ends a fault.
+  private var repairGroups: [Group] {
+    guard case .message = play.selection, let node = play.selectionState.lastNode else { return [] }
+    let repairs = bindings(for: play.moves(on: .node(node)).filter(\.command.kind.isRepair))
+    return repairs.isEmpty
+      ? [] : [Group(subject: play.roster.name(node), bindings: repairs.map { $0.pinned(play.lesson == nil) })]
+  }
+
+  private var requestGroups: [Group] {
+    let row = RequestRow(play, legalMoves: legalMoves)
+    return row.senders.compactMap { id in
+      var own = bindings(for: row.moves.filter { $0.sender == id })
+      if id == row.senders.last, let (label, command) = row.senderSwitch {
+        own.append(binding(ReservedKey.nextSender.rawValue, label, command))
+      }
+      return own.isEmpty ? nil : Group(subject: play.roster.name(id), bindings: own)
+    }
+  }
+
+  /// Returns why one of the moves' keys does nothing right now, or nil if it isn't such a key.
+  func explanation(of key: Key) -> String? {
+    guard let moveKey = MoveKey.allCases.first(where: { Key($0) == key }) else { return nil }
+    if let refusal = play.controller.refusal(traits: []) {
+      return refusal.message(for: key.description)
+    }
+    if play.lesson?.awaitsPrediction == true { return MoveRefusal.awaitingPrediction.message }
+    guard play.takesMoves else { return MoveRefusal.notAllowed(allowed: []).message }
+    if moveKey == .settings, play.workspace.focus == .settings {
+      return "The settings are open. Use the arrows."
+    }
+    guard play.controller.audience == .everyone else { return "Press Esc to leave this node's view first." }
+    switch legalMoves.all.first(where: { Key(letter: $0.key) == key })?.subject {
+    case .node:
+      return play.selection?.node.flatMap(legalMoves.refusal(ofMovesOn:))?.message
+        ?? "That doesn't apply to \(selectionName). Select a node with its number or the arrows."
+    case .message: return "Select a message first: press m."
+    default: break
+    }
+    if moveKey == .wipe, let refusal = legalMoves.refusal(of: .fault(.crash(NodeID(0), .wipe))) {
+      return refusal.message
+    }
+    return legalMoves.refusal(ofAny: moveKey.kinds)?.message
+      ?? "There's nothing to \(moveKey.kinds[0].rawValue) right now."
+  }
+
+  private var selectionName: String {
+    switch play.selection {
+    case .node(let id): play.roster.name(id)
+    case .link(let link): "\(play.roster.name(link.from)) → \(play.roster.name(link.to))"
+    case .message(let name):
+      name.words(in: play.roster, label: arrowLabel(of: name) ?? play.world.labels[.message(name.kind)])
+    case nil: ""
+    }
+  }
+
+  /// Returns what a sequence diagram calls a message, if that's short enough for the bar.
+  private func arrowLabel(of name: MessageName) -> String? {
+    let figures = play.world.declaredDiagram(topics: play.lesson?.layout.fields ?? [])?.figures ?? []
+    let arrows = figures.compactMap { $0 as? SequenceFigure }.flatMap(\.events.messages)
+    return arrows.last { $0.name == name }?.label.wordings.first { (1...12).contains($0.columns) }
+  }
+
+  /// Returns a binding for each key. A key that has several moves opens a menu of them.
+  private func bindings(for moves: [Move]) -> [RunBinding] {
+    moves.map(\.key).uniqued().map { key in
+      let choices = moves.filter { $0.key == key }
+      let first = choices[0]
+      if choices.count == 1, first.sender == nil || first.menu == nil {
+        return binding(key, first.label, SubmitCommand(first.command, startsClock: true), moves: choices)
+      }
+      let subject = first.sender.map(play.roster.name) ?? selectionName
+      let menu = OpenMoveMenuCommand(menu: MoveMenu(title: subject, moves: choices))
+      return binding(key, "\(first.menu ?? first.command.name.capitalizedFirst)…", menu, moves: choices)
+    }
+  }
+
+  private func binding(_ key: Character, _ label: String, _ command: some UserCommand, moves: [Move] = [])
+    -> RunBinding
+  {
+    RunBinding(String(key), label, command).modifyingAction { $0.moves = moves }
+  }
+
+  /// Returns the buttons that lead to the moves of whatever isn't selected.
+  private func selectors(hasMoves: Bool) -> [RunBinding] {
+    guard play.controller.audience == .everyone else { return [] }
+    let isOnMessage = if case .message = play.selection { true } else { false }
+    // Messages come and go too quickly for a button to follow them.
+    let hasMessages =
+      play.lesson == nil
+      || !play.controller.isPlaying
+        && play.world.inFlightMessages.contains {
+          play.selection != .message($0.name) && !legalMoves.moves(on: $0).isEmpty
+        }
+    let messages = hasMessages ? keys.bindings(for: ("m", isOnMessage ? "Next message" : "Messages")) : []
+    guard !hasMoves || isOnMessage, play.numbersNodes else { return messages }
+    let numbers = play.nodeNumbers.filter { !legalMoves.moves(on: $0.key).isEmpty }.values.sorted()
+    return messages + numbers.flatMap { keys.bindings(for: ("\($0)", hasMoves ? "Nodes" : "Select a node")) }
+  }
+
+  private var generalBindings: [RunBinding] {
+    var general: [RunBinding] = []
+    let viewer = play.controller.audience.node
+    if legalMoves.canPartition {
+      general.append(binding(MoveKey.partition.rawValue, "Partition…", EditPartitionCommand()))
+    }
+    // No node knows whether there's anything to heal.
+    if viewer == nil { general += bindings(for: legalMoves.networkMoves) }
+    if play.workspace.focus != .settings,
+      play.world.parameters.contains(where: {
+        legalMoves.refusal(of: .set(parameter: $0.name, to: $0.value)) == nil
+      })
+    {
+      general.append(binding(MoveKey.settings.rawValue, "Settings", OpenSettingsCommand()))
+    }
+    if let node = play.selection?.node,
+      viewer != nil || play.lesson?.page.activity?.permits(.view(.nodeView)) != false
+    {
+      general += keys.bindings(for: ("v", node == viewer ? "Show everything" : "View as \(selectionName)"))
+    }
+    return general
+  }
+}
+
+extension Command.Kind {
+  fileprivate var actsOnMessages: Bool { [.drop, .duplicate, .hold, .release, .deliver].contains(self) }
+}
+
+extension PlayScreen {
+  /// Whether the learner is in control of the run, as opposed to reading, watching or comparing.
+  var takesMoves: Bool {
+    switch controller.mode {
+    case .free: true
+    case .compare: false
+    case .lesson(let lesson):
+      !lesson.isFinished
+        && (lesson.page.activity != nil || lesson.goal != nil || lesson.page.task == .experiment)
+    }
+  }
+
+  /// Whether the digits select nodes, because nothing else on the screen is numbered.
+  var numbersNodes: Bool {
+    overlay?.partitionEditor != nil || lesson?.isQuestionOpen != true && workspace.focus != .deliveries
+  }
+
+  /// The moves that the action bar lists, including those in its menus and those that don't fit.
+  var offeredMoves: [Move] { RunKeys(self).groups.flatMap(\.bindings).flatMap { $0.action?.moves ?? [] } }
+
+  /// Returns the choices of an overlay that has taken over the action bar, if there is one.
+  func menuBar(theme: Theme) -> ActionBar? {
+    switch overlay {
+    case .moveMenu(let menu): menu.pages(in: self).bar(showing: menu.cursor, hasCursor: true, theme: theme)
+    case .partitionEditor(let editor):
+      editor.pages(in: self).bar(showing: editor.firstVisible, hasCursor: false, theme: theme)
+    default: nil
+    }
+  }
+
+  /// Returns what can be done to something. In a node's view that's nothing, since a move such as Restart
+  /// would give away what the node can't know.
+  func moves(on target: Selection) -> [Move] {
+    guard takesMoves, controller.audience == .everyone else { return [] }
+    let legalMoves = controller.legalMoves
+    switch target {
+    case .node(let id):
+      let drawn = Set(selectableNodes + [id])
+      return legalMoves.moves(on: id).filter { drawn.isSuperset(of: $0.endpoints) }
+    case .message(let name):
+      return world.inFlightMessages.first { $0.name == name }.map { legalMoves.moves(on: $0) } ?? []
+    case .link(let link):
+      return legalMoves.moves(on: link.from).filter { $0.endpoints.contains(link.to) }
+    }
+  }
+}
+
+extension Move {
+  fileprivate var endpoints: [NodeID] { if case .fault(let fault) = command { fault.endpoints } else { [] } }
+}
+
+extension Key {
+  init(_ key: MoveKey) { self.init(letter: key.rawValue) }
+  init(letter: Character) { self = .character(letter.unicodeScalars[letter.unicodeScalars.startIndex]) }
+}
+
+extension MessageName {
+  /// Returns a name such as `claim paris → dublin`. A label replaces the message's kind.
+  func words(in roster: Roster, label: String? = nil) -> String {
+    "\(label ?? kind) \(roster.name(from)) → \(roster.name(to))"
+  }
+}

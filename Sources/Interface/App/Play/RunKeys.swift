@@ -1,0 +1,71 @@
+import Lessons
+import Panels
+import Stage
+import TUI
+
+/// Builds a run's keymap from its legal moves and the bindings of its commands.
+struct RunKeys {
+  private let play: PlayScreen
+  /// The commands' bindings, in order of precedence.
+  private let commands: [RunBinding]
+
+  init(_ play: PlayScreen) {
+    self.play = play
+    let table = CommandTable.keyedBindings(in: play.workspace.focus).filter {
+      $0.panel == nil || $0.key != .enter || !play.advancesLessonOnEnter
+    }
+    // A zero starts the run over, unless it completes a node's number.
+    let zero = play.node(completing: 0) == nil ? [] : [DigitCommand.binding(for: 0)]
+    commands = (zero + SolutionCommand.bindings(in: play) + table).map { $0.resolved(in: play) }
+  }
+
+  var keymap: Keymap<RunAction> {
+    if let overlay = play.overlay {
+      let footer = RunBinding.input(overlay.footer(in: play)).map { $0.pinned($0.key == .escape) }
+      var keymap = Keymap(footer: footer)
+      keymap.offersHelp = false
+      return keymap
+    }
+    var keymap = Keymap(footer: footer.flatMap(bindings), others: commands)
+    keymap.groups = groups
+    return keymap
+  }
+
+  /// The action bar's buttons, as they are while no overlay is open.
+  var groups: [Keymap<RunAction>.Group] { MoveBindings(play, keys: self).groups }
+
+  /// Returns the commands' bindings for some keys, under a label that suits a bar.
+  func bindings(for hint: KeyHint) -> [RunBinding] {
+    Key.list(hint.key).compactMap { key in
+      let binding = commands.first { $0.key == key }
+      assert(binding != nil, "\(key) is on offer as \"\(hint.label)\", but isn't bound.")
+      return binding?.modified { $0.label = hint.label }
+    }
+  }
+
+  /// The core keys, most important first.
+  private var footer: [KeyHint] {
+    // Both labels have the same width, so that the keys after them hold still.
+    let run = ("space", play.controller.isPlaying ? "pause" : "run  ")
+    let step = (", .", "step")
+    if play.controller.mode.isComparing { return [run, step, ("tab", "other run"), ("esc", "close")] }
+    if let demonstration = play.demonstration { return demonstration.footer }
+    let select = ("left up down right", "select")
+    let retry = [("z", "undo"), ("0", "start over")]
+    guard let lesson = play.lesson else { return [run, step] + retry + [select, ("q", "leave")] }
+    let pageItems = play.workspace.pageKeys(in: play.context)
+    if play.takesMoves, !lesson.isQuestionOpen {
+      let controls = [select, run] + retry
+      return controls + pageItems.filter { item in !controls.contains { $0.0 == item.key } }
+    }
+    var items = pageItems
+    if lesson.isInRecap {
+      items.append(("up down", "scroll"))
+    } else if !lesson.isQuestionOpen, play.controller.isWatchingRun || play.controller.isPlaying {
+      items = [run, step] + items.filter { $0.key != "space" }
+    }
+    if lesson.challenge != nil { return items + [("0", "start over"), ("q", "leave")] }
+    let isFirstPage = lesson.stepIndex == 0 && lesson.pageIndex == 0
+    return items + (isFirstPage ? [] : [("backspace", "previous page")]) + [("q", "leave")]
+  }
+}
