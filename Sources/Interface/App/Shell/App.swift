@@ -16,7 +16,7 @@ package struct App {
   @Boxed var autosaver: Autosaver
   var jobs = JobRunner()
 
-  private var screens: ScreenStack
+  private(set) var screens: ScreenStack
   private let files: UserFiles
   private let drills: DrillCatalog
   private(set) var frameCache = FrameCache()

@@ -35,8 +35,9 @@ struct ScreenStack {
 
   /// The number of screens above the menu.
   var depth: Int { screens.count - 1 }
-  var isAnimating: Bool { top.isAnimating && (dialog == nil || top.isLive) }
-  var isEditingText: Bool { dialog != nil || top.isEditingText }
+  var hasDialog: Bool { dialog != nil }
+  var isAnimating: Bool { top.isAnimating && (!hasDialog || top.isLive) }
+  var isEditingText: Bool { hasDialog || top.isEditingText }
 
   /// Replaces whatever covers the menu.
   mutating func show(_ screen: any Screen) {
