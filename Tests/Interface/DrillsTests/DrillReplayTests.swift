@@ -1,6 +1,8 @@
 import Engine
 import Lessons
 import Sessions
+import Stage
+import TUI
 import Testing
 
 @testable import App
@@ -53,5 +55,15 @@ import Testing
     let changed = try read(
       file.text.replacing("restart web1", with: "restart db1").replacing("\"test\"", with: "\"next\""))
     #expect(throws: ReplayError.self) { try changed.simulate(attempt: 0) }
+    type(":set mouse off", in: &app)
+    app.watch(replay)
+    while app.hasPendingWork { app.doPendingWork() }
+    type(":seek 2s", in: &app)
+    #expect(!app.settings.isMouseEnabled)
+    #expect((app.screen as? ReplayScreen)?.replayed?.now == .zero + .seconds(2))
+  }
+
+  private func type(_ line: String, in app: inout App) {
+    for key in line.unicodeScalars.map(Key.init(typed:)) + [.enter] { _ = app.update(key) }
   }
 }

@@ -6,7 +6,7 @@ import TUI
 /// Why a command or a key can't be used right now.
 enum Refusal: Equatable, Sendable {
   // The current mode doesn't allow the command.
-  case comparing
+  case comparing, replaying
   /// The screen shows only what the named node knows, and the command would reveal more.
   case hidden(from: String)
   /// The lesson or the challenge rules out the move.
@@ -25,6 +25,7 @@ enum Refusal: Equatable, Sendable {
   var reason: String {
     switch self {
     case .comparing: return "doesn't work while comparing: press Esc first"
+    case .replaying: return "doesn't work in a replay: take over first"
     case .hidden(let node): return "is off: \(node) can't see links, messages or markers. Press v to exit"
     // Callers add the final period.
     case .move(let refusal): return "isn't available. \(refusal.message.dropLast())"

@@ -20,6 +20,8 @@ package struct RunAction: Sendable {
   /// The moves that it makes, or offers in a menu. It's empty if it opens an editor for a move, and nil if it
   /// has nothing to do with moves.
   var moves: [Move]?
+  /// The start of a command, if all it does is type that into the palette.
+  var promptText: String?
 }
 
 extension KeyBinding where Action == RunAction {
@@ -45,6 +47,7 @@ extension KeyBinding where Action == RunAction {
   /// Returns an entry without a key, which opens the prompt with `prefix` already typed.
   static func prompt(_ prefix: String, _ label: String, example: String) -> Self {
     Self("", label, example: example) { _ in OpenPromptCommand(text: prefix) }
+      .modifyingAction { $0.promptText = prefix }
   }
 
   /// Returns an entry without a key, which runs a command.

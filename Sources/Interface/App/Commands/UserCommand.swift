@@ -60,6 +60,8 @@ struct CommandTraits: OptionSet, Sendable {
   static let omittedFromPlainHelp = CommandTraits(rawValue: 1 << 3)
   /// The command saves something that only makes sense if the run can be replayed from a file.
   static let needsRecording = CommandTraits(rawValue: 1 << 5)
+  /// The command changes only the view or the playhead, so it works in a replay too.
+  static let onlyLooks = CommandTraits(rawValue: 1 << 6)
 }
 
 extension UserCommand {

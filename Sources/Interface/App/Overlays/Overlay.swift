@@ -112,11 +112,13 @@ indirect enum Overlay: Sendable {
   }
 }
 
-/// A change that an overlay asks `PlayScreen` to make.
+/// A change that an overlay asks its owner to make.
 enum OverlayIntent {
   case close
   case show(CommandOutcome?)
   case run(any UserCommand)
+  /// Does what one of the screen's keys does.
+  case press(KeyBinding<Void>)
   case addToHistory(String)
   case discardPastedLines
 }

@@ -5,10 +5,12 @@ import Panels
 import Sessions
 import TUI
 
-/// The palette during a run, where it also takes typed commands, with history and completion.
+/// The palette, which lists what can be done and takes typed commands, with history and completion.
 struct Prompt: Sendable {
   enum Action: Sendable {
     case run(any UserCommand)
+    /// Does what one of the screen's keys does.
+    case press(KeyBinding<Void>)
     /// Parses and runs a command line.
     case submit(String)
     /// Replaces the text, and leaves the palette open.
@@ -21,11 +23,11 @@ struct Prompt: Sendable {
   /// The index of the history entry that's showing; nil for a new line.
   private var historyIndex: Int?
 
-  init(_ text: String = "", in play: PlayScreen) {
+  init(_ text: String = "", in context: some PromptContext) {
     palette = CommandPalette(
-      PaletteContents(play: play).entries, ownTerms: play.ownTerms,
+      context.paletteEntries, ownTerms: context.ownTerms,
       placeholder: "Type a command, or search the commands and the glossary")
-    replaceField(with: TextField(text), in: play)
+    replaceField(with: TextField(text), in: context)
   }
 
   var text: String { palette.field.text }
@@ -40,35 +42,35 @@ struct Prompt: Sendable {
     [("enter", "choose"), ("up down", "move"), ("tab", "complete"), ("esc", "close")]
   }
 
-  mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {
+  mutating func handle(_ key: Key, in context: some PromptContext) -> [OverlayIntent] {
     switch key {
-    case .tab: complete(in: play)
+    case .tab: complete(in: context)
     case .up where historyIndex != nil || text.isEmpty && palette.selectedIndex == nil:
-      recallHistory(step: -1, in: play)
-    case .down where historyIndex != nil: recallHistory(step: 1, in: play)
-    case .enter where palette.rows.isEmpty || palette.error != nil: return submit(line, in: play)
+      recallHistory(step: -1, in: context)
+    case .down where historyIndex != nil: recallHistory(step: 1, in: context)
+    case .enter where palette.rows.isEmpty || palette.error != nil: return submit(line, in: context)
     default:
       let oldText = text
-      switch palette.handle(key, in: Self.area(in: play.size)) {
+      switch palette.handle(key, in: Self.area(in: context.size)) {
       case .canceled: return [.close, .discardPastedLines]
       case .chosen(.run(let command)): return [.close, .run(command)]
-      case .chosen(.submit(let line)): return submit(line, in: play)
-      case .chosen(.type(let text)): replaceField(with: TextField(text), in: play)
-      case nil: if text != oldText { textDidChange(in: play) }
+      case .chosen(.press(let binding)): return [.close, .press(binding)]
+      case .chosen(.submit(let line)): return submit(line, in: context)
+      case .chosen(.type(let text)): replaceField(with: TextField(text), in: context)
+      case nil: if text != oldText { textDidChange(in: context) }
       }
     }
     return []
   }
 
   /// Runs a line if it parses. Otherwise the palette stays open and points at the error.
-  private mutating func submit(_ line: String, in play: PlayScreen) -> [OverlayIntent] {
-    let parser = CommandParser(play, isTyped: true)
+  private mutating func submit(_ line: String, in context: some PromptContext) -> [OverlayIntent] {
     do {
-      return [.close, .addToHistory(line), .run(try parser.parse(line))]
+      return [.close, .addToHistory(line), .run(try context.parse(typed: line))]
     } catch {
       // The error's column refers to the line with the selection filled in, so show that line.
-      let fullLine = parser.insertingSelection(into: line)
-      if !text.hasPrefix(fullLine) { replaceField(with: TextField(fullLine), in: play) }
+      let fullLine = context.insertingSelection(into: line)
+      if !text.hasPrefix(fullLine) { replaceField(with: TextField(fullLine), in: context) }
       palette.error = addingKeyboardAdvice(to: error)
       return []
     }
@@ -84,41 +86,40 @@ struct Prompt: Sendable {
     return Diagnostic(line: error.line, column: error.column, message)
   }
 
-  mutating func replaceField(with field: TextField, in play: PlayScreen) {
+  mutating func replaceField(with field: TextField, in context: some PromptContext) {
     guard field.text != text else { return }
     palette.field = field
-    textDidChange(in: play)
+    textDidChange(in: context)
   }
 
   /// Moves through the history. Moving past the newest entry clears the line.
-  private mutating func recallHistory(step: Int, in play: PlayScreen) {
-    let history = play.promptHistory.lines
+  private mutating func recallHistory(step: Int, in context: some PromptContext) {
+    let history = context.promptHistory.lines
     let index = (historyIndex ?? history.count) + step
     guard index >= 0 else { return }
-    replaceField(with: TextField(history[ifPresent: index] ?? ""), in: play)
+    replaceField(with: TextField(history[ifPresent: index] ?? ""), in: context)
     historyIndex = index < history.count ? index : nil
   }
 
   /// If the text is a command, lists it first, so that Enter never runs something that only resembles it.
-  private mutating func textDidChange(in play: PlayScreen) {
+  private mutating func textDidChange(in context: some PromptContext) {
     historyIndex = nil
     let name = String(line.prefix { $0 != " " })
-    guard (CommandText.commandNames + CommandTable.names).contains(name) else { return }
-    let parser = CommandParser(play)
-    let command = try? parser.parse(line)
+    guard context.commandNames.contains(name) else { return }
+    let command = try? context.parse(typed: line)
     let terms = palette.rows.filter { $0.action == nil }
-    let completions = text.contains(" ") ? completionRows(in: play) : []
+    let completions = text.contains(" ") ? completionRows(in: context) : []
     // "clock" is a search so far, and "clock skew" is a term.
     if command == nil, !text.contains(" ") || completions.isEmpty && !terms.isEmpty { return }
-    let refusal = command.flatMap { PaletteContents(play: play).refusal(of: $0) }
+    let refusal = command.flatMap { context.refusal(of: $0) }
     let example = CommandTable.bindings.first { $0.command.hasPrefix(name + " ") }?.command
     let advice = completions.isEmpty ? example.map { "such as :\($0)" } : "keep typing, or choose below"
-    let fullLine = ":" + parser.insertingSelection(into: line)
+    let fullLine = ":" + context.insertingSelection(into: line)
     let summary = palette.rows.first { $0.detail == fullLine }?.title ?? "run this command"
     let detail = command == nil ? advice : refusal == nil ? summary : nil
     let others = text.contains(" ") ? completions + terms : palette.rows.filter { $0.detail != fullLine }
     palette.rows = [Entry(fullLine, detail: detail ?? "", action: .submit(line))] + others
-    let setting = play.world.parameters.first { text.contains("set \($0.name) ") }
+    let setting = context.shownRun?.world.parameters.first { text.contains("set \($0.name) ") }
     palette.note =
       refusal?.message(for: name) ?? setting.map { "\($0.summary.capitalizedFirst) (\($0.rangeText))" }
   }
@@ -131,31 +132,33 @@ struct Prompt: Sendable {
   }
 
   /// Returns the possible completions of the last word, according to the parsers.
-  func completions(in play: PlayScreen) -> [String] {
+  func completions(in context: some PromptContext) -> [String] {
     var prefix = String(text.dropLast(partialWord.count))
     // In `replay a as b with ...`, the text after `with` is a command itself.
     if prefix.hasPrefix("replay "), let separator = prefix.firstRange(of: " with ") {
       prefix = String(prefix[separator.upperBound...])
     }
     let continuations =
-      play.commandText.continuations(after: prefix)
+      (context.shownRun?.commandText.continuations(after: prefix) ?? [])
       + CommandParser.continuations(after: String(text.dropLast(partialWord.count)))
-    return continuations.flatMap { Self.words(for: $0, after: prefix, in: play) }
+    return continuations.flatMap { Self.words(for: $0, after: prefix, in: context.shownRun) }
+      .filter { !prefix.isEmpty || context.shownRun != nil || context.commandNames.contains($0) }
       .filter { $0.hasPrefix(partialWord) && $0 != partialWord }.uniqued()
   }
 
-  private func completionRows(in play: PlayScreen) -> [Entry] {
-    let settings = play.world.parameters
-    return completions(in: play).map { word in
+  private func completionRows(in context: some PromptContext) -> [Entry] {
+    let settings = context.shownRun?.world.parameters ?? []
+    return completions(in: context).map { word in
       let summary = settings.first { $0.name == word }?.summary
       return Entry(word, detail: summary ?? "", action: .type("\(text.dropLast(partialWord.count))\(word) "))
     }
   }
 
-  private static func words(for continuation: Continuation, after prefix: String, in play: PlayScreen)
+  private static func words(for continuation: Continuation, after prefix: String, in play: PlayScreen?)
     -> [String]
   {
-    switch continuation {
+    guard let play else { return if case .word(let word) = continuation { [word] } else { [] } }
+    return switch continuation {
     case .word(let word): [word]
     case .endpoint: play.roster.names
     case .messageInFlight: play.visibleWorld.inFlightMessages.map { play.commandText.print($0.name) }
@@ -173,15 +176,15 @@ struct Prompt: Sendable {
 
   /// Takes the selected completion, or extends the last word to the candidates' common prefix. If that adds
   /// nothing, it uses the first candidate.
-  private mutating func complete(in play: PlayScreen) {
+  private mutating func complete(in context: some PromptContext) {
     if let index = palette.selectedIndex, index > 0, case .type(let text) = palette.rows[index].action {
-      return replaceField(with: TextField(text), in: play)
+      return replaceField(with: TextField(text), in: context)
     }
-    let candidates = completions(in: play)
+    let candidates = completions(in: context)
     guard let first = candidates.first else { return }
     let commonPrefix = candidates.reduce(first) { String(zip($0, $1).prefix { $0 == $1 }.map(\.0)) }
     let word = commonPrefix.count > partialWord.count ? commonPrefix : first
     let ending = candidates.count == 1 ? " " : ""
-    replaceField(with: TextField("\(text.dropLast(partialWord.count))\(word)\(ending)"), in: play)
+    replaceField(with: TextField("\(text.dropLast(partialWord.count))\(word)\(ending)"), in: context)
   }
 }

@@ -200,7 +200,8 @@ extension Command.Kind {
 extension PlayScreen {
   /// Whether the learner is in control of the run, as opposed to reading, watching or comparing.
   var takesMoves: Bool {
-    switch controller.mode {
+    if controller.isReplay { return false }
+    return switch controller.mode {
     case .free: true
     case .compare: false
     case .lesson(let lesson):

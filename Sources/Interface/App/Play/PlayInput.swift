@@ -207,6 +207,7 @@ extension PlayScreen {
       case .close: closeOverlay()
       case .show(let outcome): show(outcome)
       case .run(let command): requests += perform(command)
+      case .press(let binding): requests += binding.key.map { update($0) } ?? []
       case .addToHistory(let line): promptHistory.add(line)
       case .discardPastedLines: promptHistory.discardPastedLines()
       }

@@ -191,6 +191,8 @@ package struct PlayScreen: Sendable {
     context.isBeforeRun = controller.isBeforeScriptedRun
     context.topics = controller.topics
     context.otherPictures = controller.otherPictures.map(\.title)
+    context.isReplay = controller.isReplay
+    if controller.isReplay { context.isPredictionOpen = false }
     context.searchText = search.text
     context.status = overlay?.isDialog == true ? nil : visibleStatusLine
     context.partitionSides = overlay?.partitionEditor?.sides
@@ -289,7 +291,7 @@ package struct PlayScreen: Sendable {
 
   private mutating func refreshSelectionAndPanels() {
     if let node = controller.audience.node, node.index >= roster.count { controller.audience = .everyone }
-    if overlay == nil { show(controller.reportNewProblems()) }
+    if overlay == nil, !controller.isReplay { show(controller.reportNewProblems()) }
     // A command or a seek can lose the goal, too.
     let hasSetback = lesson?.setback(in: session) != nil
     if hasSetback, !hadSetback { controller.isPlaying = false }

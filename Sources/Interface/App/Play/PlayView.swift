@@ -37,7 +37,8 @@ struct PlayView {
     if let rect = layout.headlines, comparison == nil { draw(.diagram, on: &canvas, in: rect) }
     // An overlay takes every key, so the ones behind it would no longer do what they say.
     if play.overlay != nil { canvas.removeButtons(in: Rect(canvas.size)) }
-    drawKeys(on: &canvas, in: layout)
+    // The player has keys of its own.
+    if !play.controller.isReplay { drawKeys(on: &canvas, in: layout) }
     if let overlay = play.overlay, let status = layout[.actions] ?? layout[.status] {
       overlay.draw(on: &canvas, above: status.maxY, in: play, theme: theme)
     }

@@ -17,6 +17,8 @@ struct RunController: Sendable {
   var mode: Mode
   var attempts = Attempts()
   var isPlaying = false
+  /// Whether the run is a recording in the player, which can be looked at but not changed.
+  var isReplay = false
   /// Whether the learner has changed, annotated or rewound a run. From then on, only they start a new one.
   var isTouched = false
   @Boxed var clock = SpeedControl()
@@ -60,6 +62,7 @@ struct RunController: Sendable {
 
   /// Returns why the mode rules out a command, or nil if it doesn't.
   func refusal(traits: CommandTraits) -> Refusal? {
+    if isReplay, !traits.contains(.onlyLooks) { return .replaying }
     if mode.isComparing, !traits.contains(.worksWhileComparing) { return .comparing }
     if let node = audience.node, traits.contains(.hiddenInNodeView) {
       return .hidden(from: world.roster.name(node))
@@ -409,7 +412,7 @@ struct RunController: Sendable {
   /// - Parameter commandName: The command that caused the change, for `did(...)` conditions.
   /// - Returns: `.goalReached` if the change completed the page's goal, and otherwise nil.
   mutating func updateLesson(afterCommand commandName: String? = nil) -> CommandOutcome? {
-    guard var lesson else { return nil }
+    guard !isReplay, var lesson else { return nil }
     let wasTaskOpen = lesson.taskState == .open
     if let commandName {
       lesson.record(commandName: commandName, in: &session)

@@ -20,6 +20,15 @@ package struct Autoplay: Sendable {
     self.replayed.rewindInstant()
   }
 
+  /// Changes how a run is shown. Unlike moving the playhead, that doesn't affect the pace.
+  mutating func look<Result>(_ change: (inout PlayScreen) -> Result) -> Result? {
+    guard var run = replayed as? ReplayedRun else { return nil }
+    let (result, quietTime) = (run.look(change), timeSinceNews)
+    replayed = run
+    timeSinceNews = quietTime
+    return result
+  }
+
   /// Whether the end has been on the screen for long enough.
   package var isFinished: Bool { replayed.isAtEnd && timeSinceNews >= Self.finalHold }
 

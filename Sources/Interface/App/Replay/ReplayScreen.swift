@@ -7,7 +7,8 @@ import Stage
 import TUI
 
 /// Plays a recording's attempts, one after another.
-package struct ReplayScreen: Screen {
+package struct ReplayScreen: CommandScreen {
+  package typealias Action = ReplayAction
   private typealias Loaded = Result<any ReplayedAttempt, ReplayError>
 
   private static let speeds = Speed.all.filter { (0.1...10).contains($0.rate) }
@@ -15,7 +16,8 @@ package struct ReplayScreen: Screen {
   private static let scrubSteps = 20
 
   @Boxed package private(set) var recording: LoadedRecording
-  package var status = ""
+  /// What the player itself has to say.
+  private var message = ""
   private(set) var attemptIndex = 0
   private var autoplay: Autoplay?
   /// Simulates the attempt in the background, so that keys still work.
@@ -28,23 +30,39 @@ package struct ReplayScreen: Screen {
   private var hasStepped = false
   private var picker: SettingPicker?
   private var notices: NoticeDialog?
+  private var size = Size(80, 24)
+  private var timestampKind: TimestampKind?
 
-  init(_ recording: LoadedRecording, isPlaying: Bool = true) {
-    self.isPlaying = isPlaying
+  init(_ recording: LoadedRecording, settings: Settings = Settings()) {
+    isPlaying = settings.isMotionSmooth
+    timestampKind = settings.timestampKind
     self.recording = recording
     open(attempt: 0)
   }
 
   var replayed: (any ReplayedAttempt)? { autoplay?.replayed }
   private var run: ReplayedRun? { replayed as? ReplayedRun }
+  var shownRun: PlayScreen? { run?.play }
+  /// A list that one of the run's commands has opened, such as that of its pictures.
+  private var runPicker: Picker? { if case .picker(let picker) = shownRun?.overlay { picker } else { nil } }
+  private var hasDialog: Bool { picker != nil || notices != nil || runPicker != nil }
   private var isComparing: Bool { replayed is ReplayedComparison }
   private var isAtEnd: Bool { replayed?.isAtEnd == true }
   private var hasNextAttempt: Bool { !isComparing && attemptIndex + 1 < recording.attempts.count }
 
+  /// The run keeps what it says about a node or a message up to date as it plays.
+  package var status: String {
+    get { message.isEmpty ? shownRun?.visibleStatusLine.fullText ?? "" : message }
+    set {
+      message = newValue
+      _ = autoplay?.look { $0.clearOutcome() }
+    }
+  }
+
   // MARK: Loading and time
 
-  package var hasPendingWork: Bool { job != nil }
-  package var isAnimating: Bool { isPlaying && autoplay != nil && picker == nil && notices == nil }
+  package var hasPendingWork: Bool { job != nil || shownRun?.isLoadingPanels == true }
+  package var isAnimating: Bool { isPlaying && autoplay != nil && !hasDialog }
 
   private mutating func open(attempt index: Int) {
     attemptIndex = index
@@ -62,7 +80,10 @@ package struct ReplayScreen: Screen {
     finishLoading(within: .milliseconds(100))
   }
 
-  package mutating func doPendingWork() { finishLoading(within: .milliseconds(10)) }
+  package mutating func doPendingWork() {
+    _ = autoplay?.look { $0.refreshPanels() }
+    finishLoading(within: .milliseconds(10))
+  }
 
   private mutating func finishLoading(within timeout: Duration) {
     guard let loaded = job?.takeOutput(within: timeout) else { return }
@@ -72,6 +93,8 @@ package struct ReplayScreen: Screen {
     case .failure(let error): failure = error
     }
     notices = run?.testFailure.map { NoticeDialog([$0]) }
+    placeRun()
+    if shownRun?.lesson?.layout.timestamps == nil { showTimestamps() }
   }
 
   package mutating func tick(_ elapsed: Duration) {
@@ -86,44 +109,45 @@ package struct ReplayScreen: Screen {
 
   // MARK: Input
 
-  package enum Action: Sendable {
-    case togglePlaying, startOver, goToEnd
-    case step(isForward: Bool)
-    case scrub(isForward: Bool)
-    case skip(by: Int)
-    case changeSpeed(isFaster: Bool)
-    case takeOver, pickSetting, showNotices, endComparison
-  }
-
   package var keymap: Keymap<Action> {
-    if picker != nil || notices != nil {
-      return Keymap(footer: Binding.input(picker == nil ? NoticeDialog.footer : Picker.footer))
+    if hasDialog {
+      return Keymap(footer: Binding.input(notices != nil ? NoticeDialog.footer : Picker.footer))
     }
     let leave = Binding("q esc", "back", request: .openMenu)
     let skips = [("[", -1), ("]", 1)].map {
-      Binding($0, recording.attempts.count > 1 ? "attempt" : "jump", .skip(by: $1))
+      recording.attempts.count > 1
+        ? Binding($0, "attempt", .skipAttempts($1)) : Binding($0, "jump", .jump(isForward: $1 > 0))
     }
-    guard autoplay != nil else { return Keymap(barHeight: 1, footer: skips + [leave]) }
+    guard autoplay != nil else {
+      return Keymap(barHeight: 1, footer: (recording.attempts.count > 1 ? skips : []) + [leave])
+    }
+    let looking = shownRun.map(LookingKeys.init)
     var footer = [
-      Binding("space", isPlaying ? "pause" : "play", .togglePlaying),
+      Binding("space", isPlaying ? "pause" : "play", .setPlaying(!isPlaying)),
       Binding(",", "step", .step(isForward: false)), Binding(".", "step", .step(isForward: true)),
     ]
-    footer += skips
-    if let run, run.play.lesson == nil { footer += Binding.input([("tab", "view")]) }
+    footer += skips + (looking?.bindings("/", label: "search") ?? [])
     footer += [
       Binding("left", "scrub", .scrub(isForward: false)), Binding("right", "scrub", .scrub(isForward: true)),
       Binding("+ =", "faster", .changeSpeed(isFaster: true)),
-      Binding("-", "slower", .changeSpeed(isFaster: false)),
-      Binding("0 home", "start over", .startOver), leave,
+      Binding("-", "slower", .changeSpeed(isFaster: false)), Binding("0", "start over", .startOver),
     ]
+    footer += (looking?.bindings("v", label: "node's view") ?? []) + [leave]
+    let ends = [Binding("home", "start over", .startOver), Binding("end", "go to the end", .seek(.end))]
+    let buttons = looking?.buttons ?? []
+    let taken = buttons.flatMap(\.keys) + (looking?.claimedKeys ?? [])
+    func free(_ bindings: [Binding]) -> [Binding] { bindings.filter { !taken.contains($0.keys[0]) } }
     return Keymap(
-      moves: moves.filter { $0.refusal == nil }, barHeight: 1, footer: footer,
-      others: moves + [Binding("end", "go to the end", .goToEnd)])
+      moves: (buttons + free(moves)).filter { $0.refusal == nil }, barHeight: 1, footer: free(footer),
+      others: free(moves + ends) + (looking?.all ?? []))
   }
 
   private var moves: [Binding] {
     guard !isComparing else {
-      return [Binding("esc", "Back to the recording", .endComparison)] + Binding.input([("tab", "Other run")])
+      return [
+        Binding("esc", "Back to the recording", .endComparison),
+        Binding("tab shift-tab", "Other run", .highlightOtherRun),
+      ]
     }
     var moves = [Binding("enter", "Take over from here", .takeOver)]
     if let run, run.play.world.hasPrograms {
@@ -140,11 +164,14 @@ package struct ReplayScreen: Screen {
     status = ""
     let (now, end) = (replayed?.now ?? .zero, replayed?.end ?? .zero)
     switch action {
-    case .togglePlaying:
-      if !isPlaying, isAtEnd, !hasNextAttempt { startOver() }
-      isPlaying.toggle()
+    case .setPlaying(let shouldPlay):
+      if shouldPlay, isAtEnd, !hasNextAttempt { startOver() }
+      isPlaying = shouldPlay
     case .startOver: startOver()
-    case .goToEnd: pause(at: end)
+    case .seek(let target):
+      let time = target.time(now: now, end: end)
+      pause(at: time)
+      if time > end { status = "This attempt ends at \(timestampText(end)) s." }
     case .step(let isForward):
       isPlaying = false
       hasStepped = isForward
@@ -152,12 +179,24 @@ package struct ReplayScreen: Screen {
     case .scrub(let isForward):
       let stride = (end - .zero) / Self.scrubSteps
       pause(at: isForward ? now + stride : now - min(stride, now - .zero))
-    case .skip(let offset): skip(by: offset)
+    case .jump(let isForward):
+      let times = replayed?.narration.map(\.time) ?? []
+      pause(at: isForward ? times.first { $0 > now } ?? end : times.last { $0 < now } ?? .zero)
+    case .skipAttempts(let offset): skipAttempts(offset)
+    case .setSpeed(let chosen): speed = chosen
     case .changeSpeed(isFaster: true): speed = Self.speeds.first { $0.rate > speed.rate } ?? speed
     case .changeSpeed(isFaster: false): speed = Self.speeds.last { $0.rate < speed.rate } ?? speed
     case .takeOver: return takeOverRequest.map { [$0] } ?? []
     case .pickSetting: picker = run.map { SettingPicker($0.settings) }
+    case .showNotices where run?.notices.isEmpty != false:
+      status = "No program had a problem in this attempt."
     case .showNotices: notices = run.map { NoticeDialog($0.notices) }
+    case .request(let request): return [request]
+    case .look(let action): return look(on: size) { $0.perform(action, on: size) }
+    case .highlightOtherRun:
+      guard var both = replayed as? ReplayedComparison else { break }
+      _ = both.comparison.highlightOtherRun()
+      autoplay?.replayed = both
     case .endComparison:
       autoplay = (replayed as? ReplayedComparison).map { Autoplay($0.original) }
       isPlaying = false
@@ -166,13 +205,14 @@ package struct ReplayScreen: Screen {
   }
 
   package mutating func handle(_ input: Key, on size: Size) -> [Request]? {
-    if picker != nil || notices != nil {
+    if runPicker != nil { return look(on: size) { $0.update(input, on: size) } }
+    if hasDialog {
       updateDialog(input, in: Self.area(on: size))
     } else if case .mouse(let mouse) = input {
       scrub(with: mouse, in: Self.area(on: size))
+      if !isScrubbing { return look(on: size) { $0.update(input, on: size) } }
     } else {
-      guard look(input, on: size) else { return nil }
-      status = ""
+      return nil
     }
     return []
   }
@@ -184,13 +224,7 @@ package struct ReplayScreen: Screen {
     return .takeOver(part, isOwn: isOwn, hasLostLesson: run.hasLostLesson)
   }
 
-  /// Goes to another attempt or, if there's only one, to another line of its narration.
-  private mutating func skip(by offset: Int) {
-    if recording.attempts.count == 1, let replayed {
-      let times = replayed.narration.map(\.time)
-      let time = offset < 0 ? times.last { $0 < replayed.now } : times.first { $0 > replayed.now }
-      return pause(at: time ?? (offset < 0 ? .zero : replayed.end))
-    }
+  private mutating func skipAttempts(_ offset: Int) {
     guard recording.attempts.indices.contains(attemptIndex + offset) else {
       status = "This is the \(offset < 0 ? "first" : "last") attempt."
       return
@@ -211,25 +245,11 @@ package struct ReplayScreen: Screen {
     autoplay?.replayed.seek(to: time)
   }
 
-  /// Returns false if the key doesn't change the view.
-  private mutating func look(_ key: Key, on size: Size) -> Bool {
-    if var both = replayed as? ReplayedComparison, key == .tab || key == .backTab {
-      _ = both.comparison.highlightOtherRun()
-      autoplay?.replayed = both
-      return true
-    }
-    guard var run, run.play.lesson == nil,
-      key.digit != nil || [.tab, .backTab, .up, .down, .pageUp, .pageDown].contains(key)
-    else { return false }
-    run.look(with: key, on: size)
-    autoplay?.replayed = run
-    return true
-  }
-
   private mutating func scrub(with mouse: Mouse, in area: Rect) {
     let row = area.split(bottom: 1).1
     if mouse.action != .drag { isScrubbing = mouse.action == .press && row.contains(mouse.point) }
     guard isScrubbing, let timeline = replayed?.timeline(theme: Theme()) else { return }
+    status = ""
     pause(at: timeline.time(at: mouse.point.x, in: row))
   }
 
@@ -242,17 +262,92 @@ package struct ReplayScreen: Screen {
     load { .success(ReplayedComparison(of: run, with: setting, progress: $0)) }
   }
 
+  // MARK: Commands and looking around
+
+  func refusal(of command: any UserCommand) -> Refusal? {
+    guard replayed != nil else { return .other("needs an attempt on the screen") }
+    if ReplayAction(command) != nil { return nil }
+    guard let shownRun else { return isComparing ? .comparing : .other("doesn't work in a drill's replay") }
+    return shownRun.controller.refusal(traits: command.traits)
+  }
+
+  mutating func perform(command: any UserCommand, on size: Size) -> [Request] {
+    if let action = ReplayAction(command) { return perform(action, on: size) }
+    if let setting = (command as? PreferenceCommand)?.setting {
+      if case .speed(let speed) = setting { return perform(command: SpeedCommand(speed: speed), on: size) }
+      if case .stamps(let kind) = setting {
+        timestampKind = kind
+        showTimestamps()
+      }
+      return apply(setting)
+    }
+    status = ""
+    // A search covers the whole attempt, so no moves can be held back.
+    if command is FindCommand, let run, run.isBetweenMoves { pause(at: run.now) }
+    return look(on: size) { $0.perform(command) }
+  }
+
+  /// Passes input to the run, and follows suit if the run pauses or asks for the palette.
+  private mutating func look(on size: Size, _ change: (inout PlayScreen) -> [Request]) -> [Request] {
+    self.size = size
+    placeRun()
+    var keepsPlaying = isPlaying
+    let requests = autoplay?.look { play in
+      play.controller.isPlaying = keepsPlaying
+      let requests = change(&play)
+      keepsPlaying = play.controller.isPlaying
+      guard case .prompt(let prompt) = play.overlay else { return requests }
+      play.overlay = nil
+      return [.openPalette(prompt.text)]
+    }
+    isPlaying = keepsPlaying
+    if shownRun?.lastOutcome != nil { message = "" }
+    return requests ?? []
+  }
+
+  private mutating func showTimestamps() {
+    guard let timestampKind else { return }
+    _ = autoplay?.look { $0.send(.timestampKindChanged(timestampKind), to: .spaceTime) }
+  }
+
+  package mutating func locate(_ point: Point, in picture: DiagramCache) {
+    _ = autoplay?.look { $0.locate(point, in: picture) }
+  }
+
+  package mutating func endKeySequence() { _ = autoplay?.look { $0.endKeySequence() } }
+
   // MARK: Drawing
 
   /// Returns what's left above the action bar and the footer.
   private static func area(on size: Size) -> Rect { Rect(size).inset(bottom: 2) }
 
-  package func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
-    let area = Self.area(on: canvas.size)
+  package mutating func resize(to size: Size, theme: Theme) {
+    guard size != self.size else { return }
+    self.size = size
+    placeRun()
+  }
+
+  /// Tells the run where it's drawn, so that it knows what a click or an arrow key points at.
+  private mutating func placeRun() {
+    let stage = view(theme: Theme()).layout(in: Self.area(on: size)).stage
+    _ = autoplay?.look { [size] play in
+      play.workspace.replayArea = stage
+      play.size = size
+    }
+  }
+
+  private func view(theme: Theme) -> ReplayView {
     var view = ReplayView(recording: recording, attemptIndex: attemptIndex, replayed: replayed, theme: theme)
     view.isPlaying = isAnimating
     view.speed = speed
     view.status = status.isEmpty ? joinedNotices(recording.damage, run?.remark) ?? "" : status
+    return view
+  }
+
+  package func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
+    let area = Self.area(on: canvas.size)
+    var view = view(theme: theme)
+    view.cache = cache
     view.draw(on: &canvas, in: area)
     if let job {
       ProgressPane(
@@ -267,8 +362,9 @@ package struct ReplayScreen: Screen {
       text.add(failure.description, style: theme.style(.waiting))
       text.draw(on: &canvas, in: box)
     }
-    if picker != nil || notices != nil { canvas.dim(in: area, theme.palette.dimmed) }
+    if hasDialog { canvas.dim(in: area, theme.palette.dimmed) }
     picker?.pane(theme: theme).draw(on: &canvas, in: area)
+    runPicker?.pane(theme: theme).draw(on: &canvas, in: Rect(canvas.size))
     notices?.pane(theme: theme).draw(on: &canvas, in: area)
   }
 }

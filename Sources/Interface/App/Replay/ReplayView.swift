@@ -16,21 +16,35 @@ struct ReplayView: Pane {
   var showsPlayState = true
   var speed = Speed.realTime
   var status = ""
+  /// Remembers what can be clicked. It's nil in an export, which has no tabs or selection either.
+  var cache: DiagramCache?
 
-  func draw(on canvas: inout Canvas, in rect: Rect) {
+  private var isComparing: Bool { replayed is ReplayedComparison }
+  private var statusBar: StatusBar { StatusBar(text: status, theme: theme) }
+
+  func layout(in rect: Rect) -> (title: Rect, stage: Rect, story: Rect, status: Rect, timeline: Rect) {
     let (title, body) = rect.split(top: 1)
-    titleBar(width: rect.width).draw(on: &canvas, in: title)
     // A comparison has timelines of its own.
-    let isComparing = replayed is ReplayedComparison
     let (upper, timeline) = body.split(bottom: isComparing ? 0 : 1)
-    let statusBar = StatusBar(text: status, theme: theme)
     let statusRows = status.isEmpty ? 0 : statusBar.preferredRows(width: rect.width)
     let storyRows = isComparing ? 0 : rect.height >= 30 ? 8 : rect.height >= 20 ? 5 : 3
     let (stage, lower) = upper.split(bottom: max(storyRows, statusRows + (isComparing ? 0 : 3)))
     let (story, statusArea) = lower.split(bottom: statusRows)
+    return (title, stage, story, statusArea, timeline)
+  }
+
+  func draw(on canvas: inout Canvas, in rect: Rect) {
+    let (title, stage, story, statusArea, timeline) = layout(in: rect)
+    titleBar(width: rect.width).draw(on: &canvas, in: title)
     statusBar.draw(on: &canvas, in: statusArea)
     guard let replayed, !stage.isEmpty else { return }
-    canvas.withClip(to: stage) { replayed.draw(on: &$0, in: stage, theme: theme, isPlaying: isPlaying) }
+    canvas.withClip(to: stage) { canvas in
+      if let cache, let run = replayed as? ReplayedRun {
+        run.drawForLooking(on: &canvas, in: stage, theme: theme, isPlaying: isPlaying, cache: cache)
+      } else {
+        replayed.draw(on: &canvas, in: stage, theme: theme, isPlaying: isPlaying)
+      }
+    }
     guard !isComparing else { return }
     canvas.withClip(to: story) { drawNarration(of: replayed, on: &$0, in: story.inset(left: 1, right: 1)) }
     replayed.timeline(theme: theme).draw(on: &canvas, in: timeline)

@@ -46,6 +46,9 @@ struct ReplayedRun: ReplayedAttempt {
     var play = PlayScreen(resuming: position, session, fitsLesson ? lesson.map { LessonRun($0) } : nil)
     // The verdict is already known, so nothing has to watch the goal.
     play.controller.session = session
+    play.controller.isReplay = true
+    play.overlay = nil
+    play.clearOutcome()
     play.workspace.focus = .diagram
     play.workspace.detail = nil
     let failure = recording.contents.testFailure
@@ -123,7 +126,7 @@ struct ReplayedRun: ReplayedAttempt {
     let branches = Branches(commands: Array(moves[..<index]), end: next)
     play.controller.session = Session(
       resuming: Run(name: finished.name, scenario: finished.scenario, branches: branches))
-    play.refreshPanels()
+    play.refresh()
   }
 
   mutating func seek(to time: Instant) {
@@ -133,7 +136,7 @@ struct ReplayedRun: ReplayedAttempt {
     } else {
       play.controller.session.seek(to: max(.zero, time))
     }
-    play.refreshPanels()
+    play.refresh()
   }
 
   mutating func step(isForward: Bool) {
@@ -150,7 +153,7 @@ struct ReplayedRun: ReplayedAttempt {
     if isForward, play.session.isAtLatest || play.session.nextTime == nil {
       play.controller.session = finished
     }
-    play.refreshPanels()
+    play.refresh()
   }
 
   mutating func simulatedTime(for elapsed: Duration) -> Duration {
@@ -159,15 +162,17 @@ struct ReplayedRun: ReplayedAttempt {
     return play.controller.clock.simulatedTime(for: elapsed, in: session, plan: plan) ?? .zero
   }
 
-  /// Lets a key switch views, select or scroll. Whatever it does to the run itself is discarded.
-  mutating func look(with key: Key, on size: Size) {
-    var copy = play
-    copy.size = size
-    copy.overlay = nil
-    _ = copy.update(key)
-    play.workspace = copy.workspace
-    play.selectionState = copy.selectionState
-    repeat { play.refreshPanels() } while play.isLoadingPanels
+  /// Lets `change` switch views, select, scroll or move the playhead, as it would in a live run.
+  mutating func look<Result>(_ change: (inout PlayScreen) -> Result) -> Result {
+    let (moves, time, eventCount) = (play.session.branches.commands, now, play.world.eventCount)
+    let result = change(&play)
+    assert(play.session.branches.commands == moves, "Looking can't change a recording.")
+    // The session knows neither where the recording ends, nor the moves that are still being held back.
+    let hasMoved = now != time || play.world.eventCount != eventCount
+    if hasMoved, isBetweenMoves || now > end || play.world.eventCount > finished.world.eventCount {
+      seek(to: now)
+    }
+    return result
   }
 
   func timeline(theme: Theme) -> TimelinePane {
@@ -180,6 +185,16 @@ struct ReplayedRun: ReplayedAttempt {
   func draw(on canvas: inout Canvas, in rect: Rect, theme: Theme, isPlaying: Bool) {
     Viewfinder(size: canvas.size, theme: theme, framing: .stage)
       .drawStage(of: play, on: &canvas, in: rect, isMoving: isPlaying)
+  }
+
+  /// Draws the picture for someone who can look around in it, with its tabs, numbers and focus.
+  func drawForLooking(
+    on canvas: inout Canvas, in rect: Rect, theme: Theme, isPlaying: Bool, cache: DiagramCache
+  ) {
+    var play = play
+    play.workspace.replayArea = rect
+    play.controller.isPlaying = isPlaying
+    PlayView(play, theme: theme, cache: cache).draw(on: &canvas)
   }
 
   // MARK: Narration

@@ -138,7 +138,7 @@ package struct App {
   /// Plays a recording from its start. With reduced motion, it opens paused.
   package mutating func watch(_ recording: LoadedRecording) {
     close()
-    screens.show(ReplayScreen(recording, isPlaying: settings.isMotionSmooth))
+    screens.show(ReplayScreen(recording, settings: settings))
   }
 
   /// Opens a review or a test. Returns an explanation if there's nothing to ask.
@@ -229,9 +229,9 @@ package struct App {
     }
     guard let delivered = screens.intercept(latinKey, on: size) else { return .proceed }
     recordPosition()
-    if case .mouse(let mouse) = delivered { screens.top.locate(mouse.point, in: frameCache.diagram) }
+    if case .key(.mouse(let mouse)) = delivered { screens.top.locate(mouse.point, in: frameCache.diagram) }
     return changeScreen { [size] in
-      $0.update(delivered, on: size)
+      delivered.deliver(to: &$0, on: size)
     } then: {
       $0.finishUpdate($1)
     }
@@ -436,6 +436,7 @@ package struct App {
     case .review(let kind): if let message = openReview(kind) { showMenu(status: message) }
     case .record(let changes): if let message = autosaver.tracker.apply(changes) { report(message) }
     case .set(let setting): settings.apply(setting)
+    case .openPalette(let text): screens.openPalette(text, on: size)
     case .writeFile(let path, let text, let summary, let warning):
       report(files.createFile(path, containing: text, summary: summary, warning: warning))
     case .export(let request): return play.map { run(ExportJob(request, of: $0, theme: theme, files: files)) }

@@ -34,6 +34,8 @@ package enum Request: Equatable, Sendable {
   /// Save what the learner has done in a review.
   case record([CourseProgress.Change])
   case set(Setting)
+  /// Open the palette with this text already typed.
+  case openPalette(String)
   /// Create a text file. The summary describes its contents in the status line, and the warning what's
   /// missing from it.
   case writeFile(path: String, text: String, summary: String, warning: String? = nil)

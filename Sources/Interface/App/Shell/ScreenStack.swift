@@ -8,12 +8,13 @@ import TUI
 /// selection, and a review stays under the challenge that it has set.
 struct ScreenStack {
   private enum Dialog {
-    case palette(CommandPalette<KeyBinding<Void>>)
+    case palette(Prompt)
     case confirmation(KeyBinding<Void>)
   }
 
   private var screens: [any Screen]
   private var dialog: Dialog?
+  private var promptHistory = PromptHistory()
   private let ownTerms: [Glossary.Entry]
 
   /// - Parameter ownTerms: What the user's own glossaries add to the palette.
@@ -70,31 +71,51 @@ struct ScreenStack {
 
   // MARK: Input
 
-  /// Gives a key to the dialog, or opens one for it. Returns the key that the top screen should get, if any.
-  mutating func intercept(_ key: Key, on size: Size) -> Key? {
-    guard !top.drawsOwnKeys else { return key }
+  /// Gives a key to the dialog, or opens one for it. Returns what the top screen should get, if anything.
+  mutating func intercept(_ key: Key, on size: Size) -> ScreenInput? {
+    guard !top.drawsOwnKeys else { return .key(key) }
     if let dialog { return update(dialog, with: key, on: size) }
     let keymap = top.keys
-    if let binding = keymap[key] { return activate(binding) == nil ? nil : key }
+    if let binding = keymap[key] { return activate(binding) == nil ? nil : .key(key) }
     guard keymap.offersHelp,
       key == .character("?") || !top.isEditingText && [.character(":"), .character("/")].contains(key)
-    else { return key }
-    let entries = keymap.paletteBindings.map {
-      CommandPalette.Entry(key: $0.keys[0].description, $0.label.capitalizedFirst, action: $0)
-    }
-    dialog = .palette(CommandPalette(entries, ownTerms: ownTerms))
+    else { return .key(key) }
+    openPalette("", on: size)
     return nil
   }
 
-  private mutating func update(_ open: Dialog, with key: Key, on size: Size) -> Key? {
+  mutating func openPalette(_ text: String, on size: Size) {
+    assert(!top.drawsOwnKeys, "A run opens its own palette.")
+    dialog = .palette(Prompt(text, in: commands(on: size)))
+  }
+
+  private func commands(on size: Size) -> ScreenCommands {
+    ScreenCommands(screen: top, size: size, ownTerms: ownTerms, promptHistory: promptHistory)
+  }
+
+  private mutating func update(_ open: Dialog, with key: Key, on size: Size) -> ScreenInput? {
     switch open {
-    case .palette(var palette):
-      let response = palette.handle(key, in: Rect(size).inset(bottom: 1))
-      dialog = response == nil ? .palette(palette) : nil
-      if case .chosen(let binding)? = response { return current(binding).flatMap { activate($0) } }
+    case .palette(let prompt): return update(prompt, with: key, in: commands(on: size))
     case .confirmation(let binding):
       if [.enter, .escape, .character("q")].contains(key) { dialog = nil }
-      if key == .enter { return current(binding)?.key }
+      return key == .enter ? current(binding)?.key.map(ScreenInput.key) : nil
+    }
+  }
+
+  private mutating func update(_ prompt: Prompt, with key: Key, in commands: ScreenCommands) -> ScreenInput? {
+    var prompt = prompt
+    let intents = prompt.handle(key, in: commands)
+    dialog = .palette(prompt)
+    for intent in intents {
+      switch intent {
+      case .close: dialog = nil
+      case .addToHistory(let line): promptHistory.add(line)
+      case .press(let binding): return current(binding).flatMap { activate($0) }.map(ScreenInput.key)
+      case .run(let command):
+        guard let refusal = commands.refusal(of: command) else { return .command(command) }
+        top.status = refusal.message(for: prompt.text.trimmed)
+      case .show, .discardPastedLines: break
+      }
     }
     return nil
   }
@@ -120,9 +141,9 @@ struct ScreenStack {
     canvas.dim(in: area, theme.palette.dimmed)
     canvas.fill(footer)
     switch dialog {
-    case .palette(let palette):
-      palette.draw(on: &canvas, in: area, theme: theme)
-      FooterBar(items: type(of: palette).footer, theme: theme).draw(on: &canvas, in: footer)
+    case .palette(let prompt):
+      prompt.palette.draw(on: &canvas, in: area, theme: theme)
+      FooterBar(items: prompt.footer, theme: theme).draw(on: &canvas, in: footer)
     case .confirmation(let binding):
       ConfirmationPane(binding: binding, theme: theme).draw(on: &canvas, in: area)
     }

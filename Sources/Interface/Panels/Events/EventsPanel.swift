@@ -65,7 +65,8 @@ struct EventsPanel: Panel {
       audience: context.audience, isFocused: isFocused)
     pane.showsNow = selected == nil || lastRow == count - 1
     pane.usesSingleRows = selected != nil
-    if isFocused { pane.note = "enter jump there · / find" }
+    // In a replay, Enter takes over until an event is selected.
+    if isFocused { pane.note = context.isReplay && cursor == nil ? "/ find" : "enter jump there · / find" }
     return pane
   }
 
@@ -90,7 +91,7 @@ struct EventsPanel: Panel {
       return [.jump(toEvent: index)]
     case .click(let click): return select(at: click.point, in: context)
     case .find(let isNewSearch):
-      return [.pause, find(includingCursor: isNewSearch, in: context)]
+      return [.pause] + find(includingCursor: isNewSearch, in: context)
     case .audienceChanged:
       cursor = nil
       return []
@@ -105,7 +106,8 @@ struct EventsPanel: Panel {
     let boundary = step < 0 ? "First: " : "Last: "
     let prefix = next == current ? boundary : ""
     return [
-      .pause, .showMessage(prefix + summary(ofEvent: next, in: context), hint: StatusHint.jumpToCause),
+      .pause,
+      .showMessage(prefix + Self.summary(of: context.world.traceView(next)), hint: StatusHint.jumpToCause),
     ]
   }
 
@@ -118,27 +120,41 @@ struct EventsPanel: Panel {
     return moveCursor(by: 0, in: context)
   }
 
-  private func summary(ofEvent index: Int, in context: ViewContext) -> String {
-    let record = context.world.traceView(index)
-    return "\(timestampText(record.time)) s, \(record.sentence)"
+  private static func summary(of record: TraceEntry) -> String {
+    "\(timestampText(record.time)) s, \(record.sentence)"
   }
 
-  /// Moves to the next match. The cursor starts at the newest event, so the search goes back in time.
-  private mutating func find(includingCursor: Bool, in context: ViewContext) -> Intent {
-    guard let current = eventUnderCursor(in: context) else { return .showMessage(Self.emptyMessage) }
-    let rows = stride(from: includingCursor ? current : current - 1, through: 0, by: -1)
+  /// Moves to the next match. The cursor starts at the newest event, so the search goes back in time. In a
+  /// replay, it then wraps around to the end, and takes the playhead along.
+  private mutating func find(includingCursor: Bool, in context: ViewContext) -> [Intent] {
     let world = context.world
-    let needle = context.searchText.lowercased()
     let quoted = quotedForMessage(context.searchText)
-    let scanCount = Double(min(Self.scanLimit, context.world.traceCount))
     context.progress.start("Looking for \(quoted)")
-    for (count, row) in zip(1...Self.scanLimit, rows) {
-      if count % 500 == 0, !context.progress.report(Double(count) / scanCount) { break }
-      guard Self.searchableText(world.traceView(row), world.roster).contains(needle) else { continue }
-      cursor = row
-      return .showMessage(summary(ofEvent: row, in: context), hint: StatusHint.findEarlier)
+    let end = eventUnderCursor(in: context).map { includingCursor ? $0 + 1 : $0 } ?? 0
+    var match = Self.lastMatch(among: 0..<end, of: world, in: context)
+    let whole = context.isReplay && match == nil ? context.run.session?.worldAtEnd : nil
+    if let whole {
+      match = Self.lastMatch(among: (0..<whole.traceCount).dropFirst(end), of: whole, in: context)
     }
-    return .showMessage("No earlier event matches \(quoted).")
+    guard let (row, record) = match else {
+      return [.showMessage("No \(whole == nil ? "earlier " : "")event matches \(quoted).")]
+    }
+    cursor = row
+    return (row < world.traceCount ? [] : [.seek(record.time)])
+      + [.showMessage(Self.summary(of: record), hint: StatusHint.findEarlier)]
+  }
+
+  private static func lastMatch(among rows: Range<Int>, of trace: some TraceSource, in context: ViewContext)
+    -> (row: Int, record: TraceEntry)?
+  {
+    let needle = context.searchText.lowercased()
+    let scanCount = Double(min(scanLimit, rows.count))
+    for (count, row) in zip(1...scanLimit, rows.reversed()) {
+      if count % 500 == 0, !context.progress.report(Double(count) / scanCount) { break }
+      let record = trace.traceView(row)
+      if searchableText(record, trace.roster).contains(needle) { return (row, record) }
+    }
+    return nil
   }
 
   /// Returns the lowercase text that searches are matched against.

@@ -32,11 +32,6 @@ package struct CommandPalette<Action: Sendable>: Sendable {
     case chosen(Action)
   }
 
-  /// The keys for the screen's footer.
-  package static var footer: [KeyHint] {
-    [("enter", "choose"), ("up down", "move"), ("esc", "close")]
-  }
-
   private let entries: [Entry]
   private let ownTerms: [Glossary.Entry]
   private let placeholder: String

@@ -125,7 +125,7 @@ package struct ViewContext {
   var stageOptions: StageOptions {
     var options = StageOptions()
     options.selection = showsSelection && partitionSides == nil ? selection : nil
-    if showsSelection, actsOnNodes || selectedNode != nil { options.numbers = nodeNumbers }
+    if showsSelection || isReplay, actsOnNodes || selectedNode != nil { options.numbers = nodeNumbers }
     // Another system's numbers would be in terms that this lesson hasn't taught.
     options.showsHeadlines = !isPredictionOpen && lesson?.page.scene?.scenario == nil
     options.audience = audience

@@ -138,10 +138,12 @@ package struct ScreenLayout: Equatable, Sendable {
     growStatus(to: statusRows)
   }
 
-  /// Lays out only a stage, without the bars or the lesson.
-  init(stage: Rect, companions: [Companion]) {
+  /// Lays out only a stage and any tabs, without the bars or the lesson.
+  init(stage: Rect, companions: [Companion], tabs: ViewTabs = ViewTabs()) {
     size = Size(stage.maxX, stage.maxY)
+    self.tabs = tabs
     panels[.diagram] = stage
+    if tabs.panels.count > 1 { divide(stage.split(top: 1), between: .tabs, and: .diagram) }
     for companion in companions { place(companion) }
   }
 

@@ -24,6 +24,9 @@ package struct Workspace: Sendable {
   /// The panel in which the mouse button is being held down.
   package var draggedPanel: PanelID?
 
+  /// In the player, the part of the screen that the tabs and the stage get. The player draws the rest.
+  package var replayArea: Rect?
+
   /// One instance of each of `panelTypes`, in the same order.
   var panels: [any Panel] = panelTypes.map { $0.init() }
 
@@ -145,6 +148,9 @@ package struct Workspace: Sendable {
 
   /// Returns where each panel goes, on the context's screen unless another size is given.
   package func layout(for size: Size? = nil, in context: ViewContext) -> ScreenLayout {
+    if let replayArea {
+      return ScreenLayout(stage: replayArea, companions: companions(in: context), tabs: tabs(in: context))
+    }
     let size = size ?? context.size
     var actions =
       context.hasActionBar ? ActionSpace(context.lesson?.page.activity, roster: context.roster) : nil
@@ -269,11 +275,11 @@ package struct Workspace: Sendable {
   /// Returns the views that Tab visits. The layout adds the lesson's text if it hides any.
   private func tabs(in context: ViewContext) -> ViewTabs {
     let console: [PanelID] = context.world is any Monitored ? [.console] : []
-    let usual: [PanelID] =
-      context.lesson == nil
-      ? console + [.spaceTime, .events, .inspector]
-        + (context.world.schema.requests.isEmpty ? [] : [.history])
-      : context.lessonPanels.filter { !isEmpty($0, in: context) }
+    let history: [PanelID] = context.world.schema.requests.isEmpty ? [] : [.history]
+    var usual = context.lessonPanels.filter { !isEmpty($0, in: context) }
+    if context.lesson == nil || context.isReplay {
+      usual += console + [.spaceTime, .events, .inspector] + history
+    }
     // The settings are moves, so the action bar opens them.
     let open = [detail, stage].compactMap(\.self).filter { $0 != .settings }
     return ViewTabs(
@@ -290,7 +296,8 @@ package struct Workspace: Sendable {
 
   /// Returns the panels that can get focus.
   package func focusablePanels(in context: ViewContext) -> [PanelID] {
-    ids(.focusable, in: context).filter {
+    let absent: [PanelID] = context.isReplay ? [.lesson, .timeline] : []
+    return ids(.focusable, in: context).filter { !absent.contains($0) }.filter {
       $0 != .diagram || stage == .diagram || layout(in: context)[.diagram] != nil
     }
   }

@@ -107,6 +107,19 @@ import Testing
     #expect(counts == [[0, 0], [1, 1], [2, 2]])
   }
 
+  @Test func `a lesson's recording has all the tabs`() throws {
+    var app = try openLesson()
+    press("2 f space", in: &app)
+    try app.watch(newestPath())
+    var views: [PanelID] = []
+    for _ in 0..<8 {
+      press("tab", in: &app)
+      views.append(try #require(try player(in: app).shownRun).workspace.stage)
+    }
+    #expect(
+      [.diagram, .spaceTime, .events, .inspector].allSatisfy(views.contains) && !views.contains(.lesson))
+  }
+
   @Test func `an idle hour plays in seconds`() throws {
     var app = home.app()
     try app.openIdle(system: "replicated-kv")

@@ -12,7 +12,7 @@ extension CommandTopic {
 /// Opens the palette with the start of a command.
 struct OpenPromptCommand: UserCommand {
   let text: String
-  var traits: CommandTraits { .worksWhileComparing }
+  var traits: CommandTraits { [.worksWhileComparing, .onlyLooks] }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? { .present(.prompt(Prompt(text, in: play))) }
 }
@@ -23,7 +23,7 @@ struct HelpCommand: SimpleCommand {
   static let bindings = [
     RunBinding("? :", "list what you can do", HelpCommand())
   ]
-  var traits: CommandTraits { .worksWhileComparing }
+  var traits: CommandTraits { [.worksWhileComparing, .onlyLooks] }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? { .present(.prompt(Prompt(in: play))) }
 }
@@ -32,7 +32,7 @@ struct HelpCommand: SimpleCommand {
 /// a picked answer.
 struct CloseCommand: UserCommand {
   static let bindings = [RunBinding("esc", "close or cancel", CloseCommand())]
-  var traits: CommandTraits { [.worksWhileComparing, .omittedFromPlainHelp] }
+  var traits: CommandTraits { [.worksWhileComparing, .omittedFromPlainHelp, .onlyLooks] }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if play.controller.mode.isComparing { return CompareCommand.endComparison(in: &play.controller) }

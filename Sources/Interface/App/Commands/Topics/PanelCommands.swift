@@ -32,7 +32,7 @@ struct PanelEventCommand: UserCommand {
   let event: PanelEvent
   let panel: PanelID
 
-  var traits: CommandTraits { .needsScreen }
+  var traits: CommandTraits { [.needsScreen, .onlyLooks] }
 
   /// Returns the intents that the panel would respond with, or nil if it wouldn't handle the event.
   func preview(in play: PlayScreen) -> [Intent]? {
@@ -57,6 +57,7 @@ struct PanelEventCommand: UserCommand {
 struct ForwardToPanelCommand: UserCommand {
   let payload: PanelCommand
   var viewCommandName: ViewCommandName? { payload.commandName }
+  var traits: CommandTraits { .onlyLooks }
 
   func line(in play: PlayScreen) -> String? {
     payload.arguments.isEmpty
@@ -97,6 +98,7 @@ struct LabelCommand: ForwardedCommand {
   ]
 
   let payload: PanelCommand
+  var traits: CommandTraits { .onlyLooks }
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
     reader.offer(.endpoint)
@@ -123,6 +125,7 @@ struct SnapshotCommand: ForwardedCommand {
   static let name = "snapshot"
 
   let payload: PanelCommand
+  var traits: CommandTraits { .onlyLooks }
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
     Self(payload: .snapshot(reader.isAtEnd ? nil : try GlobalSnapshot(&reader)))

@@ -20,6 +20,7 @@ struct DigitCommand: UserCommand {
   static let bindings = [binding(for: 1)]
 
   let digit: Int
+  var traits: CommandTraits { .onlyLooks }
 
   static func binding(for digit: Int) -> RunBinding {
     let help = "pick a numbered node or answer"
@@ -28,7 +29,7 @@ struct DigitCommand: UserCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if play.send(.digit(digit), to: play.workspace.focus) != nil { return nil }
-    if let lesson = play.lesson, lesson.isQuestionOpen {
+    if let lesson = play.lesson, lesson.isQuestionOpen, !play.controller.isReplay {
       guard (1...lesson.optionCount).contains(digit) else { return .message(lesson.optionCountMessage) }
       // Nobody means to answer a question that's on a later sheet.
       if play.turnSheet() { return nil }
@@ -56,7 +57,7 @@ struct MoveCommand: UserCommand {
   ]
 
   let move: ArrowKey
-  var traits: CommandTraits { .omittedFromPlainHelp }
+  var traits: CommandTraits { [.omittedFromPlainHelp, .onlyLooks] }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if play.send(.move(move), to: play.workspace.focus) != nil { return nil }
@@ -87,7 +88,7 @@ struct CycleTabsCommand: UserCommand {
   ]
 
   let step: Int
-  var traits: CommandTraits { [.worksWhileComparing, .needsScreen] }
+  var traits: CommandTraits { [.worksWhileComparing, .needsScreen, .onlyLooks] }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if let outcome = play.controller.mode.comparison?.highlightOtherRun() { return outcome }
@@ -102,6 +103,7 @@ struct CycleTabsCommand: UserCommand {
 /// Shows one of the views, or the lesson's text.
 struct OpenTabCommand: UserCommand {
   let panel: PanelID
+  var traits: CommandTraits { .onlyLooks }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if panel == .lesson {
@@ -127,7 +129,7 @@ struct FocusCommand: NamedCommand {
 
   let panelName: String
   var arguments: String { panelName }
-  var traits: CommandTraits { .needsScreen }
+  var traits: CommandTraits { [.needsScreen, .onlyLooks] }
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
     reader.offer(.panel)
@@ -156,7 +158,7 @@ enum SelectCommand: NamedCommand {
       .refused { $0.world.hasInFlightMessages ? nil : .needsMessageInFlight }
   ]
 
-  var traits: CommandTraits { self == .nextMessage ? .hiddenInNodeView : [] }
+  var traits: CommandTraits { self == .nextMessage ? [.hiddenInNodeView, .onlyLooks] : .onlyLooks }
   var arguments: String { if case .named(let name) = self { name } else { "message" } }
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
@@ -188,6 +190,7 @@ enum SelectCommand: NamedCommand {
 /// Selects the message that's `step` positions away among those in flight.
 struct CycleMessagesCommand: UserCommand {
   let step: Int
+  var traits: CommandTraits { .onlyLooks }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     let all = play.world.inFlightMessages.map { Selection.message($0.name) }
@@ -204,6 +207,7 @@ struct CycleMessagesCommand: UserCommand {
 struct SelectTargetCommand: UserCommand {
   let target: Selection
   var viewCommandName: ViewCommandName? { if case .message = target { nil } else { .select } }
+  var traits: CommandTraits { .onlyLooks }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     play.selection = target

@@ -60,7 +60,7 @@ struct StepCommand: NamedCommand {
 
   let isForward: Bool
   var arguments: String { isForward ? "" : "back" }
-  var traits: CommandTraits { .worksWhileComparing }
+  var traits: CommandTraits { [.worksWhileComparing, .onlyLooks] }
   var viewCommandName: ViewCommandName? { isForward ? .step : .stepBack }
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
@@ -168,15 +168,26 @@ extension SpeedCommand {
   }
 }
 
+/// Where to move the playhead.
+package enum SeekTarget: Equatable, Sendable {
+  case start, end
+  /// A time since the start of the run.
+  case time(Duration)
+  case forward(Duration), back(Duration)
+
+  func time(now: Instant, end: Instant) -> Instant {
+    switch self {
+    case .start: .zero
+    case .end: end
+    case .time(let time): .zero + time
+    case .forward(let span): now + span
+    case .back(let span): max(.zero, now - span)
+    }
+  }
+}
+
 /// Moves the playhead to a time.
 struct SeekCommand: NamedCommand {
-  enum Target: Equatable {
-    case start, end
-    /// A time since the start of the run.
-    case time(Duration)
-    case forward(Duration), back(Duration)
-  }
-
   static let name = "seek"
   static let bindings = [
     RunBinding.keyless("jump to the start", SeekCommand(target: .start)),
@@ -184,8 +195,8 @@ struct SeekCommand: NamedCommand {
     RunBinding.prompt("seek ", "jump to a time in the run", example: "seek 4s"),
   ]
 
-  let target: Target
-  var traits: CommandTraits { .worksWhileComparing }
+  let target: SeekTarget
+  var traits: CommandTraits { [.worksWhileComparing, .onlyLooks] }
 
   var arguments: String {
     switch target {
@@ -213,20 +224,10 @@ struct SeekCommand: NamedCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if let runs = play.controller.mode.comparison?.runs {
       play.controller.isPlaying = false
-      return play.controller.mode.comparison?.seek(to: time(now: runs.now, end: runs.end))
+      return play.controller.mode.comparison?.seek(to: target.time(now: runs.now, end: runs.end))
     }
     if target == .start { play.controller.isPlaying = false }
-    return play.controller.seek(to: time(now: play.session.now, end: play.session.end))
-  }
-
-  private func time(now: Instant, end: Instant) -> Instant {
-    switch target {
-    case .start: .zero
-    case .end: end
-    case .time(let time): .zero + time
-    case .forward(let span): now + span
-    case .back(let span): max(.zero, now - span)
-    }
+    return play.controller.seek(to: target.time(now: play.session.now, end: play.session.end))
   }
 }
 
@@ -234,6 +235,7 @@ struct SeekCommand: NamedCommand {
 struct JumpCommand: UserCommand {
   /// The event's index in the trace that's on screen.
   let index: Int
+  var traits: CommandTraits { .onlyLooks }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     play.controller.isPlaying = false

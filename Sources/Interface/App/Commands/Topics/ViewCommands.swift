@@ -21,7 +21,7 @@ struct ShowViewCommand: NamedCommand {
 
   let view: StagedView
   var arguments: String { view.text }
-  var traits: CommandTraits { .needsScreen }
+  var traits: CommandTraits { [.needsScreen, .onlyLooks] }
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
     Self(view: try StagedView(&reader))
@@ -46,7 +46,7 @@ struct PictureCommand: NamedCommand {
   /// The picture's number, starting at 1; nil for the only other one, or else to let the learner pick.
   let number: Int?
   var arguments: String { number.map(String.init) ?? "" }
-  var traits: CommandTraits { .omittedFromPlainHelp }
+  var traits: CommandTraits { [.omittedFromPlainHelp, .onlyLooks] }
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
     Self(number: reader.isAtEnd ? nil : try reader.integer("the number of a picture", in: 1...99))
@@ -99,7 +99,7 @@ struct FindCommand: NamedCommand {
 
   /// The text to look for. It's empty to repeat the last search.
   let arguments: String
-  var traits: CommandTraits { .needsScreen }
+  var traits: CommandTraits { [.needsScreen, .onlyLooks] }
 
   static func parse(rawLine line: String) throws(Diagnostic) -> Self? { freeText(in: line).map(Self.init) }
 
@@ -133,6 +133,7 @@ struct NodeViewCommand: NamedCommand {
   let node: String?
   var arguments: String { node ?? "off" }
   var viewCommandName: ViewCommandName? { node == nil ? nil : .nodeView }
+  var traits: CommandTraits { .onlyLooks }
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
     reader.offer(.endpoint)
