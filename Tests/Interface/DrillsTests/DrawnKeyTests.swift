@@ -36,8 +36,8 @@ import Testing
       for size in Self.sizes {
         let audit = KeyAudit(app, size: size)
         let problems = audit.problems
-        let steps =
-          "netsplit \(command) at \(size.width)x\(size.height), then: \(groups[...index].joined(separator: " "))"
+        let place = "netsplit \(command) at \(size.width)x\(size.height)"
+        let steps = "\(place), then: \(groups[...index].joined(separator: " "))"
         if !problems.isEmpty {
           Issue.record("\(problems.joined(separator: " "))\nreproduce: \(steps)\n\(audit.screenText)")
         }
