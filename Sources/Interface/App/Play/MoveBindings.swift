@@ -30,15 +30,29 @@ struct MoveBindings {
     var first = Group(
       subject: own.isEmpty ? "" : selectionName, bindings: own + answers + others, isSelected: true)
     guard play.lesson == nil else { return lessonGroups(startingWith: first) }
-    // In free play, one row is for the selection, and the other is for the system as a whole.
     let isSettings = { (binding: RunBinding) in binding.key == Key(MoveKey.settings) }
     first.bindings = answers + byImportance(own + others.filter { !isSettings($0) })
-    var senders = requestGroups
-    var last = senders.popLast() ?? Group(subject: "", bindings: [])
-    let areSettingsFeatured = play.world.playground.featuredMoves.contains(.set)
-    last.bindings += others.filter(isSettings).map { $0.pinned(areSettingsFeatured) }
-    last.bindings += keys.bindings(for: ("E", "Experiments")).map { $0.pinned() }
-    return [first] + repairGroups + senders + [last]
+    return freePlayGroups(startingWith: first, settings: others.filter(isSettings).map { $0.pinned() })
+  }
+
+  /// One row is for the selection, and the other is for the system as a whole.
+  private func freePlayGroups(startingWith selection: Group, settings: [RunBinding]) -> [Group] {
+    let senders = repairGroups + requestGroups
+    let experiments = keys.bindings(for: ("E", "Experiments")).map { $0.pinned() }
+    func lastRow(endingWith bindings: [RunBinding]) -> Keymap<RunAction> {
+      var row = Keymap<RunAction>(footer: [])
+      row.groups = senders.isEmpty ? [Group(subject: "", bindings: [])] : senders
+      row.groups[row.groups.count - 1].bindings += bindings
+      return row
+    }
+    let row = lastRow(endingWith: settings + experiments)
+    if row.actionBar(theme: Theme()).fits(in: Rect(Size(play.size.width, 1))) {
+      return [selection] + row.groups
+    }
+    // The faults are the same in every system, so it's better to hide one of those than a request.
+    var selection = selection
+    selection.bindings += settings
+    return [selection] + lastRow(endingWith: experiments).groups
   }
 
   private func lessonGroups(startingWith first: Group) -> [Group] {
@@ -56,16 +70,17 @@ struct MoveBindings {
 
   /// Leads with the moves that matter most for the system, and keeps the ones that end a fault in view.
   private func byImportance(_ bindings: [RunBinding]) -> [RunBinding] {
-    let featured = play.world.playground.featuredMoves.compactMap { kind in
-      kind.actsOnMessages
-        ? Key(letter: ReservedKey.messages.rawValue)
-        : MoveKey.faults.first { $0.kinds.contains(kind) }.map(Key.init)
-    }
-    let usual = [MoveKey.crash, .freeze, .partition, .heal, .links].map(Key.init)
-    let order =
-      play.selection?.node == nil ? [] : featured + usual + [Key(letter: ReservedKey.messages.rawValue)]
+    let playground = play.world.playground
+    let kinds = playground.featuredMoves + [.fire, .crash, .freeze, .partition, .heal, .cut, .drop]
+    let order = kinds.flatMap { kind -> [Character] in
+      if kind == .fire { return playground.timers.map(\.key) }
+      if kind.actsOnMessages { return [ReservedKey.messages.rawValue] }
+      return MoveKey.faults.filter { $0 != .wipe && $0.kinds.contains(kind) }.map(\.rawValue)
+    }.map(Key.init(letter:))
     func rank(_ binding: RunBinding) -> Int { binding.key.flatMap(order.firstIndex) ?? .max }
-    return bindings.sorted { rank($0) < rank($1) }.map { binding in
+    // A message's own moves come first, whatever the system.
+    let sorted = play.selection?.node == nil ? bindings : bindings.sorted { rank($0) < rank($1) }
+    return sorted.map { binding in
       binding.pinned(binding.action?.moves?.contains(where: \.command.kind.isRepair) == true)
     }
   }

@@ -132,14 +132,15 @@ package struct ActionBar: Pane {
     var pieces: [Piece] = []
     let left = rect.x + 1
     var next = Point(left, rect.y)
+    let headingWidth = wrapping == .afterEachGroup ? groups.map(\.heading.columns).max() ?? 0 : 0
+    let indent = headingWidth > 0 && headingWidth < rect.width / 6 ? headingWidth + 1 : 0
     func add(_ spans: [Span], isButton: Bool = false) {
       let width = spans.reduce(0) { $0 + $1.text.columns }
-      if next.x > left, next.x + width >= rect.maxX { next = Point(left, next.y + 1) }
-      let area = Rect(x: next.x, y: next.y, width: min(width, rect.width - 2), height: 1)
+      if next.x > left, next.x + width >= rect.maxX { next = Point(left + indent, next.y + 1) }
+      let area = Rect(x: next.x, y: next.y, width: min(width, rect.maxX - 1 - next.x), height: 1)
       pieces.append(Piece(rect: area, spans: spans, isButton: isButton))
       next.x = area.maxX + (isButton ? Self.gap : 1)
     }
-    let headingWidth = wrapping == .afterEachGroup ? groups.map(\.heading.columns).max() ?? 0 : 0
     for group in groups {
       // A subject always shares a row with its first button.
       let unbroken = group.buttons.prefix(wrapping == .anywhere ? 1 : .max)

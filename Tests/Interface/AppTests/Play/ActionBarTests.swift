@@ -24,6 +24,31 @@ import Testing
     }
   }
 
+  @Test(arguments: systemsToCheck)
+  func `free play's bar has two rows, and always offers the experiments and the repairs`(_ name: String)
+    throws
+  {
+    var play = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
+    for (keys, expected) in [("", "E"), ("f", "E f"), ("p 1 enter", "E f h")] {
+      press(keys, &play)
+      let bar = try #require(play.layout[.actions])
+      let drawn = play.renderScreen().buttons.filter { bar.contains($0.rect.origin) }.map(\.key)
+      #expect(
+        bar.height == 2 && Key.list(expected).allSatisfy(drawn.contains),
+        "netsplit play \(name), up to \(keys)")
+    }
+  }
+
+  @Test(arguments: [
+    ("Press Space to run, or z to undo.", "space z"), ("Press a number, or 2 more arrive.", ""),
+    ("Select a message first: press m.", "m"), ("n1 sent 3, 4 to n2.", ""),
+  ])
+  func `the keys in a status message can be clicked`(_ text: String, _ keys: String) {
+    var canvas = Canvas(Size(80, 1))
+    StatusBar(text: text, theme: Theme()).draw(on: &canvas, in: Rect(canvas.size))
+    #expect(canvas.buttons.map(\.key) == Key.list(keys))
+  }
+
   @Test func `a frozen node can be thawed while a message is selected`() throws {
     var play = try PlayScreen.free("heartbeat-failover")
     press("2 f", &play)
