@@ -66,7 +66,11 @@ public struct Headline: Equatable, Identifiable, Sendable {
   public var valueText: String { unit.isEmpty || unit == "%" ? numeral + unit : "\(numeral) \(unit)" }
 
   /// The whole headline, for plain mode.
-  public var sentence: String { "\(valueText) \(label)\(detail.isEmpty ? "" : " (\(detail))")." }
+  public var sentence: String {
+    // A screen reader would skip the question mark.
+    let statement = value == nil ? "Unknown: \(unit == "%" ? "% " : "")\(label)" : "\(valueText) \(label)"
+    return "\(statement)\(detail.isEmpty ? "" : " (\(detail))")."
+  }
 
   /// Returns the headline with a question mark for its number, and `reason` for its detail.
   public func unknown(_ reason: String) -> Headline {

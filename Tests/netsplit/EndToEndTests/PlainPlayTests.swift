@@ -36,11 +36,11 @@ import Testing
       body = {"type": "init_ok", "in_reply_to": m["body"]["msg_id"]}
       print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
       input()
-      1 / 0
+      raise ValueError("2**3**4")
       """
     let arguments = ["echo", "--plain", "--", "python3", "-c", script]
     let run = try play(arguments, typing: "play 3s\n0\nstatus\n", in: try Home())
-    #expect(run.output.contains("ZeroDivisionError"), "\(run.output)")
+    #expect(run.output.contains("ValueError: 2**3**4"), "\(run.output)")
     #expect(run.output.contains("> status\nAt 00:00.000"), "\(run.output)")
   }
 }

@@ -14,7 +14,7 @@ struct FreePlayNarration: Sendable {
   init(_ play: PlayScreen) {
     assert(play.controller.audience == .everyone, "a node can't know any of this")
     traffic = StatusReport(play).traffic
-    headlines = play.world.declaredDiagram()?.headlines.map(\.sentence) ?? []
+    headlines = play.diagramHeadlines.map(\.sentence)
     violations = GuaranteeReport(play.world).violations
   }
 
@@ -43,7 +43,7 @@ struct FreePlayNarration: Sendable {
     return steps.isEmpty ? [] : ["The experiment's steps:"] + steps.limited(to: 8) { "- and \($0) more" }
   }
 
-  /// - Parameter mentionsTraffic: False if the learner has just switched the traffic, and so has been told.
+  /// - Parameter mentionsTraffic: False if the learner has just made a move, whose outcome covers that.
   func changes(since earlier: Self, mentionsTraffic: Bool) -> [String] {
     let known = earlier.violations.map(\.guarantee)
     var output = violations.filter { !known.contains($0.guarantee) }.map(GuaranteeReport.sentence)
@@ -51,6 +51,11 @@ struct FreePlayNarration: Sendable {
     let news = headlines.filter { !earlier.headlines.contains($0) }
     return output + (news.isEmpty ? [] : ["Now: " + news.joined(separator: " ")])
   }
+}
+
+extension PlayScreen {
+  /// The headlines of the picture that the learner has chosen.
+  var diagramHeadlines: [Headline] { world.declaredDiagram(topics: controller.topics)?.headlines ?? [] }
 }
 
 extension [String] {

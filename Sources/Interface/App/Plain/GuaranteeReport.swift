@@ -32,6 +32,7 @@ struct GuaranteeReport {
       ("Promised once all faults heal:", eventual + guarantees.progressProperties.map(\.summary)),
     ]
     let output = sections.flatMap { title, items in items.isEmpty ? [] : [title] + items.map { "- " + $0 } }
+    if world.schema.isExternal { return output + ["For a full check of your program, run netsplit test."] }
     guard !output.isEmpty else { return ["This system declares no guarantees."] }
     return output + (world.unmetAssumption.map { ["These may not survive faults: \($0)."] } ?? [])
   }

@@ -1,4 +1,5 @@
 import Engine
+import Figures
 import Lessons
 import Sessions
 import Stage
@@ -14,18 +15,19 @@ struct MoveList {
 
   /// An example of each request and each kind of fault, since free play has hundreds of moves.
   var overview: [String] {
-    let moves = moves.filter { if case .setting = $0.subject { false } else { true } }
-    let requests = moves.filter { if case .request = $0.subject { true } else { false } }
-    let faults = moves.filter { if case .request = $0.subject { false } else { true } }
+    let moves = movesWithLinkChanges.filter { $0.command.kind != .set }
+    let requests = groups(of: moves.filter { $0.sender != nil }) { String($0.key) }
+    let featured = play.world.playground.featuredMoves
+    let faults = moves.filter { $0.sender == nil }
+    let featuredFirst = featured.flatMap { kind in faults.filter { $0.command.kind == kind } } + faults
     let advice =
       play.controller.audience == .everyone
       ? "For more, name a node, a kind of move or both, as in moves \(play.roster.names[0]) cut. "
         + "You can also type settings or experiments."
       : "Type node-view off to see the other moves."
-    return (requests.isEmpty ? [] : ["Requests (help op explains them):"] + lines(for: requests, limit: 1))
-      + ["Faults and repairs (help moves explains them):"] + lines(for: faults, limit: 1) + partition + [
-        advice
-      ]
+    return (requests.isEmpty ? [] : ["Requests (moves op lists them all):"] + requests.map(example))
+      + ["Faults and repairs (help moves explains them):"] + lines(for: featuredFirst, limit: 1) + partition
+      + [advice]
   }
 
   /// Returns the moves that match every word, each of which names a node, a client or a command.
@@ -34,14 +36,13 @@ struct MoveList {
     if let word = words.first(where: { !names.contains($0) }) {
       return [unknownNameMessage("No node, client or kind of move named", word, among: names)]
     }
-    let asksForLinks = words.contains(Command.Kind.link.rawValue)
-    let linkChanges = asksForLinks ? moves.flatMap(play.controller.legalMoves.linkChanges) : []
-    let matches = (moves + linkChanges).filter { Set(keywords(of: $0)).isSuperset(of: words) }
+    let matches = movesWithLinkChanges.filter { Set(keywords(of: $0)).isSuperset(of: words) }
     let isOneKind = words.contains(where: CommandText.commandNames.contains)
     let limit = words.count > 1 ? .max : isOneKind ? 3 * limit : limit
     let output = lines(for: matches, limit: limit) + (words.contains("partition") ? partition : [])
     guard !output.isEmpty else { return ["No such move is on offer now. Type help moves for more to type."] }
-    guard groups(of: matches).contains(where: { commands(of: $0).count > limit }), words != ["set"] else {
+    guard groups(of: matches, by: kind).contains(where: { commands(of: $0).count > limit }), words != ["set"]
+    else {
       return output
     }
     return output + [
@@ -53,6 +54,18 @@ struct MoveList {
     guard play.takesMoves else { return [] }
     // The other nodes' moves would reveal which of them are down.
     return play.controller.audience == .everyone ? play.controller.legalMoves.all : play.offeredMoves
+  }
+
+  private var movesWithLinkChanges: [Move] {
+    let moves = moves
+    return moves + moves.flatMap(play.controller.legalMoves.linkChanges)
+  }
+
+  /// Returns a line for the requests that share a key, with the one that their menu would open on.
+  private func example(among requests: [Move]) -> String {
+    let move = play.controller.legalMoves.suggestion(among: requests) ?? requests[0]
+    let rest = requests.count > 1 ? ", and \(requests.count - 1) more like it" : ""
+    return "- \(move.label): \(play.commandText.print(move.command))\(rest)"
   }
 
   private var partition: [String] {
@@ -71,10 +84,12 @@ struct MoveList {
   }
 
   private func lines(for moves: [Move], limit: Int? = nil) -> [String] {
-    groups(of: moves).map { "- " + describe($0, limit: limit ?? self.limit, isWholeList: limit == nil) }
+    groups(of: moves, by: kind).map {
+      "- " + describe($0, limit: limit ?? self.limit, isWholeList: limit == nil)
+    }
   }
 
-  private func groups(of moves: [Move]) -> [[Move]] {
+  private func groups(of moves: [Move], by kind: (Move) -> String) -> [[Move]] {
     let movesByKind = Dictionary(grouping: moves, by: kind)
     return moves.map(kind).uniqued().compactMap { movesByKind[$0] }
   }

@@ -1,4 +1,5 @@
 import Engine
+import Figures
 import Lessons
 import Stage
 
@@ -86,7 +87,8 @@ package struct PlainRun {
     if requests.contains(.openMenu), app.review == nil, app.drill == nil {
       paragraphs.append(commands.menuAdvice)
     }
-    return formatter.lines(of: paragraphs)
+    let quotesPrograms = app.play?.world.hasPrograms == true
+    return quotesPrograms ? formatter.lines(ofLiteral: paragraphs) : formatter.lines(of: paragraphs)
   }
 }
 

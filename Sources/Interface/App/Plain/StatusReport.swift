@@ -76,7 +76,7 @@ struct StatusReport {
     guard !all.isEmpty else { return ["This system has no settings."] }
     guard let name else {
       return ["Type set NAME VALUE to change a setting, or settings NAME to learn what it does."]
-        + all.map { "- \($0.name) \($0.value) (\($0.label))" }
+        + all.map { "- \($0.label): \($0.name) \($0.value)" }
     }
     guard let setting = all.first(where: { $0.name == name }) else {
       return [unknownNameMessage("No setting named", name, among: all.map(\.name))]

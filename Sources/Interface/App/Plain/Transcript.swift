@@ -136,46 +136,50 @@ struct Transcript: Sendable {
   /// - Parameter didEdit: Whether the line changed the run, as opposed to moving through it or looking at it.
   private mutating func continueFreePlay(_ play: inout PlayScreen, didSubmit: Bool, didEdit: Bool) {
     if play.workspace.focus == .settings { run(.settings, argument: nil, in: &play) }
+    let experiment = didEdit && play.controller.isPlaying ? play.controller.experiment : nil
+    let startedExperiment = experiment?.caption(at: play.session) != nil
+    let madeMove = didSubmit && !startedExperiment
     if didEdit, case .status = play.lastOutcome {
       output.append(play.status)
       play.clearOutcome()
-      let experiment = play.controller.experiment
-      if play.controller.isPlaying, let experiment, experiment.caption(at: play.session) != nil {
-        output += FreePlayNarration.steps(of: experiment, in: play)
-        narrator.jump(to: play.visibleWorld)
-      } else if didSubmit {
-        narrateBriefly(play.visibleWorld, omittingCommand: true)
-      } else {
-        narrator.jump(to: play.visibleWorld)
+      if startedExperiment, let experiment { output += FreePlayNarration.steps(of: experiment, in: play) }
+      let world = play.visibleWorld
+      let effects = narrator.jump(to: world).drop { world.traceKind($0) == .command }
+      if madeMove {
+        output +=
+          effects.count > Self.maxSentences
+          ? EventSummary(of: effects, in: world).sentences
+          : Narrator.latestSentences(effects.count, in: world)
       }
     }
+    // Someone who sends a request wants to follow its messages.
+    let limit = Self.maxSentences * (play.awaitedRequest == nil ? 1 : 2)
     if play.controller.isPlaying {
       play.clearOutcome()
       play.perform(AdvanceFreePlayCommand())
     }
-    narrateBriefly(play.visibleWorld, omittingCommand: false)
+    let events = narrateBriefly(play.visibleWorld, limit: limit)
+    output += events
+    if case .describeCurrentEvent = play.lastOutcome, !events.isEmpty { play.show(.seekFinished) }
     replaceOverlayWithText(in: &play)
-    let trafficSwitch = Command.workload(isOn: play.world.isWorkloadOn)
-    describeChanges(
-      in: play, mentionsTraffic: !didSubmit || play.session.branches.commands.last?.content != trafficSwitch)
+    describeChanges(in: play, mentionsTraffic: !madeMove)
     if let text = describeOutcome(in: play, pageHasChanged: false), !text.isEmpty { output.append(text) }
   }
 
-  /// Narrates the new events if there are only a few, and otherwise sums them up.
-  private mutating func narrateBriefly(_ world: any WorldView, omittingCommand: Bool) {
+  /// Narrates the new events if that takes at most `limit` sentences, and otherwise sums them up.
+  private mutating func narrateBriefly(_ world: any WorldView, limit: Int) -> [String] {
     var detailed = narrator
     let records = narrator.jump(to: world)
-    guard !records.isEmpty else { return }
+    guard !records.isEmpty else { return [] }
     if records.count <= Self.maxNarratedRecords {
       let sentences = detailed.narrate(
-        world, collapsingRepeats: records.count > Self.maxSentences, omittingCommand: omittingCommand)
-      if sentences.count <= Self.maxSentences {
+        world, collapsingRepeats: records.count > limit, omittingCommand: false)
+      if sentences.count <= limit {
         narrator = detailed
-        output += sentences
-        return
+        return sentences
       }
     }
-    output += EventSummary(of: records, in: world).sentences
+    return EventSummary(of: records, in: world).sentences
   }
 
   private mutating func describeChanges(in play: PlayScreen, mentionsTraffic: Bool) {
@@ -305,6 +309,15 @@ struct Transcript: Sendable {
     let requests = play.update(key)
     switch play.overlay {
     case .picker(let picker): list(picker)
+    case .moveMenu(let menu) where play.isFreePlay && menu.moves.count <= Self.maxSentences:
+      let rows = menu.moves.map {
+        Picker.Row(
+          title: $0.label, detail: play.commandText.print($0.command),
+          command: SubmitCommand($0.command, startsClock: true))
+      }
+      let picker = Picker(title: menu.title, rows: rows)
+      play.overlay = .picker(picker)
+      list(picker)
     case .moveMenu, .partitionEditor:
       play.closeOverlay()
       play.show(.message("Type the whole command. To list them, type moves."))

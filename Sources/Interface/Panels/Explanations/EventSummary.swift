@@ -25,14 +25,15 @@ package struct EventSummary {
     let notes = indices(of: .note)
     let quoted = moves.suffix(Self.maxMoves) + mostUnusual(of: notes)
     let omittedCount = moves.count + notes.count - quoted.count
+    let deliveredCount = indices(of: .receive).count
     let lostCount = indices(of: .lost).count
     let totals = [
-      "\(counted(indices(of: .receive).count, "message")) delivered",
+      deliveredCount + lostCount > 0 ? "\(counted(deliveredCount, "message")) delivered" : nil,
       lostCount > 0 ? "\(lostCount) lost" : nil,
       omittedCount > 0 ? "\(counted(omittedCount, "other event")) left out" : nil,
-    ]
+    ].compactMap(\.self)
     return quoted.sorted().map { Narrator.sentence(world.traceView($0), in: world.roster) }
-      + [listed(totals.compactMap(\.self)) + "."] + responseTotals
+      + (totals.isEmpty ? [] : [listed(totals) + "."]) + responseTotals
   }
 
   private func indices(of kind: TraceEntry.Kind) -> [Int] { records.filter { world.traceKind($0) == kind } }

@@ -1,3 +1,4 @@
+import Engine
 import TUI
 
 /// Formats text for plain (line-by-line) mode, by wrapping it and replacing characters that the terminal
@@ -24,6 +25,13 @@ package struct PlainText: Equatable, Sendable {
       return TextFlow(text, width: width).lines.map { line in
         String(line.text.reversed().drop { $0 == " " }.reversed())
       }
+    }
+  }
+
+  /// Wraps paragraphs that have no markup, such as a program's output. One that fits is left as it is.
+  package func lines(ofLiteral paragraphs: [String]) -> [String] {
+    paragraphs.map(sanitized).flatMap {
+      $0.columns <= width ? [$0] : wrapped($0, width: width, splitsWords: true)
     }
   }
 

@@ -50,10 +50,18 @@ import Testing
     ] {
       for (kind, moves) in Dictionary(grouping: moves, by: \.command.name) {
         let listing = learner.type("moves \(name) \(kind)").joined()
-        #expect(overview.contains("- \(kind) "))
+        #expect(overview.contains(" \(kind) "))
         #expect(moves.allSatisfy { listing.contains(play.commandText.print($0.command)) }, "\(listing)")
       }
     }
+  }
+
+  @Test func `a request's key offers its values by number`() throws {
+    let learner = try open("dynamo")
+    let move = try #require(learner.play?.offeredMoves.first { $0.sender != nil && $0.menu != nil })
+    learner.type(String(move.key))
+    learner.type("1")
+    #expect(learner.play?.session.branches.commands.last?.content == move.command)
   }
 
   @Test func `the clock runs only on request, and the traffic can be switched`() throws {

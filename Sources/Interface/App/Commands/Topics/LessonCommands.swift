@@ -105,7 +105,10 @@ struct AnswerCommand: NamedCommand {
   static let name = "answer"
   static let bindings = [
     RunBinding.prompt("answer ", "answer this page's question directly", example: "answer 2")
-      .refused { $0.lesson?.isQuestionOpen == true ? nil : .other("needs a question") }
+      .refused { play in
+        guard let lesson = play.lesson else { return .needsLesson }
+        return lesson.isQuestionOpen ? nil : .other("needs a question")
+      }
   ]
 
   /// The option's number, counting from 1.
