@@ -56,7 +56,10 @@ extension RunController {
     guard lesson == nil, audience == .everyone, !world.isWorkloadOn, world.operationCount > 0,
       session.branches.commands.last?.content.kind == .request
     else { return nil }
-    return AwaitedRequest(number: world.operationCount - 1).result(in: world, label: label)
+    let advice = session.scenario.workload.restartDelay == nil ? "" : " \(TrafficStops.freshRunAdvice)"
+    return AwaitedRequest(number: world.operationCount - 1).result(in: world, label: label).map {
+      $0 + advice
+    }
   }
 }
 

@@ -98,7 +98,7 @@ struct MoveBindings {
     return row.senders.compactMap { id in
       var own = bindings(for: row.moves.filter { $0.sender == id })
       if id == row.senders.last, let (label, command) = row.senderSwitch {
-        own.append(binding(ReservedKey.nextSender.rawValue, label, command))
+        own.append(binding(ReservedKey.nextSender.rawValue, label, command).pinned(play.lesson == nil))
       }
       return own.isEmpty ? nil : Group(subject: play.roster.name(id), bindings: own)
     }
@@ -106,7 +106,9 @@ struct MoveBindings {
 
   /// Returns why one of the moves' keys does nothing right now, or nil if it isn't such a key.
   func explanation(of key: Key) -> String? {
-    guard let moveKey = MoveKey.allCases.first(where: { Key($0) == key }) else { return nil }
+    guard let moveKey = MoveKey.allCases.first(where: { Key($0) == key }) else {
+      return presetExplanation(of: key)
+    }
     if let refusal = play.controller.refusal(traits: []) {
       return refusal.message(for: key.description)
     }
@@ -128,6 +130,20 @@ struct MoveBindings {
     }
     return legalMoves.refusal(ofAny: moveKey.kinds)?.message
       ?? "There's nothing to \(moveKey.kinds[0].rawValue) right now."
+  }
+
+  /// Returns why the key of one of the system's own requests or timers does nothing right now.
+  private func presetExplanation(of key: Key) -> String? {
+    guard play.takesMoves, play.lesson == nil, play.controller.audience == .everyone else { return nil }
+    let playground = play.world.playground
+    if let preset = playground.timers.first(where: { Key(letter: $0.key) == key }) {
+      return "\"\(preset.label)\" doesn't apply to \(selectionName) right now. Select another node."
+    }
+    guard let preset = playground.requests.first(where: { Key(letter: $0.key) == key }) else { return nil }
+    let senders = preset.senders(in: play.roster)
+    return senders.allSatisfy { play.world.condition(of: $0) == .down }
+      ? "\"\(preset.label)\" has no sender that's up. Restart \(play.roster.name(senders[0])) first."
+      : "\"\(preset.label)\" doesn't apply with the current nodes and settings."
   }
 
   private var selectionName: String {

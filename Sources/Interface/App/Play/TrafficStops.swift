@@ -8,6 +8,9 @@ import Sessions
 /// The stop is an ordinary command, just ahead of the request, so a recording needs nothing else to replay
 /// it. This type remembers which stops were its own, since undo and redo treat those as part of the request.
 struct TrafficStops: Sendable {
+  /// A system that finishes its work has probably done so already, and left the request nothing to decide.
+  static let freshRunAdvice = "Press 0 for a fresh run."
+
   private var stops: [Timed<Command>] = []
 
   /// Submits a command in free play, after stopping the traffic if it calls for that.
@@ -31,8 +34,7 @@ struct TrafficStops: Sendable {
     assert(!stopped.world.isWorkloadOn)
     stops += stop
     session = stopped
-    // A system that finishes its work has probably done so already, and left the request nothing to decide.
-    if session.scenario.workload.restartDelay != nil { return "Traffic stopped. Press 0 for a fresh run." }
+    if session.scenario.workload.restartDelay != nil { return "Traffic stopped. \(Self.freshRunAdvice)" }
     return pendingCount == 0
       ? "Traffic stopped. Press T to resume it."
       : "Traffic stopped, with \(counted(pendingCount, "request")) already sent."

@@ -22,7 +22,6 @@ extension Bigtable: Playable {
           "Read ana": "read ana", "Read tom": "read tom", "Read ana:pet": "read ana:pet",
           "Scan ana's row": "scan ana",
         ]),
-      RequestPreset("e", "Delete", "delete {}", values: ["ana", "tom", "ana:pet"]),
       RequestPreset(
         "t", "Compact",
         choices: [
@@ -30,6 +29,7 @@ extension Bigtable: Playable {
           "Compact ana's tablet": "compact ana", "Flush tom's memtable": "flush tom",
           "Merge tom's SSTables": "merge tom", "Compact tom's tablet": "compact tom",
         ]),
+      RequestPreset("e", "Delete", "delete {}", values: ["ana", "tom", "ana:pet"]),
     ],
     featuredMoves: [.crash, .freeze, .partition],
     experiments: [

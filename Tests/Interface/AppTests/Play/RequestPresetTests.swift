@@ -40,9 +40,11 @@ import Testing
   func `one key reaches every sender`(name: String) throws {
     var lecture = try Lecture(name)
     var unseen = lecture.play.controller.legalMoves.requests
-    for _ in lecture.world.roster.ids where !unseen.isEmpty {
+    for _ in lecture.world.roster.ids {
       unseen.removeAll(where: lecture.requests.contains)
-      if !unseen.isEmpty { lecture.press("n") }
+      if unseen.isEmpty { break }
+      #expect(lecture.play.renderScreen().rows.suffix(4).contains { $0.contains(" n  ") })
+      lecture.press("n")
     }
     #expect(unseen.isEmpty)
   }
