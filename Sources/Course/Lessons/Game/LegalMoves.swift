@@ -128,8 +128,8 @@ package struct LegalMoves {
     }
     let moves = legal(faults + choices(.link, usually: []) + choices(.clog, usually: []), on: .node(id))
     // An author's own links are few enough for one list.
-    return activity.offeredFaults(of: .cut) == nil
-      ? moves.map { filedByPeer($0, of: id) } : moves + timerMoves(on: id)
+    let filed = activity.offeredFaults(of: .cut) == nil ? moves.map { filedByPeer($0, of: id) } : moves
+    return filed + timerMoves(on: id)
   }
 
   /// Puts a move that cuts or restores a link in the submenu for the link's other end.
