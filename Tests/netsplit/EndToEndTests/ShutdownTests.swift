@@ -108,7 +108,7 @@ import Testing
     pty.signal(SIGKILL)
     #expect(try pty.exitStatus() == .killed(by: SIGKILL))
     let relaunch = try home.launch()
-    try relaunch.wait(forText: "Resume heartbeat-failover?")
+    try relaunch.wait(forText: "Resume Heartbeat failover?")
     try relaunch.type("\r", until: "Paused   2.000 s")
     try relaunch.type("2c", until: "crashed")
     #expect(try relaunch.quitFromRun() == .exited(0))

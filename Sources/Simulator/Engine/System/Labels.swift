@@ -87,19 +87,20 @@ extension Labels {
   package func applied(to payload: Payload) -> Payload {
     guard !keepsIdentifiers else { return payload }
     let parts = payload.parts.map {
-      Payload.Part($0.label.map(spelledOut), Self.spellingOutProperties(in: $0.value))
+      Payload.Part($0.label.map(spelledOut), Self.spellingOutNames(in: $0.value, isCase: $0.isCase))
     }
     return Payload(self[.message(payload.name)], parts)
   }
 
-  /// A nested structure reaches us as text, such as `(bucket=3 isFinal=yes)`.
-  private static func spellingOutProperties(in value: Value) -> Value {
+  /// A nested struct or enum reaches us as text, such as `(bucket=3 isFinal=yes)` or `soldOut`.
+  private static func spellingOutNames(in value: Value, isCase: Bool = false) -> Value {
     switch value {
-    case .list(let items): return .list(items.map(spellingOutProperties))
-    case .text(let text) where text.hasSuffix(")"):
-      let words = text.split(separator: " ", omittingEmptySubsequences: false).map { word in
+    case .list(let items): return .list(items.map { spellingOutNames(in: $0) })
+    case .text(let text) where isCase || text.hasSuffix(")"):
+      var words = text.split(separator: " ", omittingEmptySubsequences: false).map { word in
         word.lastIndex(of: "=").map { spelledOut(String(word[..<$0])) + word[$0...] } ?? String(word)
       }
+      if isCase { words[0] = spelledOut(words[0]) }
       return .text(words.joined(separator: " "))
     default: return value
     }

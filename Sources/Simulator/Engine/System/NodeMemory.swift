@@ -27,9 +27,9 @@ extension Simulation {
       return disk.fields.map { Field(name: $0.name, value: $0.value.resolvingNames(in: setup.roster)) }
     }
     return Mirror(reflecting: disk).children.compactMap { child in
-      child.label.map {
-        Field(name: spelledOut($0), value: Value(reflecting: child.value).resolvingNames(in: setup.roster))
-      }
+      let choice = (child.value as? any RawRepresentable)?.rawValue as? String
+      let value = choice.map { .text(labels[.choice($0)]) } ?? Value(reflecting: child.value)
+      return child.label.map { Field(name: spelledOut($0), value: value.resolvingNames(in: setup.roster)) }
     }
   }
 }

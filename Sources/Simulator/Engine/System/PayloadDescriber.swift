@@ -26,7 +26,7 @@ struct PayloadDescriber: Sendable {
       return inspectable.fields.map { .init($0.name, $0.value.resolvingNames(in: roster)) }
     }
     let mirror = Mirror(reflecting: content)
-    return mirror.displayStyle == .tuple ? parts(mirror) : [.init(nil, value(content))]
+    return mirror.displayStyle == .tuple ? parts(mirror) : [part(nil, value(content), describing: content)]
   }
 
   private func parts(_ mirror: Mirror) -> [Payload.Part] {
@@ -35,7 +35,7 @@ struct PayloadDescriber: Sendable {
       if let label = part.label, !label.hasPrefix(".") {
         // Keep the label, but omit the part entirely if its value is nil.
         let value = value(part.value)
-        return value == .none ? [] : [.init(label, value)]
+        return value == .none ? [] : [self.part(label, value, describing: part.value)]
       }
       if let inspectable = part.value as? any Inspectable, !(inspectable is any CustomStringConvertible) {
         return inspectable.fields.map { .init($0.name, $0.value.resolvingNames(in: roster)) }
@@ -45,8 +45,16 @@ struct PayloadDescriber: Sendable {
       }
       // Flatten a nested enum, such as a forwarded request, into its case name and values.
       let inner = payload(of: part.value)
-      return [.init(nil, .text(inner.name))] + inner.parts
+      return [self.part(nil, .text(inner.name), describing: part.value)] + inner.parts
     }
+  }
+
+  private func part(_ label: String?, _ value: Value, describing content: Any) -> Payload.Part {
+    var part = Payload.Part(label, value)
+    if case .text = value, simpleValue(content) == nil {
+      part.isCase = Mirror(reflecting: content).displayStyle == .enum
+    }
+    return part
   }
 
   /// Converts common types directly, since reflection is slow. Returns nil for any other type.

@@ -65,6 +65,8 @@ public struct Payload: Equatable, Sendable, CustomStringConvertible {
   public struct Part: Equatable, Sendable {
     public let label: String?
     public let value: Value
+    /// Whether the value is text that starts with the name of an enum's case, as opposed to somebody's data.
+    var isCase = false
 
     public init(_ label: String?, _ value: Value) {
       self.label = label

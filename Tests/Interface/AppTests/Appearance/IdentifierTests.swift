@@ -75,7 +75,7 @@ import Testing
   func `every label names one thing that exists`(_ system: String) throws {
     let schema = try Catalog.netsplit.entry(named: system).schema
     var groups: [[Labels.Identifier]] = [
-      schema.parameters.map { .setting($0.name) }, schema.nodeFields.map { .field($0.name) },
+      (schema.parameters + [.workload]).map { .setting($0.name) }, schema.nodeFields.map { .field($0.name) },
       schema.metrics.map { .field($0.name) }, schema.messageKinds.map { .message($0) },
       schema.timers.map { .timer($0) },
     ]
@@ -96,6 +96,12 @@ import Testing
     let history = play.renderScreen().cropped(to: try #require(play.layout[.history]))
     #expect(history.rows.contains { $0.contains(button.label) })
     #expect(command.narration(in: play.world, activity: nil).contains(button.label))
+  }
+
+  @Test func `a message's nested cases are spelled out too`() throws {
+    var play = try PlayScreen.free("shop")
+    for line in ["set listing 40", "set repricing 40", "seek 1s"] { _ = play.run(line: line) }
+    #expect(Self.linesWithIdentifiers(Narrator.latestSentences(500, in: play.world)) == [])
   }
 
   @Test func `data and a learner's own identifiers keep their spelling`() {

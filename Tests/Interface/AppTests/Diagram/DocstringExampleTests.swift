@@ -20,8 +20,8 @@ import Testing
 
   @Test func `the examples make a system that can be played`() {
     var play = PlayScreen.free(SystemEntry(PingPong.self))
-    for line in ["set interval 500ms", "seek 1700ms"] { _ = play.run(line: line) }
-    #expect(play.world.nodes.allSatisfy { $0.inspection?["pongs"] == .int(3) })
+    _ = play.run(line: "seek 3500ms")
+    #expect(play.world.nodes.map { $0.inspection?["pongs"] } == [.int(3), .int(3)])
     #expect(play.renderScreen().rows.contains { $0.contains("3 pongs") })
   }
 }

@@ -101,7 +101,7 @@ import Testing
 
   @Test func `the clue, the goals, the settings and the schedule stay after a move`() throws {
     let play = try open(pressing: "2 c")
-    #expect(shows("The clue", "■ Take n2", "□ Then take n3", "150ms", "cart book", "Leave n1", in: play))
+    #expect(shows("The clue", "■ Take n2", "□ Then take n3", "150 ms", "cart book", "Leave n1", in: play))
     #expect(!shows("■ Leave n1", in: play))
   }
 
@@ -157,7 +157,7 @@ import Testing
 
   @Test func `a given line replaces the settings and the schedule`() throws {
     let play = try open(Self.source.replacing("reset: mine", with: "reset: mine\ngiven: A secret."))
-    #expect(shows("A secret.", in: play) && !shows("150ms", in: play) && !shows("cart book", in: play))
+    #expect(shows("A secret.", in: play) && !shows("150 ms", in: play) && !shows("cart book", in: play))
   }
 
   @Test(arguments: ["H", "H H", "H H H", "1 c"])
