@@ -16,7 +16,9 @@ struct RunController: Sendable {
   var session: Session
   var mode: Mode
   var attempts = Attempts()
-  var isPlaying = false
+  var isPlaying = false { didSet { ranOutOfEvents = false } }
+  /// Whether the clock stopped only because nothing was scheduled, as opposed to being paused.
+  private(set) var ranOutOfEvents = false
   /// Whether the run is a recording in the player, which can be looked at but not changed.
   var isReplay = false
   /// Whether the learner has changed, annotated or rewound a run. From then on, only they start a new one.
@@ -152,7 +154,9 @@ struct RunController: Sendable {
     guard isPlaying, let reason = reasonToStop ?? (session.now == rest ? restOutcome : nil) else {
       return outcome
     }
-    return pause(with: reason)
+    isPlaying = false
+    ranOutOfEvents = session.nextTime == nil
+    return reason
   }
 
   private var reasonToStop: CommandOutcome? {

@@ -133,6 +133,15 @@ import Testing
     #expect(Set(lecture.world.history.map(\.words)).count == 3)
   }
 
+  @Test func `a run that has come to rest carries on after the next move`() throws {
+    var lecture = try Lecture("lamport-clocks")
+    lecture.press("t a")
+    lecture.play.advance(by: .seconds(10))
+    try #require(!lecture.play.controller.isPlaying)
+    lecture.press("t b")
+    #expect(lecture.play.controller.isPlaying && lecture.play.awaitedRequest == nil)
+  }
+
   @Test func `selecting a server doesn't change the sender`() throws {
     var lecture = try Lecture("dynamo")
     lecture.press("7 1 r")

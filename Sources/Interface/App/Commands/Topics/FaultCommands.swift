@@ -27,7 +27,14 @@ struct SubmitCommand: UserCommand {
     let number = play.world.operationCount
     let messages = startsClock ? play.world.inFlightMessages.map(\.name) : []
     let wasPlaying = play.controller.isPlaying
+    let wasIdle = play.controller.ranOutOfEvents && play.session.isAtLatest
     let outcome = play.controller.submit(command)
+    // Without its traffic, free play often comes to rest. Nobody paused it, so it carries on once it can.
+    if wasIdle, play.lesson == nil, play.hasScreen, play.session.scenario.hasWorkload,
+      play.session.nextTime != nil
+    {
+      play.controller.isPlaying = true
+    }
     if startsClock, play.controller.openPuzzle == nil, case .call = command, case .status = outcome {
       play.awaitRequest(number: number, earlierMessages: messages)
     }
