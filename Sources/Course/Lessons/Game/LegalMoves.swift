@@ -120,7 +120,7 @@ package struct LegalMoves {
       let isSlow = world.node(id).slowdown > 1
       faults += isSlow ? [.slow(id, times: 1)] : choices(.slow, usually: [.slow(id, times: 10)])
     }
-    faults += choices(.clock, usually: isNode ? Self.clockPresets(for: id) : [])
+    faults += choices(.clock, usually: isNode ? clockPresets(for: id) : [])
     if activity.permits(.cut) || activity.permits(.restore) {
       let links = world.idsInUse.filter { $0 != id && (isNode || !roster.isClient($0)) }
         .flatMap { [LinkSet.both(min(id, $0), max(id, $0)), .one(from: id, to: $0), .one(from: $0, to: id)] }
@@ -168,8 +168,9 @@ package struct LegalMoves {
     }
   }
 
-  private static func clockPresets(for id: NodeID) -> [Fault] {
-    [100, -100, 10_000, -10_000].map { .clock(id, jump: .milliseconds($0), driftPPM: nil) }
+  private func clockPresets(for id: NodeID) -> [Fault] {
+    let jumps: [Int] = usesPlayground ? [10, 100, 1_000, 10_000] : [100, 10_000]
+    return jumps.flatMap { [$0, -$0] }.map { .clock(id, jump: .milliseconds($0), driftPPM: nil) }
       + [500_000, -500_000, -900_000].map { .clock(id, jump: nil, driftPPM: $0) }
   }
 

@@ -99,12 +99,23 @@ extension RunController {
     var scenario = session.scenario.startingWithTraffic(true)
     if let experiment, experiment.scenario == scenario { scenario = experiment.originalScenario }
     scenario.seed = seed
-    for command in session.branches.commands where !isPartOfExperiment(command) {
-      guard case .set(let name, _) = command.content,
-        session.world.schema.parameters.contains(where: { $0.name == name })
-      else { continue }
-      scenario = scenario.starting(with: command.content)
+    session.start(chosenSettings.reduce(scenario) { $0.starting(with: $1) }, name: session.name)
+  }
+
+  /// Starts over with the same seed, keeping the settings and the traffic as the learner has them.
+  mutating func restartFreePlay() -> CommandOutcome {
+    let settings = chosenSettings
+    session.start(settings.reduce(session.scenarioForNewRun) { $0.starting(with: $1) }, name: session.name)
+    let kept = settings.isEmpty ? "the same seed" : "your settings"
+    let traffic = session.world.isWorkloadOn ? "" : ", and the traffic still off"
+    return .message("Started over with \(kept)\(traffic). Press z to undo.")
+  }
+
+  /// The learner's own changes to the system's settings, oldest first.
+  private var chosenSettings: [Command] {
+    session.branches.commands.filter { !isPartOfExperiment($0) }.map(\.content).filter { command in
+      guard case .set(let name, _) = command else { return false }
+      return session.world.schema.parameters.contains { $0.name == name }
     }
-    session.start(scenario, name: session.name)
   }
 }

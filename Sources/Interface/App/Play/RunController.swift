@@ -386,11 +386,7 @@ struct RunController: Sendable {
   mutating func restart() -> CommandOutcome {
     saveForUndo()
     defer { didOpenRun() }
-    guard lesson != nil else {
-      session.start(session.scenarioForNewRun, name: session.name)
-      let traffic = world.isWorkloadOn ? "" : ", and the traffic still off"
-      return .message("Started over with the same seed\(traffic). Press z to undo.")
-    }
+    guard lesson != nil else { return restartFreePlay() }
     mode.lesson?.restart(in: &session)
     return .message("Started this step over with the same seed. Press z to undo.")
   }

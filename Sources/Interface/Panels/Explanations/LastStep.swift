@@ -77,6 +77,8 @@ struct LastStep {
     let changed = new.fields.compactMap { field -> String? in
       guard let before = old[field.name], before != field.value else { return nil }
       let shown = world.schema.labeled(field)
+      if field.value == .none { return "no \(shown.name)" }
+      if case .bool(let isTrue) = field.value { return "\(shown.name): \(isTrue ? "yes" : "no")" }
       let difference = ValueDifference(of: shown.value, comparedTo: before)
       return difference.isAppend ? "\(difference.text) in \(shown.name)" : "\(shown.name) \(difference.text)"
     }

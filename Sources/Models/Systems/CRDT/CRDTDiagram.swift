@@ -34,10 +34,12 @@ extension CRDT: Illustrated {
     if type == .counter { table.linkRemarks = repetitions(of: accepted, in: run) }
     let count = states.count { $0 == merged }
     table.remark = remark(about: rows, merged: merged, likes: likes, in: run)
-    let convergence = Headline(count, ofReplicas: states.count, "replicas have converged", in: run)
+    // A plain counter can have every update and still be wrong.
+    let label = type == .counter ? "replicas have the right total" : "replicas have every update"
+    let convergence = Headline(count, ofReplicas: states.count, label, in: run)
     let ending = type == .pnCounter ? ", net of unlikes" : " accepted"
     let truth = Headline(count: likes, "like" + ending, plural: "likes" + ending)
-    var clients = RecentRequests(run).clients()
+    var clients = RecentRequests(run).clients(omitting: { isLeftOver($0, in: run) })
     // A replica always answers at once, so the latency says nothing.
     for index in clients.indices { clients[index].card.lines = Array(clients[index].card.lines.prefix(1)) }
     let captions = MessageCaptions { view in
@@ -47,6 +49,14 @@ extension CRDT: Illustrated {
     return Diagram(
       headlines: type.isSet ? [convergence] : [convergence, truth],
       ReplicaRows([table], clients: clients, prefersBoxes: true), ruler(of: run), messages: captions)
+  }
+
+  /// Returns whether a finished request was about the counter while the cart is shown, or the reverse.
+  private static func isLeftOver(_ operation: Operation, in run: Simulation<CRDT>) -> Bool {
+    guard operation.isAcknowledged, let request = Request(words: operation.words) else { return false }
+    guard case .read = request else { return !offers(request, from: operation.client, in: run) }
+    if case .int? = operation.output { return run.system.type.isSet }
+    return !run.system.type.isSet
   }
 
   /// Returns a space-time diagram of the recent requests, and of the updates that spread them or were lost.

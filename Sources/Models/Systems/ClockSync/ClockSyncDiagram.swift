@@ -278,6 +278,10 @@ private struct SynchronizationPicture {
         "slewing: runs \(rate) to close the gap", or: "slewing at \(abs(node.slewRatePPM)) ppm", "slewing",
         state: .waiting)
     }
+    if let sample = client.sample, let best = client.peer.currentSample, sample.delay > best.delay {
+      return Caption(
+        "skipped: an earlier sample had a lower RTT", or: "slow sample skipped", "skipped", state: .muted)
+    }
     guard client.sample != nil, let request = client.request, let response = client.response,
       let arrival = request.end, let end = response.end
     else { return nil }

@@ -4,7 +4,8 @@ import Figures
 extension ClockSync: Playable {
   static let playground = Playground(
     slowdown: 2,
-    setup: ["set poll 1s", "clock site +400ms"],
+    // NTP's own values would ignore a slower link for eight polls, and then take minutes to slew.
+    setup: ["set poll 1s", "set samples 1", "set step_above 50ms", "clock site +400ms"],
     workload: [.timer("poll")],
     keepsWorkload: true,
     requests: [
@@ -17,7 +18,7 @@ extension ClockSync: Playable {
       Experiment(
         "Make the network asymmetric",
         watch: "The site assumes equal delays, so its clock ends up 150 ms off.",
-        steps: ["set samples 1", "link site>server 320ms", "link server>site 20ms"]),
+        steps: ["link site>server 320ms", "link server>site 20ms"]),
       Experiment(
         "Lose the time server",
         watch: "With no corrections, the site's clock drifts further every second.",
@@ -25,6 +26,6 @@ extension ClockSync: Playable {
       Experiment(
         "Jump the site's clock",
         watch: "The next poll finds the error and steps the clock backward.",
-        steps: ["set samples 1", "clock site +2s"]),
+        steps: ["clock site +2s"]),
     ])
 }

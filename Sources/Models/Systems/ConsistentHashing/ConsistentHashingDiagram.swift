@@ -136,10 +136,14 @@ private struct Rebalancing {
     return figure
   }
 
-  /// The latest request, if it's a lookup that has been answered.
+  /// The latest request, if it's a lookup that has been answered, and that its server would still answer
+  /// the same way.
   private var lookup: (key: String, owner: String)? {
     guard let operation = run.latestOperations.last, let owner = operation.output, operation.isAcknowledged,
-      case .find(let key) = ConsistentHashing.Request(words: operation.words)
+      case .find(let key) = ConsistentHashing.Request(words: operation.words),
+      let keyMap = run.latestProcess(at: operation.node)?.keyMap,
+      let current = keyMap.owner(at: HashRing.position(of: key)),
+      run.roster.name(current) == owner.unquotedText
     else { return nil }
     return (key, owner.unquotedText)
   }
@@ -281,6 +285,9 @@ private struct Rebalancing {
       return Caption("\(cause): \(count) keys change servers", or: brief, state: .bad)
     }
     let state: State = misplaced.isEmpty ? .normal : .waiting
+    if newest.disk.membership.version == 0 {
+      return Caption("No server joined or left, but a setting changed: \(brief)", or: brief, state: state)
+    }
     if let joined = members.first(where: { !previous.contains($0) }), !previous.isEmpty,
       isOnlyDestination(joined)
     {

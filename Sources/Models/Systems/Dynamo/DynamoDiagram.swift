@@ -99,7 +99,7 @@ private struct FollowedCart {
     figure.handoffs = hints.map {
       LinkRemark(Caption("hint for \(run.roster.name($1))", or: "hint", state: .waiting), from: $0, to: $1)
     }
-    figure.remark = missingQuorum ?? siblingsOrHandoff
+    figure.remark = missingQuorum ?? incompleteRead ?? siblingsOrHandoff
     return figure
   }
 
@@ -197,11 +197,26 @@ private struct FollowedCart {
     return nil
   }
 
+  /// Explains a read that lacks an item that was in the cart before it began. Sloppy quorums needn't overlap.
+  private var incompleteRead: Caption? {
+    guard let read = run.lastOperations(1).last, read.isAcknowledged, case .list(let items)? = read.output,
+      case .read(key)? = Dynamo.Request(words: read.words)
+    else { return nil }
+    let earlier = siblings.filter { version in
+      let write = run.operation(version.callNumber)
+      return write.isAcknowledged && write.returned ?? run.now < read.invoked
+    }
+    return earlier.flatMap(\.items).first { !items.contains(.text($0)) }.map { item in
+      let brief = "The read missed \(item)"
+      return Caption("\(brief): the nodes that answered didn't have it", or: brief, state: .waiting)
+    }
+  }
+
   private var siblingsOrHandoff: Caption? {
     if siblings.count > 1 {
       let brief = "\(siblings.count) concurrent versions"
       let cause = siblings.contains(where: \.omitsContext) ? "Writes without a context" : "Concurrent writes"
-      return Caption("\(cause) left siblings, which a read merges", or: brief, state: .waiting)
+      return Caption("\(cause) left siblings, until a write merges them", or: brief, state: .waiting)
     }
     return hints.first.map {
       let brief = "\(run.roster.name($0)) stands in for \(run.roster.name($1))"

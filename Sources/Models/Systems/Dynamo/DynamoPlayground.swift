@@ -37,4 +37,13 @@ extension Dynamo: Playable {
         watch: "The side that lacks a quorum of home replicas can't write.",
         steps: ["set handoff off", "partition A B mia | C D E tom"]),
     ])
+
+  /// Leaves out removing an item that isn't in the cart on the sender's side, unless that leaves nothing.
+  static func offers(_ request: Request, from sender: NodeID, in run: Simulation<Self>) -> Bool {
+    guard case .remove(let key, let item) = request else { return true }
+    let coordinator = run.roster.nearestNode(to: sender) ?? sender
+    let reachable = run.replicas.filter { $0.id == coordinator || run.canTalk(coordinator, $0.id) }
+    let held = reachable.flatMap { $0.disk?.versions(of: key) ?? [] }.withoutSuperseded.flatMap(\.items)
+    return held.contains(item) || !held.contains(where: items.contains)
+  }
 }

@@ -44,14 +44,21 @@ struct LamportClocks: System {
 
   enum Request: ClientRequest {
     case tell(peer: String)
+    case local
 
     static var usages: [Usage] {
-      [Usage("tell", ["PEER"], "sends a message to that node: p, q or r")]
+      [
+        Usage("tell", ["PEER"], "sends a message to that node: p, q or r"),
+        Usage("local", [], "records a local event, which adds 1 to the clock"),
+      ]
     }
 
     init?(words: [Word]) {
-      guard words.count == 2, words[0].text == "tell" else { return nil }
-      self = .tell(peer: words[1].text)
+      switch (words.first?.text, words.count) {
+      case ("tell", 2): self = .tell(peer: words[1].text)
+      case ("local", 1): self = .local
+      default: return nil
+      }
     }
 
     var effect: Operation.Effect { .none }
@@ -118,6 +125,7 @@ struct LamportClocks: System {
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       tick()
       switch request {
+      case .local: io.reply(.none, to: call)
       case .tell(let name):
         guard let peer = io.node(named: name), peers.contains(peer) else {
           io.reply(.text("no other node is named \(name)"), to: call, .refused)

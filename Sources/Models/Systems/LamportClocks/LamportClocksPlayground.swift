@@ -6,7 +6,10 @@ extension LamportClocks: Playable {
     slowdown: 2,
     setup: ["set every 1500ms", "link all uniform 100ms 400ms"],
     workload: [.timer("talk")],
-    requests: [RequestPreset("t", "Send a message", forEachNode: "tell {}", labeled: "Send to node {}")],
+    requests: [
+      RequestPreset("t", "Send a chat", forEachNode: "tell {}", labeled: "Send a chat to {}"),
+      RequestPreset("l", "Local event", "local"),
+    ],
     featuredMoves: [.hold, .link, .partition],
     experiments: [
       Experiment(

@@ -40,6 +40,8 @@ struct LeaseLock: System {
 
   static let keepsOnlyLastWrite = false
 
+  static let labels = Labels([.field("holds"): "holds lock"])
+
   static let parameters: [Parameter<LeaseLock>] = [
     .choice("fencing", \.fencing, "which requests storage rejects if their fencing token is stale"),
     .time("lease", \.lease, .milliseconds(100)...(.seconds(600)), "how long a worker may hold the lock"),

@@ -64,7 +64,10 @@ private struct LeasePicture {
       guard let write else { return TimeRuler.Arrow(transit) }
       let state: State = write.lostLines.isEmpty ? .muted : .bad
       let label = Caption("stale write, token \(write.token)", or: "stale write", state: state)
-      return TimeRuler.Arrow(transit, write.token < write.highestToken ? label : nil, state: state)
+      // Under the worker's next lease, the label would seem to be about that one.
+      let hasNewLease = participants[write.worker.index].token > write.token
+      let isLabeled = write.token < write.highestToken && !hasNewLease
+      return TimeRuler.Arrow(transit, isLabeled ? label : nil, state: state)
     }
     ruler.hasInstantMessages = true
     return ruler
@@ -155,7 +158,9 @@ private struct LeasePicture {
       let text = write.addedLine.map { "writes \"\($0)\"" } ?? "write, \(token)"
       return Caption(text, or: "write", state: .good)
     }
-    return Caption("erases \"\(lost)\"", or: "lost update", state: .bad)
+    let loss = "erases \"\(lost)\""
+    guard let added = write.addedLine else { return Caption(loss, or: "lost update", state: .bad) }
+    return Caption("\"\(added)\" \(loss)", or: "\(added) erases \(lost)", "lost update", state: .bad)
   }
 
   private func contents(_ lines: [LeaseLock.Line], as name: String) -> Card.Line {

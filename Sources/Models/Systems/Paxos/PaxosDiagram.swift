@@ -115,7 +115,8 @@ extension Paxos: Illustrated {
   private static func lifeline(ofAcceptor server: Server) -> SequenceFigure.Lifeline {
     let ballot = server.disk.ballot
     let promise =
-      ballot == 0 ? nil : Caption("promised \(ballot)", or: "#\(ballot)", state: .ballot(ballot))
+      ballot == 0
+      ? nil : Caption("promised \(ballot)", or: "prom. \(ballot)", "#\(ballot)", state: .ballot(ballot))
     let vote = server.disk.accepted.map {
       Caption("accepted \($0)", or: "\($0)", state: .ballot($0.ballot))
     }

@@ -28,7 +28,8 @@ extension QuorumKV: Illustrated {
     let sizes = Caption(
       "Writes wait for \(w) of \(counted(n, "replica")), and reads for \(r)", or: "", state: .muted)
     table.remark =
-      quorums.shortfall(w: w, r: r) ?? (statesRule ? system.guarantee(overlaps: r + w > n) : sizes)
+      quorums.shortfall(w: w, r: r) ?? (run.isWorkloadOn ? nil : concurrencyRemark(about: recent))
+      ?? (statesRule ? system.guarantee(overlaps: r + w > n) : sizes)
     if let read = recent.latestReadIfStale {
       // The coordinator forgets the read's quorum if it crashes or starts on another read.
       let members = quorums.read?.callNumber == read.number ? quorums.read?.members ?? [] : []
@@ -41,8 +42,23 @@ extension QuorumKV: Illustrated {
     return Diagram(
       headlines: [recent.staleReadsHeadline, values.headline(replicaCount: n)],
       ReplicaRows([table], clients: recent.clients(stale: recent.staleReads), prefersBoxes: true),
-      messages: .namingReceivers(in: run.roster) { if case .store = message(in: $0) { "write" } else { nil } }
+      messages: .namingReceivers(in: run.roster) { view in
+        guard case .store(let value) = message(in: view) else { return nil }
+        // A node that restarts sends what's on its disk to the others, although nobody is writing.
+        return value.stamp.node == view.name.from ? "write" : "copy"
+      }
     )
+  }
+
+  /// Says why a read that missed the write before it doesn't count as stale.
+  private static func concurrencyRemark(about recent: RecentRequests) -> Caption? {
+    guard let read = recent.operations.last, read.effect == .read, read.isAcknowledged,
+      let write = recent.operations.last(where: { $0.effect == .write && $0.key == read.key }),
+      write.isAcknowledged, write.input != read.output, let end = write.returned, read.invoked <= end
+    else { return nil }
+    return Caption(
+      "Not a stale read: it began before the write was acknowledged", or: "The read overlapped the write",
+      state: .waiting)
   }
 
   private static func skewRemark(_ error: Duration) -> Caption? {

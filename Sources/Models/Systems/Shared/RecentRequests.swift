@@ -62,9 +62,12 @@ struct RecentRequests {
   /// - Parameters:
   ///   - stale: The reads to mark as stale.
   ///   - lost: The acknowledged writes to mark as lost.
-  func clients(stale: [Operation] = [], lost: [Operation] = []) -> [ReplicaRows.Party] {
+  ///   - isOmitted: Whether to show a request's client as idle instead.
+  func clients(
+    stale: [Operation] = [], lost: [Operation] = [], omitting isOmitted: (Operation) -> Bool = { _ in false }
+  ) -> [ReplicaRows.Party] {
     roster.ids.filter(roster.isClient).map { client in
-      guard let operation = operations.last(where: { $0.client == client }) else {
+      guard let operation = operations.last(where: { $0.client == client }), !isOmitted(operation) else {
         return ReplicaRows.Party(Card(client, [Card.Line("client, idle", or: "idle", state: .muted)]))
       }
       let isLost = lost.contains { $0.number == operation.number }

@@ -16,13 +16,14 @@ extension TwoPhaseCommit: Illustrated {
       lifelines[index].talksToPrevious = false
     }
     let events = SequenceEvents(of: run, labeledBy: CommitLabeler())
-    // The statuses already say who's blocked and who has timed out.
+    // The statuses already say who's blocked and who has timed out, so one lost question each is enough.
+    var askers: Set<NodeID> = []
     var keyEvents = events
-    keyEvents.messages.removeAll { message in
+    keyEvents.messages = events.messages.filter { message in
       guard message.fate == .lost(.receiverDown),
         case .getDecision = run.content(ofRecord: message.sent.index)?.message
-      else { return false }
-      return true
+      else { return true }
+      return askers.insert(message.name.from).inserted
     }
     keyEvents.marks.removeAll { run.roster.isClient($0.node) }
     var figure = SequenceFigure(lifelines, events: events, remark: remark(on: run))

@@ -214,7 +214,7 @@ struct RingView {
 
   /// Names the owner of each virtual node just outside the circle, if there are few enough to tell apart.
   private func labelVirtualNodes(on board: inout Board) {
-    guard tokens.count * 4 <= circle.circumference, case .hashed(_, let labeled) = figure.placement else {
+    guard tokens.count * 3 <= circle.circumference, case .hashed(_, let labeled) = figure.placement else {
       return
     }
     for token in tokens where !labeled.contains(token) {

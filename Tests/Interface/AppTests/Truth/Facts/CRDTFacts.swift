@@ -6,15 +6,19 @@ extension CRDT: Audited {
   static var facts: [Fact] {
     [
       Fact("{n} like|likes net|accepted", equals: \.netLikes),
-      Fact("{n} of {n} replicas have converged") { said, evidence in
+      Fact("{n} of {n} replicas have the right total") { said, evidence in
         let values = evidence.nodes.map(evidence.value)
-        // Converged replicas agree with each other. Once every update is merged, all of them must agree.
+        return said.counts == [values.count { $0 == .int(evidence.netLikes) }, values.count]
+      },
+      Fact("{n} of {n} replicas have every update") { said, evidence in
+        let values = evidence.nodes.map(evidence.value)
+        // Such replicas agree with each other. Once every update is merged, all of them must agree.
         let largestGroup = values.map { value in values.count { $0 == value } }.max() ?? 0
-        let isQuiet = evidence.global("type") != .text("counter") && evidence.hasMergedEverything
+        let isQuiet = evidence.hasMergedEverything
         return said.counts[1] == values.count && said.counts[0] <= largestGroup
           && (!isQuiet || said.counts[0] == values.count)
       },
-      Fact("converged {n} down") { said, evidence in
+      Fact("update|total {n} down") { said, evidence in
         said.counts[0] == evidence.nodes.count { evidence.condition(of: $0) == .down }
       },
       Fact("{node} got the same update twice") { said, evidence in

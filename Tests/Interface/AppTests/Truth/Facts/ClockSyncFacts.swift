@@ -20,6 +20,14 @@ extension ClockSync: Audited {
         said.counts[0] == evidence.field("missed", of: evidence.site).int
           && (evidence.pollsSinceResponse >= said.counts[0] || evidence.global("turnaround") != .time(.zero))
       },
+      Fact("an earlier sample had a lower RTT") { _, evidence in
+        let request = evidence.trace(.send).last { $0.node == evidence.site }
+        let response = evidence.trace(.receive).last { $0.node == evidence.site }
+        guard let request, let response, let best = evidence.field("delay", of: evidence.site).time else {
+          return false
+        }
+        return response.time - request.time > best
+      },
       Fact("really {time} fast") { $0.times[0].isRounded(from: $1.error) },
       Fact("asymmetric delays hide a {time} error") { said, evidence in
         let error = max(evidence.error, .zero - evidence.error)
@@ -39,6 +47,7 @@ extension ClockSync: Audited {
     return [
       ["link site>server 250ms", "op site lease 10s", "wait 1500ms", "clock site +3s", "wait 10ms"],
       ["set lease_by wall"] + lease + ["clock site +9s", "wait 600ms"],
+      ["set samples 8", "wait 2500ms", "link site>server 300ms", "wait 1s"],
       lease + ["crash site", "wait 1s"],
     ]
   }

@@ -51,6 +51,9 @@ extension ConsistentHashing: Audited {
         let lookup = evidence.world.history.last
         return [lookup?.words.last?.text, lookup?.output?.unquotedText] == said.words
       },
+      Fact("no server joined or left but a setting changed") { _, evidence in
+        !evidence.world.history.contains { $0.kind != "find" && $0.isAcknowledged }
+      },
       Fact("uneven arcs") { $1.global("placement") == .text("ring") && $1.global("lost") == .int(0) },
       Fact("uneven arcs {node} has {n} keys") { $1.keyCount(on: $0.nodes[0]) == $0.counts[0] },
     ]

@@ -16,6 +16,12 @@ extension Dynamo: Audited {
         let isWaiting = evidence.world.history.contains { $0.node == said.nodes[0] && !$0.isAcknowledged }
         return isWaiting && said.counts[0] < said.counts[1]
       },
+      Fact("the read missed {word}") { said, evidence in
+        let history = evidence.world.history
+        let item = Value.text(said.words[0])
+        return history.last?.output?.list.contains(item) == false
+          && history.contains { $0.kind == "add" && $0.input == item }
+      },
       Fact("writes without a context left siblings") { $1.hasWrittenWithoutContext },
       Fact("concurrent writes left siblings") { !$1.hasWrittenWithoutContext },
     ]
@@ -31,6 +37,7 @@ extension Dynamo: Audited {
         "set r 1", "set w 1", "crash C wipe", "restart C", "wait 2447ms", "crash A wipe", "restart A",
         "wait 1138ms",
       ],
+      ["set workload off"] + partition + ["op mia read cart", "wait 1s"],
       // Changing a setting afterward doesn't change what happened.
       ["set workload off"] + partition + ["set context off", "wait 10ms"],
       ["set workload off", "set context off"] + writes + ["set context on", "wait 10ms"],

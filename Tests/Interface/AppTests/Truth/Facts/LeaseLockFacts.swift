@@ -26,8 +26,9 @@ extension LeaseLock: Audited {
           $0.message?.kind == "write" && $0.payload?.parts.first?.value.list.last == .text(said.words[0])
         }
       },
-      Fact("erases {word}") { said, evidence in
-        evidence.trace(.note).contains { $0.noteWords.drop { $0 != "loses" }.contains(said.words[0]) }
+      Fact("{word} erases {word}") { said, evidence in
+        evidence.world.history.contains { $0.input == .text(said.words[0]) }
+          && evidence.trace(.note).contains { $0.noteWords.drop { $0 != "loses" }.contains(said.words[1]) }
       },
     ]
   }

@@ -19,6 +19,11 @@ extension QuorumKV: Audited {
       },
       Fact("stale read {node} read") { $1.isLatestReadStale },
       Fact("the read quorum missed the latest write") { $1.isLatestReadStale },
+      Fact("it began before the write was acknowledged") { _, evidence in
+        let history = evidence.world.history
+        guard let read = history.last, !evidence.isLatestReadStale else { return false }
+        return history.contains { $0.effect == .write && $0.returned ?? .zero >= read.invoked }
+      },
       Fact("N {n} W {n} R") { $0.counts.map(Value.int) == ["n", "w"].map($1.global) },
       Fact("R W isn't above N") { !$1.quorumsOverlap },
       Fact("every read quorum overlaps every write quorum") { $1.quorumsOverlap },
@@ -39,6 +44,7 @@ extension QuorumKV: Audited {
     return [
       write + wipes + ["op west read x", "wait 500ms"],
       write + skew + read,
+      write + ["set r 1", "op west write x 2"] + read,
       ["set n 4", "set w 4", "set r 4", "wait 1s", "set w 1", "set r 1", "set n 1", "wait 1s"],
       write + ["cut n1-n3"] + skew + read,
       // Neither the skewed clock nor the later change to `r` is the reason for this stale read.
