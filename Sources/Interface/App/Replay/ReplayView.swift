@@ -72,9 +72,11 @@ struct ReplayView: Pane {
     let (heading, list) = rect.split(top: 1)
     canvas.fill(heading, with: Cell("─", theme.style(.faint)))
     canvas.write("What happened ", at: heading.origin, style: Style(attributes: .bold))
-    let lines = replayed.narrationSoFar.suffix(list.height)
+    let isHidden = (replayed as? ReplayedRun)?.isInNodeView == true
+    let lines = replayed.narrationSoFar.suffix(isHidden ? 0 : list.height)
+    let placeholder = isHidden ? "A node can't see this." : "Nothing yet."
     var text = TextRows(width: list.width, theme: theme)
-    if lines.isEmpty { text.add("Nothing yet.", prefix: [Span("  ")], style: theme.style(.muted)) }
+    if lines.isEmpty { text.add(placeholder, prefix: [Span("  ")], style: theme.style(.muted)) }
     let timeWidth = timestampText(replayed.end).columns
     for (index, line) in zip(lines.indices, lines) {
       let mark = Span(index == lines.endIndex - 1 ? "▌ " : "  ", theme.style(.waiting))

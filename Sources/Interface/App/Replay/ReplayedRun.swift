@@ -66,6 +66,8 @@ struct ReplayedRun: ReplayedAttempt {
 
   /// Whether the run is from a lesson that's missing, or that it no longer fits.
   var hasLostLesson: Bool { lessonStep != nil && play.lesson == nil }
+  /// Whether the viewer asked to see only what one node knows, which rules out the narration and markers.
+  var isInNodeView: Bool { play.controller.audience != .everyone }
   var now: Instant { play.session.now }
   var end: Instant { finished.now }
   /// Why the test failed, and what went wrong with the learner's program.
@@ -176,6 +178,7 @@ struct ReplayedRun: ReplayedAttempt {
   }
 
   func timeline(theme: Theme) -> TimelinePane {
+    guard !isInNodeView else { return TimelinePane(markers: [], now: now, latest: end, theme: theme) }
     var pane = TimelinePane(finished, lesson: nil, theme: theme)
     pane.now = now
     if let testFailure { pane.markers.append(.init(testFailure.time, .violation, label: "test failed")) }

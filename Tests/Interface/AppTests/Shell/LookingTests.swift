@@ -54,6 +54,7 @@ import Testing
     let workspace = play.workspace
     let parts: [Any] = [
       play.session.now, play.selection as Any, workspace.stage, workspace.focus, play.controller.audience,
+      play.controller.topics,
       workspace.panels.compactMap { ($0 as? EventsPanel)?.cursor ?? ($0 as? InspectorPanel)?.cursor },
     ]
     return "\(parts)"
@@ -62,7 +63,7 @@ import Testing
   @Test(arguments: [
     ["/vote", "/", "enter", "esc"], [":seek 2s", ":seek -500ms", ":step back"],
     ["tab", "shift-tab", "@Events", "up up", "home", "end", "@Picture"],
-    ["3", ":view inspector", "down down", "esc", "v", "esc"], ["@n3", ":select n1>n3"],
+    ["3", ":view inspector", "down down", "esc", "v", "esc"], ["@n3", ":select n1>n3"], ["V 2", "V 1"],
   ])
   func `the same input shows the same thing`(inputs: [String]) throws {
     var (player, live) = (try replay(), try liveRun())
@@ -81,6 +82,13 @@ import Testing
     try give(["/crash"], to: &app)
     let play = try shownRun(in: app)
     #expect(play.session.now >= .zero + .seconds(1) && play.workspace.focus == .events)
+  }
+
+  @Test func `a node's view hides the narration and the markers`() throws {
+    var app = try replay()
+    try give([":seek end", "1 v"], to: &app)
+    let screen = app.frame(size).rows.joined(separator: "\n")
+    #expect(!screen.lowercased().contains("crash"), "\(screen)")
   }
 
   @Test func `nothing changes the recording, or plays past its end`() throws {
