@@ -9,7 +9,7 @@ enum LinkPreset {
   case restore
 
   /// Systems work on very different time scales, so a link is offered the first few that would slow it.
-  private static let delays = [20, 100, 300, 1_000, 3_000, 10_000].map { Duration.milliseconds($0) }
+  private static let delays = [20, 100, 500, 2_000, 10_000].map { Duration.milliseconds($0) }
 
   /// Returns the presets that suit the directions of a link.
   static func all(for links: [LinkSnapshot]) -> [LinkPreset] {

@@ -51,7 +51,7 @@ struct MoveMenu: Sendable {
   }
 
   func pages(in play: PlayScreen) -> BarPages {
-    let subject = openSubmenus.first.map { "\(title): \($0.name)" } ?? title
+    let subject = openSubmenus.first.map { "\(title) / \($0.name)" } ?? title
     return BarPages(subject, choices.map { (nil, $0.label) }, in: play)
   }
 

@@ -52,7 +52,7 @@ import Testing
 
   @Test(
     arguments: ["clock-sync", "raft", "dynamo", "paxos", "truetime", "web-tiers"],
-    [(LinkChange(delay: .constant(300_000)), "300"), (LinkChange(lossPPM: 500_000), "50%")])
+    [(LinkChange(delay: .constant(500_000)), "500"), (LinkChange(lossPPM: 500_000), "50%")])
   func `one direction is degraded visibly, and put back`(system: String, fault: (LinkChange, String)) throws {
     var play = try PlayScreen.free(system)
     let from = play.selectableNodes[0]
