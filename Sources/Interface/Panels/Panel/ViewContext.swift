@@ -130,6 +130,7 @@ package struct ViewContext {
     options.showsHeadlines = !isPredictionOpen && lesson?.page.scene?.scenario == nil
     options.audience = audience
     options.partitionSides = partitionSides
+    options.hasGoal = lesson?.goal != nil
     options.isPaused = !isPlaying
     if let lesson, partitionSides == nil { options.spotlight = run.spotlight(of: lesson) }
     return options

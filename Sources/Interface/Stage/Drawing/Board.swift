@@ -437,6 +437,9 @@ package struct StageOptions: Equatable, Sendable {
   /// Whether time is standing still, which leaves time to read the messages' labels.
   package var isPaused = true
 
+  /// Whether the page has a goal, so that extra rows should go to showing more and not to spacing it out.
+  package var hasGoal = false
+
   package init() {}
 
   /// Returns whether the learner or a callout has picked a message, which then has to be drawn.

@@ -44,6 +44,9 @@ struct CardView {
     return max(topWidth, (lineWidths.max() ?? 0) + 4)
   }
 
+  /// Returns the wording of the tag that fits beside the name in a box's top border, if any.
+  func tagText(inBoxOfWidth width: Int) -> String? { card.tag?.wording(fitting: width - chipWidth - 5) }
+
   private static func width(of gauge: Gauge, isCompact: Bool) -> Int {
     let barWidth = isCompact ? barWidths.minimum : barWidths.full
     return switch gauge {
@@ -98,7 +101,7 @@ struct CardView {
       board.map.defects.append(.overlap(name))
     }
     board.box(rect, borderStyle, kind: isSelected ? .heavy : node?.condition == .up ? .rounded : .dashed)
-    let tagText = card.tag?.wording(fitting: rect.width - chipWidth - 5)
+    let tagText = tagText(inBoxOfWidth: rect.width)
     let hasMargins = number != nil && rect.width - (tagText.map { $0.columns + 3 } ?? 0) >= chipWidth + 4
     var x = rect.x + 1
     for span in spans(

@@ -22,8 +22,8 @@ extension Shop: Illustrated {
     let choices: [(title: String, topic: String, isAvailable: Bool)] = [
       ("Cache contents", "cached", has(.web, .cache, .database)),
       ("Cache fills and invalidations", "filling", has(.web, .cache, .database)),
-      ("Rate limiter", "allowance", has(.balancer)),
-      ("Rate limit over time", "limit_span", has(.balancer)),
+      ("Your rate limit", "allowance", has(.balancer)),
+      ("Your requests over time", "limit_span", has(.balancer)),
       ("Checkout and outbox", "tailed", has(.database, .queue, .worker, .payments)),
       ("Payments", "charges", has(.database, .queue, .worker, .payments)),
       ("Queue backlog", "backlog", has(.web, .database, .queue, .worker)),

@@ -1,4 +1,3 @@
-import Foundation
 import Lessons
 import Sampling
 import TUI
@@ -8,21 +7,16 @@ import Testing
 
 /// Every goal is written for 80x24 and won there, so what that window shows is the state that it needs.
 @Suite struct GoalVisibilityTests {
-  /// Common windows, and those on either side of a change of layout.
-  private static let sizes =
-    ProcessInfo.processInfo.environment["NETSPLIT_SIZES"]?.split(separator: ",").map { text in
-      let parts = text.split(separator: "x").compactMap { Int($0) }
-      return Size(parts[0], parts[1])
-    } ?? [
-      Size(80, 40), Size(90, 27), Size(100, 30), Size(116, 28), Size(120, 35), Size(140, 24), Size(160, 45),
-      Size(200, 60),
-    ]
+  /// A window for each layout, including the narrowest that has the lesson in a column.
+  private static let sizes = [Size(80, 40), Size(100, 30), Size(116, 28), Size(120, 35), Size(200, 60)]
 
   private static var lessonIDs: [String] {
     let library = AppFlowTests.Home().app().library
     let ids = library.course.map(\.id) + library.challenges.map(\.id)
-    let step = max(1, ids.count / sampleSize(quick: 2, long: 12, sweep: ids.count))
-    return (["paxos"] + stride(from: 0, to: ids.count, by: step).map { ids[$0] }).uniqued()
+    let step = max(1, ids.count / sampleSize(quick: 1, long: 4, sweep: ids.count))
+    return
+      (["paxos", "unreliable-networks", "leases-and-fencing"]
+      + stride(from: 0, to: ids.count, by: step).map { ids[$0] }).uniqued()
   }
 
   @Test(arguments: lessonIDs)

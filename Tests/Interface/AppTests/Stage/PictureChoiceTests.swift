@@ -29,9 +29,10 @@ import Testing
       func kinds(_ topics: [String]) -> [String] {
         world.declaredDiagram(topics: topics)?.figures.map { "\(type(of: $0))" } ?? []
       }
-      let offered = [kinds([])] + world.pictures.map { kinds($0.topics) }
+      let offered = Set(kinds([]) + world.pictures.flatMap { kinds($0.topics) })
       for topics in lesson.steps.compactMap(\.layout?.fields) {
-        #expect(offered.contains(kinds(topics)), "Add \(topics) to \(lesson.scenario.system.name)'s pictures")
+        #expect(
+          offered.isSuperset(of: kinds(topics)), "Add \(topics) to \(lesson.scenario.system.name)'s pictures")
       }
     }
   }

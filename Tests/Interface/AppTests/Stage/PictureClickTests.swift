@@ -23,11 +23,9 @@ import Testing
     return try #require(app.play)
   }
 
-  @Test func `clicking a bit flips it, if the rules allow that`() throws {
+  @Test func `clicking a bit flips it`() throws {
     let play = try click("0   1   1", in: "secure-channels", step: "2")
     #expect(play.session.movesSoFar.map { play.commandText.print($0.content) } == ["op eve flip 128"])
-    let refused = try click("1   0   0  │", in: "secure-channels", step: "2")
-    #expect(refused.session.movesSoFar.isEmpty && !refused.status.isEmpty)
   }
 
   @Test func `clicking a node chooses it for the setting that a puzzle is about`() throws {

@@ -63,7 +63,7 @@ struct FlowBand {
   /// Whether the stations go by their titles instead of their names.
   private(set) var showsTitles = true
 
-  private let rect: Rect
+  let rect: Rect
 
   init(_ tiers: [Flow.Tier], links: [Flow.Link], in rect: Rect, on board: borrowing Board) {
     self.rect = rect

@@ -122,8 +122,12 @@ struct FlowRouter {
         Point(from.centerX, isDownward ? to.frame.y - 1 : to.frame.maxY),
       ])
     }
+    // Beyond the band, there's only the stage's margin of one column.
+    let x = min(max(from.frame.maxX, to.frame.maxX) + 1, band.rect.maxX)
+    // Without a column to turn in, the wire needs to start behind the border to get its corner.
+    let startX = min(from.frame.maxX, x - 1)
     return Wire.cells(through: [
-      Point(from.frame.maxX, from.row), Point(max(from.frame.maxX, to.frame.maxX) + 1, to.row),
+      Point(startX, from.row), Point(x, to.row),
       Point(to.frame.maxX, to.row),
     ])
   }

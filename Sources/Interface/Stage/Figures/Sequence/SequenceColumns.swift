@@ -98,7 +98,7 @@ struct SequenceColumns {
     else { return nil }
     let indices = first..<first + lifelines[first...].prefix { $0.group == lifelines[first].group }.count
     let columns = lifelines.indices.map { index in
-      let memberWidth = max(cards[index].chipWidth, area.width >= 70 ? 7 : 0)
+      let memberWidth = max(cards[index].chipWidth, area.width >= 56 ? 7 : 0)
       let width =
         indices.contains(index) ? memberWidth : max(12, cards[index].width(rows: 1, isCompact: true))
       return Column(lifeline: lifelines[index], width: width)

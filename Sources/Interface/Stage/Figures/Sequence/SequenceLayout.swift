@@ -32,8 +32,9 @@ struct SequenceLayout {
     let columns = SequenceColumns(figure, on: board, in: rect)
     let top = rect.y + columns.headerHeight
     let body = top..<max(top, rect.maxY - footerHeight - 1)
-    let isPair = figure.lifelines.count <= 2
-    let isTall = body.count >= Self.minUnabridgedHeight
+    // The roomier forms would scroll away events that a goal shows at 80x24.
+    let isPair = figure.lifelines.count <= 2 && !board.options.hasGoal
+    let isTall = body.count >= Self.minUnabridgedHeight && !board.options.hasGoal
     let figure = isTall ? figure : figure.abridged ?? figure
     // Rows are spaced out only if a whole exchange still fits, which takes more rows with more nodes.
     let spacing = body.count >= 2 * (isPair ? 6 : 10) ? 2 : 1

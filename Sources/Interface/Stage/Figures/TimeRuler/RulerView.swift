@@ -214,6 +214,10 @@ private struct RulerView {
     let view = CardView(card, title: row.lane.title, on: board)
     if layout.cardHeight != nil {
       view.draw(on: &board, in: gutter)
+      // A chip has room for a tag beside it, so the larger box mustn't lose it.
+      if let tag = card.tag, view.tagText(inBoxOfWidth: gutter.width) == nil {
+        board.label(tag, onBorderOf: gutter)
+      }
       return
     }
     let chip = view.drawChip(on: &board, at: Point(gutter.x, gutter.y))
