@@ -1,68 +1,75 @@
 import Engine
-import Lessons
-import Sessions
-import Systems
-import TUI
+import Figures
 import Testing
 
 @testable import App
 
-/// What a lecturer counts on when improvising in free play.
+/// The demonstrations that every course gives, with no typed command and no experiment. To reproduce one, run
+/// `netsplit play SYSTEM --seed 1` and press its keys.
 @Suite struct LectureTests {
-  /// Opens a system and types some lines, the last of which is a `wait`.
-  private func play(_ system: String, _ lines: [String], hasTraffic: Bool = false) throws -> PlayScreen {
-    var opening = PlayScreen(playground: try Catalog.netsplit.entry(named: system), seed: 1)
-    opening.size = Size(80, 24)
-    opening.controller.isPlaying = false
-    let script = Disturbance(lines: (hasTraffic ? [] : ["set workload off"]) + lines)
-    var play = try #require(script.moments(from: opening).last).play
-    play.refreshPanels()
-    return play
+  @Test func `a later Paxos proposer adopts the chosen value`() throws {
+    var lecture = try Lecture("paxos")
+    lecture.wait(.milliseconds(900))
+    lecture.show("w enter 0")
+    #expect(lecture.world.operationCount == 0)
+    lecture.show("w c", for: .milliseconds(160))
+    #expect(lecture.show("c w enter") == .text("zoe"))
   }
 
-  private func picture(_ system: String, _ lines: [String]) throws -> String {
-    let play = try play(system, lines)
-    return play.renderScreen().cropped(to: try #require(play.layout[.diagram])).rows.joined(separator: "\n")
+  @Test func `dueling proposers preempt each other`() throws {
+    var lecture = try Lecture("paxos")
+    lecture.show("w enter", for: .milliseconds(75))
+    lecture.show("n w enter", for: .milliseconds(150))
+    #expect(Set(lecture.world.history.map(\.client)).count == 2)
+    #expect(lecture.world.operation(0).status == .pending)
   }
 
-  @Test func `starting over keeps the settings, but not the faults`() throws {
-    var play = try play("consistent-hashing", ["wait 1s", "set placement mod", "crash A", "wait 1s"])
-    _ = play.update(.character("0"))
-    #expect(play.session.now == .zero && play.world.condition(of: NodeID(0)) == .up)
-    #expect(play.world.parameters.first { $0.name == "placement" }?.value == .text("mod"))
+  @Test func `a partition in Dynamo leaves hints and siblings, and a deleted item returns`() throws {
+    var lecture = try Lecture("dynamo")
+    lecture.show("i enter")
+    lecture.show("p 1 2 6 enter e enter")
+    #expect(lecture.show("r") == .list([]))
+    lecture.show("n i enter")
+    #expect(lecture.values(of: "hints").contains { $0 != .list([]) })
+    lecture.show("h")
+    #expect(lecture.values(of: "siblings").contains { $0 != .none })
+    #expect(lecture.show("r") == .list([.text("mug"), .text("pen")]))
   }
 
-  @Test func `a lookup's answer goes away once it's out of date`() throws {
-    let lookup = ["op admin join E", "wait 9s", "op admin find 17", "wait 1s"]
-    #expect(try picture("consistent-hashing", lookup).contains("lookup"))
-    #expect(try !picture("consistent-hashing", lookup + ["set placement mod", "wait 1s"]).contains("lookup"))
+  @Test func `a server that you add to the ring stays, and can be removed`() throws {
+    var lecture = try Lecture("consistent-hashing")
+    lecture.show("j enter", for: .seconds(5))
+    #expect(lecture.values(of: "weight")[4] == .int(1))
+    lecture.show("l e")
+    #expect(lecture.values(of: "weight")[4] == .int(0))
   }
 
-  @Test func `likes aren't shown under shopping carts`() throws {
-    #expect(try !picture("crdt", ["op ann like", "wait 3s", "set type or-set", "wait 9s"]).contains("like"))
+  @Test func `another client reads your write from a quorum`() throws {
+    var lecture = try Lecture("quorum-kv")
+    lecture.wait(.milliseconds(460))
+    lecture.show("2 c w enter")
+    #expect(lecture.show("n r") == .text("95"))
   }
 
-  @Test func `blocked participants are seen asking a coordinator that's down`() throws {
-    let picture = try picture(
-      "two-phase-commit", ["op ana transfer 100", "wait 25ms", "crash paris", "wait 2s"])
-    #expect(picture.contains("decision?") || picture.contains("abort?"))
+  @Test(arguments: 1...5)
+  func `the Raft server that you time out becomes the leader`(number: Int) throws {
+    var lecture = try Lecture("raft")
+    lecture.show("\(number) t", for: .milliseconds(140))
+    #expect(Experiment.resolve("leader", in: lecture.world) == "n\(number)")
   }
 
-  @Test func `a one-way delay skews the clock within two polls`() throws {
-    let play = try play("clock-sync", ["wait 3500ms", "link site>server 300ms", "wait 2s"], hasTraffic: true)
-    #expect(play.world.node(NodeID(1)).clockError == .milliseconds(125))
+  @Test func `a branch that can't pay aborts a two-phase commit`() throws {
+    var lecture = try Lecture("two-phase-commit")
+    lecture.show("t enter")
+    lecture.show("t c")
+    #expect(lecture.world.history.map(\.isAcknowledged) == [true, false])
+    #expect(lecture.show("n b") == .int(500))
   }
 
-  @Test func `a local event adds 1 to one Lamport clock`() throws {
-    let nodes = try play("lamport-clocks", ["op p local", "wait 10ms"]).world.nodes
-    #expect(nodes.map { $0.inspection?["counter"] } == [.int(2), .int(1), .int(1)])
-    #expect(nodes.map(\.lamport) == [2, 1, 1])
-  }
-
-  @Test func `only what's in the cart on a client's side is offered for removal`() throws {
-    let play = try play(
-      "dynamo", ["partition A B mia | rest", "op mia add cart pen", "op tom add cart mug", "wait 1s"])
-    let moves = LegalMoves(in: play.session).requests(from: try #require(play.roster.id(named: "mia")))
-    #expect(moves.filter { $0.key == "e" }.map(\.label) == ["Remove pen"])
+  @Test func `an add wins over a concurrent remove in an OR-set`() throws {
+    var lecture = try Lecture("crdt")
+    lecture.show("a right right esc i enter")
+    lecture.show("e enter n i a")
+    #expect(lecture.show("r") == .list([.text("milk")]))
   }
 }
