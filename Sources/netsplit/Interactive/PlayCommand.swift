@@ -18,8 +18,8 @@ struct PlayCommand: ParsableCommand {
       netsplit play <recording> -- <command> ...
       """,
     discussion:
-      "The system opens running under a background workload. Press ? to see what you can do, or E to try an "
-      + "experiment. With a script or a fault plan, there's no workload, and the run opens paused at time "
+      "The system opens running with background traffic. Press ? to see what you can do, or E to try an "
+      + "experiment. With a script or a fault plan, there's no traffic, and the run opens paused at time "
       + "0 with timeline markers at any violations. `netsplit chaos` prints the `netsplit play` command that "
       + "reproduces a failure.\n\n"
       + "With --plain, or without a capable terminal (TERM=dumb, a pipe), the system is described in words, "
@@ -37,7 +37,7 @@ struct PlayCommand: ParsableCommand {
   @OptionGroup var options: RunOptions
   @Option(help: "How much to simulate in advance, such as 10s. Playback still starts at 0.")
   var until: String?
-  @Flag(help: "Open paused, without the background workload.") var idle = false
+  @Flag(help: "Open paused, without the background traffic.") var idle = false
   @Flag(help: "Use plain text, line by line, for screen readers, serial lines and scripts.")
   var plain = false
   @OptionGroup var screen: ScreenOptions

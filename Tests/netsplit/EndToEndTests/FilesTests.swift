@@ -27,7 +27,7 @@ import Testing
     try pty.type("0", until: "0.000 s")
     #expect(!pty.screen.rows.dropLast(3).joined().contains("crashed"), "only the timeline knows yet")
     try pty.type("]", until: "Paused   1.000 s")
-    for key in ["c", "p", "z"] { try pty.type(key, until: "\(key) does nothing") }
+    for key in ["c", "p", "z"] { try pty.type(key, until: "\(key) doesn't work in a replay") }
     #expect(try pty.quitFromRun() == .exited(0))
     #expect(try String(contentsOfFile: path, encoding: .utf8) == Self.sampleRecording)
     #expect(home.recordings == [])

@@ -7,7 +7,7 @@ extension LamportClocks: Playable {
     setup: ["set every 1500ms", "link all uniform 100ms 400ms"],
     workload: [.timer("talk")],
     requests: [
-      RequestPreset("t", "Send a chat", forEachNode: "tell {}", labeled: "Send a chat to {}"),
+      RequestPreset("t", "Send a chat", forEachNode: "tell {}", labeled: "Send to node {}"),
       RequestPreset("l", "Local event", "local"),
     ],
     featuredMoves: [.hold, .link, .partition],

@@ -17,7 +17,7 @@ import Testing
   @Test func `the footer offers to submit once the arrows have picked an option`() throws {
     var play = try PlayScreen.reaching("predict", of: .sample(.greeting)) { $0.isQuestionOpen }
     let optionCount = try #require(play.lesson?.optionCount)
-    func offersSubmit() -> Bool { play.showsKey("Enter", "submit") }
+    func offersSubmit() -> Bool { play.showsKey("Enter", "answer") }
     #expect(Self.footer(play).contains("1-\(optionCount) answer") && !offersSubmit())
     _ = play.update(.enter)
     #expect(play.status == "Pick an option first: press its number.")

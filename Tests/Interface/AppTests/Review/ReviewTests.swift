@@ -29,11 +29,11 @@ import Testing
 
   @Test func `the menu offers due questions but keeps the next lesson selected`() throws {
     #expect(!course.app().menu.rows.contains { $0.item == .review })
-    #expect(course.app().menu.keymap[.character("v")] == nil)
+    #expect(course.app().menu.keymap.footer.allSatisfy { $0.key != .character("v") })
     let app = try appWithDueQuestions()
     #expect(app.menu.rows[0].item == .review && app.menu.rows[0].view.title == "Review (3 due)")
     #expect(app.menu.selectedItem == .lesson(id: "b"))
-    #expect(app.menu.keymap[.character("v")] != nil)
+    #expect(app.menu.keymap.footer.contains { $0.key == .character("v") })
   }
 
   @Test func `every answer is saved, with its option's number in the lesson`() throws {

@@ -102,9 +102,9 @@ import Testing
 
   @Test func `the node diagram shows the nodes' fields`() throws {
     var play = try PlayScreen.free("replicated-kv", Size(140, 40))
-    #expect(!Golden.text(play.renderScreen()).contains("acked 1"))
+    #expect(!Golden.text(play.renderScreen()).contains("acknowledged 1"))
     _ = play.run(line: "view cluster nodes")
-    #expect(Golden.text(play.renderScreen()).contains("acked 1"))
+    #expect(Golden.text(play.renderScreen()).contains("acknowledged 1"))
   }
 
   @Test func `no size is too small to draw`() throws {
