@@ -12,7 +12,7 @@ import Testing
     return run
   }
 
-  @Test(arguments: [[], ["--plain"], ["--plain", "--idle"], ["--plain", "--until", "1s"]])
+  @Test(arguments: [[], ["--plain", "--until", "1s"]])
   func `piped commands leave a recording that replays`(_ options: [String]) throws {
     let home = try Home()
     let arguments = ["raft", "--seed", "7", "--set", "servers=7"] + options

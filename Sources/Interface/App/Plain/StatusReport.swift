@@ -9,7 +9,7 @@ import TUI
 struct StatusReport {
   /// How many events `events` lists.
   private static let eventLimit = 40
-  /// How many messages or links to list in free play, which can have hundreds.
+  /// How many messages, links or settings to list in free play, which can have hundreds.
   private static let listLimit = 20
 
   private let play: PlayScreen
@@ -70,13 +70,18 @@ struct StatusReport {
       ? ["The history has no requests yet."] : play.workspace.describe([.history], in: play.context)
   }
 
-  /// Lists the settings, or explains one of them.
+  /// Lists the settings, or explains one of them. A large system's are listed a group at a time.
   func settings(named name: String?) -> [String] {
     let all = world.parameters
     guard !all.isEmpty else { return ["This system has no settings."] }
-    guard let name else {
-      return ["Type set NAME VALUE to change a setting, or settings NAME to learn what it does."]
-        + all.map { "- \($0.label): \($0.name) \($0.value)" }
+    let groups = all.count > Self.listLimit ? all.map(\.group).uniqued() : []
+    if name == nil, groups.count > 1 {
+      return ["Type settings and a number to list one group, or settings NAME to learn what one does."]
+        + numberedList(groups.map { $0 ?? "General" })
+    }
+    guard let name else { return list(all) }
+    if let number = Int(name), number > 0, number <= groups.count {
+      return list(all.filter { $0.group == groups[number - 1] })
     }
     guard let setting = all.first(where: { $0.name == name }) else {
       return [unknownNameMessage("No setting named", name, among: all.map(\.name))]
@@ -121,6 +126,11 @@ struct StatusReport {
     return numberedEvents.map { number, event in
       "\(name) \(number), at \(timestampText(event.time))s: \(world.traceView(event.index).sentence)"
     }
+  }
+
+  private func list(_ settings: [ParameterSchema]) -> [String] {
+    ["Type set NAME VALUE to change a setting, or settings NAME to learn what it does."]
+      + settings.map { "- \($0.label): \($0.name) \($0.value)" }
   }
 
   private func unknownNodeMessage(_ name: String) -> String {

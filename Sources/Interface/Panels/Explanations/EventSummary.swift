@@ -5,7 +5,7 @@ import Sessions
 ///
 /// It spells out the moves, the responses to them and a few of the nodes' notes, and counts the rest.
 package struct EventSummary {
-  private static let maxMoves = 10
+  private static let maxMoves = 16
   private static let maxNotes = 8
   /// How many times to quote notes that differ only in their numbers.
   private static let maxRepeats = 2

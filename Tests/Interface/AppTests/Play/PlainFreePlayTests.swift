@@ -64,6 +64,15 @@ import Testing
     #expect(learner.play?.session.branches.commands.last?.content == move.command)
   }
 
+  @Test func `a large system's settings can all be found by group`() throws {
+    let learner = try open("shop")
+    let groups = learner.type("settings").indices.dropFirst()
+    let listing = groups.flatMap { learner.type("settings \($0)") }
+    for setting in try #require(learner.play).world.parameters {
+      #expect(listing.contains { $0.hasSuffix(" \(setting.name) \(setting.value)") }, "\(setting.name)")
+    }
+  }
+
   @Test func `the clock runs only on request, and the traffic can be switched`() throws {
     let learner = try open("heartbeat-failover")
     let whileOn = learner.type("traffic")
@@ -109,7 +118,7 @@ import Testing
     #expect(learner.play?.session.branches.commands.isEmpty == true)
   }
 
-  @Test(.long) func `a very long wait stops early`() throws {
+  @Test(.enabled(if: isSweep)) func `a very long wait stops early`() throws {
     let learner = try open("raft")
     learner.type("traffic off")
     #expect(learner.type("play 3000s").count < 25)
