@@ -65,6 +65,7 @@ final class ScreenPlayer {
     guard let rect = try play.layout[panel] else { return nil }
     let width = Self.size.width + 2
     let text = rows[rect.y..<rect.maxY].map { $0.padded(to: width) }.joined().replacing("►", with: " ")
+      .replacing("│", with: " ")
     let start = subject.flatMap { text.firstRange(of: " \($0): ")?.upperBound } ?? text.startIndex
     guard let range = text[start...].firstRange(of: "  \(label)  "),
       let cap = text[..<range.lowerBound].split(separator: " ").last,
