@@ -30,8 +30,8 @@ extension ConsistentHashing: Audited {
         let fullest = evidence.nodes.map(evidence.keyCount).max() ?? 0
         return said.counts[0] <= fullest && fullest - said.counts[0] <= evidence.duplicateCount
       },
-      Fact("{n} keys are lost") { $1.global("lost") == .int($0.counts[0]) },
-      Fact("{n} keys are unavailable") { said, evidence in
+      Fact("{n} key|keys is|are lost") { $1.global("lost") == .int($0.counts[0]) },
+      Fact("{n} key|keys is|are unavailable") { said, evidence in
         let stopped = evidence.nodes.filter { !evidence.running.contains($0) }.map(evidence.keyCount).reduce(
           0, +)
         return said.counts[0] <= stopped && stopped - said.counts[0] <= evidence.duplicateCount

@@ -20,7 +20,7 @@ extension Durability: Audited {
       Fact("disks failed faster than they were rebuilt") { _, evidence in
         !evidence.trace(.note).isEmpty || evidence.trace(.command).contains { $0.fault != nil }
       },
-      Fact("users read {n} photos last week") { said, evidence in
+      Fact("users read {n} photo|photos last week") { said, evidence in
         let users = NodeID(0)
         // A node that has just been thawed finishes the week that it was in.
         let start = evidence.world.node(users).since

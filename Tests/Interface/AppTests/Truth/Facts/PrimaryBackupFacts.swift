@@ -16,7 +16,7 @@ extension PrimaryBackup: Audited {
         let kept = Set(holders.flatMap(evidence.log))
         return said.counts[0] == evidence.acknowledgedValues.count { !kept.contains($0) }
       },
-      Fact("{n} writes behind") { said, evidence in
+      Fact("{n} write|writes behind") { said, evidence in
         let logs = evidence.nodes.map { Set(evidence.log(of: $0)) }
         return [logs[0].subtracting(logs[1]).count, logs[1].subtracting(logs[0]).count].contains(
           said.counts[0])

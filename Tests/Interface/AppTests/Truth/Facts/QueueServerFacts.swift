@@ -10,7 +10,7 @@ extension QueueServer: Audited {
         let counts = evidence.onTimeResponseCounts
         return counts.lowerBound <= said.counts[0] && said.counts[0] <= counts.upperBound
       },
-      Fact("{n} new req s {n} retries s") { said, evidence in
+      Fact("{n} new req s {n} retry|retries s") { said, evidence in
         evidence.now == .zero || said.counts[0] + said.counts[1] == evidence.recent(.send, "request").count
       },
       Fact("serves {n} s", equals: { $0.recent(.send, "response").count }),

@@ -57,7 +57,10 @@ enum ReshardingFacts: PictureFacts {
         let range = (largest - oldCount) * 100 / (total - oldCount)...largest * 100 / (total - oldCount)
         return range.contains(said.counts[0])
       },
-      Fact("orders are sharded by {word}") { $1.global("order_key") == .text($0.words[0]) },
+      Fact("orders are sharded by {word}") { said, evidence in
+        // The first word of "order ID" is enough to tell it from the other keys.
+        evidence.global("order_key") == .text(said.words[0] == "order" ? "order_id" : said.words[0])
+      },
       Fact("{n} shard|shards per order history", .lasting) { said, evidence in
         guard evidence.global("order_key") != .text("customer") else { return said.counts[0] == 1 }
         let asked = evidence.trace(.receive).filter { $0.payload?.description.contains("scatter") == true }
