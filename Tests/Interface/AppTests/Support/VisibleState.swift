@@ -8,63 +8,85 @@ import TUI
 
 /// Which parts of a system's state a screen shows, in whatever wording and wherever they are.
 struct VisibleState {
-  /// How many times each thing is shown, such as the same vote on two acceptors.
-  private var counts: [String: Int] = [:]
+  /// One of the diagram's captions.
+  private struct Statement {
+    let wordings: [String]
+    let isMessage: Bool
+  }
 
-  /// The same for captions, including those that a roomier layout has wrapped or added to.
-  private var looseCounts: [String: Int] = [:]
+  /// A piece of text on the stage. A message with a value can't stand in for the node that has it.
+  private struct Label: Hashable {
+    let text: String
+    let isMessage: Bool
+  }
+
+  /// The panels, nodes and headlines.
+  private var parts: Set<String> = []
+  private var statements: [Statement] = []
+  private var labels: [Label] = []
 
   init(of play: PlayScreen) {
     let (screen, map) = play.renderWithStageMap()
     for panel in [.diagram] + play.context.lessonPanels where play.layout[panel] != nil {
-      counts["the \(panel.rawValue) panel"] = 1
+      parts.insert("the \(panel.rawValue) panel")
     }
     guard let map, let diagram = play.world.declaredDiagram(topics: play.context.topics) else { return }
-    for node in map.places.keys { counts["the node \(play.roster.name(node))"] = 1 }
+    for node in map.places.keys { parts.insert("the node \(play.roster.name(node))") }
     let text = screen.rows.joined().lowercased()
     for headline in diagram.headlines where text.contains(headline.label.lowercased()) {
-      counts["the headline \(headline.label)"] = 1
+      parts.insert("the headline \(headline.label)")
     }
-    let captions = Dictionary(grouping: Self.captions(in: diagram.figures, at: ""), by: \.caption.text)
-    let allLabels = map.texts.map { Self.words(in: $0.text) }
-    let arrowLabels = zip(map.texts, allLabels).filter { $0.0.owner == nil }.map(\.1)
-    for (text, copies) in captions {
-      // The copies of a message can share an arrow.
-      let isMessage = copies[0].path.contains(".messages")
-      let labels = isMessage ? arrowLabels : allLabels
-      let wordings = copies.flatMap(\.caption.wordings).uniqued().map(Self.words).filter { !$0.isEmpty }
-      let name = "\(copies[0].path) \"\(text)\""
-      let count = labels.count { label in wordings.contains { label == $0 || label.hasSuffix(": \($0)") } }
-      counts[name] = min(count, isMessage ? 1 : copies.count)
-      looseCounts[name] = labels.indices.count { index in
-        wordings.contains { Self.says($0, labels[index...]) }
-      }
+    statements = Self.statements(in: diagram.figures, at: "")
+    let messages = Set(statements.filter(\.isMessage).flatMap(\.wordings))
+    labels = map.texts.map { placed in
+      let text = Self.words(in: placed.text)
+      return Label(text: text, isMessage: placed.owner == nil && messages.contains(text))
     }
+    .filter { !$0.text.isEmpty }
   }
 
-  /// Returns whether the first label has a wording, which may be wrapped, named, or followed by a note. A
-  /// mention in the middle doesn't count, so a message with a value can't stand in for the node that has it.
-  private static func says(_ wording: String, _ labels: ArraySlice<String>) -> Bool {
-    guard let label = labels.first, !label.isEmpty else { return false }
-    if wording.hasPrefix(label) { return labels.prefix(6).joined(separator: " ").hasPrefix(wording) }
-    return label.hasPrefix("\(wording) ") || label.contains(": \(wording)")
-  }
-
-  /// Returns what this screen shows and another one doesn't.
+  /// Returns what this screen shows and another one doesn't, or shows on fewer nodes.
   func missing(from other: VisibleState) -> [String] {
-    counts.filter { $0.value > other.looseCounts[$0.key] ?? other.counts[$0.key] ?? 0 }.keys.sorted()
+    let lost = labels.uniqued().filter { label in
+      let meanings = statements.filter { statement in
+        statement.isMessage == label.isMessage
+          && statement.wordings.contains { label.text == $0 || label.text.hasSuffix(": \($0)") }
+      }
+      // The copies of a message can share an arrow.
+      let copies = label.isMessage ? 1 : labels.count { $0 == label }
+      let wordings = meanings.flatMap(\.wordings).uniqued()
+      let shown = other.labels.indices.count { index in
+        (label.isMessage || !other.labels[index].isMessage) && wordings.contains { other.says($0, at: index) }
+      }
+      return shown < min(copies, meanings.count)
+    }
+    return parts.subtracting(other.parts).sorted() + lost.map { "the label \"\($0.text)\"" }
+  }
+
+  /// Returns whether a label has a wording, which may be wrapped, named, or followed by a note.
+  private func says(_ wording: String, at index: Int) -> Bool {
+    let text = labels[index].text
+    if wording.hasPrefix(text) {
+      return labels[index...].prefix(6).map(\.text).joined(separator: " ").hasPrefix(wording)
+    }
+    return text.hasPrefix("\(wording) ") || text.hasPrefix("\(wording):") || text.contains(": \(wording)")
   }
 
   private static func words(in text: String) -> String {
-    text.split { "◄ ".contains($0) }.joined(separator: " ")
+    text.split { "◄(), ".contains($0) }.joined(separator: " ")
   }
 
   /// Finds every caption that isn't just background. Reflection keeps a new figure from being overlooked.
-  private static func captions(in value: Any, at path: String) -> [(caption: Caption, path: String)] {
-    if let caption = value as? Caption { return caption.state == .muted ? [] : [(caption, path)] }
-    // Only a node's view draws its own ruler.
-    return Mirror(reflecting: value).children.filter { $0.label != "ownRulers" }.flatMap { child in
-      captions(in: child.value, at: path + (child.label.map { ".\($0)" } ?? ""))
+  private static func statements(in value: Any, at path: String) -> [Statement] {
+    // Only a node's view draws its own ruler, and a table's title isn't state.
+    if path == ".ownRulers" || path == ".tables.title" { return [] }
+    if let caption = value as? Caption {
+      let wordings = caption.wordings.map(words).filter { !$0.isEmpty }
+      return caption.state == .muted
+        ? [] : [Statement(wordings: wordings, isMessage: path.contains(".messages"))]
+    }
+    return Mirror(reflecting: value).children.flatMap { child in
+      statements(in: child.value, at: path + (child.label.map { ".\($0)" } ?? ""))
     }
   }
 }

@@ -232,7 +232,9 @@ struct ClusterLayout {
       let server = fullRing.first { $0.node == roster.nearestNode(to: client) }?.rect ?? side.area
       return server.x + server.maxX <= side.area.x + side.area.maxX + 1
     }
-    for clientFormat in clientFormats(beside: format) {
+    // On a wide stage, the largest cards aren't worth a client's second line, which has its verdict.
+    let minClientLines = side.area.width >= 100 && format.width >= 24 ? 2 : 0
+    for clientFormat in clientFormats(beside: format) where clientFormat.lines >= minClientLines {
       // Prefer a column of their own for the clients, then the ring's corners, then the rows below it.
       let column = clientFormat.width + (clientFormat.isBoxed ? 8 : 4)
       let narrowRing = ring(

@@ -52,15 +52,15 @@ extension ReplicaRows: DrawableFigure {
     guard area.height == 1 else {
       // A line that doesn't fit is left out, because it can contain a value of any length.
       card.removeLines(widerThan: area.width - 4)
-      // A tag that doesn't fit in the border becomes a line. If only one line shows, bad news takes it.
-      let tagWidth = area.width - CardView(card, on: board).chipWidth - 5
-      if let tag = card.tag, tag.wording(fitting: tagWidth) == nil,
-        tag.wording(fitting: area.width - 4) != nil
-      {
-        let hasSecondLine = area.height > 3 && !card.lines.isEmpty
-        card.lines.insert(Card.Line(tag), at: hasSecondLine ? 1 : tag.state == .bad ? 0 : card.lines.count)
+      // A tag that doesn't fit beside the name goes below the first line, even if that's on the border.
+      let view = CardView(card, on: board)
+      let tag = view.tagText(inBoxOfWidth: area.width) == nil ? card.tag : nil
+      let hasSpareLine = area.height > 3 || card.lines.isEmpty
+      if let tag, hasSpareLine, tag.wording(fitting: area.width - 4) != nil {
+        card.lines.insert(Card.Line(tag), at: min(1, card.lines.count))
       }
       CardView(card, on: board).draw(on: &board, in: area)
+      if let tag, !hasSpareLine, view.fault == nil { board.label(tag, onBorderOf: area) }
       return
     }
     var x = CardView(card, on: board).drawChip(on: &board, at: area.origin).maxX + 1

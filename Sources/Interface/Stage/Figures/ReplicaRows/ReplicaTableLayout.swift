@@ -58,7 +58,8 @@ struct ReplicaTableLayout {
     let width = area.width - labelWidth - busWidth - bypassWidth - 1
     // On a narrow stage, a second value matters more than the quorums do.
     let narrowWidth = width >= 18 && table.length <= 1 ? 5 : 0
-    quorumWidth = width >= 64 ? 17 : width >= 48 ? 12 : width >= 32 ? 10 : narrowWidth
+    let fitsQuorums = width >= (table.length <= 1 ? 32 : 40)
+    quorumWidth = width >= 64 ? 17 : width >= 48 ? 12 : fitsQuorums ? 10 : narrowWidth
     let quorumsWidth = quorumWidth == 0 ? 0 : table.quorums.count * (quorumWidth + 1)
     let remarkWidth = !table.isLog && width - quorumsWidth >= 48 ? 14 : 0
     columns = TableColumns(
