@@ -30,7 +30,8 @@ extension Key {
     names.split(separator: " ").flatMap { name in
       let ends = name.split(separator: "-").compactMap { Int($0) }
       let names =
-        ends.count == 2 ? stride(from: ends[0], through: ends[1], by: 1).map(String.init) : ["\(name)"]
+        ends.count == 2 && name.first?.isNumber == true
+        ? stride(from: ends[0], through: ends[1], by: 1).map(String.init) : ["\(name)"]
       return names.compactMap { Key($0) }
     }
   }
