@@ -13,7 +13,6 @@ import Testing
 /// Every key that's drawn can be pressed and clicked, and does what its label says, or says why it can't.
 @Suite struct DrawnKeyTests {
   private static let sizes = [Size(80, 24), Size(140, 40), Size(200, 60)]
-    .prefix(sampleSize(quick: 1, long: 2, sweep: 3))
   private static let systems = isSweep ? Catalog.netsplit.names : ["dynamo", "clock-sync"]
 
   private let home = DrillHome()
@@ -33,7 +32,8 @@ import Testing
         try app.press(String(key))
         for _ in 0..<1_000 where waits && app.isAnimating { app.tick(.seconds(1)) }
       }
-      for size in Self.sizes {
+      // Outside the sweep, the screens take turns at being small and large.
+      for size in isSweep ? Self.sizes : [Self.sizes[index % 2]] {
         let audit = KeyAudit(app, size: size)
         let problems = audit.problems
         let place = "netsplit \(command) at \(size.width)x\(size.height)"
@@ -74,7 +74,7 @@ import Testing
     }
   }
 
-  @Test func `in each state of a puzzle`() throws {
+  @Test(.long) func `in each state of a puzzle`() throws {
     let command = "learn split-brain --step hook"
     var app = try openLesson(at: "hook")
     try audit(&app, command, after: ["", "space"], waits: true)
@@ -101,7 +101,7 @@ import Testing
   @Test(.long) func `in free play's menus and dialogs`() throws {
     var app = makeApp()
     try app.open(system: "heartbeat-failover")
-    let keys = ["space c", "x", "esc p 2", "enter E", "esc ?", "esc a", "esc 2 v"]
+    let keys = ["space c", "x", "esc p 2", "enter E", "esc ?", "esc a", "esc w", "esc 2 v"]
     try audit(&app, "play heartbeat-failover", after: keys)
   }
 
@@ -127,7 +127,7 @@ import Testing
     try InterviewTests.text.write(toFile: path, atomically: true, encoding: .utf8)
     try app.open(.new(DrillRecord(.interview, subject: path, seed: 1)))
     let stages = [
-      "", "1 n enter", "9", "enter enter i", "enter", "n enter", "enter n enter", "1", "enter n enter",
+      "", "1 n enter", "9", "enter enter i", "z enter", "n enter", "enter n enter", "1", "enter n enter",
     ]
     try audit(&app, "interview notes.brief.md", after: stages)
     #expect(app.drill?.result != nil)

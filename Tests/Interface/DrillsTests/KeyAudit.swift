@@ -9,6 +9,8 @@ import Testing
 
 /// Presses and clicks every key that's drawn on one screen, each in its own copy of the app.
 struct KeyAudit {
+  private typealias Outcome = (app: App, frame: Canvas, didQuit: Bool)
+
   private static let opposites: [Key: Key] = [
     .up: .down, .down: .up, .left: .right, .right: .left, .character(","): .character("."),
     .character("."): .character(","),
@@ -39,12 +41,13 @@ struct KeyAudit {
   private var deadCaps: [String] {
     let arrows: [String: Key] = ["←": .left, "→": .right, "↑": .up, "↓": .down]
     let points = (0..<size.height).flatMap { y in (0..<size.width).map { Point($0, y) } }
-    return points.filter { frame[$0].style == app.theme.palette.keyCap }.compactMap { point in
+    let style = app.theme.palette.keyCap
+    return points.filter { frame[$0].style == style }.compactMap { point in
       let text = frame[point].text
       guard text != " ", text != "-" else { return nil }
       guard let key = frame.key(at: point) else {
         // Behind a dialog, a click closes the dialog.
-        return changes(after([.mouse(Mouse(.press, point))]).app)
+        return after([.mouse(Mouse(.press, point))]).frame != frame
           ? nil : "\(text) at \(point) can't be clicked."
       }
       let isNamed = arrows[text].map { $0 == key } ?? key.description.lowercased().contains(text.lowercased())
@@ -58,26 +61,26 @@ struct KeyAudit {
     let clicked = after([Mouse.Action.press, .release].map { .mouse(Mouse($0, button.rect.origin)) })
     // The copies share their files, so what an export is called, or what the menu lists, can differ.
     let isComparable = key != .character("X") && type(of: pressed.app.screen) == type(of: app.screen)
-    if isComparable, Self.frame(of: pressed.app, size) != Self.frame(of: clicked.app, size) {
+    if isComparable, pressed.frame != clicked.frame {
       return "does one thing when it's pressed, and another when it's clicked"
     }
-    return problem(with: key, pressed) ?? problem(with: key, clicked)
+    return problem(with: key, pressed) ?? (isComparable ? nil : problem(with: key, clicked))
   }
 
-  private func problem(with key: Key, _ result: (app: App, didQuit: Bool)) -> String? {
+  private func problem(with key: Key, _ result: Outcome) -> String? {
     let binding = app.screens.hasDialog ? nil : app.screen.keys[key]
     if result.didQuit { return binding?.label == "quit" ? nil : "quits" }
     var new = result.app
     if new.screen.status == Refusal.message(forUnbound: key) { return "isn't bound" }
-    guard changes(new) else {
+    guard result.frame != frame else {
       // A key that has reached the end of a list has to work one step back from there.
       let back = Self.opposites[key].map {
-        [after([$0]).app, after([$0, key]).app].map { Self.frame(of: $0, size) }
+        [after([$0]).frame, after([$0, key]).frame]
       }
       return back?.first != back?.last ? nil : "does nothing that can be seen"
     }
     guard let binding else { return nil }
-    if binding.refusal != nil { return explains(new) ? nil : "is disabled, but doesn't say why" }
+    if binding.refusal != nil { return explains(result) ? nil : "is disabled, but doesn't say why" }
     if binding.warning != nil {
       guard new.screens.hasDialog, new.drill?.record == app.drill?.record else { return "doesn't ask first" }
       _ = new.update(.enter)
@@ -88,26 +91,25 @@ struct KeyAudit {
     return isKept ? nil : "doesn't do \"\(binding.label)\", and says \"\(new.screen.status)\""
   }
 
-  private func explains(_ new: App) -> Bool {
-    let words = String(new.screen.status.prefix(20))
-    return !words.isEmpty && Self.frame(of: new, size).rows.contains { $0.contains(words) }
+  private func explains(_ result: Outcome) -> Bool {
+    let words = String(result.app.screen.status.prefix(20))
+    return !words.isEmpty && result.frame.rows.contains { $0.contains(words) }
   }
 
-  private func after(_ keys: [Key]) -> (app: App, didQuit: Bool) {
+  private func after(_ keys: [Key]) -> Outcome {
     var copy = app
     let steps = keys.map { copy.update($0) }
     while copy.screen is ReplayScreen, copy.hasPendingWork { copy.doPendingWork() }
     // A step of an incident's clock takes effect as pending work.
     if copy.drill != nil, copy.screen.keys[.character("g")] != nil { copy.doPendingWork() }
     copy.resize(to: size)
-    return (copy, steps.contains(.quit))
+    return (copy, Self.frame(of: copy, size), steps.contains(.quit))
   }
-
-  private func changes(_ new: App) -> Bool { Self.frame(of: new, size) != frame }
 
   private static func frame(of app: App, _ size: Size) -> Canvas {
     var canvas = Canvas(size)
-    app.draw(on: &canvas)
+    // The copies share the app's own cache, in which one frame affects the next.
+    app.screens.draw(on: &canvas, theme: app.theme, cache: DiagramCache())
     return canvas
   }
 }

@@ -25,6 +25,7 @@ struct KeyPromise {
   func isKept(_ label: String) -> Bool? {
     if Self.looking.contains(label) { return moveCount(new) == moveCount(old) && !hasLeft }
     switch label {
+    case "back" where key == .escape: return new.play?.overlay == nil
     case "leave", "leave this run", "menu", "back", "give up": return new.isInMenu
     case "search", "list what you can do", "Rename": return new.screen.isEditingText || new.screens.hasDialog
     case "export", "Export": return new.screen.status.contains(".")
@@ -53,8 +54,12 @@ struct KeyPromise {
     case "run", "play", "run or pause":
       return after.isAnimating != before.isAnimating || after.session.now > before.session.now || saysWhy
     case "step":
-      let steps = after.world.eventCount - before.world.eventCount
-      return steps == 0 ? saysWhy : (steps > 0) == (key == .character("."))
+      let (start, end) = (
+        (before.session.now, before.world.eventCount), (after.session.now, after.world.eventCount)
+      )
+      return start == end ? saysWhy : (end > start) == (key == .character("."))
+    case "send, and go step by step":
+      return after.world.operationCount > before.world.operationCount && !after.isAnimating
     case "undo":
       return moveCount(new) < moveCount(old) || after.session.now < before.session.now
         || before.isShowingSolution

@@ -24,7 +24,8 @@ extension Drill {
     return [
       Binding(
         "0", "start over", request: .openDrill(.new(record.start)), command: "start over",
-        warning: losesWork ? warning : nil),
+        warning: losesWork ? warning : nil
+      ).disabled(losesWork ? nil : "You're already at the start."),
       Binding("X", "export", request: .exportReplay, command: "export"), .leave,
     ]
   }

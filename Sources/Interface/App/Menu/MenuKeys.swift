@@ -69,7 +69,14 @@ struct MenuKeys {
   private var quit: Binding { Binding("q", "quit", request: .quit) }
 
   private var arrows: [Binding] {
-    [("up", -1), ("down", 1)].map { Binding($0, "choose", .select(index: menu.selectedIndex + $1)) }
+    let index = menu.selectedIndex
+    let count = menu.openRecordings?.entries.count ?? menu.rows.count
+    return [
+      Binding("up", "choose", .select(index: index - 1)).disabled(
+        index > 0 ? nil : "This is the top of the list."),
+      Binding("down", "choose", .select(index: index + 1)).disabled(
+        index + 1 < count ? nil : "This is the end of the list."),
+    ]
   }
 
   private var navigation: [Binding] {

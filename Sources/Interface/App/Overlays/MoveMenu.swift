@@ -6,8 +6,6 @@ import TUI
 
 /// The moves that share a key, such as a clock's presets. They take the place of the action bar's buttons.
 struct MoveMenu: Sendable {
-  static let footer: [KeyHint] = [("left right", "select"), ("enter", "confirm"), ("esc", "back")]
-
   /// One button of the menu. It opens a submenu if it has several moves.
   struct Choice: Sendable {
     let name: String
@@ -50,6 +48,15 @@ struct MoveMenu: Sendable {
     }
   }
 
+  func footer(in play: PlayScreen) -> [KeyHint] {
+    [("left right", "select"), ("enter", "confirm")]
+      + (canSendPaused(in: play) ? [(".", "send, and go step by step")] : []) + [("esc", "back")]
+  }
+
+  private func canSendPaused(in play: PlayScreen) -> Bool {
+    play.lesson == nil && moves[0].sender != nil && choices[cursor].moves.count == 1
+  }
+
   func pages(in play: PlayScreen) -> BarPages {
     let subject = openSubmenus.first.map { "\(title) / \($0.name)" } ?? title
     return BarPages(subject, choices.map { (nil, $0.label) }, in: play)
@@ -62,6 +69,8 @@ struct MoveMenu: Sendable {
     case .escape, .character("q"): return [.close]
     case .left, .up: cursor = max(0, cursor - 1)
     case .right, .down: cursor = min(choices.count - 1, cursor + 1)
+    case .character(".") where canSendPaused(in: play):
+      return [.close, .run(SendPausedCommand(request: choices[cursor].moves[0].command))]
     case BarPages.more.key: cursor = pages.startOfPage(after: cursor)
     default:
       guard let index = key == .enter ? cursor : pages.index(of: key, near: cursor) else { break }

@@ -38,7 +38,7 @@ indirect enum Overlay: Sendable {
     case .prompt(let prompt): prompt.footer
     case .picker: Picker.footer
     case .notices: NoticeDialog.footer
-    case .moveMenu: MoveMenu.footer
+    case .moveMenu(let menu): menu.footer(in: play)
     case .partitionEditor: PartitionEditor.footer
     case .task: [("esc", "stop")]
     }

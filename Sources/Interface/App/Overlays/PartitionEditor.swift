@@ -15,14 +15,16 @@ struct PartitionEditor: Sendable {
   private let roster: Roster
   /// The nodes and clients that can be picked.
   private let choices: [NodeID]
+  /// The node that Enter cuts off if none has been picked. Picking it in advance would make the same keys
+  /// mean different partitions, depending on the selection.
+  private let selected: NodeID?
 
-  /// Starts with the smallest side of the current partition or, if there is none, with the node that the
-  /// learner has selected.
+  /// Starts with the smallest side of the current partition, if there is one.
   init(in play: PlayScreen) {
     roster = play.roster
     choices = play.visibleNodes
-    let selected = play.selectionState.isDefault ? [] : choices.filter { play.selection == .node($0) }
-    let across = play.visibleWorld.partitionSides.min { $0.count < $1.count } ?? selected
+    let across = play.visibleWorld.partitionSides.min { $0.count < $1.count } ?? []
+    selected = play.selectionState.isDefault ? nil : choices.first { play.selection == .node($0) }
     sides = Dictionary(uniqueKeysWithValues: play.roster.ids.map { ($0, across.contains($0) ? 1 : 0) })
   }
 
@@ -31,6 +33,9 @@ struct PartitionEditor: Sendable {
 
   /// What Enter would do, or what it still needs.
   var summary: String {
+    if picked.isEmpty, let selected {
+      return "Pick the nodes to cut off. If you pick none, Enter cuts off \(roster.name(selected))."
+    }
     guard hasTwoSides else {
       return picked.isEmpty
         ? "Pick the nodes to cut off from the rest, and then press Enter."
@@ -54,7 +59,9 @@ struct PartitionEditor: Sendable {
   mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {
     switch key {
     case .escape, .character("q"), .character("p"): return [.close, .show(.message("Partition canceled."))]
-    case .enter: return confirm(replacing: play.visibleWorld.partitionSides)
+    case .enter:
+      if picked.isEmpty, let selected { _ = switchSide(of: selected) }
+      return confirm(replacing: play.visibleWorld.partitionSides)
     case BarPages.more.key, .right, .down:
       firstVisible = pages(in: play).startOfPage(after: firstVisible)
       return []

@@ -96,7 +96,10 @@ struct Prompt: Sendable {
   private mutating func recallHistory(step: Int, in context: some PromptContext) {
     let history = context.promptHistory.lines
     let index = (historyIndex ?? history.count) + step
-    guard index >= 0 else { return }
+    guard index >= 0 else {
+      palette.note = "There's no earlier command."
+      return
+    }
     replaceField(with: TextField(history[ifPresent: index] ?? ""), in: context)
     historyIndex = index < history.count ? index : nil
   }

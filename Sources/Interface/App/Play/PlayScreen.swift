@@ -20,6 +20,8 @@ package struct PlayScreen: Sendable {
   var awaitedRequest: AwaitedRequest?
   /// For how much wall-clock time the clock has been running, if a request started it.
   var timeSinceRequest: Duration?
+  /// Whether the learner is going one event at a time. In free play, a request then leaves the clock alone.
+  var isStepping = false
   var demonstration: Demonstration?
   /// What the picture had under the pointer at the last mouse event.
   private(set) var pointer: (target: Selection?, loss: Loss?)

@@ -5,7 +5,7 @@ package struct StatusLine: Sendable {
   package var text: String
 
   /// A hint about which keys to press next. It's dropped first when space is tight.
-  var hint: String?
+  package var hint: String?
 
   /// Whether the lesson page already says the same thing, in which case plain (line-by-line) mode skips the
   /// message.

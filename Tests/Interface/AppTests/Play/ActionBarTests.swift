@@ -70,6 +70,22 @@ import Testing
     }
   }
 
+  @Test(arguments: ["", "1", "4"]) func `a partition's keys don't depend on the selection`(_ keys: String)
+    throws
+  {
+    var play = try PlayScreen.free("heartbeat-failover")
+    press("\(keys) p 1 4 enter", &play)
+    #expect(play.world.partitionSides.contains([NodeID(0), NodeID(3)]))
+  }
+
+  @Test func `two requests can be sent at one instant, until Space ends the stepping`() throws {
+    var play = try PlayScreen.free("heartbeat-failover")
+    press("w . n r", &play)
+    #expect(play.world.operationCount == 2 && !play.isAnimating)
+    press("space space r", &play)
+    #expect(play.isAnimating)
+  }
+
   @Test func `a client can be parted from its nearest node`() throws {
     var play = try PlayScreen.free("heartbeat-failover")
     press("p 1 enter", &play)

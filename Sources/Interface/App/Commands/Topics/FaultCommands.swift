@@ -27,7 +27,7 @@ struct SubmitCommand: UserCommand {
     let number = play.world.operationCount
     let messages = startsClock ? play.world.inFlightMessages.map(\.name) : []
     let wasPlaying = play.controller.isPlaying
-    let wasIdle = play.controller.ranOutOfEvents && play.session.isAtLatest
+    let wasIdle = play.controller.ranOutOfEvents && play.session.isAtLatest && !play.isStepping
     let outcome = play.controller.submit(command)
     // Without its traffic, free play often comes to rest. Nobody paused it, so it carries on once it can.
     if wasIdle, play.lesson == nil, play.hasScreen, play.session.scenario.hasWorkload,
@@ -35,11 +35,27 @@ struct SubmitCommand: UserCommand {
     {
       play.controller.isPlaying = true
     }
-    if startsClock, play.controller.openPuzzle == nil, case .call = command, case .status = outcome {
+    if startsClock, play.controller.openPuzzle == nil, case .call = command, case .status(var line) = outcome
+    {
+      if play.isStepping, !wasPlaying, play.lesson == nil, play.hasScreen {
+        line.hint = "Press . to step, or Space to run."
+        return .status(line)
+      }
       play.awaitRequest(number: number, earlierMessages: messages)
     }
     if !wasPlaying, play.controller.isPlaying { play.timeSinceRequest = .zero }
     return outcome
+  }
+}
+
+/// Sends a request with the clock stopped, so that a fault or a rival request can catch it halfway.
+struct SendPausedCommand: UserCommand {
+  let request: Command
+
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    play.controller.isPlaying = false
+    play.isStepping = true
+    return .redirect(SubmitCommand(request, startsClock: true))
   }
 }
 

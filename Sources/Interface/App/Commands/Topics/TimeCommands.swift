@@ -27,6 +27,7 @@ struct PlayPauseCommand: SimpleCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     play.awaitedRequest = nil
+    play.isStepping = false
     if play.lesson?.awaitsReplay == true { return RerunCommand.startLessonReplay(with: &play.controller) }
     if play.lesson?.nextPageScoresPrediction == true {
       play.turnPage { _ = $0.nextPage(in: &$1) }
@@ -71,6 +72,7 @@ struct StepCommand: NamedCommand {
     if let outcome = play.controller.mode.comparison?.step(isForward: isForward) {
       return play.controller.pause(with: outcome)
     }
+    play.isStepping = true
     return isForward ? play.controller.step() : play.controller.stepBack()
   }
 }
