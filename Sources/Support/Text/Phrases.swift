@@ -50,9 +50,11 @@ public func spelledOut(_ identifier: String) -> String {
   return words.map { $0.contains(where: \.isLowercase) ? $0.lowercased() : $0 }.joined(separator: " ")
 }
 
-/// Joins items with spaces, or with commas if the spaces inside them would hide where each one ends.
+/// Joins items with spaces, or with commas if the spaces inside them would hide where each one ends. Items
+/// that are lists themselves get semicolons.
 public func separated(_ items: [String]) -> String {
-  items.joined(separator: items.contains { $0.contains(" ") } ? ", " : " ")
+  if items.contains(where: { $0.contains(", ") }) { return items.joined(separator: "; ") }
+  return items.joined(separator: items.contains { $0.contains(" ") } ? ", " : " ")
 }
 
 extension StringProtocol {

@@ -18,7 +18,7 @@ struct KeyPromise {
   private static let looking: Set = [
     "select", "scroll", "move", "more", "view", "complete", "clear", "next tab", "other run", "Other run",
     "move the selection", "move the selection, or scroll", "Choose a setting", "Select an operation",
-    "faster", "slower", "recap", "brief", "try it", "Prevent it",
+    "recap", "brief", "try it", "Prevent it",
   ]
 
   /// Returns nil for a label that it doesn't know.
@@ -28,7 +28,8 @@ struct KeyPromise {
     case "back" where key == .escape: return new.play?.overlay == nil
     case "leave", "leave this run", "menu", "back", "give up": return new.isInMenu
     case "search", "list what you can do", "Rename": return new.screen.isEditingText || new.screens.hasDialog
-    case "export", "Export": return new.screen.status.contains(".")
+    case "export", "Export":
+      return new.screen.status.contains(#/\.(html|md|svg)/#) || new.play?.overlay != nil
     case "pause": return !new.screen.isAnimating
     default: break
     }
@@ -111,10 +112,17 @@ struct KeyPromise {
     let isBackward = Key.list(", [ left").contains(key)
     switch label {
     case "play": return after.isAnimating
-    case "step", "scrub", "jump": return isBackward ? now <= then : now >= then
+    case "step", "scrub", "jump":
+      // At the start, there's nowhere to go back to, and a step can make a move without any time passing.
+      if now == then { return then == .zero || label == "step" }
+      return (now < then) == isBackward
+    case "node's view": return (after.replayed as? ReplayedRun)?.play.controller.audience != .everyone
+    case _ where key == Key(ViewTabs.pictureKey): return now == then
+    case "faster": return after.speed.rate > before.speed.rate
+    case "slower": return after.speed.rate < before.speed.rate
     case "attempt":
       return after.attemptIndex == before.attemptIndex + (isBackward ? -1 : 1) || !after.status.isEmpty
-    case "start over": return now <= then
+    case "start over": return now == .zero
     case "Replay with a setting changed": return after.keymap[.escape]?.label == "cancel"
     case "choose": return after.keymap[.enter]?.label != "Take over from here"
     case "cancel", "close", "Back to the recording":
@@ -153,6 +161,7 @@ struct KeyPromise {
     let didMove = new.drill?.record != old.drill?.record
     switch label {
     case "run": return new.screen.isAnimating
+    case "faster", "slower": return new.screen.status.contains(label == "faster" ? "2×" : "1×")
     case "go live": return new.screen.isLive
     case "hint": return after?.duty.console.tab == .advice
     case "start over": return after.map(\.duty.shift.moves.isEmpty) ?? (moveCount(new) == 0)

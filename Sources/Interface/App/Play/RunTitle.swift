@@ -46,7 +46,10 @@ struct RunTitle {
     guard case .free = controller.mode, controller.session.scenario.hasWorkload,
       let key = WorkloadKey.bindings[0].key
     else { return nil }
-    return (key.description, world.isWorkloadOn ? "traffic on " : "traffic off")
+    // A system that only repeats its one job has no traffic to speak of.
+    let workload = controller.session.scenario.workload
+    let name = workload.requests.isEmpty && workload.timers.isEmpty ? "repeat" : "traffic"
+    return (key.description, name + (world.isWorkloadOn ? " on " : " off"))
   }
 
   private var details: [String] {

@@ -24,7 +24,7 @@ package struct ReplayScreen: CommandScreen {
   private var job: Job<Loaded>?
   private(set) var failure: ReplayError?
   private var isPlaying: Bool
-  private var speed = Speed.realTime
+  private(set) var speed = Speed.realTime
   private var isScrubbing = false
   /// Whether the viewer stepped forward to the playhead, and so has chosen which of its moves are made.
   private var hasStepped = false

@@ -20,12 +20,15 @@ struct DoublePressFilter {
   /// Returns whether a key should be handled.
   mutating func allows(_ key: Key, in screen: any Screen, at now: ContinuousClock.Instant) -> Bool {
     observe(screen, at: now)
+    // The button's release comes between the two halves of a double click.
+    guard !key.isMouse || key.click != nil else { return true }
     defer { lastKey = key }
     // Only a dialog or a text field withholds help, and then the key isn't meant for the page.
     guard let protectedUntil, now < protectedUntil, screen.keys.offersHelp else { return true }
     // People who are used to confirming an answer follow its number with Enter.
     let isDoubled =
-      key == .enter ? lastKey == .enter || lastKey?.digit != nil : key == lastKey && key.digit != nil
+      key == .enter
+      ? lastKey == .enter || lastKey?.digit != nil : key == lastKey && (key.digit != nil || key.isMouse)
     // A key that's held down stays blocked.
     if isDoubled { self.protectedUntil = now + Self.interval }
     return !isDoubled

@@ -30,13 +30,12 @@ package struct ViewTabs: Equatable, Sendable {
 
   private func drawPictureButton(on canvas: inout Canvas, in rect: Rect, theme: Theme) {
     guard let title = otherPictures.first, let key = Key(Self.pictureKey) else { return }
-    let cap = Span(KeyCap(Self.pictureKey).text, theme.palette.keyCap)
+    let cap = KeyCap(Self.pictureKey).spans(theme: theme)
     let labels = otherPictures.count == 1 ? [title, "Picture"] : ["More pictures…", "Pictures…"]
-    let buttons = labels.map { [cap, Span(" \($0)")] }
+    let buttons = labels.map { cap + [Span(" \($0)", key: key)] }
     guard let spans = buttons.first(where: { $0.columns <= rect.width }) else { return }
     let area = rect.split(right: spans.columns).1
     canvas.write(spans, at: area.origin, width: area.width)
-    canvas.addButton(key, in: area)
     theme.applyASCIIFallback(&canvas, in: area)
   }
 

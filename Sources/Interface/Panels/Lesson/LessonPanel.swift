@@ -64,6 +64,10 @@ struct LessonPanel: Panel {
     pane(in: context, theme: frame.theme)?.draw(on: &canvas, in: rect)
   }
 
+  func rowsWithNews(as form: LessonPane.Form, width: Int, in context: ViewContext) -> Int {
+    pane(in: context)?.rowsWithNews(as: form, width: width) ?? 0
+  }
+
   func pageKeys(in context: ViewContext) -> [KeyHint] {
     guard context.rect.map(LessonPane.Form.init) != .column else { return [] }
     return pane(in: context)?.keys(in: context.rect) ?? []

@@ -42,6 +42,9 @@ protocol Panel: Sendable {
   /// `rect` is nil while the panel is hidden.
   func pageKeys(in context: ViewContext) -> [KeyHint]
 
+  /// Returns how many rows the panel's page needs to show a hint or a loss along with its instructions.
+  func rowsWithNews(as form: LessonPane.Form, width: Int, in context: ViewContext) -> Int
+
   /// Handles an event. Returns the changes that the panel requests, or nil to get the event's default
   /// behavior.
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]?
@@ -57,6 +60,7 @@ extension Panel {
   func describe(in context: ViewContext) -> [String] { [] }
   func status(in context: ViewContext) -> PanelStatus { PanelStatus() }
   func pageKeys(in context: ViewContext) -> [KeyHint] { [] }
+  func rowsWithNews(as form: LessonPane.Form, width: Int, in context: ViewContext) -> Int { 0 }
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? { nil }
 
   static var id: PanelID { info.id }

@@ -192,13 +192,13 @@ package struct Workspace: Sendable {
 
   private func lessonSpace(for size: Size, in context: ViewContext) -> ScreenLayout.LessonSpace? {
     guard context.lesson != nil else { return nil }
-    let panel = PanelID.lesson.index.flatMap { panels[$0] as? LessonPanel }
+    let panel = PanelID.lesson.index.map { panels[$0] }
     return ScreenLayout.LessonSpace(
       isReading: isReading, keepsTimeline: draggedPanel == .timeline,
       fits: { LessonPanel().pane(in: context)?.fits(inStrip: $0) ?? true },
       noteRows: { LessonPanel().pane(in: context)?.noteRows(within: Size(size.width, $0)) ?? 0 },
       puzzleRows: { LessonPanel().pane(in: context)?.puzzleRows(width: size.width) ?? 0 },
-      rowsWithNews: { panel?.pane(in: context)?.rowsWithNews(as: $0, width: $1) ?? 0 })
+      rowsWithNews: { panel?.rowsWithNews(as: $0, width: $1, in: context) ?? 0 })
   }
 
   /// Returns the keys that continue from the lesson's page, unless the page shows them itself.

@@ -42,7 +42,7 @@ import Testing
         switch entry.action {
         case .run(let command): _ = play.perform(command)
         case .submit(let line): _ = play.run(line: line)
-        case .type, nil: continue
+        case .press, .type, nil: continue
         }
         #expect(play.lastOutcome?.isFailure != true, "\(entry.title): \(play.status)")
       }

@@ -39,6 +39,20 @@ import Testing
     #expect(course.app().menu.dueCount == 0)
   }
 
+  @Test(arguments: ["1", "click-5-6"]) func `a doubled key or click answers only one question`(_ name: String)
+    throws
+  {
+    var app = try startTest()
+    try app.press(keys: "enter")
+    let (key, now) = (try #require(Key(name)), ContinuousClock.now)
+    var filter = DoublePressFilter()
+    let isFirstAllowed = filter.allows(key, in: app.screen, at: now)
+    try app.press(keys: "1")
+    _ = filter.allows(.mouse(Mouse(.release, Point(5, 6))), in: app.screen, at: now)
+    let later = [now, now + .seconds(1)].map { filter.allows(key, in: app.screen, at: $0) }
+    #expect(isFirstAllowed && later == [false, true])
+  }
+
   @Test func `one answer uses up the day's attempt, and the next starts with unseen questions`() throws {
     var app = try startTest()
     try app.press(keys: "enter q enter o enter 1 esc")

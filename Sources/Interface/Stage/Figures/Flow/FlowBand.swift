@@ -62,6 +62,8 @@ struct FlowBand {
 
   /// Whether the stations go by their titles instead of their names.
   private(set) var showsTitles = true
+  /// Whether the band is wide enough for cards.
+  private(set) var showsCards = true
 
   let rect: Rect
 
@@ -69,6 +71,7 @@ struct FlowBand {
     self.rect = rect
     for detail in Detail.all {
       showsTitles = detail.showsTitles
+      showsCards = detail.showsCards
       columns = []
       for index in tiers.indices { columns.append(column(index, of: tiers, detail, on: board)) }
       if spareWidth >= 0 { break }

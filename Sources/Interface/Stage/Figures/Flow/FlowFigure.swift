@@ -44,7 +44,11 @@ extension Flow: DrawableFigure {
     let hasZone = zone != nil && rect.width >= 70 && rect.height >= 14
     let zoneArea = rect.inset(bottom: 1)
     var bands = [band(of: tiers, in: hasZone ? zoneArea.inset(right: 2) : rect, on: board)]
-    if bands[0].spareWidth < 0, tiers.count > 1 {
+    // A few more columns mustn't trade the two bands of cards in a standard window for one band of names.
+    let foldsWhenNarrower =
+      !bands[0].showsCards && rect.width > 80
+      && band(of: tiers, in: rect.split(left: 78).0, on: board).spareWidth < 0
+    if bands[0].spareWidth < 0 || foldsWhenNarrower, tiers.count > 1 {
       let (upper, lower) = rect.split(top: rect.height / 2)
       let half = (tiers.count + 1) / 2
       bands = [
