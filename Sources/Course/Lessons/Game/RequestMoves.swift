@@ -64,5 +64,8 @@ extension Move {
   }
 
   /// Who sends the request, or nil if the move isn't one.
-  package var sender: NodeID? { if case .request(let sender) = subject { sender } else { nil } }
+  package var sender: NodeID? {
+    // Swift 6.3's optimizer crashes when it inlines this through a key path.
+    @inline(never) get { if case .request(let sender) = subject { sender } else { nil } }
+  }
 }
