@@ -200,6 +200,8 @@ package struct ReplayScreen: CommandScreen {
     case .endComparison:
       autoplay = (replayed as? ReplayedComparison).map { Autoplay($0.original) }
       isPlaying = false
+      // The window may have changed size during the comparison.
+      return look(on: size) { _ in [] }
     }
     return []
   }

@@ -125,7 +125,7 @@ struct InterviewDrill: Drill {
     guard !isEditingText else { return Keymap(footer: Binding.input([("enter", "answer")]) + [cancel]) }
     let undo = Binding("z", "undo", .undo, command: "undo")
     var footer = focus.tab == 0 ? moves.answers : []
-    if footer.isEmpty, optionCount > 0 {
+    if footer.isEmpty, optionCount > 1 {
       footer = Binding.input([("up down", focus.tab == 0 ? "select" : "scroll")])
     }
     footer += moves.all.filter { $0.key == .enter } + (undoStack.isEmpty ? [] : [undo])
@@ -194,6 +194,7 @@ struct InterviewDrill: Drill {
       select(index)
     } else if let number = key.digit, interview.stage == .test, options.contains(number - 1) {
       select(number - 1)
+      status = "Press w to watch failure \(number)."
     } else if let distance = key.scrollDistance(pageHeight: options.count / 2) {
       // A report goes on below its last failure.
       let isPastEnd = interview.stage == .test && key == .down && selection == options.last

@@ -90,7 +90,7 @@ struct LastStep {
     let sends = records.dropFirst().filter { $0.kind == .send && $0.node == event.node && $0.peer != nil }
     guard let first = sends.first, let node = event.node else { return nil }
     if sends.count == 1, event.kind == .receive, first.peer == event.peer {
-      return "\(roster.name(node)) replies \(first.roundedText)."
+      return "\(roster.name(node)) replies \(first.roundedText.trimmingPrefix("reply "))."
     }
     var kinds: [String] = []
     var names: [String] = []

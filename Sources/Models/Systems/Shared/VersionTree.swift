@@ -25,7 +25,8 @@ struct VersionTree<Version: Versioned> {
     if leaves.count == 1, roots.isEmpty { return [label(newest)] }
     let root: Caption =
       switch roots.count {
-      case 0: Caption("earlier")
+      // They may have no ancestor in common, so this mustn't sound like one.
+      case 0: Caption("concurrent", or: "rivals")
       case 1: label(roots[0])
       default:
         Caption(roots.map { label($0).shortText }.joined(separator: " and "), or: "\(roots.count) siblings")

@@ -38,6 +38,17 @@ import Testing
     #expect(try !picture("consistent-hashing", lookup + ["set placement mod", "wait 1s"]).contains("lookup"))
   }
 
+  @Test func `a timer that's fired while paused takes effect at once`() throws {
+    var play = try play("raft", ["wait 1ms"])
+    _ = play.update(.character("t"))
+    #expect(play.world.hasInFlightMessages && !play.isAnimating)
+  }
+
+  @Test func `versions without a common ancestor aren't drawn with one`() throws {
+    let lines = ["partition B D tom | rest", "op mia add cart pen", "op tom add cart mug", "wait 3s"]
+    #expect(try picture("dynamo", lines).contains("concurrent"))
+  }
+
   @Test func `likes aren't shown under shopping carts`() throws {
     #expect(try !picture("crdt", ["op ann like", "wait 3s", "set type or-set", "wait 9s"]).contains("like"))
   }

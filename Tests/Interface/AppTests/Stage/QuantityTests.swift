@@ -99,6 +99,6 @@ import Testing
   @Test func `the timeline says what a setting changed from`() throws {
     let play = try play(["set rule majority", "seek 1s", "set rule alone", "seek 2s", "seek 0s"])
     let labels = TimelinePane(play.session, lesson: nil, theme: Theme()).markers.map(\.label)
-    #expect(labels == ["rule majority → alone"])
+    #expect(labels == ["Failover rule majority → alone"])
   }
 }

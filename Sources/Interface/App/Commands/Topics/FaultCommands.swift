@@ -43,6 +43,10 @@ struct SubmitCommand: UserCommand {
       }
       play.awaitRequest(number: number, earlierMessages: messages)
     }
+    // The timer is only due so far, but the status says that it fires now.
+    if startsClock, command.kind == .fire, play.lesson == nil, !outcome.isFailure {
+      play.advance(by: .microseconds(1))
+    }
     if !wasPlaying, play.controller.isPlaying { play.timeSinceRequest = .zero }
     return outcome
   }

@@ -163,7 +163,7 @@ struct ReplicaBoxesView {
     guard !others.isEmpty else { return quorum.title }
     let size = quorum.title.shortText
     return Caption(
-      "\(quorum.title.text), with \(others)", or: "\(size), with \(others)", "+\(others)",
+      "\(quorum.title.text), with \(others)", or: "\(size), with \(others)", "\(size) +\(others)", size,
       state: quorum.title.state)
   }
 
