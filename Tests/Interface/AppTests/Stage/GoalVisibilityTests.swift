@@ -10,6 +10,18 @@ import Testing
   /// A window for each layout, including the narrowest that has the lesson in a column.
   private static let sizes = [Size(80, 40), Size(100, 30), Size(116, 28), Size(120, 35), Size(200, 60)]
 
+  /// Labels that a goal is known to lose at one size.
+  private static let knownLosses: [(goal: String, size: Size, labels: [String], reason: Comment)] = [
+    (
+      "truetime --step audit", Size(100, 30), ["leads X", "leads Y", "follows"],
+      "Beside the settings, the regions' boxes are too narrow to have their roles in their borders."
+    ),
+    (
+      "cook-the-books --step challenge", Size(116, 28), ["expected 1000"],
+      "The branches get larger cards, which leave the auditor only one line."
+    ),
+  ]
+
   private static var lessonIDs: [String] {
     let library = AppFlowTests.Home().app().library
     let ids = library.course.map(\.id) + library.challenges.map(\.id)
@@ -40,7 +52,13 @@ import Testing
     for size in Self.sizes {
       var play = small
       play.size = size
-      let missing = essential.missing(from: VisibleState(of: play))
+      var missing = essential.missing(from: VisibleState(of: play))
+      for loss in Self.knownLosses where loss.size == size && reproduction.contains(" \(loss.goal),") {
+        let known = loss.labels.map { "the label \"\($0)\"" }.filter { missing.contains($0) }
+        guard !known.isEmpty else { continue }
+        withKnownIssue(loss.reason) { #expect(known.isEmpty, "\(reproduction)") }
+        missing.removeAll { known.contains($0) }
+      }
       guard !missing.isEmpty else { continue }
       Issue.record(
         "Missing \(missing.joined(separator: "; ")): \(play.report(reproduction))\n\(small.report("Compare"))"

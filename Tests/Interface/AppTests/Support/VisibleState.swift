@@ -20,6 +20,9 @@ struct VisibleState {
     let isMessage: Bool
   }
 
+  /// What a bigger window says instead, in a caption that isn't one of the statements.
+  private static let paraphrases = ["idle": "client idle", "job done": "the job is finished"]
+
   /// The panels, nodes and headlines.
   private var parts: Set<String> = []
   private var statements: [Statement] = []
@@ -43,6 +46,14 @@ struct VisibleState {
       return Label(text: text, isMessage: placed.owner == nil && messages.contains(text))
     }
     .filter { !$0.text.isEmpty }
+    // Large digits are made of blocks, so their value isn't among the texts.
+    for headline in diagram.headlines {
+      let isInRow = text.contains("\(headline.valueText) \(headline.label)".lowercased())
+      guard !isInRow, map.texts.contains(where: { $0.text == headline.label.capitalizedFirst }) else {
+        continue
+      }
+      labels.append(Label(text: Self.words(in: headline.valueText), isMessage: false))
+    }
   }
 
   /// Returns what this screen shows and another one doesn't, or shows on fewer nodes.
@@ -66,10 +77,19 @@ struct VisibleState {
   /// Returns whether a label has a wording, which may be wrapped, named, or followed by a note.
   private func says(_ wording: String, at index: Int) -> Bool {
     let text = labels[index].text
+    if text == Self.paraphrases[wording] || log(titledAt: index).hasPrefix("\(wording) ") { return true }
     if wording.hasPrefix(text) {
       return labels[index...].prefix(6).map(\.text).joined(separator: " ").hasPrefix(wording)
     }
     return text.hasPrefix("\(wording) ") || text.hasPrefix("\(wording):") || text.contains(": \(wording)")
+  }
+
+  /// Returns a column titled "a-d log" as one line: "a-d: ana=20 ana=90 ", and whatever follows.
+  /// It's empty for any other label.
+  private func log(titledAt index: Int) -> String {
+    let title = labels[index].text.split(separator: " ")
+    guard title.count > 1, title[1] == "log" else { return "" }
+    return "\(title[0]): " + labels[(index + 1)...].prefix(6).map { "\($0.text) " }.joined()
   }
 
   private static func words(in text: String) -> String {

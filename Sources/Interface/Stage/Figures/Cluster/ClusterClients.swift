@@ -23,6 +23,8 @@ struct ClusterClients {
     let rim = zip(nodes, nodes.dropFirst() + nodes.prefix(1)).flatMap {
       DottedLine(from: $0.rect, to: $1.rect).cells
     }
+    // On a huge stage, even small cards can be far from every edge. That mustn't cost a client its verdict.
+    let maxChipDistance = area.width >= 140 && nodes.allSatisfy { $0.format.width < 24 } ? Int.max : 9
     var slots = nodes
     for client in clients {
       let nearestNode = roster.nearestNode(to: client)
@@ -46,7 +48,7 @@ struct ClusterClients {
       else { return nil }
       // A smaller format is better than a place that's in the way or far from the node.
       if format.isBoxed, place.clearance(to: interior) < 0 || place.clearance(to: server) > 16 { return nil }
-      if !format.isBoxed, format.lines > 1, place.clearance(to: server) > 9 { return nil }
+      if !format.isBoxed, format.lines > 1, place.clearance(to: server) > maxChipDistance { return nil }
       slots.append(Slot(node: client, format: format, rect: place))
     }
     return slots

@@ -45,9 +45,11 @@ extension Flow: DrawableFigure {
     let zoneArea = rect.inset(bottom: 1)
     var bands = [band(of: tiers, in: hasZone ? zoneArea.inset(right: 2) : rect, on: board)]
     // A few more columns mustn't trade the two bands of cards in a standard window for one band of names.
+    let isBesideGoalPanel = board.options.hasGoal && (60..<70).contains(rect.width) && rect.height >= 14
+    let standardWidth = isBesideGoalPanel ? 42 : 78
     let foldsWhenNarrower =
-      !bands[0].showsCards && rect.width > 80
-      && band(of: tiers, in: rect.split(left: 78).0, on: board).spareWidth < 0
+      !bands[0].showsCards && (rect.width > 80 || isBesideGoalPanel)
+      && band(of: tiers, in: rect.split(left: standardWidth).0, on: board).spareWidth < 0
     if bands[0].spareWidth < 0 || foldsWhenNarrower, tiers.count > 1 {
       let (upper, lower) = rect.split(top: rect.height / 2)
       let half = (tiers.count + 1) / 2

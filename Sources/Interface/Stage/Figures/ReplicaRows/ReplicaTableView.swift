@@ -88,7 +88,9 @@ struct ReplicaTableView {
     let start = Point(titleMaxX + 3, area.y)
     if let subtitle = table.subtitle { board.label(subtitle, at: [Spot(start, width: area.maxX - start.x)]) }
     guard let label = table.boundary?.label, let x = columns.boundaryX else { return }
-    if label.text.columns < x - area.x {
+    // A wide stage has a blank column before the boxes. Borrowing it leaves the right for the tail's label.
+    let overhang = density.isBoxed && board.bounds.width > 80 && area.x > board.bounds.x ? 1 : 0
+    if label.text.columns < x - area.x + overhang {
       board.label(label, at: [Spot(x - 2, area.y + 1, .right)])
       if let tail = table.boundary?.tailLabel {
         board.label(tail, at: [Spot(x + 2, area.y + 1, width: area.maxX - x - 2)])

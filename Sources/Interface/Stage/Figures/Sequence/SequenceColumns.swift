@@ -93,7 +93,8 @@ struct SequenceColumns {
   private static func groupedColumns(_ lifelines: [SequenceFigure.Lifeline], cards: [CardView], in area: Rect)
     -> (columns: [Column], indices: Range<Int>)?
   {
-    guard (10..<22).contains(area.height), area.width < 90,
+    let cardsWidth = cards.map { $0.width(rows: 1, isCompact: true) }.total(gap: 1)
+    guard area.height >= 10, area.height < 22 || cardsWidth > area.width, area.width < 90,
       let first = lifelines.firstIndex(where: { $0.group != nil })
     else { return nil }
     let indices = first..<first + lifelines[first...].prefix { $0.group == lifelines[first].group }.count
