@@ -51,7 +51,7 @@ import Testing
   @Test func `a loss at a partition takes one row, omitting the node names if they don't fit`() throws {
     var play = try PlayScreen.free("heartbeat-failover", Size(216, 60))
     for line in ["seek 5s", "partition n1 west | n2 n3 east", "seek 5450ms"] { _ = play.run(line: line) }
-    play.size = Size(86, 34)
+    play.size = Size(86, 25)
     _ = play.run(line: "view events")
     let rows = play.renderScreen().rows
     #expect(rows.contains { $0.contains("n1→n2  heartbeat epoch=1 count=0 round=28 is lost: partitioned ") })
