@@ -80,6 +80,8 @@ struct MoveBindings {
     func rank(_ binding: RunBinding) -> Int { binding.key.flatMap(order.firstIndex) ?? .max }
     // A message's own moves come first, whatever the system.
     let sorted = play.selection?.node == nil ? bindings : bindings.sorted { rank($0) < rank($1) }
+    // The settings' own keys fill the row, and the one that closes them mustn't be pushed out.
+    guard play.workspace.focus != .settings else { return sorted }
     return sorted.map { binding in
       binding.pinned(binding.action?.moves?.contains(where: \.command.kind.isRepair) == true)
     }

@@ -45,6 +45,7 @@ extension Flow: DrawableFigure {
     let zoneArea = rect.inset(bottom: 1)
     var bands = [band(of: tiers, in: hasZone ? zoneArea.inset(right: 2) : rect, on: board)]
     // A few more columns mustn't trade the two bands of cards in a standard window for one band of names.
+    // At 80x24, a panel beside the picture leaves it 42 columns instead of 78.
     let isBesideGoalPanel = board.options.hasGoal && (60..<70).contains(rect.width) && rect.height >= 14
     let standardWidth = isBesideGoalPanel ? 42 : 78
     let foldsWhenNarrower =
