@@ -46,7 +46,9 @@ extension ClockSync: Audited {
     let lease = ["wait 2s", "op site lease 10s", "wait 1s"]
     return [
       ["link site>server 250ms", "op site lease 10s", "wait 1500ms", "clock site +3s", "wait 10ms"],
-      ["set lease_by wall"] + lease + ["clock site +9s", "wait 600ms"],
+      ["set lease_by wall", "set samples 8", "set step_above 128ms"] + lease + [
+        "clock site +9s", "wait 600ms",
+      ],
       ["set samples 8", "wait 2500ms", "link site>server 300ms", "wait 1s"],
       lease + ["crash site", "wait 1s"],
     ]
