@@ -62,7 +62,8 @@ struct LabCommand: ParsableCommand {
       takes the ones that follow.
       """)
   var seeds: String?
-  @Argument(parsing: .postTerminator, help: "After --, the command that starts one node.")
+  @Argument(
+    parsing: .postTerminator, help: "After --, the command that starts one node.", completion: .file())
   var command: [String] = []
 
   func validate() throws {

@@ -18,7 +18,8 @@ struct ClusterArguments: ParsableArguments {
   @Option(help: "The node's executable, if it isn't the first word after --.", completion: .file())
   var bin: String?
 
-  @Argument(parsing: .postTerminator, help: "After --, the command that starts one node.")
+  @Argument(
+    parsing: .postTerminator, help: "After --, the command that starts one node.", completion: .file())
   var command: [String] = []
 
   static let defaultNodeCount = 5
