@@ -20,6 +20,8 @@ package struct HistoryChecks: Sendable {
   private struct State: Sendable {
     /// The length of the trace at that moment.
     var traceCount = 0
+    /// When the last of the operations was invoked.
+    var lastInvocation = Instant.zero
     /// The number of operations that had been invoked.
     var operationCount = 0
     /// One checker per key, in order of first use.
@@ -35,9 +37,8 @@ package struct HistoryChecks: Sendable {
   private var checkpoints: [State] = []
   /// Whether the system guarantees the order of reads. If it doesn't, linearizability doesn't apply.
   private var hasOrderedReads = true
-  /// The session's generation at the last update. A new generation means a different run, so the saved states
-  /// are stale.
-  private var generation = -1
+  /// The run that the saved states came from, and the session's generation at the time.
+  private var source: (run: Run, generation: Int)?
 
   package init() {}
 
@@ -46,13 +47,11 @@ package struct HistoryChecks: Sendable {
 
   var checkers: [OnlineChecker] { state.checkers }
 
-  /// Checks any new operations. It starts over if the session has switched to a different run, and resumes
-  /// from a checkpoint after a rewind.
+  /// Checks any new operations. After a rewind or a move, it resumes from a checkpoint.
   package mutating func update(from session: Session) {
     let world = session.world
-    if session.generation != generation { self = HistoryChecks() }
+    if session.generation != source?.generation { keepCheckpoints(sharedWith: session) }
     hasOrderedReads = world.schema.hasOrderedReads
-    generation = session.generation
     if world.traceCount < state.traceCount {
       checkpoints.removeAll { $0.traceCount > world.traceCount }
       state = checkpoints.last ?? State()
@@ -64,9 +63,10 @@ package struct HistoryChecks: Sendable {
     }
     while state.operationCount < operations.count {
       // Advance to just after the next operation's invocation.
-      let end = operations[state.operationCount].startTraceIndex + 1
-      process(operations, upTo: end, in: world)
-      state.traceCount = end
+      let next = operations[state.operationCount]
+      process(operations, upTo: next.startTraceIndex + 1, in: world)
+      state.traceCount = next.startTraceIndex + 1
+      state.lastInvocation = next.invoked
       saveCheckpoint()
     }
     process(operations, upTo: .max, in: world)
@@ -74,6 +74,21 @@ package struct HistoryChecks: Sendable {
     if state.counterexample == nil, let key = checkers.first(where: { $0.verdict == .notOk })?.key {
       state.counterexample = Self.findCounterexample(key, world)
     }
+  }
+
+  /// Goes back to before the session's run departs from the one that was checked. Starting over would make
+  /// every move in a long run take seconds.
+  private mutating func keepCheckpoints(sharedWith session: Session) {
+    // Real programs may answer differently when they're run again.
+    if let old = source?.run, old.scenario == session.scenario, !session.world.schema.isExternal {
+      if let change = old.commands.firstDifference(from: session.run.commands) {
+        checkpoints.removeAll { $0.lastInvocation >= change }
+      }
+    } else {
+      checkpoints = []
+    }
+    state = checkpoints.last ?? State()
+    source = (session.run, session.generation)
   }
 
   /// Adds a checker for each new key, and feeds the checkers every invocation and response before the trace

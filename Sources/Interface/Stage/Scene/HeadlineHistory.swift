@@ -63,9 +63,7 @@ package struct HeadlineHistory: Sendable {
       samples = []
       return
     }
-    let sharedCount = zip(source.run.commands, run.commands).prefix { $0 == $1 }.count
-    let departures = [source.run, run].compactMap { $0.commands[ifPresent: sharedCount]?.position.instant }
-    guard let time = departures.min() else { return }
+    guard let time = source.run.commands.firstDifference(from: run.commands) else { return }
     samples = Array(samples.prefix(Int((time.microseconds + interval - 1) / interval)))
   }
 

@@ -56,6 +56,13 @@ package struct Scenario: Equatable, Sendable {
 }
 
 extension [Timed<Command>] {
+  /// Returns when the first command happens that isn't in both lists, or nil if they're the same. Two runs of
+  /// one scenario are identical before that instant.
+  package func firstDifference(from other: Self) -> Instant? {
+    let sharedCount = zip(self, other).prefix { $0 == $1 }.count
+    return [self, other].compactMap { $0.dropFirst(sharedCount).first?.position.instant }.min()
+  }
+
   /// Removes any commands at time zero that set the same parameter as `command`, since they would override
   /// it.
   func removingInitialSettings(replacedBy command: Command) -> Self {

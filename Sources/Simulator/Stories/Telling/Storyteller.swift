@@ -133,9 +133,8 @@ package struct Storyteller: Sendable {
   private mutating func follow(_ session: Session) {
     let newCommands = session.branches.commands
     guard session.scenario != scenario || newCommands != commands else { return }
-    let sharedCount = zip(commands, newCommands).prefix { $0 == $1 }.count
-    let changes = [commands, newCommands].compactMap { $0.dropFirst(sharedCount).first?.position.instant }
-    guard session.scenario == scenario, !isExternal, let change = changes.min(), change > .zero else {
+    let change = commands.firstDifference(from: newCommands)
+    guard session.scenario == scenario, !isExternal, let change, change > .zero else {
       self = Storyteller(
         session.scenario, commands: newCommands, scriptBy: scriptAuthor, attribution: attribution)
       return

@@ -62,7 +62,7 @@ import Testing
     #expect(checks.verdict == "not linearizable")
   }
 
-  @Test func `after a step back, the incremental check matches a full check without rereading the history`()
+  @Test func `after a step back or a move, checking resumes instead of rereading the history`()
     throws
   {
     let watch = WorldProbe()
@@ -85,6 +85,7 @@ import Testing
     let initialReads = reads { checks.update(from: session) }
     for steps in 1...8 {
       session.seek(to: play.session.end - .milliseconds(70 * steps))
+      if steps > 4 { try session.submit(.fault(.crash(NodeID(steps % 3), .plain))) }
       let incrementalReads = reads { checks.update(from: session) }
       var freshChecks = HistoryChecks()
       freshChecks.update(from: session)
@@ -95,5 +96,25 @@ import Testing
         incrementalReads * 3 < initialReads,
         "\(steps) steps back: \(incrementalReads) reads, vs. \(initialReads) at first")
     }
+  }
+
+  @Test func `undoing the cause of a violation clears it, and redoing it brings it back`() throws {
+    var play = PlayScreen.free(try Catalog.netsplit.entry(named: "heartbeat-failover"))
+    for line in ["isolate n1", "op east write cart lamp", "op west read cart", "op east read cart"] {
+      _ = play.run(line: line)
+      play.controller.session.advance(by: .seconds(1))
+    }
+    var session = play.session
+    var checks = HistoryChecks()
+    func isViolated() -> Bool {
+      session.seek(to: session.end)
+      checks.update(from: session)
+      return checks.isViolated
+    }
+    #expect(isViolated())
+    _ = (session.undo(), session.undo())
+    #expect(!isViolated() && checks.counterexample == nil)
+    _ = session.redo()
+    #expect(isViolated())
   }
 }
