@@ -64,7 +64,8 @@ final class JobProgress: ProgressReporting {
   var current: (title: String, fraction: Double?) { state.withLock { $0 } }
   var isCanceled: Bool { cancelFlag.load(ordering: .relaxed) }
 
-  func start(_ title: String) { state.withLock { $0 = (title, 0) } }
+  /// There's no bar until the first `report`, since some jobs can't tell how far along they are.
+  func start(_ title: String) { state.withLock { $0 = (title, nil) } }
 
   func report(_ fraction: Double) -> Bool {
     state.withLock { $0.fraction = fraction }
