@@ -31,6 +31,7 @@ import Testing
   func `a response gets the rating in the table`(response: TabledResponse, seed: UInt64) throws {
     let postmortem = try judge(response.script, in: response.incident, seed: seed)
     #expect(response.expects(postmortem.rating), postmortem.explanation)
+    if response.kind == "cautious" { #expect(!postmortem.isScattershot, postmortem.explanation) }
   }
 
   @Test(.long, arguments: sample { $0.kind == "cautious" })

@@ -43,7 +43,7 @@ package struct Decision: Sendable {
         earlier = nil
       }
       // Nor may a step that came in its turn cover for the same one that came too soon.
-      if let first = earlier.map({ decisions[$0] }), first.skippedStep != nil,
+      if let first = earlier.map({ decisions[$0] }), first.skippedStep != nil, first.last.id == action.id,
         shift.stepSkipped(by: index) == nil
       {
         earlier = nil
@@ -73,7 +73,7 @@ package struct Decision: Sendable {
   package var isUndone: Bool { last.newValue != nil && last.newValue == moves[0].action.currentValue }
   package var isLeftUnsafe: Bool { last.risk == .unsafe && !isUndone }
   /// Whether it interrupted something or turned a safeguard off, even for a while.
-  package var isRisky: Bool { moves.dropLast(isUndone ? 1 : 0).contains(where: \.action.isRisky) }
+  private var isRisky: Bool { moves.dropLast(isUndone ? 1 : 0).contains(where: \.action.isRisky) }
   /// Whether it took a risk that the best known response doesn't need.
   package var isGamble: Bool { isRisky && !isInBestResponse }
   /// Whether it leaves some customers being turned away, which not every goal notices.

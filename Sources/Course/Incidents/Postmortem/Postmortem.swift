@@ -230,8 +230,8 @@ package struct Postmortem: Sendable {
     return compare(.yours, with: .best, from: startSecond)?.verdict
   }
 
-  /// Whether three or more changes made no difference. That costs nothing here, but it's a bad habit.
-  package var isScattershot: Bool { decisions.count { $0.verdict == .harmless } >= 3 }
+  /// Whether three or more changes were beside the point. That can still pass, but it's a bad habit.
+  package var isScattershot: Bool { decisions.count { $0.verdict == .harmless && !$0.isInBestResponse } >= 3 }
 
   /// What the next person inherits, once the changes that were in flight have taken effect.
   package var handoff: Handoff { Handoff(run, after: decisions) }

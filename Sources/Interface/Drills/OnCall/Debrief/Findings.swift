@@ -236,7 +236,7 @@ struct Findings {
       case .needed:
         ("was needed: without it, service isn't restored" + (cost.map { ". It cost \($0)" } ?? ""), .good)
       case .helped: ("helped: it \(effect)", .good)
-      case .harmless where decision.isRisky: ("was a risk, and it \(effect)", .waiting)
+      case .harmless where decision.isGamble: ("was a risk, and it \(effect)", .waiting)
       case .harmless: ("was harmless: it \(effect)", .muted)
       case .tradeOff where decision.isInBestResponse && shift.restoredSecond == nil:
         ("is a step of the best known response, but here it \(effect)", .waiting)
