@@ -31,7 +31,8 @@ struct MapReduce: System {
     name: "mapreduce", version: 3, title: "MapReduce",
     summary: "A master splits a word count across six workers.",
     sources: ["Dean and Ghemawat, MapReduce: Simplified Data Processing on Large Clusters, OSDI 2004"],
-    omissions: "combiners, shuffling while map tasks are still running, and transferring the input",
+    omissions: "combiners, shuffling while map tasks are still running, transferring the input, and "
+      + "heartbeats from a worker that's blocked on a write",
     nodes: ["w1", "w2", "w3", "w4", "w5", "w6", "master", "index"])
 
   static let latency = Duration.milliseconds(1)

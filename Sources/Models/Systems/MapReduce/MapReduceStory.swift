@@ -73,8 +73,9 @@ extension MapReduce: Narrated {
     ) { run in
       let ids = run.workers.filter { $0.stage == stage }.map(\.id)
       guard !ids.isEmpty, !run.isFinished else { return nil }
+      let silence = stage == .writing ? ", and sent no heartbeats in the meantime" : ""
       return Symptom(
-        "\(run.names(ids)) had to wait for \(need).",
+        "\(run.names(ids)) had to wait for \(need)\(silence).",
         now: "\(counted(ids.count, "worker is", plural: "workers are")) waiting for \(need).", about: ids)
     }
   }
@@ -140,7 +141,8 @@ extension Simulation<MapReduce> {
 extension MapReduce.Machine {
   /// Says which workers the master has given up on, and what finished work went with them.
   func obituary(for dead: [(worker: NodeID, report: MapReduce.Report)]) -> Note {
-    let news: Note = "declared \(Note(dead.map(\.worker))) dead, after \(settings.timeout) of silence"
+    let news: Note =
+      "declared \(Note(dead.map(\.worker))) dead, after at least \(settings.timeout) of silence"
     let count = dead.flatMap(\.report.completedTasks).count(where: \.isMap)
     guard count > 0, disk.completedReduceTasks.count < MapReduce.TaskID.reduces.count else { return news }
     return "\(news), and wrote off the output of \(counted(count, "finished map task")) stored there"

@@ -160,6 +160,11 @@ struct VersionVectors: System {
       (a.lamportTime, a.clock.dot.node) < (b.lamportTime, b.clock.dot.node)
     }
 
+    /// Returns whether a different write has the same dot, which takes a replica that has lost its disk.
+    func hasTwin(among versions: [Version]) -> Bool {
+      versions.contains { $0.clock.dot == clock.dot && $0 != self }
+    }
+
     /// Returns the versions that survive under `rule`. The result doesn't depend on the order of `versions`.
     static func survivors(of versions: [Version], under rule: Rule) -> [Version] {
       if rule == .vectors { return versions.withoutSuperseded }
@@ -408,7 +413,13 @@ extension VersionVectors {
       between old: [Version], and incoming: [Version], of key: String, _ io: inout Effects<Self>
     ) {
       let kept = disk.versions(of: key)
-      if kept.count > 1, kept != old {
+      if settings.rule == .vectors, let twin = old.first(where: { $0.hasTwin(among: incoming) }) {
+        io.tell(
+          """
+          got another value with the same number as "\(twin.value)", took each one for an old copy of the other, \
+          and dropped both
+          """, repeated: "dropped two values that had the same number {} times")
+      } else if kept.count > 1, kept != old {
         io.tell(
           "kept \(quoted(kept.map(\.value))) as siblings, because the writes hadn't seen each other",
           repeated: "kept values as siblings {} times, because the writes hadn't seen each other")

@@ -48,7 +48,10 @@ extension VersionVectors: Narrated {
       let present = "The replicas have different versions of \"\(key)\": \(views)."
       let newest = Set(variants.flatMap(\.self).uniqued().withoutSuperseded)
       let stale = held.filter { !newest.isSubset(of: $0.versions) }.map(\.id)
-      if stale.isEmpty { return Symptom(past, now: present) }
+      // Once two writes share a dot, the vectors no longer say which replica is behind.
+      if stale.isEmpty || run.witness(Ancestry.self).hasReusedDots {
+        return Symptom(past, now: present)
+      }
       guard stale.count < held.count else {
         return Symptom(
           "\(past) That was a conflict, because some of the writes were concurrent.",
