@@ -14,6 +14,7 @@
 #include <linux/seccomp.h>
 #include <stddef.h>
 #include <sys/prctl.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
 
 #ifdef __aarch64__
@@ -29,10 +30,10 @@
 #define ALLOW BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)
 #define FAIL(error) BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | (error))
 #define REFUSE(call, error) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 1), FAIL(error)
-/// Refuses a call if its first argument has any of these bits.
-#define REFUSE_WITH(call, bits) \
+/// Refuses a call if its first argument passes a test: BPF_JEQ, or BPF_JSET for having any of the bits.
+#define REFUSE_IF(call, test, value) \
   BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 4), LOAD(args[0]), \
-      BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, bits, 0, 1), FAIL(EPERM), ALLOW
+      BPF_JUMP(BPF_JMP | test | BPF_K, value, 0, 1), FAIL(EPERM), ALLOW
 
 /// Forbids, for us and our descendants, the calls that would get around a sandbox's limits.
 static bool install_filter(void) {
@@ -44,7 +45,7 @@ static bool install_filter(void) {
       BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, X32_CALL_BIT, 0, 1),
       FAIL(ENOSYS),
       // A program could otherwise starve its judge of descriptors or CPU time, which would blind it.
-      REFUSE_WITH(SYS_prlimit64, 0xFFFFFFFF),
+      REFUSE_IF(SYS_prlimit64, BPF_JSET, 0xFFFFFFFF),
       REFUSE(SYS_setpriority, EPERM),
       REFUSE(SYS_sched_setscheduler, EPERM),
       REFUSE(SYS_sched_setattr, EPERM),
@@ -52,10 +53,13 @@ static bool install_filter(void) {
       REFUSE(SYS_keyctl, EPERM),
       REFUSE(SYS_add_key, EPERM),
       REFUSE(SYS_request_key, EPERM),
+      // Nor does one cut a virtual machine off from its host. io_uring is another way to open a socket.
+      REFUSE_IF(SYS_socket, BPF_JEQ, AF_VSOCK),
+      REFUSE(SYS_io_uring_setup, ENOSYS),
       // In a new user namespace, a program could mount a disk of any size. A filter can't read the flags of
       // clone3, but its callers fall back to clone.
-      REFUSE_WITH(SYS_unshare, CLONE_NEWUSER),
-      REFUSE_WITH(SYS_clone, CLONE_NEWUSER),
+      REFUSE_IF(SYS_unshare, BPF_JSET, CLONE_NEWUSER),
+      REFUSE_IF(SYS_clone, BPF_JSET, CLONE_NEWUSER),
       REFUSE(SYS_clone3, ENOSYS),
       ALLOW,
   };

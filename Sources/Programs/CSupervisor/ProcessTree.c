@@ -68,12 +68,6 @@ static int64_t kilobytes_in(const char *status, const char *label) {
   return line ? strtoll(line + strlen(label), NULL, 10) : 0;
 }
 
-int64_t process_memory(pid_t process) {
-  char status[8192];
-  if (!read_process_file(process, "status", status, sizeof status)) return 0;
-  return (kilobytes_in(status, "\nRssAnon:") + kilobytes_in(status, "\nRssShmem:")) << 10;
-}
-
 bool read_process_status(pid_t id, ProcessStatus *status) {
   char text[1024];
   if (!read_process_file(id, "stat", text, sizeof text)) return false;
@@ -100,6 +94,26 @@ static pid_t next_id(DIR *folder) {
   return 0;
 }
 
+static DIR *open_threads(pid_t process) {
+  char path[64];
+  snprintf(path, sizeof path, "/proc/%d/task", process);
+  return opendir(path);
+}
+
+int64_t process_memory(pid_t process) {
+  DIR *threads = open_threads(process);
+  if (!threads) return 0;
+  // Any thread reports the memory that they share, except for a main thread that has exited before the rest.
+  int64_t kilobytes = 0;
+  char status[8192];
+  for (pid_t thread; kilobytes == 0 && (thread = next_id(threads));) {
+    if (!read_process_file(thread, "status", status, sizeof status)) continue;
+    kilobytes = kilobytes_in(status, "\nRssAnon:") + kilobytes_in(status, "\nRssShmem:");
+  }
+  closedir(threads);
+  return kilobytes << 10;
+}
+
 static void list_processes(Buffer *table) {
   DIR *folder = opendir("/proc");
   if (!folder) return;
@@ -118,9 +132,7 @@ static void add_usage(pid_t process, Usage *usage) {
   usage->cpu_time += status.user_time + status.system_time;
   usage->system_time += status.system_time;
   usage->memory_bytes += process_memory(process);
-  char path[64];
-  snprintf(path, sizeof path, "/proc/%d/task", process);
-  DIR *threads = opendir(path);
+  DIR *threads = open_threads(process);
   if (!threads) return;
   for (pid_t thread; (thread = next_id(threads));) {
     usage->thread_count++;

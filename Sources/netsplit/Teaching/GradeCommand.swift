@@ -111,9 +111,13 @@ struct GradeCommand: ParsableCommand {
       let resolved = FilePath(path).resolvingSymlinks()
       return LessonLibrary.isFolder(path) ? resolved : resolved.removingLastComponent()
     }
-    return try LabRunner(
-      isSandboxed: !noSandbox, shared: share.map { FilePath($0).resolvingSymlinks() },
-      secret: secret.uniqued())
+    let shared = share.map { FilePath($0).resolvingSymlinks() }
+    if !noSandbox, let folder = shared.first(where: secret.contains) {
+      throw ValidationError(
+        "--share would let students' programs read \(printablePath(folder.string)), which has the class's "
+          + "files or your own. Share only the folder in which the language is installed.")
+    }
+    return try LabRunner(isSandboxed: !noSandbox, shared: shared, secret: secret.uniqued())
   }
 
   /// Returns a student's best file, or else a row that tells them what's wrong.

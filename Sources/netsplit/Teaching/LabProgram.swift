@@ -6,7 +6,7 @@ import Platform
 struct LabProgram: Codable, Sendable {
   /// Relative to the student's folder.
   let path: String
-  /// The shell command that compiles it, if it needs that. Both commands run in the file's own folder.
+  /// The shell command that compiles or prepares it, if it needs that. Both commands run in its own folder.
   let buildCommand: String?
   let command: [String]
 
@@ -26,7 +26,10 @@ struct LabProgram: Codable, Sendable {
         let firstLine = String(
           decoding: files[path]?.prefix { $0 != UInt8(ascii: "\n") } ?? Data(), as: UTF8.self)
         let shell = firstLine.hasPrefix("#!") && firstLine.contains("bash") ? "bash" : "sh"
-        return LabProgram(path: path, buildCommand: nil, command: [shell, script])
+        // A shell would take a Windows line ending for part of the line's last word.
+        let conversion = "tr -d '\\r' <\(script) >.\(script) && mv .\(script) \(script)"
+        let build = firstLine.hasSuffix("\r") ? conversion : nil
+        return LabProgram(path: path, buildCommand: build, command: [shell, script])
       }
       guard let starter = starters.first(where: { $0.fileName == name }) else { return nil }
       let module = FilePath(path).removingLastComponent().appending("go.mod").string

@@ -140,14 +140,16 @@ extension LabWorker.StageResult {
   fileprivate init(_ outcome: TestOutcome) {
     self.init(verdict: outcome.verdict, explanation: outcome.firstUnknownReason ?? "")
     guard let result = outcome.firstFailure, let failure = result.failure else { return }
-    explanation = "seed \(result.trial.seed) failed. \(failure.explanation)"
+    let isRealTime = result.warnings[.realTime] != nil
+    let clock = isRealTime ? " on the real clock, since this machine has no virtual time" : ""
+    explanation = "seed \(result.trial.seed) failed\(clock). \(failure.explanation)"
     // That's a shell's status when it can't find a command.
     let lacksCommand = failure.explanation.starts(with: #/\w+ exited with status 127\b/#)
     if lacksCommand || failure.kind == .nodeProblem(.cannotStart) {
       machineProblem = "it needs a program that's missing here, or that has to be named with --share"
     } else if failure.kind == .nodeProblem(.supervisorFailure) {
       machineProblem = "netsplit lost track of a node, which may not be the program's fault"
-    } else if result.warnings[.realTime] != nil {
+    } else if isRealTime, [.slowConvergence, .tooManyMessages].contains(failure.kind) {
       machineProblem = "this machine has no virtual time, so a slow moment could have caused the failure"
     }
   }

@@ -28,7 +28,7 @@ struct Sandbox: Sendable {
     guard let bubblewrap = FilePath.program(named: "bwrap", in: ProcessInfo.processInfo.environment) else {
       return nil
     }
-    // As process 1, the command can't be killed from inside, and takes everything with it when it ends.
+    // As process 1, the command takes everything else with it when it ends.
     arguments = [bubblewrap.string, "--as-pid-1", "--die-with-parent", "--new-session", "--cap-drop", "ALL"]
     if CurrentProcess.isRoot {
       // A user namespace would leave us root on the outside, so the command switches users instead.

@@ -82,13 +82,14 @@ extension Trait where Self == ConditionTrait {
     try handIn("runtime", ["main.js": script, "echo.sh": "exec runtime-not-installed main.js"])
     try handIn("misnamed", ["main.js": script])
     try handIn("bash", ["main.js": script, "echo.sh": "#!/bin/bash\nset -o pipefail\nexec node main.js"])
+    try handIn("windows", ["main.js": script, "echo.sh": "#!/bin/sh\r\nexec node main.js\r\n"])
     try handIn("twice", ["echo.py": "1 / 0", "echo.js": "null.x"])
     let rows = try grade()
     let expected: [(student: String, score: Double, status: String, evidence: String)] = [
       ("leftover", 30, "ok", "echo.js"), ("edited", 30, "ok", "echo.js"), ("nested", 30, "ok", "src/echo.js"),
       ("syntax", 0, "ok", "SyntaxError"), ("compiler", 0, "ok", "undefined: missing"),
       ("runtime", 0, "machine", "runtime-not-installed"), ("misnamed", 0, "ambiguous", "main.js"),
-      ("bash", 30, "ok", "echo.sh"), ("twice", 0, "ambiguous", "echo.py"),
+      ("bash", 30, "ok", "echo.sh"), ("windows", 30, "ok", "echo.sh"), ("twice", 0, "ambiguous", "echo.py"),
     ]
     for (student, score, status, evidence) in expected {
       let row = try #require(rows[student])
@@ -106,6 +107,7 @@ extension Trait where Self == ConditionTrait {
       "forger": "open('\(root)/grades.csv', 'r+')", "snoop": "os.environ['HOME'] == '\(root)' or 1 / 0",
       "system": "open('/usr/netsplit-was-here', 'w')",
       "caller": "socket.create_connection(('127.0.0.1', int(open('port').read())))",
+      "guest": "socket.socket(socket.AF_VSOCK)",
       "tracer": "open('/proc/1/mem', 'rb')", "speaker": "os.readlink('/proc/1/fd/1')",
       "thief": "ctypes.CDLL(None).syscall(438, os.pidfd_open(1), 1, 0) >= 0 or 1 / 0",
       "starver": "__import__('resource').prlimit(1, 7, (512, 512))",
@@ -148,6 +150,12 @@ extension Trait where Self == ConditionTrait {
     try write("class/amy.submission", Submission(assignment: "week", student: "amy").text)
     let grades = try shell.require("netsplit grade week.txt class/amy.submission --run-labs")
     #expect(grades.contains("amy,incomplete,0,"), "\(grades)")
+  }
+
+  @Test(arguments: ["class", "."]) func `the class's own folders can't be shared`(_ folder: String) throws {
+    try handIn("amy", ["echo.py": solution()])
+    let result = try shell.run("netsplit grade week.txt class --run-labs --share \(folder)")
+    #expect(result.status == .exited(64) && result.output.isEmpty, "\(result.errors)")
   }
 
   @Test func `without a sandbox, grading says why and stops`() throws {

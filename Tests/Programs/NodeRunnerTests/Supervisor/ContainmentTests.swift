@@ -132,6 +132,23 @@ import Testing
     #expect(client.codes("fail") == ["out-of-memory"], client.reproduction)
   }
 
+  @Test(arguments: Mode.available) func `memory still counts once the main thread has exited`(_ mode: Mode)
+    throws
+  {
+    let code = """
+      import ctypes
+      def hog():
+          time.sleep(0.1)
+          hoard = b'x' * (1100 << 20)
+          time.sleep(0.2)
+          while True: time.sleep(0.0001)
+      threading.Thread(target=hog).start()
+      ctypes.CDLL(None).pthread_exit(0)
+      """
+    let client = try finish(SupervisorClient.python(code), mode: mode)
+    #expect(client.codes("fail") == ["out-of-memory"], client.reproduction)
+  }
+
   static let runaways = [
     ("endless-loop", "while True: pass"),
     ("output-flood", "while True: print('x')"),
