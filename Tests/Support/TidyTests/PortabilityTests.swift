@@ -23,7 +23,8 @@ import Testing
 
   @Test func `only the platform layer branches on the operating system`() throws {
     for file in try filesOutsideThePlatformLayer() {
-      for lineNumber in ["os", "canImport"].flatMap({ file.lineNumbers(of: "#if \($0)(") }) {
+      let candidates = ["#if ", "#elseif "].flatMap(file.lineNumbers)
+      for lineNumber in candidates where file.lines[lineNumber - 1].contains(#/\b(os|canImport)\(/#) {
         Issue.record("\(file.path):\(lineNumber): move this branch into Platform")
       }
     }
