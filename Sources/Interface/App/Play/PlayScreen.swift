@@ -412,7 +412,9 @@ package struct PlayScreen: Sendable {
     switch lesson.page.task {
     case .experiment: workspace.focus = actionPanel
     case .goal where lesson.taskState == .open || actionPanel == .settings: workspace.focus = actionPanel
-    case .run: if actionPanel == .deliveries { workspace.focus = actionPanel }
+    case .run where actionPanel == .deliveries: workspace.focus = actionPanel
+    // A run keeps the view that was open, but not the controls of a goal that was skipped.
+    case .run: if [.settings, .deliveries].contains(workspace.focus) { workspace.focus = .lesson }
     case .question, .replay, .read, .goal: workspace.focus = .lesson
     }
     let instructions = PageInstructions(

@@ -83,6 +83,16 @@ import Testing
     #expect(!play.controller.isPlaying && play.session.now <= .zero + .seconds(2))
   }
 
+  @Test func `skipping a goal closes its settings, even if a run comes next`() throws {
+    let source = Self.source.replacing("allow: crash", with: "allow: set\nsettings: heartbeat")
+      .replacing("```scene\nat 1s crash n1", with: "```run next\nat 1s crash n1\nuntil 2s")
+      .replacing("at 0s crash n2\nat 1s crash n3", with: "at 0s set heartbeat 100ms")
+    var play = try open(source)
+    try #require(play.layout[.settings] != nil)
+    press("enter enter", in: &play)
+    #expect(play.lesson?.step.id == "other" && play.layout[.settings] == nil)
+  }
+
   @Test func `going back to the lesson's usual setting counts as a change`() throws {
     let source = Self.source.replacing("allow: crash", with: "allow: crash set\ngiven: Nothing else.")
       .replacing("client west near n1", with: "client west near n1\nset heartbeat 200ms")
