@@ -416,8 +416,8 @@ extension VersionVectors {
       if settings.rule == .vectors, let twin = old.first(where: { $0.hasTwin(among: incoming) }) {
         io.tell(
           """
-          got another value with the same number as "\(twin.value)", took each one for an old copy of the other, \
-          and dropped both
+          got another value with the same number as "\(twin.value)", took each one for an old copy of the \
+          other, and dropped both
           """, repeated: "dropped two values that had the same number {} times")
       } else if kept.count > 1, kept != old {
         io.tell(

@@ -93,7 +93,7 @@ enum WhyCommand: NamedCommand {
     if play.storyReader.reading.explanation == nil {
       guard let (explanation, time) = makeExplanation(in: play) else {
         if !play.world.programProblems.isEmpty { return .redirect(ProblemsCommand()) }
-        return .message("There's no problem to explain so far.")
+        return .message("The story has no broken guarantee or stuck node to explain so far.")
       }
       play.storyReader.open(explanation, askedAt: time)
       play.workspace.storyCursor = explanation.problem.worst
