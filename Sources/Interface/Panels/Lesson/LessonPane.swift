@@ -101,7 +101,9 @@ package struct LessonPane: Pane {
   func textArea(in rect: Rect) -> Rect {
     let form = Form(rect)
     if form == .column {
-      return Rect(x: rect.x + 3, y: rect.y + 2, width: rect.width - 4, height: rect.height - 4)
+      // The blank rows around the text give way to a loss or a hint.
+      let margin = rect.height < rowsWithNews(as: form, width: rect.width) ? 1 : 2
+      return Rect(x: rect.x + 3, y: rect.y + margin, width: rect.width - 4, height: rect.height - 2 * margin)
     }
     // A tall strip has a blank row below the heading. If a status message has taken a row that the text
     // needs, the heading makes up for it.
