@@ -12,19 +12,24 @@ import Testing
     String(decoding: try Exporter(format).contents(of: .footage(footage, .whole)), as: UTF8.self)
   }
 
-  @Test(arguments: isSweep ? Catalog.netsplit.names : ["heartbeat-failover", "two-phase-commit"])
+  /// The systems whose first experiment is about load or speed, so that no one message explains it.
+  private static let withoutMessages = ["social-graph", "scatter-gather", "shared-pool", "mapreduce"]
+
+  @Test(
+    arguments: isSweep ? Catalog.netsplit.names : ["heartbeat-failover", "two-phase-commit", "mapreduce"])
   func `the diagram is valid, and has the story's lines in order`(_ system: String) throws {
     let footage = try Footage(playground: Catalog.netsplit.entry(named: system), experiment: 1)
     let source = try text(.mermaid, of: footage)
     let diagram = try ParsedMermaid(source)
     let markdown = try text(.markdown, of: footage)
     let command = "netsplit export \(system) --experiment 1 --to markdown -o -"
-    #expect(markdown.contains("```mermaid\n\(source)```"), "\(command)")
+    let hasMessages = !Self.withoutMessages.contains(system)
+    #expect(markdown.contains("```mermaid\n\(source)```") == hasMessages, "\(command)")
     var run = ReplayedRun(showing: footage)
     run.seek(to: run.end)
     let lines = try #require(run.play.controller.visibleRun.storyLines).suffix(50)
     let notes = diagram.rows.filter { $0.arrow == nil }.map { $0.label.filter { !$0.isWhitespace } }
-    #expect(!lines.isEmpty && !diagram.arrows.isEmpty, "\(command)")
+    #expect(!lines.isEmpty && diagram.arrows.isEmpty != hasMessages, "\(command)")
     for line in lines {
       let words = line.text.filter { !$0.isWhitespace && $0 != "`" }
       #expect(notes.contains { $0.hasSuffix(words) }, "\(command): \(line.text)")

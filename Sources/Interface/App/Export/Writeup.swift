@@ -68,7 +68,8 @@ struct Writeup {
   private func blocks(of excerpt: RunExcerpt, _ title: String, level: Int) -> [String] {
     var result = [Self.heading("What happened", level: level), Self.list(excerpt.entries)]
     if !excerpt.ending.isEmpty { result.append("**At the end:** \(Self.escaped(excerpt.ending))") }
-    result.append("```mermaid\n\(excerpt.diagram(titled: title).text)```")
+    let diagram = excerpt.diagram(titled: title)
+    if diagram.hasArrows { result.append("```mermaid\n\(diagram.text)```") }
     guard let explanation = excerpt.explanation() else { return result }
     if !explanation.verdicts.isEmpty { result.append(Self.heading("Which moves mattered", level: level)) }
     for verdict in explanation.verdicts {

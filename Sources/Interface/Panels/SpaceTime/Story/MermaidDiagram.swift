@@ -17,6 +17,8 @@ package struct MermaidDiagram: Sendable {
   private static let maxLabelWidth = 300
 
   package let text: String
+  /// Whether it shows any messages. Without them, it only repeats the story.
+  package let hasArrows: Bool
 
   /// - Parameter world: A moment of the run that comes after all of the lines.
   package init(title: String, lines story: [Story.Line], in world: any World, topics: [String]) {
@@ -50,6 +52,7 @@ package struct MermaidDiagram: Sendable {
       case .arrow(let arrow): rows += Self.rows(of: arrow)
       }
     }
+    hasArrows = diagram.rows.contains { $0.arrow != nil }
     text = "sequenceDiagram\n" + rows.map { "  \($0)\n" }.joined()
   }
 
