@@ -45,6 +45,14 @@ import Testing
     }
   }
 
+  private func openFreePlay(_ system: String) throws -> App {
+    var app = makeApp()
+    try app.open(system: system)
+    // The audit's copies would share the recording, and one that leaves closes it for the others.
+    app.autosaver.recorder.close()
+    return app
+  }
+
   private func openLesson(at step: String) throws -> App {
     var app = makeApp()
     try app.open(lesson: "split-brain", step: step)
@@ -100,24 +108,19 @@ import Testing
   }
 
   @Test(.long, arguments: systems) func `in free play`(_ system: String) throws {
-    var app = makeApp()
-    try app.open(system: system)
+    var app = try openFreePlay(system)
     for _ in 0..<10 { app.tick(.milliseconds(200)) }
     try audit(&app, "play \(system)", after: ["", "space m"])
   }
 
   @Test(.long) func `in free play's menus and dialogs`() throws {
-    var app = makeApp()
-    try app.open(system: "heartbeat-failover")
+    var app = try openFreePlay("heartbeat-failover")
     let keys = ["space c", "x", "esc p 2", "enter E", "esc ?", "esc a", "esc w", "esc 2 v"]
     try audit(&app, "play heartbeat-failover", after: keys)
   }
 
   @Test(.long) func `in the story and its explanation`() throws {
-    var app = makeApp()
-    try app.open(system: "heartbeat-failover")
-    // The audit's copies would share the recording, and one that leaves closes it for the others.
-    app.autosaver.recorder.close()
+    var app = try openFreePlay("heartbeat-failover")
     let command = "play heartbeat-failover"
     try audit(&app, command, after: ["E 1", "tab up up"], waits: true)
     try app.press("W")
@@ -127,10 +130,7 @@ import Testing
   }
 
   @Test(.long) func `in the space-time diagram and the events`() throws {
-    var app = makeApp()
-    try app.open(system: "heartbeat-failover")
-    // The audit's copies would share the recording, and one that leaves closes it for the others.
-    app.autosaver.recorder.close()
+    var app = try openFreePlay("heartbeat-failover")
     try app.press("space")
     for line in ["seek 1s", "crash n1", "seek 2s", "view space-time"] {
       _ = app.updatePlay { $0.run(line: line) }

@@ -62,7 +62,9 @@ struct KeyAudit {
     // The copies share their files, so what the menu lists can differ.
     let isComparable = type(of: pressed.app.screen) == type(of: app.screen)
     if isComparable, pressed.frame != clicked.frame {
-      return "does one thing when it's pressed, and another when it's clicked"
+      let rows = zip(pressed.frame.rows, clicked.frame.rows).filter { $0 != $1 }.flatMap { [$0, $1] }
+      return (["does one thing when it's pressed, and another when it's clicked"] + rows).joined(
+        separator: "\n")
     }
     return problem(with: key, pressed) ?? (isComparable ? nil : problem(with: key, clicked))
   }
@@ -73,6 +75,8 @@ struct KeyAudit {
     var new = result.app
     if new.screen.status == Refusal.message(forUnbound: key) { return "isn't bound" }
     guard result.frame != frame else {
+      // The reason may be on the screen already, from the key that led here.
+      if binding?.refusal != nil, explains(result) { return nil }
       // A key that has reached the end of a list has to work one step back from there.
       let back = Self.opposites[key].map {
         [after([$0]).frame, after([$0, key]).frame]

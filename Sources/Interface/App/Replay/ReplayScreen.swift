@@ -190,7 +190,9 @@ package struct ReplayScreen: CommandScreen {
       isLooping = shouldLoop
       isPlaying = isPlaying || shouldLoop
       status = shouldLoop ? "The replay will start over when it ends." : "The replay will stop when it ends."
-    case .startOver: startOver()
+    case .startOver:
+      if now == run?.start ?? .zero { status = "This is the start." }
+      startOver()
     case .closeCard: autoplay?.closeCard()
     case .seek(let target):
       let time = target.time(now: now, end: end)

@@ -200,6 +200,7 @@ struct CycleMessagesCommand: UserCommand {
     guard let next = messages.cycle(from: play.selection, by: step) else {
       return .message("No messages are in flight. Press Space to play, or . for the next event.")
     }
+    guard next != play.selection else { return .message("There's no other message to select.") }
     return SelectTargetCommand(target: next).run(in: &play)
   }
 }
