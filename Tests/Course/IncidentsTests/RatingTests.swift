@@ -31,7 +31,6 @@ import Testing
   func `a response gets the rating in the table`(response: TabledResponse, seed: UInt64) throws {
     let postmortem = try judge(response.script, in: response.incident, seed: seed)
     #expect(response.expects(postmortem.rating), postmortem.explanation)
-    if response.kind == "cautious" { #expect(!postmortem.isScattershot, postmortem.explanation) }
   }
 
   @Test(.long, arguments: sample { $0.kind == "cautious" })
@@ -55,6 +54,13 @@ import Testing
       let worse = try judge("\(response.script), \(step)", in: response.incident, seed: 2)
       #expect(worse.rating <= plain.rating && !worse.rating.isPassing, worse.explanation)
     }
+  }
+
+  @Test(.long) func `a step of the best known response doesn't count toward a scattershot`() throws {
+    let script = "0 read from primary, 0 warm on, 5 reconcile logs, 15 flush all"
+    let postmortem = try judge(script, in: "lagging-replica")
+    try #require(postmortem.decisions.count { $0.verdict == .harmless } == 3)
+    #expect(!postmortem.isScattershot, postmortem.explanation)
   }
 
   // MARK: Figures

@@ -86,7 +86,7 @@ struct Findings {
       case .harmful: "You restored service, but did harm along the way."
       case .unsafe: "You restored service, but didn't leave it safe."
       case _ where !isUnderstood: "Most of your diagnosis was wrong."
-      case _ where postmortem.isScattershot: "You got there, but by guessing."
+      case _ where postmortem.isScattershot: "You got there, but several of your changes did nothing."
       case .mitigated: "You mitigated the incident."
       case .resolved: "You resolved the incident."
       }
