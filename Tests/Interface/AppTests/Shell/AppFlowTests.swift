@@ -155,7 +155,8 @@ import Testing
     }
     var canvas = Canvas(Size(80, 24))
     player.drawWithKeys(on: &canvas, theme: Theme())
-    let explainsWait = !player.hasPendingWork || canvas.rows.joined().contains("Preparing")
+    let explainsWait =
+      player.autoplay != nil || player.failure != nil || canvas.rows.joined().contains("Preparing")
     return explainsWait && canvas.rows.last?.contains { $0 != " " } == true
   }
 
