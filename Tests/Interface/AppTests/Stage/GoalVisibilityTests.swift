@@ -10,15 +10,27 @@ import Testing
   /// A window for each layout, including the narrowest that has the lesson in a column.
   private static let sizes = [Size(80, 40), Size(100, 30), Size(116, 28), Size(120, 35), Size(200, 60)]
 
-  /// Labels that a goal is known to lose at one size.
-  private static let knownLosses: [(goal: String, size: Size, labels: [String], reason: Comment)] = [
+  /// Labels that a goal is known to lose at some sizes.
+  private static let knownLosses: [(goal: String, sizes: [Size], labels: [String], reason: Comment)] = [
     (
-      "truetime --step audit", Size(100, 30), ["leads X", "leads Y", "follows"],
+      "truetime --step audit", [Size(100, 30)], ["leads X", "leads Y", "follows"],
       "Beside the settings, the regions' boxes are too narrow to have their roles in their borders."
     ),
     (
-      "cook-the-books --step challenge", Size(116, 28), ["expected 1000"],
+      "cook-the-books --step challenge", [Size(116, 28)], ["expected 1000"],
       "The branches get larger cards, which leave the auditor only one line."
+    ),
+    (
+      "gossip --step still", sizes, ["gossip"],
+      "The arrows of recent gossip are optional, and fewer of them fit with their full labels."
+    ),
+    (
+      "gossip --step limit", [Size(100, 30), Size(120, 35), Size(200, 60)], ["suspects", "says dead"],
+      "These are the legend, which isn't needed where each member has its own caption."
+    ),
+    (
+      "storing-the-web --step thrice", [Size(80, 40), Size(120, 35)], ["m21", "m22", "m23"],
+      "These tasks' bars are a column shorter here, which is too short for their names."
     ),
   ]
 
@@ -53,7 +65,8 @@ import Testing
       var play = small
       play.size = size
       var missing = essential.missing(from: VisibleState(of: play))
-      for loss in Self.knownLosses where loss.size == size && reproduction.contains(" \(loss.goal),") {
+      for loss in Self.knownLosses where loss.sizes.contains(size) && reproduction.contains(" \(loss.goal),")
+      {
         let known = loss.labels.map { "the label \"\($0)\"" }.filter { missing.contains($0) }
         guard !known.isEmpty else { continue }
         withKnownIssue(loss.reason) { #expect(known.isEmpty, "\(reproduction)") }
