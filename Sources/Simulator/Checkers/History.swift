@@ -60,7 +60,7 @@ package struct Call: Equatable, Sendable {
   /// The time of the invocation in nanoseconds since the history started, if recorded.
   package var invokedTime: Int64?
 
-  /// The time of the response in nanoseconds since the history started, if recorded.
+  /// The time of the response or the timeout in nanoseconds since the history started, if recorded.
   package var returnedTime: Int64?
 
   /// The invocation's line number, if the history came from a file.

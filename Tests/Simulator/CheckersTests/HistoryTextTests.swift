@@ -43,7 +43,7 @@ func expectParseError(_ text: String, independent: Bool = false, _ message: Stri
       Call(process: 1, "write", input: .int(7), outcome: .unknown, invoked: 6, returned: nil, line: 8),
       Call(process: 0, "read", outcome: .unknown, invoked: 7, returned: nil, line: 10),
     ]
-    let times: [(invoked: Int64?, returned: Int64?)] = [(10, 13), (12, 14), (15, 16), (17, nil), (nil, nil)]
+    let times: [(invoked: Int64?, returned: Int64?)] = [(10, 13), (12, 14), (15, 16), (17, 18), (nil, nil)]
     for (index, time) in times.enumerated() {
       calls[index].invokedTime = time.invoked
       calls[index].returnedTime = time.returned
@@ -159,6 +159,14 @@ func expectParseError(_ text: String, independent: Bool = false, _ message: Stri
         #"{:type :info, :f :write, :key "x", :value 2, :process 3, :index 5}"#,
       ])
     #expect(try HistoryText.read(history.text).withoutLines == history)
+  }
+
+  @Test func `a timeout keeps its time`() throws {
+    let lines = [
+      "{:type :invoke, :f :write, :value 1, :process 0, :time 5, :index 0}",
+      "{:type :info, :f :write, :value 1, :process 0, :time 9, :index 1}",
+    ]
+    #expect(HistoryText.lines(of: try HistoryText.read(lines.joined(separator: "\n"))) == lines)
   }
 
   private static let write = "{:process 3 :type :invoke :f :write :value 1}\n"

@@ -143,9 +143,9 @@ struct HistoryBuilder {
         call.lacksValue = true
       }
     }
+    call.returnedTime = event.time
     if hasEnded {
       call.returned = nextPosition
-      call.returnedTime = event.time
       nextPosition += 1
     }
     history.calls[index] = call
