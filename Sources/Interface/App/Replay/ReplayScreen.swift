@@ -191,7 +191,7 @@ package struct ReplayScreen: CommandScreen {
       isPlaying = isPlaying || shouldLoop
       status = shouldLoop ? "The replay will start over when it ends." : "The replay will stop when it ends."
     case .startOver:
-      if now == run?.start ?? .zero { status = "This is the start." }
+      if now == run?.start ?? .zero { status = "You're already at the start." }
       startOver()
     case .closeCard: autoplay?.closeCard()
     case .seek(let target):
