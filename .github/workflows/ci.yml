@@ -9,11 +9,20 @@ permissions:
   contents: read
 
 jobs:
-  linux:
+  # Together with the quick job for Swift 6.3, these cover Tests/run --all.
+  long:
+    name: Long checks (${{ matrix.part }})
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [screens, programs, models, scripts]
     runs-on: ubuntu-24.04
-    # The browser tests need Chromium, which Ubuntu only ships as a snap.
-    container: swift:6.3-bookworm
-    timeout-minutes: 90
+    container:
+      # The browser tests need Chromium, which Ubuntu only ships as a snap.
+      image: swift:6.3-bookworm
+      # Otherwise bubblewrap can't run, and the tests of grading and hosting are skipped.
+      options: --privileged
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
       - id: toolchain
@@ -24,18 +33,32 @@ jobs:
             .build
             .build-release
             Package.resolved
-          key: linux-${{ steps.toolchain.outputs.hash }}-${{ hashFiles('Package.swift') }}-${{ github.sha }}
-          restore-keys: linux-${{ steps.toolchain.outputs.hash }}-${{ hashFiles('Package.swift') }}-
+          key: ${{ matrix.part }}-${{ steps.toolchain.outputs.hash }}-${{ hashFiles('Package.swift') }}-${{ github.sha }}
+          restore-keys: ${{ matrix.part }}-${{ steps.toolchain.outputs.hash }}-${{ hashFiles('Package.swift') }}-
       - run: .github/stamp-sources
-      - run: Tests/run --all
+      - name: Let ordinary users run bubblewrap
+        run: |
+          setting=/proc/sys/kernel/apparmor_restrict_unprivileged_userns
+          if [ -f $setting ]; then echo 0 >$setting; fi
+      # Debian 12 has no package for it.
+      - name: Install ttyd
+        if: matrix.part == 'scripts'
+        run: |
+          Tests/Scripts/install-missing curl ca-certificates
+          curl --fail --location --output /usr/local/bin/ttyd \
+            https://github.com/tsl0922/ttyd/releases/download/1.7.7/ttyd.x86_64
+          chmod 755 /usr/local/bin/ttyd
+          ttyd --version
+      - run: Tests/run --part ${{ matrix.part }}
 
-  # These build on our oldest Swift, and on a processor where nodes have no virtual time.
+  # These also build on our oldest Swift, and on a processor where nodes have no virtual time.
   quick:
     name: ${{ matrix.name }}
     strategy:
       fail-fast: false
       matrix:
         include:
+          - { name: Swift 6.3, swift: "6.3", runner: ubuntu-24.04 }
           - { name: Swift 6.2, swift: "6.2", runner: ubuntu-24.04 }
           - { name: arm64 Linux, swift: "6.3", runner: ubuntu-24.04-arm }
     runs-on: ${{ matrix.runner }}
