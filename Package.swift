@@ -10,6 +10,28 @@ let wholeModule = SwiftSetting.unsafeFlags(
   oneJob + ["-no-emit-module-separately-wmo", "-Xfrontend", "-gnone", "-index-ignore-system-modules"],
   .when(configuration: .debug, traits: ["WholeModule"]))
 
+/// Returns flags that are hidden, and so are limited to the compiler that we've tried them with.
+func hidden(_ flags: String...) -> [String] {
+  #if compiler(>=6.3) && !compiler(>=6.4) && os(Linux)
+    flags.flatMap { ["-Xfrontend", $0] }
+  #else
+    []
+  #endif
+}
+
+/// Skips the compiler's checks of its own work, except in the packages, which don't use the default trait.
+let unverified = SwiftSetting.unsafeFlags(
+  hidden("-disable-llvm-verify", "-sil-verify-none"), .when(traits: ["WholeModule"]))
+
+/// Generates a module's code in one piece, instead of repeating what its files have in common. Optimized code
+/// is better off using several threads.
+let oneObject = hidden("-enable-single-module-llvm-emission", "-disable-incremental-llvm-codegen")
+
+/// For a module that's optimized only in a release build.
+let ordinary: [SwiftSetting] = [
+  .unsafeFlags(oneObject, .when(configuration: .debug, traits: ["WholeModule"]))
+]
+
 /// For the modules in which a simulation spends most of its time. They're optimized even in a debug build.
 let optimized: [SwiftSetting] = [
   .unsafeFlags(oneJob + ["-O"], .when(configuration: .debug, traits: ["Optimized", "WholeModule"]))
@@ -21,7 +43,14 @@ let inlinable: [SwiftSetting] = [.unsafeFlags(["-cross-module-optimization"])]
 
 /// For tests, and for code that runs only once per key press or subcommand. Optimization would account for
 /// four fifths of their compile time.
-let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
+let unoptimized = ordinary + [.unsafeFlags(["-Onone"] + oneObject, .when(configuration: .release))]
+
+/// For code that runs in every frame, but takes too long to optimize for anything except the packages.
+let optimizedInPackages =
+  ordinary + [
+    .unsafeFlags(
+      ["-Onone"] + oneObject, .when(configuration: .release, traits: ["Optimized", "WholeModule"]))
+  ]
 
 // MARK: Kinds of target
 
@@ -39,12 +68,12 @@ func dependencies(_ names: [String]) -> [Target.Dependency] {
 func name(of path: String) -> String { String(path.split(separator: "/").last ?? "") }
 
 func library(
-  _ path: String, uses names: [String], settings: [SwiftSetting] = [], resources: [String] = [],
+  _ path: String, uses names: [String], settings: [SwiftSetting] = ordinary, resources: [String] = [],
   plugins: [Target.PluginUsage] = []
 ) -> Target {
   .target(
     name: name(of: path), dependencies: dependencies(names), path: path,
-    resources: resources.map(Resource.embedInCode), swiftSettings: [wholeModule] + settings,
+    resources: resources.map(Resource.embedInCode), swiftSettings: [wholeModule, unverified] + settings,
     plugins: plugins)
 }
 
@@ -57,7 +86,7 @@ func cLibrary(_ path: String, uses names: [String] = [], linking libraries: [Lin
 func executable(_ path: String, uses names: [String]) -> Target {
   .executableTarget(
     name: name(of: path), dependencies: dependencies(names), path: path,
-    swiftSettings: [wholeModule] + unoptimized)
+    swiftSettings: [wholeModule, unverified] + unoptimized)
 }
 
 func plugin(_ path: String, uses names: [String]) -> Target {
@@ -67,7 +96,7 @@ func plugin(_ path: String, uses names: [String]) -> Target {
 func tests(_ path: String, uses names: [String]) -> Target {
   .testTarget(
     name: name(of: path), dependencies: dependencies(names), path: path,
-    swiftSettings: [wholeModule] + unoptimized)
+    swiftSettings: [wholeModule, unverified] + unoptimized)
 }
 
 // MARK: The layers
@@ -155,7 +184,7 @@ let interface = [
     uses: [
       "Checkers", "Conditions", "Documents", "Engine", "Export", "Figures", "Labs", "Lessons", "Panels",
       "Platform", "Sessions", "Stage", "Stories", "TUI",
-    ], settings: unoptimized),
+    ], settings: optimizedInPackages),
   library(
     "Sources/Interface/Drills",
     uses: [
