@@ -92,3 +92,17 @@ package struct TimedAction: Equatable, Sendable {
     self.action = action
   }
 }
+
+extension [TimedAction] {
+  /// Returns what to type in plain mode to take these actions on time, starting at some second.
+  package func plainLines(from start: Int) -> [String] {
+    var lines: [String] = []
+    var now = start
+    for move in self {
+      if move.second > now { lines.append("wait \(move.second - now)") }
+      lines.append(move.action)
+      now = move.second
+    }
+    return lines
+  }
+}

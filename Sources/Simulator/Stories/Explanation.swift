@@ -20,6 +20,11 @@ package struct Explanation: Sendable {
   /// Nil until the reruns are done, or if there can't be any.
   package private(set) var whatIfs: WhatIfTable?
 
+  /// Whether the next rerun starts long before the episode, as all that are left then do.
+  package private(set) var awaitsDistantReruns = false
+
+  /// Whether `whatIfs` is still waiting for some reruns, so that it's too early to draw conclusions.
+  private var isPartial = false
   private var isTooLong = false
   private let run: Run
   private let world: any World
@@ -68,7 +73,7 @@ package struct Explanation: Sendable {
   /// The paragraphs that go under the what-ifs.
   package var comments: [String] {
     let apology = isTooLong ? ["This run is too long to repeat in every way."] : []
-    guard let whatIfs else { return apology }
+    guard let whatIfs, !isPartial else { return apology }
     let hasNoNews =
       (impact.harms + impact.remarks).isEmpty && whatIfs.rows.isEmpty && episode.problems.isEmpty
     let verdict =
@@ -105,7 +110,7 @@ package struct Explanation: Sendable {
 
   /// Returns the whole explanation. If the work is canceled (see `Cancellation`), the result is meaningless.
   ///
-  /// - Parameter report: Gets what's known so far, before each rerun that starts long before the episode.
+  /// - Parameter report: Gets what's known so far, before each rerun that could add a row to the table.
   package func completed(reporting report: (Explanation) -> Void = { _ in }) -> Explanation {
     var explanation = self
     if let breach {
@@ -119,7 +124,12 @@ package struct Explanation: Sendable {
   private mutating func playWhatIfs(reporting report: (Explanation) -> Void) {
     let plan = WhatIfPlan(episode, of: run, at: world, tracker: tracker)
     var player = WhatIfPlayer(tracker, measuring: plan.span, at: world.now)
-    defer { isTooLong = player.isExhausted }
+    isPartial = true
+    defer {
+      isPartial = false
+      awaitsDistantReruns = false
+      isTooLong = player.isExhausted
+    }
     guard let actual = player.play(plan.actual) else { return }
     let control = plan.control.flatMap { player.play($0) }
     let table = WhatIfTable(impact.indicators, over: plan.span, actual: actual, control: control)
@@ -129,7 +139,8 @@ package struct Explanation: Sendable {
     let variations = plan.variations
     for variation in variations.filter({ !isDistant($0) }) + variations.filter(isDistant)
     where whatIfs?.hasUse(for: variation) == true {
-      if isDistant(variation) { report(self) }
+      awaitsDistantReruns = isDistant(variation)
+      report(self)
       guard let played = player.play(variation) else { continue }
       whatIfs?.consider(played) { plan.control(without: $0).flatMap { player.play($0) } }
     }

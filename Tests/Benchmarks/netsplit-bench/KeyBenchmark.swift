@@ -4,8 +4,6 @@ import Engine
 import Lessons
 import Panels
 import Platform
-import Stage
-import Systems
 import TUI
 
 /// Times every key in every panel, and the commands that scan the whole run.
@@ -38,19 +36,15 @@ struct KeyBenchmark: ParsableCommand {
   ]
 
   func run() throws {
-    var app = App(
-      files: UserFiles(environment: [:]),
-      library: LessonLibrary(.current(folder: nil), systems: .netsplit, panels: PanelInfo.lessonNames),
-      theme: Theme())
-    app.resize(to: Self.size)
+    var app = App(size: Self.size)
     try app.open(system: "heartbeat-failover")
-    Self.enterCommand("seek \(length)s", into: &app)
-    while app.hasPendingWork { app.doPendingWork() }
+    app.enter("seek \(length)s")
+    app.finishPendingWork()
     var timings: [Timing] = []
     for panel in PanelID.allCases where !PanelID.bars.contains(panel) {
       var focusedApp = app
-      Self.enterCommand("view \(panel.rawValue)", into: &focusedApp)
-      Self.enterCommand("focus \(panel.rawValue)", into: &focusedApp)
+      focusedApp.enter("view \(panel.rawValue)")
+      focusedApp.enter("focus \(panel.rawValue)")
       for key in Self.keys(in: panel) {
         var copy = focusedApp
         timings.append(Self.measure("\(key)", in: panel, &copy) { _ = $0.update(key) })
@@ -58,7 +52,7 @@ struct KeyBenchmark: ParsableCommand {
     }
     var commandApp = app
     for line in Self.commandLines {
-      timings.append(Self.measure(":\(line)", &commandApp) { Self.enterCommand(line, into: &$0) })
+      timings.append(Self.measure(":\(line)", &commandApp) { $0.enter(line) })
     }
     func milliseconds(_ time: Duration) -> String { formatDecimals(1, of: seconds(time) * 1_000) }
     print("keys=\(timings.count) slowest, in ms of background CPU time:")
@@ -85,11 +79,6 @@ struct KeyBenchmark: ParsableCommand {
     return timings.sorted { $0[keyPath: time] > $1[keyPath: time] }.filter {
       seenInputs.insert($0.input).inserted
     }
-  }
-
-  /// Enters a command at the `:` prompt.
-  private static func enterCommand(_ line: String, into app: inout App) {
-    for key in [.character(":")] + line.unicodeScalars.map(Key.character) + [.enter] { _ = app.update(key) }
   }
 
   private static func measure(

@@ -9,7 +9,7 @@ struct NetsplitBench: ParsableCommand {
     commandName: "netsplit-bench",
     abstract: "Measure netsplit's performance. Use a release build.",
     subcommands: [
-      EventBenchmark.self, SeekBenchmark.self, KeyBenchmark.self,
+      EventBenchmark.self, SeekBenchmark.self, KeyBenchmark.self, RewindBenchmark.self,
       CheckerBenchmark.self, NodeBenchmark.self, ScreenBenchmark.self, ScreenBenchmarkChild.self,
       GradeBenchmark.self, ShopBenchmark.self, SearchBenchmark.self, RecordingsBenchmark.self,
       ClipBenchmark.self,

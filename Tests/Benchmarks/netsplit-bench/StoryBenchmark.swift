@@ -73,7 +73,7 @@ struct StoryBenchmark: ParsableCommand {
       let explanation = Explanation(of: episode, in: session.run, at: session.world, toldBy: tracker)
       let impact = ContinuousClock.now
       var nearby: ContinuousClock.Instant?
-      let result = explanation.completed { _ in nearby = nearby ?? .now }
+      let result = explanation.completed { if $0.awaitsDistantReruns { nearby = nearby ?? .now } }
       let end = ContinuousClock.now
       guard isBreach ? result.breach?.moves != nil : result.whatIfs?.span.lowerBound == start.now else {
         throw ValidationError("These moves don't make one \(name) anymore. Update them in StoryBenchmark.")

@@ -31,7 +31,7 @@ import Testing
 
   @Test(.long, arguments: TabledResponse.all, seeds)
   func `a response gets the rating in the table`(response: TabledResponse, seed: UInt64) throws {
-    guard Sample.includes(.each(response.incident)) else { return }
+    guard Sample.includes(example(response, inEveryThirdOf: TabledResponse.all)) else { return }
     let postmortem = try judge(response.script, in: response.incident, seed: seed)
     #expect(response.expects(postmortem.rating), postmortem.explanation)
   }

@@ -28,10 +28,12 @@ struct TabledResponse: Sendable, CustomTestStringConvertible {
 extension Postmortem {
   /// Plays moves such as `0 escalate, 5 tries 1`, which are written as in the table, and rates them.
   init(playing script: String, in incident: Incident) {
-    let moves = script.replacing("{fix}", with: incident.best.moves[0].action)
-      .replacing("{origin}", with: incident.truth.origin).split(separator: ", ")
-      .map { $0.split(separator: " ", maxSplits: 1) }
-      .map { TimedAction(second: Int($0[0]) ?? 0, action: String($0[1])) }
+    let text: String = script.replacing("{fix}", with: incident.best.moves[0].action)
+      .replacing("{origin}", with: incident.truth.origin)
+    let moves = text.split(separator: ", ").map { move -> TimedAction in
+      let words = move.split(separator: " ", maxSplits: 1)
+      return TimedAction(second: Int(words[0]) ?? 0, action: String(words[1]))
+    }
     self.init(IncidentProof(incident).shift(after: moves.sorted { $0.second < $1.second }))
     while !isRated { advance() }
   }
@@ -41,9 +43,7 @@ extension Postmortem {
     let verdicts = decisions.map { decision in
       "\(decision.last.id): \(decision.verdict.map { "\($0)" } ?? "?"), \(decision.effect?.predicate ?? "?")"
     }
-    let lines = zip(shift.moves, [0] + shift.moves.map(\.second)).flatMap { move, previous in
-      (move.second > previous ? ["wait \(move.second - previous)"] : []) + [move.action]
-    }
+    let lines = shift.moves.plainLines(from: 0)
     let input = (lines + ["wait 240", "1", "1", "1"]).map { "'\($0)'" }.joined(separator: " ")
     let file = "lessons/on-call/\(shift.incident.id).incident.md"
     return """

@@ -30,9 +30,7 @@ import Testing
   /// Takes the incident with its best response and the right diagnosis.
   private func pass(seed: UInt64, in library: LessonLibrary) throws -> SavedDrill {
     let incident = try IncidentLibrary(library: library).incident(subject: id.subject, seed: seed)
-    let moves = zip([1] + incident.best.moves.map(\.second), incident.best.moves).flatMap { now, move in
-      (move.second > now ? ["wait \(move.second - now)"] : []) + [move.action]
-    }
+    let moves = incident.best.moves.plainLines(from: 1)
     var app = home.app(DrillCatalog([OnCallSeries(library: library)]))
     try app.open(.new(DrillRecord(id.kind, subject: id.subject, seed: seed)))
     var plain = PlainMode(app)

@@ -113,7 +113,7 @@ struct KeyAudit {
   private static func frame(of app: App, _ size: Size) -> Canvas {
     var canvas = Canvas(size)
     // The copies share the app's own cache, in which one frame affects the next.
-    app.screens.draw(on: &canvas, theme: app.theme, cache: DiagramCache())
+    app.screens.draw(with: app.screen.shownKeys, on: &canvas, theme: app.theme, cache: DiagramCache())
     return canvas
   }
 }

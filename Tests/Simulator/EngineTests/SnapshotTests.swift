@@ -56,7 +56,7 @@ import Testing
   }
 
   private func readEverything(in world: any World) {
-    _ = world.nodes.map(\.inspection)
+    _ = world.nodes.map(\.inspection?.fields)
     _ = world.inFlightMessages.map(\.payload)
     _ = (0..<world.traceCount).map(world.traceView)
     for table in world.schema.tables { _ = world.rows(of: table.name) }

@@ -47,9 +47,8 @@ struct ExportSubject: Sendable {
       return { try ExportSubject(drill, sitting: loadSitting(), replays: replays, progress: $0) }
     case let player as ReplayScreen:
       return { progress in
-        let (recording, index) = (player.recording, player.attemptIndex)
-        let replayed = try player.replayed ?? recording.simulate(attempt: index, progress: progress)
-        return ExportSubject(replayed, at: index, of: recording)
+        ExportSubject(
+          try player.wholeAttempt(progress: progress), at: player.attemptIndex, of: player.recording)
       }
     case let menu as Menu:
       guard case .recording(let source) = menu.selectedItem else { return nil }

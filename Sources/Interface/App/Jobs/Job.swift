@@ -13,16 +13,26 @@ final class Job<Output: Sendable>: Sendable {
   private final class Mailbox: Sendable {
     let isFinished = Atomic(false)
     let output = Mutex<Output?>(nil)
+    let partialOutput = Mutex<Output?>(nil)
   }
 
   let progress = JobProgress()
   private let didFinish = DispatchSemaphore(value: 0)
   private let mailbox = Mailbox()
 
-  init(_ work: @escaping @Sendable (JobProgress) -> Output) {
+  convenience init(_ work: @escaping @Sendable (JobProgress) -> Output) {
+    self.init(publishing: { progress, _ in work(progress) })
+  }
+
+  /// Starts work that has something to show before it's done, which it passes to its second argument.
+  init(publishing work: @escaping @Sendable (JobProgress, _ publish: (Output) -> Void) -> Output) {
     // A job can block on a program, and could exhaust a thread pool, so each job gets its own thread.
     detachThread { [progress, mailbox, didFinish] in
-      let result = Cancellation.run(until: { progress.isCanceled }) { work(progress) }
+      let result = Cancellation.run(until: { progress.isCanceled }) {
+        work(progress) { partialOutput in
+          if !progress.isCanceled { mailbox.partialOutput.withLock { $0 = partialOutput } }
+        }
+      }
       // A canceled simulation stops halfway, so its result is meaningless.
       if !progress.isCanceled { mailbox.output.withLock { $0 = result } }
       mailbox.isFinished.store(true, ordering: .releasing)
@@ -33,6 +43,9 @@ final class Job<Output: Sendable>: Sendable {
   deinit {
     if !mailbox.isFinished.load(ordering: .acquiring) { progress.cancel() }
   }
+
+  /// The latest version of the output that the job has published.
+  var partialOutput: Output? { mailbox.partialOutput.withLock { $0 } }
 
   /// Waits for the job and returns its output, or nil if that isn't ready within `timeout`.
   func takeOutput(within timeout: Duration) -> Output? {

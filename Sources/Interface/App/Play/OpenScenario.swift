@@ -5,13 +5,16 @@ import Sessions
 
 /// A scenario file, or a script, that's on the screen.
 struct OpenScenario: Sendable {
+  static let scriptInstructions = "Press Space to play, ] for the next marker."
+
   /// The file as its author wrote it, which is the run that its description is about.
   let file: ScenarioFile
-  /// How far the run was simulated when it opened.
+  /// How far the run is simulated in advance.
   let end: Instant
 
   /// False for a script or a fault plan, which has nothing to say about itself.
   var hasNotes: Bool { file.title != nil }
+  var opensWithNotes: Bool { file.description ?? file.suggestion ?? file.source != nil }
 
   /// Returns whether the learner has made a move, or changed a setting or the seed.
   func isChanged(in session: Session) -> Bool {
@@ -20,10 +23,8 @@ struct OpenScenario: Sendable {
     return scenario != file.scenario || !session.branches.commands.isEmpty
   }
 
-  /// Returns what the file says, and how its expectations fare if the session plays on with no more moves.
-  ///
-  /// - Parameter withholdsAnswers: Whether to leave out the expectations, as long as they're all met.
-  func notes(in session: Session, withholdsAnswers: Bool = false) -> [Notice] {
+  /// Returns what the file says about itself.
+  func introduction(in session: Session) -> Notice {
     let isChanged = isChanged(in: session)
     let paragraphs = [
       isChanged ? "You've changed this run. These notes are about the original." : nil, file.description,
@@ -35,7 +36,15 @@ struct OpenScenario: Sendable {
     let summary =
       nodes == system.nodes ? system.summary : "\(system.title), with \(counted(nodes.count, "node"))."
     let text = paragraphs.isEmpty ? summary : paragraphs.joined(separator: "\n\n")
-    let introduction = Notice(file.title ?? "", at: .zero, text: text, isUrgent: false)
+    return Notice(file.title ?? "", at: .zero, text: text, isUrgent: false)
+  }
+
+  /// Returns what the file says, and how its expectations fare if the session plays on with no more moves.
+  ///
+  /// - Parameter withholdsAnswers: Whether to leave out the expectations, as long as they're all met.
+  func notes(in session: Session, withholdsAnswers: Bool = false) -> [Notice] {
+    let isChanged = isChanged(in: session)
+    let introduction = introduction(in: session)
     let results = file.results(in: session.run)
     let failures = results.filter { !$0.isMet }
     if results.isEmpty || withholdsAnswers && failures.isEmpty { return [introduction] }
@@ -85,39 +94,27 @@ extension RunController {
 }
 
 extension PlayScreen {
-  /// Creates a screen that's ready to `preload` a file, so that its recording can start with the notes.
-  init(_ file: ScenarioFile, as variant: Scenario?) {
-    self.init(Session(variant ?? file.scenario))
-    controller.script = OpenScenario(file)
-  }
-
-  /// Plays a file's run, so that the timeline shows its markers, and then rewinds to where it opens.
-  mutating func preload(_ file: ScenarioFile) {
+  /// Plays a file's run, so that the timeline shows its markers, and goes to where it opens.
+  ///
+  /// - Parameter waitsForEnd: If false, a long run's future is left to be prepared in the background.
+  mutating func preload(_ file: ScenarioFile, waitsForEnd: Bool = true) {
     controller.picture = file.picture
     // Free play would move on to another seed.
     if session.scenario.workload.restartDelay != nil { controller.isTouched = true }
     controller.script = OpenScenario(file)
-    guard let end = controller.script?.end else { return }
+    guard let script = controller.script else { return }
     StoryController.refresh(&self)
-    // Without a limit, a script that causes a message storm would never finish.
-    let maxEvents = FaultPlanRun.stormThreshold(for: roster, until: end)
-    while controller.session.advance(to: end, maxEvents: maxEvents) == .paused {}
-    if session.now < end, !world.isStorm { controller.session.advance(by: end - session.now) }
-    if controller.scenarioFile == nil {
-      let violation = RunVerdict(of: world, requiresProgress: true).violations.first
-      let verdict = violation.map { "In this run: \($0.summary)" } ?? "No guarantee is violated"
-      status = "Press Space to play, ] for the next marker. \(verdict)."
-    } else {
-      status = "Press Space to play, or make a move. Press \(AboutCommand.key) to read about this scenario."
+    status =
+      script.hasNotes
+      ? "Press Space to play, or make a move. Press \(AboutCommand.key) to read about this scenario."
+      : OpenScenario.scriptInstructions
+    if script.hasNotes, script.opensWithNotes {
+      overlay = .notices(NoticeDialog([script.introduction(in: session)], showsTimes: false))
     }
-    _ = controller.markerTimes()
-    controller.session.seek(to: min(file.opening ?? Position(.zero), Position(session.end)))
+    let opening = file.opening ?? Position(.zero)
+    scenarioPreload = ScenarioPreload(self)
+    ScenarioPreload.wait(in: &self, for: waitsForEnd ? script.end : opening.instant)
+    controller.session.seek(to: min(opening, Position(session.end)))
     refresh()
-    controller.recordPosition()
-    if file.description ?? file.suggestion ?? file.source != nil {
-      overlay = controller.scenarioFile.map {
-        .notices(NoticeDialog($0.notes(in: session, withholdsAnswers: true), showsTimes: false))
-      }
-    }
   }
 }

@@ -26,6 +26,7 @@ package struct PlayScreen: Sendable {
   var demonstration: Demonstration?
   @Boxed var storyController = StoryController()
   var linearizability = LinearizabilityCheck()
+  var scenarioPreload: ScenarioPreload?
   /// What the picture had under the pointer at the last mouse event.
   private(set) var pointer: (target: Selection?, loss: Loss?)
 
@@ -73,9 +74,11 @@ package struct PlayScreen: Sendable {
 
   // MARK: Opening
 
-  init(_ session: Session, mode: Mode = .free) {
-    controller = RunController(session, mode: mode)
-    selectionState = SelectionState(in: session.world.roster)
+  init(_ session: Session, mode: Mode = .free) { self.init(controller: RunController(session, mode: mode)) }
+
+  init(controller: RunController) {
+    self.controller = controller
+    selectionState = SelectionState(in: controller.session.world.roster)
     status = "Press Space to play, or make a move."
     updateSelection(isNewPage: true)
     refreshPanels()
@@ -86,26 +89,6 @@ package struct PlayScreen: Sendable {
     self.init(session, mode: .lesson(lesson))
     workspace.focus = .lesson
     turnPage { $0.open(step: step, in: &$1) }
-  }
-
-  /// Continues a recording that `session` has already replayed. Without a lesson, it continues in free play.
-  init(resuming recording: Recording, _ session: Session, _ lesson: LessonRun?) {
-    self.init(session)
-    controller.claims = recording.claims
-    if lesson == nil { controller.script = OpenScenario(in: recording, of: session.scenario.system) }
-    controller.recordedScriptAuthor = .init(ofRecorded: session.scenario)
-    if lesson == nil { refreshPanels() }
-    controller.isTouched = true
-    if let lesson, let step = recording.lesson?.step {
-      controller.mode = .lesson(lesson)
-      workspace.focus = .lesson
-      turnPage { $0.resume(step: step, from: recording, in: &$1) }
-      status = "Welcome back. Press Space to play, or Enter to continue."
-    }
-    guard let name = recording.viewedNode, let node = roster.id(named: name) else { return }
-    controller.audience = .node(node)
-    selection = .node(node)
-    refreshPanels()
   }
 
   /// Applies the user's preferred speed and kind of logical timestamps. A lesson's choice of timestamps takes
@@ -172,8 +155,7 @@ package struct PlayScreen: Sendable {
   /// Whether a panel is still catching up with a long run.
   var isLoadingPanels: Bool {
     !controller.mode.isComparing
-      && (storyController.isWorking || controller.storyTracker?.isBehind(world) == true
-        || workspace.isLoading(in: context))
+      && (storyController.isWorking || controller.isStoryBehind || workspace.isLoading(in: context))
   }
   /// Whether the screen shows an explanation, and the keys act on it.
   var isExplaining: Bool {
@@ -445,12 +427,18 @@ package struct PlayScreen: Sendable {
 
 extension PlayScreen: BackgroundScreen {
   package var keymap: Keymap<RunAction> { RunKeys(self).keymap }
+  package var shownKeys: Keymap<Void> { RunKeys(self).bars.map { _ in } }
   package var drawsOwnKeys: Bool { true }
   package var pageID: AnyHashable? { LessonSnapshot(self).map { AnyHashable($0.text) } }
-  /// A lesson evaluates its conditions after every event, which can be slow, and a program can hang.
-  var ticksInBackground: Bool { lesson != nil || world.programs?.areAvailable == true }
+  /// Checking a lesson's conditions or a scenario's expectations can be slow, and a program can hang.
+  var ticksInBackground: Bool {
+    lesson != nil || controller.scenarioFile?.file.expectations.isEmpty == false
+      || world.programs?.areAvailable == true
+  }
   var isAlwaysWorking: Bool { isAnimating && lesson == nil }
-  package var hasPendingWork: Bool { hasLongTask || isLoadingPanels || LinearizabilityCheck.isDue(in: self) }
+  package var hasPendingWork: Bool {
+    hasLongTask || isLoadingPanels || scenarioPreload != nil || LinearizabilityCheck.isDue(in: self)
+  }
   package var isEditingText: Bool { if case .prompt? = overlay { true } else { false } }
   package var menuItem: Menu.Item? { lesson.map { Menu.Item($0.lesson) } }
 
@@ -471,6 +459,7 @@ extension PlayScreen: BackgroundScreen {
   package mutating func doPendingWork() {
     guard hasLongTask else {
       StoryController.awaitJobs(in: &self)
+      ScenarioPreload.collect(in: &self)
       return refreshPanels()
     }
     advanceLongTask()
@@ -482,5 +471,9 @@ extension PlayScreen: BackgroundScreen {
 
   package func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
     PlayView(self, theme: theme, cache: cache).draw(on: &canvas)
+  }
+
+  package func draw(with keys: Keymap<Void>, on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
+    PlayView(self, theme: theme, cache: cache).draw(on: &canvas, keys: keys)
   }
 }

@@ -19,7 +19,8 @@ struct PlayView {
     frame = PanelFrame(scene: context.scene, theme: theme, cache: cache)
   }
 
-  func draw(on canvas: inout Canvas) {
+  /// - Parameter keys: What the bars show, if that's already known.
+  func draw(on canvas: inout Canvas, keys: Keymap<Void>? = nil) {
     let layout = play.workspace.layout(for: canvas.size, in: context)
     if let message = layout.tooSmallMessage {
       canvas.write(message, at: Point(0, 0))
@@ -40,14 +41,13 @@ struct PlayView {
     // An overlay takes every key, so the ones behind it would no longer do what they say.
     if play.overlay != nil { canvas.removeButtons(in: Rect(canvas.size)) }
     // The player has keys of its own.
-    if !play.controller.isReplay { drawKeys(on: &canvas, in: layout) }
+    if !play.controller.isReplay { drawKeys(keys ?? play.shownKeys, on: &canvas, in: layout) }
     if let overlay = play.overlay, let status = layout[.actions] ?? layout[.status] {
       overlay.draw(on: &canvas, above: status.maxY, in: play, theme: theme)
     }
   }
 
-  private func drawKeys(on canvas: inout Canvas, in layout: ScreenLayout) {
-    let keymap = play.keymap
+  private func drawKeys(_ keymap: Keymap<Void>, on canvas: inout Canvas, in layout: ScreenLayout) {
     if let rect = layout[.actions] {
       (play.menuBar(theme: theme) ?? keymap.actionBar(theme: theme)).draw(on: &canvas, in: rect)
     }
@@ -69,6 +69,7 @@ struct PlayView {
     case .title:
       var bar = RunTitle(controller: play.controller).bar(now: context.now, theme: theme)
       bar.isPlaying = play.isAnimating
+      if let preload = play.scenarioPreload { bar.notices.append(preparationNotice(preload.fraction)) }
       bar.isSolved = play.controller.isSolved && !play.isAnimating
       bar.draw(on: &canvas, in: rect)
     case .status:

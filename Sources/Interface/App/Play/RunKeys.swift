@@ -6,7 +6,7 @@ import TUI
 /// Builds a run's keymap from its legal moves and the bindings of its commands.
 struct RunKeys {
   private let play: PlayScreen
-  /// The commands' bindings, in order of precedence.
+  /// The commands' bindings, in order of precedence. Finding out why one is refused can wait until it's used.
   private let commands: [RunBinding]
 
   init(_ play: PlayScreen) {
@@ -17,21 +17,28 @@ struct RunKeys {
     // A zero starts the run over, unless it completes a node's number.
     let zero = play.node(completing: 0) == nil ? [] : [DigitCommand.binding(for: 0)]
     let pageKeys = SolutionCommand.bindings(in: play) + ClosingKeys.bindings(in: play)
-    commands = (zero + pageKeys + table).map { $0.resolved(in: play) }
+    commands = zero + pageKeys + table
   }
 
   var keymap: Keymap<RunAction> {
+    var keymap = bars
+    if play.overlay == nil { keymap.others += commands.map { $0.resolved(in: play) } }
+    return keymap
+  }
+
+  /// The keymap without the commands that neither bar shows.
+  var bars: Keymap<RunAction> {
     if let overlay = play.overlay {
       let footer = RunBinding.input(overlay.footer(in: play)).map { $0.pinned($0.key == .escape) }
       var keymap = Keymap(footer: footer)
       keymap.offersHelp = false
       return keymap
     }
-    var keymap = Keymap(footer: footer.flatMap(bindings), others: commands)
+    var keymap = Keymap(footer: footer.flatMap(bindings))
     keymap.groups = groups
     if play.workspace.focus == .story, play.lesson == nil || play.isExplaining, play.takesMoves {
       // The selection's moves make way, but their keys still work.
-      keymap.others = keymap.moves + commands
+      keymap.others = keymap.moves
       keymap.groups = [storyGroup] + (play.isExplaining ? [] : keymap.groups.dropFirst())
     } else if play.lesson != nil, play.takesMoves, play.workspace.focus != .story, play.mayExplain {
       let why = bindings(for: (LatestLines.whyKey, "What happened?")).map { $0.pinned() }
@@ -55,7 +62,7 @@ struct RunKeys {
     Key.list(hint.key).compactMap { key in
       let binding = commands.first { $0.key == key }
       assert(binding != nil, "\(key) is on offer as \"\(hint.label)\", but isn't bound.")
-      return binding?.modified { $0.label = hint.label }
+      return binding?.resolved(in: play).modified { $0.label = hint.label }
     }
   }
 

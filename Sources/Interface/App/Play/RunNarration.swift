@@ -6,8 +6,11 @@ import Stories
 
 /// Keeping the run's story up to date.
 extension RunController {
+  /// Whether the story has yet to catch up with the playhead.
+  var isStoryBehind: Bool { storyTracker?.isBehind(session.world) == true }
+
   /// Brings the story to the playhead, or as far toward it as there's time for, or else stops telling it.
-  mutating func updateStory(isWanted: Bool) {
+  mutating func updateStory(isWanted: Bool, maxEvents: Int = maxEventsPerUpdate) {
     let session = session
     let audience = audience
     if hasWholeStory {
@@ -19,13 +22,21 @@ extension RunController {
       return
     }
     prepareTracker(scriptBy: scriptAuthor, attribution: attribution)
-    storyTracker?.update(with: session, for: audience, maxEvents: Self.maxEventsPerUpdate)
+    storyTracker?.update(with: session, for: audience, maxEvents: maxEvents)
   }
+
+  /// Call it after the playhead has jumped far with little work. The story would take much longer to get
+  /// there, so most of it is left for the background.
+  mutating func startCatchingUp() { updateStory(isWanted: true, maxEvents: Self.maxEventsPerUpdate / 10) }
 
   /// Starts the story over, unless what has been told so far names the same people.
   private mutating func prepareTracker(scriptBy author: StoryTracker.ScriptAuthor, attribution: Attribution) {
-    guard storyTracker?.scriptAuthor != author || storyTracker?.attribution != attribution else { return }
-    storyTracker = StoryTracker(session.scenario, scriptBy: author, attribution: attribution)
+    let session = session
+    if storyTracker?.scriptAuthor == author {
+      storyTracker?.reattribute(session, to: attribution)
+    } else {
+      storyTracker = StoryTracker(session.scenario, scriptBy: author, attribution: attribution)
+    }
   }
 
   /// Returns the entry in which a guarantee will first break, up to a time. A node's view can't know of one.
@@ -42,6 +53,12 @@ extension RunController {
     let problems = TimelinePane.Marker.problems(toldBy: storyTracker, until: session.end)
     return (session.markers.all.filter { $0.kind != .violation }.map(\.instant) + problems.map(\.time))
       .sorted()
+  }
+
+  /// Takes on as much of the same run as has been prepared, and leaves the playhead where it is.
+  mutating func adoptFuture(of preparation: RunPreparation) {
+    session.adoptFuture(of: preparation.session)
+    storyTracker?.adoptFuture(of: preparation.tracker)
   }
 
   /// Works out the story of a run that will only be looked at from now on.

@@ -2,17 +2,11 @@ import Engine
 import Panels
 import Sessions
 import Stories
-import Synchronization
 
 /// Keeps the reader's place in a run's story, and the explanation that they've asked for.
 struct StoryController: Sendable {
-  /// Where the reruns leave what they've found so far.
-  private final class PartialResult: Sendable {
-    let explanation = Mutex<Explanation?>(nil)
-  }
-
-  /// How long an explanation's reruns may take.
-  static let timeLimit = Duration.seconds(20)
+  /// How long the reruns go before their table is shown unfinished. Quick ones would only make it flicker.
+  private static let publishDelay = Duration.seconds(1)
 
   private(set) var state = StoryTabState()
   /// Whether the learner has asked for the story of a lesson's page.
@@ -20,9 +14,8 @@ struct StoryController: Sendable {
   /// The breaches that have already paused the run.
   var announcedBreaches: [StoryEntry] = []
 
-  /// The reruns. Their output is nil if they ran out of time.
-  private var job: Job<Explanation?>?
-  private var partialResult: PartialResult?
+  /// The reruns.
+  private var job: Job<Explanation>?
   private var askedAt = Instant.zero
   private var generation = 0
   private var audience = Audience.everyone
@@ -62,13 +55,18 @@ struct StoryController: Sendable {
     play.workspace.focus = play.workspace.actionPanel(in: play.context)
   }
 
-  /// Waits briefly for the reruns, or else for the check of the history, so that keys still get their turn.
+  /// Gives a moment to the most urgent of what the story is waiting for, so that keys still get their turn.
   static func awaitJobs(in play: inout PlayScreen) {
     let wait = Duration.milliseconds(25)
     if play.storyController.isWorking {
       play.storyController.collectExplanation(within: wait)
+    } else if play.controller.isStoryBehind {
+      let deadline = ContinuousClock.now + wait
+      while play.controller.isStoryBehind, .now < deadline { play.controller.updateStory(isWanted: true) }
     } else if LinearizabilityCheck.isDue(in: play) {
       LinearizabilityCheck.poll(&play, after: nil, waiting: wait)
+    } else if !play.isLoadingPanels {
+      play.scenarioPreload?.rest(for: wait)
     }
   }
 
@@ -95,37 +93,28 @@ struct StoryController: Sendable {
     askedAt = time
   }
 
-  /// Completes the open explanation in the background.
-  mutating func startReruns(timeLimit: Duration = timeLimit) {
+  /// Completes the open explanation in the background. That goes on for as long as it stays open.
+  mutating func startReruns() {
     guard let explanation = state.explanation else { return }
-    let partialResult = PartialResult()
-    self.partialResult = partialResult
     state.progress = .working
-    job = Job { progress in
-      let deadline = ContinuousClock.now + timeLimit
-      let isOver: @Sendable () -> Bool = { progress.isCanceled || .now >= deadline }
-      let result = Cancellation.run(until: isOver) {
-        explanation.completed { partial in
-          if !isOver() { partialResult.explanation.withLock { $0 = partial } }
-        }
+    job = Job(publishing: { _, publish in
+      let start = ContinuousClock.now
+      return explanation.completed {
+        if $0.awaitsDistantReruns || .now - start >= Self.publishDelay { publish($0) }
       }
-      return isOver() ? nil : result
-    }
+    })
   }
 
   mutating func collectExplanation(within timeout: Duration) {
     let output = job?.output(within: timeout)
-    if let partial = partialResult?.explanation.withLock({ $0 }) { state.explanation = partial }
-    guard let result = output else { return }
+    if let latest = output ?? job?.partialOutput { state.explanation = latest }
+    guard output != nil else { return }
     job = nil
-    partialResult = nil
-    state.progress = result == nil ? .timedOut : .finished
-    if let result { state.explanation = result }
+    state.progress = .finished
   }
 
   mutating func closeExplanation() {
     job = nil
-    partialResult = nil
     if state.explanation != nil { state.explanation = nil }
   }
 }

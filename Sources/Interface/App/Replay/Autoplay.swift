@@ -30,9 +30,8 @@ package struct Autoplay: Sendable {
 
   package private(set) var replayed: any ReplayedAttempt
   private let end: Instant
-  private let stops: [Instant]
-  /// The longest that it may take to get from one stop to the next.
-  private let maxGap: Duration
+  private let start: Instant
+  private var stops: [Instant] = []
   private var closingCards: [ReferenceCard]
   /// What's left to show, starting with what's on the screen.
   private var scenes: [Scene] = [.attempt]
@@ -49,11 +48,11 @@ package struct Autoplay: Sendable {
     let end = min(range?.upperBound ?? replayed.end, replayed.end)
     self.replayed = replayed
     self.end = end
-    stops = replayed.stops.filter { $0 > start && $0 < end }.uniqued() + [end]
-    maxGap = min(max(Self.playingTime / stops.count, Self.gapLimits.lowerBound), Self.gapLimits.upperBound)
+    self.start = start
     closingCards = end == replayed.end ? [replayed.debrief].compactMap(\.self) : []
     hold = max(Self.moveHold, replayed.goal.map(readingTime) ?? .zero)
     scenes += closingCards.map(Scene.card)
+    findStops()
     self.replayed.seek(to: start)
     self.replayed.rewindInstant()
     viewCount = max(min(1, views.count), views.count { $0.time < start })
@@ -75,6 +74,24 @@ package struct Autoplay: Sendable {
     guard let earlier, fork != nil else { return }
     scenes.insert(.rewind(earlier), at: 0)
     hold = Self.moveHold
+  }
+
+  /// Carries on with a longer preview of the same run, or with all of it.
+  mutating func extend(to longer: ReplayedRun) {
+    updateRun { $0.extend(to: longer) }
+    findStops()
+    guard let debrief = longer.debrief else { return }
+    scenes.insert(.card(debrief), at: scenes.count - closingCards.count)
+    closingCards.insert(debrief, at: 0)
+  }
+
+  private mutating func findStops() {
+    stops = replayed.stops.filter { $0 > start && $0 < end }.uniqued() + [end]
+  }
+
+  /// The longest that it may take to get from one stop to the next.
+  private var maxGap: Duration {
+    min(max(Self.playingTime / stops.count, Self.gapLimits.lowerBound), Self.gapLimits.upperBound)
   }
 
   // MARK: What's on the screen

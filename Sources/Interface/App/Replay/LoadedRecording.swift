@@ -145,7 +145,7 @@ package struct LoadedRecording: Sendable {
     let attempt = attempts[index]
     switch attempt.content {
     case .run(let run, let step):
-      return try ReplayedRun(run, at: step, of: attempt, in: self, progress: progress)
+      return try RecordedRun(run, at: step, of: attempt, in: self).replay(progress: progress)
     case .drill(let entries, let digest):
       guard let record = DrillRecord(entries: entries) else { throw .drill("its record is incomplete") }
       var replayed: ReplayedDrill
@@ -163,6 +163,17 @@ package struct LoadedRecording: Sendable {
       replayed.conclude(with: verdict)
       return replayed
     }
+  }
+
+  /// Does the same, but if a run takes a while, it keeps passing the part that's ready to `preview`.
+  func simulate(attempt index: Int, progress: any ProgressReporting, preview: (ReplayedRun) -> Void)
+    throws(ReplayError) -> any ReplayedAttempt
+  {
+    guard case .run(let run, let step) = attempts[index].content else {
+      return try simulate(attempt: index, progress: progress)
+    }
+    return try RecordedRun(run, at: step, of: attempts[index], in: self)
+      .replay(progress: progress, preview: preview)
   }
 
   /// Simulates each attempt in turn, and has `play` watch it to the end, given its index.

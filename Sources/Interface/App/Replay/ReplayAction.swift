@@ -4,6 +4,8 @@ package enum ReplayAction: Sendable {
   case setLooping(Bool)
   case startOver
   case closeCard
+  /// Gives up on whatever was waiting for more of the run to be ready.
+  case stopWaiting
   /// Runs the moves on the current model, for this attempt and any other whose model has changed.
   case rerun
   case step(isForward: Bool)

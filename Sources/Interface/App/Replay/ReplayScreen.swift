@@ -9,7 +9,6 @@ import TUI
 /// Plays a recording's attempts, one after another.
 package struct ReplayScreen: CommandScreen {
   package typealias Action = ReplayAction
-  private typealias Loaded = Result<any ReplayedAttempt, ReplayError>
 
   private static let speeds = Speed.all.filter { (0.1...10).contains($0.rate) }
   /// How many presses of an arrow key cross the timeline.
@@ -20,10 +19,8 @@ package struct ReplayScreen: CommandScreen {
   private var message = ""
   private(set) var attemptIndex = 0
   private(set) var autoplay: Autoplay?
-  /// The attempt that has just ended, while the one that follows it is loading.
-  private var previous: (any ReplayedAttempt)?
-  /// Simulates the attempt in the background, so that keys still work.
-  private var job: Job<Loaded>?
+  /// Nil once the whole attempt is ready.
+  private var loader: AttemptLoader?
   private(set) var failure: ReplayError?
   private var isPlaying: Bool
   /// Whether the first attempt follows the last.
@@ -64,21 +61,29 @@ package struct ReplayScreen: CommandScreen {
     }
   }
 
+  /// Returns the attempt as it's being viewed, but never just a preview. This can take seconds.
+  ///
+  /// - Throws: `ReplayError` if the attempt can't be played.
+  func wholeAttempt(progress: (any ProgressReporting)?) throws(ReplayError) -> any ReplayedAttempt {
+    if let replayed, loader == nil { return replayed }
+    let whole = try recording.simulate(attempt: attemptIndex, progress: progress)
+    guard var shown = run, let whole = whole as? ReplayedRun else { return whole }
+    shown.extend(to: whole)
+    return shown
+  }
+
   // MARK: Loading and time
 
-  package var hasPendingWork: Bool { job != nil || shownRun?.isLoadingPanels == true }
-  package var isAnimating: Bool { isPlaying && autoplay != nil && !hasDialog }
+  package var hasPendingWork: Bool { loader != nil || shownRun?.isLoadingPanels == true }
+  package var isAnimating: Bool { isPlaying && autoplay != nil && !hasDialog && loader?.wait == nil }
 
   private mutating func open(attempt index: Int, after previous: (any ReplayedAttempt)? = nil) {
     attemptIndex = index
-    self.previous = previous
-    load { [recording] progress in
-      Result { () throws(ReplayError) in try recording.simulate(attempt: index, progress: progress) }
-    }
+    load(with: AttemptLoader(attempt: index, of: recording, after: previous))
   }
 
-  private mutating func load(_ work: @escaping @Sendable (JobProgress) -> Loaded) {
-    job = Job(work)
+  private mutating func load(with loader: AttemptLoader) {
+    self.loader = loader
     hasStepped = false
     autoplay = nil
     failure = nil
@@ -87,18 +92,42 @@ package struct ReplayScreen: CommandScreen {
   }
 
   package mutating func doPendingWork() {
-    _ = autoplay?.look { $0.refreshPanels() }
+    if shownRun?.isLoadingPanels == true { _ = autoplay?.look { $0.refreshPanels() } }
     finishLoading(within: .milliseconds(10))
   }
 
   private mutating func finishLoading(within timeout: Duration) {
-    guard let loaded = job?.takeOutput(within: timeout) else { return }
-    job = nil
+    let result = loader?.result(within: timeout)
+    guard let loaded = result ?? loader?.takePreview().map({ .success($0) }) else { return }
+    let (previous, wish) = (loader?.previous, loader?.wait.take()?.wish)
+    if result != nil { loader = nil }
+    guard run != nil, case .success(let longer as ReplayedRun) = loaded else {
+      return show(loaded, after: previous)
+    }
+    autoplay?.extend(to: longer)
+    // If it's still too early for the wish, this puts it off again.
+    switch wish {
+    case .action(let action): _ = perform(action, on: size)
+    case .command(let command): _ = perform(command: command, on: size)
+    case nil: break
+    }
+  }
+
+  /// Puts something off if it needs the run up to a time that isn't ready yet. Returns whether it did.
+  private mutating func postpones(_ wish: AttemptLoader.Wish, until time: Instant) -> Bool {
+    guard let preview = run?.preview, time > preview.ready else { return false }
+    loader?.wait = (wish, min(time, preview.end))
+    return true
+  }
+
+  private mutating func show(_ loaded: AttemptLoader.Loaded, after previous: (any ReplayedAttempt)?) {
     switch loaded {
     case .success(let both as ReplayedComparison): autoplay = Autoplay(both)
     case .success(let replayed):
-      autoplay = Autoplay(replayed, at: attemptIndex, of: recording, after: previous.take())
-    case .failure(let error): failure = error
+      autoplay = Autoplay(replayed, at: attemptIndex, of: recording, after: previous)
+    case .failure(let error):
+      autoplay = nil
+      failure = error
     }
     notices = isLooping ? nil : run?.testFailure.map { NoticeDialog([$0]) }
     placeRun()
@@ -129,6 +158,11 @@ package struct ReplayScreen: CommandScreen {
   package var keymap: Keymap<Action> {
     if hasDialog {
       return Keymap(footer: Binding.input(notices != nil ? NoticeDialog.footer : Picker.footer))
+    }
+    if loader?.wait != nil {
+      return Keymap(
+        barHeight: 1,
+        footer: [Binding("esc", "stop", .stopWaiting), Binding("q", "back", request: .openMenu)])
     }
     let leave = Binding("q esc", "back", request: .openMenu)
     let skips = [("[", -1), ("]", 1)].map {
@@ -182,6 +216,7 @@ package struct ReplayScreen: CommandScreen {
 
   package mutating func perform(_ action: Action, on size: Size) -> [Request] {
     status = ""
+    loader?.wait = nil
     let (now, end) = (replayed?.now ?? .zero, replayed?.end ?? .zero)
     switch action {
     case .setPlaying(let shouldPlay):
@@ -195,6 +230,7 @@ package struct ReplayScreen: CommandScreen {
       if now == run?.start ?? .zero { status = "You're already at the start." }
       startOver()
     case .closeCard: autoplay?.closeCard()
+    case .stopWaiting: status = "Canceled."
     case .rerun: rerun()
     case .seek(let target):
       let time = target.time(now: now, end: end)
@@ -207,15 +243,14 @@ package struct ReplayScreen: CommandScreen {
     case .scrub(let isForward):
       let stride = (end - .zero) / Self.scrubSteps
       pause(at: isForward ? now + stride : now - min(stride, now - .zero))
-    case .jump(let isForward):
-      let times = replayed?.narration.map(\.time) ?? []
-      pause(at: isForward ? times.first { $0 > now } ?? end : times.last { $0 < now } ?? .zero)
+    case .jump(let isForward): jump(isForward: isForward)
     case .skipAttempts(let offset): skipAttempts(offset)
     case .setSpeed(let chosen): speed = chosen
     case .changeSpeed(isFaster: true): speed = Self.speeds.first { $0.rate > speed.rate } ?? speed
     case .changeSpeed(isFaster: false): speed = Self.speeds.last { $0.rate < speed.rate } ?? speed
     case .takeOver: return takeOverRequest.map { [$0] } ?? []
-    case .pickSetting: picker = run.map { SettingPicker($0.settings) }
+    case .pickSetting:
+      if !postpones(.action(action), until: end) { picker = run.map { SettingPicker($0.settings) } }
     case .showNotices where run?.notices.isEmpty != false:
       status = "No program had a problem in this attempt."
     case .showNotices: notices = run.map { NoticeDialog($0.notices) }
@@ -291,8 +326,17 @@ package struct ReplayScreen: CommandScreen {
     placeRun()
   }
 
+  private mutating func jump(isForward: Bool) {
+    guard let replayed else { return }
+    let (now, times) = (replayed.now, replayed.narration.map(\.time))
+    let time = isForward ? times.first { $0 > now } ?? replayed.end : times.last { $0 < now } ?? .zero
+    if !postpones(.action(.jump(isForward: isForward)), until: time) { pause(at: time) }
+  }
+
   private mutating func pause(at time: Instant) {
     isPlaying = false
+    loader?.wait = nil
+    if postpones(.action(.seek(.time(time - .zero))), until: time) { return }
     hasStepped = false
     autoplay?.move { $0.seek(to: time) }
   }
@@ -311,11 +355,7 @@ package struct ReplayScreen: CommandScreen {
     guard let setting = picker?.handle(key, in: area), let run else { return }
     picker = nil
     isPlaying = true
-    load { progress in
-      var both = ReplayedComparison(of: run, with: setting, progress: progress)
-      both.comparison.skipSharedPast()
-      return .success(both)
-    }
+    load(with: AttemptLoader(comparing: run, with: setting))
   }
 
   // MARK: Commands and looking around
@@ -339,7 +379,10 @@ package struct ReplayScreen: CommandScreen {
     }
     status = ""
     // A search covers the whole attempt, so no moves can be held back.
-    if command is FindCommand, let run, run.isBetweenMoves { pause(at: run.now) }
+    if command is FindCommand, let run {
+      if postpones(.command(command), until: run.end) { return [] }
+      if run.isBetweenMoves { pause(at: run.now) }
+    }
     return look(on: size) { $0.perform(command) }
   }
 
@@ -412,12 +455,8 @@ package struct ReplayScreen: CommandScreen {
   package func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
     let area = Self.area(on: canvas.size)
     view(theme: theme, cache: cache).draw(on: &canvas, in: area)
-    if let job {
-      ProgressPane(
-        recording.title, fraction: job.progress.current.fraction, detail: "Preparing the replay.",
-        theme: theme
-      )
-      .draw(on: &canvas, in: area)
+    if let loader, autoplay == nil || loader.wait != nil {
+      loader.progressPane(title: recording.title, theme: theme).draw(on: &canvas, in: area)
     }
     if let failure {
       let box = area.centered(Size(60, 6))

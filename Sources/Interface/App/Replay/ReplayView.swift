@@ -155,8 +155,10 @@ struct ReplayView: Pane {
   private func titleBar(width: Int) -> TitleBar {
     let speedText = speed == .realTime ? nil : "\(speed.text)×"
     let isRerun = replayed?.rerunNotice != nil
+    let preview = (replayed as? ReplayedRun)?.preview
+    let notice = isRerun ? "Rerun" : preview.map { preparationNotice(($0.ready - .zero) / ($0.end - .zero)) }
     // The clock and the gaps take the rest.
-    let room = width - (speedText == nil ? 30 : 37) - (isRerun ? 8 : 0)
+    let room = width - (speedText == nil ? 30 : 37) - (notice.map { $0.columns + 3 } ?? 0)
     let title = heading.title.truncated(to: max(10, room - 16))
     var bar = TitleBar(title: title, isPlaying: isPlaying, now: replayed?.now ?? .zero, theme: theme)
     let (place, name) = (heading.place, heading.attemptTitle)
@@ -164,7 +166,7 @@ struct ReplayView: Pane {
     bar.details = [hasName ? "\(place): \(name)".truncated(to: room - title.columns) : place]
     if autoplay?.rewinding != nil { bar.notices = ["◄◄ Rewinding"] }
     bar.showsPlayState = showsPlayState && replayed != nil && bar.notices.isEmpty
-    if isRerun { bar.notices.append("Rerun") }
+    if let notice { bar.notices.append(notice) }
     bar.speed = speedText
     return bar
   }

@@ -10,86 +10,72 @@ import TUI
 
 /// A recorded run, with its lesson's picture if it has one.
 struct ReplayedRun: ReplayedAttempt {
-  /// Showing a single move replays the run, which is too slow after this many events.
-  private static let maxEventsBetweenMoves = 20_000
-
   @Boxed private(set) var play: PlayScreen
   private(set) var narration: [NarrationLine] = []
   /// The notices and the verdict, which aren't part of the story.
   private(set) var announcements: [NarrationLine] = []
-  private let finalState: [String]
+  private var finalState: [String] = []
   /// What the viewer should know, such as that the recording was cut short.
-  let remark: String?
-  let rerunNotice: String?
-  let testFailure: Notice?
-  let verdict: CheckedVerdict?
+  private(set) var remark: String?
+  private(set) var rerunNotice: String?
+  private(set) var testFailure: Notice?
+  private(set) var verdict: CheckedVerdict?
   private(set) var goal: String?
   private(set) var debrief: ReferenceCard?
   /// The views to open along the way, starting with the first. It's empty once the viewer has chosen one.
   private(set) var views: [OpenedView] = []
-  /// The run at its end, which can be between two events of one instant.
+  /// The run at its end, which can be between two events of one instant. A preview has only come part way.
   @Boxed private(set) var finished: Session
   private let lessonStep: StepReference?
   /// Where the learner had stepped to, if that was between two events of one instant.
   private var steppedPosition: Position?
 
-  init(
-    _ run: Run, at step: StepReference?, of attempt: RecordedAttempt, in recording: LoadedRecording,
-    progress: (any ProgressReporting)?
-  ) throws(ReplayError) {
-    // The story takes about four times as long as the run itself.
-    let (session, mismatch) = Session.replaying(run) { _ = progress?.report($0 / 5) }
-    if Cancellation.isRequested { throw .canceled }
-    rerunNotice = recording.allowsReruns ? mismatch?.rerunNotice.map { "\($0)." } : nil
-    // What the recording says about the outcome is only true of the original run.
-    let isRerun = rerunNotice != nil
-    if let mismatch, mismatch.preventsPlaying, !isRerun {
-      throw .mismatch(mismatch, release: recording.contents.release)
-    }
-    let installed = step.flatMap { try? recording.library.lesson(at: $0) }
-    verdict = isRerun ? nil : try CheckedVerdict(of: attempt, replayedAs: session, at: step, in: installed)
-    var position = Recording()
-    position.lesson = step
-    position.scenarioFileLines = recording.contents.scenarioFileLines
-    let lesson = step.flatMap { step in
-      installed.flatMap { LessonEdit(since: step, in: $0)?.preservesRun == false ? nil : $0 }
-    }
-    let fitsLesson = lesson?.scenarios.contains { $0.system == run.scenario.system } == true
-    // Free play would start on a story of its own, so it's given nothing to tell.
-    var play = PlayScreen(
-      resuming: position, fitsLesson ? session : Session(run.scenario),
-      fitsLesson ? lesson.map { LessonRun($0) } : nil)
-    // The verdict is already known, so nothing has to watch the goal.
-    play.controller.session = session
-    play.controller.isReplay = true
-    play.overlay = nil
-    play.clearOutcome()
-    play.workspace.focus = .diagram
-    play.workspace.detail = nil
-    let failure = recording.contents.testFailure
-    testFailure = isRerun ? nil : failure
-    play.controller.tellWholeStory(
-      scriptBy: failure != nil ? .chaosTest : step != nil ? .lesson : .init(ofRecorded: run.scenario),
-      attribution: recording.isOwn
-        ? Attribution(inheritedCount: attempt.inheritedCount) : .all(to: recording.author),
-      progress: { _ = progress?.report((1 + 4 * $0) / 5) })
-    if Cancellation.isRequested { throw .canceled }
-    finalState = play.controller.visibleRun.storyEnding
-    remark =
-      mismatch.map { "\($0.summary)." }
-      ?? (session.world.hasPrograms ? nil : play.playhead.stopReason)
-      ?? (failure == nil ? recording.contents.notes.last.map { "Note: \($0)" } : nil)
-    lessonStep = step
+  /// While the run is being prepared, how far it can be watched, and where it will end.
+  private(set) var preview: (ready: Instant, end: Instant)?
+
+  /// - Parameter play: A screen at the end of what has been simulated, with its story.
+  private init(_ recorded: RecordedRun, on play: PlayScreen) {
+    lessonStep = recorded.step
     self.play = play
-    finished = session
+    finished = play.session
+    testFailure = recorded.recording.contents.testFailure
+    if testFailure == nil { remark = recorded.recording.contents.notes.last.map { "Note: \($0)" } }
+    if !recorded.attempt.views.isEmpty { views = [OpenedView(atStartOf: play)] + recorded.attempt.views }
+  }
+
+  /// Creates the part of a run that's ready. It has no verdict, since it hasn't been checked yet. Fails
+  /// unless that part goes beyond the attempt's start.
+  init?(previewing recorded: RecordedRun, on screen: PlayScreen, preparedAs preparation: RunPreparation) {
+    var play = screen
+    play.controller.session = preparation.session
+    play.controller.storyTracker = preparation.tracker
+    self.init(recorded, on: play)
+    // The last instant may not be over yet.
+    preview = (preparation.time - .microseconds(1), recorded.run.end.instant)
+    guard preparation.time > start else { return nil }
+    narration = play.controller.narration(upTo: finished.world).sorted { $0.time < $1.time }
+    describeGoal(isWon: false, bookmarks: recorded.recording.contents.bookmarks)
+    seek(to: start)
+  }
+
+  /// Creates a whole run. If `mismatch` prevents playing it as the original, it's labeled as a rerun.
+  init(_ recorded: RecordedRun, on play: PlayScreen, mismatch: ReplayMismatch?, verdict: CheckedVerdict?) {
+    self.init(recorded, on: play)
+    let (session, recording) = (play.session, recorded.recording)
+    self.verdict = verdict
+    rerunNotice = mismatch?.rerunNotice.map { "\($0)." }
+    let isRerun = rerunNotice != nil
+    if isRerun { testFailure = nil }
+    finalState = play.controller.visibleRun.storyEnding
+    let stopReason = session.world.hasPrograms ? nil : play.playhead.stopReason
+    remark = mismatch.map { "\($0.summary)." } ?? stopReason ?? remark
     announcements = notices.map {
       NarrationLine(time: min($0.time, end), kind: .failure, text: "\($0.title).")
     }
     if let verdict { announcements.append(NarrationLine(time: end, kind: verdict.kind, text: verdict.text)) }
     narration = (play.controller.narration(upTo: session.world) + announcements).sorted { $0.time < $1.time }
-    if !attempt.views.isEmpty { views = [OpenedView(atStartOf: play)] + attempt.views }
     // A classic failure is the author's solution, which has no verdict of its own.
-    let isWon = attempt.summary.result == .won || recording.author == .authors
+    let isWon = recorded.attempt.summary.result == .won || recording.author == .authors
     describeGoal(isWon: isWon && !isRerun, bookmarks: recording.contents.bookmarks)
     seek(to: start)
   }
@@ -109,18 +95,28 @@ struct ReplayedRun: ReplayedAttempt {
     play.controller.session.seek(to: play.session.end)
     play.refresh()
     lines.removeAll { $0.time > play.session.now }
+    lessonStep = nil
     self.play = play
     finished = play.session
     narration = lines
     announcements = footage.outcome.map { [$0] } ?? []
     finalState = play.controller.visibleRun.storyEnding
-    remark = nil
     rerunNotice = footage.rerunNotice
-    testFailure = nil
-    verdict = nil
-    lessonStep = nil
     describeGoal(isWon: footage.outcome?.kind == .success, bookmarks: [])
     seek(to: start)
+  }
+
+  /// Replaces a preview with a longer one, or with the whole run, and keeps the viewer's place and views.
+  mutating func extend(to longer: ReplayedRun) {
+    var shown = play
+    shown.controller.session.adoptFuture(of: longer.finished)
+    shown.controller.storyTracker = longer.play.controller.storyTracker
+    shown.controller.mode = longer.play.controller.mode
+    shown.refreshPanels()
+    let remainingViews = views
+    self = longer
+    play = shown
+    views = remainingViews
   }
 
   private mutating func describeGoal(isWon: Bool, bookmarks: [Run]) {
@@ -144,7 +140,7 @@ struct ReplayedRun: ReplayedAttempt {
   var isInNodeView: Bool { play.controller.audience != .everyone }
   var now: Instant { play.session.now }
   var position: Position { steppedPosition.flatMap { $0.instant == now ? $0 : nil } ?? Position(now) }
-  var end: Instant { finished.now }
+  var end: Instant { preview?.end ?? finished.now }
   /// Why the test failed, and what went wrong with the learner's program.
   var notices: [Notice] { [testFailure].compactMap(\.self) + finished.world.programProblems }
 
@@ -246,7 +242,7 @@ struct ReplayedRun: ReplayedAttempt {
   func moveCount(at time: Instant) -> Int { finished.branches.commands.count { $0.position.instant == time } }
 
   mutating func rewindInstant() {
-    guard testFailure == nil, play.world.eventCount <= Self.maxEventsBetweenMoves else { return }
+    guard testFailure == nil else { return }
     stop(beforeMove: finished.branches.commands.count { $0.position.instant < now })
   }
 
@@ -256,11 +252,13 @@ struct ReplayedRun: ReplayedAttempt {
     guard let next = moves[ifPresent: index]?.position, next.instant == now else { return seek(to: now) }
     let branches = Branches(commands: Array(moves[..<index]), end: next)
     play.controller.session = Session(
-      resuming: Run(name: finished.name, scenario: finished.scenario, branches: branches))
+      resuming: Run(name: finished.name, scenario: finished.scenario, branches: branches),
+      reusing: finished)
     play.refresh()
   }
 
   mutating func seek(to time: Instant) {
+    let time = min(time, preview?.ready ?? time)
     if isBetweenMoves { play.controller.session = finished }
     if time >= end {
       play.controller.session = finished
@@ -281,7 +279,8 @@ struct ReplayedRun: ReplayedAttempt {
       return
     }
     _ = isForward ? play.controller.session.step() : play.controller.session.stepBack()
-    if isForward, play.session.isAtLatest || play.session.nextTime == nil {
+    if let preview, now > preview.ready { return seek(to: now) }
+    if isForward, preview == nil, play.session.isAtLatest || play.session.nextTime == nil {
       play.controller.session = finished
     }
     play.refresh()
@@ -304,7 +303,9 @@ struct ReplayedRun: ReplayedAttempt {
     assert(play.session.branches.commands == moves, "Looking can't change a recording.")
     // The session knows neither where the recording ends, nor the moves that are still being held back.
     let hasMoved = now != time || play.world.eventCount != eventCount
-    if hasMoved, isBetweenMoves || now > end || play.world.eventCount > finished.world.eventCount {
+    if hasMoved,
+      isBetweenMoves || now > preview?.ready ?? end || play.world.eventCount > finished.world.eventCount
+    {
       seek(to: now)
     }
     return result
@@ -314,6 +315,7 @@ struct ReplayedRun: ReplayedAttempt {
     guard !isInNodeView else { return TimelinePane(markers: [], now: now, latest: end, theme: theme) }
     var pane = TimelinePane(finished, lesson: nil, theme: theme)
     pane.now = now
+    if preview != nil { pane.minEnd = end }
     if let tracker = play.controller.storyTracker { pane.markProblems(toldBy: tracker) }
     if let testFailure { pane.markers.append(.init(testFailure.time, .violation, label: "test failed")) }
     return pane
@@ -335,24 +337,12 @@ struct ReplayedRun: ReplayedAttempt {
   }
 }
 
-extension CheckedVerdict {
-  fileprivate init?(
-    of attempt: RecordedAttempt, replayedAs session: Session, at step: StepReference?, in lesson: Lesson?
-  ) throws(ReplayError) {
-    try self.init(of: attempt) {
-      // Free play has no goal to win or lose.
-      guard let step else { return [] }
-      return lesson?.possibleResults(of: session, at: step) ?? [.won, .lost]
-    }
-  }
-}
-
 extension Session {
   /// Replays a run as far as its recording goes, and compares the result with what was recorded.
-  static func replaying(_ run: Run, progress: (Double) -> Void = { _ in })
+  static func replaying(_ run: Run, reusing other: Session? = nil, progress: (Double) -> Void = { _ in })
     -> (session: Session, mismatch: ReplayMismatch?)
   {
-    let session = Session(resuming: run, progress: progress)
+    let session = Session(resuming: run, reusing: other, progress: progress)
     let mismatch = ReplayMismatch(of: run, replayedAs: session.world)
     guard let cutoff = mismatch?.truncation?.time else { return (session, mismatch) }
     let recordedPart = run.copy(upTo: Position(max(.zero, cutoff - .microseconds(1))), named: run.name)

@@ -107,9 +107,7 @@ package struct App {
   ///   - variant: What to play in place of the file's own scenario, such as a copy with another seed.
   ///   - name: What the recording is named after.
   package mutating func open(_ file: ScenarioFile, as variant: Scenario? = nil, named name: String) {
-    show(Launch(play: PlayScreen(file, as: variant), destination: .newFile(named: name)))
-    screens.update(PlayScreen.self) { $0.preload(file) }
-    save()
+    load(launcher.scenario(file, as: variant, named: name, waitsForEnd: jobs.maxWait == nil))
   }
 
   /// Opens a lesson or a drill for its author, and reloads it when the file changes. Progress isn't saved.
@@ -190,6 +188,7 @@ package struct App {
 
   private mutating func show(_ launch: Launch) {
     close()
+    invalidateFrame()
     var play = launcher.placeInCourse(launch.play, on: menu.track)
     if let notice, case .newFile? = launch.destination { play.status = notice }
     play.applyDefaults(from: settings)
@@ -289,6 +288,7 @@ package struct App {
   }
 
   private mutating func finishUpdate(_ requests: [Request]) -> LoopStep {
+    invalidateFrame()
     save()
     return perform(requests)
   }
@@ -318,7 +318,6 @@ package struct App {
   /// Does one slice of the screen's pending work, such as a long seek.
   package mutating func doPendingWork() {
     guard hasPendingWork else { return }
-    invalidateFrame()
     _ = changeScreen {
       $0.doPendingWork()
       return []
@@ -369,8 +368,8 @@ package struct App {
 
   /// Applies the result of the background job. Returns nil if it isn't ready within `timeout`.
   mutating func finishJob(within timeout: Duration) -> LoopStep? {
+    if jobs.isSlow { invalidateFrame() }
     guard let completion = jobs.takeCompletion(within: timeout) else { return nil }
-    invalidateFrame()
     return completion(&self)
   }
 
@@ -441,7 +440,7 @@ package struct App {
     case .watch(let path): try watch(path)
     case .watchClassic(let failure): watch(try launcher.replays.recording(of: .classic(failure)))
     case .takeOver(let recording, let isOwn, let hasLostLesson):
-      load(launcher.takeover(of: recording, isOwn: isOwn, hasLostLesson: hasLostLesson))
+      load(launcher.takeover(of: recording, from: screen, isOwn: isOwn, hasLostLesson: hasLostLesson))
     case .review(let kind): if let message = openReview(kind) { showMenu(status: message) }
     case .record(let changes): if let message = autosaver.tracker.apply(changes) { report(message) }
     case .set(let setting): settings.apply(setting)
@@ -483,14 +482,15 @@ package struct App {
       return frame
     }
     var canvas = Canvas(size)
-    draw(on: &canvas)
+    let keys = frameCache.keys(of: screen, isAnimating: screens.isAnimating)
+    draw(on: &canvas, keys: keys)
     frameCache.store(canvas)
     return canvas
   }
 
-  /// Draws a whole frame.
-  package func draw(on canvas: inout Canvas) {
-    screens.draw(on: &canvas, theme: theme, cache: frameCache.diagram)
+  /// Draws a whole frame. Unless it's given the screen's keys, it works them out.
+  package func draw(on canvas: inout Canvas, keys: Keymap<Void>? = nil) {
+    screens.draw(with: keys ?? screen.shownKeys, on: &canvas, theme: theme, cache: frameCache.diagram)
     // A long task shows its own progress.
     if backgroundScreen?.hasLongTask != true {
       jobs.progressPane(theme: theme)?.draw(on: &canvas, in: Rect(canvas.size))

@@ -44,7 +44,7 @@ package struct EventLoop {
   /// Opens something before the loop has started. If that takes long, it goes on in the background, so that
   /// the loop can show its progress.
   package static func startOpening(in app: inout App, _ open: (inout App) throws -> Void) rethrows {
-    let patience = Duration.seconds(1)
+    let patience = Duration.milliseconds(600)
     app.jobs.maxWait = patience
     defer { app.jobs.maxWait = nil }
     try open(&app)
@@ -54,6 +54,10 @@ package struct EventLoop {
   /// Waits for whatever `startOpening` has left unfinished, if the loop isn't going to run after all.
   package static func finishOpening(in app: inout App) {
     while app.jobs.isRunning { _ = app.finishJob(within: .seconds(1)) }
+    _ = app.updatePlay { play in
+      ScenarioPreload.wait(in: &play)
+      return []
+    }
   }
 
   /// Runs the program until the learner quits or a signal ends it.

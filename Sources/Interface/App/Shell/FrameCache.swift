@@ -17,11 +17,27 @@ struct FrameCache {
   /// The wall-clock time since the cluster was drawn.
   private var clusterAge = Duration.zero
 
-  mutating func invalidate() { textAge = Self.textInterval }
+  /// The keys in the bars, and the wall-clock time since they were worked out.
+  private var bars: (keys: Keymap<Void>, age: Duration)?
+
+  mutating func invalidate() {
+    textAge = Self.textInterval
+    bars = nil
+  }
+
+  /// Returns the keys for a screen's bars. While only time passes, they're as fresh as other text, even if
+  /// the rest of the frame has to be drawn from scratch.
+  mutating func keys(of screen: any Screen, isAnimating: Bool) -> Keymap<Void> {
+    if isAnimating, let bars, bars.age < Self.textInterval { return bars.keys }
+    let keys = screen.shownKeys
+    bars = isAnimating ? (keys, .zero) : nil
+    return keys
+  }
 
   mutating func age(by elapsed: Duration) {
     textAge += elapsed
     clusterAge += elapsed
+    bars?.age += elapsed
   }
 
   /// Caches a frame that was drawn from scratch.

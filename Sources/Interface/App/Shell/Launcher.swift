@@ -183,12 +183,14 @@ struct Launcher {
     return recording
   }
 
-  /// Prepares to go on from the end of a recording's only run.
-  func takeover(of recording: Recording, isOwn: Bool, hasLostLesson: Bool) -> Loader {
-    { [library, progress] job in
+  /// Prepares to go on from the end of a recording's only run, which the player has been showing.
+  func takeover(of recording: Recording, from player: any Screen, isOwn: Bool, hasLostLesson: Bool) -> Loader
+  {
+    let watched = (player as? ReplayScreen)?.shownRun?.controller
+    return { [library, progress] job in
       job.start("Replaying the run up to here")
       var launch = Resumption(
-        of: recording.runs[0], in: recording, library: library, progress: progress, job: job
+        of: recording.runs[0], in: recording, watched: watched, library: library, progress: progress, job: job
       )
       .launch(isOwn: isOwn)
       if let id = launch.play.lesson?.lesson.header.id {
@@ -203,6 +205,19 @@ struct Launcher {
         launch.play.status = "You've taken over in free play, since the lesson has changed or is missing."
       }
       return launch
+    }
+  }
+
+  /// Prepares a scenario file, or a variant of it, for free play.
+  ///
+  /// - Parameter waitsForEnd: If false, it's ready as soon as the moment at which it opens is.
+  func scenario(_ file: ScenarioFile, as variant: Scenario?, named name: String, waitsForEnd: Bool) -> Loader
+  {
+    { job in
+      var play = PlayScreen(Session(variant ?? file.scenario))
+      play.progress = job
+      play.preload(file, waitsForEnd: waitsForEnd)
+      return Launch(play: play, destination: .newFile(named: name))
     }
   }
 

@@ -17,6 +17,8 @@ package protocol Screen: Sendable {
   var status: String { get set }
   /// What can be done now.
   var keymap: Keymap<Action> { get }
+  /// The part of the keymap that the bars show, which can be quicker to work out.
+  var shownKeys: Keymap<Void> { get }
   /// Whether the bars and the palette are part of the screen's own layout.
   var drawsOwnKeys: Bool { get }
   /// Identifies a page or a question that a doubled key press mustn't skip.
@@ -52,6 +54,8 @@ package protocol Screen: Sendable {
   mutating func resize(to size: Size, theme: Theme)
   /// Fills the canvas, which can have any size, except for the rows that the keys take at the bottom.
   func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache)
+  /// Draws the screen and some keys, with only the characters that the theme allows.
+  func draw(with keys: Keymap<Void>, on canvas: inout Canvas, theme: Theme, cache: DiagramCache)
 
   /// In plain mode, describes where the learner is and what they can type. It finishes any pending work.
   mutating func introduce() -> [ProseLine]
@@ -60,6 +64,7 @@ package protocol Screen: Sendable {
 }
 
 extension Screen {
+  package var shownKeys: Keymap<Void> { keys }
   package var drawsOwnKeys: Bool { false }
   package var pageID: AnyHashable? { nil }
   package var isAnimating: Bool { false }
@@ -103,12 +108,15 @@ extension Screen {
   package mutating func introduce() -> [ProseLine] { [.text(status)] }
   package mutating func respond(to line: String) -> Reply { (introduce(), []) }
 
-  /// Draws the screen and its keys, with only the characters that the theme allows.
-  package func drawWithKeys(on canvas: inout Canvas, theme: Theme, cache: DiagramCache = DiagramCache()) {
+  package func draw(with keys: Keymap<Void>, on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
     draw(on: &canvas, theme: theme, cache: cache)
-    guard !drawsOwnKeys else { return }
-    keymap.draw(on: &canvas, theme: theme)
+    keys.draw(on: &canvas, theme: theme)
     theme.applyASCIIFallback(&canvas, in: Rect(canvas.size))
+  }
+
+  /// Draws the screen and its current keys.
+  package func drawWithKeys(on canvas: inout Canvas, theme: Theme) {
+    draw(with: shownKeys, on: &canvas, theme: theme, cache: DiagramCache())
   }
 }
 

@@ -159,8 +159,8 @@ struct ScreenStack {
 
   // MARK: Drawing
 
-  func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
-    top.drawWithKeys(on: &canvas, theme: theme, cache: cache)
+  func draw(with keys: Keymap<Void>, on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
+    top.draw(with: keys, on: &canvas, theme: theme, cache: cache)
     guard let dialog else { return }
     let (area, footer) = Rect(canvas.size).split(bottom: 1)
     canvas.dim(in: area, theme.palette.dimmed)

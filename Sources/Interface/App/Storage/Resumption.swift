@@ -1,5 +1,7 @@
+import Engine
 import Lessons
 import Sessions
+import Stories
 
 /// A recording that has been reopened and checked against the current versions of its system and lesson.
 ///
@@ -8,11 +10,14 @@ struct Resumption: Sendable {
   private(set) var play: PlayScreen
 
   /// Replays one of a recording's runs to its end.
+  ///
+  /// - Parameter watched: The run in the player, if the learner is taking it over. Its work is reused.
   init(
-    of run: Run, in recording: Recording, library: LessonLibrary, progress: CourseProgress, job: JobProgress
+    of run: Run, in recording: Recording, watched: RunController? = nil, library: LessonLibrary,
+    progress: CourseProgress, job: JobProgress
   ) {
     guard let lessonStep = recording.lesson, let lesson = try? library.lesson(at: lessonStep) else {
-      self.init(freePlayOf: run, in: recording, job: job)
+      self.init(freePlayOf: run, in: recording, watched: watched, job: job)
       return
     }
     var lessonRun = LessonRun(lesson)
@@ -22,7 +27,8 @@ struct Resumption: Sendable {
       self.init(restarting: lessonRun, at: lessonStep, edit.summary)
       return
     }
-    let session = Session(resuming: run.compacted, bookmarks: recording.bookmarks) { _ = job.report($0) }
+    let session = Session(resuming: run.compacted, bookmarks: recording.bookmarks, reusing: watched?.session)
+    { _ = job.report($0) }
     let mismatch = ReplayMismatch(of: run, replayedAs: session.world)
     if let mismatch, mismatch.isInSync != true {
       self.init(
@@ -53,13 +59,15 @@ struct Resumption: Sendable {
     return Launch(play: play, destination: .continuation(named: name, isOwn: isOwn))
   }
 
-  private init(freePlayOf run: Run, in recording: Recording, job: JobProgress) {
-    let session = Session(resuming: run.compacted, bookmarks: recording.bookmarks) { _ = job.report($0) }
+  private init(freePlayOf run: Run, in recording: Recording, watched: RunController?, job: JobProgress) {
+    let session = Session(resuming: run.compacted, bookmarks: recording.bookmarks, reusing: watched?.session)
+    { _ = job.report($0) }
     let changes = [
       recording.lesson.map { "The lesson \($0.lesson) is missing or has errors, so this is free play" },
       ReplayMismatch(of: run, replayedAs: session.world).map { $0.rerunNotice ?? $0.summary },
     ]
-    self.init(PlayScreen(resuming: recording, session, nil), changes: changes.compactMap { $0 })
+    let play = PlayScreen(resuming: recording, session, nil, story: watched?.storyTracker)
+    self.init(play, changes: changes.compactMap { $0 })
   }
 
   private init(_ play: PlayScreen, changes: [String]) {
@@ -79,6 +87,32 @@ struct Resumption: Sendable {
 }
 
 extension PlayScreen {
+  /// Continues a recording that `session` has already replayed. Without a lesson, it continues in free play.
+  ///
+  /// - Parameter story: What has already been told of the run, if anything.
+  init(resuming recording: Recording, _ session: Session, _ lesson: LessonRun?, story: StoryTracker? = nil) {
+    var resumed = RunController(session, mode: .free)
+    resumed.claims = recording.claims
+    if lesson == nil { resumed.script = OpenScenario(in: recording, of: session.scenario.system) }
+    resumed.recordedScriptAuthor = .init(ofRecorded: session.scenario)
+    resumed.isTouched = true
+    resumed.storyTracker = story
+    let inheritedCount = story?.attribution.inheritedCount ?? 0
+    resumed.attempts.inheritedMoves = Array(session.branches.commands.prefix(inheritedCount))
+    resumed.startCatchingUp()
+    self.init(controller: resumed)
+    if let lesson, let step = recording.lesson?.step {
+      controller.mode = .lesson(lesson)
+      workspace.focus = .lesson
+      turnPage { $0.resume(step: step, from: recording, in: &$1) }
+      status = "Welcome back. Press Space to play, or Enter to continue."
+    }
+    guard let name = recording.viewedNode, let node = roster.id(named: name) else { return }
+    controller.audience = .node(node)
+    selection = .node(node)
+    refreshPanels()
+  }
+
   /// Tells a learner who resumes what has changed since they left.
   mutating func announce(_ message: String, hint: String? = nil) {
     show(.message(message, hint: hint))

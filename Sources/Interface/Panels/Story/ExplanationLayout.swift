@@ -146,7 +146,6 @@ struct ExplanationLayout {
     let isPartial = explanation.whatIfs?.rows.isEmpty == false
     return switch context.storyTab.progress {
     case .working: isPartial ? "Trying a few more…" : "Rerunning it with other moves and settings…"
-    case .timedOut: isPartial ? "The other reruns took too long." : "The reruns took too long to tell."
     case .finished, .withheld: nil
     }
   }
@@ -192,7 +191,6 @@ struct ExplanationLayout {
       case .withheld: []
       case .working:
         note("Rerunning your moves, to see which of them mattered and what would have helped…", width, theme)
-      case .timedOut: note("The reruns took too long to tell, so this is the story alone.", width, theme)
       case .finished:
         breach.advice.enumerated().flatMap { index, text in
           paragraph(text, title: breach.preventions[ifPresent: index]?.title, width: width, theme: theme)

@@ -27,7 +27,7 @@ package struct StoryTabState: Sendable {
 
   /// How far an explanation's reruns have come.
   package enum Progress: Sendable {
-    case working, finished, timedOut
+    case working, finished
     /// There are none, because they'd give a puzzle's answer away.
     case withheld
   }

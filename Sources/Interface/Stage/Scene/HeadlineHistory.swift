@@ -12,7 +12,7 @@ package struct HeadlineHistory: Sendable {
 
   /// Limits on the work in one update, so that catching up with a long run doesn't hold up a frame.
   private static let samplesPerUpdate = 12
-  private static let eventsPerUpdate = 20_000
+  private static let eventsPerUpdate = 200
 
   /// The time that the charts' axes end at.
   private(set) var end = Instant.zero

@@ -39,7 +39,8 @@ struct SessionCheck {
     let reads = latest.filter { $0.effect == .read && $0.isAcknowledged && $0.output != Value.none }
     let earlier = 0..<run.operationCount - latest.count
     let sources = earlier.suffix(lookback).lazy.map(run.operation).filter { write in
-      write.effect == .write && reads.contains { $0.output == write.input && $0.key == write.key }
+      guard write.effect == .write else { return false }
+      return reads.contains { $0.output == write.input && $0.key == write.key }
     }
     let candidates = Array(sources) + latest
     // If the search was cut short, a read whose write wasn't found has to go too.

@@ -85,7 +85,7 @@ extension RaftConcerns {
 }
 
 extension Simulation where S: RaftSystem {
-  var servers: [RaftServer<S.Process>] { replicas.compactMap { $0.process?.raft } }
+  var servers: [RaftServer<S.Process>] { runningProcesses.map { $0.raft } }
 
   var workingLeader: RaftServer<S.Process>? { workingLeaders.first }
 
@@ -101,13 +101,17 @@ extension Simulation where S: RaftSystem {
 
   /// The leaders that can replicate to a majority of servers that haven't moved on to a later term.
   private var workingLeaders: [RaftServer<S.Process>] {
-    let servers = servers
-    return servers.filter { leader in
-      leader.role == .leader
-        && leader.membership.hasQuorum { id in
-          canReplicate(from: leader.id, to: id)
-            && servers.contains { $0.id == id && $0.disk.currentTerm <= leader.disk.currentTerm }
-        }
+    // Most conditions ask for these at every sample, so only a leader is worth copying.
+    var leaders: [RaftServer<S.Process>] = []
+    var terms = Array(repeating: Int.max, count: roster.nodes.count)
+    for store in runningProcesses {
+      terms[store.raft.id.index] = store.raft.disk.currentTerm
+      if store.raft.role == .leader { leaders.append(store.raft) }
+    }
+    return leaders.filter { leader in
+      leader.membership.hasQuorum {
+        canReplicate(from: leader.id, to: $0) && terms[$0.index] <= leader.disk.currentTerm
+      }
     }
   }
 

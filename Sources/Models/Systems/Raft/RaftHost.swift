@@ -51,10 +51,11 @@ struct RaftObservations: Sendable {
   var installedSnapshotCount = 0
 }
 
-extension RaftHost {
+extension RaftStore {
   /// The five safety properties of Figure 3, in the paper's order.
   ///
   /// They run after every event, and in a debug build, a generic key path takes longer than the whole check.
+  /// They aren't in `RaftHost`, because reading `raft` through a protocol would copy the server each time.
   static var safetyInvariants: [Invariant<Self>] {
     [
       Invariant("at most one leader is elected in each term") { nodes in
@@ -89,8 +90,7 @@ extension RaftHost {
       Invariant("no two servers apply different entries at the same index") { nodes in
         let prefixes = nodes.map { $0.raft.observations.appliedPrefix }.uniqued()
         return nodes.allSatisfy { node in
-          let raft = node.raft
-          return prefixes.allSatisfy { raft.lastApplied < $0.index || raft.disk.log.starts(with: $0) }
+          prefixes.allSatisfy { node.raft.lastApplied < $0.index || node.raft.disk.log.starts(with: $0) }
         }
       },
     ]

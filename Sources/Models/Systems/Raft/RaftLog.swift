@@ -38,7 +38,7 @@ struct RaftSnapshot: Sendable {
 
 /// A Raft log. Indexes start at 1, as in the paper, and index 0 stands for the empty log.
 struct RaftLog<Command: CustomStringConvertible & Sendable>: Sendable {
-  private(set) var snapshot = RaftSnapshot()
+  @Boxed private(set) var snapshot = RaftSnapshot()
   /// The entries that follow the snapshot.
   private(set) var entries = PersistentArray<RaftEntry<Command>>()
   /// For each index, a digest of the log up to there, so that invariants don't have to compare whole logs.
@@ -50,7 +50,7 @@ struct RaftLog<Command: CustomStringConvertible & Sendable>: Sendable {
 
   /// The number of entries, including those that the snapshot covers.
   var count: Int { digests.count }
-  var compactedCount: Int { snapshot.last.index }
+  var compactedCount: Int { digests.count - entries.count }
   var lastPosition: LogPosition { position(at: count) }
 
   /// The entries, formatted for display.

@@ -3,8 +3,8 @@ import Engine
 /// An array that's cheap to change while copies of it exist. Use it for anything that grows on a disk.
 ///
 /// The engine keeps a copy of each disk, so appending to an `Array` there would copy all of it every time.
-/// This is a tree of small arrays, and a change copies only one path. The engine's `ChunkedArray` has much
-/// larger leaves, which suit a trace that's rarely copied.
+/// This is a tree of small arrays, and a change copies only one path. The engine's `ChunkedArray` copies
+/// more, but appends faster, which suits a trace that's rarely copied.
 struct PersistentArray<Element: Sendable>: Sendable {
   /// A subtree. Its `span` is the number of elements that each of its children can hold.
   private struct Tree {

@@ -44,28 +44,37 @@ public struct Inspection: Equatable, Sendable {
   /// A label of at most five characters, such as the node's role.
   public let badge: String
   public let tone: Tone
-  public let fields: [Field]
   /// Whether the current settings leave the node unused, in which case the cluster diagram omits it.
   public let isSpare: Bool
+  /// Returns the field with a name, or all fields for nil. A field can be a whole log, and most callers want
+  /// only the badge, so none is worked out in advance.
+  private let read: @Sendable (String?) -> [Field]
 
   public init(
     badge: String, tone: Tone = .plain, isSpare: Bool = false, _ fields: KeyValuePairs<String, Value>
   ) {
-    self.badge = badge
-    self.tone = tone
-    self.isSpare = isSpare
-    self.fields = fields.map { Field(name: $0.key, value: $0.value) }
+    let fields = fields.map { Field(name: $0.key, value: $0.value) }
+    self.init(badge: badge, tone: tone, isSpare: isSpare) { name in
+      fields.filter { name == nil || $0.name == name }
+    }
   }
 
-  init(badge: String, tone: Tone, isSpare: Bool = false, fields: [Field]) {
+  init(badge: String, tone: Tone, isSpare: Bool, read: @escaping @Sendable (String?) -> [Field]) {
     self.badge = badge
     self.tone = tone
     self.isSpare = isSpare
-    self.fields = fields
+    self.read = read
   }
+
+  /// - Complexity: Linear in the size of the node's visible state.
+  public var fields: [Field] { read(nil) }
 
   /// The value of the named field, or nil if there's no such field.
-  public subscript(name: String) -> Value? { fields.first { $0.name == name }?.value }
+  public subscript(name: String) -> Value? { read(name).first?.value }
+
+  public static func == (a: Self, b: Self) -> Bool {
+    (a.badge, a.tone, a.isSpare) == (b.badge, b.tone, b.isSpare) && a.fields == b.fields
+  }
 }
 
 extension Value {
@@ -82,9 +91,9 @@ extension Value {
 
 extension Inspection {
   func resolvingNames(in roster: Roster) -> Inspection {
-    Inspection(
-      badge: badge, tone: tone, isSpare: isSpare,
-      fields: fields.map { Field(name: $0.name, value: $0.value.resolvingNames(in: roster)) })
+    Inspection(badge: badge, tone: tone, isSpare: isSpare) { [read] name in
+      read(name).map { Field(name: $0.name, value: $0.value.resolvingNames(in: roster)) }
+    }
   }
 }
 

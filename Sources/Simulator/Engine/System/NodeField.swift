@@ -48,11 +48,13 @@ extension Node {
 
   /// The node's current badge and field values.
   public var inspection: Inspection {
-    let definitions = Self.fields
     let badge = badge
-    var fields: [Field] = []
-    fields.reserveCapacity(definitions.count)
-    for field in definitions { fields.append(Field(name: field.schema.name, value: field.value(self))) }
-    return Inspection(badge: badge.text, tone: badge.tone, isSpare: badge.isSpare, fields: fields)
+    return Inspection(badge: badge.text, tone: badge.tone, isSpare: badge.isSpare) { name in
+      var fields: [Field] = []
+      for field in Self.fields where name == nil || field.schema.name == name {
+        fields.append(Field(name: field.schema.name, value: field.value(self)))
+      }
+      return fields
+    }
   }
 }

@@ -242,7 +242,7 @@ public struct Simulation<S: System>: Sendable {
   // MARK: Invariants
 
   /// The nodes that aren't down, including frozen ones.
-  var runningProcesses: [N] {
+  public var runningProcesses: [N] {
     var result: [N] = []
     result.reserveCapacity(core.nodeCount)
     for node in 0..<core.nodeCount where core.nodes[node].condition != .down {

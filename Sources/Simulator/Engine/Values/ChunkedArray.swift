@@ -1,10 +1,13 @@
 /// A growable array whose copies share most of their storage, so a snapshot of a million elements costs
 /// little more than a snapshot of ten.
 ///
-/// Elements are stored in buffers of 512 called *leaves*, and full leaves are collected in *groups* of 64.
+/// Elements are stored in buffers called *leaves*, and full leaves are collected in *groups* of 64.
 /// Appending to a copy duplicates at most one leaf, one group of leaf references, and the array of groups.
 package struct ChunkedArray<Element: Sendable>: Sendable {
-  private static var leafBits: Int { 9 }
+  /// Every snapshot ends up with its own copy of the last leaf, so large elements get shorter ones.
+  private static var leafBits: Int {
+    MemoryLayout<Element>.stride <= 16 ? 9 : MemoryLayout<Element>.stride <= 48 ? 7 : 5
+  }
   private static var leafSize: Int { 1 << leafBits }
   private static var groupSize: Int { 64 }
 

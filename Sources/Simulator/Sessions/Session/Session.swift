@@ -17,15 +17,12 @@ package struct Session: Sendable {
   /// while this value stays the same.
   package private(set) var generation = 0
   var driver: WorldDriver
-  private(set) var snapshots: [WorldDriver] = []
+  private(set) var snapshots: SnapshotStore
   private var pendingLines: [String] = []
   /// How much of an external system's output is already in the recording.
   private var outputLogCursor = OutputLogCursor()
   /// The number of events in the scenario's first instant. The user can't rewind past them.
   private var initialEventCount = 0
-
-  /// The number of events between snapshots, chosen so that replaying them takes about 0.5 ms.
-  private var snapshotInterval: Int { driver.observer == nil ? 8_192 : 500 }
 
   /// Starts a run and executes all the events of its first instant.
   package init(
@@ -34,14 +31,17 @@ package struct Session: Sendable {
     self.scenario = scenario.withCurrentVersion
     self.name = name
     driver = WorldDriver(scenario, observer: observer)
+    snapshots = SnapshotStore([driver])
     initializeRun(with: observer)
   }
 
   /// Resumes a run at the point where it ended.
   ///
-  /// - Parameter progress: Now and then, receives how much of the run has been replayed, from 0 to 1.
+  /// - Parameters:
+  ///   - other: A session without an observer. Whatever past it shares with the run isn't simulated again.
+  ///   - progress: Now and then, receives how much of the run has been replayed, from 0 to 1.
   package init(
-    resuming run: Run, bookmarks: [Run] = [], observer: (any Observer)? = nil,
+    resuming run: Run, bookmarks: [Run] = [], observer: (any Observer)? = nil, reusing other: Session? = nil,
     progress: (Double) -> Void = { _ in }
   ) {
     self.init(run.scenario, name: run.name, observer: observer)
@@ -49,7 +49,11 @@ package struct Session: Sendable {
       Run(name: $0.name, scenario: $0.scenario.withCurrentVersion, branches: $0.branches)
     }
     branches = run.branches
-    replay(from: Array(snapshots.prefix(1))) { progress(run.fraction(at: $0)) }
+    if let other, other.scenario == scenario, observer == nil, other.observer == nil {
+      let change = other.branches.commands.firstDifference(from: run.commands) ?? run.end.instant
+      snapshots = other.snapshots.prefix(before: min(change, run.end.instant))
+    }
+    replayToEnd { progress(run.fraction(at: $0)) }
     // The run's recording already has these lines.
     _ = takeLines()
   }
@@ -64,7 +68,7 @@ package struct Session: Sendable {
   package var worldAtEnd: any World { playbackAtEnd.world }
 
   private var playbackAtEnd: WorldDriver {
-    var copy = isAtLatest ? driver : (snapshots.last ?? driver)
+    var copy = isAtLatest ? driver : snapshots.last
     copy.observer = nil
     copy.run(branches.commands, to: branches.end)
     return copy
@@ -92,12 +96,11 @@ package struct Session: Sendable {
   /// Records the start of a new run and executes the events of its first instant.
   private mutating func initializeRun(with observer: (any Observer)?) {
     generation += 1
-    snapshots = [driver]
+    snapshots = SnapshotStore([driver])
     outputLogCursor = OutputLogCursor()
     pendingLines += RecordingText.lines(of: Run(name: name, scenario: scenario))
     driver.run([], to: Position(.zero))
     initialEventCount = driver.world.eventCount
-    snapshots.append(driver)
     extendToPlayhead()
   }
 
@@ -108,12 +111,12 @@ package struct Session: Sendable {
       removeObserver()
       return
     }
-    guard var firstSnapshot = snapshots.first else { return }
+    var firstSnapshot = snapshots.first
     let position = driver.position
     let eventCount = driver.world.eventCount
     firstSnapshot.observer = observer
     firstSnapshot.observer?.observe(firstSnapshot.world)
-    snapshots = [firstSnapshot]
+    snapshots = SnapshotStore([firstSnapshot])
     driver = firstSnapshot
     run(to: position, maxEvents: eventCount)
     // Time may have passed since the last event.
@@ -122,7 +125,7 @@ package struct Session: Sendable {
 
   package mutating func removeObserver() {
     driver.observer = nil
-    for index in snapshots.indices { snapshots[index].observer = nil }
+    snapshots.removeObservers()
   }
 
   /// Lets the caller update the observer with data from outside the world. Does nothing unless the observer
@@ -147,7 +150,7 @@ package struct Session: Sendable {
     let playhead = driver.position
     try driver.submit(command)
     generation += 1
-    snapshots.removeAll { playhead.precedes($0.position) }
+    snapshots.park(branches) { !playhead.precedes($0.position) }
     if branches.wouldFork(at: commandPosition) { markers = TimelineMarkers() }
     branches.submit(command, at: commandPosition)
     driver.applyDueCommands(branches.commands)
@@ -158,17 +161,19 @@ package struct Session: Sendable {
   /// Undoes the last command and moves the playhead to just before it. Returns false if there's nothing to
   /// undo.
   package mutating func undo() -> Bool {
+    let previous = branches
     guard let position = branches.undo() else { return false }
     pendingLines.append(format(.undo))
-    rebuild(to: position)
+    leave(previous, at: position)
     return true
   }
 
   /// Redoes the last undone command. Returns false if there's nothing to redo.
   package mutating func redo() -> Bool {
+    let previous = branches
     guard let position = branches.redo() else { return false }
     pendingLines.append(format(.redo))
-    rebuild(to: position)
+    leave(previous, at: position)
     return true
   }
 
@@ -177,21 +182,46 @@ package struct Session: Sendable {
 
   /// Brings the snapshots and markers up to date after the commands at or after `position` have changed, then
   /// seeks to `position`.
-  private mutating func rebuild(to position: Position) {
+  private mutating func leave(_ previous: Branches, at position: Position) {
     // A snapshot at exactly this position may already contain the old command.
-    let validSnapshots = snapshots.prefix { $0.position.precedes(position) }
-    replay(from: Array(validSnapshots.isEmpty ? snapshots.prefix(1) : validSnapshots))
+    snapshots.park(previous) { $0.position.precedes(position) }
+    snapshots.restore(branches)
+    replayToEnd()
     seek(to: position)
   }
 
-  /// Replays from the last of `validSnapshots` to the latest moment, and rebuilds the markers.
-  private mutating func replay(from validSnapshots: [WorldDriver], didReach: (Instant) -> Void = { _ in }) {
+  /// Replays from the last snapshot to the latest moment, and rebuilds the markers.
+  private mutating func replayToEnd(didReach: (Instant) -> Void = { _ in }) {
     generation += 1
-    snapshots = validSnapshots
-    if let last = validSnapshots.last { driver = last }
+    driver = snapshots.last
     run(to: branches.end, didReach: didReach)
     markers = TimelineMarkers()
     markers.update(from: driver.world)
+  }
+
+  // MARK: Preparing a long run
+
+  /// Replays some more of a run, and makes that the latest moment. Returns whether it has reached the end.
+  ///
+  /// - Precondition: The session is at its latest moment, and up to there, it's the same as the run.
+  package mutating func replayMore(of whole: Run, maxEvents: Int) -> Bool {
+    let limit = world.eventCount + maxEvents
+    branches = whole.branches
+    run(to: whole.end, maxEvents: limit)
+    branches = Branches(commands: whole.commands, end: driver.position)
+    markers.update(from: world)
+    return world.eventCount < limit
+  }
+
+  /// Takes on the future that another session has simulated, and leaves the playhead where it is. Does
+  /// nothing unless that session has the same run, and has come further. Neither may have an observer.
+  package mutating func adoptFuture(of other: Session) {
+    guard other.scenario == scenario, other.branches.commands == branches.commands,
+      !other.branches.end.precedes(branches.end)
+    else { return }
+    snapshots = other.snapshots
+    markers = other.markers
+    branches.extend(to: other.branches.end)
   }
 
   // MARK: Time
@@ -245,7 +275,7 @@ package struct Session: Sendable {
     let targetCount = driver.world.eventsAtNow == 0 ? eventCount : eventCount - 1
     guard targetCount > initialEventCount || now > .zero else { return false }
     let position = driver.position
-    rewindToLastSnapshot { $0.world.eventCount <= targetCount && $0.position < position }
+    driver = snapshots.last { $0.world.eventCount <= targetCount && $0.position < position }
     run(to: nil, maxEvents: max(targetCount, initialEventCount))
     // Reapply any commands that came after that event but before the old playhead.
     var next = driver
@@ -286,11 +316,11 @@ package struct Session: Sendable {
 
   /// Moves the playhead to a position that has already been simulated.
   package mutating func seek(to target: Position) {
-    let nearest = lastSnapshot { !target.precedes($0.position) } ?? snapshots.first
+    let nearest = snapshots.last { !target.precedes($0.position) }
     // Never skip ahead to a snapshot when there's an observer, since the snapshot's copy of the observer may
     // have missed calls to `updateObserver`.
     let skipAheadThreshold = driver.observer == nil ? driver.world.eventCount : .max
-    if let nearest, target.precedes(driver.position) || nearest.world.eventCount > skipAheadThreshold {
+    if target.precedes(driver.position) || nearest.world.eventCount > skipAheadThreshold {
       driver = nearest
     }
     run(to: target)
@@ -302,7 +332,7 @@ package struct Session: Sendable {
   ///   snapshot is closer.
   /// - Returns: The number of events that had to be replayed.
   package func replay(_ copy: inout WorldDriver?, to instant: Instant) -> Int {
-    let nearest = lastSnapshot { $0.world.now < instant } ?? snapshots[0]
+    let nearest = snapshots.last { $0.world.now < instant }
     if copy?.world.eventCount ?? -1 < nearest.world.eventCount {
       copy = nearest
       copy?.observer = nil
@@ -310,17 +340,6 @@ package struct Session: Sendable {
     let startCount = copy?.world.eventCount ?? 0
     copy?.run(branches.commands, to: Position(instant))
     return (copy?.world.eventCount ?? 0) - startCount
-  }
-
-  /// Restores the last snapshot that satisfies `predicate`, or the first snapshot if none does.
-  private mutating func rewindToLastSnapshot(where predicate: (WorldDriver) -> Bool) {
-    if let snapshot = lastSnapshot(where: predicate) ?? snapshots.first { driver = snapshot }
-  }
-
-  /// Finds the last snapshot that satisfies `predicate` by binary search. The matching snapshots must form a
-  /// prefix.
-  private func lastSnapshot(where predicate: (WorldDriver) -> Bool) -> WorldDriver? {
-    snapshots[..<snapshots.partitioningIndex { !predicate($0) }].last
   }
 
   /// Runs until `target`, or until the total event count reaches `maxEvents`, taking snapshots along the way.
@@ -337,37 +356,18 @@ package struct Session: Sendable {
     while driver.world.eventCount < maxEvents {
       if Cancellation.interrupts(after: max(stepCount, driver.world.eventCount - firstEvent)) { break }
       stepCount += 1
-      let nextSnapshotAt = (snapshots.last?.world.eventCount ?? 0) + snapshotInterval
-      // End the batch early if another snapshot is due before `maxEvents`.
-      let batchLimit = driver.world.eventCount < nextSnapshotAt ? min(maxEvents, nextSnapshotAt) : maxEvents
-      if !driver.fastForward(commands, before: target, maxEvents: batchLimit) {
+      let nextOffer = SnapshotStore.nextOffer(after: driver)
+      if !driver.fastForward(commands, before: target, maxEvents: min(maxEvents, nextOffer)) {
         if !driver.step(commands, limit: target) { break }
       }
-      if driver.world.eventCount >= nextSnapshotAt {
-        snapshots.append(driver)
-        thinSnapshots()
+      if driver.world.eventCount >= nextOffer {
+        snapshots.offer(driver)
         didReach(now)
       }
       if allowsPause, driver.observer?.wantsPause == true { return false }
     }
     return true
   }
-
-  /// Drops every other snapshot until they fit the memory budget or only three remain. Over time, older
-  /// snapshots end up farther apart than recent ones.
-  private mutating func thinSnapshots() {
-    guard snapshots.count * driver.world.stateBytes > Self.maxSnapshotBytes else { return }
-    while snapshots.count > 3,
-      snapshots.reduce(0, { $0 + $1.world.stateBytes }) > Self.maxSnapshotBytes
-    {
-      let lastIndex = snapshots.count - 1
-      // Keep the first two, which hold the start of the run, and the last, which determines when the next one
-      // is due.
-      snapshots = snapshots.indices.filter { $0 < 2 || (lastIndex - $0) % 2 == 0 }.map { snapshots[$0] }
-    }
-  }
-
-  private static let maxSnapshotBytes = 60_000_000
 
   /// Extends the current branch and its markers if the playhead has moved past the old latest moment.
   private mutating func extendToPlayhead() {
@@ -412,7 +412,7 @@ package struct Session: Sendable {
     let printer = commandText
     for timed in run.commands { pendingLines.append(RecordingText.line(.command(timed), in: printer)) }
     branches = Branches(commands: run.commands, end: run.end)
-    replay(from: Array(snapshots.prefix(1)))
+    replayToEnd()
     pendingLines.append(format(.reached(driver.position)))
   }
 

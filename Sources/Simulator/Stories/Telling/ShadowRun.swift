@@ -17,7 +17,7 @@ struct ShadowRun: Sendable {
   private static let maxEventsPerInterval = 300_000
 
   private(set) var driver: WorldDriver
-  private(set) var memory: Memory
+  var memory: Memory
   private let hasWorkload: Bool
 
   /// The time of the latest sample, or nil before the first one, which is at time zero.

@@ -36,7 +36,7 @@ package struct StoryTracker: Sendable {
   private var addedEntry: StoryEntry?
 
   package let scriptAuthor: ScriptAuthor
-  package let attribution: Attribution
+  package private(set) var attribution: Attribution
   private(set) var scenario: Scenario
   private var commands: [Timed<Command>]
   private var shadow: ShadowRun
@@ -62,7 +62,10 @@ package struct StoryTracker: Sendable {
   private static let maxUnsharedBytes = 8_000_000
 
   /// Telling this many events takes about as long as a frame.
-  private static let eventsPerSlice = 1_000
+  static let eventsPerSlice = 200
+
+  /// Whether the last update gave up before it reached the playhead.
+  private var isCatchingUp = false
 
   package init(
     _ scenario: Scenario, commands: [Timed<Command>] = [], scriptBy author: ScriptAuthor = .learner,
@@ -125,10 +128,43 @@ package struct StoryTracker: Sendable {
   ) {
     follow(session)
     shareTrace(with: session)
-    // If this update can't catch up anyway, a short one keeps the screen responsive.
-    let isFarBehind = session.world.eventCount - latestWorld.eventCount > maxEvents
-    catchUp(with: session.world, maxEvents: isFarBehind ? min(maxEvents, Self.eventsPerSlice) : maxEvents)
+    catchUp(with: session.world, maxEvents: budget(toReach: session.world, outOf: maxEvents))
+    isCatchingUp = isBehind(session.world)
     show(session.world, to: audience)
+  }
+
+  /// Once the story has fallen behind, it catches up in short slices, which keeps the screen responsive.
+  private func budget(toReach world: any World, outOf maxEvents: Int) -> Int {
+    guard maxEvents < .max, isBehind(world) else { return maxEvents }
+    let isFarBehind = isCatchingUp || world.eventCount - latestWorld.eventCount > maxEvents
+    return isFarBehind ? min(maxEvents, Self.eventsPerSlice) : maxEvents
+  }
+
+  /// Takes on what another tracker of the same run has worked out, if it has come further.
+  package mutating func adoptFuture(of other: StoryTracker) {
+    guard other.latestWorld.now > latestWorld.now else { return }
+    let entry = addedEntry
+    self = other
+    if let entry, addedEntry == nil { add(entry) }
+  }
+
+  /// Changes who makes a session's moves. The story starts over only if that changes what has been told.
+  package mutating func reattribute(_ session: Session, to new: Attribution) {
+    guard new != attribution else { return }
+    follow(session)
+    let cast = TraceReader.Cast(scriptAuthor, new, of: scenario, in: WorldDriver(scenario).world)
+    let namesSamePeople =
+      new.requestLabels == attribution.requestLabels
+      && cast.scriptAuthor == shadow.memory.reader.cast.scriptAuthor
+      && commands.indices.allSatisfy { new.actor(ofCommand: $0) == attribution.actor(ofCommand: $0) }
+    guard namesSamePeople || landmarks.allSatisfy({ $0.command == nil }) else {
+      self = StoryTracker(scenario, commands: commands, scriptBy: scriptAuthor, attribution: new)
+      return
+    }
+    attribution = new
+    shadow.memory.reader.cast = cast
+    for index in checkpoints.indices { checkpoints[index].memory.reader.cast = cast }
+    for index in snapshots.indices { snapshots[index].memory.reader.cast = cast }
   }
 
   /// Returns whether some of a moment's story hasn't been worked out yet.
@@ -142,8 +178,8 @@ package struct StoryTracker: Sendable {
   {
     guard !isExternal else { return nil }
     follow(session)
-    advance(to: end, maxEvents: maxEvents)
     let world = session.world
+    advance(to: end, maxEvents: budget(toReach: world, outOf: maxEvents))
     show(world)
     var isAfterMove = false
     return entries[shownCount...].prefix { $0.timeTold <= end }.first { entry in
@@ -176,7 +212,8 @@ package struct StoryTracker: Sendable {
       return
     }
     commands = newCommands
-    let time = concerns.lastSample(before: change)
+    // The session has no snapshots to resume from beyond its latest moment.
+    let time = concerns.lastSample(before: min(change, session.end + .microseconds(1)))
     guard let reached = shadow.time, reached > time else { return }
     forget(after: time)
     resume(at: time, from: session)

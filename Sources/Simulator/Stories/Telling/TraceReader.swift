@@ -17,7 +17,7 @@ struct TraceReader: Equatable, Sendable {
     let attribution: Attribution
   }
 
-  let cast: Cast
+  var cast: Cast
   let concerns: Concerns
 
   /// The numbers of the operations that were moves.
@@ -128,8 +128,8 @@ struct TraceReader: Equatable, Sendable {
   private mutating func abandonedRequests(of node: NodeID, at crash: TraceEntry, in world: any World)
     -> [StoryEntry]
   {
-    let abandoned = followed.sorted().map(world.operation).filter {
-      $0.client == node && $0.status == .unknown && $0.endTraceIndex == nil
+    let abandoned = followed.sorted().map(world.operation).filter { (request: Operation) in
+      request.client == node && request.status == .unknown && request.endTraceIndex == nil
     }
     followed.subtract(abandoned.map(\.number))
     return abandoned.map {

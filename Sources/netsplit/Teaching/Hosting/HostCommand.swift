@@ -93,11 +93,12 @@ struct HostCommand: ParsableCommand {
 
   private var isPortInUse: Bool {
     let listeningState = "0A"
-    return (Self.text(of: "/proc/net/tcp") + Self.text(of: "/proc/net/tcp6")).split(separator: "\n")
-      .map { $0.split(separator: " ") }
-      .contains {
-        $0.count > 3 && $0[3] == listeningState && Int($0[1].suffix(4), radix: 16) == listeningPort
-      }
+    let table: String = Self.text(of: "/proc/net/tcp") + Self.text(of: "/proc/net/tcp6")
+    return table.split(separator: "\n").contains { row in
+      let fields = row.split(separator: " ")
+      guard fields.count > 3, fields[3] == listeningState else { return false }
+      return Int(fields[1].suffix(4), radix: 16) == listeningPort
+    }
   }
 
   private static func text(of path: String) -> String {

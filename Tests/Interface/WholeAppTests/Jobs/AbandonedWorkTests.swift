@@ -45,13 +45,6 @@ import Testing
     return (app, file.path)
   }
 
-  private func eventually(_ condition: () -> Bool) -> Bool {
-    (0..<6_000).contains { _ in
-      Thread.sleep(forTimeInterval: 0.01)
-      return condition()
-    }
-  }
-
   private func expectWorkToStop(after keys: String, in app: inout App) throws {
     try #require(eventually { census.hasWorlds })
     _ = app.jobs.addElapsed(.seconds(1))

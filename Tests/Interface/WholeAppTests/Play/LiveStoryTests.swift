@@ -186,16 +186,10 @@ import Testing
     #expect(play.update(.character("L")) == [.openLesson(try #require(explanation.lesson), step: nil)])
   }
 
-  @Test func `an explanation is dropped when the run changes, and gives up when time runs out`() throws {
+  @Test func `an explanation is dropped when the run changes`() throws {
     var play = try splitBrain(isOver: true)
     press("W", &play)
-    let explanation = try #require(play.storyController.state.explanation)
-    var controller = StoryController()
-    controller.open(explanation, askedAt: play.session.now)
-    controller.startReruns(timeLimit: .zero)
-    controller.collectExplanation(within: .seconds(60))
-    #expect(
-      controller.state.progress == .timedOut && controller.state.explanation?.steps == explanation.steps)
+    try #require(play.storyController.state.explanation != nil)
     press("z", &play)
     #expect(play.storyController.state.explanation == nil && !play.storyController.isWorking)
   }

@@ -5,25 +5,36 @@ import Foundation
 final class WorldProbe: @unchecked Sendable {
   private let condition = NSCondition()
   private var count = 0
-  private var isBlocked = false
+  private var events = 0
+  private var barrier: Instant?
+  private var waiterCount = 0
 
   /// The number of trace records, operations and rows read so far.
   var readCount: Int { condition.withLock { count } }
   func recordReads(_ number: Int = 1) { condition.withLock { count += number } }
 
-  /// Blocks the worlds from advancing until `unblock()` is called.
-  func block() { condition.withLock { isBlocked = true } }
+  /// The number of events that all of the worlds have executed.
+  var eventCount: Int { condition.withLock { events } }
+  func recordEvents(_ number: Int) { condition.withLock { events += number } }
 
-  func unblock() {
+  /// Whether some world is being blocked.
+  var isHolding: Bool { condition.withLock { waiterCount > 0 } }
+
+  /// Blocks the worlds that have reached a time from advancing, until the next call or `unblock()`.
+  func block(from time: Instant? = .zero) {
     condition.withLock {
-      isBlocked = false
+      barrier = time
       condition.broadcast()
     }
   }
 
-  func waitWhileBlocked() {
+  func unblock() { block(from: nil) }
+
+  func waitWhileBlocked(at time: Instant) {
     condition.withLock {
-      while isBlocked { condition.wait() }
+      waiterCount += 1
+      while let barrier, time >= barrier { condition.wait() }
+      waiterCount -= 1
     }
   }
 }
@@ -39,12 +50,14 @@ struct WatchedWorld: World {
   }
 
   mutating func run(until end: Instant) {
-    watch.waitWhileBlocked()
+    _ = run(until: end, maxEvents: .max)
     inner.run(until: end)
   }
 
   mutating func run(until end: Instant, maxEvents: Int) -> Bool {
-    watch.waitWhileBlocked()
+    watch.waitWhileBlocked(at: now)
+    let firstEvent = eventCount
+    defer { watch.recordEvents(eventCount - firstEvent) }
     return inner.run(until: end, maxEvents: maxEvents)
   }
 
@@ -113,6 +126,8 @@ struct WatchedWorld: World {
   var falseRefusals: [FalseRefusal] { inner.falseRefusals }
   var unmetEventualInvariants: [String] { inner.unmetEventualInvariants }
   var progressCounts: [Int] { inner.progressCounts }
+  func notableRecords(in range: Range<Int>) -> [Int] { inner.notableRecords(in: range) }
+  func origin(ofRecord index: Int) -> Origin? { inner.origin(ofRecord: index) }
   var traceBytes: Int { inner.traceBytes }
   func global(_ name: String) -> Value? { inner.global(name) }
 
@@ -121,4 +136,12 @@ struct WatchedWorld: World {
   }
 
   mutating func replay(_ command: Command, by origin: Origin) { inner.replay(command, by: origin) }
+}
+
+/// Waits for another thread to make a condition true. Returns false if that takes over a minute.
+func eventually(_ condition: () -> Bool) -> Bool {
+  (0..<6_000).contains { _ in
+    Thread.sleep(forTimeInterval: 0.01)
+    return condition()
+  }
 }

@@ -138,9 +138,7 @@ import Testing
     let work = try Submission(reading: shell.folder.appending(path: "all-\(student).submission").path())
     let seed = try #require(work.drills.first).record.seed
     let incident = try IncidentLibrary(library: library).incident(subject: "errors", seed: seed)
-    let moves = zip([1] + incident.best.moves.map(\.second), incident.best.moves).flatMap { now, move in
-      (move.second > now ? ["wait \(move.second - now)"] : []) + [move.action]
-    }
+    let moves = incident.best.moves.plainLines(from: 1)
     try take(
       "errors", as: student, moves + repeatElement("wait 30", count: 10) + incident.questions.map(\.truth))
 

@@ -108,7 +108,7 @@ private struct LeakySystem: System {
     var session = Session(LeakySystem.scenario(size: 36))
     session.advance(by: .seconds(100))
     #expect(session.world.stopReason == nil && session.world.stateBytes > 25_000_000)
-    #expect(session.snapshots.reduce(0) { $0 + $1.world.stateBytes } <= 60_000_000)
+    #expect(session.snapshots.all.reduce(0) { $0 + $1.world.stateBytes } <= SnapshotStore.maxBytes)
     for second in [3, 41, 77] {
       session.seek(to: Instant.zero + .seconds(second))
       #expect(session.world.digest == simulate(size: 36, for: .seconds(second)).digest)

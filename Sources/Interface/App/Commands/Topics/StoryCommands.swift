@@ -140,30 +140,22 @@ enum WhyCommand: NamedCommand {
     guard let explanation = play.storyController.state.explanation else { return nil }
     let alternatives = explanation.alternatives
     if number == nil, alternatives.count > 1 {
-      let rows = zip(1..., alternatives).map {
-        Picker.Row(title: $1.title, detail: "", command: Self.replay($0), summary: $1.result)
+      let rows = alternatives.map {
+        Picker.Row(title: $0.title, detail: "", command: $0, summary: $0.result)
       }
       return .present(.picker(Picker(title: explanation.pickerTitle, rows: rows)))
     }
     guard let alternative = alternatives[ifPresent: (number ?? 1) - 1] else {
       return .invalid("There's no such rerun. This explanation has \(counted(alternatives.count, "rerun")).")
     }
-    let progress = play.progress
-    progress.start("Replaying both runs")
-    let runs = Comparison(
-      alternative.original.copy(named: "as played"), alternative.run.copy(named: alternative.name),
-      at: alternative.start
-    ) { progress.report($0) }
-    play.controller.mode.comparison = RunComparison(
-      runs, reusing: play.controller.storyTracker, progress: progress)
-    play.controller.mode.comparison?.skipSharedPast()
-    play.controller.isPlaying = true
-    return .message("\(alternative.introduction) Press Esc to go back.")
+    return alternative.run(in: &play)
   }
 }
 
-/// A fix or a what-if, to play beside the run as it was.
-private struct Alternative {
+/// Plays a fix or a what-if beside the run as it was.
+///
+/// A list of them holds these commands instead of their numbers, which can change as more reruns finish.
+private struct Alternative: UserCommand {
   let title: String
   let result: String
   let name: String
@@ -171,6 +163,19 @@ private struct Alternative {
   let original: Run
   let run: Run
   let start: Instant
+
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    let progress = play.progress
+    progress.start("Replaying both runs")
+    let runs = Comparison(original.copy(named: "as played"), run.copy(named: name), at: start) {
+      progress.report($0)
+    }
+    play.controller.mode.comparison = RunComparison(
+      runs, reusing: play.controller.storyTracker, progress: progress)
+    play.controller.mode.comparison?.skipSharedPast()
+    play.controller.isPlaying = true
+    return .message("\(introduction) Press Esc to go back.")
+  }
 }
 
 extension Explanation {

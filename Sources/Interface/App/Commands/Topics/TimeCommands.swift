@@ -108,6 +108,11 @@ struct MarkerCommand: NamedCommand {
       return .message("Markers are hidden in a node's view. Press v to see everything.")
     }
     play.controller.isPlaying = false
+    if isNext {
+      ScenarioPreload.wait(in: &play) {
+        nearest(of: $0.controller.markerTimes(), from: $0.session.now) != nil
+      }
+    }
     guard let time = nearest(of: play.controller.markerTimes(), from: play.session.now) else {
       return .message(noMarkerMessage)
     }
@@ -231,7 +236,12 @@ struct SeekCommand: NamedCommand {
       return play.controller.mode.comparison?.seek(to: target.time(now: runs.now, end: runs.end))
     }
     if target == .start { play.controller.isPlaying = false }
-    return play.controller.seek(to: target.time(now: play.session.now, end: play.session.end))
+    let time = target.time(now: play.session.now, end: play.scenarioPreload?.end ?? play.session.end)
+    ScenarioPreload.wait(in: &play, for: time)
+    let isSimulated = time <= play.session.end
+    let outcome = play.controller.seek(to: time)
+    if isSimulated, play.controller.isStoryBehind { play.controller.startCatchingUp() }
+    return outcome
   }
 }
 

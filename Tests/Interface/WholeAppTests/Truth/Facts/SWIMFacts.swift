@@ -51,9 +51,9 @@ extension SWIM: Audited {
         let start = (0..<evidence.world.traceCount).partitioningIndex {
           evidence.world.traceEvent($0).time.microseconds >= second * 1_000_000
         }
-        let count = (start..<evidence.world.traceCount).lazy.map(evidence.world.traceEvent).count {
-          $0.kind == .send && $0.time.microseconds / 1_000_000 == second
-            && $0.node.map(members.contains) == true
+        let count = (start..<evidence.world.traceCount).lazy.map(evidence.world.traceEvent).count { event in
+          guard event.kind == .send, let node = event.node else { return false }
+          return event.time.microseconds / 1_000_000 == second && members.contains(node)
         }
         return abs(said.numbers[0] - Double(count) / Double(members.count)) <= 1
       },

@@ -1,0 +1,105 @@
+import Engine
+import Figures
+import Sessions
+import Stories
+
+/// Plays a scenario to its end in the background, so that the timeline shows its markers.
+struct ScenarioPreload: Sendable {
+  private struct Output {
+    let preparation: RunPreparation
+    /// The file's notes, with any expectations that aren't met.
+    var notes: [Notice] = []
+    /// For a script without notes, what to say about its guarantees.
+    var verdict: String?
+  }
+
+  let end: Instant
+  private let job: Job<Output>
+  private let generation: Int
+  /// How far the screen has taken on the job's work.
+  private(set) var time = Instant.zero
+
+  /// Starts the job. Fails unless the screen has a scenario with an end.
+  init?(_ play: PlayScreen) {
+    guard let script = play.controller.script, let tracker = play.controller.storyTracker else { return nil }
+    var run = play.session.run
+    run.extend(to: Position(script.end))
+    end = script.end
+    generation = play.session.generation
+    job = Job(publishing: { [run] progress, publish in
+      var preparation = RunPreparation(of: run, toldBy: tracker)
+      // Without a limit, a script that causes a message storm would never finish.
+      var stormThreshold = FaultPlanRun.stormThreshold(for: run.scenario.roster, until: script.end)
+      preparation.finish(reportingTo: progress, publish: { publish(Output(preparation: $0)) }) {
+        guard $0.session.world.eventCount >= stormThreshold else { return }
+        if $0.session.world.isStorm { $0.cutShort() }
+        stormThreshold = .max
+      }
+      return Self.conclusion(of: preparation, playing: script)
+    })
+  }
+
+  private static func conclusion(of preparation: RunPreparation, playing script: OpenScenario) -> Output {
+    var output = Output(preparation: preparation)
+    if script.hasNotes {
+      output.notes = script.notes(in: preparation.session, withholdsAnswers: true)
+    } else {
+      let violation = RunVerdict(of: preparation.session.world, requiresProgress: true).violations.first
+      output.verdict = violation.map { "In this run: \($0.summary)." } ?? "No guarantee is violated."
+    }
+    return output
+  }
+
+  /// How much of the run is ready, from 0 to 1.
+  var fraction: Double { job.progress.current.fraction ?? 0 }
+
+  /// Waits for some time, or until the job is done.
+  func rest(for timeout: Duration) { _ = job.output(within: timeout) }
+
+  /// Gives a screen whatever is ready. A change to its run ends the preload, whose future is no longer true.
+  static func collect(in play: inout PlayScreen) {
+    guard let preload = play.scenarioPreload else { return }
+    guard preload.generation == play.session.generation else {
+      play.scenarioPreload = nil
+      return
+    }
+    if let output = preload.job.output(within: .zero) {
+      play.scenarioPreload = nil
+      play.controller.adoptFuture(of: output.preparation)
+      play.controller.recordPosition()
+      announce(output, in: &play)
+    } else if let preparation = preload.job.partialOutput?.preparation, preparation.time > preload.time {
+      play.scenarioPreload?.time = preparation.time
+      play.controller.adoptFuture(of: preparation)
+    }
+  }
+
+  private static func announce(_ output: Output, in play: inout PlayScreen) {
+    if let verdict = output.verdict {
+      let isUntouched = play.session.now == .zero && !play.controller.isPlaying
+      play.status = isUntouched ? "\(OpenScenario.scriptInstructions) \(verdict)" : verdict
+    }
+    guard let failure = output.notes.first(where: \.isUrgent) else { return }
+    if case .notices(let dialog) = play.overlay, dialog.notices.allSatisfy(output.notes.contains) {
+      play.overlay = .notices(NoticeDialog(output.notes, showsTimes: false))
+    } else if play.controller.scenarioFile?.opensWithNotes == true {
+      play.status = "\(failure.title). Press \(AboutCommand.key) to see them."
+    }
+  }
+
+  /// Waits, with a progress bar, until a screen has what it needs, or has it all, or the wait is canceled.
+  static func wait(in play: inout PlayScreen, until isReady: (inout PlayScreen) -> Bool = { _ in false }) {
+    collect(in: &play)
+    if play.scenarioPreload != nil { play.progress.start("Preparing the scenario") }
+    while let preload = play.scenarioPreload, !isReady(&play), !Cancellation.isRequested {
+      _ = play.progress.report(preload.fraction)
+      preload.rest(for: .milliseconds(20))
+      collect(in: &play)
+    }
+  }
+
+  /// Does the same until the run is ready beyond a time.
+  static func wait(in play: inout PlayScreen, for time: Instant) {
+    wait(in: &play) { $0.scenarioPreload?.time ?? time > time }
+  }
+}

@@ -1,0 +1,60 @@
+import Engine
+import Panels
+import Sessions
+import Stage
+
+/// Simulates an attempt for the player in the background, and hands it over as it gets ready.
+struct AttemptLoader: Sendable {
+  typealias Loaded = Result<any ReplayedAttempt, ReplayError>
+
+  /// Something that the viewer has asked for, which needs more of the run than is ready.
+  enum Wish: Sendable {
+    case action(ReplayAction)
+    case command(any UserCommand)
+  }
+
+  /// The attempt that has just ended, if this one should carry on from there.
+  let previous: (any ReplayedAttempt)?
+  /// What the viewer is waiting for, and how far the run has to be ready for it.
+  var wait: (wish: Wish, time: Instant)?
+  private let job: Job<Loaded>
+  /// How far the last preview that was handed over went.
+  private var ready: Instant?
+
+  init(attempt index: Int, of recording: LoadedRecording, after previous: (any ReplayedAttempt)?) {
+    self.previous = previous
+    job = Job(publishing: { progress, publish in
+      do throws(ReplayError) {
+        return .success(try recording.simulate(attempt: index, progress: progress) { publish(.success($0)) })
+      } catch { return .failure(error) }
+    })
+  }
+
+  /// Loads a run beside the same moves with one setting changed.
+  init(comparing run: ReplayedRun, with setting: Command) {
+    previous = nil
+    job = Job { progress in
+      var both = ReplayedComparison(of: run, with: setting, progress: progress)
+      both.comparison.skipSharedPast()
+      return .success(both)
+    }
+  }
+
+  /// Returns the whole attempt, or why it can't be shown. It's nil if that isn't known within `timeout`.
+  func result(within timeout: Duration) -> Loaded? { job.output(within: timeout) }
+
+  /// Returns a preview that goes further than the last one, and beyond the moment where playback starts.
+  mutating func takePreview() -> ReplayedRun? {
+    guard case .success(let run as ReplayedRun) = job.partialOutput, let time = run.preview?.ready,
+      time > ready ?? previous.flatMap(run.forkTime) ?? .zero
+    else { return nil }
+    ready = time
+    return run
+  }
+
+  func progressPane(title: String, theme: Theme) -> ProgressPane {
+    var fraction = job.progress.current.fraction
+    if let wait, let ready { fraction = (ready - .zero) / (wait.time - .zero) }
+    return ProgressPane(title, fraction: fraction, detail: "Preparing the replay.", theme: theme)
+  }
+}

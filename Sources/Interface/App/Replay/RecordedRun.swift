@@ -1,0 +1,119 @@
+import Engine
+import Lessons
+import Panels
+import Sessions
+import Stories
+
+/// An attempt's run as its recording has it, before it has been simulated and checked.
+struct RecordedRun {
+  let run: Run
+  let step: StepReference?
+  let attempt: RecordedAttempt
+  let recording: LoadedRecording
+  /// The lesson as it's installed now, which the run may no longer fit.
+  let lesson: Lesson?
+
+  init(_ run: Run, at step: StepReference?, of attempt: RecordedAttempt, in recording: LoadedRecording) {
+    self.run = run
+    self.step = step
+    self.attempt = attempt
+    self.recording = recording
+    lesson = step.flatMap { try? recording.library.lesson(at: $0) }
+  }
+
+  /// Simulates the run, checks it against the recording, and tells its story.
+  ///
+  /// - Parameter preparation: The work that has already been done, if any.
+  /// - Throws: `ReplayError` unless it plays out as it did when it was recorded, or can be a rerun.
+  func replay(after preparation: RunPreparation? = nil, progress: (any ProgressReporting)?)
+    throws(ReplayError) -> ReplayedRun
+  {
+    // The story takes about four times as long as the run itself.
+    let (session, mismatch) = Session.replaying(run, reusing: preparation?.session) {
+      _ = progress?.report($0 / 5)
+    }
+    if Cancellation.isRequested { throw .canceled }
+    try check(mismatch)
+    // What the recording says about the outcome is only true of the original run.
+    let verdict = mismatch?.preventsPlaying == true ? nil : try verdict(on: session)
+    var play = screen(showing: session)
+    play.controller.storyTracker = preparation?.tracker
+    play.controller.tellWholeStory(scriptBy: scriptAuthor, attribution: attribution) {
+      _ = progress?.report((1 + 4 * $0) / 5)
+    }
+    if Cancellation.isRequested { throw .canceled }
+    return ReplayedRun(self, on: play, mismatch: mismatch, verdict: verdict)
+  }
+
+  /// Does the same, but if that takes a while, it keeps passing the part that's ready to `preview`.
+  func replay(progress: any ProgressReporting, preview: (ReplayedRun) -> Void) throws(ReplayError)
+    -> ReplayedRun
+  {
+    // A program's recording may stop short, and another version's may not be the same run at all.
+    let schema = run.scenario.system.schema
+    guard !schema.isExternal, [nil, schema.description.version].contains(run.scenario.version) else {
+      return try replay(progress: progress)
+    }
+    var play = screen(showing: Session(run.scenario, name: run.name))
+    play.controller.tellWholeStory(scriptBy: scriptAuthor, attribution: attribution)
+    guard let tracker = play.controller.storyTracker else { return try replay(progress: progress) }
+    var preparation = RunPreparation(of: run, toldBy: tracker)
+    var isChecked = false
+    try preparation.finish(reportingTo: progress) {
+      ReplayedRun(previewing: self, on: play, preparedAs: $0).map(preview)
+    } inspect: { (preparation: inout RunPreparation) throws(ReplayError) in
+      // A quiet run's story can take far longer than its simulation, and a mismatch needn't wait for it.
+      guard preparation.isSimulated, !isChecked else { return }
+      isChecked = true
+      try check(ReplayMismatch(of: run, replayedAs: preparation.session.world))
+    }
+    return try replay(after: preparation, progress: nil)
+  }
+
+  private func check(_ mismatch: ReplayMismatch?) throws(ReplayError) {
+    guard let mismatch, mismatch.preventsPlaying else { return }
+    if recording.allowsReruns, mismatch.rerunNotice != nil { return }
+    throw .mismatch(mismatch, release: recording.contents.release)
+  }
+
+  private func verdict(on session: Session) throws(ReplayError) -> CheckedVerdict? {
+    try CheckedVerdict(of: attempt) {
+      // Free play has no goal to win or lose.
+      guard let step else { return [] }
+      return lesson?.possibleResults(of: session, at: step) ?? [.won, .lost]
+    }
+  }
+
+  private var scriptAuthor: StoryTracker.ScriptAuthor {
+    if recording.contents.testFailure != nil { return .chaosTest }
+    return step != nil ? .lesson : .init(ofRecorded: run.scenario)
+  }
+
+  private var attribution: Attribution {
+    recording.isOwn ? Attribution(inheritedCount: attempt.inheritedCount) : .all(to: recording.author)
+  }
+
+  /// The lesson, if its picture and its goal are still those of the run.
+  private var fittingLesson: Lesson? {
+    guard let step, let lesson, LessonEdit(since: step, in: lesson)?.preservesRun != false else { return nil }
+    return lesson.scenarios.contains { $0.system == run.scenario.system } ? lesson : nil
+  }
+
+  /// Returns a screen that can only look at the run, and has yet to tell its story.
+  private func screen(showing session: Session) -> PlayScreen {
+    var position = Recording()
+    position.lesson = step
+    position.scenarioFileLines = recording.contents.scenarioFileLines
+    let lesson = fittingLesson.map { LessonRun($0) }
+    // Free play would start on a story of its own, so it's given nothing to tell.
+    var play = PlayScreen(resuming: position, lesson == nil ? Session(run.scenario) : session, lesson)
+    // The verdict is checked separately, so nothing has to watch the goal.
+    play.controller.session = session
+    play.controller.isReplay = true
+    play.overlay = nil
+    play.clearOutcome()
+    play.workspace.focus = .diagram
+    play.workspace.detail = nil
+    return play
+  }
+}
