@@ -10,14 +10,17 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: [["admit 25"], ["drain web1", "drain web2", "drain web3"]])
+  @Test(
+    .tooSlowForCI("plays a shift for each response"),
+    arguments: [["admit 25"], ["drain web1", "drain web2", "drain web3"]])
   func `turning traffic away isn't a recovery`(actions: [String]) throws {
     let moves = actions.enumerated().map { TimedAction(second: 5 * $0, action: $1) }
     let proof = IncidentProof(try incidents.incident(id: "bad-config", seed: 1))
     #expect(!proof.isSolved(by: moves))
   }
 
-  @Test(.long) func `the right fix doesn't count while requests are still being shed`() throws {
+  @Test(.tooSlowForCI("plays a whole shift"))
+  func `the right fix doesn't count while requests are still being shed`() throws {
     let proof = IncidentProof(try incidents.incident(id: "bad-config", seed: 1))
     #expect(
       !proof.isSolved(by: [
@@ -25,7 +28,8 @@ import Testing
       ]))
   }
 
-  @Test(.long) func `restarting servers in turn doesn't hide a memory leak`() throws {
+  @Test(.tooSlowForCI("plays a whole shift"))
+  func `restarting servers in turn doesn't hide a memory leak`() throws {
     let variants = try (1...20).map { try incidents.incident(id: "bad-config", seed: $0) }
     let leak = try #require(variants.first { $0.chain.contains { $0.text.contains("memory") } })
     let restarts = (0..<135).map { TimedAction(second: 2 * $0, action: "restart web\($0 % 6 + 1)") }
@@ -33,7 +37,8 @@ import Testing
     #expect(!IncidentProof(leak).isSolved(by: preparations + restarts))
   }
 
-  @Test(.long) func `a move that does nothing, or a false claim about a follow-up, fails`() throws {
+  @Test(.tooSlowForCI("proves an incident"))
+  func `a move that does nothing, or a false claim about a follow-up, fails`() throws {
     let incident = try starter([
       ("0s escalate", "0s escalate\n0s refund duplicates"), ("follow-up solves", "follow-up fails"),
     ])
@@ -42,7 +47,8 @@ import Testing
     #expect(failures[0].contains("refund duplicates") && failures[1].contains("follow-up"))
   }
 
-  @Test(.long) func `a surge that stops the simulation ends the shift, and says why`() throws {
+  @Test(.tooSlowForCI("simulates up to the limit"))
+  func `a surge that stops the simulation ends the shift, and says why`() throws {
     let incident = try starter([("0s set payment_time 8s", "0s set rate 2000")])
     let shift = IncidentProof(incident).shift(after: [])
     #expect(shift.isOver && shift.second < Shift.timeLimit && shift.ending == shift.breakdown)

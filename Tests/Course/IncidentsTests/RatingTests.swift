@@ -29,14 +29,14 @@ import Testing
     #expect(TabledResponse.all.count(where: \.shouldPass) * 2 == TabledResponse.all.count)
   }
 
-  @Test(.long, arguments: TabledResponse.all, seeds)
+  @Test(.tooSlowForCI("rates every response in the table"), arguments: TabledResponse.all, seeds)
   func `a response gets the rating in the table`(response: TabledResponse, seed: UInt64) throws {
     guard Sample.includes(example(response, inEveryThirdOf: TabledResponse.all)) else { return }
     let postmortem = try judge(response.script, in: response.incident, seed: seed)
     #expect(response.expects(postmortem.rating), postmortem.explanation)
   }
 
-  @Test(.long, arguments: cautious)
+  @Test(.tooSlowForCI("replays shifts with extra steps"), arguments: cautious)
   func `harmless steps never turn a pass into a failure`(response: TabledResponse) throws {
     guard Sample.includes(example(response, inEveryThirdOf: Self.cautious)) else { return }
     // They come once the response's own moves have started, so that they delay nothing.
@@ -48,7 +48,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: incautious)
+  @Test(.tooSlowForCI("replays shifts with extra steps"), arguments: incautious)
   func `a harmful step that the recovery didn't need never improves a rating`(response: TabledResponse) throws
   {
     guard Sample.includes(example(response, inEveryThirdOf: Self.incautious.filter(\.shouldPass))) else {
@@ -63,14 +63,15 @@ import Testing
     }
   }
 
-  @Test(.long) func `a step of the best known response doesn't count toward a scattershot`() throws {
+  @Test(.tooSlowForCI("plays and rates whole shifts"))
+  func `a step of the best known response doesn't count toward a scattershot`() throws {
     let script = "0 read from primary, 0 warm on, 5 reconcile logs, 15 flush all"
     let postmortem = try judge(script, in: "lagging-replica")
     try #require(postmortem.decisions.count { $0.verdict == .harmless } == 3)
     #expect(!postmortem.isScattershot, postmortem.explanation)
   }
 
-  @Test(.long, arguments: [true, false])
+  @Test(.tooSlowForCI("plays and rates whole shifts"), arguments: [true, false])
   func `removing a part of the cause gets credit, unless it's put back`(isKept: Bool) throws {
     let script = "0 replication sync, 0 reconcile logs, 5 warm on, 10 fail open on"
     let postmortem = try judge(script + (isKept ? "" : ", 15 replication async"), in: "stranded-writes")
@@ -80,7 +81,7 @@ import Testing
 
   // MARK: Figures
 
-  @Test(.long, arguments: cautious)
+  @Test(.tooSlowForCI("plays and rates whole shifts"), arguments: cautious)
   func `the figures agree with the chart`(response: TabledResponse) throws {
     guard Sample.includes(.example(response.incident, of: ["bad-config"])) else { return }
     var postmortem = try judge(response.script, in: response.incident)
@@ -105,7 +106,8 @@ import Testing
     }
   }
 
-  @Test(.long) func `a blip that pages nobody doesn't move the time of recovery`() throws {
+  @Test(.tooSlowForCI("plays and rates whole shifts"))
+  func `a blip that pages nobody doesn't move the time of recovery`() throws {
     let restored = try ["0 rollback", "0 rollback, 25 restart web3"].map {
       try judge($0, in: "bad-config").shift.restoredSecond
     }
@@ -123,7 +125,7 @@ import Testing
   // MARK: Single changes
 
   @Test(
-    .long,
+    .tooSlowForCI("plays and rates whole shifts"),
     arguments: [
       ("0 escalate, 0 tries 1, 5 fail open on, 10 backoff 0s", Rating.resolved), ("80 escalate", .resolved),
       ("0 admit 75, 10 admit 100, 12 escalate", .resolved), ("0 escalate, 0 dead letters on", .mitigated),
@@ -138,20 +140,23 @@ import Testing
     #expect(postmortem.rating == rating, postmortem.explanation)
   }
 
-  @Test(.long) func `customers who were turned away are no saving`() throws {
+  @Test(.tooSlowForCI("plays and rates whole shifts"))
+  func `customers who were turned away are no saving`() throws {
     var postmortem = try judge("0 payment timeout 3s, 0 worker threads 8, 5 restart lb1", in: "slow-provider")
     postmortem.finish()
     #expect(postmortem.decisions.last?.effect?.verdict == .hurt, postmortem.explanation)
   }
 
-  @Test(.long) func `making buyers wait is a cost, though their requests succeed`() throws {
+  @Test(.tooSlowForCI("plays and rates whole shifts"))
+  func `making buyers wait is a cost, though their requests succeed`() throws {
     let script = "0 payment timeout 3s, 0 worker threads 8, 5 charge in checkout"
     let postmortem = try judge(script, in: "slow-provider")
     #expect(
       postmortem.decisions.last?.effect?.cost?.contains(Harm.slow.rawValue) == true, postmortem.explanation)
   }
 
-  @Test(.long) func `a rolling restart is one change, and so are a failover and its reversal`() throws {
+  @Test(.tooSlowForCI("plays and rates whole shifts"))
+  func `a rolling restart is one change, and so are a failover and its reversal`() throws {
     let script =
       "0 promote db1b, 10 rollback, 10 promote db1a, 21 drain web1, 24 restart web1, 31 restart web2"
     let decisions = try judge(script, in: "bad-config").decisions
@@ -160,7 +165,7 @@ import Testing
   }
 
   @Test(
-    .long,
+    .tooSlowForCI("plays and rates whole shifts"),
     arguments: [
       ("retry-storm", "0 tries 1, 0 restart {origin}", true), ("stale-server-list", "30 restart lb1", true),
       ("retry-storm", "0 skip expired on, 55 restart {origin}", false),
@@ -176,7 +181,8 @@ import Testing
       postmortem.shift.restoredSecond != nil && postmortem.rating.isPassing == passes, postmortem.explanation)
   }
 
-  @Test(.long) func `the handoff says what's left, and how much still fails`() throws {
+  @Test(.tooSlowForCI("plays and rates whole shifts"))
+  func `the handoff says what's left, and how much still fails`() throws {
     let handoffs = try ["0 {fix}, 0 tries 1", "0 skip expired on, 0 tries 1, 5 read from replicas"].map {
       try judge($0, in: "slow-primary", seed: 191)
     }
@@ -186,13 +192,14 @@ import Testing
     #expect(handoffs[1].shift.residualFailurePercent > 0)
   }
 
-  @Test(.long) func `a repair's safeguard has to stay on`() throws {
+  @Test(.tooSlowForCI("plays and rates whole shifts"))
+  func `a repair's safeguard has to stay on`() throws {
     let script = "0 idempotency keys on, 12 refund duplicates, 55 idempotency keys off"
     #expect(try !judge(script, in: "double-charges", seed: 15).rating.isPassing)
   }
 
   @Test(
-    .long,
+    .tooSlowForCI("plays and rates whole shifts"),
     arguments: [
       ("deep-health-check", "0 rollback, 30 fail open on"),
       ("retry-storm", "0 admit 25, 30 skip expired on, 45 admit 100"),

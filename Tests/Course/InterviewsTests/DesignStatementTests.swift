@@ -6,8 +6,9 @@ import Testing
 @testable import Interviews
 
 /// Breaks a running design, and checks what its diagram says against what really happened.
-@Suite struct DesignStatementTests {
-  @Test(.long, arguments: [0, 2]) func `every statement is true after every fault`(replicas: Int) throws {
+@Suite(.tooSlowForCI("simulates whole designs under faults"))
+struct DesignStatementTests {
+  @Test(arguments: [0, 2]) func `every statement is true after every fault`(replicas: Int) throws {
     let tickets = try brief("ticket-sales")
     let design = try tickets.design(changing: "shards: 1", "replicas us-east: \(replicas)")
     var start = TestRun(design, round: tickets.round.with(only: .nothing), seed: 0)
@@ -32,7 +33,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: briefIDs) func `every statement is true during a test`(id: String) throws {
+  @Test(arguments: briefIDs) func `every statement is true during a test`(id: String) throws {
     let brief = try brief(id)
     let design = try id == "news-feed" ? brief.design(changing: "delivery post: push") : brief.design()
     var run = TestRun(design, round: brief.round, seed: 0)

@@ -4,7 +4,8 @@ import Sampling
 import Testing
 
 /// Looks for ways to pass a brief without solving its problem.
-@Suite struct DifficultyTests {
+@Suite(.tooSlowForCI("load-tests many designs for each brief"))
+struct DifficultyTests {
   /// Cheap designs that were found by hand, as changes to the textbook ones.
   private static let leanDesigns = [
     "url-shortener": [
@@ -17,7 +18,6 @@ import Testing
   ]
 
   @Test(
-    .long,
     arguments: [
       ("cache", "url-shortener"), ("web asia", "url-shortener"), ("workers", "news-feed"),
       ("limit", "ticket-sales"), ("shards", "payments-ledger"), ("replicas", "payments-ledger"),
@@ -34,7 +34,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: briefIDs) func nothingPassesOnHalfTheBudget(id: String) throws {
+  @Test(arguments: briefIDs) func nothingPassesOnHalfTheBudget(id: String) throws {
     guard Sample.includes(.each(id)) else { return }
     let brief = try brief(id)
     let lean = try Design(lines: #require(Self.leanDesigns[id]), for: brief.round, from: brief.design())
@@ -47,7 +47,7 @@ import Testing
 
   /// Carries each reference design to the other briefs. Their own reference designs fill in the choices that
   /// it never had to make, such as their operations' paths.
-  @Test(.long, arguments: briefIDs) func noDesignPassesEveryBrief(id: String) throws {
+  @Test(arguments: briefIDs) func noDesignPassesEveryBrief(id: String) throws {
     let source = try brief(id)
     let others = try briefIDs.filter { $0 != id }.map(brief)
     let shared = Set(source.round.choices.map(\.id))

@@ -73,7 +73,8 @@ extension DesignReport {
     #expect(TestRun(Design(), round: round, seed: 0).deployment.episodes.map(\.disruption) == [.webCrash])
   }
 
-  @Test(.long) func `a design can't skip a failure by being too large to simulate`() throws {
+  @Test(.tooSlowForCI("load-tests a whole design"))
+  func `a design can't skip a failure by being too large to simulate`() throws {
     let feed = try brief("news-feed")
     let design = try feed.design(
       changing: "shards: 16", "web asia: 16", "replicas asia: 2", "replicas europe: 2", "replicas us-east: 1",
@@ -83,7 +84,8 @@ extension DesignReport {
     #expect(design.test(round, seed: 0).failures.contains { $0.id == "test" })
   }
 
-  @Test(.long) func `an affordable design with five copies of the data is tested to the end`() throws {
+  @Test(.tooSlowForCI("load-tests a whole design"))
+  func `an affordable design with five copies of the data is tested to the end`() throws {
     let ledger = try brief("payments-ledger")
     let design = try ledger.design(
       changing: "shards: 8", "web us-east: 3", "web us-west: 3", "replicas us-east: 1", "replicas us-west: 2")
@@ -92,7 +94,8 @@ extension DesignReport {
     #expect(run.blueprint.totalCost <= ledger.curveball.round.budget && !run.isCutShort)
   }
 
-  @Test(.long) func `workers that swamp the primaries get the blame, even once they've caught up`() throws {
+  @Test(.tooSlowForCI("load-tests a whole design"))
+  func `workers that swamp the primaries get the blame, even once they've caught up`() throws {
     let feed = try brief("news-feed")
     let design = try feed.design(changing: "shards: 8", "workers: 16", "path feed: primary")
     var run = TestRun(design, round: feed.round, seed: 0)
@@ -101,7 +104,8 @@ extension DesignReport {
     #expect(reasons.allSatisfy { $0.contains("16 workers") }, "\(reasons)")
   }
 
-  @Test(.long) func `workers aren't blamed for an overload of reads`() throws {
+  @Test(.tooSlowForCI("load-tests a whole design"))
+  func `workers aren't blamed for an overload of reads`() throws {
     let feed = try brief("news-feed")
     let design = try feed.design(changing: "workers: 16", "path feed: replica")
     let round = feed.round.with(only: .surge(endpoint: "feed", factor: 3, isHotKey: true))
@@ -132,7 +136,8 @@ extension DesignReport {
       try !report.finding(DesignReport.budgetID).reason.contains(/replica|failover|idempotency|without/))
   }
 
-  @Test(.long, arguments: briefIDs) func `a lighter load still passes`(id: String) throws {
+  @Test(.tooSlowForCI("load-tests every brief"), arguments: briefIDs)
+  func `a lighter load still passes`(id: String) throws {
     let brief = try brief(id)
     var round = brief.round
     round.requirements.removeAll { $0.kind == .throughput }
@@ -152,7 +157,7 @@ extension DesignReport {
   }
 
   @Test(
-    .long,
+    .tooSlowForCI("load-tests two designs per case"),
     arguments: [
       ("news-feed", "shards", 6, 8), ("news-feed", "workers", 4, 6), ("payments-ledger", "shards", 1, 3),
     ])
@@ -178,7 +183,8 @@ extension DesignReport {
     #expect(abs(lost - 2_000 * lag) <= 2 * 20, "\(finding.measured) in \(lag) s")
   }
 
-  @Test(.long) func `a shortener's limits still hold after a failover to its only replica, in Asia`() throws {
+  @Test(.tooSlowForCI("load-tests a whole design"))
+  func `a shortener's limits still hold after a failover to its only replica, in Asia`() throws {
     let shortener = try brief("url-shortener")
     let design = try shortener.design(changing: "replicas us-east: 0", "replicas europe: 0")
     var run = TestRun(design, round: shortener.round.with(only: .primaryCrash, .nothing, .nothing), seed: 0)
@@ -194,7 +200,9 @@ extension DesignReport {
   }
 
   /// Each active link misses about once per TTL, and Asia has 12,000 redirects a second.
-  @Test(.long, arguments: [(10_000.0, "30s", true), (10_000, "10s", false), (30_000, "30s", false)])
+  @Test(
+    .tooSlowForCI("load-tests a whole design"),
+    arguments: [(10_000.0, "30s", true), (10_000, "10s", false), (30_000, "30s", false)])
   func `a region needs a replica if over 5% of its reads miss`(links: Double, ttl: String, passes: Bool)
     throws
   {

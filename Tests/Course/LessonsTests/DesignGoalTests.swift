@@ -6,8 +6,9 @@ import Testing
 @testable import Lessons
 
 /// Checks that the course's design puzzles agree with the advice in their recaps.
-@Suite struct DesignGoalTests {
-  @Test(.long, arguments: Array(3...17) + [25, 47, 64])
+@Suite(.tooSlowForCI("plays 18 designs and proves a lesson"))
+struct DesignGoalTests {
+  @Test(arguments: Array(3...17) + [25, 47, 64])
   func `any bucket count wins if it spreads well enough`(_ count: Int) throws {
     let lesson = try #require(parseLesson(lessonText("09-services-at-web-scale/65-resharding")).lesson)
     let goal = try #require(lesson.steps.flatMap(Page.pages).first { $0.goalID == "spread" }?.goal)
@@ -26,7 +27,7 @@ import Testing
   }
 
   /// `RegionFailoverTests` checks the recap's other claim, that such a pair never loses a write.
-  @Test(.long) func `failover between two copies wins, and its lesson proves what it can't survive`() throws {
+  @Test func `failover between two copies wins, and its lesson proves what it can't survive`() throws {
     let text = try lessonText("11-running-in-production/75-region-failover")
     let lesson = try #require(parseLesson(text).lesson)
     let findings = Proof.findings(for: lesson, seeds: 0..<1)

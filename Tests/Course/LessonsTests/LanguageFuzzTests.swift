@@ -10,7 +10,8 @@ import Testing
 
 /// Fuzzes every language that an untrusted file can contain with valid and nearly valid input from a grammar.
 /// No input may crash the program, and every error must point to a location in the input.
-@Suite struct LanguageFuzzTests {
+@Suite(.tooSlowForCI("parses nearly 100,000 random inputs"))
+struct LanguageFuzzTests {
   /// A random text generator. In a rule, `<name>` expands to one of that name's alternatives.
   private struct Grammar {
     let rules: [String: [String]]
@@ -115,7 +116,7 @@ import Testing
     return (lesson, scope, CommandText(roster: lesson.scenario.roster, schema: schema))
   }
 
-  @Test(.long) func `every condition either round-trips or is rejected with a location`() throws {
+  @Test func `every condition either round-trips or is rejected with a location`() throws {
     let (_, scope, _) = try Self.makeFixture()
     var random = Random(seed: 6, stream: "conditions")
     var counts = (parsed: 0, checked: 0)
@@ -139,7 +140,7 @@ import Testing
     #expect(counts.parsed > 25_000 && counts.checked > 2_500, "\(counts)")
   }
 
-  @Test(.long) func `every script line either round-trips or is rejected with a location`() throws {
+  @Test func `every script line either round-trips or is rejected with a location`() throws {
     let (_, _, commands) = try Self.makeFixture()
     var random = Random(seed: 6, stream: "scripts")
     var acceptedCount = 0
@@ -166,7 +167,7 @@ import Testing
     #expect(acceptedCount > 8_000, "\(acceptedCount)")
   }
 
-  @Test(.long) func `every recording either round-trips or is rejected with a location`() throws {
+  @Test func `every recording either round-trips or is rejected with a location`() throws {
     let (lesson, _, _) = try Self.makeFixture()
     var random = Random(seed: 6, stream: "recordings")
     let run = Run(
@@ -205,7 +206,7 @@ import Testing
     #expect(acceptedCount > 100, "\(acceptedCount)")
   }
 
-  @Test(.long) func `every generated lesson is either accepted or rejected with a location`() throws {
+  @Test func `every generated lesson is either accepted or rejected with a location`() throws {
     var random = Random(seed: 6, stream: "lessons")
     let header = "---\nid: x\ntitle: X\nchapter: 1\nminutes: 5\n---\n\n## a · A\nSome words.\n"
     let scenario = "```scenario\nsystem heartbeat-failover\nnodes n1 n2 n3\nclient west near n1\n```\n"

@@ -5,7 +5,8 @@ import TestSupport
 import Testing
 
 /// Fuzzes the lesson parser with randomly edited copies of the sample lessons.
-@Suite struct LessonFuzzTests {
+@Suite(.tooSlowForCI("parses 200 mutants of each sample"))
+struct LessonFuzzTests {
   private static let junk = [
     "(", ")", "\"", "```", "---", "## x · Y", "->", "{", "}", "**", "- [x]", "1e999", "not ", "in_run(", "%",
     "\\",
@@ -35,7 +36,7 @@ import Testing
     return String(characters)
   }
 
-  @Test(.long, arguments: SampleLesson.allCases)
+  @Test(arguments: SampleLesson.allCases)
   func `mutated lessons never crash the parser`(_ sample: SampleLesson) throws {
     let text = Array(try sample.text())
     var random = Random(seed: 2_026, stream: sample.id)

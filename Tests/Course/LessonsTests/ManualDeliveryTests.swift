@@ -3,7 +3,8 @@ import Sampling
 import Testing
 
 /// Tests a goal that depends on the order in which the learner delivers messages.
-@Suite struct ManualDeliveryTests {
+@Suite(.tooSlowForCI("runs full proofs of a lesson"))
+struct ManualDeliveryTests {
   private static func text(_ solution: String) -> String {
     """
     ---
@@ -39,7 +40,7 @@ import Testing
     """
   }
 
-  @Test(.long) func `only the right delivery order reaches the goal`() throws {
+  @Test func `only the right delivery order reaches the goal`() throws {
     let correctOrder = [3, 1, 2].map { "at 1s deliver n1>n2 datagram#\($0)" }.joined(separator: "\n")
     let (parsed, problems) = parseLesson(Self.text(correctOrder))
     let findings = Proof.findings(for: try #require(parsed, "\(problems)"))

@@ -5,9 +5,10 @@ import Testing
 
 @testable import Lessons
 
-@Suite struct PossibleResultsTests {
+@Suite(.tooSlowForCI("solves every puzzle in the course"))
+struct PossibleResultsTests {
   /// Otherwise, the player would refuse an honest recording from release 1.0.
-  @Test(.long) func `a recording of any puzzle's solution is accepted as a win`() throws {
+  @Test func `a recording of any puzzle's solution is accepted as a win`() throws {
     var confirmedCount = 0
     for lesson in courseLessons {
       for puzzle in lesson.puzzles {

@@ -150,7 +150,7 @@ import Testing
       failures: [("goal tcp: is already reached at the start", "")]),
   ]
 
-  @Test(.long, arguments: mutants)
+  @Test(.tooSlowForCI("proves a lesson per mistake"), arguments: mutants)
   func `a planted mistake is the only failure`(_ mutant: Mutant) throws {
     var text = try mutant.sample.text()
     for (old, new) in mutant.changes {
@@ -180,7 +180,8 @@ import Testing
     #expect(Proof.findings(for: lesson, seeds: 0..<2).filter { !$0.holds }.map(\.line).contains(line))
   }
 
-  @Test(.long) func `a proof that exceeds its event budget stops and names the step`() throws {
+  @Test(.tooSlowForCI("simulates up to the event limit"))
+  func `a proof that exceeds its event budget stops and names the step`() throws {
     let text = try SampleLesson.failover.text().replacing(
       "until 12s\n```\n```watch", with: "until 1d\n```\n```watch")
     let lesson = try #require(parseLesson(text).lesson)
@@ -192,7 +193,8 @@ import Testing
   }
 
   /// The same limit applies during play, so that a lesson can't hang the program.
-  @Test(.long) func `a run that exceeds the event limit also stops during play`() throws {
+  @Test(.tooSlowForCI("simulates up to the event limit"))
+  func `a run that exceeds the event limit also stops during play`() throws {
     let text = try SampleLesson.failover.text().replacing(
       "until 12s\n```\n```watch", with: "until 1d\n```\n```watch"
     ).replacing("set heartbeat 200ms", with: "set heartbeat 10ms")
@@ -205,7 +207,8 @@ import Testing
     #expect(session.now < Instant(microseconds: 43_200_000_000))
   }
 
-  @Test(.long) func `proofs are deterministic`() throws {
+  @Test(.tooSlowForCI("proves a lesson twice"))
+  func `proofs are deterministic`() throws {
     let lesson = try SampleLesson.failover.lesson()
     #expect(Proof.findings(for: lesson, seeds: 0..<2) == Proof.findings(for: lesson, seeds: 0..<2))
   }

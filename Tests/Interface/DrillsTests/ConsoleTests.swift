@@ -86,7 +86,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: alertIDs)
+  @Test(.tooSlowForCI("opens every incident"), arguments: alertIDs)
   func `every cause of an alert gets the same console, which never names it`(alertID: String) throws {
     var outlines: Set<[String]> = []
     for id in try #require(Self.incidents.alert(alertID)).causes {
@@ -224,7 +224,8 @@ import Testing
     #expect(try open(incident, drill.record.lines).duty.shift.moves.map(\.action) == [action.id])
   }
 
-  @Test(.long) func `only the first attempt counts`() throws {
+  @Test(.tooSlowForCI("plays whole shifts"))
+  func `only the first attempt counts`() throws {
     let incident = try incident("retry-storm")
     var drill = try open(incident)
     let truth = incident.truth

@@ -73,7 +73,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: SavedFile.allCases, seeds)
+  @Test(.tooSlowForCI("relaunches the app for each damaged file"), arguments: SavedFile.allCases, seeds)
   func `a damaged file is kept and reported, and the learner can carry on`(_ file: SavedFile, seed: UInt64)
     throws
   {

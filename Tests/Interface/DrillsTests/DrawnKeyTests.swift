@@ -11,7 +11,8 @@ import Testing
 @testable import Drills
 
 /// Every key that's drawn can be pressed and clicked, and does what its label says, or says why it can't.
-@Suite struct DrawnKeyTests {
+@Suite(.tooSlowForCI("tries the keys on every kind of screen"))
+struct DrawnKeyTests {
   private static let sizes = [Size(80, 24), Size(140, 40), Size(200, 60)]
 
   private let home = DrillHome()
@@ -60,7 +61,7 @@ import Testing
     return app
   }
 
-  @Test(.long) func `in the menu`() throws {
+  @Test func `in the menu`() throws {
     var app = makeApp()
     try audit(&app, "", after: ["", "?", "esc tab", "tab", "tab", "tab / r a f t"])
     try app.press("esc")
@@ -68,7 +69,7 @@ import Testing
     try audit(&app, "(the recap of split-brain)", after: [""])
   }
 
-  @Test(.long) func `in a test`() throws {
+  @Test func `in a test`() throws {
     var app = makeApp()
     try audit(&app, "", after: ["o", "enter", "down", "q"])
     try app.press("esc")
@@ -76,14 +77,14 @@ import Testing
     try audit(&app, "(after the test's questions)", after: [""])
   }
 
-  @Test(.long) func `on each kind of page in a lesson`() throws {
+  @Test func `on each kind of page in a lesson`() throws {
     for (step, keys) in [("carts", [""]), ("see", ["", "down", "enter"]), ("recap", ["", "r", "r"])] {
       var app = try openLesson(at: step)
       try audit(&app, "learn split-brain --step \(step)", after: keys, waits: true)
     }
   }
 
-  @Test(.long) func `among a lesson's pointers to other lessons`() throws {
+  @Test func `among a lesson's pointers to other lessons`() throws {
     var app = makeApp()
     try app.open(lesson: "cap-theorem", step: "recap")
     try app.press("pgdn pgdn")
@@ -91,7 +92,7 @@ import Testing
     try audit(&app, "learn cap-theorem --step recap", after: ["", "D", "p a x o s"])
   }
 
-  @Test(.long) func `in each state of a puzzle`() throws {
+  @Test func `in each state of a puzzle`() throws {
     let command = "learn split-brain --step hook"
     var app = try openLesson(at: "hook")
     try audit(&app, command, after: ["", "space"], waits: true)
@@ -102,26 +103,26 @@ import Testing
     #expect(app.play?.lesson?.taskState == .done)
   }
 
-  @Test(.long) func `in a puzzle that's running, or showing its solution`() throws {
+  @Test func `in a puzzle that's running, or showing its solution`() throws {
     var app = try openLesson(at: "break")
     try audit(&app, "learn split-brain --step break", after: ["space", "H", "H H", "H", "esc"])
     #expect(app.play?.isShowingSolution == true)
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names) func `in free play`(_ system: String) throws {
+  @Test(arguments: Catalog.netsplit.names) func `in free play`(_ system: String) throws {
     guard Sample.includes(.example(system, of: ["dynamo", "clock-sync"])) else { return }
     var app = try openFreePlay(system)
     for _ in 0..<10 { app.tick(.milliseconds(200)) }
     try audit(&app, "play \(system)", after: ["", "space m"])
   }
 
-  @Test(.long) func `in free play's menus and dialogs`() throws {
+  @Test func `in free play's menus and dialogs`() throws {
     var app = try openFreePlay("heartbeat-failover")
     let keys = ["space c", "x", "esc p 2", "enter E", "esc ?", "esc a", "esc w", "esc 2 v"]
     try audit(&app, "play heartbeat-failover", after: keys)
   }
 
-  @Test(.long) func `in the story and its explanation`() throws {
+  @Test func `in the story and its explanation`() throws {
     var app = try openFreePlay("heartbeat-failover")
     let command = "play heartbeat-failover"
     try audit(&app, command, after: ["E 1", "tab up up"], waits: true)
@@ -131,7 +132,7 @@ import Testing
     #expect(app.play?.isExplaining == true)
   }
 
-  @Test(.long) func `in the space-time diagram and the events`() throws {
+  @Test func `in the space-time diagram and the events`() throws {
     var app = try openFreePlay("heartbeat-failover")
     try app.press("space")
     for line in ["seek 1s", "crash n1", "seek 2s", "view space-time"] {
@@ -142,13 +143,13 @@ import Testing
     try audit(&app, "play heartbeat-failover (in the events, with a filter)", after: [""])
   }
 
-  @Test(.long) func `in the player`() throws {
+  @Test func `in the player`() throws {
     var app = makeApp()
     try audit(&app, "", after: ["shift-tab enter", "right right", "R", "enter enter right"])
     #expect((app.screen as? ReplayScreen)?.replayed is ReplayedComparison)
   }
 
-  @Test(.long) func `on call`() throws {
+  @Test func `on call`() throws {
     var app = makeApp()
     try app.open(.new(DrillRecord(.onCall, subject: "errors", seed: 1)))
     try audit(&app, "oncall errors --seed 1", after: ["esc c", "a", "esc / x", "esc g enter", "1 1 down"])
@@ -158,7 +159,7 @@ import Testing
     #expect(app.drill?.result != nil)
   }
 
-  @Test(.long) func `in an interview`() throws {
+  @Test func `in an interview`() throws {
     var app = makeApp()
     let path = home.folder + "/notes.brief.md"
     try InterviewTests.text.write(toFile: path, atomically: true, encoding: .utf8)

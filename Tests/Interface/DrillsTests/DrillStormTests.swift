@@ -9,7 +9,8 @@ import Testing
 @testable import App
 
 /// Sends random keys, clicks, pastes and resizes to the real drills.
-@Suite struct DrillStormTests {
+@Suite(.tooSlowForCI("plays drills with random input"))
+struct DrillStormTests {
   private static let sizes = [
     Size(80, 24), Size(80, 24), Size(1, 1), Size(3, 40), Size(200, 2), Size(40, 12), Size(160, 45),
   ]
@@ -18,7 +19,7 @@ import Testing
     .pageDown, .home, .end, .character("1"), .paste("12\nrestart web1\u{1B}é"),
   ]
 
-  @Test(.long, arguments: DrillRecord.Kind.allCases, 1...Sample.depth(1, sweep: 20))
+  @Test(arguments: DrillRecord.Kind.allCases, 1...Sample.depth(1, sweep: 20))
   func `no input crashes a drill, and its record resumes`(_ kind: DrillRecord.Kind, seed: Int) throws {
     let home = DrillHome()
     let library = home.library()

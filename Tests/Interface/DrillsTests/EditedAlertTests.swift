@@ -7,7 +7,8 @@ import Sampling
 import Testing
 
 /// Grades an incident after its alert has gained a cause, which changes what the student's seed picks.
-@Suite struct EditedAlertTests {
+@Suite(.tooSlowForCI("plays and grades an incident"))
+struct EditedAlertTests {
   private let home = DrillHome()
   private let id = DrillID(.onCall, "pager")
 
@@ -42,7 +43,7 @@ import Testing
   }
 
   /// A student who adds or removes causes in their own copy hands in the same file, so it can't earn points.
-  @Test(.long) func `a pass on another cause is flagged, and still counts on its own version`() throws {
+  @Test func `a pass on another cause is flagged, and still counts on its own version`() throws {
     let edited = try library(causes: "bad-config stale-server-list")
     let alert = try #require(IncidentLibrary(library: edited).alert(id.subject))
     let new = try assignment(in: edited)

@@ -13,7 +13,8 @@ func pieces(of text: String, after opening: String, upTo closing: Character) -> 
 }
 
 /// Exports each lesson, challenge and example of the course once, and inspects its films and its page.
-@Suite struct CourseSiteTests {
+@Suite(.tooSlowForCI("exports the course's website"))
+struct CourseSiteTests {
   private static let headers = Studio.library.entries.compactMap(\.header)
   private static let challenges = Studio.library.challenges
   private static let ids = headers.map(\.id) + challenges.map(\.id)
@@ -33,19 +34,19 @@ func pieces(of text: String, after opening: String, upTo closing: Character) -> 
       + challenges.map { "challenges/\($0.id).html" }
       + sharedPages.flatMap { anchors(in: $0.text, at: $0.path) })
 
-  @Test(.long) func `the links of the shared pages resolve`() {
+  @Test func `the links of the shared pages resolve`() {
     #expect(Self.sharedPages.count == 8 + Manual.names.count)
     for page in Self.sharedPages { expectLinksToResolve(in: page.text, at: page.path) }
   }
 
-  @Test(.long) func `a track's own test has a question from each section, and its challenges`() throws {
+  @Test func `a track's own test has a question from each section, and its challenges`() throws {
     let test = try #require(Self.trackTest)
     let page = try #require(Self.sharedPages.first { $0.path.hasSuffix(".test.html") }).text
     #expect(pieces(of: page, after: "<fieldset", upTo: ">").count == test.sections.count)
     #expect(test.challenges.allSatisfy { page.contains("challenges/\($0.content.id).html") })
   }
 
-  @Test(.long, arguments: ids)
+  @Test(arguments: ids)
   func `every lesson exports with all its scenes, runs, solutions, values and links`(_ id: String) throws {
     guard Sample.includes(.example(id, of: Sample.every(15, of: Self.ids))) else { return }
     let lesson = try Studio.library.lesson(id)
@@ -68,7 +69,7 @@ func pieces(of text: String, after opening: String, upTo closing: Character) -> 
     try expectProse(of: pages, in: text)
   }
 
-  @Test(.long, arguments: Studio.library.examples.map(\.id))
+  @Test(arguments: Studio.library.examples.map(\.id))
   func `every example opens at the moment that it describes, and ends with a closing caption`(_ id: String)
     throws
   {

@@ -23,11 +23,13 @@ import Testing
     #expect(number(late.field("recs", "busy")) <= 2)
   }
 
-  @Test(.long) func `tolerated faults never violate a guarantee`() throws {
+  @Test(.tooSlowForCI("simulates many random faults"))
+  func `tolerated faults never violate a guarantee`() throws {
     #expect(try guaranteesViolatedUnderChaos(in: "api-gateway") == [])
   }
 
-  @Test(.long) func `chaos finds the shared pool and the missing timeout`() throws {
+  @Test(.tooSlowForCI("simulates many random faults"))
+  func `chaos finds the shared pool and the missing timeout`() throws {
     let withSharedPool = try guaranteesViolatedUnderChaos(
       in: "api-gateway", with: ["bulkhead": .bool(false)], kinds: [.crash])
     #expect(withSharedPool == ["no service starves another of threads"])

@@ -92,14 +92,13 @@ import Testing
 
   /// Failures this frequent and repairs this slow make losses measurable with only 160 photos.
   @Test(
-    .long,
+    .tooSlowForCI("simulates years of failures"),
     arguments: [
       Case(copies: 1, minFragments: 1, afr: 10, repairDays: 7, years: 5),
       Case(copies: 2, minFragments: 1, afr: 100, repairDays: 14, years: 8),
       Case(copies: 3, minFragments: 1, afr: 100, repairDays: 60, years: 8),
       Case(copies: 4, minFragments: 2, afr: 100, repairDays: 30, years: 8),
     ])
-
   func `the Markov chain predicts the losses in the simulation`(_ testCase: Case) throws {
     let script = """
       set copies \(testCase.copies)
@@ -123,7 +122,8 @@ import Testing
     #expect(abs(measured - expected) < 0.06, "lost \(measured), expected \(expected)")
   }
 
-  @Test(.long) func `fires destroy a single data center's photos at the expected rate`() throws {
+  @Test(.tooSlowForCI("simulates years of failures"))
+  func `fires destroy a single data center's photos at the expected rate`() throws {
     let script = "set datacenters 1\nset fire 5"
     let totalLosses = try (UInt64(1)...40).count { seed in
       metric("lost", in: try run(script, seed: seed, until: "60s")) == 160
@@ -164,7 +164,8 @@ import Testing
     }
   }
 
-  @Test(.long) func `tolerated faults never lose a photo or stall repairs permanently`() throws {
+  @Test(.tooSlowForCI("simulates many random faults"))
+  func `tolerated faults never lose a photo or stall repairs permanently`() throws {
     let failures = try violations([], kinds: nil, seeds: 0..<8)
     #expect(failures.isEmpty, "netsplit run durability --seed N --faults N --until 60s: \(failures)")
   }

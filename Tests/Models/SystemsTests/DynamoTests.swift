@@ -14,7 +14,8 @@ import Testing
 
   // MARK: The ring (4.2, 4.3)
 
-  @Test(.long) func `when a node leaves the ring, only its own keys move`() {
+  @Test(.tooSlowForCI("looks up 2,000 keys on two rings"))
+  func `when a node leaves the ring, only its own keys move`() {
     let nodes = (0..<10).map(NodeID.init)
     let fullRing = HashRing(nodes: nodes, virtualNodes: 64)
     let smallerRing = HashRing(nodes: Array(nodes.dropLast()), virtualNodes: 64)
@@ -42,10 +43,8 @@ import Testing
       })
   }
 
-  @Test(.long)
-  func `under faults, no acknowledged write is lost and a cart's homes converge`()
-    throws
-  {
+  @Test(.tooSlowForCI("simulates many random faults"))
+  func `under faults, no acknowledged write is lost and a cart's homes converge`() throws {
     #expect(try violations([], seeds: 0..<12) == [], "netsplit chaos dynamo --seeds 0...11")
     // Without handoff or anti-entropy, only the next request can bring a home up to date.
     let strict = try violations([("handoff", .bool(false))], seeds: 0..<6)

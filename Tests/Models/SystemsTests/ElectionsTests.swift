@@ -23,7 +23,7 @@ import Testing
     #expect(world.settingConflicts(assuming: [:]).count == 1)
   }
 
-  @Test(.long, arguments: ["bully", "ring"], [false, true])
+  @Test(.tooSlowForCI("simulates many random faults"), arguments: ["bully", "ring"], [false, true])
   func `the processes agree again after every fault`(_ algorithm: String, _ isVariant: Bool) throws {
     let violations = try guaranteesViolatedUnderChaos(
       in: "elections",

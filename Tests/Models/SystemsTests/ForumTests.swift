@@ -26,7 +26,7 @@ import Testing
     #expect(try play("forum", script, until: "4s").field("asia", "applied") == .clock([1, 1, 0]))
   }
 
-  @Test(.long, arguments: ["fifo", "causal"])
+  @Test(.tooSlowForCI("simulates many random faults"), arguments: ["fifo", "causal"])
   func `replicas converge after random faults`(_ delivery: String) throws {
     let violations = try guaranteesViolatedUnderChaos(
       in: "forum", with: ["token": .text("all"), "delivery": .text(delivery)], seeds: 0..<15)
@@ -101,7 +101,7 @@ import Testing
     ("all", "causal", Set(Consistency.allCases)),
   ]
 
-  @Test(.long, arguments: promises)
+  @Test(.tooSlowForCI("checks 30 histories per setting"), arguments: promises)
   func `the checkers confirm what each setting promises, and refute everything else`(
     _ token: String, _ delivery: String, _ holds: Set<Consistency>
   ) throws {
@@ -118,7 +118,8 @@ import Testing
     #expect(everViolated.union(holds) == Set(Consistency.allCases))
   }
 
-  @Test(.long) func `a short run reports exactly what the checkers find`() throws {
+  @Test(.tooSlowForCI("checks 150 histories"))
+  func `a short run reports exactly what the checkers find`() throws {
     var violationCount = 0
     for seed in UInt64(0)..<150 {
       let world = try randomRun(seed: seed, token: "off", delivery: "fifo", length: 24)

@@ -92,7 +92,8 @@ import Testing
 
   // MARK: Random faults
 
-  @Test(.long) func `tolerated faults never lose a record or leave a chunk under-replicated`() throws {
+  @Test(.tooSlowForCI("simulates many random faults"))
+  func `tolerated faults never lose a record or leave a chunk under-replicated`() throws {
     let chaos = Chaos(try Catalog.netsplit.entry(named: "gfs"), until: Instant(microseconds: 60_000_000))
     for seed in UInt64(0)..<8 {
       let verdict = RunVerdict(of: chaos.play(try chaos.plan(seed), seed: seed).world, requiresProgress: true)

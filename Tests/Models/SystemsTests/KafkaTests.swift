@@ -74,7 +74,7 @@ import Testing
 
   // MARK: Random faults
 
-  @Test(.long, arguments: UInt64(0)..<4)
+  @Test(.tooSlowForCI("simulates 12 seconds of traffic per seed"), arguments: UInt64(0)..<4)
   func `a key's records stay in order on a lossy network, and the backlog clears`(_ seed: UInt64) throws {
     let script = """
       workload every 150ms
@@ -101,7 +101,8 @@ import Testing
       })
   }
 
-  @Test(.long) func `wiping a broker's disk loses records only without broker epochs`() throws {
+  @Test(.tooSlowForCI("simulates a busy cluster twice"))
+  func `wiping a broker's disk loses records only without broker epochs`() throws {
     let entry = try Catalog.netsplit.entry(named: "kafka")
     #expect(entry.schema.guarantees.survives.contains(.reimage))
     for isOn in [true, false] {
@@ -113,7 +114,7 @@ import Testing
     }
   }
 
-  @Test(.long)
+  @Test(.tooSlowForCI("simulates many random faults"))
   func `chaos finds violations with acks one and commit after, but not with the defaults`() throws {
     #expect(try chaosViolations([]) == [], "netsplit chaos kafka --seeds 0...9")
     let acksOne = try chaosViolations([.set(parameter: "acks", to: .text("one"))])

@@ -26,7 +26,8 @@ import Testing
     #expect(world.settingConflicts(assuming: [:]).contains { $0.contains(reason) })
   }
 
-  @Test(.long) func `no mix of chosen timestamps and restarts lets two in`() throws {
+  @Test(.tooSlowForCI("plays ten random schedules"))
+  func `no mix of chosen timestamps and restarts lets two in`() throws {
     for seed in UInt64(0)..<Sample.depth(10, sweep: 300) {
       var random = Random(seed: seed, stream: "moves")
       var script = "set timeout 200ms\nset hold 200ms\nlink all uniform 1ms 300ms\n"
@@ -41,14 +42,17 @@ import Testing
     }
   }
 
-  @Test(.long) func `the guarantees hold under every fault the system claims to survive`() throws {
+  @Test(.tooSlowForCI("simulates many random faults"))
+  func `the guarantees hold under every fault the system claims to survive`() throws {
     let chaos = Chaos(try Catalog.netsplit.entry(named: Self.system))
     for seed in UInt64(0)..<Sample.depth(20, sweep: 300) {
       #expect(try chaos.failure(of: seed)?.violation == nil, "netsplit chaos \(Self.system) --seeds \(seed)")
     }
   }
 
-  @Test(.long, arguments: [("silence", Value.text("consent")), ("catch_up", .bool(false))])
+  @Test(
+    .tooSlowForCI("simulates many random faults"),
+    arguments: [("silence", Value.text("consent")), ("catch_up", .bool(false))])
   func `chaos lets two in without a safeguard`(_ name: String, _ value: Value) throws {
     let entry = try Catalog.netsplit.entry(named: Self.system)
     let chaos = Chaos(entry, settings: [.set(parameter: name, to: value)])

@@ -6,7 +6,8 @@ import Testing
 @testable import Systems
 
 /// Tests the odds and the guarantees of `ProofOfWork`. Its scripted runs are in the scenario file.
-@Suite struct ProofOfWorkTests {
+@Suite(.tooSlowForCI("simulates 1,000 attacks, and runs chaos"))
+struct ProofOfWorkTests {
   private static let system = "proof-of-work"
 
   /// Stricter than the guarantee, which only breaks if a discarded block happens to hold a double spend.
@@ -35,7 +36,7 @@ import Testing
     return (didTie, !run.reversals.isEmpty)
   }
 
-  @Test(.long, arguments: [(30, 2, 0.184)] + Sample.depth([], sweep: [(30, 3, 0.079), (20, 1, 0.25)]))
+  @Test(arguments: [(30, 2, 0.184)] + Sample.depth([], sweep: [(30, 3, 0.079), (20, 1, 0.25)]))
   func `an attacker catches up as often as Nakamoto says`(share: Int, deficit: Int, odds: Double) throws {
     let count = Sample.depth(1_000, sweep: 20_000)
     let races = try (0..<count).map { try race(share: share, deficit: deficit, seed: UInt64($0)) }
@@ -70,11 +71,11 @@ import Testing
     return broken
   }
 
-  @Test(.long) func `the guarantees hold under every fault the system claims to survive`() throws {
+  @Test func `the guarantees hold under every fault the system claims to survive`() throws {
     #expect(try brokenGuarantees(under: nil) == [], "netsplit chaos proof-of-work")
   }
 
-  @Test(.long) func `chaos finds a double spend across a partition`() throws {
+  @Test func `chaos finds a double spend across a partition`() throws {
     // Few random partitions last long enough to confirm a payment at the usual pace.
     let fastBlocks = Command.set(parameter: "interval", to: .time(.milliseconds(500)))
     let entry = try Catalog.netsplit.entry(named: Self.system)
@@ -85,7 +86,7 @@ import Testing
       })
   }
 
-  @Test(.long) func `other faults can undo confirmed blocks, but the miners still converge`() throws {
+  @Test func `other faults can undo confirmed blocks, but the miners still converge`() throws {
     let broken = try brokenGuarantees(under: FaultKind.defaultKinds)
     #expect(broken.subtracting([ProofOfWork.finality]) == [Self.blockFinality])
   }

@@ -45,7 +45,9 @@ import Testing
     #expect(try term(of: "n2", in: world) <= 3)
   }
 
-  @Test(.long, arguments: [["prevote"], ["check_quorum"], ["prevote", "check_quorum"]], UInt64(0)..<3)
+  @Test(
+    .tooSlowForCI("simulates many random faults"),
+    arguments: [["prevote"], ["check_quorum"], ["prevote", "check_quorum"]], UInt64(0)..<3)
   func `random faults violate no guarantee`(_ settings: [String], _ seed: UInt64) throws {
     let chaos = Chaos(
       try Catalog.netsplit.entry(named: "raft"), until: Instant.zero + .seconds(60),

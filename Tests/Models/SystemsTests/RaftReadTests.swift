@@ -59,7 +59,7 @@ import Testing
     RaftNemesis(system: "raft", nodes: ["n1", "n2", "n3"], settings: settings, maxDriftPPM: maxDriftPPM)
   }
 
-  @Test(.long, arguments: [("confirmed", 800_000), ("lease", 200_000)])
+  @Test(.tooSlowForCI("tries 20 seeds per case"), arguments: [("confirmed", 800_000), ("lease", 200_000)])
   func `reads are linearizable under random faults`(_ mode: String, _ maxDriftPPM: Int) throws {
     let nemesis = nemesis("set reads \(mode)", maxDriftPPM: maxDriftPPM)
     for seed in 0..<UInt64(Sample.depth(20, sweep: 500)) {
@@ -68,7 +68,7 @@ import Testing
   }
 
   @Test(
-    .long,
+    .tooSlowForCI("searches up to 200 seeds"),
     arguments: [
       ("set reads local", 0), ("set noop off", 0), ("set reads lease\nset lease 400ms", 0),
       ("set reads lease", 800_000),

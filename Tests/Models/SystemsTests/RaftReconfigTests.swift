@@ -106,7 +106,7 @@ private let safetyNames = RaftReconfig.Store.safetyInvariants.map(\.name)
       settings: "set snapshot_after 8\n" + settings, changesMembership: true)
   }
 
-  @Test(.long, arguments: ["joint", "single"], ["on", "off"])
+  @Test(.tooSlowForCI("tries ten seeds per case"), arguments: ["joint", "single"], ["on", "off"])
   func `random changes and faults violate no guarantee`(_ method: String, _ learners: String) throws {
     let nemesis = nemesis("set change \(method)\nset learners \(learners)")
     var memberships: Set<String> = []
@@ -120,12 +120,13 @@ private let safetyNames = RaftReconfig.Store.safetyInvariants.map(\.name)
     #expect(memberships.count >= 5 && installCount >= 10, "the runs are too mild to prove anything")
   }
 
-  @Test(.long) func `random changes and faults expose the direct switch`() throws {
+  @Test(.tooSlowForCI("searches up to 200 seeds"))
+  func `random changes and faults expose the direct switch`() throws {
     let nemesis = nemesis("set change direct\nset learners off")
     #expect(try nemesis.exposes(safetyNames, seeds: 0..<200))
   }
 
-  @Test(.long, arguments: ["joint", "single"], UInt64(0)..<3)
+  @Test(.tooSlowForCI("simulates many random faults"), arguments: ["joint", "single"], UInt64(0)..<3)
   func `the cluster recovers from every fault that it claims to survive`(_ method: String, _ seed: UInt64)
     throws
   {

@@ -105,7 +105,7 @@ private let safetyNames = Raft.Store.safetyInvariants.map(\.name)
 
   // MARK: Clients (§8)
 
-  @Test(.long)
+  @Test(.tooSlowForCI("saturates clusters of several sizes"))
   func `a larger cluster has lower throughput, because the leader handles more replies`() throws {
     func throughput(of nodes: String) throws -> Int {
       let script = """
@@ -140,7 +140,8 @@ private let safetyNames = Raft.Store.safetyInvariants.map(\.name)
     return try world(script, until: end)
   }
 
-  @Test(.long, arguments: [(3, 500), (5, 250), (7, 167), (9, 125)])
+  @Test(
+    .tooSlowForCI("saturates clusters of several sizes"), arguments: [(3, 500), (5, 250), (7, 167), (9, 125)])
   func `at 1 ms per message, throughput is 1000 divided by the number of followers`(
     _ servers: Int, _ expected: Int
   ) throws {
@@ -279,7 +280,7 @@ extension Simulation<RaftWithLogs> {
     }.sorted()
   }
 
-  @Test(.long)
+  @Test(.tooSlowForCI("runs hundreds of elections"))
   func `5 ms of timeout jitter resolves most split votes, and 50 ms does so quickly`() throws {
     let with5ms = try downtimes(spread: .milliseconds(5), runs: 200)
     #expect((250...400).contains(with5ms[100]), "median \(with5ms[100]) ms; the paper reports 287 ms")
@@ -291,7 +292,8 @@ extension Simulation<RaftWithLogs> {
 }
 
 /// Tests Raft under random faults, both with every rule on and with one rule turned off.
-@Suite struct RaftChaosTests {
+@Suite(.tooSlowForCI("runs Raft under chaos on many seeds"))
+struct RaftChaosTests {
   private func chaos(_ settings: [(String, Value)] = [], kinds: [FaultKind]? = nil) throws -> Chaos {
     Chaos(
       try Catalog.netsplit.entry(named: "raft"), until: Instant.zero + .seconds(60),
@@ -299,7 +301,7 @@ extension Simulation<RaftWithLogs> {
   }
 
   /// With this seed, n1 is reelected and then receives a delayed reply from its first term.
-  @Test(.long)
+  @Test
   func `a heartbeat reply from an earlier term doesn't confirm a read`() throws {
     let failure = try chaos(kinds: [.duplicate, .reorder, .delay]).failure(of: 208)
     #expect(
@@ -307,7 +309,7 @@ extension Simulation<RaftWithLogs> {
       "reproduce: netsplit run raft --seed 208 --faults 208 --kinds duplicate,reorder,delay --until 60s")
   }
 
-  @Test(.long, arguments: UInt64(0)..<6)
+  @Test(arguments: UInt64(0)..<6)
   func `random faults violate no guarantee, and every history is linearizable`(_ seed: UInt64) throws {
     let failure = try chaos().failure(of: seed)
     #expect(
@@ -344,7 +346,7 @@ extension Simulation<RaftWithLogs> {
       seed: 2),
   ]
 
-  @Test(.long, arguments: disabledRules)
+  @Test(arguments: disabledRules)
   func `random faults expose each missing rule`(_ rule: DisabledRule) throws {
     let chaos = try chaos([(rule.name, rule.disabledValue)])
     var firstFailure: Chaos.FailingSeed?

@@ -6,7 +6,8 @@ import Testing
 
 /// Tests `ReplicatedRegister` against the papers it cites. Replicas are 20 ms apart, and each client is 1 ms
 /// from its replica: west uses n1, mid uses n2, and east uses n3.
-@Suite struct ReplicatedRegisterTests {
+@Suite(.tooSlowForCI("runs dozens of seeds under faults"))
+struct ReplicatedRegisterTests {
   // MARK: Under random faults
 
   private func chaos(_ settings: [Command], kinds: [FaultKind]? = nil) throws -> Chaos {
@@ -15,7 +16,7 @@ import Testing
       settings: settings, kinds: kinds)
   }
 
-  @Test(.long)
+  @Test
   func `in local mode, a running replica responds to every request it receives`()
     throws
   {
@@ -32,7 +33,7 @@ import Testing
     #expect(totalRequests > 500)
   }
 
-  @Test(.long) func `in local mode, only client guarantees are violated, and the replicas converge`() throws {
+  @Test func `in local mode, only client guarantees are violated, and the replicas converge`() throws {
     let chaos = try chaos([.set(parameter: "mode", to: .text("local"))])
     var guarantees: Set<String> = []
     for seed in UInt64(0)..<30 {
@@ -45,7 +46,7 @@ import Testing
     #expect(guarantees.contains(HistoryGuarantee.linearizable.summary))
   }
 
-  @Test(.long)
+  @Test
   func `histories are linearizable with write-back, but not without it`()
     throws
   {

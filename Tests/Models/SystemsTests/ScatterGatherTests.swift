@@ -50,7 +50,8 @@ import Testing
   // MARK: Tail latency
 
   /// 1 - 0.95^20 = 64%.
-  @Test(.long) func `with 20 servers that are slow 5% of the time, two thirds of searches are slow`() throws {
+  @Test(.tooSlowForCI("fans many searches out to every shard"))
+  func `with 20 servers that are slow 5% of the time, two thirds of searches are slow`() throws {
     let worlds = try (UInt64(1)...3).map { try searches("replicas 1", seed: $0) }
     let slow = worlds.map { percentage("slow", $0) }
     #expect(abs(mean(slow) - 64.2) < 5, "\(slow)")
@@ -59,8 +60,8 @@ import Testing
   }
 
   /// 1 - 0.99^100 = 63%.
-  @Test(.long) func `with 100 servers that are slow 1% of the time, two thirds of searches are slow`() throws
-  {
+  @Test(.tooSlowForCI("fans many searches out to every shard"))
+  func `with 100 servers that are slow 1% of the time, two thirds of searches are slow`() throws {
     let nodes = (1...100).map { "n\($0)" } + ["lb", "web", "query", "root", "rank"]
     let script = """
       nodes \(nodes.joined(separator: " "))
@@ -76,7 +77,8 @@ import Testing
   }
 
   /// Both replicas are slow 1 time in 400, and 1 - (399/400)^20 = 4.9%.
-  @Test(.long) func `hedging after 15 ms cuts slow searches to 5% at the cost of 5% more requests`() throws {
+  @Test(.tooSlowForCI("fans many searches out to every shard"))
+  func `hedging after 15 ms cuts slow searches to 5% at the cost of 5% more requests`() throws {
     let worlds = try (UInt64(1)...3).map { try searches("hedge 15ms", seed: $0) }
     let slow = worlds.map { percentage("slow", $0) }
     let extraLoad = worlds.map { percentage("extra_load", $0) }
@@ -85,19 +87,22 @@ import Testing
     #expect(worlds.allSatisfy { percentage("coverage", $0) == 100 })
   }
 
-  @Test(.long) func `hedging too early doubles the load, and hedging too late doesn't help`() throws {
+  @Test(.tooSlowForCI("fans many searches out to every shard"))
+  func `hedging too early doubles the load, and hedging too late doesn't help`() throws {
     #expect(percentage("extra_load", try searches("hedge 5ms", until: "1s")) > 95)
     #expect(percentage("slow", try searches("hedge 150ms", until: "2s")) > 50)
   }
 
   // MARK: Missing shards
 
-  @Test(.long) func `a short deadline keeps searches fast by skipping slow shards`() throws {
+  @Test(.tooSlowForCI("fans many searches out to every shard"))
+  func `a short deadline keeps searches fast by skipping slow shards`() throws {
     let world = try searches("replicas 1", "deadline 50ms")
     #expect(percentage("slow", world) == 0 && abs(percentage("coverage", world) - 95) < 2)
   }
 
-  @Test(.long) func `when a shard is down, the results omit its pages and say so`() throws {
+  @Test(.tooSlowForCI("fans many searches out to every shard"))
+  func `when a shard is down, the results omit its pages and say so`() throws {
     let unreplicated = try searches("replicas 1", "slow_once_in 0", then: "at 500ms crash n17", until: "2s")
     #expect(hits(unreplicated).first == "Missing answers" && hits(unreplicated).count == 5)
     let responses = unreplicated.history.compactMap(\.output?.description)
@@ -109,7 +114,8 @@ import Testing
     #expect(replicated.column("on", of: "hits").first == .text("n18") && percentage("slow", replicated) == 0)
   }
 
-  @Test(.long) func `a search that times out counts as slow`() throws {
+  @Test(.tooSlowForCI("fans many searches out to every shard"))
+  func `a search that times out counts as slow`() throws {
     let world = try searches("slow_once_in 0", then: "at 1s crash rank", until: "3s")
     #expect(percentage("slow", world) > 30)
     let timeouts = try #require(world.column("searches", of: "latencies").last)
@@ -118,13 +124,15 @@ import Testing
 
   // MARK: The classic bug
 
-  @Test(.long) func `without deduplication, two responses for one shard count as two shards`() throws {
+  @Test(.tooSlowForCI("fans many searches out to every shard"))
+  func `without deduplication, two responses for one shard count as two shards`() throws {
     #expect(try searches("hedge 5ms", until: "2s").violations == [])
     let world = try searches("hedge 5ms", "dedupe off", until: "2s")
     #expect(world.violations == ScatterGather.invariants.map(\.name))
   }
 
-  @Test(.long) func `chaos finds violations only without deduplication`() throws {
+  @Test(.tooSlowForCI("simulates many random faults"))
+  func `chaos finds violations only without deduplication`() throws {
     let entry = try Catalog.netsplit.entry(named: Self.system)
     func violations(_ settings: [Command], _ seeds: ClosedRange<UInt64>) throws -> [String] {
       let chaos = Chaos(entry, settings: settings)

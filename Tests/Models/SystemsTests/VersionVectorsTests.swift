@@ -82,7 +82,8 @@ import Testing
 
   // MARK: Under random faults
 
-  @Test(.long) func `under random faults, version vectors match the true causal history`() throws {
+  @Test(.tooSlowForCI("simulates many random faults"))
+  func `under random faults, version vectors match the true causal history`() throws {
     let chaos = try Self.chaos()
     var writes = 0
     var siblings = 0
@@ -138,7 +139,8 @@ import Testing
     }
   }
 
-  @Test(.long) func `both rules converge, but only Lamport timestamps lose writes`() throws {
+  @Test(.tooSlowForCI("simulates many random faults"))
+  func `both rules converge, but only Lamport timestamps lose writes`() throws {
     for rule in VersionVectors.Rule.allCases {
       let chaos = try Self.chaos(rule)
       var lostWrites = 0

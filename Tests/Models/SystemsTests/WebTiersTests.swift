@@ -166,7 +166,8 @@ import Testing
 }
 
 /// Checks the simulated queues against textbook results from queueing theory.
-@Suite struct WebTiersTheoryTests {
+@Suite(.tooSlowForCI("needs many requests for its averages to settle"))
+struct WebTiersTheoryTests {
   /// Returns the mean time from request to response, excluding 2 ms of network latency, as a multiple of the
   /// 20 ms mean service time.
   private func meanSojournTime(
@@ -203,7 +204,6 @@ import Testing
 
   /// With one worker, W = 1 / (mu - lambda). With more, the waiting time follows from the Erlang C formula.
   @Test(
-    .long,
     arguments: [
       (workers: 1, rate: 25, expected: 2.0), (2, 50, 1.3333), (2, 80, 2.7778), (3, 120, 2.0787),
       (5, 200, 1.5541),
@@ -217,7 +217,7 @@ import Testing
   }
 
   /// At 80% load, four workers with one queue are M/M/4, and four servers chosen at random are each M/M/1.
-  @Test(.long) func `one large server responds faster than small ones with the same capacity`() throws {
+  @Test func `one large server responds faster than small ones with the same capacity`() throws {
     let large = try meanSojournTime("set workers 4", rate: 160, seconds: 200)
     let small = try meanSojournTime("set policy random", web: 4, rate: 160, seconds: 200)
     #expect(abs(large - 1.7455) < 0.25 && abs(small - 5) < 0.75, "\(large) and \(small)")
@@ -225,7 +225,6 @@ import Testing
 
   /// Each worker serves 50 pages per second, and a server with w workers costs w(w + 1) / 2 coins.
   @Test(
-    .long,
     arguments: [(servers: 1, workers: 4, cost: 10), (2, 2, 6), (2, 3, 12), (4, 1, 4), (3, 2, 9), (5, 1, 5)])
   func `after a crash, throughput is the demand or the survivors' capacity`(
     _ servers: Int, _ workers: Int, _ cost: Int
@@ -245,7 +244,7 @@ import Testing
 
   /// In the limit of many servers at 80% load, the sojourn time is 5 with one random choice and 1.9474 with
   /// two. With 50 servers it's slightly higher.
-  @Test(.long) func `two random choices match the supermarket model`() throws {
+  @Test func `two random choices match the supermarket model`() throws {
     let twoChoices = try meanSojournTime("set policy two_choices", web: 50, rate: 2_000, seconds: 10)
     #expect(abs(twoChoices - 1.9474) < 0.15, "\(twoChoices)")
     let leastConnections = try meanSojournTime(
@@ -253,7 +252,7 @@ import Testing
     #expect(leastConnections < twoChoices, "\(leastConnections)")
   }
 
-  @Test(.long) func `one random choice performs like independent M/M/1 queues`() throws {
+  @Test func `one random choice performs like independent M/M/1 queues`() throws {
     let random = try meanSojournTime("set policy random", web: 10, rate: 250, seconds: 60)
     #expect(abs(random - 2) < 0.2, "\(random)")
     // Round-robin spaces out each server's requests more evenly than random choice does.

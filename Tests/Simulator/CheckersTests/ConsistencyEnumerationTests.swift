@@ -42,9 +42,8 @@ private func firstDiscrepancy(_ history: History, _ passCounts: inout [Consisten
   return nil
 }
 
-@Test(.long, arguments: 1...4) func `every checker agrees with its definition on all small histories`(
-  size: Int
-) throws {
+@Test(.tooSlowForCI("enumerates every small history"), arguments: 1...4)
+func `every checker agrees with its definition on all small histories`(size: Int) throws {
   let operations = ["wx1", "wx2", "rx-", "rx1", "rx2", "wy1", "wy2", "ry-", "ry1", "ry2"]
   let processPatterns: [String] =
     switch size {
@@ -111,7 +110,8 @@ private func randomHistory(_ seed: UInt64) -> History {
   return history
 }
 
-@Test(.long) func `every checker agrees with its definition on random histories`() throws {
+@Test(.tooSlowForCI("brute-forces 1,500 histories"))
+func `every checker agrees with its definition on random histories`() throws {
   var passCounts: [Consistency: Int] = [:]
   let count = Sample.depth(1_500, sweep: 6_000)
   for seed in 1...UInt64(count) {

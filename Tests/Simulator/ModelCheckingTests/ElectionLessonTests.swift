@@ -30,12 +30,13 @@ import Testing
     }
   }
 
-  @Test(.long) func `the pseudocode elects one leader per term`() throws {
+  @Test(.tooSlowForCI("explores an election's state space"))
+  func `the pseudocode elects one leader per term`() throws {
     #expect(try mostLeadersInOneTerm(following: pseudocode) == 1)
   }
 
   @Test(
-    .long,
+    .tooSlowForCI("explores an election's state space"),
     arguments: [
       ("save the term and the vote in one atomic write\n    lower:", "lower:"),
       ("save the term and the vote in one atomic write\n    restart", "restart"),
@@ -49,7 +50,8 @@ import Testing
     #expect(try mostLeadersInOneTerm(following: pseudocode.replacing(right, with: wrong)) == 2)
   }
 
-  @Test(.long) func `every server but the leader always has an election timer`() throws {
+  @Test(.tooSlowForCI("explores an election's state space"))
+  func `every server but the leader always has an election timer`() throws {
     func canLoseTimer(_ text: String) throws -> Bool {
       // Granting a vote restarts the timer too, so one candidate has to be refused for its short log.
       ElectionModel(code: try ElectionPseudocode(text), timeouts: 2, crashes: 1, logLengths: [1, 1, 0])

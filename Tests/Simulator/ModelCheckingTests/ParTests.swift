@@ -11,7 +11,8 @@ import Testing
 /// A challenge has a clock, and the search doesn't, so the search can only rule out whole kinds of move. What
 /// it leaves is enumerated on the real simulation and judged by the challenge's own goal. Those moves are
 /// tried at the start, after every event, and a microsecond before every event, but not at other times.
-@Suite struct ParTests {
+@Suite(.tooSlowForCI("searches exhaustively for shorter solutions"))
+struct ParTests {
   /// Checks that no sequence of fewer than par moves wins by `seconds`.
   private func expectNoShortcut(in id: String, by seconds: Int, moves: (any World) -> [Fault]) throws {
     let lesson = try lesson(id)
@@ -54,20 +55,20 @@ import Testing
 
   /// Losses, partitions and crashes without a restart only keep messages from arriving. Paxos has endless
   /// runs, so that half of the argument covers only 18 steps, with no retries (or one, in a sweep).
-  @Test(.long) func `selling the house twice takes more than a crash and a restart`() throws {
+  @Test func `selling the house twice takes more than a crash and a restart`() throws {
     let search = try problem("paxos", ["set persists accepted"], steps: 18, timers: Sample.depth(0, sweep: 1))
     #expect(solve(search).counterexample == nil)
     try expectNoShortcut(in: "sold-twice", by: 15) { reboots(.plain, in: $0) }
   }
 
   /// Without a wipe and a restart, the ring survives any losses and a reboot, for ten firings of its timers.
-  @Test(.long) func `a second token takes more than a wipe and a restart`() throws {
+  @Test func `a second token takes more than a wipe and a restart`() throws {
     #expect(solve(try problem("token-ring", steps: 100, timers: 10, crashes: 1)).counterexample == nil)
     try expectNoShortcut(in: "one-token-too-many", by: 6) { reboots(.wipe, in: $0) }
   }
 
   /// This goal depends on time, so every allowed move is enumerated, except wipes, which lose at once.
-  @Test(.long) func `no two moves keep the money from Ben`() throws {
+  @Test func `no two moves keep the money from Ben`() throws {
     try expectNoShortcut(in: "paid-but-not-received", by: 5) { world in
       world.inFlightMessages.map { .drop($0.name) }
         + world.roster.ids.flatMap { [Fault.crash($0, .plain), .restart($0)] }
@@ -75,7 +76,7 @@ import Testing
   }
 
   /// So does this one. The moves are all the ways to put the nodes and clients on two sides.
-  @Test(.long) func `no single partition goes unnoticed`() throws {
+  @Test func `no single partition goes unnoticed`() throws {
     try expectNoShortcut(in: "nobody-notices", by: 10) { world in
       let ids = world.roster.ids
       return (1..<1 << (ids.count - 1)).map { mask in
@@ -84,7 +85,7 @@ import Testing
     }
   }
 
-  @Test(.long) func `no two lost messages make a read go back in time`() throws {
+  @Test func `no two lost messages make a read go back in time`() throws {
     try expectNoShortcut(in: "now-you-see-it", by: 5) { $0.inFlightMessages.map { .drop($0.name) } }
   }
 }

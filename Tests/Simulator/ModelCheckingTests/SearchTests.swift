@@ -48,7 +48,8 @@ private struct Enumeration {
 }
 
 @Suite struct SearchTests {
-  @Test(.long) func `the search finds the same violations as plain enumeration, as early`() throws {
+  @Test(.tooSlowForCI("explores whole state spaces"))
+  func `the search finds the same violations as plain enumeration, as early`() throws {
     let localRequests = ["set mode local", "op n1 write k a", "op n2 read k"]
     let cases = [
       (try problem("token-ring", nodes: 2, steps: 6, timers: 3, crashes: 1), false),
@@ -118,7 +119,8 @@ private struct Enumeration {
     }
   }
 
-  @Test(.long) func `nodes with equal keys have equal successors`() throws {
+  @Test(.tooSlowForCI("explores whole state spaces"))
+  func `nodes with equal keys have equal successors`() throws {
     try compareRandomWalks(of: TokenRing.self, ["op n2 use", "op n3 use"])
     try compareRandomWalks(of: Paxos.self, ["set persists nothing"])
     try compareRandomWalks(of: Paxos.self, ["set adopt off"])
@@ -164,7 +166,8 @@ private struct Enumeration {
     }
   }
 
-  @Test(.long) func `bounds that leave no room for a system's normal work don't pass`() throws {
+  @Test(.tooSlowForCI("explores whole state spaces"))
+  func `bounds that leave no room for a system's normal work don't pass`() throws {
     let cases: [(SearchProblem, Search.Shortfall)] = [
       (try problem("paxos", ["set adopt off"], steps: 12), .unfinishedRequests),
       (try problem("paxos", nodes: 6, ["set adopt off"]), .unfinishedRequests),
@@ -179,7 +182,7 @@ private struct Enumeration {
     }
   }
 
-  @Test(.long, arguments: Catalog.netsplit.searchableNames)
+  @Test(.tooSlowForCI("explores whole state spaces"), arguments: Catalog.netsplit.searchableNames)
   func `the default bounds are long enough`(_ system: String) throws {
     var search = Search(try problem(system))
     if case .holds = search.run() {} else { Issue.record("it should pass") }

@@ -7,14 +7,15 @@ import Testing
 @testable import ModelChecking
 
 /// Checks what the lesson on testing says about `chaos` and `search`, which `prove` can't run.
-@Suite struct TestingLessonTests {
+@Suite(.tooSlowForCI("runs 1,000 seeds and exhaustive searches"))
+struct TestingLessonTests {
   private let text: String
 
   init() throws {
     text = try TextFile(reading: root + "/lessons/11-running-in-production/76-testing.lesson.md").text
   }
 
-  @Test(.long) func `a thousand random runs miss the forgotten promise, but not the forgotten vote`() throws {
+  @Test func `a thousand random runs miss the forgotten promise, but not the forgotten vote`() throws {
     func failingSeed(persisting choice: String) throws -> UInt64? {
       let setting = Command.set(parameter: "persists", to: .text(choice))
       let chaos = Chaos(try Catalog.netsplit.entry(named: "paxos"), settings: [setting])
@@ -24,7 +25,7 @@ import Testing
     #expect(try failingSeed(persisting: "nothing") != nil, "netsplit chaos paxos --set persists=nothing")
   }
 
-  @Test(.long) func `the lesson plays the search's counterexample`() throws {
+  @Test func `the lesson plays the search's counterexample`() throws {
     let problem = try problem("paxos", ["set persists accepted"], crashes: 1)
     let steps = try #require(solve(problem).counterexample).steps
     #expect(text.contains("\(steps.count) steps"))
@@ -35,7 +36,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: [4, 8, 12, 16]) func `the lesson's state counts are real`(_ steps: Int) throws {
+  @Test(arguments: [4, 8, 12, 16]) func `the lesson's state counts are real`(_ steps: Int) throws {
     let (counterexample, stateCount) = solve(
       try problem("paxos", steps: steps, crashes: 1), mayBeTooShort: true)
     #expect(counterexample == nil)

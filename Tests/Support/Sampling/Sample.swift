@@ -3,8 +3,9 @@ import Testing
 
 /// Decides which cases run, and reports the others as skipped.
 ///
-/// The quick tests leave out whatever is marked `.long`. A long run goes wide: it adds those, with a sample
-/// of their slowest cases. `Tests/Scripts/sweep` goes deep: it runs every case, with many more seeds.
+/// The quick tests leave out whatever is marked `.long` or `.tooSlowForCI`. A long run goes wide: it adds
+/// those, with a sample of their slowest cases. `Tests/Scripts/sweep` goes deep: it runs every case, with
+/// many more seeds.
 package enum Sample {
   /// One of a test's arguments, with the rule that decides whether it's in the sample.
   package enum Case {
@@ -56,7 +57,7 @@ package enum Sample {
   /// `NETSPLIT_CASE=NAME` asks for just one case, and `NETSPLIT_SYSTEMS=A,B` for the cases of some systems.
   package static func includes(_ testCase: Case) -> Bool {
     let isIncluded = testCase.isRequested ?? (isSweep || testCase.isSampled)
-    if let test = Test.current { CaseLog.record(test, case: testCase.name, didRun: isIncluded) }
+    if let test = Test.current { CaseLog.record(test, case: testCase.name, as: isIncluded ? .ran : .skipped) }
     if isIncluded { return true }
     // The runner prints nothing for a canceled case, and can't cancel one at all before Swift 6.3.
     print("➜ Skipped. To run it, set NETSPLIT_CASE='\(testCase.name)'")

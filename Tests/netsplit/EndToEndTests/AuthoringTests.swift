@@ -5,7 +5,8 @@ import Testing
 
 /// `netsplit new`, which creates lessons and systems from templates.
 @Suite struct AuthoringTests {
-  @Test(.long) func `the lesson template passes check and prove for every system`() throws {
+  @Test(.tooSlowForCI("proves a lesson for every system"))
+  func `the lesson template passes check and prove for every system`() throws {
     let program = try Program()
     let systems = try program.run("systems").outputLines.map { String($0.prefix { $0 != " " }) }
     #expect(systems.count >= 3)
@@ -59,7 +60,7 @@ import Testing
 
   /// The template is in the catalog, so everything that other tests verify about it also holds for the copy.
   @Test(
-    .long,
+    .tooSlowForCI("sets up a checkout per case"),
     arguments: [
       ("ant", "Ant"), ("my-token-ring", "MyTokenRing"),
       ("a-system-with-the-longest-of-ids", "ASystemWithTheLongestOfIds"),
@@ -114,7 +115,8 @@ import Testing
     }
   }
 
-  @Test(.long) func `a new system needs a checkout and a valid, unused name`() throws {
+  @Test(.tooSlowForCI("launches netsplit for each bad name"))
+  func `a new system needs a checkout and a valid, unused name`() throws {
     let program = try Program()
     let folder = try makeCheckout(in: program)
     for (name, code, message) in [

@@ -4,7 +4,8 @@ import TestSupport
 import Testing
 
 /// Malformed input files must produce exit status 65 and a clear error, never a crash or a hang.
-@Suite struct BadInputTests {
+@Suite(.tooSlowForCI("launches netsplit for every bad file and subcommand"))
+struct BadInputTests {
   /// A kind of file that netsplit reads.
   enum Kind: String, CaseIterable, Sendable {
     case lesson, script, recording
@@ -166,7 +167,7 @@ import Testing
       kinds: [.recording]),
   ]
 
-  @Test(.long, arguments: corruptions)
+  @Test(arguments: corruptions)
   func `an invalid file is rejected with the location of the error`(_ corruption: Corruption) throws {
     let program = try Program()
     for kind in corruption.kinds {
@@ -180,7 +181,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: Kind.allCases)
+  @Test(arguments: Kind.allCases)
   func `empty, binary and oversized files are rejected`(_ kind: Kind) throws {
     let program = try Program()
     let validBytes = Data(try kind.validText().utf8)
@@ -198,7 +199,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: Kind.allCases)
+  @Test(arguments: Kind.allCases)
   func `a truncated file never causes a crash`(_ kind: Kind) throws {
     let program = try Program()
     let bytes = Data(try kind.validText().utf8)

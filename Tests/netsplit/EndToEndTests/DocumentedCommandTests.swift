@@ -7,7 +7,7 @@ import Testing
 /// Types the commands that the guides and the help show, in order, in an empty folder.
 @Suite struct DocumentedCommandTests {
   @Test(
-    .long,
+    .tooSlowForCI("runs every command in the guides"),
     arguments: [
       "README.md", "lessons/README.md", "lessons/on-call/README.md", "lessons/interviews/README.md",
     ])

@@ -5,7 +5,8 @@ import TestSupport
 import Testing
 
 /// `netsplit on-call` and `netsplit interview`, with the project's own alerts and briefs.
-@Suite(.timeLimit(.minutes(10))) struct DrillCommandTests {
+@Suite(.tooSlowForCI("plays drills in the real program"), .timeLimit(.minutes(10)))
+struct DrillCommandTests {
   private let home: Home
 
   init() throws { home = try Home(["NETSPLIT_LESSONS": Program.lessonsFolder]) }
@@ -20,7 +21,7 @@ import Testing
     return result.output
   }
 
-  @Test(.long) func `an incident resumes, and nothing names its cause before the diagnosis`() throws {
+  @Test func `an incident resumes, and nothing names its cause before the diagnosis`() throws {
     let folder = "state/netsplit/recordings"
     let file = "$(ls -t \(folder)/*.netsplit | head -1)"
     var earlier = try run("on-call timeouts --seed 1 --plain", ["wait 2", "services", "changes", "quit"])
@@ -42,8 +43,7 @@ import Testing
     try CourseProgress(parsing: run("progress export")).drills.attempts
   }
 
-  @Test(.long) func `incidents and interviews move to another machine with the rest of the progress`() throws
-  {
+  @Test func `incidents and interviews move to another machine with the rest of the progress`() throws {
     try run("on-call timeouts --seed 1 --plain", ["wait 1"])
     try run("interview url-shortener --plain", Array(repeating: "next", count: 8))
     try run("progress export mine")
@@ -55,7 +55,6 @@ import Testing
   }
 
   @Test(
-    .long,
     arguments: [
       ("on-call", "on-call/retry-storm.incident.md", "wait 1"),
       ("interview", "interviews/url-shortener.brief.md", "1"),
@@ -75,7 +74,7 @@ import Testing
     #expect(try attempts().dropFirst() == [attempt])
   }
 
-  @Test(.long, arguments: [("on-call", "wait 1"), ("interview", "1")])
+  @Test(arguments: [("on-call", "wait 1"), ("interview", "1")])
   func `a home that can't be written to is explained in words`(_ kind: String, _ move: String) throws {
     // Permissions wouldn't stop root.
     _ = try home.write("state", "in the way")
@@ -86,7 +85,7 @@ import Testing
     #expect(!(result.output + result.errors).contains("Cocoa"))
   }
 
-  @Test(.long) func `an assigned interview is graded by replaying it`() throws {
+  @Test func `an assigned interview is graded by replaying it`() throws {
     _ = try home.write("week.txt", "netsplit assignment 1\nname week\ninterview url-shortener\n")
     let command = "assignment week.txt url-shortener --id ada --plain"
     #expect(try run(command, ["1", "quit"]).contains("unfinished"))

@@ -50,7 +50,8 @@ import Testing
     #expect(try home.recording().contains(" crash boston\n"))
   }
 
-  @Test(.long, arguments: sizes) func `a lesson with requests can be completed`(_ size: Size) throws {
+  @Test(.tooSlowForCI("takes a whole lesson at each size"), arguments: sizes)
+  func `a lesson with requests can be completed`(_ size: Size) throws {
     let (pty, home, lesson) = try open(.greeting, size)
     try pty.press(":pause\r")
     try pty.speedUp()
@@ -79,7 +80,8 @@ import Testing
     try quitAndVerify(pty, home)
   }
 
-  @Test(.long, arguments: sizes) func `a lesson about single messages can be completed`(_ size: Size) throws {
+  @Test(.tooSlowForCI("takes a whole lesson at each size"), arguments: sizes)
+  func `a lesson about single messages can be completed`(_ size: Size) throws {
     let (pty, home, lesson) = try open(.numbers, size)
     try pty.choose(lesson.correctOption("predict p1"))
     try pty.type("++", until: "Speed x")
@@ -107,7 +109,8 @@ import Testing
     try quitAndVerify(pty, home)
   }
 
-  @Test(.long, arguments: sizes) func `a lesson with a partition can be completed`(_ size: Size) throws {
+  @Test(.tooSlowForCI("takes a whole lesson at each size"), arguments: sizes)
+  func `a lesson with a partition can be completed`(_ size: Size) throws {
     let (pty, home, lesson) = try open(.failover, size)
     try pty.speedUp()
     try pty.choose(lesson.correctOption("predict p1"))

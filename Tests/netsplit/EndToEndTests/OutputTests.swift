@@ -29,7 +29,9 @@ import Testing
     "help run",
   ]
 
-  @Test(.long, .enabled(if: isLinux, "needs /dev/full"), arguments: subcommands)
+  @Test(
+    .tooSlowForCI("launches every subcommand twice"), .enabled(if: isLinux, "needs /dev/full"),
+    arguments: subcommands)
   func `every subcommand exits with a one-line error if it cannot write its output`(_ subcommand: String)
     throws
   {
@@ -43,7 +45,7 @@ import Testing
   }
 
   /// Some service managers start their children with SIGPIPE ignored, so we test that too.
-  @Test(.long, arguments: ["", "trap '' PIPE; "])
+  @Test(.tooSlowForCI("launches several subcommands per case"), arguments: ["", "trap '' PIPE; "])
   func `a subcommand exits quietly when its output pipe is closed`(_ setup: String) throws {
     let program = try ProgressCommandTests.makeProgram()
     for subcommand in [
@@ -93,7 +95,8 @@ import Testing
 
   // MARK: Saved progress and recordings
 
-  @Test(.long) func `netsplit never claims to have saved progress when it did not`() throws {
+  @Test(.tooSlowForCI("launches a lesson repeatedly"))
+  func `netsplit never claims to have saved progress when it did not`() throws {
     let program = try Program()
     let blockingFile = try program.write("file", "in the way")
     let command = "printf 'next\\nquit\\n' | netsplit learn what-is-a-distributed-system --plain"

@@ -34,7 +34,8 @@ import Testing
     return try program.run(arguments)
   }
 
-  @Test(.long) func `every recommended command ends the way its lesson says`() throws {
+  @Test(.tooSlowForCI("runs every command that lessons recommend"))
+  func `every recommended command ends the way its lesson says`() throws {
     let commands = try recommendedCommands()
     #expect(commands == Set(Self.exitCodes.keys))
     for command in commands.sorted() {
@@ -43,7 +44,8 @@ import Testing
     }
   }
 
-  @Test(.long) func `the search that passes Paxos fails each broken version of it`() throws {
+  @Test(.tooSlowForCI("searches each version of Paxos"))
+  func `the search that passes Paxos fails each broken version of it`() throws {
     let searches = try recommendedCommands().filter { $0.hasPrefix("search paxos") && !$0.contains("--set") }
     try #require(!searches.isEmpty)
     for search in searches.sorted() {

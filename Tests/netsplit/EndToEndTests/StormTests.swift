@@ -4,9 +4,11 @@ import TestSupport
 import Testing
 
 /// Runs one trial of each part of the `Tests/Scripts/storm` stress test.
-@Suite(.enabled(if: isLinux, "Tests/Scripts/storm needs /proc and GNU coreutils"))
+@Suite(
+  .tooSlowForCI("runs six stress tests on the real program"),
+  .enabled(if: isLinux, "Tests/Scripts/storm needs /proc and GNU coreutils"))
 struct StormTests {
-  @Test(.long, arguments: ["kills", "keys", "drills", "files", "plans", "pairs"])
+  @Test(arguments: ["kills", "keys", "drills", "files", "plans", "pairs"])
   func `netsplit survives a stress test`(_ part: String) throws {
     let script = projectRoot.appending(path: "Tests/Scripts/storm").path
     let storm = try ProcessRun(

@@ -33,7 +33,8 @@ import Testing
   ].filter { isLinux || $0.name != DirectColorTerminfo.name }  // RGB colors need ncurses 6.1.
   static let traits = VirtualTerminal.Traits(background: "rgb:0000/0000/0000", supportsSync: true)
 
-  @Test(.long, arguments: kinds) func `drawing, keys and resizing work`(_ kind: Kind) throws {
+  @Test(.tooSlowForCI("starts a session per kind of terminal"), arguments: kinds)
+  func `drawing, keys and resizing work`(_ kind: Kind) throws {
     let pty = try kind.makeHome().launch(["play", "udp-and-tcp", "--idle"], traits: Self.traits)
     try pty.wait(forText: "Press Space to play")
     #expect(pty.screen.reportsMouse == kind.hasMouse)
@@ -72,7 +73,7 @@ import Testing
     var testDescription: String { "\(self)" }
   }
 
-  @Test(.long, arguments: kinds, ExitMethod.allCases)
+  @Test(.tooSlowForCI("starts a session per terminal and exit"), arguments: kinds, ExitMethod.allCases)
   func `every way of exiting restores the terminal`(_ kind: Kind, _ method: ExitMethod) throws {
     let (shell, modes) = try kind.makeHome().launchFromShell(
       "play udp-and-tcp --idle", then: method == .suspend ? "; echo stopped; read go; fg" : "",
@@ -154,7 +155,7 @@ import Testing
     ThemeCase(flag: "light", configuration: "dark", background: "rgb:0000/0000/0000", isLight: true),
   ]
 
-  @Test(.long, arguments: themes)
+  @Test(.tooSlowForCI("starts a session per theme"), arguments: themes)
   func `the theme comes from the option, the config, the terminal or COLORFGBG, in that order`(
     _ theme: ThemeCase
   ) throws {
@@ -192,7 +193,8 @@ import Testing
     }
   }
 
-  @Test(.long) func `a flood of mouse and resize events draws few frames and leaves no artifacts`() throws {
+  @Test(.tooSlowForCI("sends hundreds of events to a terminal"))
+  func `a flood of mouse and resize events draws few frames and leaves no artifacts`() throws {
     let home = try Home()
     let (shell, modes) = try home.launchFromShell("play heartbeat-failover --idle", traits: Self.traits)
     try shell.wait(forText: "Press Space to play")
@@ -240,7 +242,8 @@ import Testing
     #expect(shell.screen.unrestoredState == [] && !shell.screen.isOnAlternateScreen && shell.modes == modes)
   }
 
-  @Test(.long) func `a stalled terminal blocks neither the run nor input`() throws {
+  @Test(.tooSlowForCI("waits on a stalled terminal"))
+  func `a stalled terminal blocks neither the run nor input`() throws {
     let home = try Home()
     let pty = try home.launch(["play", "heartbeat-failover", "--idle"], size: Size(200, 60))
     try pty.type(":speed 1\r", until: "Speed x1:")

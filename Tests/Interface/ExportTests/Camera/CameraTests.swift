@@ -17,7 +17,7 @@ import Testing
     try Footage(playground: Catalog.netsplit.entry(named: system), experiment: experiment, until: end)
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.tooSlowForCI("exports every system"), arguments: Catalog.netsplit.names)
   func `every system exports in every format, and to the same bytes every time`(_ system: String) throws {
     var camera = Camera()
     camera.speed = .realTime
@@ -32,7 +32,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.tooSlowForCI("exports every system"), arguments: Catalog.netsplit.names)
   func `the page for a 30-second run is under 1 MB`(_ system: String) throws {
     guard Sample.includes(.example(system, of: ["raft", "dynamo", "web-tiers", "swim"])) else { return }
     let footage = try Self.footage(system, until: Self.time(30_000))
@@ -51,7 +51,8 @@ import Testing
     #expect(film.frames.first?.instant == range.lowerBound && film.frames.last?.instant == range.upperBound)
   }
 
-  @Test(.long) func `an hour becomes a film of a watchable length`() throws {
+  @Test(.tooSlowForCI("films an hour-long run"))
+  func `an hour becomes a film of a watchable length`() throws {
     let footage = try Self.footage("token-ring", until: Self.time(3_600_000))
     let film = try Camera().film(footage, during: .zero...footage.end)
     #expect(film.duration < .seconds(70) && film.frames.count <= 2_400)

@@ -29,7 +29,8 @@ import Testing
     }
   }
 
-  @Test(.long) func `a scenario's clip tells only its captions, in about half a minute`() throws {
+  @Test(.tooSlowForCI("films a whole scenario"))
+  func `a scenario's clip tells only its captions, in about half a minute`() throws {
     let file = try #require(Studio.library.example("raft-figure-8")).file(systems: .netsplit)
     let camera = Camera(size: Size(80, 24))
     let film = try ClipFilm(of: .footage(Footage(file), .whole), camera: camera, progress: nil).film

@@ -62,7 +62,9 @@ import Testing
     #expect(try studio.fileNames == [])
   }
 
-  @Test(.long, arguments: ExportFormat.allCases.filter { !$0.needsFFmpeg })
+  @Test(
+    .tooSlowForCI("exports each format repeatedly"),
+    arguments: ExportFormat.allCases.filter { !$0.needsFFmpeg })
   func `hostile notes and names are harmless, and every export gives the same bytes`(_ format: ExportFormat)
     throws
   {

@@ -127,7 +127,8 @@ import Testing
     }
   }
 
-  @Test(.long) func `the list, the player and the subcommand export the same narrated attempts`() throws {
+  @Test(.tooSlowForCI("exports a sitting three ways"))
+  func `the list, the player and the subcommand export the same narrated attempts`() throws {
     let path = try record()
     let replay = try loader.recording(of: .file(path))
     try #require(replay.attempts.count == 2)
@@ -143,7 +144,8 @@ import Testing
     #expect(try studio.fileNames.map { try studio.read($0) == PlayerPage(film).html } == [true, true, true])
   }
 
-  @Test(.long) func `every classic failure plays, in its lesson's picture`() throws {
+  @Test(.tooSlowForCI("replays every classic failure"))
+  func `every classic failure plays, in its lesson's picture`() throws {
     let entries = try #require(list().menu.recordings?.entries)
     #expect(entries.count >= 3 && Studio.library.outline.problems.isEmpty)
     for entry in entries {

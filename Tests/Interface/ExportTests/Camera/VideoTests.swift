@@ -66,7 +66,7 @@ import Testing
     try expectNoTrace()
   }
 
-  @Test(.long, arguments: [SIGTERM, SIGHUP], ["", "--plain"])
+  @Test(.tooSlowForCI("starts a video export per case"), arguments: [SIGTERM, SIGHUP], ["", "--plain"])
   func `a signal also stops an export from inside a run`(signal: Int32, option: String) throws {
     let pty = try launch("play token-ring \(option)", sending: signal)
     try pty.wait(forText: "help")
@@ -82,7 +82,9 @@ import Testing
     #expect(try run.status == .exited(0) && studio.read("clip.gif") == "new\n", "\(run.errors)")
   }
 
-  @Test(.long, arguments: [(ExportFormat.gif, "gif"), (.mp4, "h264"), (.png, "png")])
+  @Test(
+    .tooSlowForCI("encodes and decodes with ffmpeg"),
+    arguments: [(ExportFormat.gif, "gif"), (.mp4, "h264"), (.png, "png")])
   func `each format decodes, lasts as long as the film, and shows its text`(
     format: ExportFormat, codec: String
   )

@@ -11,7 +11,8 @@ import Testing
 @Suite struct LayoutTests {
   private static var lesson: ScreenLayout.LessonSpace { .init() }
 
-  @Test(.long) func `panels are inside the screen and never overlap, at every size`() {
+  @Test(.tooSlowForCI("lays out thousands of sizes"))
+  func `panels are inside the screen and never overlap, at every size`() {
     let inspector = ScreenLayout.Companion(id: .inspector, space: .column(rows: 16), priority: .required)
     let history = ScreenLayout.Companion(id: .history, space: .standard)
     let longPage = ScreenLayout.LessonSpace(fits: { _ in false })

@@ -9,7 +9,8 @@ import Testing
 @testable import Stage
 
 /// Invariants of the cluster's panes across many sizes, themes and systems.
-@Suite struct PaneSweepTests {
+@Suite(.tooSlowForCI("draws every pane and system many times"))
+struct PaneSweepTests {
   /// Returns each pane in several states, for each hand-built screen.
   private static func panes(_ theme: Theme) -> [any Pane] {
     let screens = [ScreenFixture.all["election"], ScreenFixture.all["failover"], ScreenFixture.all["lane"]]
@@ -31,7 +32,7 @@ import Testing
     }
   }
 
-  @Test(.long) func `no pane crashes or draws out of bounds at any size`() {
+  @Test func `no pane crashes or draws out of bounds at any size`() {
     for pane in Self.panes(Theme()) {
       for width in [0, 1, 2, 3, 5, 8, 13, 20, 31, 45, 60, 78] {
         for height in [0, 1, 2, 3, 4, 5, 7, 9, 13, 22] {
@@ -45,7 +46,7 @@ import Testing
     }
   }
 
-  @Test(.long) func `the ASCII monochrome theme uses only ASCII and no colors`() {
+  @Test func `the ASCII monochrome theme uses only ASCII and no colors`() {
     for pane in Self.panes(Theme(.mono, glyphs: .ascii)) {
       for size in [Size(30, 8), Size(63, 19), Size(120, 40)] {
         var canvas = Canvas(size)
@@ -58,7 +59,7 @@ import Testing
     }
   }
 
-  @Test(.long) func `every system in the catalog can be drawn while it runs`() {
+  @Test func `every system in the catalog can be drawn while it runs`() {
     for entry in Catalog.netsplit.all {
       let description = entry.schema.description
       var world = entry.makeWorld(

@@ -9,7 +9,8 @@ import Testing
 @testable import Stage
 
 /// Draws every view across the range of terminal sizes, including absurdly small ones.
-@Suite struct ViewSweepTests {
+@Suite(.tooSlowForCI("draws every view at many sizes"))
+struct ViewSweepTests {
   /// Sizes from 0x0 up to the largest that is still too small to use. Only a sweep tests them all.
   static let tinySizes: [Size] = {
     var sizes = (0...12).flatMap { width in (0...5).map { Size(width, $0) } }
@@ -60,7 +61,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: ViewExamples.names) func `no view crashes or draws out of bounds`(_ name: String)
+  @Test(arguments: ViewExamples.names) func `no view crashes or draws out of bounds`(_ name: String)
     throws
   {
     let content = try ViewExamples.content(name, Size(100, 30))
@@ -80,7 +81,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: ViewExamples.names)
+  @Test(arguments: ViewExamples.names)
   func `every view draws a usable screen at every size`(_ name: String) throws {
     for size in Self.tinySizes + Self.boundarySizes {
       let content = try Self.cache.value(name)
@@ -100,7 +101,7 @@ import Testing
 
   private static let cache = ViewExampleCache()
 
-  @Test(.long) func `every glyph on the screen is one column wide`() throws {
+  @Test func `every glyph on the screen is one column wide`() throws {
     var scalars: Set<Unicode.Scalar> = []
     for name in ViewExamples.names {
       let content = try Self.cache.value(name)

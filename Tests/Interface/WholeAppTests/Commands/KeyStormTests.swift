@@ -14,7 +14,8 @@ import Testing
 /// Random keys quickly leave such a state, so they come in short bursts that each start from it again. After
 /// a crash, the last test case that started names the system and the state. To reproduce it, run
 /// `NETSPLIT_SWEEP=1 swift test --filter KeyStorm`.
-@Suite(.serialized) struct KeyStormTests {
+@Suite(.tooSlowForCI("tries keys in every edge case"), .serialized)
+struct KeyStormTests {
   enum State: CaseIterable {
     case nodesDown, clientsDown, noClients, nothingInFlight, longLists
   }
@@ -41,7 +42,7 @@ import Testing
   ]
   private static let sizes = [Size(80, 24), Size(80, 24), Size(40, 12), Size(160, 45)]
 
-  @Test(.long, arguments: cases)
+  @Test(arguments: cases)
   func `no key crashes the app in an edge-case state`(_ system: String, _ state: State) throws {
     guard Sample.includes(.each(system)) else { return }
     let initialPlay = try Self.play(system, in: state)

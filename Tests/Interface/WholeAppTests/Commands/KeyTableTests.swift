@@ -166,7 +166,8 @@ import Testing
 }
 
 /// Presses every key on every page of the sample lessons.
-@Suite struct KeysOnPagesTests {
+@Suite(.tooSlowForCI("tries every key on every sample page"))
+struct KeysOnPagesTests {
   static let size = Size(140, 40)
   static let otherKeys: [Key] = [.home, .end, .delete, .f(5), .f(12), .control("x"), .character("E")]
 
@@ -199,7 +200,7 @@ import Testing
     return pages
   }
 
-  @Test(.long, arguments: SampleLesson.allCases)
+  @Test(arguments: SampleLesson.allCases)
   func `every key has an effect or explains why not, and none crashes`(_ sample: SampleLesson) throws {
     let pages = try Self.pages(sample)
     #expect(pages.count >= 7)
@@ -227,7 +228,7 @@ import Testing
     return canvas
   }
 
-  @Test(.long, arguments: SampleLesson.allCases)
+  @Test(arguments: SampleLesson.allCases)
   func `the footer shows no key that would be refused`(_ sample: SampleLesson) throws {
     for screen in try Self.pages(sample) {
       // One cap can stand for several keys, like "up down".

@@ -6,7 +6,8 @@ import Testing
 @testable import App
 
 /// Tries every sequence of messages in the puzzles about logical clocks. `pq` is a message from p to q.
-@Suite struct ClockPuzzleTests {
+@Suite(.tooSlowForCI("searches the puzzles' possible moves"))
+struct ClockPuzzleTests {
   private func game(_ id: String, goal: String) throws -> HeadlessGame {
     let lesson = try AppFlowTests.Home().app().library.lesson(id)
     let puzzles = lesson.steps.flatMap { step in
@@ -30,7 +31,6 @@ import Testing
   }
 
   @Test(
-    .long,
     arguments: [
       ("lamport-clocks", "lead", 1, ["qr"]), ("lamport-clocks", "overtake", 2, ["pq qp", "rq qp"]),
       ("vector-clocks", "retrace", 2, ["qp pr"]), ("last-word", "last", 1, []),
@@ -40,7 +40,7 @@ import Testing
     #expect(try wins(game(id, goal: goal), limit: limit) == expected, "netsplit learn \(id)")
   }
 
-  @Test(.long) func `the last word can be gathered or relayed, but not scattered`() throws {
+  @Test func `the last word can be gathered or relayed, but not scattered`() throws {
     let ways = try wins(game("last-word", goal: "last"), limit: 2)
     #expect(ways.contains("pr qr") && ways.contains("rq qp") && !ways.contains("pq pr"), "\(ways)")
   }

@@ -20,7 +20,8 @@ import Testing
     try inspect(Self.library.lesson(id), isDiligent: true, sizes: [Size(80, 24)])
   }
 
-  @Test(.long, arguments: library.course.map(\.id), [true, false])
+  @Test(
+    .tooSlowForCI("inspects whole lessons, page by page"), arguments: library.course.map(\.id), [true, false])
   func `every page of a lesson passes inspection`(_ id: String, isDiligent: Bool) throws {
     let lesson = try Self.library.lesson(id)
     guard Sample.includes(.lesson(id, systems: lesson.scenarios.map(\.system.name))) else { return }

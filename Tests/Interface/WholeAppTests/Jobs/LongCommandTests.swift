@@ -20,7 +20,8 @@ import Workloads
 
   private func screen(_ play: PlayScreen) -> String { play.renderScreen().rows.joined(separator: "\n") }
 
-  @Test(.long) func `a long seek shows progress and ends in the same state as a direct advance`() throws {
+  @Test(.tooSlowForCI("simulates an hour twice"))
+  func `a long seek shows progress and ends in the same state as a direct advance`() throws {
     var play = try play("heartbeat-failover", "seek 1h")
     #expect(play.hasLongTask)
     play.advanceLongTask()
@@ -34,7 +35,8 @@ import Workloads
     #expect(play.world.digest == reference.world.digest)
   }
 
-  @Test(.long) func `Esc stops a seek and keeps the progress made so far`() throws {
+  @Test(.tooSlowForCI("runs a long seek"))
+  func `Esc stops a seek and keeps the progress made so far`() throws {
     var play = try play("heartbeat-failover", "seek 1h")
     for _ in 0..<3 { play.advanceLongTask() }
     _ = play.update(.character("c"))

@@ -230,7 +230,8 @@ import Testing
     #expect(rows.allSatisfy { $0.rejections.map(\.kind) == [.damaged] })
   }
 
-  @Test(.long) func `an endless run is cut off`() throws {
+  @Test(.tooSlowForCI("simulates up to the limit"))
+  func `an endless run is cut off`() throws {
     var submission = try work(as: "ada")
     var win = try #require(submission.wins.first)
     win.lines = win.lines.filter { !$0.contains("digest=") && !$0.contains("crash") } + ["80000s reached"]
@@ -269,7 +270,7 @@ import Testing
   ]
   private static let challengeIDs = AppFlowTests.Home().app().library.challenges.map(\.id)
 
-  @Test(.long, arguments: PlainLessonTests.lessonIDs)
+  @Test(.tooSlowForCI("solves and grades whole lessons"), arguments: PlainLessonTests.lessonIDs)
   func `a student who solves a lesson of the course gets full credit`(_ id: String) throws {
     guard Sample.includes(.example(id, of: Self.variedLessons)) else { return }
     let folder = projectRoot.path + "/lessons"
@@ -285,7 +286,7 @@ import Testing
     #expect(graded.scores[0].partCount == learner.run?.goalCount.total)
   }
 
-  @Test(.long, arguments: challengeIDs)
+  @Test(.tooSlowForCI("solves and grades challenges"), arguments: challengeIDs)
   func `a student who solves a challenge of the course gets full credit`(_ id: String) throws {
     guard Sample.includes(.example(id, of: [Self.challengeIDs[0]])) else { return }
     let folder = projectRoot.path + "/lessons"

@@ -46,7 +46,7 @@ import Testing
   @Test func `the course has lessons`() { #expect(Self.lessonIDs.count >= 3) }
 
   /// Every lesson runs at the narrowest width, where lines are most likely to overflow.
-  @Test(.long, arguments: lessonIDs, [20, 40, 72])
+  @Test(.tooSlowForCI("takes whole lessons at three widths"), arguments: lessonIDs, [20, 40, 72])
   func `a lesson can be finished, and prints only plain ASCII lines that fit the width`(
     _ id: String, _ width: Int
   ) throws {
@@ -85,7 +85,7 @@ import Testing
   }
 
   /// Samples two lessons except in a sweep, since the digest tests already cover every system.
-  @Test(.long, arguments: lessonIDs)
+  @Test(.tooSlowForCI("takes whole lessons twice"), arguments: lessonIDs)
   func `the same input produces the same transcript`(_ id: String) throws {
     guard Sample.includes(.example(id, of: Array(Self.lessonIDs.prefix(2)))) else { return }
     let learner = try Self.learner(ofCourseLesson: id)
@@ -352,9 +352,8 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: 1...3) func `hundreds of random lines never crash or overflow the width`(
-    _ seed: UInt64
-  ) throws {
+  @Test(.tooSlowForCI("types 900 random lines"), arguments: 1...3)
+  func `hundreds of random lines never crash or overflow the width`(_ seed: UInt64) throws {
     var random = Splitmix(seed)
     let ids = Self.lessonIDs
     let learner = try Self.learner(ofCourseLesson: ids[random.next(ids.count)])

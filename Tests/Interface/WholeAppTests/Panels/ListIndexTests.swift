@@ -32,7 +32,8 @@ import Testing
     }
   }
 
-  @Test(.long) func `a long table fills a very tall screen`() throws {
+  @Test(.tooSlowForCI("runs 220 commands"))
+  func `a long table fills a very tall screen`() throws {
     // In a window this narrow, a view has the screen to itself.
     var play = try PlayScreen.free("heartbeat-failover", Size(58, 236))
     for _ in 0..<220 { _ = play.run(line: "op west read cart") }

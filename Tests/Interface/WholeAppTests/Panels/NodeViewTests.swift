@@ -49,7 +49,7 @@ import Testing
     ["freeze n3", "thaw n3"],
   ]
 
-  @Test(.long, arguments: undetectableCommands, sizes)
+  @Test(.tooSlowForCI("compares every panel across runs"), arguments: undetectableCommands, sizes)
   func `runs that a node can't distinguish look identical in its view`(_ commands: [String], _ size: Size)
     throws
   {
@@ -82,7 +82,7 @@ import Testing
     Issue.record("\(label) at \(size.width)x\(size.height):\n\(differences.joined(separator: "\n"))")
   }
 
-  @Test(.long, arguments: undetectableCommands)
+  @Test(.tooSlowForCI("tries each key in each panel"), arguments: undetectableCommands)
   func `no key reveals anything that the node can't know`(_ commands: [String]) throws {
     let keys: [Key] = [
       .character("."), .character(","), .character("m"), .character("c"), .character("k"),
@@ -124,7 +124,9 @@ import Testing
     Issue.record("\(label) in plain mode:\n\((differences + additions).joined(separator: "\n"))")
   }
 
-  @Test(.long, arguments: undetectableCommands + [["freeze n3 for 1ms"]])
+  @Test(
+    .tooSlowForCI("compares every view across runs"),
+    arguments: undetectableCommands + [["freeze n3 for 1ms"]])
   func `no view and no line of plain mode reveals anything that the node can't know`(_ commands: [String])
     throws
   {
@@ -152,7 +154,7 @@ import Testing
     Self.expectSameTranscript(baseline, variant, ["status", "select n3"], "frozen")
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.tooSlowForCI("draws pairs of runs across the catalog"), arguments: Catalog.netsplit.names)
   func `an isolated node's diagram doesn't show whether the others are still running`(_ system: String)
     throws
   {

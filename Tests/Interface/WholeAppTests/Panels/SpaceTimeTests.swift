@@ -129,7 +129,9 @@ import Workloads
     }
   }
 
-  @Test(.long, arguments: ["heartbeat-failover", "replicated-kv", "raft-shaped"])
+  @Test(
+    .tooSlowForCI("compares every pair of events"),
+    arguments: ["heartbeat-failover", "replicated-kv", "raft-shaped"])
   func `causal order agrees with the engine's vector clocks`(_ name: String) throws {
     let entry =
       try Catalog.netsplit[name] ?? #require(
@@ -352,7 +354,8 @@ import Workloads
     #expect(play[SpaceTimePanel.self].selected?.node == NodeID(2))
   }
 
-  @Test(.long) func `the diagram never draws out of bounds at any size`() throws {
+  @Test(.tooSlowForCI("draws 600 diagrams"))
+  func `the diagram never draws out of bounds at any size`() throws {
     let play = try Self.scene(Size(140, 40))
     let world = play.world
     var state: UInt64 = 11
@@ -386,7 +389,8 @@ import Workloads
     }
   }
 
-  @Test(.long) func `random keys never crash the view`() throws {
+  @Test(.tooSlowForCI("presses 400 keys per size"))
+  func `random keys never crash the view`() throws {
     let keys = [
       "up", "down", "left", "right", "enter", "1", "2", "3", "tab", "v", ".", ",", "z", "c", "escape",
       "A", "I", "O", "L", "<", ">",
@@ -402,7 +406,8 @@ import Workloads
     }
   }
 
-  @Test(.long) func `a frame of a long run reads a bounded number of events`() throws {
+  @Test(.tooSlowForCI("builds a run of 40,000 steps"))
+  func `a frame of a long run reads a bounded number of events`() throws {
     let description = BenchmarkWorkload.raftShaped.system.schema.description
     var world = BenchmarkWorkload.raftShaped.system
       .makeWorld(Setup(seed: 1, roster: Roster(nodes: description.nodes, clients: description.clients)))

@@ -29,7 +29,7 @@ import Testing
       })
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.tooSlowForCI("plays experiments at two sizes"), arguments: Catalog.netsplit.names)
   func `every first experiment can be followed, and holds still`(_ system: String) throws {
     guard Sample.includes(.system(system)) else { return }
     let viewing = try Viewing(system)

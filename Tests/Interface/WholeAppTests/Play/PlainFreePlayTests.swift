@@ -18,7 +18,7 @@ import Testing
     return PlainLearner(app, width: 10_000)
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.tooSlowForCI("plays the catalog's systems"), arguments: Catalog.netsplit.names)
   func `every system answers each line briefly, and waits for the next`(_ system: String) throws {
     guard Sample.includes(.system(system)) else { return }
     let learner = try open(system)
@@ -184,7 +184,8 @@ import Testing
     #expect(learner.play?.session.branches.commands.isEmpty == true)
   }
 
-  @Test(.long) func `a very long wait stops early`() throws {
+  @Test(.tooSlowForCI("simulates up to the limit"))
+  func `a very long wait stops early`() throws {
     guard Sample.includes(.deep("long wait")) else { return }
     let learner = try open("raft")
     learner.type("traffic off")

@@ -98,10 +98,8 @@ import Testing
   }
 
   /// Each seed presses 2,000 keys, so a sweep presses 200,000.
-  @Test(.long, arguments: UInt64(1)...100)
-  func `random keys never crash the app, and its recordings replay identically`(
-    _ seed: UInt64
-  ) throws {
+  @Test(.tooSlowForCI("plays and replays random sessions"), arguments: UInt64(1)...100)
+  func `random keys never crash the app, and its recordings replay identically`(_ seed: UInt64) throws {
     guard Sample.includes(.example("\(seed)", of: ["1"])) else { return }
     let home = Home()
     var app = home.app()

@@ -11,10 +11,10 @@ import Testing
 @Suite struct FrameTests {
   private static let size = Size(120, 36)
 
-  @Test(.long, arguments: 1...Sample.depth(1, sweep: 3), [size, Size(200, 60)])
-  func `a cached frame matches one drawn from scratch`(
-    _ seed: UInt64, _ size: Size
-  ) throws {
+  @Test(
+    .tooSlowForCI("redraws after 300 random keys"), arguments: 1...Sample.depth(1, sweep: 3),
+    [size, Size(200, 60)])
+  func `a cached frame matches one drawn from scratch`(_ seed: UInt64, _ size: Size) throws {
     let home = AppFlowTests.Home()
     var app = home.app()
     var random = Splitmix(seed)

@@ -52,7 +52,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.tooSlowForCI("simulates each system's preview"), arguments: Catalog.netsplit.names)
   func `a small preview has few words, and none that collide`(_ name: String) throws {
     guard Sample.includes(.system(name)) else { return }
     var play = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
@@ -62,7 +62,7 @@ import Testing
     #expect(words.count <= 40 && board.map.defects == [], Comment(rawValue: Golden.text(board.canvas)))
   }
 
-  @Test(.long, arguments: ["left", "tab", "tab tab"])
+  @Test(.tooSlowForCI("simulates every preview in the menu"), arguments: ["left", "tab", "tab tab"])
   func `every lesson and system has a picture and its whole summary at 80x24`(_ keys: String) throws {
     let home = AppFlowTests.Home()
     var app = home.app()

@@ -15,7 +15,7 @@ import Testing
   }
 
   @Test(
-    .long,
+    .tooSlowForCI("searches the whole course per case"),
     arguments: [
       ("Lamport", "lamport-clocks"), ("idempotency", "idempotency"), ("quorum", "quorums"),
       ("two generals", "two-generals"),
@@ -27,7 +27,7 @@ import Testing
   }
 
   @Test(
-    .long,
+    .tooSlowForCI("searches the whole course per case"),
     arguments: [
       ("Berkeley's", "Berkeley algorithm", "clock-synchronization"),
       ("2PL", "two-phase locking", "isolation-levels"), ("3PC", "three-phase commit", "two-phase-commit"),

@@ -6,7 +6,8 @@ import Testing
 @testable import App
 
 /// Every goal is written for 80x24 and won there, so what that window shows is the state that it needs.
-@Suite struct GoalVisibilityTests {
+@Suite(.tooSlowForCI("draws the course's goals at several sizes"))
+struct GoalVisibilityTests {
   /// Something that 80x24 shows, and a bigger window doesn't.
   private struct Loss {
     let step: String?
@@ -36,7 +37,7 @@ import Testing
   private static let examples =
     ["paxos", "unreliable-networks", "leases-and-fencing", "truetime"] + knownLosses.map(\.id)
 
-  @Test(.long, arguments: (Lesson.allIDs + examples).uniqued())
+  @Test(arguments: (Lesson.allIDs + examples).uniqued())
   func `a bigger window shows all the state of a goal that 80x24 does`(_ id: String) throws {
     guard Sample.includes(.example(id, of: Self.examples)) else { return }
     let lesson = try AppFlowTests.Home().app().library.lesson(id)

@@ -24,7 +24,8 @@ import Testing
     }
   }
 
-  @Test(.long) func `free play offers every kind of figure that a lesson asks for`() throws {
+  @Test(.tooSlowForCI("visits every step of the course"))
+  func `free play offers every kind of figure that a lesson asks for`() throws {
     for lesson in try TextScenes.lessonPaths.map(TextScenes.lesson) {
       for step in lesson.steps {
         guard let topics = step.layout?.fields else { continue }
@@ -40,7 +41,8 @@ import Testing
   }
 
   @Test(
-    .long, arguments: try Catalog.netsplit.names.filter { try !PlayScreen.free($0).world.pictures.isEmpty })
+    .tooSlowForCI("draws each system's pictures"),
+    arguments: try Catalog.netsplit.names.filter { try !PlayScreen.free($0).world.pictures.isEmpty })
   func `each picture is clean, and differs from the others`(_ name: String) throws {
     guard Sample.includes(.system(name)) else { return }
     var play = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)

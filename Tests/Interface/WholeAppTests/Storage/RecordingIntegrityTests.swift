@@ -53,7 +53,9 @@ import Testing
 
   // MARK: Digests
 
-  @Test(.long, arguments: Catalog.netsplit.all.filter { $0.schema.nodeCountParameter != nil }.map(\.name))
+  @Test(
+    .tooSlowForCI("records and replays many systems"),
+    arguments: Catalog.netsplit.all.filter { $0.schema.nodeCountParameter != nil }.map(\.name))
   func `a run with a different node count replays in sync`(_ name: String) throws {
     let system = try Catalog.netsplit.entry(named: name)
     let setting = try #require(system.schema.nodeCountParameter)

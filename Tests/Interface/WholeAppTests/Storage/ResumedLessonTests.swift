@@ -57,7 +57,8 @@ import Testing
     #expect(app.play?.lesson?.learnerState.claims.count == 1)
   }
 
-  @Test(.long) func `labels and viewpoint use survive a rollover to a new recording file`() throws {
+  @Test(.tooSlowForCI("fills a recording to its limit"))
+  func `labels and viewpoint use survive a rollover to a new recording file`() throws {
     let home = Home()
     _ = try Self.resumed(home, after: ["label p 3 q 2 before", "node-view q", "node-view off"])
     let originalPath = try #require(home.files.listRecordings().first).path

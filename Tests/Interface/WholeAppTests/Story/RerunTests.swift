@@ -17,7 +17,8 @@ import Testing
     return told
   }
 
-  @Test(.long) func `a defense that was turned off gets no credit`() throws {
+  @Test(.tooSlowForCI("reruns a story for each what-if"))
+  func `a defense that was turned off gets no credit`() throws {
     let moves = ["2s crash n1", "3s partition n1 n2 | rest", "4s set spread 0s", "5s heal", "until 6s"]
     let rows = try #require(told("raft", moves.joined(separator: "\n")).explanation?.whatIfs?.rows)
     #expect(!rows.contains { $0.title == "Timeouts weren't randomized" })
@@ -30,7 +31,8 @@ import Testing
     #expect(run.explanation?.whatIfs?.defenses == [])
   }
 
-  @Test(.long) func `a safeguard that only postpones a breach is no fix`() throws {
+  @Test(.tooSlowForCI("reruns a story for each what-if"))
+  func `a safeguard that only postpones a breach is no fix`() throws {
     let run = try told(
       "proof-of-work", "0s set workload off", "0s set mining steady", "0s set attacker 60",
       "0s set confirmations 2",
@@ -76,7 +78,7 @@ import Testing
     #expect(CostAudit(repaired).checkRepairs(in: unrepaired, against: repaired.run).count == 1)
   }
 
-  @Test(.long, arguments: ["token-ring", "heartbeat-failover"])
+  @Test(.tooSlowForCI("tries 25 seeds per system"), arguments: ["token-ring", "heartbeat-failover"])
   func `random faults of every kind are never parted from their repairs`(_ system: String) throws {
     let pairs = [
       ("crash A", "restart A"), ("crash A wipe", "restart A"), ("freeze A", "thaw A"),

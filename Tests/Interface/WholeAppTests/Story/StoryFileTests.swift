@@ -43,7 +43,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.tooSlowForCI("reruns each system's stories"), arguments: Catalog.netsplit.names)
   func `the stories are as written, and true, and show every safeguard and defense`(_ system: String) throws {
     guard Sample.includes(.each(system)) else { return }
     let file = try Self.file(of: system)
@@ -57,7 +57,7 @@ import Testing
     #expect(DeclarationAudit(file.system).checkEverythingIsShown(in: runs) == [])
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.tooSlowForCI("reruns each system's stories"), arguments: Catalog.netsplit.names)
   func `under random moves, a story agrees with its trace, and an explanation with other reruns`(
     _ system: String
   ) throws {
@@ -72,7 +72,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.tooSlowForCI("runs chaos across the catalog"), arguments: Catalog.netsplit.names)
   func `with its safeguards in place, a guarantee survives chaos`(_ system: String) throws {
     guard Sample.includes(.each(system)) else { return }
     let audit = DeclarationAudit(try Catalog.netsplit.entry(named: system))

@@ -29,7 +29,9 @@ extension Session {
 }
 
 @Suite struct StoryTrackerTests {
-  @Test(.long, arguments: ["heartbeat-failover", "two-phase-commit", "queue-server"])
+  @Test(
+    .tooSlowForCI("retells stories after random moves"),
+    arguments: ["heartbeat-failover", "two-phase-commit", "queue-server"])
   func `rewinding, undoing and branching give the same story as playing straight through`(_ system: String)
     throws
   {
@@ -122,9 +124,8 @@ extension Session {
     #expect(tracker.story.problems.isEmpty && tracker.story.lines.map(\.kind) == [.response(.ok)])
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names) func `collecting turning points doesn't change a run`(
-    _ system: String
-  ) throws {
+  @Test(.tooSlowForCI("runs each system twice"), arguments: Catalog.netsplit.names)
+  func `collecting turning points doesn't change a run`(_ system: String) throws {
     guard Sample.includes(.system(system)) else { return }
     let run = try RandomPlay(Catalog.netsplit.entry(named: system), seed: 1).session.run
     var driver = WorldDriver(run.scenario)

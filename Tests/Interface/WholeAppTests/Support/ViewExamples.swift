@@ -148,11 +148,12 @@ enum ViewExamples {
 }
 
 /// Compares every view with its golden file.
-@Suite struct ViewTests {
+@Suite(.tooSlowForCI("simulates and draws every view"))
+struct ViewTests {
   /// The views whose golden files no other suite checks.
   static let goldenNames = ViewExamples.recipes.filter { !$0.value.isCoveredElsewhere }.keys.sorted()
 
-  @Test(.long, arguments: goldenNames) func `every view matches its golden file`(_ name: String) throws {
+  @Test(arguments: goldenNames) func `every view matches its golden file`(_ name: String) throws {
     try Golden.checkScene(named: "view-\(name)", sizes: [Size(80, 24)]) {
       try ViewExamples.content(name, $0).canvas($0, $1)
     }

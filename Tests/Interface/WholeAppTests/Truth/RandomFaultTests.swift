@@ -9,7 +9,7 @@ import Testing
 
 /// Piles random faults on every system, and compares the picture with what really happened.
 @Suite struct RandomFaultTests {
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.tooSlowForCI("draws systems under random faults"), arguments: Catalog.netsplit.names)
   func `the picture shows the faults, and a node's view hides them`(_ name: String) throws {
     guard Sample.includes(.each(name)) else { return }
     let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)

@@ -11,8 +11,9 @@ import Testing
 @testable import Stage
 
 /// Breaks every system in every simple way, and checks what its diagram says against what really happened.
-@Suite struct StatementTests {
-  @Test(.long, arguments: Catalog.netsplit.names)
+@Suite(.tooSlowForCI("checks systems under every disturbance"))
+struct StatementTests {
+  @Test(arguments: Catalog.netsplit.names)
   func `headlines and captions are true under every disturbance`(_ name: String) throws {
     guard Sample.includes(.system(name)) else { return }
     let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
@@ -39,7 +40,7 @@ import Testing
     #expect(audit.unusedPatterns == [], "\(name) never says these. Add a script that triggers them.")
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(arguments: Catalog.netsplit.names)
   func `facts reject a wrong number`(_ name: String) throws {
     guard Sample.includes(.system(name)) else { return }
     let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)

@@ -7,8 +7,9 @@ import Testing
 @testable import App
 
 /// Breaks every system in every simple way, and checks the stage's wires against the real network.
-@Suite struct WireTests {
-  @Test(.long, arguments: Catalog.netsplit.names)
+@Suite(.tooSlowForCI("draws systems under every network fault"))
+struct WireTests {
+  @Test(arguments: Catalog.netsplit.names)
   func `wires, cuts and sides match the network`(_ name: String) throws {
     guard Sample.includes(.system(name)) else { return }
     let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)

@@ -79,7 +79,7 @@ import Workloads
     (Case("bank-broadcast", ("broadcast", .text("causal"))), nil),
   ]
 
-  @Test(.long, arguments: bugs)
+  @Test(.tooSlowForCI("finds and shrinks each bug"), arguments: bugs)
   func `chaos finds a classic bug and shrinks it to a script that reproduces it`(
     _ testCase: Case, _ kinds: [FaultKind]?
   )
@@ -142,7 +142,8 @@ import Workloads
     """,
   ]
 
-  @Test(.long) func `messages and timers match the kinds that their system declares`() throws {
+  @Test(.tooSlowForCI("runs chaos on every system"))
+  func `messages and timers match the kinds that their system declares`() throws {
     for entry in Catalog.netsplit.all {
       let name = entry.schema.description.name
       // Cycle through the extra settings, ending with the defaults.
@@ -170,7 +171,8 @@ import Workloads
     }
   }
 
-  @Test(.long) func `a message storm ends the run and is reported as a violation`() throws {
+  @Test(.tooSlowForCI("simulates up to the limit"))
+  func `a message storm ends the run and is reported as a violation`() throws {
     // Every duplicate of the ball is passed back and forth like the original.
     let chaos = Chaos(
       BenchmarkWorkload.pingPong.system, until: Instant(microseconds: 60_000_000), kinds: [.duplicate])

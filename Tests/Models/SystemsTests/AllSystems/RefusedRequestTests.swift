@@ -95,7 +95,7 @@ import Testing
     #expect(["lyon", "milan"].allSatisfy { world.field($0, "lock") != Value.none })
   }
 
-  @Test(.long, arguments: ["primary-backup", "heartbeat-failover"])
+  @Test(.tooSlowForCI("tries 41 seeds per system"), arguments: ["primary-backup", "heartbeat-failover"])
   func `failover is linearizable under retries and duplicates`(system: String) throws {
     let settings: [Command] =
       system == "primary-backup" ? [] : [.set(parameter: "rule", to: .text("majority"))]
@@ -106,7 +106,8 @@ import Testing
     }
   }
 
-  @Test(.long) func `no system's refusals take effect under random faults`() throws {
+  @Test(.tooSlowForCI("runs chaos across the catalog"))
+  func `no system's refusals take effect under random faults`() throws {
     for entry in Catalog.netsplit.all where !entry.schema.requests.isEmpty {
       let chaos = Chaos(entry)
       for seed in UInt64(0)..<Sample.depth(1, sweep: 100) {

@@ -100,7 +100,7 @@ import Testing
     return Chaos(entry, settings: commands, roster: roster)
   }
 
-  @Test(.long, arguments: resizableSystems)
+  @Test(.tooSlowForCI("runs chaos across the catalog"), arguments: resizableSystems)
   func `at both ends of its range, a system survives chaos and uses its nodes`(system: String) throws {
     let examples = ["paxos", "quorum-kv", "lamport-clocks", "chandy-lamport", "dynamo", "version-vectors"]
     guard Sample.includes(.example(system, of: examples)) else { return }

@@ -6,7 +6,8 @@ import Testing
 @testable import Systems
 
 /// Compares the model with a real PostgreSQL server. `Tests/run --all` installs one.
-@Suite struct PostgresTests {
+@Suite(.tooSlowForCI("runs many schedules on a real PostgreSQL server"))
+struct PostgresTests {
   private static let randomCount = Sample.depth(300, sweep: 3_000)
 
   /// Cases that a few hundred random schedules can miss.
@@ -41,7 +42,7 @@ import Testing
     return actual
   }
 
-  @Test(.long) func `PostgreSQL agrees with the model on classic anomalies and rare cases`() throws {
+  @Test func `PostgreSQL agrees with the model on classic anomalies and rare cases`() throws {
     try withServer { _, postgres in
       for anomaly in ClassicAnomaly.all {
         for level in MVCCDatabase.Level.allCases {
@@ -57,7 +58,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: [MVCCDatabase.Level.readCommitted, .repeatableRead])
+  @Test(arguments: [MVCCDatabase.Level.readCommitted, .repeatableRead])
   func `random schedules have the same reads, waits and aborts`(_ level: MVCCDatabase.Level) throws {
     var results: [(schedule: Schedule, actual: ScheduleResult)] = []
     try withServer { _, postgres in
@@ -79,7 +80,7 @@ import Testing
   }
 
   /// PostgreSQL tracks reads by page or by table, so it may abort transactions that the model commits.
-  @Test(.long) func `neither commits an anomaly at serializable`() throws {
+  @Test func `neither commits an anomaly at serializable`() throws {
     var commitCounts = (model: 0, postgres: 0)
     try withServer { _, postgres in
       for seed in 0..<UInt64(Self.randomCount) {
@@ -96,7 +97,7 @@ import Testing
     #expect(commitCounts.postgres > Self.randomCount && 100 * commitCounts.model > 95 * commitCounts.postgres)
   }
 
-  @Test(.long, arguments: [("REPEATABLE READ", "0", []), ("SERIALIZABLE", "1", ["40001"])])
+  @Test(arguments: [("REPEATABLE READ", "0", []), ("SERIALIZABLE", "1", ["40001"])])
   func `the recap's recipe for write skew works as written`(_ level: String, count: String, errors: [String])
     throws
   {

@@ -32,7 +32,7 @@ import Testing
     return try play("shop", seed: seed, script, until: "30s")
   }
 
-  @Test(.long, arguments: [1, 2] as [UInt64])
+  @Test(.tooSlowForCI("simulates a shop through many crashes"), arguments: [1, 2] as [UInt64])
   func `orders, events and charges reconcile after crashes`(_ seed: UInt64) throws {
     let world = try Self.playCrashes(seed: seed)
     let orders = world.orders
@@ -44,19 +44,21 @@ import Testing
     #expect(world.violations.isEmpty && world.unmetEventualInvariants.isEmpty)
   }
 
-  @Test(.long) func `without an outbox, the same crashes strand an order`() throws {
+  @Test(.tooSlowForCI("simulates a shop through many crashes"))
+  func `without an outbox, the same crashes strand an order`() throws {
     let world = try Self.playCrashes("set outbox off")
     #expect(world.orders.contains { $0.status == .text("placed") && $0.charged == .int(0) })
     #expect(world.unmetEventualInvariants.contains("no order is lost"))
   }
 
-  @Test(.long) func `without durable refunds, they leave a canceled order paid for`() throws {
+  @Test(.tooSlowForCI("simulates a shop through many crashes"))
+  func `without durable refunds, they leave a canceled order paid for`() throws {
     let world = try Self.playCrashes("set durable_refunds off")
     #expect(world.unmetEventualInvariants == ["a canceled order is refunded"])
   }
 
   @Test(
-    .long,
+    .tooSlowForCI("simulates many random faults"),
     arguments: [
       ("outbox", "no order is lost"), ("payment_keys", "no order is charged twice"),
       ("durable_refunds", "a canceled order is refunded"),
@@ -66,7 +68,8 @@ import Testing
     #expect(violated.contains(guarantee), "reproduce: \(Self.chaosCommand) --set \(safeguard)=off")
   }
 
-  @Test(.long) func `chaos finds nothing with every safeguard on`() throws {
+  @Test(.tooSlowForCI("simulates many random faults"))
+  func `chaos finds nothing with every safeguard on`() throws {
     #expect(
       try Self.violationsUnderChaos(setting: "outbox", to: true) == [], "reproduce: \(Self.chaosCommand)")
   }
@@ -86,7 +89,7 @@ import Testing
     #expect(world.violations.isEmpty == hasKeys)
   }
 
-  @Test(.long, arguments: ["checkout", "worker"])
+  @Test(.tooSlowForCI("simulates 11 seconds of load per case"), arguments: ["checkout", "worker"])
   func `a slow provider takes product pages down only if checkout waits for it`(_ place: String) throws {
     let script = """
       nodes users web1 db1a relay queue worker1 payments

@@ -6,7 +6,8 @@ import Testing
 
 @testable import NodeRunner
 
-@Suite(.long, .serialized) struct NodeProblemTests {
+@Suite(.tooSlowForCI("starts real programs for each mistake"), .serialized)
+struct NodeProblemTests {
   /// A program with one bug, and some text that its problem has to show.
   struct Mistake: CustomTestStringConvertible {
     let kind: NodeProblem.Kind

@@ -8,7 +8,8 @@ import TestSupport
 import Testing
 
 /// Runs `netsplit grade` as a teacher would, with its worker processes and the students' programs.
-@Suite(.serialized) struct GradeCommandTests {
+@Suite(.tooSlowForCI("grades whole classes in real processes"), .serialized)
+struct GradeCommandTests {
   private let shell: LearnerShell
 
   init() throws {
@@ -34,7 +35,7 @@ import Testing
 
   /// The second case has the system kill the worker, as a crash would.
   @Test(
-    .long, arguments: [("", "--time-limit 2", "takes more"), ("ulimit -c 0; ulimit -t 3;", "", "crashed")])
+    arguments: [("", "--time-limit 2", "takes more"), ("ulimit -c 0; ulimit -t 3;", "", "crashed")])
   func `a file that stops its worker spoils only its own row`(
     _ setup: String, _ option: String, _ reason: String
   ) throws {
@@ -67,7 +68,7 @@ import Testing
     try write("\(folder)/\(name)", program)
   }
 
-  @Test(.long) func `a program runs only with consent, and only for its own student`() throws {
+  @Test func `a program runs only with consent, and only for its own student`() throws {
     try handInEcho(in: "in")
     let command = "netsplit grade week.txt in"
     let running = command + " --run-labs --no-sandbox"
@@ -80,7 +81,7 @@ import Testing
     #expect(try columns([2, 3], of: running) == [["ok", "10"], ["ambiguous", "0"]])
   }
 
-  @Test(.long, .sandbox) func `the help's example and its autograder work as written`() throws {
+  @Test(.sandbox) func `the help's example and its autograder work as written`() throws {
     let blocks = try shell.require("netsplit help teaching").split(separator: "\n\n")
     let examples = blocks.filter { $0.hasPrefix("  ") }.map { $0.dropFirst(2).replacing("\n  ", with: "\n") }
     try shell.require("set -e\n" + examples.prefix(2).joined(separator: "\n"))
@@ -150,7 +151,7 @@ import Testing
     try take(brief.id, as: student, ["next", "next"] + designs)
   }
 
-  @Test(.long) func `two students take every kind of item, and get the right totals`() throws {
+  @Test func `two students take every kind of item, and get the right totals`() throws {
     try SampleChallenge.install(in: shell.folder.appending(path: "lessons").path())
     try shell.require("mkdir handout")
     try write("handout/all.txt", Self.homework)

@@ -67,7 +67,8 @@ import Testing
     #expect(try shell.require("ls -A") == "lab.md\n")
   }
 
-  @Test(.long) func `grading waits only once for a program that hangs as it starts`() throws {
+  @Test(.tooSlowForCI("waits for a program to time out"))
+  func `grading waits only once for a program that hangs as it starts`() throws {
     guard Sample.includes(.deep("hanging program")) else { return }
     let shell = try shell(with: Self.lab.replacing("0...1", with: "0"))
     let result = try shell.run(

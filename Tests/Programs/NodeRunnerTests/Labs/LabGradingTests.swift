@@ -72,7 +72,8 @@ extension Trait where Self == ConditionTrait {
     return Dictionary(uniqueKeysWithValues: rows.map { ($0.source.id, $0) })
   }
 
-  @Test(.sandbox) func `every language is built and graded in the sandbox`() throws {
+  @Test(.tooSlowForCI("builds a program in every language"), .sandbox)
+  func `every language is built and graded in the sandbox`() throws {
     for language in Starter.Language.allCases {
       try handIn(language.rawValue, [Starter(for: lab, in: language).fileName: solution(in: language)])
     }
@@ -80,7 +81,8 @@ extension Trait where Self == ConditionTrait {
     #expect(rows.values.map(\.score) == [30, 30, 30, 30], "\(rows)")
   }
 
-  @Test(.sandbox) func `a zero says which file ran, why it failed, and who may be to blame`() throws {
+  @Test(.tooSlowForCI("grades real programs"), .sandbox)
+  func `a zero says which file ran, why it failed, and who may be to blame`() throws {
     let starter = Starter(for: lab, in: .python).text
     let script = try solution(in: .javascript)
     try handIn("leftover", ["echo.py": starter, "echo.js": script])
@@ -165,7 +167,8 @@ extension Trait where Self == ConditionTrait {
     #expect(try shell.require("cat grades.csv class/amy/echo.py") == "mine\n" + honest)
   }
 
-  @Test(.sandbox, .landlock) func `nodes are kept apart, or else the results say so`() throws {
+  @Test(.tooSlowForCI("grades real programs"), .sandbox, .landlock)
+  func `nodes are kept apart, or else the results say so`() throws {
     let program = try shell.require("cat '\(LearnerShell.nodes)/side_channels.py'")
     try handIn("eve", ["src/echo.py": program, "data/note": ""])
     try handIn("logger", ["echo.py": "open('/tmp/log', 'w')\n" + solution()])
@@ -179,7 +182,8 @@ extension Trait where Self == ConditionTrait {
     #expect(exposed.values.allSatisfy { $0.tests[0].output.contains("not isolated") }, "\(exposed)")
   }
 
-  @Test(.sandbox) func `grading one student never runs a classmate's program`() throws {
+  @Test(.tooSlowForCI("grades real programs"), .sandbox)
+  func `grading one student never runs a classmate's program`() throws {
     try handIn("bob", ["echo.py": solution()])
     try write("class/amy.submission", Submission(assignment: "week", student: "amy").text)
     let grades = try shell.require("netsplit grade week.txt class/amy.submission --run-labs")
@@ -205,7 +209,8 @@ extension Trait where Self == ConditionTrait {
     try shell.require("test ! -e ran")
   }
 
-  @Test func `a lab shows a crash's error, and what the nodes log`() throws {
+  @Test(.tooSlowForCI("runs a lab on real programs"))
+  func `a lab shows a crash's error, and what the nodes log`() throws {
     let script = try solution(in: .javascript)
     try write("crash.js", #"require("readline").createInterface(process.stdin).on("line", () => null.x);"#)
     try write("verbose.js", script + "\nif (process.env.VERBOSE) console.error('chatter');")

@@ -12,7 +12,8 @@ import Testing
 @testable import NodeRunner
 
 /// Whatever netsplit writes about a session, it can read back as the same run.
-@Suite(.long, .serialized) struct ReadBackTests {
+@Suite(.tooSlowForCI("records and replays sessions across the catalog"), .serialized)
+struct ReadBackTests {
   private static let seeds: [UInt64] = Array(1...Sample.depth(1, sweep: 20))
   /// Calls three of the four services, logs awkward text, and answers whatever it's asked.
   private static let node = """

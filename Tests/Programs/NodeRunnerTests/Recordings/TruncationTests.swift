@@ -7,7 +7,8 @@ import Testing
 @testable import NodeRunner
 
 /// Nodes can write more than a recording holds.
-@Suite(.long, .serialized) struct TruncationTests {
+@Suite(.tooSlowForCI("fills recordings to their limit"), .serialized)
+struct TruncationTests {
   /// Sends a service 200 kB for every request.
   private static let node = """
     def handle(m, body):

@@ -4,7 +4,8 @@ import Sampling
 import Testing
 
 /// Checks whole runs of broadcast nodes that weren't written with netsplit in mind.
-@Suite(.long, .serialized) struct GossipTests {
+@Suite(.tooSlowForCI("runs clusters of real programs many times"), .serialized)
+struct GossipTests {
   @Test(.needsVirtualTime, arguments: ["with_threads.py", "with_asyncio.py", "gossip.js", "gossip.go"])
   func `real timers and randomness give the same trace in 10 of 10 runs`(file: String) throws {
     guard Sample.includes(.example(file, of: ["with_threads.py", "gossip.go"])) else { return }

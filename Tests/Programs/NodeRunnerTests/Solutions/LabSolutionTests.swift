@@ -165,7 +165,8 @@ import Testing
   }
 
   /// It has PreVote, ReadIndex, batching and its own messages.
-  @Test(.needsVirtualTime, arguments: raftLabs) func `a very different Raft passes too`(id: String) throws {
+  @Test(.needsVirtualTime, .tooSlowForCI("runs the Raft labs again"), arguments: raftLabs)
+  func `a very different Raft passes too`(id: String) throws {
     guard Sample.includes(.deep(id)) else { return }
     let shell = try LearnerShell()
     try shell.require("go build -o raft '\(LearnerShell.nodes)/raft.go'")
@@ -177,7 +178,7 @@ import Testing
   }
 
   /// This uses the stage's own seeds, since those are the ones that a learner gets.
-  @Test(.needsVirtualTime, arguments: mistakes)
+  @Test(.needsVirtualTime, .tooSlowForCI("runs a lab for each mistake"), arguments: mistakes)
   func `a typical mistake is caught and explained`(mistake: Mistake) throws {
     guard Sample.includes(.example(mistake.name, of: Self.examples)) else { return }
     let lab = try #require(Lab.named(mistake.lab))

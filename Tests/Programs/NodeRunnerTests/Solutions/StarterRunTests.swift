@@ -4,7 +4,8 @@ import Sampling
 import Testing
 
 /// Builds and runs the starter files, using the commands that netsplit tells the learner to use.
-@Suite(.long, .serialized) struct StarterRunTests {
+@Suite(.tooSlowForCI("runs the labs' starters in every language"), .serialized)
+struct StarterRunTests {
   /// The starters of the last two Raft labs differ from the one before them only in their comments.
   private static let distinctLabs = Lab.all.map(\.id).filter { !["raft-persistence", "lin-kv"].contains($0) }
 

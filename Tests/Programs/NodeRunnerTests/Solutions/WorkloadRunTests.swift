@@ -34,11 +34,12 @@ import Testing
     #expect(Set(covered) == Set(Workload.allCases.map(\.rawValue)))
   }
 
-  @Test(arguments: examples) func `a correct node passes`(example: Example) throws {
+  @Test(.tooSlowForCI("runs real programs for each example"), arguments: examples)
+  func `a correct node passes`(example: Example) throws {
     try LearnerShell().expectPass("\(example.options) \(seeds)", node: LearnerShell.python(example.solution))
   }
 
-  @Test(.needsVirtualTime, arguments: examples)
+  @Test(.needsVirtualTime, .tooSlowForCI("runs real programs for each example"), arguments: examples)
   func `a broken node fails for the right reason`(example: Example) throws {
     try LearnerShell().expectFailure(
       example.kind, "\(example.options) --seeds 0...9 --no-shrink",
@@ -46,7 +47,8 @@ import Testing
   }
 
   /// The examples and the labs use the other three services.
-  @Test func `the timestamp oracle stays reachable during partitions`() throws {
+  @Test(.tooSlowForCI("runs real programs under partitions"))
+  func `the timestamp oracle stays reachable during partitions`() throws {
     try LearnerShell().expectPass(
       "unique-ids \(Self.options) --availability total \(seeds)",
       node: LearnerShell.python("timestamp_ids.py"))

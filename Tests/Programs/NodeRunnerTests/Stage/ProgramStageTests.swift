@@ -11,7 +11,8 @@ import Testing
 @testable import Stage
 
 /// Plays real programs on the screen, the way `netsplit play WORKLOAD -- COMMAND` does.
-@Suite(.long, .serialized) struct ProgramStageTests {
+@Suite(.tooSlowForCI("draws clusters of up to 25 real programs"), .serialized)
+struct ProgramStageTests {
   private static let sizes = [Size(80, 24), Size(120, 35), Size(200, 60)]
   private static let echo = "serve(lambda m, body: reply(m, echo=body['echo']))"
 

@@ -3,7 +3,8 @@ import Sampling
 import TestSupport
 import Testing
 
-@Suite(.long, .needsVirtualTime) struct VirtualTimeTests {
+@Suite(.tooSlowForCI("traces real programs through many runs"), .needsVirtualTime)
+struct VirtualTimeTests {
   /// Runs one of the programs that tick and echo for two seconds, and returns everything that it answered.
   private func transcript(of command: [String], seed: Int) throws -> SupervisorClient {
     let client = try SupervisorClient(command, options: ["--seed", "\(seed)"])

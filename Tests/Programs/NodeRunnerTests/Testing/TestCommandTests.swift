@@ -53,7 +53,7 @@ import Testing
     try shell.expectFailedTest(from: "netsplit replay --headless a.netsplit")
   }
 
-  @Test(.long, .needsVirtualTime)
+  @Test(.tooSlowForCI("shrinks a real program's failure"), .needsVirtualTime)
   func `a failure is shrunk and saved, and the printed commands reproduce it`() throws {
     let shell = try LearnerShell()
     let command = "netsplit test broadcast \(short) --jobs 2 -- \(LearnerShell.mistake("NeverRetries"))"
@@ -69,7 +69,8 @@ import Testing
     #expect(try shell.require("cat \(path)") == recording)
   }
 
-  @Test(.long, .needsVirtualTime) func `the report doesn't depend on the number of jobs`() throws {
+  @Test(.tooSlowForCI("tests a cluster of real programs"), .needsVirtualTime)
+  func `the report doesn't depend on the number of jobs`() throws {
     let options = "broadcast \(short) --seeds 0...2 --nemesis partition,pause,loss,duplicate --latency 20"
     let reports = try [1, 3].map { jobs in
       try LearnerShell().require(
@@ -79,7 +80,7 @@ import Testing
   }
 
   @Test(
-    .long,
+    .tooSlowForCI("tests a cluster of real programs"),
     arguments: [
       ("too-many-messages", "broadcast --max-messages-per-op 0.1", "broadcast.py"),
       ("slow-convergence", "broadcast --latency 500 --max-stable-latency 100", "broadcast.py"),
@@ -90,7 +91,7 @@ import Testing
       kind, "\(options) \(short) --seeds 0...4 --no-shrink", node: LearnerShell.python(node))
   }
 
-  @Test(.long, .needsVirtualTime)
+  @Test(.tooSlowForCI("tests a cluster of real programs"), .needsVirtualTime)
   func `a program that depends on a changing file isn't called repeatable`() throws {
     // Each process reports how many have started so far.
     let script = """
@@ -104,7 +105,8 @@ import Testing
     #expect(try JSONDecoder().decode(LearnerShell.Report.self, from: Data(output.utf8)).repeatable == false)
   }
 
-  @Test(.long, .enabled(if: isLinux)) func `an interrupt leaves nothing running`() throws {
+  @Test(.tooSlowForCI("tests a cluster of real programs"), .enabled(if: isLinux))
+  func `an interrupt leaves nothing running`() throws {
     let shell = try LearnerShell()
     let marker = UUID().uuidString
     let node = "sh -c \"touch $HOME/started; exec \(LearnerShell.python("echo.py")) \(marker)\""

@@ -15,7 +15,8 @@ func chaos(_ system: String, _ settings: [Command] = [], kinds: [FaultKind]? = n
 let majorityRule = Command.set(parameter: "rule", to: .text("majority"))
 
 @Suite struct PlannedRunTests {
-  @Test(.long) func `the same seed produces the same plan and the same run`() throws {
+  @Test(.tooSlowForCI("runs ten seeds twice"))
+  func `the same seed produces the same plan and the same run`() throws {
     let chaos = try chaos("heartbeat-failover", [majorityRule])
     for seed in 0..<UInt64(10) {
       let plan = try chaos.plan(seed)
@@ -27,7 +28,8 @@ let majorityRule = Command.set(parameter: "rule", to: .text("majority"))
     }
   }
 
-  @Test(.long) func `by default, a plan only includes faults that the system claims to survive`() throws {
+  @Test(.tooSlowForCI("plans faults for 100 seeds"))
+  func `by default, a plan only includes faults that the system claims to survive`() throws {
     let chaos = try chaos("replicated-kv")
     for seed in 0..<UInt64(100) {
       #expect(try !chaos.plan(seed).kinds.contains(.wipe))
@@ -35,7 +37,7 @@ let majorityRule = Command.set(parameter: "rule", to: .text("majority"))
     }
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.tooSlowForCI("runs chaos across the catalog"), arguments: Catalog.netsplit.names)
   func `every fault has healed by the end of the fault phase`(_ system: String) throws {
     let chaos = try chaos(system, kinds: FaultKind.allCases)
     // Plans barely depend on the system, so use different seeds for each one to cover more ground.
@@ -50,7 +52,8 @@ let majorityRule = Command.set(parameter: "rule", to: .text("majority"))
     }
   }
 
-  @Test(.long) func `running the recorded commands as a script reproduces the run`() throws {
+  @Test(.tooSlowForCI("runs 20 seeds twice"))
+  func `running the recorded commands as a script reproduces the run`() throws {
     let chaos = try chaos("heartbeat-failover", [majorityRule], kinds: FaultKind.allCases)
     for seed in 0..<UInt64(20) {
       let plannedRun = chaos.play(try chaos.plan(seed), seed: seed)

@@ -18,7 +18,8 @@ import Testing
     return RunVerdict(of: WorldDriver(playing: run).world, requiresProgress: shrinker.requiresProgress)
   }
 
-  @Test(.long) func `a shrunk script is minimal and violates the same guarantee`() throws {
+  @Test(.tooSlowForCI("finds and shrinks failures"))
+  func `a shrunk script is minimal and violates the same guarantee`() throws {
     let chaos = try chaos("heartbeat-failover", [aloneRule])
     let failures = try failingSeeds(chaos, 0..<10)
     #expect(Set(failures.map(\.violation.guarantee)).count == 2)
@@ -43,7 +44,8 @@ import Testing
     }
   }
 
-  @Test(.long) func `shrinking rounds times and ends the run soon after the violation`() throws {
+  @Test(.tooSlowForCI("finds and shrinks failures"))
+  func `shrinking rounds times and ends the run soon after the violation`() throws {
     let chaos = try chaos("heartbeat-failover", [aloneRule])
     var roundedCount = 0
     var totalCount = 0
@@ -59,7 +61,8 @@ import Testing
     #expect(roundedCount * 2 > totalCount, "\(roundedCount) of \(totalCount)")
   }
 
-  @Test(.long) func `shrinking a liveness violation keeps the commands that heal its faults`() throws {
+  @Test(.tooSlowForCI("finds and shrinks failures"))
+  func `shrinking a liveness violation keeps the commands that heal its faults`() throws {
     let slowFailover = Command.set(parameter: "promote_after", to: .time(.seconds(600)))
     let chaos = try chaos("heartbeat-failover", [majorityRule, slowFailover])
     let failure = try #require(try failingSeeds(chaos, 0..<5).first)

@@ -228,7 +228,8 @@ import Testing
     #expect(errorMessage(text) == message)
   }
 
-  @Test(.long) func `each size limit has its own message`() {
+  @Test(.tooSlowForCI("parses recordings of up to 16 MB"))
+  func `each size limit has its own message`() {
     let header = "netsplit recording 2\n"
     let runs = (1...1_001).map { "run r\($0)\nsystem heartbeat-failover\n" }.joined()
     #expect(errorMessage(header + runs) == "2002:5: a recording can have at most 1000 runs")
@@ -249,7 +250,8 @@ import Testing
       restartedRecording.runs.last?.scenario.seed == 1_001 && restartedRecording.run(named: "first") != nil)
   }
 
-  @Test(.long) func `a corrupted recording never crashes the parser`() {
+  @Test(.tooSlowForCI("parses 1,000 corrupted recordings"))
+  func `a corrupted recording never crashes the parser`() {
     var random = Random(seed: 4, stream: "recordings")
     let noise = Array("0s/|\"\n#x=f \u{1B}")
     for _ in 0..<1_000 {
