@@ -8,7 +8,7 @@ import Engine
 ///
 /// ```swift
 /// extension PingPong: Illustrated {
-///   static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+///   static func diagram(of run: Simulation<Self>) -> Diagram {
 ///     let members = run.replicas.map { node in
 ///       let line = Card.Line(counted(node.process?.pongCount ?? 0, "pong"))
 ///       return Cluster.Member(Card(node.id, [line]))
@@ -60,41 +60,32 @@ public protocol Figure: Sendable {
   func sentences(in world: any NodeSource) -> [String]
 }
 
-/// A system that declares its own diagram.
+/// A system that declares its own diagram. One that has several conforms to `MultiPicture`.
 public protocol Illustrated: System {
   /// Describes the current moment of a run.
   ///
   /// This is called about ten times a second, so its cost mustn't grow with the length of the run.
-  ///
-  /// - Parameter topics: The names on the lesson's `fields:` line, which say what the page is about. In free
-  ///   play, they're empty until the learner chooses another of the `pictures`.
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram
-
-  /// Lists the pictures that topics lead to, starting with the usual one. It's empty if that's the only one.
-  static func pictures(of run: Simulation<Self>) -> [PictureChoice]
-}
-
-extension Illustrated {
-  public static func pictures(of run: Simulation<Self>) -> [PictureChoice] { [] }
+  static func diagram(of run: Simulation<Self>) -> Diagram
 }
 
 /// A world whose system is `Illustrated`.
 protocol IllustratedWorld {
-  var declaredPictures: [PictureChoice] { get }
-  func diagram(topics: [String]) -> Diagram
+  var usualDiagram: Diagram { get }
 }
 
 extension Simulation: IllustratedWorld where S: Illustrated {
-  var declaredPictures: [PictureChoice] { S.pictures(of: self) }
-  func diagram(topics: [String]) -> Diagram { S.diagram(of: self, topics: topics) }
+  var usualDiagram: Diagram { S.diagram(of: self) }
 }
 
 extension World {
-  /// The pictures to choose from in free play, or none if the system has only one.
-  public var pictures: [PictureChoice] { (self as? any IllustratedWorld)?.declaredPictures ?? [] }
+  /// The ways to draw this run. There's always at least one.
+  public var pictures: PictureList { (self as? any MultiPictureWorld)?.declaredPictures ?? .single }
 
   /// Returns the system's diagram of the current moment, or nil if it doesn't declare one.
-  public func declaredDiagram(topics: [String] = []) -> Diagram? {
-    (self as? any IllustratedWorld)?.diagram(topics: topics)
+  ///
+  /// - Parameter picture: If it's nil or unknown, the result is the usual picture.
+  public func declaredDiagram(picture: PictureChoice? = nil) -> Diagram? {
+    if let picture, let diagram = (self as? any MultiPictureWorld)?.chosenDiagram(picture) { return diagram }
+    return (self as? any IllustratedWorld)?.usualDiagram
   }
 }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Console
 import Engine
+import Figures
 import Lessons
 import Sessions
 import Systems
@@ -15,7 +16,8 @@ struct InspectCommand: ParsableCommand {
   var system: String
 
   func run() throws {
-    let schema = try find(system: system).schema
+    let entry = try find(system: system)
+    let schema = entry.schema
     let description = schema.description
     printLine("\(description.name) version \(description.version): \(description.title)")
     printLine(description.summary)
@@ -37,6 +39,7 @@ struct InspectCommand: ParsableCommand {
         ("\($0.name) = \($0.value)", "\($0.summary) (\($0.rangeText))")
       })
     printTable("Requests (op CLIENT ...)", schema.requests.map { ($0.text, $0.summary) })
+    printPictures(of: entry)
     let kinds = schema.requests.isEmpty ? schema.messageKinds : schema.allMessageKinds
     printLine("\nMessages: " + kinds.uniqued().joined(separator: " "))
     printLine("Timers: " + schema.timers.joined(separator: " "))
@@ -64,6 +67,15 @@ struct InspectCommand: ParsableCommand {
           return ("\(field.name): \(field.type.displayName)", field.summary + remark)
         })
     }
+  }
+
+  private func printPictures(of system: SystemEntry) {
+    let scenario = Scenario(system: system, seed: 1, roster: system.schema.roster())
+    let rows = scenario.pictures.entries.map { picture in
+      let options = picture.options.isEmpty ? "" : " (options: \(picture.options.joined(separator: " ")))"
+      return (picture.name, picture.title + options)
+    }
+    printTable("Pictures (picture NAME OPTION...)", rows)
   }
 
   /// Prints a title and a two-column table, or nothing if there are no rows.

@@ -21,7 +21,7 @@ let validLesson = """
   nodes n1 n2
   ```
   ```show
-  topology: received
+  picture: overview
   panel: messages
   ```
   ```run first
@@ -180,7 +180,7 @@ private func problems(_ text: String) -> [String] {
     ),
     ("**words**", "**words", ["11:6: ** is not closed in this paragraph"]),
     (
-      "topology: received", "topology: recieved",
+      "picture: overview", "topology: recieved",
       ["18:11: \"recieved\" is not a node field; did you mean \"received\"?"]
     ),
     ("panel: messages", "panel: mesages", ["19:8: \"mesages\" is not a panel; did you mean \"messages\"?"]),

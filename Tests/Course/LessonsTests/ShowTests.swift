@@ -1,4 +1,6 @@
 import Engine
+import Sessions
+import Systems
 import Testing
 
 @testable import Lessons
@@ -41,13 +43,13 @@ import Testing
       """)
   }
 
-  @Test func `panels, fields and timestamps are parsed`() throws {
+  @Test func `panels, pictures and timestamps are parsed`() throws {
     let (lesson, problems) = Self.lesson([
-      "topology: values lamport vector clock error", "panel: events history",
+      "picture: overview", "panel: events history",
       "stamps: vector",
     ])
     let layout = try #require(lesson?.layout(at: 0), "\(problems)")
-    #expect(layout.fields == ["values", "lamport", "vector", "clock", "error"])
+    #expect(layout.picture?.name == "overview")
     #expect(layout.panels == ["events", "history"] && layout.timestamps == .vector)
   }
 
@@ -58,21 +60,49 @@ import Testing
     #expect(layout.panelArguments == ["bars": "nodes lamport"])
   }
 
-  @Test func `a topology of none hides the cluster until a later show names fields`() throws {
-    let (lesson, problems) = Self.lesson(["topology: none", "panel: bars ops"], ["topology: values"])
+  @Test func `a picture of none hides the diagram until a later show names one`() throws {
+    let (lesson, problems) = Self.lesson(["picture: none", "panel: bars ops"], ["picture: overview"])
     let layout = try #require(lesson?.layout(at: 0), "\(problems)")
-    #expect(layout.showsCluster == false && layout.fields == [])
+    #expect(layout.showsCluster == false && layout.picture == nil)
     #expect(lesson?.layout(at: 1).showsCluster == true && lesson?.layout(at: 1).panels == ["bars"])
   }
 
   @Test func `a later show keeps whatever it doesn't mention`() throws {
     let (lesson, problems) = Self.lesson(
-      ["topology: values", "panel: history"],
+      ["picture: overview", "panel: history"],
       ["panel: space-time", "stamps: none"])
     let layout = try #require(lesson?.layout(at: 1), "\(problems)")
     #expect(
-      layout.fields == ["values"] && layout.panels == ["space-time"]
+      layout.picture?.name == "overview" && layout.panels == ["space-time"]
         && layout.timestamps == TimestampKind.none)
+  }
+
+  @Test(arguments: [
+    ("picture: logs", "overview"), ("picture: overview voters", "voters"), ("picture:", "overview"),
+  ])
+  func `an unknown picture or option is an error`(line: String, mention: String) {
+    let (lesson, problems) = Self.lesson([line])
+    #expect(lesson == nil && problems.first?.message.contains(mention) == true, "\(problems)")
+  }
+
+  @Test func `an old topology line gets only a warning, which has its replacement`() throws {
+    let lesson = try #require(Self.lesson(["topology: values"]).lesson)
+    #expect(lesson.warnings.count { $0.message.contains("picture: overview") } == 1)
+  }
+
+  @Test(arguments: [
+    ("raft", "log term", "log-repair"), ("raft", "term log", "cluster"), ("raft", "clock error", "cluster"),
+    ("raft", "log committed store", "commit-index reads"), ("raft-membership", "log term", "cluster"),
+    ("raft-membership", "voters", "election"), ("kafka", "leads reads", "consumer-lag no-commits"),
+    ("cdn", "episodes", "new-episodes hit-ratio"),
+    ("cdn", "hit_ratio wait", "movies no-episodes hit-ratio wait"),
+    ("truetime", "x y", "regions no-clocks versions"), ("shop", "mean errors", "latency mean-only"),
+  ])
+  func `an old list of fields names the picture that it drew`(system: String, fields: String, picture: String)
+    throws
+  {
+    let scenario = try ScenarioText.read(["system \(system)"], systems: .netsplit)
+    #expect(TopologyList(fields: fields.words.map(\.text)).picture(in: scenario).text == picture)
   }
 
   @Test func `pairs of events apply only to their own step`() throws {
@@ -94,7 +124,7 @@ import Testing
     ("panel: bars nodes up", "\"up\" is not a panel or anything that bars can show", 19),
     (
       "screen: wide",
-      "write a show line as topology: fields, panel: names, stamps: lamport, "
+      "write a show line as picture: name, panel: names, stamps: lamport, "
         + "pair: n1 3, n2 5, cut: n1 3, n2 5, or judge: learner", 1
     ),
   ])

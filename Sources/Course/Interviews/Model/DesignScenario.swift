@@ -34,7 +34,7 @@ extension DesignedSystem: Playable, Illustrated {
         steps: ["freeze {primary} for 5s"]),
     ])
 
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<Self>) -> Diagram {
     run.system.deployment.map { DesignDiagram(run: run, deployment: $0).diagram } ?? Diagram()
   }
 }

@@ -19,7 +19,7 @@ package struct FenceKind: Sendable {
     FenceKind(
       "show", "show",
       [
-        "topology: role epoch", "panel: history", "panel: bars nodes epoch", "stamps: vector",
+        "picture: overview log-first", "panel: history", "panel: bars nodes epoch", "stamps: vector",
         "pair: n1 3, n2 5", "judge: learner",
       ]),
     FenceKind(

@@ -1,6 +1,7 @@
 import Conditions
 import Documents
 import Engine
+import Figures
 import Sessions
 
 /// A parsed and validated lesson, with all names resolved and all conditions type-checked.
@@ -17,6 +18,8 @@ package struct Lesson: Equatable, Sendable {
   package var withholdsSolutions = false
   /// The runs that have been split off into earlier lessons, which an old recording's fingerprint covers.
   var runSetupBeforeSplit: [String] = []
+  /// Warnings about lines that still work, but have a newer form.
+  var oldSyntaxWarnings: [Diagnostic] = []
 
   /// The scenario that the lesson opens with.
   package var scenario: Scenario {
@@ -156,8 +159,8 @@ package struct Paragraph: Equatable, Sendable {
 
 /// What a `show` fence puts on the screen.
 package struct Layout: Equatable, Sendable {
-  /// The fields to show on each node's card.
-  package var fields: [String] = []
+  /// Which of the system's pictures to draw, or nil for its usual one.
+  package var picture: PictureChoice?
   /// Whether to show the cluster diagram. If false, the first panel takes its place. Nil keeps the choice
   /// from earlier steps.
   package var showsCluster: Bool?
@@ -178,7 +181,7 @@ package struct Layout: Equatable, Sendable {
   /// and the cut are always replaced.
   func updated(by later: Layout) -> Layout {
     var layout = self
-    if !later.fields.isEmpty { layout.fields = later.fields }
+    if let picture = later.picture { layout.picture = picture }
     if let showsCluster = later.showsCluster { layout.showsCluster = showsCluster }
     if !later.panels.isEmpty {
       layout.panels = later.panels

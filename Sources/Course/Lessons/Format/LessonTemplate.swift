@@ -1,4 +1,5 @@
 import Engine
+import Figures
 import Sessions
 
 /// Generates a starter lesson for a system. The result already passes `netsplit check` and `netsplit prove`,
@@ -79,7 +80,6 @@ package struct LessonTemplate {
   }
 
   private var hookStep: String {
-    let fields = schema.nodeFields.prefix(2).map(\.name)
     return """
       ## hook · \(schema.description.title)
       \(schema.description.summary)
@@ -89,7 +89,7 @@ package struct LessonTemplate {
       \(ScenarioText.print(scenario).joined(separator: "\n"))
       ```
       ```show
-      topology: \(fields.isEmpty ? "up" : fields.joined(separator: " "))
+      picture: \(scenario.pictures.usual.name)
       panel: events
       ```
       """

@@ -49,7 +49,9 @@ package enum LessonText {
     reader.checkScenes(steps)
     let problems = reader.sortedProblems
     guard problems.isEmpty, let header else { return (nil, problems) }
-    return (Lesson(header: header, scenarios: reader.parts.compactMap(\.scenario), steps: steps), [])
+    var lesson = Lesson(header: header, scenarios: reader.parts.compactMap(\.scenario), steps: steps)
+    lesson.oldSyntaxWarnings = reader.oldSyntaxWarnings
+    return (lesson, [])
   }
 }
 
@@ -60,6 +62,7 @@ struct LessonReader: ProblemCollector {
   private let systems: Catalog
   let panelNames: [String]
   var problems: [Diagnostic]
+  var oldSyntaxWarnings: [Diagnostic] = []
   /// Where each part of the lesson begins, and its scenario if that's valid.
   private(set) var parts: [(firstStep: Int, scenario: Scenario?)] = [(0, nil)]
   /// The index of the part being read.

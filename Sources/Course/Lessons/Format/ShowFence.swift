@@ -1,25 +1,31 @@
 import Conditions
 import Documents
 import Engine
+import Figures
 
 /// Parses the `show` fence, which chooses what's on screen.
 extension LessonReader {
-  private static let showKeys = ["topology", "panel", "stamps", "pair", "cut", "judge"]
+  private static let showKeys = ["picture", "topology", "panel", "stamps", "pair", "cut", "judge"]
 
   mutating func layout(_ fence: DocumentSource.Fence) -> Layout? {
     var layout = Layout()
+    var oldFields: [String] = []
     for (text, location) in statements(fence) {
       guard let (key, rest, start) = splitAtColon(text, at: location), Self.showKeys.contains(key) else {
         report(
           location,
-          "write a show line as topology: fields, panel: names, stamps: lamport, "
+          "write a show line as picture: name, panel: names, stamps: lamport, "
             + "pair: n1 3, n2 5, cut: n1 3, n2 5, or judge: learner")
         continue
       }
       switch key {
+      case "picture":
+        layout.showsCluster = rest.trimmed != "none"
+        if rest.trimmed != "none" { layout.picture = picture(rest, at: start) }
       case "topology":
         layout.showsCluster = rest.trimmed != "none"
-        if rest.trimmed != "none" { layout.fields += cardFields(rest, at: start) }
+        if rest.trimmed != "none" { oldFields += cardFields(rest, at: start) }
+        translateTopology(oldFields, at: location, into: &layout)
       case "panel": readPanels(rest, at: start, into: &layout)
       case "pair":
         let names = eventNames(rest, at: start)
@@ -46,9 +52,28 @@ extension LessonReader {
       }
     }
     if statements(fence).isEmpty {
-      report(fence.line, 1, "show needs a line: topology: fields, or panel: names")
+      report(fence.line, 1, "show needs a line: picture: name, or panel: names")
     }
     return layout
+  }
+
+  private mutating func picture(_ text: String, at location: SourceLocation) -> PictureChoice? {
+    let choice = PictureChoice(words: text.words.map(\.text))
+    if let problem = scenario?.pictures.problem(with: choice ?? PictureChoice("")) {
+      report(location, problem)
+    }
+    return choice
+  }
+
+  private mutating func translateTopology(
+    _ fields: [String], at location: SourceLocation, into layout: inout Layout
+  ) {
+    guard let scenario else { return }
+    let picture = TopologyList(fields: fields).picture(in: scenario)
+    if !fields.isEmpty { layout.picture = picture }
+    let replacement = layout.showsCluster == false ? "none" : picture.text
+    let message = "topology: is the old way to choose a picture; write \"picture: \(replacement)\" instead"
+    oldSyntaxWarnings.append(Diagnostic(line: location.line, column: location.column, message))
   }
 
   /// Parses a list of panels, each optionally followed by its arguments, as in `bars nodes balance`.
@@ -136,7 +161,6 @@ extension LessonReader {
     }
     return events
   }
-
 }
 
 extension ValueType {

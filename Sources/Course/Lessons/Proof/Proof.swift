@@ -1,6 +1,7 @@
 import Conditions
 import Documents
 import Engine
+import Figures
 import Sessions
 
 /// Verifies a lesson by simulation, for `netsplit prove`.
@@ -13,7 +14,7 @@ package enum Proof {
   package static let defaultSeeds: Range<UInt64> = 0..<200
 
   /// Returns why a callout has nothing to point at in a world, or nil if it has. Only the views can tell.
-  package typealias CalloutJudge = (Pause.Callout, any World, _ topics: [String]) -> String?
+  package typealias CalloutJudge = (Pause.Callout, any World, _ picture: PictureChoice?) -> String?
 
   /// Runs every check on a lesson and returns the findings in line order.
   ///
@@ -168,7 +169,7 @@ struct Prover {
   private mutating func check(_ callout: Pause.Callout?, in world: any World, of step: LessonStep, line: Int)
   {
     guard let callout, let index = lesson.steps.firstIndex(where: { $0.id == step.id }),
-      let problem = calloutJudge?(callout, world, lesson.layout(at: index).fields)
+      let problem = calloutJudge?(callout, world, lesson.layout(at: index).picture)
     else { return }
     let message = "at \((world.now - .zero).text), \(problem)"
     addFinding(line: line, subject: "callout", label: callout.text, holds: false, message)

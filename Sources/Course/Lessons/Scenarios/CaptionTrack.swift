@@ -114,7 +114,7 @@ extension ScenarioFile {
       guard let callout = caption.pause.callout, let calloutJudge else { return finding(true, appearance) }
       var driver = WorldDriver(scenario)
       driver.run([], to: Position(cue.time))
-      let problem = calloutJudge(callout, driver.world, picture?.topics ?? [])
+      let problem = calloutJudge(callout, driver.world, picture)
       return finding(problem == nil, appearance + (problem.map { ", but \($0)" } ?? ""))
     }
   }

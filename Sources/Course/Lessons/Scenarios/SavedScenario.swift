@@ -30,7 +30,7 @@ extension ScenarioFile {
   }
 
   private mutating func inherit(from original: ScenarioFile) {
-    picture = scenario.pictures.first { $0 == original.picture }
+    picture = original.picture
     expectations = original.expectations
     expectations = results().filter(\.isMet).map(\.expectation)
     inheritCaptions(from: original)

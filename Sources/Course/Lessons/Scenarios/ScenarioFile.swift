@@ -93,7 +93,7 @@ package struct ScenarioFile: Equatable, Sendable {
     let prose = [("title", title), ("description", description), ("source", source), ("try", suggestion)]
     let heading = prose.compactMap { keyword, text in text.map { "\(keyword) \(quotedText($0))" } }
     var ending = opening.map { ["open at \($0.text)"] } ?? []
-    if let picture { ending.append("picture \(quotedText(picture.title))") }
+    if let picture { ending.append("picture \(picture.text)") }
     ending += expectations.map { "expect \($0.text)" }
     ending += captions.map(\.text)
     if let end { ending.append("until \(end.text)") }
@@ -107,7 +107,7 @@ extension Scenario {
   package var withRequestedTraffic: Scenario { supplyingTraffic { $0.playground.scenarioLines } }
 
   /// The pictures that the system offers once the initial settings have taken effect.
-  var pictures: [PictureChoice] { Session(self).world.pictures }
+  package var pictures: PictureList { system.makeWorld(setup).pictures }
 
   /// The scenario as the statements of a scenario file. Each abbreviation is kept only if it reads back to
   /// the same scenario.

@@ -18,7 +18,7 @@ struct ScenarioFileReader {
   private var scenarioReader: ScenarioReader
   private var prose: [String: String] = [:]
   private var opening: Position?
-  private var picture: (line: Int, title: String)?
+  private var picture: (line: Int, choice: PictureChoice)?
   private var end: Position?
   /// The conditions, which can't be checked until the roster is known.
   private var conditions: [(position: Position?, expression: Expression)] = []
@@ -65,14 +65,14 @@ struct ScenarioFileReader {
   }
 
   private func chosenPicture(in scenario: Scenario) throws(Diagnostic) -> PictureChoice? {
-    guard let (line, title) = picture else { return nil }
-    let choices = scenario.pictures
-    if let choice = choices.first(where: { $0.title.lowercased() == title.lowercased() }) { return choice }
-    let advice =
-      choices.isEmpty
-      ? "this system has only one, so remove this line"
-      : "expected \(alternatives(choices.map { quotedText($0.title) }))"
-    throw Diagnostic(line: line, column: 1, "no picture \(quotedForMessage(title)); \(advice)")
+    guard let (line, choice) = picture else { return nil }
+    let pictures = scenario.pictures
+    guard let problem = pictures.problem(with: choice) else { return choice }
+    // Before release 1.4, a scenario gave the picture's title.
+    if let entry = pictures.entries.first(where: { $0.title.lowercased() == choice.text.lowercased() }) {
+      return entry.choice
+    }
+    throw Diagnostic(line: line, column: 1, problem)
   }
 
   private mutating func read(_ text: String, line: Int) throws(Diagnostic) {
@@ -94,8 +94,7 @@ struct ScenarioFileReader {
       times.append((line, position))
     } else if reader.take(word: "picture") {
       guard picture == nil else { throw repetition }
-      guard let title = reader.take() else { throw reader.unexpected("the name of a picture") }
-      picture = (line, title.text)
+      picture = (line, try PictureChoice(&reader))
     } else if reader.take(word: "until") {
       guard end == nil else { throw repetition }
       end = try reader.position()

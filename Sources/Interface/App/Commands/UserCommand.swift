@@ -1,7 +1,7 @@
 import Conditions
 import Engine
 
-/// An entry in one of `CommandTable`'s topics: a command, or a group of keys for other commands.
+/// An entry in one of `CommandTable`'s picture: a command, or a group of keys for other commands.
 protocol CommandDefinition: Sendable {
   /// The keys and help entries, in the order in which the help lists them.
   static var bindings: [RunBinding] { get }

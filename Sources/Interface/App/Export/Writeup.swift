@@ -193,7 +193,7 @@ private struct RunExcerpt {
   var ending: String { run.play.controller.visibleRun.storyEnding.joined(separator: " ") }
 
   func draw(in diagram: inout MermaidDiagram, heading: String? = nil) {
-    diagram.append(lines, heading: heading, in: run.play.world, topics: run.play.controller.topics)
+    diagram.append(lines, heading: heading, in: run.play.world, picture: run.play.controller.picture)
   }
 
   /// Reruns the run. As on the screen, a puzzle gets no reruns, since they would give its answer away.

@@ -63,7 +63,7 @@ struct FreePlayNarration: Sendable {
 
 extension PlayScreen {
   /// The headlines of the picture that the learner has chosen.
-  var diagramHeadlines: [Headline] { world.declaredDiagram(topics: controller.topics)?.headlines ?? [] }
+  var diagramHeadlines: [Headline] { world.declaredDiagram(picture: controller.picture)?.headlines ?? [] }
 }
 
 extension [String] {

@@ -177,7 +177,7 @@ extension StoryFeed.Detail {
       self = .everyEvent
       return
     }
-    let figures = play.world.declaredDiagram(topics: play.controller.topics)?.figures ?? []
+    let figures = play.world.declaredDiagram(picture: play.controller.picture)?.figures ?? []
     let showsMessages =
       play.lesson != nil && play.controller.audience != .everyone || play.world.isManualScheduling
       || play.workspace.stage == .spaceTime

@@ -163,7 +163,7 @@ struct MoveBindings {
 
   /// Returns what a sequence diagram calls a message, if that's short enough for the bar.
   private func arrowLabel(of name: MessageName) -> String? {
-    let figures = play.world.declaredDiagram(topics: play.controller.topics)?.figures ?? []
+    let figures = play.world.declaredDiagram(picture: play.controller.picture)?.figures ?? []
     let arrows = figures.compactMap { $0 as? SequenceFigure }.flatMap(\.events.messages)
     return arrows.last { $0.name == name }?.label.wordings.first { (1...12).contains($0.columns) }
   }

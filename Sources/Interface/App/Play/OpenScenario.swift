@@ -106,7 +106,7 @@ extension PlayScreen {
   ///
   /// - Parameter waitsForEnd: If false, a long run's future is left to be prepared in the background.
   mutating func preload(_ file: ScenarioFile, waitsForEnd: Bool = true) {
-    controller.picture = file.picture
+    controller.chosenPicture = file.picture
     // Free play would move on to another seed.
     if session.scenario.workload.restartDelay != nil { controller.isTouched = true }
     controller.script = OpenScenario(file)

@@ -189,7 +189,7 @@ package struct PlayScreen: Sendable {
     context.isMenuOpen = overlay?.isDialog == false
     context.isPlaying = controller.isPlaying
     context.isBeforeRun = controller.isBeforeScriptedRun
-    context.topics = controller.topics
+    context.picture = controller.picture
     context.otherPictures = controller.otherPictures.map(\.title)
     context.isReplay = controller.isReplay
     if controller.isReplay { context.isPredictionOpen = false }

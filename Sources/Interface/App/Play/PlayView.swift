@@ -29,7 +29,7 @@ struct PlayView {
     let comparison = play.controller.mode.comparison
     if let comparison, let title = layout[.title], let status = layout[.status] ?? layout[.footer] {
       let rect = Rect(x: 0, y: title.maxY, width: canvas.size.width, height: status.y - title.maxY)
-      comparison.pane(lesson: play.lesson, topics: context.topics, theme: theme).draw(on: &canvas, in: rect)
+      comparison.pane(lesson: play.lesson, picture: context.picture, theme: theme).draw(on: &canvas, in: rect)
     }
     for (panel, rect) in layout.visiblePanels where comparison == nil || PanelID.bars.contains(panel) {
       draw(panel, on: &canvas, in: rect, isBesideStory: layout[.latestLines] != nil)

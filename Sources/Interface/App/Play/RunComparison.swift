@@ -1,4 +1,5 @@
 import Engine
+import Figures
 import Lessons
 import Panels
 import Sessions
@@ -124,7 +125,7 @@ struct RunComparison: Sendable {
     "\(difference.left) in \"\(runs.left.name)\", but \(difference.right) in \"\(runs.right.name)\""
   }
 
-  func pane(lesson: LessonRun?, topics: [String] = [], theme: Theme) -> ComparePane {
+  func pane(lesson: LessonRun?, picture: PictureChoice? = nil, theme: Theme) -> ComparePane {
     func side(_ session: Session, uniqueCommands: [Timed<Command>]) -> ComparePane.Side {
       var timeline = TimelinePane(session, lesson: lesson, theme: theme)
       timeline.minEnd = max(runs.left.end, runs.right.end)
@@ -134,7 +135,7 @@ struct RunComparison: Sendable {
       let subtitle = Self.summary(of: uniqueCommands, in: session)
       return ComparePane.Side(
         name: session.name, uniqueCommands: subtitle, world: session.world,
-        topics: lesson?.layout.fields ?? topics, timeline: timeline)
+        picture: lesson?.layout.picture ?? picture, timeline: timeline)
     }
     let commands = runs.uniqueCommands
     var pane = ComparePane(

@@ -41,7 +41,7 @@ struct RunController: Sendable {
     didSet { if audience != oldValue { session.record(audience) } }
   }
   /// The picture that the learner has chosen in free play, if any.
-  var picture: PictureChoice?
+  var chosenPicture: PictureChoice?
   /// Saves `visibleRun` from scanning the whole trace every time.
   private var knownRecords = KnownRecords()
   /// The run's story. A lesson has its own text, so there it's nil until the learner asks for it.
@@ -100,19 +100,20 @@ struct RunController: Sendable {
     return reason
   }
 
-  /// What the picture is about.
-  var topics: [String] { lesson.map(\.layout.fields) ?? picture?.topics ?? [] }
+  /// The picture to draw, or nil for the system's usual one.
+  var picture: PictureChoice? { lesson == nil ? chosenPicture : lesson?.layout.picture }
 
   /// The pictures that the learner could switch to. A lesson chooses its own.
-  var otherPictures: [PictureChoice] {
-    lesson == nil ? session.world.pictures.filter { $0.topics != topics } : []
+  var otherPictures: [PictureList.Entry] {
+    lesson == nil ? world.pictures.menu(without: picture) : []
   }
 
   /// What the automatic speed needs to know about the run.
   var plan: Pacer.Plan {
     let expectedEnd = mode.comparison?.runs.end ?? lesson?.runEnd ?? lesson?.estimatedRunEnd ?? script?.end
     return Pacer.Plan(
-      length: sceneLengthForPacing ?? expectedEnd.map { $0 - .zero }, end: lesson?.playbackEnd, topics: topics
+      length: sceneLengthForPacing ?? expectedEnd.map { $0 - .zero }, end: lesson?.playbackEnd,
+      picture: picture
     )
   }
 

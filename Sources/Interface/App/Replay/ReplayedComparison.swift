@@ -45,7 +45,7 @@ struct ReplayedComparison: ReplayedAttempt {
   }
 
   func draw(on canvas: inout Canvas, in rect: Rect, theme: Theme, isPlaying: Bool) {
-    comparison.pane(lesson: original.play.lesson, topics: original.play.controller.topics, theme: theme)
+    comparison.pane(lesson: original.play.lesson, picture: original.play.controller.picture, theme: theme)
       .draw(on: &canvas, in: rect)
   }
 }

@@ -215,7 +215,7 @@ struct ReplayedRun: ReplayedAttempt {
   mutating func open(_ view: OpenedView) {
     play.storyController.closeExplanation()
     play.controller.audience = view.node.flatMap(play.roster.id(named:)).map { .node($0) } ?? .everyone
-    play.controller.picture = view.picture.flatMap { play.world.pictures[ifPresent: $0 - 1] }
+    play.controller.chosenPicture = view.picture(among: play.world.pictures)
     if view.name == OpenedView.explanationName {
       play.perform(WhyCommand.explain)
     } else if let panel = PanelID(named: view.name) {
@@ -232,7 +232,8 @@ struct ReplayedRun: ReplayedAttempt {
     // A lesson may be about what one node can see.
     let node = play.lesson == nil ? nil : OpenedView(in: play).node
     let opening = OpenedView(atStartOf: play)
-    open(OpenedView(opening.name, node: node, picture: (views.last ?? opening).picture, at: .zero))
+    let picture = (views.last ?? opening).picture(among: play.world.pictures)
+    open(OpenedView(opening.name, node: node, picture: picture?.words ?? [], at: .zero))
     let author = play.controller.storyTracker?.scriptAuthor
     play.controller.tellWholeStory(scriptBy: author, attribution: .all(to: .authors))
     narration = (play.controller.narration(upTo: finished.world) + announcements).sorted { $0.time < $1.time }
@@ -291,7 +292,7 @@ struct ReplayedRun: ReplayedAttempt {
   }
 
   mutating func simulatedTime(for elapsed: Duration) -> Duration {
-    let plan = Pacer.Plan(length: end - .zero, end: end, topics: play.controller.topics)
+    let plan = Pacer.Plan(length: end - .zero, end: end, picture: play.controller.picture)
     let session = play.session
     return play.controller.clock.simulatedTime(for: elapsed, in: session, plan: plan) ?? .zero
   }

@@ -64,7 +64,8 @@ extension OpenedView {
   init(in play: PlayScreen) {
     self.init(
       play.isExplaining ? Self.explanationName : play.workspace.stage.rawValue,
-      node: play.controller.audience.node.map(play.roster.name), picture: play.pictureNumber,
+      node: play.controller.audience.node.map(play.roster.name),
+      picture: play.controller.chosenPicture?.words ?? [],
       at: play.session.now)
   }
 
@@ -72,13 +73,11 @@ extension OpenedView {
   init(atStartOf play: PlayScreen) {
     self.init(
       (play.lesson == nil ? .diagram : play.workspace.lessonStage(in: play.context)).rawValue,
-      picture: play.pictureNumber, at: .zero)
+      picture: play.controller.chosenPicture?.words ?? [], at: .zero)
   }
-}
 
-extension PlayScreen {
-  fileprivate var pictureNumber: Int? {
-    guard let picture = controller.picture, !picture.topics.isEmpty else { return nil }
-    return world.pictures.firstIndex(of: picture).map { $0 + 1 }
+  func picture(among pictures: PictureList) -> PictureChoice? {
+    guard let pictureNumber else { return PictureChoice(words: picture) }
+    return pictures.menu[ifPresent: pictureNumber - 1]?.choice
   }
 }

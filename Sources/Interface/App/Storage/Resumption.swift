@@ -117,9 +117,7 @@ extension PlayScreen {
 
   /// Shows a run that has left its lesson in the way that the lesson's page did.
   mutating func continueView(of page: PlayScreen) {
-    let topics = page.controller.topics
-    controller.picture =
-      world.pictures.first { $0.topics == topics } ?? PictureChoice("Lesson", topics: topics)
+    controller.chosenPicture = page.controller.picture
     controller.recordedScriptAuthor = .lesson
     size = page.size
     updateSelection(isNewPage: true)

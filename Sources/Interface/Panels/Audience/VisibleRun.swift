@@ -84,8 +84,8 @@ package struct VisibleRun {
   // MARK: Diagrams
 
   /// Returns the system's own diagram, or nil if it doesn't declare one.
-  func declaredDiagram(topics: [String]) -> Diagram? {
-    guard var diagram = truth.world.declaredDiagram(topics: topics).map(restricted) else { return nil }
+  func declaredDiagram(picture: PictureChoice?) -> Diagram? {
+    guard var diagram = truth.world.declaredDiagram(picture: picture).map(restricted) else { return nil }
     // A rate counts the recent past, so it can't fall until some time has passed.
     for index in diagram.headlines.indices {
       guard case .rate(1..., _) = diagram.headlines[index].value, let newFault else { continue }
@@ -96,7 +96,7 @@ package struct VisibleRun {
 
   /// Whether the picture shows Lamport clocks that the nodes keep, which the engine's could contradict.
   var keepsOwnTimestamps: Bool {
-    (declaredDiagram(topics: [])?.figures.first as? SequenceFigure)?.detail == .lamportTimestamps
+    (declaredDiagram(picture: nil)?.figures.first as? SequenceFigure)?.detail == .lamportTimestamps
   }
 
   /// What to call the latest fault that stops traffic, if no time has passed since.
@@ -120,7 +120,7 @@ package struct VisibleRun {
   }
 
   /// Returns the diagram that lists the nodes' fields.
-  func nodeDiagram(fields: [String]) -> Diagram { restricted(NodeDiagram(world, fields: fields).diagram) }
+  var nodeDiagram: Diagram { restricted(NodeDiagram(world).diagram) }
 
   private func restricted(_ diagram: Diagram) -> Diagram {
     switch world.audience {

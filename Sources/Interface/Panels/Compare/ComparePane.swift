@@ -20,11 +20,11 @@ package struct ComparePane: Pane {
     var timeline: TimelinePane
 
     package init(
-      name: String, uniqueCommands: String, world: any World, topics: [String], timeline: TimelinePane
+      name: String, uniqueCommands: String, world: any World, picture: PictureChoice?, timeline: TimelinePane
     ) {
       self.name = name
       self.uniqueCommands = uniqueCommands
-      diagram = world.diagram(topics: topics)
+      diagram = world.diagram(picture: picture)
       scene = Scene(world)
       self.timeline = timeline
     }

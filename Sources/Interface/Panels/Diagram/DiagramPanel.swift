@@ -36,13 +36,13 @@ struct DiagramPanel: Panel {
   }
 
   private func diagram(in context: ViewContext) -> Diagram {
-    if showsNodes { return context.run.nodeDiagram(fields: []) }
-    return declaredDiagram(in: context) ?? context.run.nodeDiagram(fields: context.topics)
+    if showsNodes { return context.run.nodeDiagram }
+    return declaredDiagram(in: context) ?? context.run.nodeDiagram
   }
 
   /// Returns the system's own diagram, without the captions that would give a prediction or a goal away.
   private func declaredDiagram(in context: ViewContext) -> Diagram? {
-    let diagram = context.run.declaredDiagram(topics: context.topics)
+    let diagram = context.run.declaredDiagram(picture: context.picture)
     let isGoalOpen = context.lesson.map { $0.goal != nil && $0.taskState == .open } ?? false
     guard context.isPredictionOpen || openingCaptions != nil || isGoalOpen else { return diagram }
     return diagram?.removingCaptions { caption, node in
@@ -60,14 +60,14 @@ struct DiagramPanel: Panel {
     if let session = context.run.session, context.size.width >= Self.minWidthForHistory {
       if history == nil { history = HeadlineHistory() }
       history?.update(
-        from: session, until: TimelinePanel.end(of: session, in: context), topics: context.topics)
+        from: session, until: TimelinePanel.end(of: session, in: context), picture: context.picture)
     } else {
       history = nil
     }
     if context.lesson?.unscoredPredictions.isEmpty != false {
       openingCaptions = nil
     } else if openingCaptions == nil || context.now == .zero {
-      openingCaptions = context.run.declaredDiagram(topics: context.topics)?.captions
+      openingCaptions = context.run.declaredDiagram(picture: context.picture)?.captions
     }
   }
 

@@ -15,12 +15,12 @@ package struct Pacer: Sendable {
     /// The time at which playback stops, or nil if it doesn't.
     package var end: Instant?
     /// What the lesson's page is about, which can change the diagram.
-    var topics: [String]
+    var picture: PictureChoice?
 
-    package init(length: Duration?, end: Instant?, topics: [String]) {
+    package init(length: Duration?, end: Instant?, picture: PictureChoice?) {
       self.length = length
       self.end = end
-      self.topics = topics
+      self.picture = picture
     }
   }
 
@@ -75,7 +75,7 @@ package struct Pacer: Sendable {
   /// Returns the simulated time to play in a frame that lasts `elapsed` on the wall clock.
   package mutating func simulatedTime(for elapsed: Duration, in session: Session) -> Duration {
     var scout = Scout(session, until: plan.end, maxEvents: Self.maxLookaheadEvents)
-    let diagram = session.world.declaredDiagram(topics: plan.topics)
+    let diagram = session.world.declaredDiagram(picture: plan.picture)
     messageCaptions = diagram?.messages ?? MessageCaptions()
     noticeMessages(in: session.world)
     if let diagram { noticeCaptions(of: diagram, from: scout) }
@@ -155,7 +155,7 @@ package struct Pacer: Sendable {
     // Looking ahead would send future inputs to the learner's program, and only a restart can undo that.
     guard !scout.world.hasPrograms else { return }
     let horizon = tempo.idleSpan(in: Tempo.captionTime)
-    for end in scout.ends(ofCaptions: unread, within: horizon, topics: plan.topics) where end > now {
+    for end in scout.ends(ofCaptions: unread, within: horizon, picture: plan.picture) where end > now {
       let rate = (end - now) / Tempo.captionTime
       cues.append(Cue(period: now..<end, rate: rate, deadline: playingTime + Tempo.captionTime))
     }

@@ -35,7 +35,7 @@ struct Scout {
   /// Returns how long each of some captions is sure to stay, leaving out those that outlast `horizon`.
   ///
   /// It looks after every event at first. In a busy run its steps then grow to about a frame each.
-  func ends(ofCaptions gists: [String], within horizon: Duration, topics: [String]) -> [Instant] {
+  func ends(ofCaptions gists: [String], within horizon: Duration, picture: PictureChoice?) -> [Instant] {
     var scout = self
     var remaining = gists
     var ends: [Instant] = []
@@ -47,7 +47,7 @@ struct Scout {
       // A caption can also change with the time alone, so don't jump over a long silence.
       let nextChange = min(scout.nextTime ?? limit, now + max(stride, horizon / 8), limit)
       guard scout.advance(to: min(max(nextChange, now + stride), limit)) else { return ends + [nextChange] }
-      let shown = scout.world.declaredDiagram(topics: topics)?.captionGists ?? []
+      let shown = scout.world.declaredDiagram(picture: picture)?.captionGists ?? []
       if !remaining.allSatisfy(shown.contains) { ends.append(nextChange) }
       remaining.removeAll { !shown.contains($0) }
     }

@@ -1,4 +1,5 @@
 import Engine
+import Figures
 import Lessons
 import Stage
 import Stories
@@ -99,7 +100,7 @@ package struct ViewContext {
     self.size = size
     self.progress = progress
     isPredictionOpen = lesson?.isPrediction == true && lesson?.isQuestionOpen == true
-    topics = lesson?.layout.fields ?? []
+    picture = lesson?.layout.picture
     focus = workspace.focus
     stage = workspace.stage
     storyCursor = workspace.storyCursor
@@ -135,8 +136,8 @@ package struct ViewContext {
 
   // MARK: The stage
 
-  /// What the picture is about, according to the lesson's page or the learner's choice in free play.
-  package var topics: [String]
+  /// The picture that the lesson's page or the learner has chosen, or nil for the system's usual one.
+  package var picture: PictureChoice?
 
   /// The titles of the pictures that the learner could switch to.
   package var otherPictures: [String] = []

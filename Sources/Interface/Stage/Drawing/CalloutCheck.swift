@@ -11,11 +11,14 @@ package enum CalloutCheck {
 
   /// Returns why a callout has nothing to point at, or nil if it has.
   ///
-  /// - Parameter topics: The names on the lesson's `topology:` line.
-  package static func problem(with callout: Pause.Callout, in world: any World, topics: [String]) -> String? {
+  /// - Parameter picture: The names on the lesson's `topology:` line.
+  package static func problem(with callout: Pause.Callout, in world: any World, picture: PictureChoice?)
+    -> String?
+  {
     var options = StageOptions()
     options.spotlight = Spotlight(on: Pause(message: "", callout: callout), in: world)
-    let pane = StagePane(world.diagram(topics: topics), scene: Scene(world), theme: Theme(), options: options)
+    let pane = StagePane(
+      world.diagram(picture: picture), scene: Scene(world), theme: Theme(), options: options)
     var labels: [String] = []
     for size in sizes {
       let map = pane.backdrop(in: Rect(size)).board.map

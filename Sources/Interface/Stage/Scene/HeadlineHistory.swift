@@ -22,7 +22,7 @@ package struct HeadlineHistory: Sendable {
   private var samples: [[Headline]] = []
 
   /// What the samples were taken from.
-  private var source: (generation: Int, run: Run, topics: [String])?
+  private var source: (generation: Int, run: Run, picture: PictureChoice?)?
 
   /// The run as of the last sample.
   private var driver: WorldDriver?
@@ -43,23 +43,23 @@ package struct HeadlineHistory: Sendable {
   /// Takes some of the samples that are missing before the playhead.
   ///
   /// - Parameter end: The end of the timeline, which mustn't be before the playhead.
-  package mutating func update(from session: Session, until end: Instant, topics: [String]) {
-    if source?.generation != session.generation || source?.topics != topics {
-      keepSamples(sharedWith: session.run, topics: topics)
-      source = (session.generation, session.run, topics)
+  package mutating func update(from session: Session, until end: Instant, picture: PictureChoice?) {
+    if source?.generation != session.generation || source?.picture != picture {
+      keepSamples(sharedWith: session.run, picture: picture)
+      source = (session.generation, session.run, picture)
     }
     rescale(to: end)
     var eventCount = 0
     for _ in 0..<Self.samplesPerUpdate where isBehind(session.now) && eventCount < Self.eventsPerUpdate {
       eventCount += session.replay(&driver, to: nextSampleTime)
-      samples.append(driver?.world.declaredDiagram(topics: topics)?.headlines ?? [])
+      samples.append(driver?.world.declaredDiagram(picture: picture)?.headlines ?? [])
     }
   }
 
   /// Drops the samples from the moment at which another run departs from the one that they came from.
-  private mutating func keepSamples(sharedWith run: Run, topics: [String]) {
+  private mutating func keepSamples(sharedWith run: Run, picture: PictureChoice?) {
     driver = nil
-    guard let source, source.run.scenario == run.scenario, source.topics == topics else {
+    guard let source, source.run.scenario == run.scenario, source.picture == picture else {
       samples = []
       return
     }

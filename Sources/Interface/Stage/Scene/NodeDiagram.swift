@@ -7,9 +7,6 @@ package struct NodeDiagram {
   let nodes: [NodeSnapshot]
   var epochField: String?
 
-  /// The fields to show. If empty, every field that has a value on some node is shown.
-  var fields: [String] = []
-
   var operations: [Operation] = []
   var links: [Cluster.Link] = []
 
@@ -33,8 +30,7 @@ package struct NodeDiagram {
   private func fieldNames(of nodes: [NodeSnapshot]) -> [String] {
     let all = nodes.flatMap { $0.inspection?.fields ?? [] }
     let filled = Set(all.filter { $0.value != .none && $0.value != .list([]) }.map(\.name))
-    let requested = fields.filter { name in all.contains { $0.name == name } }
-    let names = requested.isEmpty ? all.map(\.name).uniqued().filter(filled.contains) : requested
+    let names = all.map(\.name).uniqued().filter(filled.contains)
     return Array(names.filter { $0 != epochField && $0 != "role" }.prefix(Self.maxFields))
   }
 
@@ -86,12 +82,12 @@ package struct NodeDiagram {
 
 extension NodeDiagram {
   /// Creates the diagram of a world, with the links that have carried its most recent messages.
-  package init(_ world: any WorldView, fields: [String] = []) {
+  package init(_ world: any WorldView) {
     let sends = (0..<world.traceCount).suffix(300).filter { world.traceKind($0) == .send }
     let links = sends.compactMap { world.traceEvent($0).message }.map { Cluster.Link($0.from, $0.to) }
     self.init(
       roster: world.roster, nodes: world.nodes, epochField: world.schema.description.epochField,
-      fields: fields, operations: world.latestOperations, links: Array(links.reversed().uniqued().prefix(24)))
+      operations: world.latestOperations, links: Array(links.reversed().uniqued().prefix(24)))
     // A hidden node's card says when it was last heard from, and what it said.
     if world.audience != .everyone { minLineCount = 2 }
     labels = world.labels
@@ -100,7 +96,7 @@ extension NodeDiagram {
 
 extension World {
   /// Returns the system's own diagram of the current moment, or else the node diagram.
-  package func diagram(topics: [String] = []) -> Diagram {
-    declaredDiagram(topics: topics) ?? NodeDiagram(self, fields: topics).diagram
+  package func diagram(picture: PictureChoice? = nil) -> Diagram {
+    declaredDiagram(picture: picture) ?? NodeDiagram(self).diagram
   }
 }

@@ -3,22 +3,19 @@ import Figures
 
 extension Shop {
   /// The users' bad seconds and the pages that they caused, with the alert's windows.
-  ///
-  /// `errors` leaves the alert out, and compares the bad requests with the objective instead.
-  struct AlertDiagram: Picture {
+  struct AlertDiagram {
     private static let length = Duration.seconds(56)
 
     @Boxed private var run: Simulation<Shop>
     private let pager: Pager
     private let monitoring: Monitoring
 
-    static func diagram(of run: Simulation<Shop>, topics: [String]) -> Diagram? {
-      guard topics.contains("bad_requests"), let users = run.topology.nodes(.users).first,
-        let onCall = run.roster.ids.first(where: { run.roster.isClient($0) })
-      else { return nil }
+    static func diagram(of run: Simulation<Shop>, showsObjective: Bool) -> Diagram {
+      let users = run.topology.nodes(.users)[0]
+      let onCall = run.roster.ids.filter(run.roster.isClient)[0]
       let picture = AlertDiagram(run: run, pager: run.ledger.pager, monitoring: run.system.monitoring)
       var ruler = picture.ruler(users: users, onCall: onCall)
-      guard topics.contains("errors") else {
+      guard showsObjective else {
         return Diagram(headlines: picture.headlines, ruler, messages: .unlabeled)
       }
       ruler.guides = []

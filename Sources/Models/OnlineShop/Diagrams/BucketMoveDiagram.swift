@@ -3,9 +3,7 @@ import Figures
 
 extension Shop {
   /// Which shard has which bucket during a move, and where each web server's map points.
-  ///
-  /// `move_step` asks for the whole picture, and `backfilled` leaves out the length of the write freeze.
-  struct BucketMoveDiagram: Picture {
+  struct BucketMoveDiagram {
     @Boxed private var run: Simulation<Shop>
     private let controller: NodeID
     /// The controller's map, and the move that it's running.
@@ -18,15 +16,13 @@ extension Shop {
     /// The bucket that the picture is about.
     private var focus: Int { move?.bucket ?? map.lastMovedBucket ?? 0 }
 
-    static func diagram(of run: Simulation<Shop>, topics: [String]) -> Diagram? {
-      guard topics.contains("move_step") || topics.contains("backfilled"), run.topology.has(.database),
-        let controller = run.topology.nodes(.controller).first
-      else { return nil }
+    static func diagram(of run: Simulation<Shop>, showsFreeze: Bool) -> Diagram {
+      let controller = run.topology.nodes(.controller)[0]
       let state = run.stored(ShardController.self, at: controller)
       return Self(
         run: run, controller: controller, map: state?.storage.map ?? ShardMap(), move: state?.activeMove
       )
-      .diagram(showingFreeze: topics.contains("move_step"))
+      .diagram(showingFreeze: showsFreeze)
     }
 
     private func diagram(showingFreeze: Bool) -> Diagram {

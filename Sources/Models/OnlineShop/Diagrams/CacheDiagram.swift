@@ -3,17 +3,14 @@ import Figures
 
 extension Shop {
   /// The keys in the cache, beside the database that gets its misses.
-  struct CacheDiagram: Picture {
+  struct CacheDiagram {
     /// The largest cache that gets a line for each key.
     private static let maxListedCount = 4
     private static let marksPerLine = 20
 
     @Boxed var run: Simulation<Shop>
 
-    static func diagram(of run: Simulation<Shop>, topics: [String]) -> Diagram? {
-      guard topics.contains("cached"), [Role.web, .cache, .database].allSatisfy(run.topology.has) else {
-        return nil
-      }
+    static func diagram(of run: Simulation<Shop>) -> Diagram {
       let picture = CacheDiagram(run: run)
       // There's only room for one tier in front of the web servers.
       let entrance: Role = run.topology.has(.balancer) ? .balancer : .users

@@ -3,7 +3,7 @@ import Figures
 
 extension Shop {
   /// The fleet by version, with each server's errors, beside the deployer and its waves.
-  struct DeployDiagram: Picture {
+  struct DeployDiagram {
     private static let secondCount = 10
     private static let historyLength = 30
 
@@ -11,9 +11,8 @@ extension Shop {
     private let tiers: Tiers
     private let showsFormat: Bool
 
-    static func diagram(of run: Simulation<Shop>, topics: [String]) -> Diagram? {
-      guard topics.contains("release"), run.topology.has(.web) else { return nil }
-      let picture = DeployDiagram(run: run, tiers: Tiers(run), showsFormat: topics.contains("new_format"))
+    static func diagram(of run: Simulation<Shop>, showsFormat: Bool) -> Diagram {
+      let picture = DeployDiagram(run: run, tiers: Tiers(run), showsFormat: showsFormat)
       return Diagram(
         headlines: [run.successHeadline, run.failureHeadline], picture.flow, picture.ruler,
         messages: .unlabeled)

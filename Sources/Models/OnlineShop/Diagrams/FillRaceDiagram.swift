@@ -3,14 +3,11 @@ import Figures
 
 extension Shop {
   /// The order in which fills and invalidations reach the cache, and what that leaves the lamp's price at.
-  enum FillRaceDiagram: Picture {
+  enum FillRaceDiagram {
     private static let lamp = Product(rank: 0)
 
-    static func diagram(of run: Simulation<Shop>, topics: [String]) -> Diagram? {
+    static func diagram(of run: Simulation<Shop>) -> Diagram {
       let topology = run.topology
-      guard topics.contains("filling"), [Role.web, .cache, .database].allSatisfy(topology.has) else {
-        return nil
-      }
       let servers = topology.nodes(.web)
       var nodes: [NodeID] = [servers[0], topology.nodes(.cache)[0], topology.nodes(.database)[0]]
       nodes += servers.dropFirst().prefix(1)

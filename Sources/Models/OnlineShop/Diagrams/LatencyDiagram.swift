@@ -2,8 +2,8 @@ import Engine
 import Figures
 
 extension Shop {
-  /// Each service's recent latency by its own measurements: the mean for `mean`, and percentiles for `p50`.
-  struct LatencyDiagram: Picture {
+  /// Each service's recent latency by its own measurements.
+  struct LatencyDiagram {
     @Boxed private var run: Simulation<Shop>
     private let showsPercentiles: Bool
 
@@ -12,11 +12,8 @@ extension Shop {
       self.showsPercentiles = showsPercentiles
     }
 
-    static func diagram(of run: Simulation<Shop>, topics: [String]) -> Diagram? {
-      guard topics.contains("mean") || topics.contains("p50"), run.topology.has(.users),
-        run.topology.has(.web)
-      else { return nil }
-      let picture = LatencyDiagram(run, showsPercentiles: topics.contains("p50"))
+    static func diagram(of run: Simulation<Shop>, showsPercentiles: Bool) -> Diagram {
+      let picture = LatencyDiagram(run, showsPercentiles: showsPercentiles)
       let headlines =
         [picture.headline("mean") { $0.mean }] + (picture.showsPercentiles ? [picture.tail] : [])
       return Diagram(headlines: headlines, picture.flow, messages: .unlabeled)

@@ -3,15 +3,8 @@ import Figures
 
 extension Shop {
   /// An order's calls as a sequence diagram, which shows what a crash came between.
-  ///
-  /// `tailed` asks for the path from checkout to the queue, and `charges` for the path from there on.
-  enum OrdersDiagram: Picture {
-    static func diagram(of run: Simulation<Shop>, topics: [String]) -> Diagram? {
-      let showsCheckout = topics.contains("tailed")
-      let required: [Role] = [.database, .queue, .worker, .payments]
-      guard showsCheckout || topics.contains("charges"), required.allSatisfy(run.topology.has) else {
-        return nil
-      }
+  enum OrdersDiagram {
+    static func diagram(of run: Simulation<Shop>, showsCheckout: Bool) -> Diagram {
       // Without an outbox, the relay has nothing to do, so the payment provider gets its column.
       let checkout: [Role] =
         run.system.usesOutbox

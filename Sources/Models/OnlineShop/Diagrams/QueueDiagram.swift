@@ -3,7 +3,7 @@ import Figures
 
 extension Shop {
   /// The events in line at the queue, the threads that take them, and the dead letters.
-  struct QueueDiagram: Picture {
+  struct QueueDiagram {
     private static let maxMarkCount = 6
     /// A wait that's drawn as a problem.
     private static let longWait = Duration.seconds(5)
@@ -13,9 +13,7 @@ extension Shop {
 
     @Boxed var run: Simulation<Shop>
 
-    static func diagram(of run: Simulation<Shop>, topics: [String]) -> Diagram? {
-      guard topics.contains("backlog"), [Role.web, .database, .queue, .worker].allSatisfy(run.topology.has)
-      else { return nil }
+    static func diagram(of run: Simulation<Shop>) -> Diagram {
       let picture = QueueDiagram(run: run)
       return Diagram(headlines: picture.headlines, picture.flow, messages: .unlabeled)
     }

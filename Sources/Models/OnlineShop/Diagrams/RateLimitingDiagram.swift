@@ -2,24 +2,21 @@ import Engine
 import Figures
 
 extension Shop {
-  /// One customer's allowance: the windows on a time axis for `limit_span`, and otherwise the count or the
+  /// One customer's allowance: the windows on a time axis, or else the count or the
   /// tokens at each place that keeps them.
-  struct RateLimitingDiagram: Picture {
+  struct RateLimitingDiagram {
     @Boxed private var run: Simulation<Shop>
     private let limit: RateLimit
     private let balancers: [NodeID]
     /// The customer's requests, for as far back as the picture goes.
     private let decisions: [Admissions.Entry]
 
-    static func diagram(of run: Simulation<Shop>, topics: [String]) -> Diagram? {
-      guard topics.contains("allowance") || topics.contains("limit_span"), run.topology.has(.balancer) else {
-        return nil
-      }
+    static func diagram(of run: Simulation<Shop>, showsWindows: Bool) -> Diagram {
       let limit = run.system.balancer.limit
       let picture = RateLimitingDiagram(
         run: run, limit: limit, balancers: run.topology.nodes(.balancer),
         decisions: run.watchedDecisions(inLast: limit.window * 3))
-      if topics.contains("limit_span") {
+      if showsWindows {
         return Diagram(headlines: picture.headlines, picture.ruler, messages: .unlabeled)
       }
       return Diagram(headlines: picture.headlines, picture.flow, messages: .unlabeled)

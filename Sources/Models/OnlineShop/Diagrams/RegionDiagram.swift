@@ -3,20 +3,16 @@ import Figures
 
 extension Shop {
   /// Where the users' traffic goes, and how much of the primary's log would survive losing its region.
-  ///
-  /// `db_epoch` adds each database's epoch.
-  struct RegionDiagram: Picture {
+  struct RegionDiagram {
     @Boxed private var run: Simulation<Shop>
     private let tiers: Tiers
     private let authorities: [Database]
     private let showsEpochs: Bool
 
-    static func diagram(of run: Simulation<Shop>, topics: [String]) -> Diagram? {
-      guard topics.contains("replica_lag"), let shard = run.topology.shards.first, shard.count > 1 else {
-        return nil
-      }
+    static func diagram(of run: Simulation<Shop>, showsEpochs: Bool) -> Diagram {
+      let shard = run.topology.shards[0]
       let picture = RegionDiagram(
-        run: run, tiers: Tiers(run), authorities: run.authorities, showsEpochs: topics.contains("db_epoch"))
+        run: run, tiers: Tiers(run), authorities: run.authorities, showsEpochs: showsEpochs)
       return Diagram(
         headlines: picture.headlines, picture.flow, picture.logs(of: shard), messages: .unlabeled)
     }

@@ -3,12 +3,9 @@ import Figures
 
 extension Shop {
   /// How the shard key spreads the orders over the shards, and how many of them a query has to ask.
-  ///
-  /// `map_epoch` adds how many buckets each shard has.
-  enum ShardKeyDiagram: Picture {
-    static func diagram(of run: Simulation<Shop>, topics: [String]) -> Diagram? {
+  enum ShardKeyDiagram {
+    static func diagram(of run: Simulation<Shop>, showsBuckets: Bool) -> Diagram {
       let shardCount = run.topology.shards.count
-      guard topics.contains("stored_orders"), shardCount > 1 else { return nil }
       let witness = run.ledger.shards
       let total = witness.recentOrders.count
       // A third more than a fair share, and enough orders that it isn't chance.
@@ -25,7 +22,7 @@ extension Shop {
         }
         station.card = Card(
           station.node, [Card.Line("orders", gauge: share).asHindsight, Card.Line("load  ", gauge: load)])
-        if topics.contains("map_epoch") { station.card.tag = buckets(of: shard, in: run) }
+        if showsBuckets { station.card.tag = buckets(of: shard, in: run) }
         let database = run.latest(Database.self, at: station.node)
         let isDown = run.condition(of: station.node) == .down
         station.queue = Flow.Queue(length: isDown ? 0 : database?.station.queueLength ?? 0)

@@ -1,49 +1,7 @@
 import Engine
 import Figures
 
-extension Shop: Illustrated {
-  /// A diagram of one idea, which a lesson asks for by naming a field on its `topology:` line.
-  protocol Picture {
-    /// Returns nil if the picture has nothing to say about these topics, or the run lacks what it draws.
-    static func diagram(of run: Simulation<Shop>, topics: [String]) -> Diagram?
-  }
-
-  private static var pictureTypes: [any Picture.Type] {
-    [
-      CacheDiagram.self, FillRaceDiagram.self, RateLimitingDiagram.self, OrdersDiagram.self,
-      QueueDiagram.self, BucketMoveDiagram.self, ShardKeyDiagram.self, RegionDiagram.self, DeployDiagram.self,
-      TraceDiagram.self, LatencyDiagram.self, AlertDiagram.self,
-    ]
-  }
-
-  static func pictures(of run: Simulation<Shop>) -> [PictureChoice] {
-    func has(_ roles: Role...) -> Bool { roles.allSatisfy(run.topology.has) }
-    let shards = run.topology.shards
-    let choices: [(title: String, topic: String, isAvailable: Bool)] = [
-      ("Cache contents", "cached", has(.web, .cache, .database)),
-      ("Cache fills and invalidations", "filling", has(.web, .cache, .database)),
-      ("Your rate limit", "allowance", has(.balancer)),
-      ("Your requests over time", "limit_span", has(.balancer)),
-      ("Checkout and outbox", "tailed", has(.database, .queue, .worker, .payments)),
-      ("Payments", "charges", has(.database, .queue, .worker, .payments)),
-      ("Queue backlog", "backlog", has(.web, .database, .queue, .worker)),
-      ("Resharding", "move_step", has(.database, .controller)),
-      ("Orders by shard", "stored_orders", shards.count > 1),
-      ("Database failover", "replica_lag", (shards.first?.count ?? 0) > 1),
-      ("Deploys", "release", has(.web)),
-      ("Trace", "spans", has(.users, .web)),
-      ("Latency percentiles", "p50", has(.users, .web)),
-      ("Alerts", "bad_requests", has(.users) && !run.roster.clients.isEmpty),
-    ]
-    return [PictureChoice("Overview")]
-      + choices.filter(\.isAvailable).map { PictureChoice($0.title, topics: [$0.topic]) }
-  }
-
-  static func diagram(of run: Simulation<Shop>, topics: [String]) -> Diagram {
-    pictureTypes.lazy.compactMap { $0.diagram(of: run, topics: topics) }.first
-      ?? Overview(run: run).diagram
-  }
-
+extension Shop {
   /// The parts of a flow through the shop, which every picture can start from.
   struct Tiers {
     @Boxed var run: Simulation<Shop>

@@ -3,12 +3,11 @@ import Figures
 
 extension Shop {
   /// A waterfall of the slowest recent trace, or of the latest one if the learner is the only customer.
-  struct TraceDiagram: Picture {
+  struct TraceDiagram {
     /// After this long without a bad request, older traces are left out, so that a fix shows.
     private static let recoveryTime = Duration.seconds(5)
 
-    static func diagram(of run: Simulation<Shop>, topics: [String]) -> Diagram? {
-      guard topics.contains("spans"), run.topology.has(.users), run.topology.has(.web) else { return nil }
+    static func diagram(of run: Simulation<Shop>) -> Diagram {
       let collector = Collector(run)
       let dashboard = LatencyDiagram(run, showsPercentiles: true)
       let isBusy = run.system.users.rate > 0

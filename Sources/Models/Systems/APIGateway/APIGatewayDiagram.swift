@@ -2,14 +2,14 @@ import Engine
 import Figures
 
 extension APIGateway: Illustrated {
-  static func diagram(of run: Simulation<APIGateway>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<APIGateway>) -> Diagram {
     guard let server = run.latestProcess(at: gateway) else { return Diagram(Flow(listing: run.roster)) }
-    let picture = Picture(run: run, server: server)
-    return Diagram(headlines: picture.headlines, picture.flow, messages: .routine)
+    let moment = Moment(run: run, server: server)
+    return Diagram(headlines: moment.headlines, moment.flow, messages: .routine)
   }
 
   /// Describes one moment of a run. Rates count the last second.
-  private struct Picture {
+  private struct Moment {
     @Boxed var run: Simulation<APIGateway>
 
     /// The gateway.

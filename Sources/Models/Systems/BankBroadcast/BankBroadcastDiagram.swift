@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension BankBroadcast: Illustrated {
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<Self>) -> Diagram {
     let disks = run.replicas.compactMap { $0.process?.disk ?? $0.disk }
     let liveDisks = run.replicas.compactMap(\.process?.disk)
     let window = ReplicaTable.window(

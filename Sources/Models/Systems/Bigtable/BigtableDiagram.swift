@@ -1,12 +1,27 @@
 import Engine
 import Figures
 
-extension Bigtable: Illustrated {
-  static func pictures(of run: Simulation<Bigtable>) -> [PictureChoice] {
-    [PictureChoice("Tablet servers"), PictureChoice("SSTables", topics: ["sstables"])]
+extension Bigtable: MultiPicture {
+  enum Picture: String, NamedPicture {
+    case tabletServers = "tablet-servers"
+    case sstables
+
+    var title: String {
+      switch self {
+      case .tabletServers: "Tablet servers"
+      case .sstables: "SSTables"
+      }
+    }
   }
 
-  static func diagram(of run: Simulation<Bigtable>, topics: [String]) -> Diagram {
+  enum PictureOption: String, CaseIterable {
+    /// Features the server's memory instead of its files.
+    case memtable
+  }
+
+  static func options(of picture: Picture) -> [PictureOption] { picture == .sstables ? [.memtable] : [] }
+
+  static func diagram(of run: Simulation<Self>, as picture: Picture, options: [PictureOption]) -> Diagram {
     let captions = MessageCaptions { view in
       switch message(in: view) {
       // The cards show what the periodic messages carry.
@@ -17,9 +32,8 @@ extension Bigtable: Illustrated {
       default: nil
       }
     }
-    if topics.contains("sstables") {
-      // With `serves` too, the page is about the server's memory, and hasn't gotten to the files yet.
-      let layers = TabletLayers(run, featuresFiles: !topics.contains("serves"))
+    if picture == .sstables {
+      let layers = TabletLayers(run, featuresFiles: !options.contains(.memtable))
       return Diagram(headlines: layers.headlines, layers.figure, messages: .routine)
     }
     let assignments = TabletAssignments(run)

@@ -1,8 +1,14 @@
 import Engine
 import Figures
 
-extension ByzantineGenerals: Illustrated {
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+extension ByzantineGenerals: MultiPicture {
+  enum PictureOption: String, CaseIterable {
+    /// Leaves the 3f+1 bound for the learner to find.
+    case noBound = "no-bound"
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: OnlyPicture, options: [PictureOption]) -> Diagram
+  {
     let roster = run.roster
     // A general that's down or frozen still has the state of some earlier battle.
     let latest = run.replicas.filter { run.condition(of: $0.id) == .up }.compactMap(\.process)
@@ -15,8 +21,7 @@ extension ByzantineGenerals: Illustrated {
     }
     let remarks = generals.lazy.flatMap { members[$0.id.index].beliefs }.prefix(1)
     var threat = traitors(members.count - loyalCount, among: members.count, isSigned: settings.isSigned)
-    // A page that's only about the decisions leaves the 3f+1 bound for the learner to find.
-    if topics == ["decision"] { threat.detail = "" }
+    if options.contains(.noBound) { threat.detail = "" }
     return Diagram(
       headlines: [outcome(among: generals, loyalCount: loyalCount), threat],
       Cluster(members, lineCount: 3, links: links(in: run), remarks: Array(remarks), in: run),

@@ -1,16 +1,33 @@
 import Engine
 import Figures
 
-extension CDN: Illustrated {
-  static func pictures(of run: Simulation<CDN>) -> [PictureChoice] {
-    [
-      PictureChoice("Movies"), PictureChoice("New episodes", topics: ["episodes", "waiting", "queue"]),
-      PictureChoice("Local shows", topics: ["cities"]),
-    ]
+extension CDN: MultiPicture {
+  enum Picture: String, NamedPicture {
+    case movies
+    case newEpisodes = "new-episodes"
+    case localShows = "local-shows"
+
+    var title: String {
+      switch self {
+      case .movies: "Movies"
+      case .newEpisodes: "New episodes"
+      case .localShows: "Local shows"
+      }
+    }
   }
 
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
-    let delivery = Delivery(run, topics: topics)
+  enum PictureOption: String, CaseIterable {
+    /// Leaves the new series off the edges' shelves. Each other option moves a line to the top of the cards.
+    case noEpisodes = "no-episodes"
+    case hitRatio = "hit-ratio"
+    case wait
+    case waiting
+    case queue
+    case version
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: Picture, options: [PictureOption]) -> Diagram {
+    let delivery = Delivery(run, as: picture, options: options)
     return Diagram(
       headlines: delivery.headlines, delivery.figure, messages: MessageCaptions(caption: caption))
   }
@@ -29,12 +46,6 @@ extension CDN: Illustrated {
 
 /// How well the origin and its edges are serving their viewers.
 private struct Delivery {
-  /// What a line on a card can be about, under the name of the node's field.
-  private enum Topic: String {
-    case waiting, wait, queue, episodes, version, cities
-    case hitRatio = "hit_ratio"
-  }
-
   /// The length of the origin's queue, or the number of viewers at one edge, at which waiting is a problem.
   private static let backlog = 10
 
@@ -45,8 +56,10 @@ private struct Delivery {
   private let origin = NodeID(0)
   private let edges: [NodeID]
 
-  /// Most important first.
-  private let topics: [Topic]
+  private let picture: CDN.Picture
+
+  /// What the cards' lines are about, most important first.
+  private let topics: [CDN.PictureOption]
 
   /// Whether the page is about everyday traffic, and not the new series.
   private let isAboutMovies: Bool
@@ -57,7 +70,8 @@ private struct Delivery {
   /// The version of episode 1 at the origin.
   private let latestVersion: Int
 
-  init(_ run: Simulation<CDN>, topics: [String]) {
+  init(_ run: Simulation<CDN>, as picture: CDN.Picture, options: [CDN.PictureOption]) {
+    self.picture = picture
     self.run = run
     edges = run.roster.nodes.indices.dropFirst().map(NodeID.init)
     var sites: [NodeID: CDN.Site] = [:]
@@ -65,10 +79,11 @@ private struct Delivery {
     for edge in edges where run.isSampling(edge) { sites[edge] = run.latestProcess(at: edge) }
     self.sites = sites
     latestVersion = (run.replicas.first?.disk?.count ?? 0) + 1
-    let requested = topics.compactMap(Topic.init)
-    isAboutMovies = requested.first == .wait || requested.first == .hitRatio
-    let defaults: [Topic] = [.hitRatio, .waiting, .wait, .queue] + (latestVersion > 1 ? [.version] : [])
-    self.topics = requested + defaults.filter { !requested.contains($0) }
+    let requested = options.isEmpty && picture == .newEpisodes ? [.waiting, .queue] : options
+    isAboutMovies = options.contains(.noEpisodes)
+    let defaults: [CDN.PictureOption] =
+      [.hitRatio, .waiting, .wait, .queue] + (latestVersion > 1 ? [.version] : [])
+    topics = requested + defaults.filter { !requested.contains($0) }
   }
 
   var headlines: [Headline] {
@@ -79,8 +94,8 @@ private struct Delivery {
       detail: ratios.count == edges.count ? "recent viewers" : "at \(ratios.count) of \(edges.count) edges",
       state: Self.state(ofHitRatio: ratio))
     let hitRatio = ratios.isEmpty ? hits.unknown("no recent viewers") : hits
-    if topics.contains(.cities) { return [hitRatio, originLoad] }
-    let wait = topics.contains(.episodes) ? episodeWait : medianWait
+    if picture == .localShows { return [hitRatio, originLoad] }
+    let wait = picture == .newEpisodes ? episodeWait : medianWait
     // The viewers of an edge that's out wait longest of all, and nothing measures them.
     let isMeasured = edges.allSatisfy { run.condition(of: $0) == .up }
     guard isMeasured else { return [hitRatio, wait.unknown("")] }
@@ -155,7 +170,7 @@ private struct Delivery {
   /// Whether viewers are waiting for the origin's queue, which makes the distances beside the point.
   private var isFlooded: Bool { sites[origin]?.queueLength ?? 0 > Self.backlog }
 
-  private func line(_ topic: Topic, of node: NodeID) -> Card.Line? {
+  private func line(_ topic: CDN.PictureOption, of node: NodeID) -> Card.Line? {
     guard let site = sites[node] else { return nil }
     switch topic {
     case .hitRatio:
@@ -174,7 +189,7 @@ private struct Delivery {
       guard let value = site.waitingCount, isFlooded || value > Self.backlog else { return nil }
       let text = "\(counted(value, "viewer")) waiting"
       return Card.Line(text, or: "\(value) waiting", state: .waiting)
-    case .episodes, .cities: return nil  // They're on the shelves.
+    case .noEpisodes: return nil
     case .version:
       guard let version = site.pilotVersion else { return nil }
       let text = "\(node == origin ? "has" : "served") version \(version)"
@@ -200,7 +215,7 @@ private struct Delivery {
     let shows = site.cities.reversed().map {
       shelf("\(run.roster.name($0)) TV", of: CDN.Video.localShows(of: $0), in: site, at: node)
     }
-    if topics.contains(.cities) { return shows }
+    if picture == .localShows { return shows }
     return (isAboutMovies ? [movies] : [episodes, movies]) + (run.system.localViewerRate > 0 ? shows : [])
   }
 

@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension CRDT: Illustrated {
-  static func diagram(of run: Simulation<CRDT>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<CRDT>) -> Diagram {
     let type = run.system.type
     let replicas = run.replicas
     // A replica that was down when the type changed still has the old type on its disk.

@@ -4,7 +4,7 @@ import Figures
 extension ChandyLamport: Illustrated {
   private static let emptyAudit = Headline(count: 0, "coin", "in the audit")
 
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<Self>) -> Diagram {
     let replicas = run.replicas
     let audit = run.recentAudits.last
     let total = run.totalCoins

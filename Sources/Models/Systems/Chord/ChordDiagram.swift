@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension Chord: Illustrated {
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<Self>) -> Diagram {
     let space = run.system.space
     let nodes = run.replicas
     let records = run.witness(ChordLookups.self).records

@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension ClockSync: Illustrated {
-  static func diagram(of run: Simulation<ClockSync>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<ClockSync>) -> Diagram {
     let picture = SynchronizationPicture(run)
     var ruler = picture.ruler
     for node in run.nodes { ruler.ownRulers[node.id] = picture.ownRuler(of: node.id) }

@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension ConsistentHashing: Illustrated {
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<Self>) -> Diagram {
     guard let rebalancing = Rebalancing(run) else { return Diagram() }
     let captions = MessageCaptions(caption: caption)
     return Diagram(headlines: rebalancing.headlines, rebalancing.figure, messages: captions)

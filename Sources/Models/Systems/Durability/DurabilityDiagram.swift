@@ -1,13 +1,25 @@
 import Engine
 import Figures
 
-extension Durability: Illustrated {
-  static func pictures(of run: Simulation<Durability>) -> [PictureChoice] {
-    [PictureChoice("All photos"), PictureChoice("One photo", topics: ["missing"])]
+extension Durability: MultiPicture {
+  enum Picture: String, NamedPicture {
+    case allPhotos = "all-photos"
+    case onePhoto = "one-photo"
+
+    var title: String {
+      switch self {
+      case .allPhotos: "All photos"
+      case .onePhoto: "One photo"
+      }
+    }
   }
 
-  /// A page that asks for `reads` is about what the users can read, so it leaves out the nines.
-  static func diagram(of run: Simulation<Durability>, topics: [String]) -> Diagram {
+  enum PictureOption: String, CaseIterable {
+    /// Leaves out the headline about durability on paper.
+    case noNines = "no-nines"
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: Picture, options: [PictureOption]) -> Diagram {
     let stored = run.storedCopies
     let remaining = (0..<photos.count).map(stored.copyCount)
     let lostCount = remaining.count { $0 < run.system.minFragments }
@@ -23,8 +35,8 @@ extension Durability: Illustrated {
         .decimal(Double(nines) / 10), "nines of durability on paper", detail: scheme(run.system),
         state: nines < 50 ? .waiting : lostCount > 0 ? .muted : .normal),
     ]
-    if topics.contains("reads") { headlines.removeLast() }
-    if topics.contains("missing") {
+    if options.contains(.noNines) { headlines.removeLast() }
+    if picture == .onePhoto {
       let fragments = PhotoFragments(run, reader: usersCard(in: run))
       return Diagram(headlines: headlines, fragments.figure, messages: .unlabeled)
     }

@@ -1,11 +1,16 @@
 import Engine
 import Figures
 
-extension Dynamo: Illustrated {
-  /// A page that asks only for `cart` hasn't introduced hinted handoff, so it goes without that headline.
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+extension Dynamo: MultiPicture {
+  enum PictureOption: String, CaseIterable {
+    /// Leaves out the headline about hinted handoff.
+    case noHints = "no-hints"
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: OnlyPicture, options: [PictureOption]) -> Diagram
+  {
     guard let cart = FollowedCart(run) else { return Diagram() }
-    let headlines = topics == ["cart"] ? Array(cart.headlines.prefix(1)) : cart.headlines
+    let headlines = options.contains(.noHints) ? Array(cart.headlines.prefix(1)) : cart.headlines
     return Diagram(headlines: headlines, cart.figure, messages: MessageCaptions(caption: caption))
   }
 

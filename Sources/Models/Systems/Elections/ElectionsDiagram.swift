@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension Elections: Illustrated {
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<Self>) -> Diagram {
     let members = run.replicas.map { replica in
       Cluster.Member(replica.process.map { card(of: $0, in: run) } ?? Card(replica.id, ["crashed"]))
     }

@@ -2,13 +2,13 @@ import Engine
 import Figures
 
 extension FactoryFloor: Illustrated {
-  static func diagram(of run: Simulation<FactoryFloor>, topics: [String]) -> Diagram {
-    let picture = Picture(run: run)
-    return Diagram(headlines: picture.headlines, picture.flow, messages: .routine)
+  static func diagram(of run: Simulation<FactoryFloor>) -> Diagram {
+    let moment = Moment(run: run)
+    return Diagram(headlines: moment.headlines, moment.flow, messages: .routine)
   }
 
   /// Describes one moment of a run.
-  private struct Picture {
+  private struct Moment {
     @Boxed var run: Simulation<FactoryFloor>
 
     private var gateway: Device? { run.devices(.gateway).first }

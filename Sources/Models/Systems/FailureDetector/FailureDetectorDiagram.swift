@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension FailureDetector: Illustrated {
-  static func diagram(of run: Simulation<FailureDetector>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<FailureDetector>) -> Diagram {
     let picture = FailureDetectorPicture(run)
     let roster = run.roster
     let captions = MessageCaptions { view in

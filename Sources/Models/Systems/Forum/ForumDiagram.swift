@@ -3,7 +3,7 @@ import Engine
 import Figures
 
 extension Forum: Illustrated {
-  static func diagram(of run: Simulation<Forum>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<Forum>) -> Diagram {
     let scene = Scene(run)
     let roster = run.roster
     return Diagram(

@@ -1,10 +1,15 @@
 import Engine
 import Figures
 
-extension GFS: Illustrated {
-  /// A page that asks for `open` follows the latest append from the app to each replica.
-  static func diagram(of run: Simulation<GFS>, topics: [String]) -> Diagram {
-    let append = topics.contains("open") ? AppendProgress(run) : nil
+extension GFS: MultiPicture {
+  enum PictureOption: String, CaseIterable {
+    /// Follows the latest append from the app to each replica.
+    case latestAppend = "latest-append"
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: OnlyPicture, options: [PictureOption]) -> Diagram
+  {
+    let append = options.contains(.latestAppend) ? AppendProgress(run) : nil
     let health = chunkHealth(in: run)
     let initialSettings = run.latestProcess(at: master)?.initialSettings ?? run.system
     let transfer = transfer(in: run)

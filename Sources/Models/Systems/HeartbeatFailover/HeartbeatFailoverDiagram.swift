@@ -1,13 +1,18 @@
 import Engine
 import Figures
 
-extension HeartbeatFailover: Illustrated {
-  /// A page that asks only for `log` gets it on each card's first line, which even a short stage shows.
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+extension HeartbeatFailover: MultiPicture {
+  enum PictureOption: String, CaseIterable {
+    /// Puts the log on each card's first line, which even a short stage shows.
+    case logFirst = "log-first"
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: OnlyPicture, options: [PictureOption]) -> Diagram
+  {
     let servers = run.replicas.compactMap(\.process)
     let primaries = run.primaries
     let lostWrites = run.lostWrites
-    let isCompact = topics == ["log"]
+    let isCompact = options.contains(.logFirst)
     let members = run.replicas.map { replica in
       Cluster.Member(replica.process.map { card(for: $0, isCompact: isCompact, in: run) } ?? Card(replica.id))
     }

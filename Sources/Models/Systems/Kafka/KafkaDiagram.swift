@@ -1,16 +1,31 @@
 import Engine
 import Figures
 
-extension Kafka: Illustrated {
-  static func pictures(of run: Simulation<Kafka>) -> [PictureChoice] {
-    [PictureChoice("Replication"), PictureChoice("Consumer lag", topics: ["reads"])]
+extension Kafka: MultiPicture {
+  enum Picture: String, NamedPicture {
+    case replication
+    case consumerLag = "consumer-lag"
+
+    var title: String {
+      switch self {
+      case .replication: "Replication"
+      case .consumerLag: "Consumer lag"
+      }
+    }
   }
 
-  /// A page that asks for `reads` gets the consumer lag as a headline, instead of the in-sync replicas.
-  /// `leads` leaves out the consumers' commits, and `posted` also leaves out the ISR and the high watermark.
-  static func diagram(of run: Simulation<Kafka>, topics: [String]) -> Diagram {
+  enum PictureOption: String, CaseIterable {
+    /// Leaves out the consumers' commits.
+    case noCommits = "no-commits"
+    /// Also leaves out the ISR and the high watermark.
+    case recordsOnly = "records-only"
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: Picture, options: [PictureOption]) -> Diagram {
     let detail: PartitionSummary.Detail =
-      topics.contains("posted") ? .records : topics.contains("leads") ? .replication : .full
+      if options.contains(.recordsOnly) { .records } else if options.contains(.noCommits) {
+        .replication
+      } else { .full }
     let replicas = run.replicas
     let recent = RecentRequests(run)
     let lost = run.lostWrites
@@ -24,14 +39,14 @@ extension Kafka: Illustrated {
     figure.sink = ReplicaRows.Party(bankCard(replicas[bank].ledger, partitions: partitions))
     figure.controller = ReplicaRows.Party(controllerCard(replicas.cluster, in: run))
     let troubles = partitions.compactMap(\.trouble)
-    let duplicate = topics.contains("reads") ? ignoredDuplicate(in: run) : nil
+    let duplicate = picture == .consumerLag ? ignoredDuplicate(in: run) : nil
     figure.remark = troubles.first { $0.state == .bad } ?? duplicate ?? troubles.first
     if figure.remark == nil, detail != .records {
       figure.remark = Caption(
         "Followers copy the leader's log, and consumers read up to the high watermark", state: .muted)
     }
     let health =
-      topics.contains("reads")
+      picture == .consumerLag
       ? consumerLag(in: partitions) : replication(of: partitions, detail: detail, in: run)
     let headlines = [errors(in: partitions, lostCount: lost.count)] + (detail == .records ? [] : [health])
     let captions = MessageCaptions { caption(for: $0, detail: detail) }

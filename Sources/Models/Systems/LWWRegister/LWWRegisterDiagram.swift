@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension LWWRegister: Illustrated {
-  static func diagram(of run: Simulation<LWWRegister>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<LWWRegister>) -> Diagram {
     let picture = LastWriteWinsPicture(run)
     let messages = MessageCaptions { snapshot in
       guard case .replicate(let version)? = message(in: snapshot) else { return .unlabeled }

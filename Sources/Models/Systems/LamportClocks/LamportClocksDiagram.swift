@@ -1,25 +1,35 @@
 import Engine
 import Figures
 
-extension LamportClocks: Illustrated {
-  static func pictures(of run: Simulation<LamportClocks>) -> [PictureChoice] {
-    [
-      PictureChoice("With clocks"), PictureChoice("Log by Lamport clock", topics: ["lamport"]),
-      PictureChoice("Log by wall clock", topics: ["clock"]),
-      PictureChoice("Vector clocks", topics: ["vector"]), PictureChoice("Without clocks", topics: ["up"]),
-    ]
+extension LamportClocks: MultiPicture {
+  enum Picture: String, NamedPicture {
+    case withClocks = "with-clocks"
+    case lamportLog = "lamport-log"
+    case wallClockLog = "wall-clock-log"
+    case vectorClocks = "vector-clocks"
+    case withoutClocks = "without-clocks"
+
+    var title: String {
+      switch self {
+      case .withClocks: "With clocks"
+      case .lamportLog: "Log by Lamport clock"
+      case .wallClockLog: "Log by wall clock"
+      case .vectorClocks: "Vector clocks"
+      case .withoutClocks: "Without clocks"
+      }
+    }
   }
 
-  static func diagram(of run: Simulation<LamportClocks>, topics: [String]) -> Diagram {
-    switch topics {
-    case ["up"]: return causalityDiagram(of: run)
-    case ["vector"]: return vectorDiagram(of: run)
-    case ["clock"]: return Diagram(logByWallClock(of: run), messages: chatCaptions { _ in "message" })
-    case ["lamport"]:
+  static func diagram(of run: Simulation<Self>, as picture: Picture, options: [NoOption]) -> Diagram {
+    switch picture {
+    case .withoutClocks: return causalityDiagram(of: run)
+    case .vectorClocks: return vectorDiagram(of: run)
+    case .wallClockLog: return Diagram(logByWallClock(of: run), messages: chatCaptions { _ in "message" })
+    case .lamportLog:
       let (headline, sequence) = clockPicture(of: run)
       let log = logByLamportClock(of: sequence, in: run)
       return Diagram(headlines: [headline], log, sequence, messages: chatCaptions { "L=\($0.time)" })
-    default:
+    case .withClocks:
       let (headline, sequence) = clockPicture(of: run)
       return Diagram(headlines: [headline], sequence)
     }

@@ -1,16 +1,21 @@
 import Engine
 import Figures
 
-extension LeaseLock: Illustrated {
-  /// The topic `holds` leaves out the fencing tokens, for a lesson that hasn't come to them yet.
-  static func diagram(of run: Simulation<LeaseLock>, topics: [String]) -> Diagram {
+extension LeaseLock: MultiPicture {
+  enum PictureOption: String, CaseIterable {
+    /// Leaves out the fencing tokens, for a lesson that hasn't come to them yet.
+    case noTokens = "no-tokens"
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: OnlyPicture, options: [PictureOption]) -> Diagram
+  {
     let participants = run.roster.ids.compactMap(run.latestProcess)
     guard participants.count >= 3 else {
       let window = TimeRuler.window(endingAt: run.now, length: run.system.lease...run.system.lease)
       return Diagram(TimeRuler(of: run, in: .seconds, window: window, lanes: []))
     }
-    let picture = LeasePicture(run: run, participants: participants, showsTokens: topics != ["holds"])
-    return Diagram(headlines: picture.headlines, picture.ruler, messages: .exceptInstant)
+    let leases = LeasePicture(run: run, participants: participants, showsTokens: !options.contains(.noTokens))
+    return Diagram(headlines: leases.headlines, leases.ruler, messages: .exceptInstant)
   }
 }
 

@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension MVCC: Illustrated {
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<Self>) -> Diagram {
     let sessions = run.sessions
     let server = NodeID(0)
     var figure = Interleaving(

@@ -1,20 +1,27 @@
 import Engine
 import Figures
 
-extension MapReduce: Illustrated {
-  static func pictures(of run: Simulation<MapReduce>) -> [PictureChoice] {
-    [PictureChoice("Tasks"), PictureChoice("Word counts", topics: ["words"])]
+extension MapReduce: MultiPicture {
+  enum Picture: String, NamedPicture {
+    case tasks
+    case wordCounts = "word-counts"
+
+    var title: String {
+      switch self {
+      case .tasks: "Tasks"
+      case .wordCounts: "Word counts"
+      }
+    }
   }
 
-  /// The tasks come first, unless the topic is `words`.
-  static func diagram(of run: Simulation<MapReduce>, topics: [String]) -> Diagram {
-    let picture = JobPicture(run)
-    let ruler = picture.ruler
+  static func diagram(of run: Simulation<Self>, as picture: Picture, options: [NoOption]) -> Diagram {
+    let job = JobPicture(run)
+    let ruler = job.ruler
     let flow = WordFlow(of: run, cards: ruler.lanes.map(\.card))
     let captions = MessageCaptions(caption: caption)
-    return topics.first == "words"
-      ? Diagram(headlines: picture.headlines, flow, messages: captions)
-      : Diagram(headlines: picture.headlines, ruler, flow, messages: captions)
+    return picture == .wordCounts
+      ? Diagram(headlines: job.headlines, flow, messages: captions)
+      : Diagram(headlines: job.headlines, ruler, flow, messages: captions)
   }
 
   @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {

@@ -1,16 +1,29 @@
 import Engine
 import Figures
 
-extension Microservices: Illustrated {
-  static func diagram(of run: Simulation<Microservices>, topics: [String]) -> Diagram {
-    let picture = Picture(run: run, traffic: RecentTraffic(run))
-    // Only the backends have this field, so a page that names it gets to see how they're connected.
-    let flow = topics.contains("handled") ? picture.rackFlow : picture.flow
-    return Diagram(headlines: picture.headlines, flow, messages: .routine)
+extension Microservices: MultiPicture {
+  enum Picture: String, NamedPicture {
+    case services
+    case racks
+
+    var title: String {
+      switch self {
+      case .services: "Services"
+      case .racks: "Racks"
+      }
+    }
+  }
+
+  static func isInMenu(_ picture: Picture, of run: Simulation<Self>) -> Bool { picture == .services }
+
+  static func diagram(of run: Simulation<Self>, as picture: Picture, options: [NoOption]) -> Diagram {
+    let moment = Moment(run: run, traffic: RecentTraffic(run))
+    let flow = picture == .racks ? moment.rackFlow : moment.flow
+    return Diagram(headlines: moment.headlines, flow, messages: .routine)
   }
 
   /// Describes one moment of a run.
-  private struct Picture {
+  private struct Moment {
     @Boxed var run: Simulation<Microservices>
     let traffic: RecentTraffic
 

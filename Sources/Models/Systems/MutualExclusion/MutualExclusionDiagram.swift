@@ -11,7 +11,7 @@ extension MutualExclusion: Illustrated {
   /// The room for a line on a card in a small window.
   private static let maxLineColumns = 16
 
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<Self>) -> Diagram {
     let members = run.replicas.map { node in
       Cluster.Member(node.process.map { card(of: node.id, $0, in: run) } ?? Card(node.id))
     }

@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension Paxos: Illustrated {
-  static func diagram(of run: Simulation<Paxos>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<Paxos>) -> Diagram {
     let servers = run.replicas.compactMap { run.latestProcess(at: $0.id) }
     let proposers = servers.prefix(proposerCount)
     let acceptors = servers.dropFirst(proposerCount)

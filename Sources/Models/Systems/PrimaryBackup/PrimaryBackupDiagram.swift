@@ -1,14 +1,18 @@
 import Engine
 import Figures
 
-extension PrimaryBackup: Illustrated {
-  /// A page that asks only for `log` omits the epochs.
-  static func diagram(of run: Simulation<PrimaryBackup>, topics: [String]) -> Diagram {
+extension PrimaryBackup: MultiPicture {
+  enum PictureOption: String, CaseIterable {
+    case noEpochs = "no-epochs"
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: OnlyPicture, options: [PictureOption]) -> Diagram
+  {
     let logs = LogComparison(run)
     let recent = RecentRequests(run)
     let lost = run.lostWrites
     let isSynchronous = run.system.mode == .sync
-    let rows = run.replicas.map { logs.row(of: $0, showsEpoch: topics != ["log"]) }
+    let rows = run.replicas.map { logs.row(of: $0, showsEpoch: !options.contains(.noEpochs)) }
     var table = ReplicaTable(
       isSynchronous
         ? Caption("Synchronous replication", or: "Sync") : Caption("Asynchronous replication", or: "Async"),

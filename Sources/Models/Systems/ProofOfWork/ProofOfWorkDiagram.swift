@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension ProofOfWork: Illustrated {
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<Self>) -> Diagram {
     let reversed = Headline(
       count: run.reversals.count, "confirmed payment", "reversed",
       state: run.reversals.isEmpty ? .normal : .bad)

@@ -2,16 +2,16 @@ import Engine
 import Figures
 
 extension QueueServer: Illustrated {
-  static func diagram(of run: Simulation<QueueServer>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<QueueServer>) -> Diagram {
     guard let clients = run.measuredClients, run.measuredServer != nil else {
       return Diagram(Flow(listing: run.roster))
     }
-    let picture = Picture(run: run, clients: clients)
-    return Diagram(headlines: picture.headlines, picture.flow, messages: .routine)
+    let moment = Moment(run: run, clients: clients)
+    return Diagram(headlines: moment.headlines, moment.flow, messages: .routine)
   }
 
   /// Describes one moment of a run. Rates count the last second.
-  private struct Picture {
+  private struct Moment {
     @Boxed var run: Simulation<QueueServer>
     let clients: Clients
 

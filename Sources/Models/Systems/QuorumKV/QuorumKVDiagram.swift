@@ -1,9 +1,14 @@
 import Engine
 import Figures
 
-extension QuorumKV: Illustrated {
-  /// A page that asks only for `values` omits timestamps, and leaves it to the learner to find R + W > N.
-  static func diagram(of run: Simulation<QuorumKV>, topics: [String]) -> Diagram {
+extension QuorumKV: MultiPicture {
+  enum PictureOption: String, CaseIterable {
+    /// Omits the timestamps, and leaves it to the learner to find R + W > N.
+    case valuesOnly = "values-only"
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: OnlyPicture, options: [PictureOption]) -> Diagram
+  {
     let system = run.system
     let replicas = run.replicas
     let recent = RecentRequests(run)
@@ -15,13 +20,13 @@ extension QuorumKV: Illustrated {
     var table = values.table(title) { node in
       system.card(of: node)
     } stampText: {
-      topics == ["values"] ? "" : " (t=\($0.number / 1_000) ms)"
+      options.contains(.valuesOnly) ? "" : " (t=\($0.number / 1_000) ms)"
     }
     // No quorum includes an extra copy, so it isn't flagged for being behind.
     for index in replicas.indices.dropFirst(n) { table.rows[index].remark = nil }
     let quorums = LatestQuorums(merging: replicas.compactMap { $0.process?.quorums })
     table.quorums = quorums.columns(w: w, r: r)
-    let statesRule = topics != ["values"]
+    let statesRule = !options.contains(.valuesOnly)
     let sizes = Caption(
       "Writes wait for \(w) of \(counted(n, "replica")), and reads for \(r)", or: "", state: .muted)
     table.remark =

@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension RPC: Illustrated {
-  static func diagram(of run: Simulation<RPC>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<RPC>) -> Diagram {
     let operations = run.latestOperations
     let clients = run.roster.ids.filter(run.roster.isClient).map { id in
       clientLifeline(id, latest: operations.last { $0.client == id }, in: run)

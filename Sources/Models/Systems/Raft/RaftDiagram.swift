@@ -1,24 +1,68 @@
 import Engine
 import Figures
 
-extension Raft: Illustrated {
-  static func pictures(of run: Simulation<Raft>) -> [PictureChoice] {
-    [
-      PictureChoice("Cluster"), PictureChoice("Logs", topics: ["log"]),
-      PictureChoice("Reads", topics: ["store"]),
-    ]
+extension Raft: MultiPicture {
+  enum Picture: String, NamedPicture {
+    case cluster
+    case logs
+    case reads
+    case election
+    case load
+    case commitIndex = "commit-index"
+    case logRepair = "log-repair"
+
+    var title: String {
+      switch self {
+      case .cluster: "Cluster"
+      case .logs: "Logs"
+      case .reads: "Reads"
+      case .election: "Election"
+      case .load: "The leader's load"
+      case .commitIndex: "Commit indexes"
+      case .logRepair: "Log repair"
+      }
+    }
   }
 
-  /// A page that asks only for `store` gets a picture of the reads, and so does free play with leases. One
-  /// that asks for `log` and `committed` gets each server's commit index beside its log, and one that asks
-  /// for `log` and `term` gets the nextIndex that each AppendEntries was sent from.
-  static func diagram(of run: Simulation<Raft>, topics: [String]) -> Diagram {
-    if topics.starts(with: ["log", "committed"]) {
-      return commitIndexDiagram(of: run, isAboutReads: topics.contains("store"))
+  enum PictureOption: String, CaseIterable {
+    /// Has a headline about the voters, instead of the leader.
+    case voters
+    /// Avoids Raft's vocabulary, for readers who haven't met it.
+    case plainWords = "plain-words"
+    /// Has headlines about the reads.
+    case reads
+  }
+
+  static func usualPicture(of run: Simulation<Self>) -> Picture {
+    run.system.config.readMode == .lease ? .reads : .cluster
+  }
+
+  static func isInMenu(_ picture: Picture, of run: Simulation<Self>) -> Bool {
+    [.cluster, .logs, .reads].contains(picture)
+  }
+
+  static func options(of picture: Picture) -> [PictureOption] {
+    switch picture {
+    case .logs: [.voters]
+    case .election: [.plainWords]
+    case .commitIndex: [.reads]
+    default: []
     }
-    if topics == ["log", "term"] { return repairDiagram(of: run) }
-    let isAboutReads = topics == ["store"] || (topics.isEmpty && run.system.config.readMode == .lease)
-    guard isAboutReads else { return replicationDiagram(of: run, topics: topics) }
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: Picture, options: [PictureOption]) -> Diagram {
+    switch picture {
+    case .cluster: replicationDiagram(of: run, as: .cluster, options: options)
+    case .logs: replicationDiagram(of: run, as: .logs, options: options)
+    case .election: replicationDiagram(of: run, as: .election, options: options)
+    case .load: replicationDiagram(of: run, as: .load, options: options)
+    case .reads: readsDiagram(of: run)
+    case .commitIndex: commitIndexDiagram(of: run, isAboutReads: options.contains(.reads))
+    case .logRepair: repairDiagram(of: run)
+    }
+  }
+
+  private static func readsDiagram(of run: Simulation<Raft>) -> Diagram {
     let reads = RaftReadsOverview(run)
     return Diagram(
       headlines: reads.headlines, reads.cluster,
@@ -47,21 +91,47 @@ extension Raft: Illustrated {
   }
 }
 
-extension RaftReconfig: Illustrated {
-  static func pictures(of run: Simulation<RaftReconfig>) -> [PictureChoice] {
-    [PictureChoice("Cluster"), PictureChoice("Logs", topics: ["log"])]
+extension RaftReconfig: MultiPicture {
+  typealias PictureOption = Raft.PictureOption
+
+  enum Picture: String, NamedPicture {
+    case cluster
+    case logs
+    case election
+    case load
+
+    var title: String {
+      switch self {
+      case .cluster: "Cluster"
+      case .logs: "Logs"
+      case .election: "Election"
+      case .load: "The leader's load"
+      }
+    }
   }
 
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
-    replicationDiagram(of: run, topics: topics)
+  static func isInMenu(_ picture: Picture, of run: Simulation<Self>) -> Bool {
+    [.cluster, .logs].contains(picture)
+  }
+
+  static func options(of picture: Picture) -> [PictureOption] {
+    switch picture {
+    case .logs: [.voters]
+    case .election: [.plainWords]
+    default: []
+    }
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: Picture, options: [PictureOption]) -> Diagram {
+    replicationDiagram(of: run, as: picture, options: options)
   }
 }
 
 extension RaftSystem {
-  /// A page that asks only for `log` gets the logs as its main figure. One that asks only for `votes`,
-  /// `voters` or `role` is about elections, and one that asks for `leader` is about its load, so they get no
-  /// logs at all. The last two are for readers who haven't met Raft, and avoid its vocabulary.
-  fileprivate static func replicationDiagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+  /// Draws one of the pictures that both Raft systems have.
+  fileprivate static func replicationDiagram(
+    of run: Simulation<Self>, as picture: RaftReconfig.Picture, options: [Raft.PictureOption]
+  ) -> Diagram {
     let lostWrites = run.lostWrites
     let overview = RaftOverview(run, lostWrites: lostWrites)
     let logs = RaftLogRows(run)
@@ -69,20 +139,20 @@ extension RaftSystem {
       overview.isSendingSlow
       ? MessageCaptions(caption: captionUnderLoad)
       : MessageCaptions(caption: caption)
-    switch topics {
-    case ["leader"]:
+    switch picture {
+    case .load:
       let plain = MessageCaptions(caption: plainCaptionUnderLoad)
       return Diagram(headlines: [overview.writes], overview.clusterWithoutTerms, messages: plain)
-    case ["role"]:
+    case .election where options.contains(.plainWords):
       let plain = MessageCaptions(caption: plainCaption)
       return Diagram(headlines: [overview.leadership], overview.cluster, messages: plain)
-    case ["votes"], ["voters"]:
+    case .election:
       return Diagram(headlines: [overview.leadership], overview.cluster, messages: captions)
-    case ["log"], ["log", "voters"]:
+    case .logs:
       let figure = logs.mainFigure(with: RecentRequests(run), lost: lostWrites)
-      let subject = topics.contains("voters") ? overview.voters : overview.leadership
+      let subject = options.contains(.voters) ? overview.voters : overview.leadership
       return Diagram(headlines: [subject, overview.writes], figure, messages: captions)
-    default:
+    case .cluster:
       let headlines = [overview.leadership, overview.writes]
       return Diagram(headlines: headlines, overview.cluster, logs.inset, messages: captions)
     }
@@ -141,299 +211,5 @@ extension Simulation where S: RaftSystem {
       let ledTerm = replica.process?.raft.role == .leader ? disk.currentTerm : disk.log.lastPosition.term
       return ledTerm > leader.disk.currentTerm
     }
-  }
-}
-
-/// Who leads a Raft cluster, and how its writes are doing.
-struct RaftOverview<S: RaftSystem> {
-  private typealias Server = RaftServer<S.Process>
-
-  @Boxed private var run: Simulation<S>
-  private let commits: RaftCommits<S.Request>
-  private let lostWrites: [Operation]
-
-  /// The servers that aren't down.
-  private let servers: [Server]
-
-  /// The servers that think they're the leader, from the oldest term to the newest.
-  private let leaders: [Server]
-
-  init(_ run: Simulation<S>, lostWrites: [Operation]) {
-    self.run = run
-    self.lostWrites = lostWrites
-    commits = run.commits
-    servers = run.replicas.compactMap(\.process?.raft)
-    leaders = servers.filter { $0.role == .leader }.sorted { $0.disk.currentTerm < $1.disk.currentTerm }
-  }
-
-  private func name(_ id: NodeID) -> String { run.roster.name(id) }
-
-  private func isRunning(_ server: Server) -> Bool { run.condition(of: server.id) == .up }
-
-  private func reachesQuorum(_ leader: Server) -> Bool {
-    leader.membership.hasQuorum { run.canReplicate(from: leader.id, to: $0) }
-  }
-
-  private func backlog(of leader: Server) -> Int {
-    leader.disk.log.count - commits.count(in: leader.disk.log)
-  }
-
-  /// Whether sending takes time, which makes the leader's fan-out the thing to watch.
-  var isSendingSlow: Bool { run.system.config.sendTime > .zero }
-
-  // MARK: Headlines
-
-  var leadership: Headline {
-    let (detail, state) = election
-    return Headline(count: leaders.count, "leader", detail: detail, state: state)
-  }
-
-  /// Who leads, or what's in the way.
-  private var election: (detail: String, state: State) {
-    if leaders.count > 1 {
-      let terms = leaders.map { "\(name($0.id)) in term \($0.disk.currentTerm)" }
-      let isUnsafe = Set(leaders.map(\.disk.currentTerm)).count < leaders.count
-      return (terms.joined(separator: ", "), isUnsafe ? .bad : .waiting)
-    }
-    let candidate = servers.filter { $0.role == .candidate }
-      .max { ($0.disk.currentTerm, $0.votes.count) < ($1.disk.currentTerm, $1.votes.count) }
-    // Beside "1 leader", a candidate's votes would seem to name the leader.
-    if let candidate, leaders.isEmpty {
-      let (count, size) = candidate.membership.tally(where: candidate.votes.contains)
-      return ("\(count) of \(size) votes for \(name(candidate.id))", .waiting)
-    }
-    guard let leader = leaders.last else { return vacancy }
-    guard isRunning(leader) else { return ("\(name(leader.id)) is frozen", .bad) }
-    guard reachesQuorum(leader) else {
-      let (count, size) = leader.membership.tally { run.canReplicate(from: leader.id, to: $0) }
-      return ("\(name(leader.id)) reaches only \(count) of \(size)", .bad)
-    }
-    return ("\(name(leader.id)) leads term \(leader.disk.currentTerm)", .normal)
-  }
-
-  /// Whether a cluster without a leader can elect one.
-  private var vacancy: (detail: String, state: State) {
-    let running = servers.filter(isRunning)
-    if running.contains(where: { $0.membership.hasQuorum { run.condition(of: $0) == .up } }) {
-      return ("a timeout starts an election", .waiting)
-    }
-    if S.Request.changesMembership { return ("too few voters are running", .bad) }
-    // A frozen server is up, but it isn't running.
-    let condition = running.count < servers.count ? "running" : "up"
-    return ("\(running.count) of \(run.roster.nodes.count) servers \(condition): no majority", .bad)
-  }
-
-  /// Who votes, according to the newest leader.
-  var voters: Headline {
-    guard let membership = leaders.last?.membership else {
-      return Headline(count: 0, "voting server").unknown("no leader")
-    }
-    return Headline(count: membership.allVoters.count, "voting server", detail: membership.votersText)
-  }
-
-  var writes: Headline {
-    var headline = isSendingSlow ? throughput : commitCount
-    if !lostWrites.isEmpty {
-      headline.detail = "\(counted(lostWrites.count, "acknowledged write")) lost"
-      headline.state = .bad
-    } else if !run.violations.isEmpty {
-      headline.detail = "\(counted(run.violations.count, "safety guarantee")) broken"
-      headline.state = .bad
-    }
-    return headline
-  }
-
-  private var throughput: Headline {
-    let rate = commits.recentWrites.count(at: run.now.microseconds)
-    guard let backlog = leaders.last.map(backlog) else {
-      return Headline(.rate(rate), "commits/s", state: .waiting)
-    }
-    return Headline(
-      .rate(rate), "commits/s", detail: "backlog: \(backlog)", state: backlog > 10 ? .bad : .normal)
-  }
-
-  /// Counts the committed entries that some log still has, so that it agrees with the logs after a loss.
-  private var commitCount: Headline {
-    let count = run.replicas.compactMap(\.disk?.log).map(commits.count(in:)).max() ?? 0
-    guard let leader = leaders.first(where: { backlog(of: $0) > 0 }) else {
-      return Headline(count: count, "entry", "committed")
-    }
-    let prefix = leader.disk.log.prefix(through: leader.disk.log.count)
-    // A successor that has the same entries will commit them.
-    let isStuck = leaders.last?.disk.log.starts(with: prefix) == false
-    let place = isStuck ? "stuck on \(name(leader.id))" : "pending, \(progress(of: leader))"
-    return Headline(
-      count: count, "entry", "committed", detail: "\(backlog(of: leader)) \(place)", state: .waiting)
-  }
-
-  /// Says how many voters have the first of a leader's pending entries, which is the next to commit.
-  private func progress(of leader: Server) -> String {
-    let prefix = leader.disk.log.prefix(through: commits.count(in: leader.disk.log) + 1)
-    let voters = leader.membership.allVoters
-    let copies = run.replicas.count { voters.contains($0.id) && $0.disk?.log.starts(with: prefix) == true }
-    return "\(backlog(of: leader) > 1 ? "first on" : "on") \(copies) of \(voters.count)"
-  }
-
-  // MARK: The cluster
-
-  var cluster: Cluster {
-    let members = run.replicas.map { replica in
-      Cluster.Member(replica.process.map { card(for: $0.raft) } ?? Card(replica.id))
-    }
-    let remarks = leaders.compactMap { leader -> Remark? in
-      if run.isStale(leader) {
-        let caption = Caption("Stale: still thinks it leads", or: "Stale leader", state: .waiting)
-        return Remark(caption, about: leader.id)
-      }
-      guard isRunning(leader), !reachesQuorum(leader) else { return nil }
-      let caption = Caption("No majority, can't commit", or: "No majority", state: .waiting)
-      return Remark(caption, about: leader.id)
-    }
-    let lineCount = isSendingSlow || S.Request.changesMembership ? 3 : 2
-    var cluster = Cluster(
-      members, lineCount: lineCount, links: leaderLinks + electionLinks, remarks: remarks, in: run)
-    if isSendingSlow { cluster.root = leaders.last?.id ?? NodeID(0) }
-    return cluster
-  }
-
-  /// The cluster without its terms and election timers.
-  var clusterWithoutTerms: Cluster {
-    var cluster = cluster
-    for index in cluster.nodes.indices {
-      cluster.nodes[index].card.tag = nil
-      cluster.nodes[index].card.countdown = nil
-    }
-    return cluster
-  }
-
-  /// Arrows from each running leader to its term's servers, even if they don't know that it has won.
-  private var leaderLinks: [Cluster.Link] {
-    servers.compactMap { server in
-      let leader = leaders.first { leader in
-        leader.disk.currentTerm == server.disk.currentTerm && (server.leader ?? leader.id) == leader.id
-      }
-      guard let leader, isRunning(leader), leader.peers.contains(server.id) else { return nil }
-      return Cluster.Link(leader.id, server.id)
-    }
-  }
-
-  /// An arrow for each request for a vote that's on its way, and for each vote that a candidate has counted.
-  private var electionLinks: [Cluster.Link] {
-    servers.filter { $0.role == .candidate && isRunning($0) }.flatMap { candidate in
-      let requests = run.inFlightMessages.compactMap { view -> Cluster.Link? in
-        guard view.name.from == candidate.id, case .requestVote? = S.message(in: view) else { return nil }
-        return Cluster.Link(candidate.id, view.name.to, state: .waiting)
-      }
-      let voters = candidate.peers.filter {
-        candidate.votes.contains($0) && run.canSend("voteReply", from: $0, to: candidate.id)
-      }
-      return requests
-        + voters.map { Cluster.Link($0, candidate.id, state: .good, label: Caption("voted", state: .good)) }
-    }
-  }
-
-  private func card(for server: Server) -> Card {
-    var card = roleCard(for: server)
-    guard S.Request.changesMembership else { return card }
-    let membership = server.membership
-    if server.role == .follower, !server.mayCampaign {
-      card.lines = [Card.Line(membership.nonvoterRole(of: server.id))]
-      guard membership.isMember(server.id) else {
-        // A new server is the last to know that it has been added.
-        let isJoining = leaders.last?.membership.isMember(server.id) == true
-        let status = isJoining ? [Card.Line("joining", state: .waiting).asHindsight] : []
-        return Card(server.id, status + card.lines, state: .muted)
-      }
-    }
-    card.lines.insert(Card.Line(membership.caption), at: 1)
-    return card
-  }
-
-  private func roleCard(for server: Server) -> Card {
-    let term = server.disk.currentTerm
-    let tag = Caption("term \(term)", or: "T\(term)", state: .identity(term))
-    let timeout = Countdown("election timeout", timer: .election, of: server.id, in: run)
-    switch server.role {
-    case .leader:
-      let lines = [Card.Line("LEADER", state: .strong)] + details(of: server)
-      return Card(server.id, tag: tag, lines, state: .strong)
-    case .candidate, .precandidate:
-      let role = server.role == .candidate ? "CANDIDATE" : "PRE-VOTE"
-      let tallies = server.membership.voterSets.map {
-        "\($0.count(where: server.votes.contains)) of \($0.count)"
-      }
-      let votes = tallies.joined(separator: " & ")
-      let caption = Caption("\(role) \(votes) votes", or: "\(role) \(votes)", role, state: .waiting)
-      let voters = run.roster.ids.filter(server.votes.contains).map(name)
-      let support = Card.Line(
-        "backed by \(voters.joined(separator: ", "))", or: counted(voters.count, "vote"), state: .waiting)
-      return Card(server.id, tag: tag, [Card.Line(caption), support], state: .waiting, countdown: timeout)
-    case .follower:
-      var role = Caption("Follower")
-      if let vote = server.disk.votedFor, server.leader == nil {
-        role = Caption(
-          "Follower, voted for \(name(vote))", or: "Voted for \(name(vote))", "Voted \(name(vote))",
-          "Follower")
-      }
-      let leader = server.leader.map { Card.Line("follows \(name($0))", or: "", state: .muted) }
-      let lines = [
-        Card.Line(role), leader ?? Card.Line("knows of no leader", or: "no leader", state: .muted),
-      ]
-      return Card(server.id, tag: tag, lines, countdown: timeout)
-    }
-  }
-
-  /// Says who replied to a leader's latest heartbeats. A card shows only what its server knows, and a leader
-  /// can't know whom it would reach now.
-  private func details(of leader: Server) -> [Card.Line] {
-    let peers = leader.responsivePeers
-    guard leader.membership.hasQuorum(where: { $0 == leader.id || peers.contains($0) }) else {
-      let names = peers.isEmpty ? "nobody" : "only " + peers.map(name).joined(separator: ", ")
-      let count = peers.isEmpty ? "none" : "only \(peers.count)"
-      return [Card.Line(Caption("\(names) replied", or: "\(count) replied", "few acks", state: .waiting))]
-    }
-    if case let silence = timeSinceMajorityReplied(to: leader), silence >= .seconds(1) {
-      let age = "\(abbreviated(silence)) ago"
-      return [Card.Line(Caption("a majority replied \(age)", or: "acks \(age)", "old acks", state: .muted))]
-    }
-    // Until it commits an entry of its own, a leader doesn't know how much of its log is committed.
-    if isSendingSlow, leader.hasCommittedInOwnTerm { return load(on: leader) }
-    return [Card.Line(Caption("a majority replied", or: "majority replied", "got acks", state: .muted))]
-  }
-
-  /// Returns how long it has been since a majority last replied, by the leader's own clock.
-  private func timeSinceMajorityReplied(to leader: Server) -> Duration {
-    let now = run.monotonicTime(at: leader.id)
-    let microseconds = leader.membership.quorumValue {
-      Int(($0 == leader.id ? now : leader.lastReplyTimes[$0, default: .zero]).microseconds)
-    }
-    return .microseconds(now.microseconds - Int64(microseconds))
-  }
-
-  /// Says how much sending a leader has to do.
-  private func load(on leader: Server) -> [Card.Line] {
-    let backlog = backlog(of: leader)
-    let state: State = backlog > 10 ? .bad : .normal
-    let copies = leader.peers.count
-    let unit = run.system.config.maxBatchSize > 1 ? "batch" : "write"
-    return [
-      Card.Line("backlog \(backlog)", or: "", state: state, gauge: .bar(Double(backlog) / 40, state)),
-      Card.Line(
-        Caption(
-          "sends each \(unit) \(counted(copies, "time"))", or: "\(counted(copies, "send")) per \(unit)", "")),
-    ]
-  }
-}
-
-extension RaftMembership {
-  /// The voters, in words that fit on a card.
-  var caption: Caption {
-    let digits = voterSets.map { $0.map { "\($0.index + 1)" }.joined() }.joined(separator: "&")
-    return Caption("voters \(votersText)", or: votersText, digits, state: isJoint ? .waiting : .normal)
-  }
-
-  /// What to call a server that doesn't vote.
-  func nonvoterRole(of id: NodeID) -> Caption {
-    isMember(id) ? Caption("learner", state: .waiting) : Caption("not a member", or: "spare", state: .muted)
   }
 }

@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension ReplicatedKV: Illustrated {
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<Self>) -> Diagram {
     let replicas = run.replicas
     let leader = NodeID(0)
     let leaderLog = run.latestProcess(at: leader)?.disk.log ?? []

@@ -1,14 +1,19 @@
 import Engine
 import Figures
 
-extension ReplicatedRegister: Illustrated {
-  /// A page that asks only for `values` leaves it to the learner to judge the reads, and omits quorums.
-  static func diagram(of run: Simulation<ReplicatedRegister>, topics: [String]) -> Diagram {
+extension ReplicatedRegister: MultiPicture {
+  enum PictureOption: String, CaseIterable {
+    /// Omits the quorums, and leaves it to the learner to judge the reads.
+    case valuesOnly = "values-only"
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: OnlyPicture, options: [PictureOption]) -> Diagram
+  {
     let replicas = run.replicas
     let recent = RecentRequests(run)
     let values = StampedValueRows(run, recent: recent)
     let isLocal = run.system.mode == .local
-    let showsOnlyValues = topics == ["values"]
+    let showsOnlyValues = options.contains(.valuesOnly)
     let title = Caption("Replicated register", or: "Register")
     // A revision says which answer in a quorum wins. Without quorums, the key is a better use of the room.
     var table = values.table(

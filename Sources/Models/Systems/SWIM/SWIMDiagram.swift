@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension SWIM: Illustrated {
-  static func diagram(of run: Simulation<SWIM>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<SWIM>) -> Diagram {
     let overview = MembershipOverview(run)
     let captions = MessageCaptions { view in
       if case .pingReq = message(in: view) { return Caption("ping-req", state: .strong) }

@@ -2,19 +2,19 @@ import Engine
 import Figures
 
 extension ScatterGather: Illustrated {
-  static func diagram(of run: Simulation<ScatterGather>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<ScatterGather>) -> Diagram {
     guard Role.loadBalancer.index(nodeCount: run.roster.nodes.count) > 0 else {
       return Diagram(Flow(listing: run.roster))
     }
-    let picture = Picture(run)
-    var diagram = Diagram(headlines: picture.headlines, picture.flow, messages: .routine)
-    diagram.displacedHeadlines = [picture.answers]
+    let moment = Moment(run)
+    var diagram = Diagram(headlines: moment.headlines, moment.flow, messages: .routine)
+    diagram.displacedHeadlines = [moment.answers]
     return diagram
   }
 
   /// Describes one moment of a run. It follows the oldest search that's still waiting for a shard, or else
   /// the last one that finished.
-  private struct Picture {
+  private struct Moment {
     @Boxed private var run: Simulation<ScatterGather>
     private let servers: [NodeID]
     private let search: ReplyTimes?

@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension SeatBooking: Illustrated {
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<Self>) -> Diagram {
     let operations = run.latestOperations
     let replicas = run.replicas
     let tickets = run.witness(Tickets.self).active(in: run)

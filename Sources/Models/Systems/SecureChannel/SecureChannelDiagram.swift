@@ -2,14 +2,14 @@ import Engine
 import Figures
 
 extension SecureChannel: Illustrated {
-  static func diagram(of run: Simulation<SecureChannel>, topics: [String]) -> Diagram {
-    let picture = Picture(run: run)
+  static func diagram(of run: Simulation<SecureChannel>) -> Diagram {
+    let moment = Moment(run: run)
     let captions = MessageCaptions { _ in "order" }
-    return Diagram(headlines: picture.headlines, picture.flow, picture.history, messages: captions)
+    return Diagram(headlines: moment.headlines, moment.flow, moment.history, messages: captions)
   }
 
   /// Describes one moment of a run.
-  private struct Picture {
+  private struct Moment {
     @Boxed var run: Simulation<SecureChannel>
 
     private var ids: [NodeID] { run.replicas.map(\.id) }

@@ -1,17 +1,28 @@
 import Engine
 import Figures
 
-extension ServiceIdentity: Illustrated {
-  static func pictures(of run: Simulation<ServiceIdentity>) -> [PictureChoice] {
-    // A token without a scope always shows its expiry.
-    guard run.system.checkLevel == .scoped else { return [] }
-    return [PictureChoice("Token scope"), PictureChoice("Token expiry", topics: ["expires"])]
+extension ServiceIdentity: MultiPicture {
+  enum Picture: String, NamedPicture {
+    case tokenScope = "token-scope"
+    case tokenExpiry = "token-expiry"
+
+    var title: String {
+      switch self {
+      case .tokenScope: "Token scope"
+      case .tokenExpiry: "Token expiry"
+      }
+    }
   }
 
-  static func diagram(of run: Simulation<ServiceIdentity>, topics: [String]) -> Diagram {
-    let picture = Picture(run: run, topics: topics)
+  /// A token without a scope always shows its expiry, so then the pictures are the same.
+  static func isInMenu(_ picture: Picture, of run: Simulation<Self>) -> Bool {
+    picture == .tokenScope || run.system.checkLevel == .scoped
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: Picture, options: [NoOption]) -> Diagram {
+    let moment = Moment(run: run, showsExpiry: picture == .tokenExpiry)
     let captions = MessageCaptions(caption: caption)
-    return Diagram(headlines: picture.headlines, picture.flow, messages: captions)
+    return Diagram(headlines: moment.headlines, moment.flow, messages: captions)
   }
 
   @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
@@ -24,9 +35,9 @@ extension ServiceIdentity: Illustrated {
   }
 
   /// Describes one moment of a run.
-  private struct Picture {
+  private struct Moment {
     @Boxed var run: Simulation<ServiceIdentity>
-    let topics: [String]
+    let showsExpiry: Bool
 
     private func service(_ role: Role) -> Service? {
       role.id.index < run.roster.nodes.count ? run.latestProcess(at: role.id) : nil
@@ -148,7 +159,7 @@ extension ServiceIdentity: Illustrated {
       guard let token = service.displayedToken else { return ["", ""] }
       let expiry = abbreviated(token.expiry - .zero)
       let limit =
-        if topics.contains("expires") || token.scope == nil {
+        if showsExpiry || token.scope == nil {
           Card.Line(Caption("expires \(expiry)", or: "until \(expiry)", expiry, state: .muted))
         } else {
           Card.Line("scope \(token.scope?.rawValue ?? "")", or: token.scope?.rawValue, state: .muted)

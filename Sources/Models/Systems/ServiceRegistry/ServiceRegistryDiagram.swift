@@ -2,13 +2,13 @@ import Engine
 import Figures
 
 extension ServiceRegistry: Illustrated {
-  static func diagram(of run: Simulation<ServiceRegistry>, topics: [String]) -> Diagram {
-    let picture = Picture(run: run)
-    return Diagram(headlines: picture.headlines, picture.flow, messages: .routine)
+  static func diagram(of run: Simulation<ServiceRegistry>) -> Diagram {
+    let moment = Moment(run: run)
+    return Diagram(headlines: moment.headlines, moment.flow, messages: .routine)
   }
 
   /// Describes one moment of a run.
-  private struct Picture {
+  private struct Moment {
     @Boxed var run: Simulation<ServiceRegistry>
 
     private var registry: Registry? { run.latestProcess(at: run.registryID)?.registry }

@@ -1,14 +1,19 @@
 import Engine
 import Figures
 
-extension SharedPool: Illustrated {
-  static func diagram(of run: Simulation<SharedPool>, topics: [String]) -> Diagram {
-    let picture = Picture(run: run, showsWaiting: !topics.contains("work"))
-    return Diagram(headlines: picture.headlines, picture.flow, messages: .routine)
+extension SharedPool: MultiPicture {
+  enum PictureOption: String, CaseIterable {
+    case noWaiting = "no-waiting"
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: OnlyPicture, options: [PictureOption]) -> Diagram
+  {
+    let moment = Moment(run: run, showsWaiting: !options.contains(.noWaiting))
+    return Diagram(headlines: moment.headlines, moment.flow, messages: .routine)
   }
 
   /// Describes one moment of a run.
-  private struct Picture {
+  private struct Moment {
     @Boxed var run: Simulation<SharedPool>
     /// Whether to show latencies and the queue. A page that's only about who uses the servers doesn't.
     let showsWaiting: Bool

@@ -1,10 +1,16 @@
 import Engine
 import Figures
 
-extension SocialGraph: Illustrated {
-  /// A page that asks for `users` is about an ordinary one, even if there's a celebrity.
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
-    let shards = ShardLoads(run, isAboutCelebrity: run.system.hasCelebrity && topics != ["users"])
+extension SocialGraph: MultiPicture {
+  enum PictureOption: String, CaseIterable {
+    /// Follows an ordinary user, even if there's a celebrity.
+    case ordinaryUser = "ordinary-user"
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: OnlyPicture, options: [PictureOption]) -> Diagram
+  {
+    let shards = ShardLoads(
+      run, isAboutCelebrity: run.system.hasCelebrity && !options.contains(.ordinaryUser))
     // The legend explains the dots, which are too many to label.
     return Diagram(headlines: shards.headlines, shards.figure, messages: .unlabeled)
   }

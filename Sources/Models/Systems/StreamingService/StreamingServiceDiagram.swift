@@ -1,16 +1,23 @@
 import Engine
 import Figures
 
-extension StreamingService: Illustrated {
-  static func diagram(of run: Simulation<StreamingService>, topics: [String]) -> Diagram {
+extension StreamingService: MultiPicture {
+  enum PictureOption: String, CaseIterable {
+    /// For a page on which the learner has to find the fault.
+    case investigation
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: OnlyPicture, options: [PictureOption]) -> Diagram
+  {
     guard let audience = run.audience else { return Diagram(Flow(listing: run.roster)) }
-    let picture = Picture(
-      run: run, audience: audience, traffic: RecentTraffic(run), isInvestigation: topics.contains("result"))
-    return Diagram(headlines: picture.headlines, picture.flow, messages: .unlabeled)
+    let moment = Moment(
+      run: run, audience: audience, traffic: RecentTraffic(run),
+      isInvestigation: options.contains(.investigation))
+    return Diagram(headlines: moment.headlines, moment.flow, messages: .unlabeled)
   }
 
   /// Describes one moment of a run.
-  private struct Picture {
+  private struct Moment {
     @Boxed var run: Simulation<StreamingService>
     let audience: Audience
     let traffic: RecentTraffic

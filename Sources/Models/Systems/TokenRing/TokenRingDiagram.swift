@@ -15,7 +15,7 @@ extension TokenRing: Illustrated {
     }
   }
 
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<Self>) -> Diagram {
     let stations = run.replicas
     let cards = run.roster.ids.map { id in
       stations.first { $0.id == id }?.disk.map { card(of: id, disk: $0) }

@@ -1,30 +1,50 @@
 import Engine
 import Figures
 
-extension TrueTime: Illustrated {
-  static func pictures(of run: Simulation<TrueTime>) -> [PictureChoice] {
-    [PictureChoice("Clock uncertainty"), PictureChoice("Regions", topics: ["regions"])]
+extension TrueTime: MultiPicture {
+  enum Picture: String, NamedPicture {
+    case clockUncertainty = "clock-uncertainty"
+    case regions
+
+    var title: String {
+      switch self {
+      case .clockUncertainty: "Clock uncertainty"
+      case .regions: "Regions"
+      }
+    }
   }
 
-  /// Shows the leaders' clocks on a time ruler. Any topic but `clock` gets the regions' replicas instead.
-  ///
-  /// For a lesson that builds up to them, `clock error` leaves out TrueTime's own terms, and `leads` leaves
-  /// out the safe time. `x y` shows those rows' versions.
-  static func diagram(of run: Simulation<TrueTime>, topics: [String]) -> Diagram {
-    guard topics.isEmpty || topics.contains("clock") else {
-      let picture = RegionsPicture(run: run, topics: topics)
-      return Diagram(
-        headlines: picture.headlines, picture.figure, messages: MessageCaptions(caption: caption))
+  enum PictureOption: String, CaseIterable {
+    /// Avoids TrueTime's own terms.
+    case plainWords = "plain-words"
+    case noClocks = "no-clocks"
+    case noSafeTime = "no-safe-time"
+    /// Shows each row's latest versions.
+    case versions
+  }
+
+  static func options(of picture: Picture) -> [PictureOption] {
+    switch picture {
+    case .clockUncertainty: [.plainWords]
+    case .regions: [.noClocks, .noSafeTime, .versions]
     }
-    var picture = TrueTimeRuler(run)
-    picture.usesPlainWords = topics.contains("error")
-    var ruler = picture.ruler
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: Picture, options: [PictureOption]) -> Diagram {
+    guard picture == .clockUncertainty else {
+      let regions = RegionsPicture(run: run, options: options)
+      return Diagram(
+        headlines: regions.headlines, regions.figure, messages: MessageCaptions(caption: caption))
+    }
+    var clocks = TrueTimeRuler(run)
+    clocks.usesPlainWords = options.contains(.plainWords)
+    var ruler = clocks.ruler
     for node in run.nodes { ruler.ownRulers[node.id] = TrueTimeRuler(run, seenBy: node.id).ruler }
     // Replication would bury the clocks.
     let captions = MessageCaptions { view in
       [view.name.from, view.name.to].contains(app) ? caption(for: view) : .unlabeled
     }
-    return Diagram(headlines: picture.headlines, ruler, messages: captions)
+    return Diagram(headlines: clocks.headlines, ruler, messages: captions)
   }
 
   @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
@@ -55,11 +75,11 @@ extension TrueTime: Illustrated {
   /// The regions side by side, each with its replicas of both shards, and the app below them.
   private struct RegionsPicture {
     @Boxed var run: Simulation<TrueTime>
-    let topics: [String]
+    let options: [PictureOption]
 
-    private var showsClocks: Bool { topics == ["regions"] }
-    private var showsSafeTime: Bool { topics != ["leads"] }
-    private var showsVersions: Bool { topics == Shard.allCases.map(\.account) }
+    private var showsClocks: Bool { !options.contains(.noClocks) }
+    private var showsSafeTime: Bool { !options.contains(.noSafeTime) }
+    private var showsVersions: Bool { options.contains(.versions) }
 
     /// How many versions of each row fit in a region's card.
     private static let versionCount = 2

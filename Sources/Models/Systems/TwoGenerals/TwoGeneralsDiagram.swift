@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension TwoGenerals: Illustrated {
-  static func diagram(of run: Simulation<TwoGenerals>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<TwoGenerals>) -> Diagram {
     let generals = run.replicas.compactMap { run.latestProcess(at: $0.id) }
     var lifelines = zip(run.replicas, generals).map { lifeline(of: $1, id: $0.id) }
     // Stop showing a dawn once one of its generals has started another night.

@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension TwoPhaseCommit: Illustrated {
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<Self>) -> Diagram {
     let operations = run.latestOperations
     func client(_ id: NodeID) -> SequenceFigure.Lifeline {
       SequenceFigure.Lifeline(client: id, latest: operations.last { $0.client == id }) { operation in

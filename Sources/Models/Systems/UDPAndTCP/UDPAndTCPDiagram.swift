@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension UDPAndTCP: Illustrated {
-  static func diagram(of run: Simulation<UDPAndTCP>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<UDPAndTCP>) -> Diagram {
     let deliveries = run.witness(Deliveries.self)
     let receiver = run.replicas.dropFirst().first?.process
     let anomalies = Anomalies(in: deliveries)

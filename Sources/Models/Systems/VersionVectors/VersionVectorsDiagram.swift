@@ -8,7 +8,7 @@ extension VersionVectors: Illustrated {
   /// How many of each replica's latest writes are drawn.
   private static let recentWriteCount = 8
 
-  static func diagram(of run: Simulation<VersionVectors>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<VersionVectors>) -> Diagram {
     let rule = run.system.rule
     let recent = RecentRequests(run)
     let disks = run.replicas.map { $0.disk ?? Server.Disk() }

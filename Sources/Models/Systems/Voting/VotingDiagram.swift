@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 extension Voting: Illustrated {
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<Self>) -> Diagram {
     let tally = run.witness(Tally.self)
     let members = run.replicas.map { replica in
       Cluster.Member(replica.process.map { card(for: $0, id: replica.id, in: run) } ?? Card(replica.id))

@@ -1,21 +1,34 @@
 import Engine
 import Figures
 
-extension WebTiers: Illustrated {
-  static func pictures(of run: Simulation<WebTiers>) -> [PictureChoice] {
-    [PictureChoice("Without prices"), PictureChoice("With prices", topics: ["price"])]
+extension WebTiers: MultiPicture {
+  enum Picture: String, NamedPicture {
+    case withoutPrices = "without-prices"
+    case withPrices = "with-prices"
+
+    var title: String {
+      switch self {
+      case .withoutPrices: "Without prices"
+      case .withPrices: "With prices"
+      }
+    }
   }
 
-  static func diagram(of run: Simulation<WebTiers>, topics: [String]) -> Diagram {
-    let picture = Picture(
-      run: run, showsPrices: topics.contains("price"), isAboutThroughput: topics.contains("rps"))
+  enum PictureOption: String, CaseIterable {
+    /// Features requests per second instead of latency.
+    case throughput
+  }
+
+  static func diagram(of run: Simulation<Self>, as picture: Picture, options: [PictureOption]) -> Diagram {
+    let moment = Moment(
+      run: run, showsPrices: picture == .withPrices, isAboutThroughput: options.contains(.throughput))
     // A beginner's page about throughput has no use for percentiles.
-    let headlines = picture.isAboutThroughput ? Array(picture.headlines.suffix(1)) : picture.headlines
-    return Diagram(headlines: headlines, picture.flow, messages: .routine)
+    let headlines = moment.isAboutThroughput ? Array(moment.headlines.suffix(1)) : moment.headlines
+    return Diagram(headlines: headlines, moment.flow, messages: .routine)
   }
 
   /// Describes one moment of a run.
-  private struct Picture {
+  private struct Moment {
     @Boxed var run: Simulation<WebTiers>
     let showsPrices: Bool
     let isAboutThroughput: Bool

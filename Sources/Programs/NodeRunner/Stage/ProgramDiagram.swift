@@ -3,7 +3,7 @@ import Figures
 import Maelstrom
 
 extension ProgramSystem: Illustrated {
-  package static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+  package static func diagram(of run: Simulation<Self>) -> Diagram {
     let overview = ProgramOverview(run)
     let logs = ProgramLogs(run)
     var diagram = Diagram(

@@ -2,7 +2,7 @@ import Engine
 
 /// A view that the learner opened during a run. In a recording, it's a line such as:
 /// ```
-/// view space-time 1.2s node=n3
+/// view space-time 1.2s node=n3 shows=logs+voters
 /// ```
 package struct OpenedView: Equatable, Sendable {
   static let keyword = "view"
@@ -12,10 +12,12 @@ package struct OpenedView: Equatable, Sendable {
   package let name: String
   /// The node whose knowledge limited what was shown, if any.
   package let node: String?
-  /// The number of the system's picture, counting from 1, or nil for the one that it opens with.
-  package let picture: Int?
+  /// The name of the system's picture followed by its options, or nothing for the usual picture.
+  package let picture: [String]
+  /// The picture's position in the menu, counting from 1, which is how releases before 1.4 identified it.
+  package private(set) var pictureNumber: Int?
 
-  package init(_ name: String, node: String? = nil, picture: Int? = nil, at time: Instant) {
+  package init(_ name: String, node: String? = nil, picture: [String] = [], at time: Instant) {
     self.name = name
     self.node = node
     self.picture = picture
@@ -28,17 +30,21 @@ package struct OpenedView: Equatable, Sendable {
     time = try reader.position().instant
     let fields = try RecordingFields(ending: &reader)
     node = fields["node"]
-    picture = try fields.positiveNumber("picture")
+    picture = fields["shows"]?.split(separator: "+").map(String.init) ?? []
+    pictureNumber = try fields.positiveNumber("picture")
   }
 
   package var line: String {
-    let fields = [node.map { " node=\($0)" }, picture.map { " picture=\($0)" }]
+    let fields = [
+      node.map { " node=\($0)" }, picture.isEmpty ? nil : " shows=" + picture.joined(separator: "+"),
+    ]
     return "\(Self.keyword) \(name) \(Position(time).text)" + fields.compactMap(\.self).joined()
   }
 
   /// Returns whether both show the same thing, whenever they were opened.
   package func looksLike(_ other: OpenedView) -> Bool {
     name == other.name && node == other.node && picture == other.picture
+      && pictureNumber == other.pictureNumber
   }
 }
 

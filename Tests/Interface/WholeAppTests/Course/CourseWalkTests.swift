@@ -76,7 +76,7 @@ extension DiagramAudit {
   mutating func check(_ walk: LessonWalk, system: String) {
     for stop in walk.stops where stop.play.session.scenario.system.name == system {
       startRun()
-      check(stop.play.world, topicLists: [stop.play.context.topics], stop.reproduction)
+      check(stop.play.world, pictures: [stop.play.context.picture], stop.reproduction)
     }
   }
 }

@@ -73,7 +73,7 @@ struct Pinger: Node {
 }
 
 extension PingPong: Illustrated {
-  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+  static func diagram(of run: Simulation<Self>) -> Diagram {
     let members = run.replicas.map { node in
       let line = Card.Line(counted(node.process?.pongCount ?? 0, "pong"))
       return Cluster.Member(Card(node.id, [line]))

@@ -34,7 +34,7 @@ import Testing
     try app.press(keys: "c")
     let free = try #require(app.play)
     #expect(free.isDetour && free.session.now == page.session.now, command)
-    #expect(free.controller.topics == page.controller.topics, command)
+    #expect(free.controller.picture == page.controller.picture, command)
     #expect(free.session.branches.commands.count == page.session.movesSoFar.count + 1, command)
     app.tick(.milliseconds(300))
     _ = app.frame(Size(80, 24))

@@ -98,8 +98,8 @@ import Testing
     let file = try read("system raft\npicture Logs\nuntil 10ms")
     var play = PlayScreen(Session(file.scenario))
     play.preload(file)
-    #expect(play.controller.topics == ["log"])
-    #expect(ScenarioFile(saving: file.run, opening: .start, original: file).picture?.title == "Logs")
+    #expect(play.controller.picture == PictureChoice("logs"))
+    #expect(ScenarioFile(saving: file.run, opening: .start, original: file).picture?.name == "logs")
   }
 
   @Test func `a recording keeps the notes`() throws {

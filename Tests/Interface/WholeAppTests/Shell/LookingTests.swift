@@ -56,7 +56,7 @@ import Testing
     let workspace = play.workspace
     let parts: [Any] = [
       play.session.now, play.selection as Any, workspace.stage, workspace.focus, play.controller.audience,
-      play.controller.topics, workspace.storyCursor?.record as Any,
+      play.controller.picture as Any, workspace.storyCursor?.record as Any,
       workspace.panels.compactMap { ($0 as? EventsPanel)?.cursor ?? ($0 as? InspectorPanel)?.cursor },
     ]
     return "\(parts)"

@@ -21,8 +21,8 @@ import Testing
     return play
   }
 
-  private static func ordering(of play: PlayScreen, topics: [String] = []) throws -> Ordering {
-    try #require(play.world.declaredDiagram(topics: topics)?.figures.first as? Ordering)
+  private static func ordering(of play: PlayScreen, picture: PictureChoice? = nil) throws -> Ordering {
+    try #require(play.world.declaredDiagram(picture: picture)?.figures.first as? Ordering)
   }
 
   @Test(
@@ -73,10 +73,11 @@ import Testing
     #expect(entries.allSatisfy { $0.time == nil && $0.outcome == nil })
   }
 
-  @Test(arguments: [("clock", true), ("lamport", false)])
-  func `only wall clocks sort a receive before its send`(topic: String, isReversed: Bool) throws {
+  @Test(arguments: [("wall-clock-log", true), ("lamport-log", false)])
+  func `only wall clocks sort a receive before its send`(picture: String, isReversed: Bool) throws {
     let lines = ["set senders 0", "seek 1s", "clock q -900ms", "op p tell q", "seek 1500ms"]
-    let entries = try Self.ordering(of: Self.play("lamport-clocks", lines), topics: [topic]).entries
+    let entries = try Self.ordering(of: Self.play("lamport-clocks", lines), picture: PictureChoice(picture))
+      .entries
     try #require(entries.count == 2)
     #expect(entries[1].sorts(before: entries[0]) == isReversed)
   }
@@ -84,7 +85,7 @@ import Testing
   @Test func `vectors stay right after the start of the run is out of reach`() throws {
     let play = try Self.play("lamport-clocks", ["set every 50ms", "seek 14s"])
     let figure = try #require(
-      play.world.declaredDiagram(topics: ["vector"])?.figures.first as? SequenceFigure)
+      play.world.declaredDiagram(picture: PictureChoice("vector-clocks"))?.figures.first as? SequenceFigure)
     var timestamper = VectorTimestamper(endpointCount: play.roster.count)
     let vectors = (0..<play.world.traceCount).map { timestamper.timestamp(for: play.world.traceEvent($0)) }
     try #require(vectors.count > 1_500)

@@ -19,8 +19,23 @@ import Testing
     for showsRuler in [false, true] {
       #expect(play.renderScreen().buttons.contains { $0.key == key })
       _ = play.update(key)
-      let figure = play.world.declaredDiagram(topics: play.context.topics)?.figures.first
+      let figure = play.world.declaredDiagram(picture: play.context.picture)?.figures.first
       #expect((figure is TimeRuler) == showsRuler)
+    }
+  }
+
+  @Test func `a chosen picture is drawn, whatever the settings`() throws {
+    var play = try PlayScreen.free("raft")
+    _ = play.run(line: "set reads lease")
+    #expect(play.controller.otherPictures.map(\.name) == ["cluster", "logs"])
+    for line in ["picture 1", "picture cluster"] {
+      _ = play.run(line: line)
+      #expect(play.world.declaredDiagram(picture: play.context.picture)?.figures.last is ReplicaRows)
+    }
+    for line in ["picture 0", "picture log", "picture logs plain-words"] {
+      _ = play.run(line: line)
+      #expect(
+        play.lastOutcome?.isFailure == true && play.context.picture == PictureChoice("cluster"), "\(line)")
     }
   }
 
@@ -28,27 +43,28 @@ import Testing
   func `free play offers every kind of figure that a lesson asks for`() throws {
     for lesson in try TextScenes.lessonPaths.map(TextScenes.lesson) {
       for step in lesson.steps {
-        guard let topics = step.layout?.fields else { continue }
+        guard let picture = step.layout?.picture else { continue }
         let scenario = lesson.scenarios[step.part]
         let world = Session(scenario).world
-        func kinds(_ topics: [String]) -> [String] {
-          world.declaredDiagram(topics: topics)?.figures.map { "\(type(of: $0))" } ?? []
+        func kinds(_ picture: PictureChoice?) -> [String] {
+          world.declaredDiagram(picture: picture)?.figures.map { "\(type(of: $0))" } ?? []
         }
-        let offered = Set(kinds([]) + world.pictures.flatMap { kinds($0.topics) })
-        #expect(offered.isSuperset(of: kinds(topics)), "Add \(topics) to \(scenario.system.name)'s pictures")
+        let offered = Set(kinds(nil) + world.pictures.menu.flatMap { kinds($0.choice) })
+        #expect(
+          offered.isSuperset(of: kinds(picture)), "Add \(picture) to \(scenario.system.name)'s pictures")
       }
     }
   }
 
   @Test(
     .tooSlowForCI("draws each system's pictures"),
-    arguments: try Catalog.netsplit.names.filter { try !PlayScreen.free($0).world.pictures.isEmpty })
+    arguments: try Catalog.netsplit.names.filter { try PlayScreen.free($0).world.pictures.menu.count > 1 })
   func `each picture is clean, and differs from the others`(_ name: String) throws {
     guard Sample.includes(.system(name)) else { return }
     var play = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
     play.advance(by: .seconds(2))
     var seen: Set<[String]> = []
-    for number in 1...play.world.pictures.count {
+    for number in 1...play.world.pictures.menu.count {
       _ = play.run(line: "picture \(number)")
       let reproduction = "netsplit play \(name), then picture \(number) at 2s"
       expectCleanScreens(play, reproduction)

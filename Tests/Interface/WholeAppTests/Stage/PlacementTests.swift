@@ -35,7 +35,8 @@ import Testing
 
   private func fragments(after commands: [String]) throws -> ItemFragments {
     let world = try world("durability", ["set copies 6", "set min_fragments 3"] + commands)
-    return try #require(world.declaredDiagram(topics: ["missing"])?.figures.first as? ItemFragments)
+    return try #require(
+      world.declaredDiagram(picture: PictureChoice("one-photo"))?.figures.first as? ItemFragments)
   }
 
   @Test func `a photo is rebuilt only from fragments that are intact and within reach`() throws {
@@ -62,7 +63,7 @@ import Testing
   func `one photo's fragments fit, whatever the code`(stored: Int, needed: Int, sites: Int) throws {
     let settings = ["set copies \(stored)", "set min_fragments \(needed)", "set datacenters \(sites)"]
     let world = try world("durability", settings + ["crash north"])
-    let diagram = try #require(world.declaredDiagram(topics: ["missing"]))
+    let diagram = try #require(world.declaredDiagram(picture: PictureChoice("one-photo")))
     let pane = StagePane(diagram, scene: Scene(world), theme: Theme())
     for size in [Size(44, 13), Size(80, 11), Size(80, 13), Size(80, 20), Size(85, 30), Size(200, 55)] {
       #expect(pane.backdrop(in: Rect(size)).board.map.defects == [], "\(size)")

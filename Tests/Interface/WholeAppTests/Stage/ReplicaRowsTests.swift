@@ -20,12 +20,15 @@ import Testing
     return play
   }
 
-  private static func figure(of play: PlayScreen, topics: [String] = []) throws -> ReplicaRows {
-    try #require(play.world.declaredDiagram(topics: topics)?.figures.compactMap { $0 as? ReplicaRows }.first)
+  private static func figure(of play: PlayScreen, picture: PictureChoice? = nil) throws -> ReplicaRows {
+    try #require(
+      play.world.declaredDiagram(picture: picture)?.figures.compactMap { $0 as? ReplicaRows }.first)
   }
 
-  private static func backdrop(of play: PlayScreen, _ size: Size, topics: [String] = []) throws -> Backdrop {
-    let diagram = try #require(play.world.declaredDiagram(topics: topics))
+  private static func backdrop(of play: PlayScreen, _ size: Size, picture: PictureChoice? = nil) throws
+    -> Backdrop
+  {
+    let diagram = try #require(play.world.declaredDiagram(picture: picture))
     return StagePane(diagram, scene: Scene(play.world), theme: Theme()).backdrop(in: Rect(size))
   }
 
@@ -86,7 +89,7 @@ import Testing
   @Test(arguments: [Size(80, 13), Size(60, 12), Size(44, 14)])
   func `the rows that are cut off are marked, and terms stay visible`(_ size: Size) throws {
     let play = try Self.partitionedRaft()
-    let board = try Self.backdrop(of: play, size, topics: ["log"]).board
+    let board = try Self.backdrop(of: play, size, picture: PictureChoice("logs")).board
     let rows = try (0..<5).map { try #require(board.map.places[NodeID($0)]?.first).y }
     #expect(Self.cutOffNames(on: board) == ["n1", "n2", "west"])
     #expect(rows.map { board.canvas.rows[$0].contains("T2") } == [false, false, true, true, true])
@@ -95,12 +98,13 @@ import Testing
   @Test(arguments: [Size(80, 13), Size(120, 24)])
   func `a client that's cut off from its replica is marked as on the other side`(_ size: Size) throws {
     let play = try Self.play("raft", ["seek 1s", "partition n1 n2 east | n3 n4 n5 west"])
-    let board = try Self.backdrop(of: play, size, topics: ["log"]).board
+    let board = try Self.backdrop(of: play, size, picture: PictureChoice("logs")).board
     #expect(Self.cutOffNames(on: board) == ["east", "n1", "n2"])
   }
 
   @Test func `the commit line stays to the left of entries that conflict with the committed ones`() throws {
-    let board = try Self.backdrop(of: Self.partitionedRaft(), Size(80, 16), topics: ["log"]).board
+    let board = try Self.backdrop(of: Self.partitionedRaft(), Size(80, 16), picture: PictureChoice("logs"))
+      .board
     let columns = try [0, 4].map { index in
       let y = try #require(board.map.places[NodeID(index)]?.first).y
       return try #require((0..<80).first { board.canvas[Point($0, y)].scalar == "┃" })
@@ -160,7 +164,7 @@ import Testing
   @Test func `rival entries that are committed at one index count once`() throws {
     var play = try Self.partitionedRaft()
     for line in ["set check off", "heal", "seek +1s"] { _ = play.run(line: line) }
-    let headline = try #require(play.world.declaredDiagram(topics: [])?.headlines.last)
+    let headline = try #require(play.world.declaredDiagram(picture: nil)?.headlines.last)
     let length = try Self.figure(of: play).tables[0].length
     #expect(!play.world.violations.isEmpty && headline.value == .count(length))
   }
@@ -170,7 +174,9 @@ import Testing
       "replicated-register",
       ["set mode local", "partition n1 n2 west mid | n3 east", "op west write x 1", "seek +1s"])
     #expect(try Self.figure(of: play).tables[0].rows[2].remark != nil)
-    #expect(try Self.figure(of: play, topics: ["values"]).tables[0].rows.allSatisfy { $0.remark == nil })
+    #expect(
+      try Self.figure(of: play, picture: PictureChoice("overview", options: ["values-only"])).tables[0].rows
+        .allSatisfy { $0.remark == nil })
   }
 
   @Test func `a remark about one of several keys always names the key or its value`() throws {
@@ -278,14 +284,14 @@ import Testing
   @Test func `the ISR names only the brokers that the headline counts`() throws {
     let play = try Self.play("kafka", ["seek 500ms", "crash n2", "crash n3"])
     let subtitle = try #require(Self.figure(of: play).tables[0].subtitle)
-    #expect(play.world.declaredDiagram(topics: [])?.headlines.last?.value == .part(1, of: 3))
+    #expect(play.world.declaredDiagram(picture: nil)?.headlines.last?.value == .part(1, of: 3))
     #expect(subtitle.wordings.allSatisfy { $0.contains("n1") && !$0.contains("n2") && !$0.contains("n3") })
   }
 
   @Test(arguments: [Size(80, 16), Size(120, 30)])
   func `the commit line stops at the end of a log that's wiped or behind`(_ size: Size) throws {
     let lines = ["seek 1s", "crash n4", "op west write cart book", "seek 1500ms", "crash n5 wipe"]
-    let board = try Self.backdrop(of: Self.play("raft", lines), size, topics: ["log"]).board
+    let board = try Self.backdrop(of: Self.play("raft", lines), size, picture: PictureChoice("logs")).board
     let columns = try [4, 3, 2].map { index in
       let place = try #require(board.map.places[NodeID(index)]?.first)
       return try #require((0..<size.width).last { board.canvas[Point($0, place.y)].scalar == "┃" })

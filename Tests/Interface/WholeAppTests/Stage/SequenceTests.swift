@@ -44,7 +44,7 @@ import Testing
     options.audience = audience
     let run = VisibleRun(play.session, for: audience)
     let scene = Scene(run.world)
-    let diagram = try #require(run.declaredDiagram(topics: []))
+    let diagram = try #require(run.declaredDiagram(picture: nil))
     return StagePane(diagram, scene: scene, theme: Theme(), options: options).backdrop(in: Rect(size)).board
       .map
   }

@@ -47,7 +47,7 @@ import Testing
     }
 
     func problem(_ target: String) throws -> String? {
-      CalloutCheck.problem(with: try callout(target), in: play.world, topics: [])
+      CalloutCheck.problem(with: try callout(target), in: play.world, picture: nil)
     }
   }
 

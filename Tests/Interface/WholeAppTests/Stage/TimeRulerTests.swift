@@ -88,7 +88,8 @@ import Testing
   @Test func `a node's view is measured by its own clock, and has no other clocks`() throws {
     let names = try PlayScreen.free("truetime").roster.nodes
     let play = try Self.play("truetime", names.map { "clock \($0) +2ms" } + ["seek 10ms"])
-    let whole = try #require(play.world.declaredDiagram(topics: ["clock"])?.figures.first as? TimeRuler)
+    let whole = try #require(
+      play.world.declaredDiagram(picture: PictureChoice("clock-uncertainty"))?.figures.first as? TimeRuler)
     let viewpoint = try #require(whole.lanes.first { $0.clock != nil && $0.clockError != .zero }?.node)
     let ruler = whole.seen(by: viewpoint)
     #expect(ruler.now == play.world.node(viewpoint).clock)

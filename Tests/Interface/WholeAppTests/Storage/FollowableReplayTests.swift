@@ -133,7 +133,8 @@ import Testing
     run(["seek 100ms", "picture 2", "seek 200ms", "picture 1", "crash n1", "seek 300ms"], in: &app)
     let recording = try recording(of: &app)
     let runs = try ticks(of: recording).compactMap { $0.autoplay.replayed as? ReplayedRun }
-    let times = runs.filter { !$0.play.controller.topics.isEmpty }.map(\.now)
+    let times = runs.filter { ![nil, $0.play.world.pictures.usual].contains($0.play.controller.picture) }.map(
+      \.now)
     #expect(times.min() == Self.time(100) && times.max() == Self.time(200))
     let progress = JobProgress()
     _ = try recording.simulate(attempt: 0, progress: progress)

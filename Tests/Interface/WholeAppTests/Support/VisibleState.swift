@@ -33,7 +33,7 @@ struct VisibleState {
     for panel in [.diagram] + play.context.lessonPanels where play.layout[panel] != nil {
       parts.insert("the \(panel.rawValue) panel")
     }
-    guard let map, let diagram = play.world.declaredDiagram(topics: play.context.topics) else { return }
+    guard let map, let diagram = play.world.declaredDiagram(picture: play.context.picture) else { return }
     for node in map.places.keys { parts.insert("the node \(play.roster.name(node))") }
     let text = screen.rows.joined().lowercased()
     for headline in diagram.headlines where text.contains(headline.label.lowercased()) {

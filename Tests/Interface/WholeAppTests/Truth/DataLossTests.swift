@@ -9,11 +9,12 @@ import Testing
 @Suite struct DataLossTests {
   private let post = ["op alice write q one", "wait 2s"]
 
-  private func stage(of system: String, topics: [String] = [], after lines: [String]) throws -> String {
+  private func stage(of system: String, picture: PictureChoice? = nil, after lines: [String]) throws -> String
+  {
     let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: system), seed: 1)
     let script = Disturbance(lines: ["set workload off"] + lines + ["wait 1s"])
     let world = try #require(try script.moments(from: opening).last).play.world
-    return try #require(world.declaredDiagram(topics: topics)).sentences(in: world).joined(separator: "\n")
+    return try #require(world.declaredDiagram(picture: picture)).sentences(in: world).joined(separator: "\n")
   }
 
   @Test(arguments: [
@@ -29,8 +30,10 @@ import Testing
   func `a Spanner transfer is lost with its last copy`(_ regions: [String], _ verdict: String) throws {
     let wipes = regions.map { "crash \($0) wipe" }
     #expect(
-      try stage(of: "truetime", topics: ["regions"], after: ["op app transfer x y", "wait 1s"] + wipes)
-        .contains(verdict))
+      try stage(
+        of: "truetime", picture: PictureChoice("regions"), after: ["op app transfer x y", "wait 1s"] + wipes
+      )
+      .contains(verdict))
   }
 
   @Test(arguments: [["app"], ["app", "west", "north", "east"]])
@@ -38,8 +41,9 @@ import Testing
     let transfer = ["op app transfer x y", "wait 5s"]
     let wipes = nodes.flatMap { ["crash \($0) wipe", "restart \($0)"] }
     #expect(
-      try stage(of: "truetime", topics: ["regions"], after: transfer + wipes + transfer).contains(
-        "1 lost commit"))
+      try stage(of: "truetime", picture: PictureChoice("regions"), after: transfer + wipes + transfer)
+        .contains(
+          "1 lost commit"))
   }
 
   @Test func `a missing write is named by its value if its ID was reused`() throws {

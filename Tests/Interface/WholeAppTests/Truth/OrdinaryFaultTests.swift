@@ -21,7 +21,7 @@ import Testing
       lecture.wait(.milliseconds(1_500))
       steps += ", \(keys), :seek +1500ms"
       expectCleanScreens(lecture.play, steps, sizes: [lecture.play.size])
-      audit.check(lecture.world, topicLists: [[]], steps)
+      audit.check(lecture.world, pictures: [nil], steps)
       let stage = try #require(DrawnStage(lecture.play, size: lecture.play.size), lecture.play.report(steps))
       #expect(stage.problems.map { "\($0): \($1)" } == [], lecture.play.report(steps))
     }

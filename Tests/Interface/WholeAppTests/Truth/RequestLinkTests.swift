@@ -8,11 +8,11 @@ import Testing
 /// Checks the dots and labels on links, which aren't among a diagram's sentences.
 @Suite struct RequestLinkTests {
   private func figure<F: Figure>(
-    _ type: F.Type, of system: String, topics: [String] = [], after lines: [String]
+    _ type: F.Type, of system: String, picture: PictureChoice? = nil, after lines: [String]
   ) throws -> F {
     let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: system), seed: 1)
     let world = try #require(try Disturbance(lines: lines).moments(from: opening).last).play.world
-    return try #require(world.declaredDiagram(topics: topics)?.figures.first as? F)
+    return try #require(world.declaredDiagram(picture: picture)?.figures.first as? F)
   }
 
   @Test(arguments: [
@@ -43,7 +43,8 @@ import Testing
   @Test func `an idle app is drawn on its own side of a partition`() throws {
     let lines = ["set workload off", "wait 1s", "partition north app | west east", "wait 10ms"]
     #expect(
-      try figure(ReplicaRows.self, of: "truetime", topics: ["regions"], after: lines).clients.map(\.target)
+      try figure(ReplicaRows.self, of: "truetime", picture: PictureChoice("regions"), after: lines).clients
+        .map(\.target)
         == [NodeID(2)])
   }
 }

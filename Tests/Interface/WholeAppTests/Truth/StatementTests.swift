@@ -24,12 +24,12 @@ struct StatementTests {
     let steps = lessons.flatMap { lesson in
       lesson.steps.filter { lesson.scenarios[$0.part].system.name == name }
     }
-    let topicLists = ([[]] + steps.compactMap(\.layout?.fields)).uniqued()
+    let pictures = ([nil] + steps.map(\.layout?.picture)).uniqued()
     for disturbance in Disturbance.standard(for: opening) + system.scripts.map(Disturbance.init) {
       for moment in try disturbance.moments(from: opening) {
         if moment.startsRun { audit.startRun() }
         // A learner can leave the script in a lesson too, so check the diagrams that only lessons ask for.
-        audit.check(moment.play.world, topicLists: topicLists, moment.reproduction)
+        audit.check(moment.play.world, pictures: pictures, moment.reproduction)
       }
     }
     audit.findings.report()

@@ -11,7 +11,7 @@ import Testing
     for line in ["set rate \(earlierRate)", "seek 4990ms", "set rate 200", "seek 5900ms"] {
       _ = play.run(line: line)
     }
-    let diagram = try #require(play.world.declaredDiagram(topics: ["cached"]))
+    let diagram = try #require(play.world.declaredDiagram(picture: PictureChoice("cache-contents")))
     let text = diagram.sentences(in: play.world).joined(separator: "\n")
     let rates = text.matches(of: #/(?:lb|web)\d\D+(\d+) req/s/#).compactMap { Int($0.1) }
     #expect(rates.count == 4 && rates.allSatisfy { $0 >= 10 }, "\(text)")

@@ -42,43 +42,46 @@ struct PictureCommand: NamedCommand {
   static let name = "picture"
   static let bindings = [
     RunBinding(
-      ViewTabs.pictureKey, "switch to another picture", example: "picture 2", PictureCommand(number: nil)
+      ViewTabs.pictureKey, "switch to another picture", example: "picture logs", PictureCommand(choice: nil)
     )
     .refused { $0.lesson == nil ? nil : .needsFreePlay }
   ]
 
-  /// The picture's number, starting at 1; nil for the only other one, or else to let the learner pick.
-  let number: Int?
-  var arguments: String { number.map(String.init) ?? "" }
+  /// The picture's name, or its number in the menu; nil for the only other one, or to let the learner pick.
+  let choice: PictureChoice?
+  var arguments: String { choice?.text ?? "" }
   var traits: CommandTraits { [.omittedFromPlainHelp, .onlyLooks] }
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
-    Self(number: reader.isAtEnd ? nil : try reader.integer("the number of a picture", in: 1...99))
+    Self(choice: reader.isAtEnd ? nil : try PictureChoice(&reader))
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard play.lesson == nil else { return .refused(.needsFreePlay, command: Self.name) }
-    let pictures = play.world.pictures
+    let menu = play.world.pictures.menu
+    if let choice {
+      guard let number = Int(choice.text) else { return show(choice, in: &play) }
+      guard (1...menu.count).contains(number) else {
+        return .invalid("There's no picture \(number). Choose \(alternatives(menu.map(\.name))).")
+      }
+      return show(menu[number - 1].choice, in: &play)
+    }
     let others = play.controller.otherPictures
     guard !others.isEmpty else { return .message("This system has only one picture.") }
-    if let number {
-      guard let picture = pictures[ifPresent: number - 1] else {
-        return .invalid("There's no picture \(number). Choose one from 1 to \(pictures.count).")
-      }
-      return show(picture, in: &play)
-    }
-    if others.count == 1 { return show(others[0], in: &play) }
-    let rows = zip(1..., pictures).map { Picker.Row(title: $1.title, detail: "", command: Self(number: $0)) }
-    let current = pictures.firstIndex { !others.contains($0) } ?? 0
+    if others.count == 1 { return show(others[0].choice, in: &play) }
+    let rows = menu.map { Picker.Row(title: $0.title, detail: "", command: Self(choice: $0.choice)) }
+    let current = menu.firstIndex { !others.contains($0) } ?? 0
     return .present(.picker(Picker(title: "Choose a picture", rows: rows, selectedIndex: current)))
   }
 
   private func show(_ picture: PictureChoice, in play: inout PlayScreen) -> CommandOutcome {
-    play.controller.picture = picture
+    let pictures = play.world.pictures
+    if let problem = pictures.problem(with: picture) { return .invalid("\(problem.capitalizedFirst).") }
+    play.controller.chosenPicture = picture
     play.putOnStage(.cluster)
     // Another picture may have other nodes for the digits to select.
     play.updateSelection(isNewPage: true)
-    return .message("Picture: \(picture.title).")
+    return .message("Picture: \(pictures[picture.name]?.title ?? picture.name).")
   }
 }
 

@@ -45,10 +45,11 @@ package struct MermaidDiagram: Sendable {
   /// Adds a run's story below whatever is there. Nodes with the same name share a lifeline.
   ///
   /// - Parameter world: A moment of the run that comes after all of the lines.
-  package mutating func append(_ story: [Story.Line], heading: String?, in world: any World, topics: [String])
-  {
+  package mutating func append(
+    _ story: [Story.Line], heading: String?, in world: any World, picture: PictureChoice?
+  ) {
     let lines = Array(story.suffix(Self.maxLines))
-    let (diagram, isComplete) = Self.diagram(of: lines, in: world, topics: topics)
+    let (diagram, isComplete) = Self.diagram(of: lines, in: world, picture: picture)
     let roster = world.roster
     let ownNames = (0..<roster.count).map { roster.name(NodeID($0)) }
     names = (names + ownNames).uniqued()
@@ -85,10 +86,10 @@ package struct MermaidDiagram: Sendable {
   }
 
   /// Explains as many lines as fit, starting with the problems and whatever came just before them.
-  private static func diagram(of lines: [Story.Line], in world: any World, topics: [String])
+  private static func diagram(of lines: [Story.Line], in world: any World, picture: PictureChoice?)
     -> (diagram: StoryDiagram, isComplete: Bool)
   {
-    let captions = world.declaredDiagram(topics: topics)?.messages ?? MessageCaptions()
+    let captions = world.declaredDiagram(picture: picture)?.messages ?? MessageCaptions()
     let isUnderLoad = (world as? any MessageSource)?.tagsCalls == true
     let climax = lines.firstIndex { if case .problem = $0.kind { true } else { false } } ?? lines.count - 1
     var explained =

@@ -46,7 +46,7 @@ struct StoryBrowser: Sendable {
     let inputs = inputs(clocks, in: context)
     if let diagram = cached(for: inputs, in: context) { return diagram }
     guard let world = context.run.session?.world else { return nil }
-    let captions = context.run.declaredDiagram(topics: context.topics)?.messages ?? MessageCaptions()
+    let captions = context.run.declaredDiagram(picture: context.picture)?.messages ?? MessageCaptions()
     return StoryDiagram(
       inputs.framing, anchor: inputs.anchor, in: world, captions: captions,
       stamps: clocks.kind == .none ? nil : { clocks.label(of: $0) })

@@ -22,7 +22,7 @@ struct DiagramAudit {
   /// The latest value of each total in the current run.
   private var totals: [String: Double] = [:]
 
-  /// What the headlines have measured so far in the current run, for each choice of topics and settings.
+  /// What the headlines have measured so far in the current run, for each choice of picture and settings.
   private var meanings: [String: [String]] = [:]
 
   /// How long every node has to be down before all measurements count as stale.
@@ -44,21 +44,22 @@ struct DiagramAudit {
     meanings = [:]
   }
 
-  /// Checks one moment's diagram for each list of topics. `steps` says how to get there, for the report.
-  mutating func check(_ world: any World, topicLists: [[String]], _ steps: String) {
+  /// Checks one moment's diagram for each picture. `steps` says how to get there, for the report.
+  mutating func check(_ world: any World, pictures: [PictureChoice?], _ steps: String) {
     let evidence = Evidence(world: world)
     // The diagrams say mostly the same things, and checking a claim can take a pass over the whole trace.
     var checkedSentences: Set<String> = []
     var checkedClaims: Set<Claim> = []
-    for topics in topicLists {
-      guard let diagram = world.declaredDiagram(topics: topics) else { continue }
-      let reproduction = topics.isEmpty ? steps : "\(steps) (fields: \(topics.joined(separator: " ")))"
+    for picture in pictures {
+      guard let diagram = world.declaredDiagram(picture: picture) else { continue }
+      let reproduction = picture.map { "\(steps) (picture \($0.text))" } ?? steps
       for headline in diagram.headlines {
         guard let problem = problem(with: headline, evidence) else { continue }
         findings.add(problem, example: "\"\(headline.valueText) \(headline.label)\" after \(reproduction)")
       }
       let meaning = diagram.headlines.map(\.id)
-      if let earlier = meanings.updateValue(meaning, forKey: "\(topics) \(world.parameters.map(\.value))"),
+      if let earlier = meanings.updateValue(
+        meaning, forKey: "\(picture?.text ?? "") \(world.parameters.map(\.value))"),
         earlier != meaning
       {
         findings.add("The headlines changed from \(earlier) to \(meaning)", example: "after \(reproduction)")
@@ -81,7 +82,7 @@ struct DiagramAudit {
 
   /// Returns the patterns of the facts that would still hold if the diagram wildly overstated a number.
   mutating func credulousPatterns(in world: any World) -> Set<String> {
-    guard let diagram = world.declaredDiagram(topics: []) else { return [] }
+    guard let diagram = world.declaredDiagram(picture: nil) else { return [] }
     let claims = statements(of: diagram, in: world).flatMap {
       self.claims(in: $0, of: $1, roster: world.roster)
     }

@@ -1,0 +1,79 @@
+import Engine
+
+/// A system that can be drawn in more than one way.
+///
+/// Its pictures and their options are enums. Their raw values are the names that lessons, scenarios and
+/// recordings use, so renaming one breaks people's files.
+public protocol MultiPicture: Illustrated {
+  associatedtype Picture: NamedPicture
+
+  /// A small change to a picture, such as leaving out something that a lesson hasn't introduced yet.
+  associatedtype PictureOption: CaseIterable, RawRepresentable<String>
+
+  /// Describes the current moment of a run. Like `diagram(of:)`, it's called about ten times a second.
+  ///
+  /// - Parameter options: In the order in which they were written.
+  static func diagram(of run: Simulation<Self>, as picture: Picture, options: [PictureOption]) -> Diagram
+
+  /// Returns what's drawn until someone chooses a picture. The default is the first.
+  static func usualPicture(of run: Simulation<Self>) -> Picture
+
+  /// Returns whether free play offers a picture for a run. By default, it offers them all.
+  static func isInMenu(_ picture: Picture, of run: Simulation<Self>) -> Bool
+
+  /// Returns the options that a picture accepts. The default is all of them.
+  static func options(of picture: Picture) -> [PictureOption]
+}
+
+extension MultiPicture {
+  public static func usualPicture(of run: Simulation<Self>) -> Picture { Array(Picture.allCases)[0] }
+  public static func isInMenu(_ picture: Picture, of run: Simulation<Self>) -> Bool { true }
+  public static func options(of picture: Picture) -> [PictureOption] { Array(PictureOption.allCases) }
+
+  public static func diagram(of run: Simulation<Self>) -> Diagram {
+    diagram(of: run, as: usualPicture(of: run), options: [])
+  }
+}
+
+/// An enum of a system's pictures, in the order of the menu.
+public protocol NamedPicture: CaseIterable, RawRepresentable<String> {
+  /// What the screen calls it.
+  var title: String { get }
+}
+
+/// The `Picture` of a system that has only one.
+public enum OnlyPicture: String, NamedPicture {
+  case overview
+
+  public var title: String { "Overview" }
+}
+
+/// The `PictureOption` of a system that has none.
+public enum NoOption: CaseIterable, RawRepresentable {
+  public init?(rawValue: String) { nil }
+  public var rawValue: String { switch self {} }
+}
+
+/// A world whose system is `MultiPicture`.
+protocol MultiPictureWorld {
+  var declaredPictures: PictureList { get }
+
+  /// Returns nil if the system has no such picture.
+  func chosenDiagram(_ choice: PictureChoice) -> Diagram?
+}
+
+extension Simulation: MultiPictureWorld where S: MultiPicture {
+  var declaredPictures: PictureList {
+    let entries = S.Picture.allCases.map { picture in
+      PictureList.Entry(
+        name: picture.rawValue, title: picture.title, options: S.options(of: picture).map(\.rawValue),
+        isInMenu: S.isInMenu(picture, of: self))
+    }
+    return PictureList(entries: entries, usual: PictureChoice(S.usualPicture(of: self).rawValue))
+  }
+
+  func chosenDiagram(_ choice: PictureChoice) -> Diagram? {
+    guard let picture = S.Picture(rawValue: choice.name) else { return nil }
+    return S.diagram(of: self, as: picture, options: choice.options.compactMap(S.PictureOption.init))
+  }
+}
