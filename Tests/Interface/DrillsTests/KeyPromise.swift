@@ -95,7 +95,8 @@ struct KeyPromise {
     case "define":
       guard case .prompt(let prompt)? = after.overlay else { return saysWhy }
       return !prompt.definedTerms.isEmpty && !turnedPage && moveCount(new) == moveCount(old)
-    case "go deeper": return after.lesson?.lesson.header.id == before.deeperLessons[(key.digit ?? 0) - 1].id
+    case "go deeper":
+      return after.lesson?.lesson.header.id == before.course.deeperLessons[(key.digit ?? 0) - 1].id
     case "open that lesson": return after.lesson?.lesson.header.id != before.lesson?.lesson.header.id
     case "turn the background traffic off or on": return after.world.isWorkloadOn != before.world.isWorkloadOn
     case "Change it", "change": return after.world.parameters != before.world.parameters || saysWhy

@@ -164,7 +164,7 @@ struct Prompt: Sendable {
       + CommandParser.continuations(after: String(text.dropLast(partialWord.count)))
     return continuations.flatMap { Self.words(for: $0, after: prefix, in: context.shownRun) }
       .filter { !prefix.isEmpty || context.shownRun != nil || context.commandNames.contains($0) }
-      .filter { context.shownRun?.unavailableWords.contains($0) != true }
+      .filter { context.shownRun?.course.unavailableWords.contains($0) != true }
       .filter { $0.hasPrefix(partialWord) && $0 != partialWord }.uniqued()
   }
 

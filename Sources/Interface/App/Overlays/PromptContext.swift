@@ -37,7 +37,7 @@ extension PlayScreen: PromptContext {
   var paletteEntries: [Prompt.Entry] { PaletteContents(play: self).entries }
   var commandNames: [String] { CommandText.commandNames + CommandTable.names }
   var shownRun: PlayScreen? { self }
-  var terms: TermLookup { glossary.applied(to: self) }
+  var terms: TermLookup { course.glossary.applied(to: self) }
 
   func refusal(of command: any UserCommand) -> Refusal? { PaletteContents(play: self).refusal(of: command) }
 }

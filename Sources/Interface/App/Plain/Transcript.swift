@@ -391,8 +391,10 @@ struct Transcript: Sendable {
     guard let lesson = play.lesson else { return }
     let current = PageNarration(
       lesson, session: play.session, next: nextDescription(after: lesson, in: play),
-      challenges: play.challenges.map { describeChallenge($0.challenge.id, title: $0.challenge.title) },
-      deeper: play.deeperLessons.map { "\($0.title) (\(commands.lesson($0.id)))" })
+      challenges: play.course.challenges.map {
+        describeChallenge($0.challenge.id, title: $0.challenge.title)
+      },
+      deeper: play.course.deeperLessons.map { "\($0.title) (\(commands.lesson($0.id)))" })
     let usesSettingsPanel = play.workspace.actionPanel(in: play.context) == .settings
     if let page, current.isSamePage(as: page) {
       let changes = current.changes(since: page)
@@ -451,10 +453,10 @@ struct Transcript: Sendable {
 
   /// Returns the title of what follows a lesson, and the command that opens it.
   private func nextDescription(after lesson: LessonRun, in play: PlayScreen) -> String? {
-    if lesson.challenge != nil, case (.openLesson(let id, _), let title)? = play.nextLesson {
+    if lesson.challenge != nil, case (.openLesson(let id, _), let title)? = play.course.nextLesson {
       return describeChallenge(id, title: title)
     }
-    switch play.nextLesson {
+    switch play.course.nextLesson {
     case (.review(.final), _)?, (.openDrill, _)?:
       return commands.coursework == nil ? "\(Review.finalTitle) (\(commands.finalReview))" : nil
     case (.openLesson(let next, _), let title)?: return "\(title) (\(commands.lesson(next)))"

@@ -248,7 +248,7 @@ extension PlayScreen {
 
   /// Whether the digits select nodes, because nothing else on the screen is numbered.
   var numbersNodes: Bool {
-    if lesson?.isFinished == true, !deeperLessons.isEmpty { return false }
+    if lesson?.isFinished == true, !course.deeperLessons.isEmpty { return false }
     return overlay?.partitionEditor != nil || lesson?.isQuestionOpen != true && workspace.focus != .deliveries
   }
 

@@ -37,22 +37,11 @@ package struct PlayScreen: Sendable {
   /// False in plain mode, where nothing is drawn and the story is read out.
   var hasScreen = true { didSet { if !hasScreen { controller.finishScene() } } }
   /// Whether a page's scene plays by itself. It's false until the user's settings are known to allow motion.
-  private var playsScenes = false
+  var playsScenes = false
   /// Where a slow command reports its progress and learns that it was canceled.
   var progress = JobProgress()
 
-  /// What the learner is offered after this lesson.
-  var nextLesson: (request: Request, title: String)?
-  /// The lessons that go deeper into this one's topic.
-  var deeperLessons: [(id: String, title: String)] = []
-  /// The challenges that go with this lesson, or in free play, with this system.
-  var challenges: [ChallengeStanding] = []
-  var examples: [ExampleScenario] = []
-  /// Words that parse, but that the palette shouldn't suggest.
-  var unavailableWords: [String] = []
-  /// Returns the title of the lesson with an ID, if the course has one.
-  var lessonTitle: @Sendable (String) -> String? = { _ in nil }
-  var glossary = TermLookup()
+  var course = CoursePlace()
   /// Whether the lesson's last page shows the rest of the recap, in place of its summary.
   var showsRestOfRecap = false
   /// Whether a drill is waiting under this run. Only the drill can build its system, so it's never recorded.
@@ -116,11 +105,11 @@ package struct PlayScreen: Sendable {
     if let reloaded = play.lesson, reloaded.step.id == step, page > 0, page < reloaded.pages.count {
       play.turnPage { $0.open(page: page, in: &$1) }
     }
-    play.size = size
-    play.playsScenes = playsScenes
-    if workspace.focus != .diagram { play.workspace.focus = workspace.focus }
-    play.controller.clock.chosenSpeed = controller.clock.chosenSpeed
-    play.promptHistory = promptHistory
+    var view = ViewState(of: self)
+    // The edit may have changed which view the step opens.
+    if play.lesson?.layout != lesson?.layout { view.stage = play.workspace.stage }
+    view.apply(to: &play)
+    play.course = course
     play.authoring = Authoring()
     play.status = "The file changed, so the lesson was reloaded."
     self = play
@@ -138,7 +127,7 @@ package struct PlayScreen: Sendable {
   var lesson: LessonRun? { controller.mode.lesson }
   var isFreePlay: Bool { lesson == nil && !isPartOfDrill }
   /// Whether it's free play with a lesson waiting for the learner to come back.
-  var isDetour: Bool { isFreePlay && nextLesson != nil }
+  var isDetour: Bool { isFreePlay && course.nextLesson != nil }
 
   var selection: Selection? {
     get { selectionState.selection }
@@ -199,10 +188,10 @@ package struct PlayScreen: Sendable {
     context.partitionSides = overlay?.partitionEditor?.sides
     context.solutionCaption = demonstration?.caption
     context.caption = shownCaption
-    context.nextLessonTitle = nextLesson?.title
-    context.deeperTitles = deeperLessons.map(\.title)
+    context.nextLessonTitle = course.nextLesson?.title
+    context.deeperTitles = course.deeperLessons.map(\.title)
     context.showsRestOfRecap = showsRestOfRecap
-    context.challengeTitles = challenges.map(\.challenge.title)
+    context.challengeTitles = course.challenges.map(\.challenge.title)
     context.authoringProblems = authoring?.problems
     return context
   }

@@ -92,7 +92,7 @@ struct RunKeys {
     }
     guard let lesson = play.lesson else { return [run, step] + retry + [select, leave] }
     let pageItems = play.workspace.pageKeys(in: play.context)
-    let define: [KeyHint] = play.glossary.isWithheld ? [] : [(DefineCommand.key, "define")]
+    let define: [KeyHint] = play.course.glossary.isWithheld ? [] : [(DefineCommand.key, "define")]
     if play.takesMoves, !lesson.isQuestionOpen {
       let controls = [settingsHint ?? select, run] + retry
       let items: [KeyHint] = controls + pageItems.filter { item in !controls.contains { $0.0 == item.key } }
@@ -113,7 +113,7 @@ struct RunKeys {
     }
     let detour: [KeyHint] = DetourCommand.refusal(in: play) == nil ? [(DetourCommand.key, "break it")] : []
     let model: [KeyHint] =
-      lesson.isFinished && !play.glossary.isWithheld ? [(ViewTabs.modelKey, "left out")] : []
+      lesson.isFinished && !play.course.glossary.isWithheld ? [(ViewTabs.modelKey, "left out")] : []
     return items + define + detour + model + [leave]
   }
 }

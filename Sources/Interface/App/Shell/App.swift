@@ -193,7 +193,7 @@ package struct App {
     if let notice, case .newFile? = launch.destination { play.status = notice }
     play.applyDefaults(from: settings)
     autosaver.start(&play, recordingTo: launch.destination, isTakeover: launch.isTakeover)
-    if let title = waitingLessons.latestTitle { play.nextLesson = (.openMenu, "Back to \"\(title)\"") }
+    if let title = waitingLessons.latestTitle { play.course.nextLesson = (.openMenu, "Back to \"\(title)\"") }
     screens.show(run: play)
     if launch.destination != nil { save() }
   }

@@ -145,21 +145,19 @@ struct Launcher {
   /// Returns a run that knows its challenges, and what follows its lesson.
   func placeInCourse(_ original: PlayScreen, on track: CourseOutline.Track) -> PlayScreen {
     var play = original
-    play.glossary = TermLookup(library)
-    play.unavailableWords = files.unavailableFormats.map(\.rawValue)
-    play.lessonTitle = { [library] in library.title(of: $0) }
-    play.challenges = ChallengeStanding.all(for: play, in: library, progress: progress)
-    play.examples = library.examples(ofSystem: play.session.scenario.system.name)
+    play.course = CoursePlace(in: library, files: files)
+    play.course.challenges = ChallengeStanding.all(for: play, in: library, progress: progress)
+    play.course.examples = library.examples(ofSystem: play.session.scenario.system.name)
     let deeperIDs = play.lesson?.lesson.header.deeperLessons ?? []
-    play.deeperLessons = deeperIDs.compactMap { id in library.title(of: id).map { (id, $0) } }
+    play.course.deeperLessons = deeperIDs.compactMap { id in library.title(of: id).map { (id, $0) } }
     // A preview doesn't lead on to another lesson.
     guard play.authoring == nil, let id = play.lesson?.lesson.header.id else { return play }
-    play.nextLesson = library.nextOffer(after: id, progress: progress, on: track)
+    play.course.nextLesson = library.nextOffer(after: id, progress: progress, on: track)
     // The last lesson is a guided interview, so it leads on to one without a guide.
-    if play.nextLesson?.request == .review(.final),
+    if play.course.nextLesson?.request == .review(.final),
       let brief = drillStandings.first(where: { $0.id.kind == .interview && !$0.isTried })
     {
-      play.nextLesson = (.openDrill(.latest(brief.id)), brief.subject.title)
+      play.course.nextLesson = (.openDrill(.latest(brief.id)), brief.subject.title)
     }
     return play
   }
@@ -222,14 +220,16 @@ struct Launcher {
     -> @Sendable (JobProgress) -> Launch?
   {
     let unchecked = (player as? ReplayScreen)?.loader
-    let watched = (player as? ReplayScreen)?.shownRun?.controller
+    let watched = (player as? ReplayScreen)?.shownRun
     return { [library, progress] job in
       guard unchecked?.awaitCheck(progress: job) != false else { return nil }
       job.start("Replaying the run up to here")
       var launch = Resumption(
-        of: recording.runs[0], in: recording, watched: watched, library: library, progress: progress, job: job
+        of: recording.runs[0], in: recording, watched: watched?.controller, library: library,
+        progress: progress, job: job
       )
       .launch(isOwn: isOwn)
+      if let watched { ViewState(of: watched).apply(to: &launch.play) }
       if let id = launch.play.lesson?.lesson.header.id {
         launch.destination = .continuation(named: LessonSittings.takeoverName(for: id), isOwn: isOwn)
         launch.isTakeover = true
@@ -255,7 +255,8 @@ struct Launcher {
         of: run, in: Recording(), watched: page.controller, library: library, progress: progress, job: job
       )
       .launch(isOwn: !isSolution && page.controller.attempts.inheritedMoves.isEmpty)
-      launch.play.continueView(of: page)
+      launch.play.controller.recordedScriptAuthor = .lesson
+      ViewState(of: page).apply(to: &launch.play)
       launch.play.controller.isPlaying = plays
       return launch
     }
@@ -286,8 +287,7 @@ struct Launcher {
   func run(_ scenario: Scenario, at time: Instant, caption: String) -> PlayScreen {
     var play = PlayScreen(Session(scenario))
     play.isPartOfDrill = true
-    play.glossary = TermLookup(library)
-    play.unavailableWords = files.unavailableFormats.map(\.rawValue)
+    play.course = CoursePlace(in: library, files: files)
     play.applyDefaults(from: settings)
     play.overlay = .task(LongSeek(start: .zero, end: time, caption: caption))
     return play

@@ -60,8 +60,8 @@ struct ScreenStack {
   mutating func show(run original: PlayScreen) {
     var play = original
     guard let review = top as? Review, review.challenge != nil else { return show(play) }
-    play.nextLesson = (.openMenu, review.title)
-    play.glossary.isWithheld = isInTest
+    play.course.nextLesson = (.openMenu, review.title)
+    play.course.glossary.isWithheld = isInTest
     push(play)
   }
 

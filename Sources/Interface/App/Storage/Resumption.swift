@@ -115,16 +115,6 @@ extension PlayScreen {
     refreshPanels()
   }
 
-  /// Shows a run that has left its lesson in the way that the lesson's page did.
-  mutating func continueView(of page: PlayScreen) {
-    controller.chosenPicture = page.controller.picture
-    controller.recordedScriptAuthor = .lesson
-    size = page.size
-    updateSelection(isNewPage: true)
-    selection = page.selection
-    refreshPanels()
-  }
-
   /// Tells a learner who resumes what has changed since they left.
   mutating func announce(_ message: String, hint: String? = nil) {
     show(.message(message, hint: hint))

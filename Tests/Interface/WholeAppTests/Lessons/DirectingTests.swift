@@ -126,7 +126,7 @@ import Testing
     _ = play.update(.character("W"))
     #expect(play.isExplaining && play.storyController.state.progress == .withheld)
     #expect(play.storyController.state.explanation?.comments == [] && !play.storyController.isWorking)
-    play.lessonTitle = { $0 }
+    play.course.lessonTitle = { $0 }
     for line in ["why lesson", "why replay"] {
       #expect(play.run(line: line).isEmpty && play.isExplaining)
     }

@@ -33,7 +33,7 @@ import Testing
     let finalIndex = try #require(ids.firstIndex(of: FinalReview.lastLesson))
     for id in ids[finalIndex...] { _ = app.autosaver.tracker.apply([.finish(id)]) }
     try app.open(lesson: ids[finalIndex - 1])
-    #expect(app.play?.nextLesson?.request == .openLesson("what-is-a-distributed-system", step: nil))
+    #expect(app.play?.course.nextLesson?.request == .openLesson("what-is-a-distributed-system", step: nil))
   }
 
   @Test func `quitting a lesson that wasn't opened from the menu selects it there`() throws {
@@ -47,6 +47,6 @@ import Testing
     var app = AppFlowTests.Home().app()
     let first = try #require(app.library.entries.first)
     try app.preview(first.path)
-    #expect(app.play?.lesson != nil && app.play?.nextLesson == nil)
+    #expect(app.play?.lesson != nil && app.play?.course.nextLesson == nil)
   }
 }

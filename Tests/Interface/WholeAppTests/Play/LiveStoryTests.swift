@@ -182,7 +182,7 @@ import Testing
     #expect(!runs.left.world.lostWrites.isEmpty && runs.right.world.lostWrites.isEmpty)
     press("esc", &play)
     #expect(play.isExplaining)
-    play.lessonTitle = { $0 }
+    play.course.lessonTitle = { $0 }
     #expect(
       play.update(.character("L")) == [
         .openLesson(try #require(play.storyController.state.explanation?.lesson), step: nil)

@@ -29,16 +29,16 @@ import Testing
     var app = course.app()
     #expect(Self.lessons(app.menu) == ["c", "a"] && app.screenText.contains("Later"))
     try app.press(keys: "enter")
-    #expect(app.play?.nextLesson?.request == .openLesson("a", step: nil))
+    #expect(app.play?.course.nextLesson?.request == .openLesson("a", step: nil))
     try app.press(keys: "q")
     #expect(Self.lessons(app.menu) == ["c", "a"])
     try app.press(keys: "right down down enter")
-    #expect(app.play?.nextLesson?.request == .openLesson("d", step: nil))
+    #expect(app.play?.course.nextLesson?.request == .openLesson("d", step: nil))
     try app.press(keys: "q")
     #expect(Self.lessons(app.menu) == ["a", "b", "c", "d"] && app.menu.selectedItem == .lesson(id: "c"))
     try app.press(keys: "left")
     try app.open(lesson: "d")
-    #expect(app.play?.nextLesson?.request == .openLesson("a", step: nil), "it isn't on the track")
+    #expect(app.play?.course.nextLesson?.request == .openLesson("a", step: nil), "it isn't on the track")
   }
 
   @Test func `tabs, pages and the Enter button can be clicked at 80x24`() throws {

@@ -24,6 +24,19 @@ import Testing
     }
   }
 
+  @Test func `reloading a lesson keeps its view and its place in the course`() throws {
+    let lesson = try TextScenes.lesson(TextScenes.lessonPaths[0])
+    var play = PlayScreen(LessonRun(lesson, isPreview: true), LessonRun.makeSession(for: lesson), step: nil)
+    play.course.lessonTitle = { $0.uppercased() }
+    play.size = Size(120, 35)
+    play.selection = .node(NodeID(1))
+    play.putOnStage(StagedView(panel: .spaceTime))
+    play.reload(lesson)
+    #expect(play.course.lessonTitle("quorums") == "QUORUMS")
+    #expect(
+      play.size == Size(120, 35) && play.selection == .node(NodeID(1)) && play.workspace.stage == .spaceTime)
+  }
+
   @Test func `a chosen picture is drawn, whatever the settings`() throws {
     var play = try PlayScreen.free("raft")
     _ = play.run(line: "set reads lease")

@@ -31,7 +31,7 @@ enum ClosingKeys {
     let recapKeys = [LessonView.recapKey] + (play.showsRestOfRecap ? ["esc"] : [])
     let recap = recapKeys.map { RunBinding($0, "recap", RestOfRecapCommand()) }
     // Plain mode covers one lesson at a time, and gives the commands that open the others.
-    let deeper = zip(1...9, play.hasScreen ? play.deeperLessons : []).map { number, lesson in
+    let deeper = zip(1...9, play.hasScreen ? play.course.deeperLessons : []).map { number, lesson in
       RunBinding("\(number)", "go deeper", VisitLessonCommand(id: lesson.id)).refused {
         $0.authoring == nil ? nil : .explained("A preview doesn't lead to other lessons.")
       }

@@ -48,7 +48,7 @@ struct DetourCommand: SimpleCommand {
   @Sendable static func refusal(in play: PlayScreen) -> Refusal? {
     guard let lesson = play.lesson else { return .needsLesson }
     if lesson.isPrediction, lesson.isQuestionOpen { return .move(.awaitingPrediction) }
-    if lesson.challenge != nil || play.glossary.isWithheld {
+    if lesson.challenge != nil || play.course.glossary.isWithheld {
       return .explained("A challenge or a test has its own rules, so it can't be opened in free play.")
     }
     if lesson.hidesStory { return .explained("Free play would give away a fault that you have yet to find.") }

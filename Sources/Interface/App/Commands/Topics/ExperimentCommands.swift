@@ -25,11 +25,11 @@ struct ExperimentCommand: NamedCommand {
   }
 
   private static func offersChallenges(afterLessonIn play: PlayScreen) -> Bool {
-    play.lesson?.isFinished == true && !play.challenges.isEmpty
+    play.lesson?.isFinished == true && !play.course.challenges.isEmpty
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    let challengeRows = play.challenges.map { standing in
+    let challengeRows = play.course.challenges.map { standing in
       Picker.Row(
         title: standing.challenge.title, detail: "challenge, \(standing.note)",
         command: OpenChallengeCommand(id: standing.challenge.id), summary: standing.challenge.summary)
@@ -45,7 +45,7 @@ struct ExperimentCommand: NamedCommand {
         Picker.Row(title: experiment.title, detail: "", command: ExperimentCommand(number: index + 1))
       }
       let hint = "Press a number to run one. Afterward, z undoes it."
-      let exampleRows = play.examples.map { example in
+      let exampleRows = play.course.examples.map { example in
         Picker.Row(
           title: example.title, detail: "example", command: OpenExampleCommand(example: example),
           summary: example.source ?? "This opens in a new run.")

@@ -53,7 +53,7 @@ struct NextCommand: SimpleCommand {
     guard let lesson = play.lesson else {
       return .message("Free play has no next step. Press q to leave.")
     }
-    if lesson.isFinished { return .request(play.nextLesson?.request ?? .openMenu) }
+    if lesson.isFinished { return .request(play.course.nextLesson?.request ?? .openMenu) }
     if lesson.taskState == .done, play.turnSheet() { return nil }
     if lesson.taskState == .open, play.isShowingSolution {
       if play.demonstration == nil { play.startDemonstration() }

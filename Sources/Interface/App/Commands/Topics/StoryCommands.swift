@@ -54,7 +54,7 @@ enum WhyCommand: NamedCommand {
       let label = count > 1 ? explanation.pickerTitle + "…" : explanation.replayLabel
       bindings.append(RunBinding("R", label, WhyCommand.replay(nil)).refused(replayRefusal))
     }
-    if let title = explanation.lesson.flatMap(play.lessonTitle) {
+    if let title = explanation.lesson.flatMap(play.course.lessonTitle) {
       // The buttons share one row, so a long title has to go.
       let fits = title.count + (bindings.isEmpty ? 42 : 66) <= play.size.width
       bindings.append(RunBinding("L", fits ? "Lesson: \(title)" : "Open the lesson", WhyCommand.openLesson))
@@ -77,7 +77,8 @@ enum WhyCommand: NamedCommand {
   @Sendable private static func lessonRefusal(in play: PlayScreen) -> Refusal? {
     guard play.isFreePlay else { return withheld }
     guard let explanation = play.storyController.state.explanation else { return needsExplanation }
-    return explanation.lesson.flatMap(play.lessonTitle) == nil ? .explained("No lesson covers this.") : nil
+    return explanation.lesson.flatMap(play.course.lessonTitle) == nil
+      ? .explained("No lesson covers this.") : nil
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {

@@ -1,0 +1,27 @@
+import Lessons
+
+/// Where a run stands in the course: what it leads to, and what can be looked up from it.
+struct CoursePlace: Sendable {
+  /// What the learner is offered after this lesson.
+  var nextLesson: (request: Request, title: String)?
+  /// The lessons that go deeper into this one's topic.
+  var deeperLessons: [(id: String, title: String)] = []
+  /// The challenges that go with this lesson, or in free play, with this system.
+  var challenges: [ChallengeStanding] = []
+  var examples: [ExampleScenario] = []
+  /// Words that parse, but that the palette shouldn't suggest.
+  var unavailableWords: [String] = []
+  /// Returns the title of the lesson with an ID, if the course has one.
+  var lessonTitle: @Sendable (String) -> String? = { _ in nil }
+  var glossary = TermLookup()
+}
+
+extension CoursePlace {
+  /// Creates the place of a run that leads nowhere.
+  init(in library: LessonLibrary, files: UserFiles) {
+    self.init()
+    unavailableWords = files.unavailableFormats.map(\.rawValue)
+    lessonTitle = { library.title(of: $0) }
+    glossary = TermLookup(library)
+  }
+}
