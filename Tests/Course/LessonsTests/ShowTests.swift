@@ -87,7 +87,7 @@ import Testing
 
   @Test func `an old topology line gets only a warning, which has its replacement`() throws {
     let lesson = try #require(Self.lesson(["topology: values"]).lesson)
-    #expect(lesson.warnings.count { $0.message.contains("picture: overview") } == 1)
+    #expect(lesson.oldSyntaxWarnings.count { $0.message.contains("picture: overview") } == 1)
   }
 
   @Test(arguments: [

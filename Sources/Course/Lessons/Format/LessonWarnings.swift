@@ -10,9 +10,9 @@ extension Lesson {
 
   /// Everything that `netsplit check` reports for a lesson that parses successfully.
   package var warnings: [Diagnostic] {
-    guard challenge == nil else { return oldSyntaxWarnings }
+    guard challenge == nil else { return [] }
     return unmentionedConceptWarnings + questionWarnings + handsOnWarnings + reviewWarnings
-      + missingDebriefWarnings + missingRecapWarnings + oldSyntaxWarnings
+      + missingDebriefWarnings + missingRecapWarnings
   }
 
   /// Warnings for a lesson in which the learner mostly watches.

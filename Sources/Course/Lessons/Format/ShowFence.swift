@@ -72,7 +72,7 @@ extension LessonReader {
     let picture = TopologyList(fields: fields).picture(in: scenario)
     if !fields.isEmpty { layout.picture = picture }
     let replacement = layout.showsCluster == false ? "none" : picture.text
-    let message = "topology: is the old way to choose a picture; write \"picture: \(replacement)\" instead"
+    let message = "warning: topology: is out of date; write \"picture: \(replacement)\" instead"
     oldSyntaxWarnings.append(Diagnostic(line: location.line, column: location.column, message))
   }
 
