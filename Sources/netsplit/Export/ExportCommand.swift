@@ -99,7 +99,7 @@ struct ExportCommand: ParsableCommand {
     var excerpt: Excerpt
     if let recording = try source.sitting(subject, unless: picture.runOptions) {
       let isWhole = extent == .whole && source.attempt == nil
-      let index = try source.attemptIndex(among: recording.attempts.count)
+      let index = try source.chosenIndex(among: recording.attempts)
       excerpt =
         isWhole
         ? .sitting(recording)
@@ -109,7 +109,7 @@ struct ExportCommand: ParsableCommand {
     } else {
       let view = try picture.stagedView()
       var footage = try source.footage(
-        of: subject, until: try time(at ?? until, of: "--until"), progress: progress)
+        of: subject, until: try instant(at ?? until, of: "--until"), progress: progress)
       if let view { footage.show(view) }
       excerpt = .footage(footage, extent)
     }
@@ -136,16 +136,8 @@ struct ExportCommand: ParsableCommand {
   }
 
   private func extent() throws -> Excerpt.Extent {
-    if let moment = try time(at, of: "--at") { return .still(moment) }
-    return .range(from: try time(from, of: "--from"), until: try time(until, of: "--until"))
-  }
-
-  private func time(_ text: String?, of option: String) throws -> Instant? {
-    guard let text else { return nil }
-    guard let position = try? Position(parsing: text), position.eventCount == nil else {
-      throw ValidationError("\(option) \(quotedForMessage(text)): expected a time such as 2.5s or 300ms.")
-    }
-    return position.instant
+    if let moment = try instant(at, of: "--at") { return .still(moment) }
+    return .range(from: try instant(from, of: "--from"), until: try instant(until, of: "--until"))
   }
 
   private func chosenFormat() throws -> ExportFormat {

@@ -96,13 +96,11 @@ struct ExportSource: ParsableArguments {
     return recording
   }
 
-  /// Returns the index of the attempt that `--attempt` names, or else of the last one.
-  func attemptIndex(among count: Int) throws -> Int {
-    guard let attempt else { return count - 1 }
-    guard attempt >= 1, attempt <= count else {
-      throw ExitStatus.usage.error("--attempt \(attempt): the recording has \(counted(count, "attempt"))")
-    }
-    return attempt - 1
+  /// Returns the index of the attempt that `--attempt` names, or else of the last that was played.
+  func chosenIndex(among attempts: [RecordedAttempt]) throws -> Int {
+    guard let attempt else { return attempts.lastPlayedIndex }
+    let choices = attempts.isEmpty ? [RecordingSummary.savedRun] : attempts.map(\.summary)
+    return try attemptIndex(numbered: attempt, among: choices)
   }
 
   private var systemOptions: KeyValuePairs<String, Bool> {
@@ -138,7 +136,7 @@ struct ExportSource: ParsableArguments {
     let (recording, lastRun) = try loadRecording(path)
     if run != nil { try reject(["--attempt": attempt != nil], with: "--run") }
     let attempts = recording.attempts ?? []
-    let content = attempts[ifPresent: try attemptIndex(among: max(1, attempts.count))]?.content
+    let content = attempts[ifPresent: try chosenIndex(among: attempts)]?.content
     // A sitting's last run can be a scene, or the author's solution.
     let played = if case .run(let run, _) = content { run } else { lastRun }
     guard let chosenRun = run == nil ? played : run.flatMap(recording.run(named:)) else {

@@ -14,14 +14,18 @@ struct HeadlessReplay {
   let library: LessonLibrary
   let allowsReruns: Bool
   let includesDetails: Bool
+  /// The number of the attempt to report, or nil for all of them.
+  var onlyAttempt: Int?
 
   /// - Throws: An exit code if the recording doesn't replay as it was recorded, or is of a failed test.
   func run() throws {
+    let choices = recording.attempts?.map(\.summary) ?? [RecordingSummary.savedRun]
+    let chosen = try onlyAttempt.map { try attemptIndex(numbered: $0, among: choices) }
     if recording.attempts == nil {
       let run = try requireRun(in: recording, at: path)
-      try report(run, isFromLesson: recording.lesson != nil)
+      try report(run)
     } else {
-      try reportSitting()
+      try reportSitting(only: chosen)
     }
     try requireSuccess()
   }
@@ -45,11 +49,13 @@ struct HeadlessReplay {
     }.joined()
   }
 
-  private func reportSitting() throws {
+  private func reportSitting(only chosen: Int?) throws {
     let drills = DrillCatalog(library: library)
     if var replay = LoadedRecording(recording, title: path, library: library, drills: drills) {
       replay.allowsReruns = allowsReruns
-      for index in replay.attempts.indices { try report(attempt: index, of: replay, drills: drills) }
+      for index in replay.attempts.indices where index == chosen ?? index {
+        try report(attempt: index, of: replay, drills: drills)
+      }
     } else {
       printLine("This recording has no attempts.")
     }
@@ -63,11 +69,17 @@ struct HeadlessReplay {
       replayed = try replay.simulate(attempt: index)
     } catch { throw failure(.attempt(index + 1, error)) }
     let attempt = replay.attempts[index]
-    if index > 0 { printLine("") }
-    printLine("Attempt \(index + 1) of \(replay.attempts.count): \(attempt.summary.title)")
+    if index > 0, onlyAttempt == nil { printLine("") }
+    printLine("\(replay.label(ofAttempt: index)) of \(replay.attempts.count): \(attempt.summary.title)")
     if let verdict = replayed.verdict { printLine(verdict.text) }
-    if case .run(let run, let step) = attempt.content {
-      try report(run, isFromLesson: step != nil)
+    if attempt.summary.isWatched { printLine("This is \(attempt.summary.detail).") }
+    for paragraph in replayed.predictions.flatMap(\.closingCard.paragraphs) {
+      printLine(paragraph.replacing("**", with: ""))
+    }
+    if replayed.hidesStory {
+      printLine("The story is hidden, because it could give the answer away.")
+    } else if case .run(let run, _) = attempt.content {
+      try report(run)
     } else if let record = (replayed as? ReplayedDrill)?.recorded {
       if let notice = replayed.rerunNotice { printLine(notice) }
       let drill = try withDrillErrors { try drills.caughtUp(with: record) }
@@ -97,12 +109,12 @@ struct HeadlessReplay {
     return world
   }
 
-  private func report(_ run: Run, isFromLesson: Bool) throws {
+  private func report(_ run: Run) throws {
     let (world, rerunNotice) = try replay(run)
     if let rerunNotice { printLine(rerunNotice) }
     let testFailure = rerunNotice == nil ? recording.testFailure : nil
     let author: StoryTracker.ScriptAuthor =
-      recording.testFailure != nil ? .chaosTest : isFromLesson ? .lesson : .init(ofRecorded: run.scenario)
+      recording.testFailure != nil ? .chaosTest : .init(of: run, in: recording)
     RunReport(
       world: world, verdict: RunVerdict(of: world, requiresProgress: false), unreached: [],
       testFailure: testFailure,

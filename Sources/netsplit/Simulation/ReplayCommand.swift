@@ -17,6 +17,9 @@ struct ReplayCommand: ParsableCommand {
 
   @Argument(help: "A recording (*.netsplit), or - for standard input.", completion: .recording)
   var file: String?
+  @Option(help: "The attempt to start with, or with --headless, the only one to check.") var attempt: Int?
+  @Option(help: ArgumentHelp("The moment of that attempt to pause at, such as 2s.", valueName: "time"))
+  var at: String?
   @Flag(help: "Check each attempt and print its results. Exits with 1 if one differs, or is a failed test.")
   var headless = false
   @Flag(help: "With --headless: tell every line of the story, instead of the main ones.") var details = false
@@ -31,12 +34,15 @@ struct ReplayCommand: ParsableCommand {
     if trace.path != nil, !headless { throw ValidationError("--trace needs --headless.") }
     if details, !headless { throw ValidationError("--details needs --headless.") }
     if details { try reject(["--trace -": trace.replacesReport], with: "--details") }
-    if file == nil, headless || loop || rerun {
+    if file == nil, headless || loop || rerun || attempt != nil || at != nil {
       throw ValidationError("Name the recording to \(headless ? "check" : "play").")
     }
+    _ = try instant(at, of: "--at")
     guard headless else { return }
+    if attempt != nil { try reject(["--trace": trace.path != nil], with: "--attempt") }
     try reject(
-      ["--glyphs": screen.glyphs != nil, "--theme": screen.theme != nil, "--loop": loop], with: "--headless")
+      ["--glyphs": screen.glyphs != nil, "--theme": screen.theme != nil, "--loop": loop, "--at": at != nil],
+      with: "--headless")
   }
 
   func run() throws {
@@ -47,20 +53,35 @@ struct ReplayCommand: ParsableCommand {
     let traceFile = try trace.file(force: force, inputs: [file])
     let replay = HeadlessReplay(
       recording: try parseRecording(file), path: file, library: library, allowsReruns: rerun,
-      includesDetails: details)
+      includesDetails: details, onlyAttempt: attempt)
     if trace.path != nil { try trace.write(replay.traceText(trace), to: traceFile) }
     if trace.replacesReport { try replay.requireSuccess() } else { try replay.run() }
   }
 
+  /// As with `export`, a time without an attempt is in the last one that was played.
+  private func start(among attempts: [RecordedAttempt]) throws -> ReplayMoment {
+    let chosen = try attempt.map { try attemptIndex(numbered: $0, among: attempts.map(\.summary)) }
+    guard let time = try instant(at, of: "--at") else { return ReplayMoment(attempt: chosen ?? 0) }
+    let index = chosen ?? attempts.lastPlayedIndex
+    if let end = attempts[index].end, time > end {
+      throw ExitStatus.usage.error(
+        "--at \(Position(time).text): attempt \(index + 1) runs from 0s to \(Position(end).text)")
+    }
+    return ReplayMoment(attempt: index, time: time)
+  }
+
   private func watch(_ file: String) throws {
     try screen.run { app in
+      var recording: LoadedRecording
       do throws(StoreError) {
-        try app.watch(file, isLooping: loop, allowsReruns: rerun)
+        recording = try app.recording(at: file)
       } catch {
         // A file that can't be opened has an exit code of its own.
         if file != "-" { _ = try readTextFile(file, mayBeTruncated: true) }
         throw ExitStatus.badInput.error(withLocation: error.message)
       }
+      recording.allowsReruns = rerun
+      app.watch(recording, from: try start(among: recording.attempts), isLooping: loop)
       // The recording has used up standard input, so take the keys from the terminal that we draw on.
       if ["-", "/dev/stdin"].contains(file), FileDescriptor.standardOutput.isTerminal {
         _ = try? FileDescriptor.standardOutput.duplicate(as: .standardInput)

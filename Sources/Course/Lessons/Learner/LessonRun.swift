@@ -81,8 +81,7 @@ package struct LessonRun: Sendable {
   /// and recovers the learner's actions from the recording.
   package mutating func resume(step id: String, from recording: Recording, in session: inout Session) {
     stepState = StepState(lesson.steps.firstIndex { $0.id == id } ?? 0, of: lesson)
-    stepState.pageIndex =
-      step.pageInProgress(in: recording) ?? pages.firstIndex { $0.startsRun(named: session.name) } ?? 0
+    stepState.pageIndex = step.page(of: session, in: recording)
     stepState.actions = LearnerActions(recordedIn: recording, replayedBy: session)
     pageState = PageState()
     pageState.brief(on: page, of: lesson, maxEvents: maxEvents)

@@ -14,7 +14,7 @@ extension LessonRun {
   package var page: Page { stepState.pages[stepState.pageIndex] }
   /// The current step, in the form that recordings use.
   package var stepReference: StepReference { lesson.stepReference(at: stepIndex) }
-  /// The panels and fields that the lesson shows in this step.
+  /// The picture and the panels that the lesson shows in this step.
   package var layout: Layout { stepState.layout }
   var position: PagePosition { PagePosition(step: stepIndex, page: pageIndex) }
 
@@ -31,6 +31,10 @@ extension LessonRun {
   package var hidesStory: Bool {
     page.activity?.hidesStory == true && taskState == .open
       || outline.entries(after: position).contains { $0.page.activity?.hidesStory == true }
+  }
+  /// The id of the last step that has a fault to find, if any does.
+  package var lastStepHidingStory: String? {
+    outline.entries.last { $0.page.activity?.hidesStory == true }.map { lesson.steps[$0.position.step].id }
   }
   /// Returns whether to hide a setting. While the story is hidden, so is any that the learner can't change.
   package func hidesSetting(_ name: String) -> Bool {
@@ -150,6 +154,11 @@ extension LessonRun {
   /// pages after a goal or replay discuss its outcome, so skipping the task skips them too.
   func stepEndsEarly(at index: Int) -> Bool {
     !isPreview && !tasks.isResolved(pages[index])
+  }
+
+  /// Returns whether the step has a page with this index, and no unresolved task stands before it.
+  package func canOpen(page index: Int) -> Bool {
+    pages.indices.contains(index) && !(0..<index).contains(where: stepEndsEarly)
   }
 
   /// Whether the page has nothing to show and should be passed over.

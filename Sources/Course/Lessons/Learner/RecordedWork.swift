@@ -1,6 +1,13 @@
 import Sessions
 
 extension LessonStep {
+  /// Returns the index of the page on which to resume a recording, given a session that has its last run.
+  func page(of session: Session, in recording: Recording) -> Int {
+    let pages = Page.pages(of: self)
+    if let page = recording.page, pages.indices.contains(page) { return page }
+    return pageInProgress(in: recording) ?? pages.firstIndex { $0.startsRun(named: session.name) } ?? 0
+  }
+
   /// Returns the index of the page on which the learner was making moves or claims when a recording of this
   /// step ended, or of the debrief that had returned to them. Returns nil if they were only reading or
   /// watching.

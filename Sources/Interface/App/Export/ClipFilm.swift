@@ -62,7 +62,7 @@ struct ClipFilm {
     try recording.playThrough(progress: progress) { autoplay, index in
       let replayed = autoplay.replayed
       let script = ClipScript(replayed, during: replayed.now...replayed.end)
-      view.detail = "Attempt \(index + 1) of \(count)"
+      view.detail = "\(recording.label(ofAttempt: index)) of \(count)"
       film.markers.append(Film.Marker(frameIndex: film.frames.count, kind: .setting, label: view.detail))
       let retry = "**Another try,** from \(script.startText)."
       let notes = [index == 0 ? recording.damage : nil, replayed.caveat].compactMap(\.self)

@@ -71,7 +71,9 @@ struct ClipOrigin {
   private mutating func describe(_ run: LessonRun, attemptedIn attempt: ReplayedRun, of course: LessonLibrary)
   {
     let header = run.lesson.header
-    if let introduction = GoalAccount(of: run, attemptedIn: attempt.finished)?.introduction {
+    if let detail = attempt.watchedDetail {
+      premise = ["This is \(detail.replacing(RunOrigin.learner.rawValue, with: "the same attempt"))."]
+    } else if let introduction = GoalAccount(of: run, attemptedIn: attempt.finished)?.introduction {
       premise = [introduction]
     } else if !header.subtitle.isEmpty {
       premise.insert("**\(header.subtitle)**", at: 0)

@@ -57,7 +57,7 @@ struct ClipScript {
     run.seek(to: range.upperBound)
     replayed = run
     let origin = ClipOrigin(of: run)
-    premise = origin.premise
+    premise = origin.premise + run.predictions.map { "**Question:** \($0.question)" }
     invitation = origin.invitation
     premiseTime = origin.premiseTime
     let captionLines = run.cues.map { NarrationLine($0) }

@@ -51,7 +51,7 @@ package enum Excerpt: Sendable {
   {
     switch self {
     case .sitting(let recording):
-      let index = recording.attempts.count - 1
+      let index = recording.attempts.lastPlayedIndex
       let replayed = try recording.simulate(attempt: index, progress: progress)
       return (replayed, recording.heading(ofAttempt: index), .whole)
     case .attempt(let replayed, let heading, let extent): return (replayed, heading, extent)

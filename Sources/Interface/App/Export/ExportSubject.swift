@@ -56,7 +56,7 @@ struct ExportSubject: Sendable {
         let recording = try replays.recording(of: source)
         var replayed = try Excerpt.sitting(recording).lastAttempt(progress: progress).replayed
         replayed.seek(to: replayed.end)
-        var subject = ExportSubject(replayed, at: recording.attempts.count - 1, of: recording)
+        var subject = ExportSubject(replayed, at: recording.attempts.lastPlayedIndex, of: recording)
         subject.isWholeRecording = true
         return subject
       }

@@ -91,7 +91,8 @@ package struct Footage: Sendable {
     self.mismatch = mismatch
     attribution = .all(to: .someone)
     isTest = recording.testFailure != nil
-    play.controller.recordedScriptAuthor = .init(ofRecorded: run.scenario)
+    play.controller.source = RunSource(of: run, in: recording)
+    play.controller.chosenPicture = recording.picture(of: run, among: world.pictures)
     play.controller.script = OpenScenario(in: recording, of: run.scenario.system)
     findCaptions()
     if let text = recording.notes.last, run.name == recording.runs.last?.name {

@@ -39,7 +39,8 @@ struct ReplayFilm {
     let count = recording.attempts.count
     try recording.playThrough(progress: progress) { autoplay, index in
       if count > 1 {
-        let label = "Attempt \(index + 1) of \(count): \(recording.attempts[index].summary.title)"
+        let label =
+          "\(recording.label(ofAttempt: index)) of \(count): \(recording.attempts[index].summary.title)"
         film.markers.append(Film.Marker(frameIndex: film.frames.count, kind: .setting, label: label))
       }
       try append(&autoplay, recording.heading(ofAttempt: index), to: &film, budget: camera.budget / count)
@@ -100,6 +101,7 @@ struct ReplayFilm {
     autoplay.finishLoading()
     var view = ReplayView(heading: heading, autoplay: autoplay, theme: camera.theme)
     view.isPlaying = autoplay.isMoving
+    view.window = camera.size
     view.showsPlayState = false
     var canvas = Canvas(camera.size)
     view.draw(on: &canvas, in: Rect(camera.size))

@@ -74,7 +74,11 @@ struct Viewfinder {
     of play: PlayScreen, on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame
   ) {
     for (panel, rect) in play.workspace.layout(ofStage: rect, in: context).visiblePanels {
-      play.workspace.draw(panel, on: &canvas, in: rect, context, frame)
+      if panel == .liveSpaceTime {
+        LiveSpaceTime(context, theme: theme).draw(on: &canvas, in: rect)
+      } else {
+        play.workspace.draw(panel, on: &canvas, in: rect, context, frame)
+      }
     }
   }
 

@@ -18,12 +18,12 @@ struct Writeup {
       return document([Self.heading(title, level: 1)] + (try blocks(of: replayed, extent, title, level: 2)))
     }
     func predictions(after count: Int) -> [String] {
-      recording.predictionCards(afterAttempts: count).flatMap { Self.blocks(of: $0, level: 2) }
+      recording.lonePredictionCards(afterAttempts: count).flatMap { Self.blocks(of: $0, level: 2) }
     }
     var result = [Self.heading(recording.title, level: 1)] + predictions(after: 0)
     try recording.playThrough(progress: progress) { autoplay, index in
       let isOnly = recording.attempts.count == 1
-      let title = "Attempt \(index + 1): \(recording.attempts[index].summary.title)"
+      let title = "\(recording.label(ofAttempt: index)): \(recording.attempts[index].summary.title)"
       if !isOnly { result.append(Self.heading(title, level: 2)) }
       result += try blocks(of: autoplay.replayed, .whole, recording.title, level: isOnly ? 2 : 3)
       result += predictions(after: index + 1)
@@ -54,6 +54,10 @@ struct Writeup {
     guard progress?.report(0) != false else { throw .canceled }
     let range = try extent.times(to: replayed.end)
     var result = replayed.goal.map { ["**Goal:** \(Self.escaped($0))"] } ?? []
+    if let detail = (replayed as? ReplayedRun)?.watchedDetail {
+      result.append(Self.escaped("This is \(detail)."))
+    }
+    result += replayed.predictions.flatMap { ["**Question:** \($0.question)", $0.guess].map(Self.escaped) }
     if let notice = replayed.rerunNotice { result.insert(Self.escaped(notice), at: 0) }
     if let both = replayed as? ReplayedComparison {
       result.append(Self.literal(both.comparison.divergenceSummary))
@@ -154,7 +158,7 @@ private struct RunExcerpt {
   init(_ run: ReplayedRun, during range: ClosedRange<Instant>) {
     self.run = run
     self.range = range
-    self.run.open(OpenedView(atStartOf: run.play))
+    self.run.showOnlyPictures()
     self.run.seek(to: range.upperBound)
   }
 
@@ -181,7 +185,9 @@ private struct RunExcerpt {
   }
 
   private func entries(for lines: [Story.Line]) -> [Entry] {
-    let announcements = run.announcements.filter { range.contains($0.time) }
+    let announcements = (run.play.hidesStory ? run.narration : run.announcements).filter {
+      range.contains($0.time)
+    }
     let story = tracker?.story
     let told = lines.map { line -> Entry in
       let label = story?.problem(on: line)?.isBreach == true ? "**Broken:** " : ""

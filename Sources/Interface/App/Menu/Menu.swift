@@ -233,7 +233,8 @@ package struct Menu: Screen {
     guard let item = selectedItem else { return [] }
     switch item {
     case .resume(let path): return [.openRecording(path)]
-    case .recording(let source): return [source.watchRequest]
+    case .recording(let source):
+      return [recordings?.request(toWatch: source, foundBy: query) ?? source.watchRequest]
     case .assignment(let file): return [.go(.assignment(file: file, item: nil))]
     case .review: return [.review(.due)]
     case .trackTest: return [.review(.trackTest(track))]
@@ -314,13 +315,18 @@ package struct Menu: Screen {
   private mutating func find(_ text: String) {
     query = text
     let recorded = Section(title: MenuPage.Tab.recordings.rawValue, rows: recordings?.searchRows() ?? [])
-    let results = text.isEmpty ? [] : search.results(for: text, in: sections + [recorded])
+    var results = text.isEmpty ? [] : search.results(for: text, in: sections + [recorded])
+    if tab == .recordings { results.removeAll { $0.title != recorded.title } }
     searchResults = MenuPage(tab, sections: results)
     // Someone who searches from Free play is after a system, even if a lesson has the same name.
     let nearby = (tab == .recordings ? recorded.rows : pages[pageIndex(of: tab)].rows).map(\.item)
     select(tab == .learn ? 0 : rows.firstIndex { nearby.contains($0.item) } ?? 0)
     status =
-      if text.isEmpty {
+      if tab == .recordings, rows.isEmpty {
+        text.isEmpty
+          ? "Type part of a recording's title, or an attempt's."
+          : "No title matches. To search a recording's story, watch it and press /."
+      } else if text.isEmpty {
         "Type a word, such as clock, quorum or linearizable."
       } else if rows.isEmpty {
         "Nothing matches \"\(text)\"."

@@ -318,9 +318,8 @@ extension Menu {
     let lesson = summary.lesson.map { library.currentID(of: $0, step: summary.step) }
     if let id = lesson, progress.state(of: id) == .done { return }
     if lesson.flatMap(progress.win) != nil { return }
-    let subject =
-      lesson.map { library.title(of: $0) ?? $0 } ?? library.systems[system]?.description.title
-      ?? system
+    let freePlay = summary.originLesson == nil ? library.systems[system]?.description.title : summary.title
+    let subject = lesson.map { library.title(of: $0) ?? $0 } ?? freePlay ?? system
     let steps = lesson.flatMap { try? library.lesson($0) }?.steps ?? []
     var place = stopwatchText(summary.end)
     if steps.count > 1, let index = steps.firstIndex(where: { $0.id == summary.step }) {

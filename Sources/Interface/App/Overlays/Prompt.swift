@@ -128,7 +128,7 @@ struct Prompt: Sendable {
     let name = String(line.prefix { $0 != " " })
     guard context.commandNames.contains(name) else { return }
     let command = try? context.parse(typed: line)
-    let terms = palette.rows.filter { !$0.definition.isEmpty }
+    let terms = command is FindCommand ? [] : palette.rows.filter { !$0.definition.isEmpty }
     let completions = text.contains(" ") ? completionRows(in: context) : []
     // "clock" is a search so far, and "clock skew" is a term.
     if command == nil, !text.contains(" ") || completions.isEmpty && !terms.isEmpty { return }

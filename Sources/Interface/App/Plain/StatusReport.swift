@@ -134,7 +134,7 @@ struct StatusReport {
   }
 
   private func isHidden(_ setting: ParameterSchema) -> Bool {
-    !play.controller.isReplay && play.lesson?.hidesSetting(setting.name) == true
+    play.hidesStory && play.lesson?.hidesSetting(setting.name) == true
   }
 
   private func list(_ settings: [ParameterSchema]) -> [String] {

@@ -8,7 +8,7 @@ struct StoryReport {
 
   private var refusal: String? {
     if play.context.isPredictionOpen { return "Make your prediction first." }
-    if play.lesson?.hidesStory == true, !play.controller.isReplay {
+    if play.hidesStory {
       return "The story could give the answer away. Type status or events instead."
     }
     return play.controller.visibleRun.storyLines == nil

@@ -1,6 +1,7 @@
 import Engine
 import Lessons
 import Sessions
+import Stories
 
 /// Divides a sitting into attempts. `RunController` says when it opens a run, and when the learner plays.
 ///
@@ -46,6 +47,8 @@ struct Attempts: Sendable {
   private(set) var latestMoves: [Timed<Command>] = []
   /// Someone else's moves, which were already made when the learner took over.
   var inheritedMoves: [Timed<Command>] = []
+  /// How many moves the latest attempt has in common with the one before it.
+  private(set) var sharedMoveCount = 0
   private var news: News?
   /// One for each of the latest moves whose effects the learner hasn't seen yet.
   @Boxed private var checkpoints: [Checkpoint] = []
@@ -93,6 +96,9 @@ struct Attempts: Sendable {
       if attempt.includes(run), result == .played || run.commands == attempt.commands { return }
       news = .started
     }
+    if news == .started, checkpoint.count == count {
+      sharedMoveCount = zip(latestMoves, run.commands).prefix { $0 == $1 }.count
+    }
     let isNewMove = run.commands != latestMoves && !run.commands.isEmpty
     if isNewMove {
       checkpoints.append(checkpoint)
@@ -126,6 +132,13 @@ struct Attempts: Sendable {
     state = checkpoint.state
     latestMoves = checkpoint.latestMoves
     news = isSameAttempt && current != nil ? news ?? .continued : nil
+  }
+
+  /// Returns the number for a run that was only watched.
+  mutating func takeNumber() -> Int {
+    assert(current == nil, "An attempt has a number already.")
+    count += 1
+    return count
   }
 
   mutating func takeWithdrawnNumbers() -> [Int] {
@@ -173,7 +186,18 @@ extension RunController {
   mutating func didPlay() {
     let (run, result) = (runSoFar, resultSoFar)
     if result == .played { attempts.rewindPastVerdict() }
+    // A setting may still be on its way to another value.
+    if result == .played, run.endsWithSetting { return }
     if isAttempt(run, result) { attempts.play(run, result: result, isClockRunning: isPlaying) }
+  }
+
+  /// Records a setting that was the run's last move. Call it before starting over.
+  mutating func settleAttempt() {
+    let run = runSoFar
+    guard run.endsWithSetting, resultSoFar == .played, isAttempt(run, .played) else { return }
+    attempts.play(run, result: .played, isClockRunning: false)
+    let lines = takeAttemptLines()
+    session.record(lines: lines)
   }
 
   /// Call it after the learner has undone something.
@@ -185,12 +209,6 @@ extension RunController {
   }
 
   private func isAttempt(_ run: Run, _ result: AttemptSummary.Result) -> Bool {
-    // A setting may still be on its way to another value.
-    if result == .played, let last = run.commands.last, case .set = last.content,
-      last.position.instant == run.end.instant
-    {
-      return false
-    }
     let hasMoves = !attempts.inheritedMoves.starts(with: run.commands)
     guard let lesson else {
       // Free play starts new runs by itself, and one that's only watched is enough.
@@ -213,15 +231,44 @@ extension RunController {
     guard let (number, result) = attempts.takeNews(at: run) else { return nil }
     let moves = lesson == nil ? run.tally : counted(run.commands.count, "move")
     let summary = AttemptSummary(
-      number: number, result: result, title: lesson?.step.title ?? "Seed \(run.scenario.seed)",
+      number: number, result: result, title: lesson?.step.title ?? freePlayTitle(of: run),
       detail: lesson?.setback(in: session)?.reason ?? moves)
     return summary.line(
       end: run.end, inheritedCount: zip(attempts.inheritedMoves, run.commands).prefix { $0 == $1 }.count,
       digest: RunDigest(of: session.world, sampleSize: Self.digestSampleSize))
   }
+
+  /// Names an attempt after its experiment, or else after the first move that sets it apart.
+  private func freePlayTitle(of run: Run) -> String {
+    let earlierCount = max(attempts.sharedMoveCount, attribution.inheritedCount)
+    guard let move = run.commands[ifPresent: earlierCount] ?? run.commands.last else {
+      return "Just watching"
+    }
+    if let experiment, isPartOfExperiment(move) { return experiment.title }
+    return MoveSentence.predicate(of: move.content, in: session.world).capitalizedFirst
+  }
+
+  /// Returns the line that adds the lesson's run to the sitting, although the learner has only watched it.
+  mutating func takeWatchedLine(title: String) -> String {
+    let run = runSoFar
+    let origin = lesson?.origin(in: session) ?? .example
+    var detail = origin.rawValue
+    if case .replay(let replay) = lesson?.page.task {
+      detail += ", with \(replay.change(printedBy: session.commandText))"
+    }
+    let summary = AttemptSummary(
+      number: attempts.takeNumber(), result: .played, title: title, detail: detail, isWatched: true)
+    return summary.line(
+      end: run.end, inheritedCount: origin == .solution ? run.commands.count : 0,
+      digest: RunDigest(of: session.world, sampleSize: Self.digestSampleSize))
+  }
 }
 
 extension Run {
+  fileprivate var endsWithSetting: Bool {
+    commands.last.map { $0.content.kind == .set && $0.position.instant == end.instant } ?? false
+  }
+
   /// Returns whether the other run is this one, up to some moment.
   fileprivate func includes(_ other: Run) -> Bool {
     commands.starts(with: other.commands) && !end.precedes(other.end)

@@ -34,13 +34,13 @@ struct RunController: Sendable {
   @Boxed var clock = SpeedControl()
   /// The script that's playing outside a lesson, whose end playback should reach in good time.
   @Boxed var script: OpenScenario?
-  /// Who wrote the script, if the run came from a recording.
-  var recordedScriptAuthor: StoryTracker.ScriptAuthor?
+  /// Where the run came from, if it was taken from a recording or a page.
+  var source = RunSource()
   /// Who is looking, which limits what's shown.
   var audience = Audience.everyone {
     didSet { if audience != oldValue { session.record(audience) } }
   }
-  /// The picture that the learner has chosen in free play, if any.
+  /// The picture that the learner has chosen in free play, or that a recording names.
   var chosenPicture: PictureChoice?
   /// Saves `visibleRun` from scanning the whole trace every time.
   private var knownRecords = KnownRecords()
@@ -101,7 +101,7 @@ struct RunController: Sendable {
   }
 
   /// The picture to draw, or nil for the system's usual one.
-  var picture: PictureChoice? { lesson == nil ? chosenPicture : lesson?.layout.picture }
+  var picture: PictureChoice? { chosenPicture ?? lesson?.layout.picture }
 
   /// The pictures that the learner could switch to. A lesson chooses its own.
   var otherPictures: [PictureList.Entry] {
@@ -404,6 +404,7 @@ struct RunController: Sendable {
 
   /// Restarts the lesson's current step, or in free play the whole run, with the same seed.
   mutating func restart() -> CommandOutcome {
+    settleAttempt()
     saveForUndo()
     defer { didOpenRun() }
     guard lesson != nil else { return restartFreePlay() }

@@ -72,6 +72,7 @@ extension RunController {
   ) {
     var attribution = attribution ?? self.attribution
     attribution.requestLabels = self.attribution.requestLabels
+    attribution.chosenSettings = self.attribution.chosenSettings
     prepareTracker(scriptBy: author ?? scriptAuthor, attribution: attribution)
     let session = session
     storyTracker?.retell(session, progress: progress)
@@ -81,13 +82,14 @@ extension RunController {
 
   private var scriptAuthor: StoryTracker.ScriptAuthor {
     if lesson != nil { return .lesson }
-    return scenarioFile == nil ? recordedScriptAuthor ?? .learner : .scenario
+    return scenarioFile == nil ? source.scriptAuthor : .scenario
   }
 
   /// Who made the moves that are being played, and what the lesson calls its requests.
   var attribution: Attribution {
     let inherited = zip(attempts.inheritedMoves, session.branches.commands).prefix { $0 == $1 }
     var attribution = Attribution(inheritedCount: inherited.count)
+    attribution.chosenSettings = source.page?.settings(addedTo: session.scenario) ?? []
     attribution.requestLabels = lesson?.page.activity?.requestLabels ?? [:]
     return attribution
   }

@@ -15,7 +15,7 @@ struct StoryAccess {
     if play.isPartOfDrill {
       refusal = .other("isn't available here, because it could give the answer away")
       isWanted = false
-    } else if !isReplay, play.lesson?.hidesStory == true {
+    } else if play.hidesStory {
       refusal = .other("isn't available yet, because it could give the answer away")
       isWanted = false
     } else {
@@ -29,6 +29,11 @@ struct StoryAccess {
 }
 
 extension PlayScreen {
+  /// Whether the story would name a fault that has yet to be found. A replay of such a run has no tracker.
+  var hidesStory: Bool {
+    lesson?.hidesStory == true && (!controller.isReplay || controller.storyTracker == nil)
+  }
+
   /// Whether the learner may ask why. A lesson only answers once an attempt is lost, and no node can know.
   var mayExplain: Bool {
     controller.audience == .everyone && StoryAccess(self).refusal == nil

@@ -60,7 +60,7 @@ struct RecordingIndex: Sendable {
     }
   }
 
-  /// Returns nil for a sitting in which the learner only read or watched.
+  /// Returns nil for a sitting in which the learner only read.
   private func entry(for file: UserFiles.RecordingEntry) -> Entry? {
     let summary = RecordingSummary(reading: file.path)
     let isEmpty = summary?.attempts.isEmpty ?? true
@@ -73,7 +73,8 @@ struct RecordingIndex: Sendable {
       group: [today: "Today", today - 1: "Yesterday"][time.dayNumber] ?? time.dateText,
       title: title ?? printablePath(file.name), time: "\(time.hour):\(time.minute)",
       summary: summary?.line ?? "",
-      keywords: [summary?.lesson, summary?.system].compactMap(\.self), attempts: summary?.attempts ?? [],
+      keywords: [summary?.lesson, summary?.originLesson, summary?.system].compactMap(\.self),
+      attempts: summary?.attempts ?? [],
       isDamaged: isEmpty ? true : nil, file: file)
   }
 

@@ -55,8 +55,13 @@ struct RecordingPreview: Sendable {
     do {
       let recording = try loader.recording(of: source)
       contents = Contents(recording: recording, problem: recording.damage)
-      let index = recording.attempts.lastIndex { $0.summary.result == .won } ?? recording.attempts.count - 1
+      let index =
+        recording.attempts.lastIndex { $0.summary.result == .won } ?? recording.attempts.lastPlayedIndex
       var replayed = try recording.simulate(attempt: index, progress: progress)
+      if var run = replayed as? ReplayedRun {
+        run.showOnlyPictures()
+        replayed = run
+      }
       replayed.seek(to: replayed.end)
       contents.picture = replayed
     } catch {

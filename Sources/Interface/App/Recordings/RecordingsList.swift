@@ -42,12 +42,22 @@ struct RecordingsList: Sendable {
   mutating func searchRows() -> [Menu.Row] {
     read(count: .max)
     return entries.map { entry in
-      let details = [entry.isDamaged == true ? "Damaged" : entry.summary.capitalizedFirst]
+      let details =
+        [entry.isDamaged == true ? "Damaged" : entry.summary.capitalizedFirst]
+        + entry.attempts.map(\.title).uniqued()
       let view = MenuView.Row(
         entry.title, note: "\(entry.group) \(entry.time)".trimmed, details: details, action: "Watch")
       return Menu.Row(
         item: .recording(entry.source), view: view, keywords: entry.keywords + entry.attempts.map(\.title))
     }
+  }
+
+  /// Returns the request that opens a recording at the attempt that a search found, or nil if none matches.
+  func request(toWatch source: ReplaySource, foundBy text: String?) -> Request? {
+    guard case .file(let path) = source, let query = text.map({ SearchQuery($0) }),
+      let entry = entries.first(where: { $0.source == source }), !query.isMentioned(in: entry.title)
+    else { return nil }
+    return entry.attempts.firstIndex { query.isMentioned(in: $0.title) }.map { .watch(path, attempt: $0) }
   }
 
   // MARK: Selecting

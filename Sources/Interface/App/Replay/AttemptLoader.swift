@@ -43,13 +43,13 @@ struct AttemptLoader: Sendable {
   /// Returns the whole attempt, or why it can't be shown. It's nil if that isn't known within `timeout`.
   func result(within timeout: Duration) -> Loaded? { job.output(within: timeout) }
 
-  /// Waits for the whole attempt, and returns whether it matches its recording. It's false if canceled.
-  func awaitCheck(progress: JobProgress) -> Bool {
-    progress.start("Checking the rest of the recording")
-    while progress.report(job.progress.current.fraction ?? 0) {
-      if let loaded = result(within: .milliseconds(50)) { return (try? loaded.get()) != nil }
+  /// Waits for the whole attempt, and for its check against the recording.
+  func awaitResult(progress: (any ProgressReporting)?) -> Loaded {
+    progress?.start("Checking the rest of the recording")
+    while progress?.report(job.progress.current.fraction ?? 0) != false {
+      if let loaded = result(within: .milliseconds(50)) { return loaded }
     }
-    return false
+    return .failure(.canceled)
   }
 
   /// Returns a preview that goes further than the last one, and beyond the moment where playback starts.

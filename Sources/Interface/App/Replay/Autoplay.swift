@@ -7,13 +7,14 @@ import TUI
 /// happening.
 ///
 /// ```text
-/// rewinding the attempt before ──▶ predictions ──▶ the attempt ──▶ its debrief
+/// rewinding the attempt before ──▶ its question ──▶ the attempt ──▶ the answer, and its debrief
 /// ```
 package struct Autoplay: Sendable {
   private enum Scene {
     /// The attempt before this one runs backward from its end, to where the two differ.
     case rewind(any ReplayedAttempt)
-    case card(ReferenceCard)
+    /// A card that isn't about this attempt has the screen to itself.
+    case card(ReferenceCard, isAlone: Bool = false)
     case attempt
   }
 
@@ -32,14 +33,12 @@ package struct Autoplay: Sendable {
   private let end: Instant
   private let start: Instant
   private var stops: [Instant] = []
-  private var closingCards: [ReferenceCard]
+  private var closingCards: [Scene] = []
   /// What's left to show, starting with what's on the screen.
   private var scenes: [Scene] = [.attempt]
   /// How long the scene has been on the screen or, during the attempt, how long ago the last stop was.
   private var sceneTime = Duration.zero
   private var hold: Duration
-  /// How many of the run's views have been opened.
-  private var viewCount = 0
   package private(set) var isFinished = false
 
   /// - Parameter range: The part to play. The default is everything from the attempt's playhead on.
@@ -49,17 +48,16 @@ package struct Autoplay: Sendable {
     self.replayed = replayed
     self.end = end
     self.start = start
-    closingCards = end == replayed.end ? [replayed.debrief].compactMap(\.self) : []
+    let conclusions = replayed.predictions.map(\.closingCard) + [replayed.debrief].compactMap(\.self)
+    if end == replayed.end { closingCards = conclusions.map { .card($0) } }
     hold = max(Self.moveHold, replayed.goal.map(readingTime) ?? .zero)
-    scenes += closingCards.map(Scene.card)
+    scenes = replayed.predictions.map { .card($0.openingCard) } + [.attempt] + closingCards
     findStops()
-    self.replayed.seek(to: start)
+    self.replayed.arrive(at: start)
     self.replayed.rewindInstant()
-    viewCount = max(min(1, views.count), views.count { $0.time < start })
-    if viewCount > 0 { open(views[viewCount - 1]) }
   }
 
-  /// Plays one of a sitting's attempts, with the predictions that were made around it.
+  /// Plays one of a sitting's attempts, and any predictions around it whose runs weren't recorded.
   ///
   /// - Parameter earlier: The attempt that has just been played, if this one should carry on from there.
   init(
@@ -68,9 +66,12 @@ package struct Autoplay: Sendable {
   ) {
     let fork = earlier.flatMap(replayed.forkTime)
     self.init(replayed, during: fork.map { $0...replayed.end })
-    let opening = index == 0 ? recording.predictionCards(afterAttempts: 0) : []
-    closingCards += recording.predictionCards(afterAttempts: index + 1)
-    scenes = opening.map(Scene.card) + [.attempt] + closingCards.map(Scene.card)
+    func loneCards(after count: Int) -> [Scene] {
+      recording.lonePredictionCards(afterAttempts: count).map { .card($0, isAlone: true) }
+    }
+    let following = loneCards(after: index + 1)
+    closingCards += following
+    scenes = (index == 0 ? loneCards(after: 0) : []) + scenes + following
     guard let earlier, fork != nil else { return }
     scenes.insert(.rewind(earlier), at: 0)
     hold = Self.moveHold
@@ -82,7 +83,7 @@ package struct Autoplay: Sendable {
     findStops()
     guard let debrief = longer.debrief else { return }
     scenes.insert(.card(debrief), at: scenes.count - closingCards.count)
-    closingCards.insert(debrief, at: 0)
+    closingCards.insert(.card(debrief), at: 0)
   }
 
   private mutating func findStops() {
@@ -98,7 +99,8 @@ package struct Autoplay: Sendable {
 
   /// The attempt before this one, while it's being rewound.
   var rewinding: (any ReplayedAttempt)? { if case .rewind(let earlier) = scenes[0] { earlier } else { nil } }
-  var card: ReferenceCard? { if case .card(let card) = scenes[0] { card } else { nil } }
+  var card: ReferenceCard? { if case .card(let card, _) = scenes[0] { card } else { nil } }
+  var isCardAlone: Bool { if case .card(_, isAlone: true) = scenes[0] { true } else { false } }
   /// Whether the picture is in motion, as opposed to being held for a look.
   var isMoving: Bool { rewinding != nil || card == nil && hold <= .zero && replayed.now < end }
   /// Whether the last thing to show is on the screen.
@@ -106,24 +108,21 @@ package struct Autoplay: Sendable {
   /// Roughly how much of the attempt has been played, from 0 to 1.
   var completedFraction: Double { Double(stops.count { $0 <= replayed.now }) / Double(stops.count) }
   /// Changes whenever the screen does, except for the time.
-  var shot: [Int] { [scenes.count, viewCount, replayed.narrationSoFar.count, replayed.movesMade] }
+  var shot: [Int] { [scenes.count, viewTrack.openCount, replayed.narrationSoFar.count, replayed.movesMade] }
 
-  private var views: [OpenedView] { (replayed as? ReplayedRun)?.views ?? [] }
-  private var dueView: OpenedView? {
-    views[ifPresent: viewCount].flatMap { $0.time <= replayed.now ? $0 : nil }
-  }
-  private var hasPlayedAttempt: Bool { replayed.now >= end && !replayed.isBetweenMoves && dueView == nil }
+  private var viewTrack: ViewTrack { (replayed as? ReplayedRun)?.viewTrack ?? ViewTrack() }
+  private var isViewDue: Bool { viewTrack.isDue(at: replayed.now) }
+  private var hasPlayedAttempt: Bool { replayed.now >= end && !replayed.isBetweenMoves && !isViewDue }
 
   // MARK: The viewer's input
 
   /// Moves the playhead, and leaves behind any rewind or card.
   mutating func move(_ change: (inout any ReplayedAttempt) -> Void) {
     change(&replayed)
-    scenes = [.attempt] + closingCards.map(Scene.card)
+    scenes = [.attempt] + closingCards
     sceneTime = .zero
     hold = .zero
     isFinished = false
-    viewCount = views.count { $0.time <= replayed.now }
   }
 
   /// Takes away the card that's on the screen.
@@ -148,8 +147,6 @@ package struct Autoplay: Sendable {
   /// Waits for whatever the open view is still working out.
   mutating func finishLoading() { updateRun { $0.finishLoading() } }
 
-  private mutating func open(_ view: OpenedView) { updateRun { $0.open(view) } }
-
   @discardableResult
   private mutating func updateRun<Result>(_ change: (inout ReplayedRun) -> Result) -> Result? {
     guard var run = replayed as? ReplayedRun else { return nil }
@@ -166,7 +163,7 @@ package struct Autoplay: Sendable {
       earlier.seek(to: earlier.now - (earlier.now - replayed.now) * (elapsed / timeLeft))
       scenes[0] = .rewind(earlier)
       endScene(after: Self.rewindTime, elapsed: elapsed)
-    case .card(let card):
+    case .card(let card, _):
       endScene(after: readingTime(of: card.paragraphs.joined(separator: " ")), elapsed: elapsed)
     case .attempt where hold > .zero: hold -= elapsed
     case .attempt where hasPlayedAttempt: endScene(after: Self.finalHold, elapsed: elapsed)
@@ -189,10 +186,9 @@ package struct Autoplay: Sendable {
       hold = Self.moveHold
       return
     }
-    if let view = dueView {
-      open(view)
-      viewCount += 1
-      hold = view.name == OpenedView.explanationName ? Self.explanationHold : Self.viewHold
+    if isViewDue {
+      updateRun { $0.openNextView() }
+      hold = viewTrack.current?.name == OpenedView.explanationName ? Self.explanationHold : Self.viewHold
       return
     }
     sceneTime += elapsed
@@ -203,7 +199,8 @@ package struct Autoplay: Sendable {
     if sceneTime > maxGap / 2 {
       span = max(span, (stop - now) * (elapsed / max(elapsed, maxGap - sceneTime)))
     }
-    replayed.seek(to: min(stop, now + span))
+    let next = min(stop, now + span)
+    if next > now { replayed.arrive(at: next) }
     if replayed.now >= stop { linger(at: stop) }
   }
 
@@ -215,7 +212,7 @@ package struct Autoplay: Sendable {
     if moveCount > 0 { hold = Self.moveHold }
     // What follows a failure can push it off the screen within milliseconds.
     let showsFailure = replayed.narrationSoFar.contains { $0.time == stop && $0.kind == .failure }
-    if showsFailure, stop < end || dueView != nil { hold = Self.failureHold }
+    if showsFailure, stop < end || isViewDue { hold = Self.failureHold }
     if let cue = (replayed as? ReplayedRun)?.play.controller.cue { hold = readingTime(of: cue.message) }
   }
 }

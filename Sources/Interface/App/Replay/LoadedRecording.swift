@@ -40,7 +40,8 @@ package struct LoadedRecording: Sendable {
     let attempts =
       recording.attempts
       ?? recording.runs.suffix(1).map {
-        RecordedAttempt(RecordingSummary.savedRun, .run($0, step: recording.lesson))
+        RecordedAttempt(
+          RecordingSummary.savedRun, .run($0, step: recording.lesson), opensWith: recording.view)
       }
     guard !attempts.isEmpty else { return nil }
     self.init(title: title, attempts: attempts, library: library, drills: drills)
@@ -124,18 +125,23 @@ package struct LoadedRecording: Sendable {
       attemptTitle: attempts[index].summary.title, damage: damage)
   }
 
-  /// Returns the predictions that were made once this many attempts had begun.
-  func predictionCards(afterAttempts count: Int) -> [ReferenceCard] {
-    contents.predictions.filter { min($0.attemptCount, attempts.count) == count }.map { prediction in
-      let isRight = prediction.answer == prediction.rightAnswer
-      let verdict = isRight ? "That's what happened." : "What happened: \(prediction.rightAnswer)"
-      return ReferenceCard(
-        title: isRight ? "A prediction that was right" : "A prediction that was wrong",
-        lines: [
-          .text(prediction.question), .text(""),
-          .text("\(isOwn ? "You" : "They") predicted: **\(prediction.answer)**"), .text(verdict),
-        ])
+  /// Returns what to call a segment, such as `Attempt 2`, or `Run 3` if it was only watched.
+  package func label(ofAttempt index: Int) -> String {
+    "\(attempts[index].summary.isWatched ? "Run" : "Attempt") \(index + 1)"
+  }
+
+  func predictions(testedBy attempt: RecordedAttempt) -> [ReplayedPrediction] {
+    contents.predictions.filter { $0.attempt == attempt.summary.number }.map {
+      ReplayedPrediction($0, isOwn: isOwn)
     }
+  }
+
+  /// Returns the predictions whose runs weren't recorded, and that came once this many attempts had begun.
+  func lonePredictionCards(afterAttempts count: Int) -> [ReferenceCard] {
+    let lone = contents.predictions.filter {
+      $0.attempt == nil && min($0.attemptCount, attempts.count) == count
+    }
+    return lone.map { ReplayedPrediction($0, isOwn: isOwn).loneCard }
   }
 
   /// Simulates an attempt, which can take seconds, and returns it at its start.

@@ -56,11 +56,16 @@ struct RecordedRun {
     }
     var play = screen(showing: Session(run.scenario, name: run.name))
     play.controller.tellWholeStory(scriptBy: scriptAuthor, attribution: attribution)
-    guard let tracker = play.controller.storyTracker else { return try replay(progress: progress) }
+    guard let tracker = play.controller.storyTracker, !hidesStory(on: play) else {
+      return try replay(progress: progress)
+    }
     var preparation = RunPreparation(of: run, toldBy: tracker)
     var isChecked = false
-    try preparation.finish(reportingTo: progress) {
-      ReplayedRun(previewing: self, on: play, preparedAs: $0).map(preview)
+    try preparation.finish(reportingTo: progress) { ready in
+      play.controller.session = ready.session
+      play.controller.storyTracker = ready.tracker
+      play.controller.findCaptions(upTo: ready.time)
+      ReplayedRun(previewing: self, on: play, upTo: ready.time).map(preview)
     } inspect: { (preparation: inout RunPreparation) throws(ReplayError) in
       // A quiet run's story can take far longer than its simulation, and a mismatch needn't wait for it.
       guard preparation.isSimulated, !isChecked else { return }
@@ -84,13 +89,23 @@ struct RecordedRun {
     }
   }
 
+  /// Returns whether the story would give away a fault that the learner didn't find in this sitting.
+  func hidesStory(on play: PlayScreen) -> Bool {
+    guard let lesson = play.lesson, lesson.hidesStory, recording.author != .authors else { return false }
+    return !recording.attempts.contains { other in
+      guard case .run(_, let step) = other.content else { return false }
+      return other.summary.result == .won && step?.step == lesson.lastStepHidingStory
+    }
+  }
+
   private var scriptAuthor: StoryTracker.ScriptAuthor {
     if recording.contents.testFailure != nil { return .chaosTest }
-    return step != nil ? .lesson : .init(ofRecorded: run.scenario)
+    return step != nil ? .lesson : .init(of: run, in: recording.contents)
   }
 
   private var attribution: Attribution {
-    recording.isOwn ? Attribution(inheritedCount: attempt.inheritedCount) : .all(to: recording.author)
+    if attempt.summary.isWatched, attempt.inheritedCount > 0 { return .all(to: .authors) }
+    return recording.isOwn ? Attribution(inheritedCount: attempt.inheritedCount) : .all(to: recording.author)
   }
 
   /// The lesson, if its picture and its goal are still those of the run.
@@ -103,10 +118,13 @@ struct RecordedRun {
   private func screen(showing session: Session) -> PlayScreen {
     var position = Recording()
     position.lesson = step
+    position.page = attempt.page
+    position.origin = recording.contents.origin
     position.scenarioFileLines = recording.contents.scenarioFileLines
     let lesson = fittingLesson.map { LessonRun($0) }
     // Free play would start on a story of its own, so it's given nothing to tell.
-    var play = PlayScreen(resuming: position, lesson == nil ? Session(run.scenario) : session, lesson)
+    var play = PlayScreen(
+      resuming: position, lesson == nil ? Session(run.scenario) : session, lesson)
     // The verdict is checked separately, so nothing has to watch the goal.
     play.controller.session = session
     play.controller.isReplay = true

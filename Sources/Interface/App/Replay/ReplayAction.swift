@@ -14,6 +14,7 @@ package enum ReplayAction: Sendable {
   /// Goes to the next or previous line of the narration.
   case jump(isForward: Bool)
   case skipAttempts(Int)
+  case go(ReplayMoment)
   case changeSpeed(isFaster: Bool)
   case setSpeed(Speed)
   case takeOver, pickSetting, showNotices, highlightOtherRun, endComparison

@@ -22,7 +22,7 @@ package struct ReplayScreen: CommandScreen {
   /// Nil once the whole attempt is ready.
   private(set) var loader: AttemptLoader?
   private(set) var failure: ReplayError?
-  private var isPlaying: Bool
+  private(set) var isPlaying: Bool
   /// Whether the first attempt follows the last.
   private(set) var isLooping: Bool
   private(set) var speed = Speed.realTime
@@ -30,25 +30,32 @@ package struct ReplayScreen: CommandScreen {
   /// Whether the viewer stepped forward to the playhead, and so has chosen which of its moves are made.
   private var hasStepped = false
   private var picker: SettingPicker?
-  private var notices: NoticeDialog?
+  private(set) var notices: NoticeDialog?
+  private var search: SittingSearch?
+  /// What the search found.
+  private var matches: Picker?
   private var size = Size(80, 24)
   private var timestampKind: TimestampKind?
 
-  init(_ recording: LoadedRecording, settings: Settings = Settings(), isLooping: Bool = false) {
+  init(
+    _ recording: LoadedRecording, from start: ReplayMoment = .start, settings: Settings = Settings(),
+    isLooping: Bool = false
+  ) {
     isPlaying = settings.isMotionSmooth || isLooping
     self.isLooping = isLooping
     timestampKind = settings.timestampKind
     self.recording = recording
-    open(attempt: 0)
+    go(to: start)
   }
 
   var replayed: (any ReplayedAttempt)? { autoplay?.replayed }
-  private var run: ReplayedRun? { replayed as? ReplayedRun }
+  var run: ReplayedRun? { replayed as? ReplayedRun }
   var shownRun: PlayScreen? { run?.play }
   /// A list that one of the run's commands has opened, such as that of its pictures.
   private var runPicker: Picker? { if case .picker(let picker) = shownRun?.overlay { picker } else { nil } }
-  private var hasDialog: Bool { picker != nil || notices != nil || runPicker != nil }
-  private var isComparing: Bool { replayed is ReplayedComparison }
+  var isWaiting: Bool { loader?.wait != nil || search != nil }
+  var hasDialog: Bool { matches != nil || picker != nil || notices != nil || runPicker != nil }
+  var isComparing: Bool { replayed is ReplayedComparison }
   private var isAtEnd: Bool { autoplay?.isAtEnd == true }
   private var hasNextAttempt: Bool { !isComparing && attemptIndex + 1 < recording.attempts.count }
 
@@ -66,7 +73,8 @@ package struct ReplayScreen: CommandScreen {
   /// - Throws: `ReplayError` if the attempt can't be played.
   func wholeAttempt(progress: (any ProgressReporting)?) throws(ReplayError) -> any ReplayedAttempt {
     if let replayed, loader == nil { return replayed }
-    let whole = try recording.simulate(attempt: attemptIndex, progress: progress)
+    guard let loader else { throw failure ?? .canceled }
+    let whole = try loader.awaitResult(progress: progress).get()
     guard var shown = run, let whole = whole as? ReplayedRun else { return whole }
     shown.extend(to: whole)
     return shown
@@ -74,12 +82,27 @@ package struct ReplayScreen: CommandScreen {
 
   // MARK: Loading and time
 
-  package var hasPendingWork: Bool { loader != nil || shownRun?.isLoadingPanels == true }
-  package var isAnimating: Bool { isPlaying && autoplay != nil && !hasDialog && loader?.wait == nil }
+  package var hasPendingWork: Bool { loader != nil || search != nil || shownRun?.isLoadingPanels == true }
+  package var isAnimating: Bool { isPlaying && autoplay != nil && !hasDialog && !isWaiting }
 
   private mutating func open(attempt index: Int, after previous: (any ReplayedAttempt)? = nil) {
     attemptIndex = index
     load(with: AttemptLoader(attempt: index, of: recording, after: previous))
+  }
+
+  /// Opens the moment's attempt, and pauses at its time as soon as that's ready.
+  private mutating func go(to moment: ReplayMoment) {
+    let index = moment.attempt.clamped(toLast: recording.attempts.count - 1)
+    if index != attemptIndex || autoplay == nil || isComparing { open(attempt: index) }
+    guard let time = moment.time, failure == nil else { return }
+    isPlaying = false
+    guard autoplay != nil, time <= run?.preview?.ready ?? time else {
+      loader?.wait = (.action(.go(moment)), time)
+      return
+    }
+    _ = perform(.seek(.time(time - .zero)), on: size)
+    if let text = moment.searchText { _ = searchAttempt(with: FindCommand(arguments: text)) }
+    if !moment.message.isEmpty { status = moment.message }
   }
 
   private mutating func load(with loader: AttemptLoader) {
@@ -94,6 +117,7 @@ package struct ReplayScreen: CommandScreen {
   package mutating func doPendingWork() {
     if shownRun?.isLoadingPanels == true { _ = autoplay?.look { $0.refreshPanels() } }
     finishLoading(within: .milliseconds(10))
+    finishSearch(within: .milliseconds(10))
   }
 
   private mutating func finishLoading(within timeout: Duration) {
@@ -101,10 +125,12 @@ package struct ReplayScreen: CommandScreen {
     guard let loaded = result ?? loader?.takePreview().map({ .success($0) }) else { return }
     let (previous, wish) = (loader?.previous, loader?.wait.take()?.wish)
     if result != nil { loader = nil }
-    guard run != nil, case .success(let longer as ReplayedRun) = loaded else {
-      return show(loaded, after: previous)
+    if run != nil, case .success(let longer as ReplayedRun) = loaded {
+      autoplay?.extend(to: longer)
+    } else {
+      show(loaded, after: previous)
     }
-    autoplay?.extend(to: longer)
+    guard failure == nil else { return }
     // If it's still too early for the wish, this puts it off again.
     switch wish {
     case .action(let action): _ = perform(action, on: size)
@@ -136,9 +162,9 @@ package struct ReplayScreen: CommandScreen {
 
   package mutating func tick(_ elapsed: Duration) {
     guard isAnimating else { return }
-    let stage = shownRun?.workspace.stage
+    let (view, card) = (run?.viewTrack.current, autoplay?.card)
     autoplay?.tick(speed.simulatedTime(in: elapsed))
-    if shownRun?.workspace.stage != stage { placeRun() }
+    if run?.viewTrack.current != view || autoplay?.card != card { placeRun() }
     guard hasNextAttempt || isLooping else {
       isPlaying = !isAtEnd
       return
@@ -155,68 +181,12 @@ package struct ReplayScreen: CommandScreen {
 
   // MARK: Input
 
-  package var keymap: Keymap<Action> {
-    if hasDialog {
-      return Keymap(footer: Binding.input(notices != nil ? NoticeDialog.footer : Picker.footer))
-    }
-    if loader?.wait != nil {
-      return Keymap(
-        barHeight: 1,
-        footer: [Binding("esc", "stop", .stopWaiting), Binding("q", "back", request: .openMenu)])
-    }
-    let leave = Binding("q esc", "back", request: .openMenu)
-    let skips = [("[", -1), ("]", 1)].map {
-      recording.attempts.count > 1
-        ? Binding($0, "attempt", .skipAttempts($1)) : Binding($0, "jump", .jump(isForward: $1 > 0))
-    }
-    guard autoplay != nil else {
-      let offer = failure?.canRerun == true ? [Binding("enter", "Rerun on the current model", .rerun)] : []
-      return Keymap(moves: offer, barHeight: 1, footer: (recording.attempts.count > 1 ? skips : []) + [leave])
-    }
-    let readOnly = shownRun.map(ReadOnlyBindings.init)
-    var footer = [
-      Binding("space", isPlaying ? "pause" : "play", .setPlaying(!isPlaying)),
-      Binding(",", "step", .step(isForward: false)), Binding(".", "step", .step(isForward: true)),
-    ]
-    footer += skips + (readOnly?.bindings("/", label: "search") ?? [])
-    footer += [
-      Binding("left", "scrub", .scrub(isForward: false)), Binding("right", "scrub", .scrub(isForward: true)),
-      Binding("+ =", "faster", .changeSpeed(isFaster: true)),
-      Binding("-", "slower", .changeSpeed(isFaster: false)), Binding("0", "start over", .startOver),
-      Binding("l", isLooping ? "stop looping" : "loop", .setLooping(!isLooping)),
-    ]
-    footer += (readOnly?.bindings("v", label: "node's view") ?? []) + [leave]
-    let ends = [Binding("home", "start over", .startOver), Binding("end", "go to the end", .seek(.end))]
-    let buttons = autoplay?.card == nil ? readOnly?.buttons ?? [] : [Binding("esc", "Close", .closeCard)]
-    let taken = buttons.flatMap(\.keys) + (readOnly?.claimedKeys ?? [])
-    func free(_ bindings: [Binding]) -> [Binding] { bindings.filter { !taken.contains($0.keys[0]) } }
-    return Keymap(
-      moves: (buttons + free(moves)).filter { $0.refusal == nil }, barHeight: 1, footer: free(footer),
-      others: free(moves + ends) + (readOnly?.all ?? []))
-  }
-
-  private var moves: [Binding] {
-    let export = Binding("X", "Export", request: .export(nil))
-    guard !isComparing else {
-      return [
-        Binding("esc", "Back to the recording", .endComparison),
-        Binding("tab shift-tab", "Other run", .highlightOtherRun), export,
-      ]
-    }
-    var moves = [Binding("enter", "Take over from here", .takeOver), export]
-    if let run, run.play.world.hasPrograms {
-      moves[0] = moves[0].disabled(
-        "Opening a recording never starts a program. To go on, run: netsplit play RECORDING -- COMMAND")
-      if !run.notices.isEmpty { moves.append(Binding("!", "What went wrong", .showNotices)) }
-    } else if run?.play.world.schema.parameters.isEmpty == false {
-      moves.append(Binding("R", "Replay with a setting changed", .pickSetting))
-    }
-    return moves
-  }
+  package var keymap: Keymap<Action> { ReplayKeys(player: self).keymap }
 
   package mutating func perform(_ action: Action, on size: Size) -> [Request] {
     status = ""
     loader?.wait = nil
+    search = nil
     let (now, end) = (replayed?.now ?? .zero, replayed?.end ?? .zero)
     switch action {
     case .setPlaying(let shouldPlay):
@@ -232,6 +202,7 @@ package struct ReplayScreen: CommandScreen {
     case .closeCard: autoplay?.closeCard()
     case .stopWaiting: status = "Canceled."
     case .rerun: rerun()
+    case .go(let moment): go(to: moment)
     case .seek(let target):
       let time = target.time(now: now, end: end)
       pause(at: time)
@@ -260,27 +231,29 @@ package struct ReplayScreen: CommandScreen {
       guard var both = replayed as? ReplayedComparison else { break }
       _ = both.comparison.highlightOtherRun()
       autoplay?.move { $0 = both }
-    case .endComparison:
-      guard let original = (replayed as? ReplayedComparison)?.original else { break }
-      autoplay = Autoplay(original, during: .zero...original.end)
-      autoplay?.move { $0 = original }
-      isPlaying = false
-      // The window may have changed size during the comparison.
-      return look(on: size) { _ in [] }
+    case .endComparison: endComparison()
     }
+    placeRun()
     return []
+  }
+
+  private mutating func endComparison() {
+    guard let original = (replayed as? ReplayedComparison)?.original else { return }
+    autoplay = Autoplay(original, during: .zero...original.end)
+    autoplay?.move { $0 = original }
+    isPlaying = false
   }
 
   package mutating func handle(_ input: Key, on size: Size) -> [Request]? {
     if runPicker != nil { return look(on: size) { $0.update(input, on: size) } }
     if hasDialog {
-      updateDialog(input, in: Self.area(on: size))
+      updateDialog(input, in: area(on: size))
     } else if case .mouse(let mouse) = input {
       // A long card hides the tabs and the timeline, so a click mustn't reach them.
-      if autoplay?.card != nil, view(theme: Theme()).layout(in: Self.area(on: size)).timeline.isEmpty {
+      if autoplay?.card != nil, view(theme: Theme()).layout(in: area(on: size)).timeline.isEmpty {
         return mouse.action == .press ? perform(.closeCard, on: size) : []
       }
-      scrub(with: mouse, in: Self.area(on: size))
+      scrub(with: mouse, in: area(on: size))
       if !isScrubbing, !navigateDrill(input, on: size) {
         return look(on: size) { $0.update(input, on: size) }
       }
@@ -291,7 +264,7 @@ package struct ReplayScreen: CommandScreen {
   }
 
   private mutating func navigateDrill(_ key: Key, on size: Size) -> Bool {
-    let stage = view(theme: Theme()).layout(in: Self.area(on: size)).stage
+    let stage = view(theme: Theme()).layout(in: area(on: size)).stage
     guard autoplay?.navigateDrill(key, in: stage) == true else { return false }
     status = ""
     return true
@@ -351,6 +324,11 @@ package struct ReplayScreen: CommandScreen {
 
   private mutating func updateDialog(_ key: Key, in area: Rect) {
     if notices?.handle(key, in: area).isEmpty == false { notices = nil }
+    let clickedRow = key.click.flatMap { matches?.pane(theme: Theme()).row(at: $0, in: area) }
+    for intent in clickedRow.flatMap({ matches?.chooseRow(at: $0) }) ?? matches?.handle(key) ?? [] {
+      matches = nil
+      if case .run(let moment as ReplayMoment) = intent { go(to: moment) }
+    }
     if key == .escape || key == .character("q") { picker = nil }
     guard let setting = picker?.handle(key, in: area), let run else { return }
     picker = nil
@@ -378,12 +356,29 @@ package struct ReplayScreen: CommandScreen {
       return apply(setting)
     }
     status = ""
+    guard let find = command as? FindCommand else { return look(on: size) { $0.perform(command) } }
+    guard recording.attempts.count > 1, !find.arguments.isEmpty else { return searchAttempt(with: find) }
+    _ = autoplay?.look { $0.search.text = find.arguments }
+    search = SittingSearch(for: find.arguments, in: recording)
+    finishSearch(within: .milliseconds(100))
+    return []
+  }
+
+  private mutating func searchAttempt(with find: FindCommand) -> [Request] {
+    guard let run, !postpones(.command(find), until: run.end) else { return [] }
     // A search covers the whole attempt, so no moves can be held back.
-    if command is FindCommand, let run {
-      if postpones(.command(command), until: run.end) { return [] }
-      if run.isBetweenMoves { pause(at: run.now) }
+    if run.isBetweenMoves { pause(at: run.now) }
+    return look(on: size) { $0.perform(find) }
+  }
+
+  private mutating func finishSearch(within timeout: Duration) {
+    guard let finished = search, let found = finished.job.output(within: timeout) else { return }
+    search = nil
+    switch found.count {
+    case 0: status = "Nothing in this recording matches \(quotedForMessage(finished.text))."
+    case 1: go(to: found[0].moment)
+    default: matches = finished.picker(of: found, in: recording, width: size.width)
     }
-    return look(on: size) { $0.perform(command) }
   }
 
   /// Passes input to the run, and follows suit if the run pauses or asks for the palette.
@@ -424,8 +419,14 @@ package struct ReplayScreen: CommandScreen {
 
   // MARK: Drawing
 
+  /// False if the learner's stage was so tall that it needs the bar's row.
+  var hasActionBar: Bool {
+    guard let stage = run?.recordedStage(on: size), autoplay?.card == nil else { return true }
+    return view(theme: Theme()).minRows(for: stage) != size.height - 1
+  }
+
   /// Returns what's left above the action bar and the footer.
-  private static func area(on size: Size) -> Rect { Rect(size).inset(bottom: 2) }
+  private func area(on size: Size) -> Rect { Rect(size).inset(bottom: hasActionBar ? 2 : 1) }
 
   package mutating func resize(to size: Size, theme: Theme) {
     guard size != self.size else { return }
@@ -435,9 +436,10 @@ package struct ReplayScreen: CommandScreen {
 
   /// Tells the run where it's drawn, so that it knows what a click or an arrow key points at.
   private mutating func placeRun() {
-    let stage = view(theme: Theme()).layout(in: Self.area(on: size)).stage
+    let layout = view(theme: Theme()).layout(in: area(on: size))
     _ = autoplay?.look { [size] play in
-      play.workspace.replayArea = stage
+      play.workspace.replayArea = layout.stage
+      play.workspace.recordedStage = layout.recorded
       play.size = size
     }
   }
@@ -446,6 +448,7 @@ package struct ReplayScreen: CommandScreen {
     var view = ReplayView(
       heading: recording.heading(ofAttempt: attemptIndex), autoplay: autoplay, theme: theme)
     view.isPlaying = isAnimating
+    view.window = size
     view.speed = speed
     view.status = status
     view.cache = cache
@@ -453,10 +456,15 @@ package struct ReplayScreen: CommandScreen {
   }
 
   package func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
-    let area = Self.area(on: canvas.size)
+    let area = area(on: canvas.size)
     view(theme: theme, cache: cache).draw(on: &canvas, in: area)
     if let loader, autoplay == nil || loader.wait != nil {
       loader.progressPane(title: recording.title, theme: theme).draw(on: &canvas, in: area)
+    }
+    if let search {
+      ProgressPane(
+        recording.title, fraction: search.job.progress.current.fraction, detail: "Searching.", theme: theme
+      ).draw(on: &canvas, in: area)
     }
     if let failure {
       let box = area.centered(Size(60, 6))
@@ -466,6 +474,7 @@ package struct ReplayScreen: CommandScreen {
     }
     if hasDialog { canvas.dim(in: area, theme.palette.dimmed) }
     picker?.pane(theme: theme).draw(on: &canvas, in: area)
+    matches?.pane(theme: theme).draw(on: &canvas, in: area)
     runPicker?.pane(theme: theme).draw(on: &canvas, in: Rect(canvas.size))
     notices?.pane(theme: theme).draw(on: &canvas, in: area)
   }

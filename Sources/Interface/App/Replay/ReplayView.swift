@@ -17,6 +17,9 @@ package struct ReplayHeading: Sendable {
 
 /// One frame of a replay: the title, the goal, the picture, what has happened so far, and the timeline.
 struct ReplayView: Pane {
+  private static let minStoryRows = 2
+  private static let nowhere = Rect(Size(0, 0))
+
   let heading: ReplayHeading
   /// Nil while the attempt is loading, or if it can't be shown.
   let autoplay: Autoplay?
@@ -26,6 +29,8 @@ struct ReplayView: Pane {
   var showsPlayState = true
   var speed = Speed.realTime
   var status = ""
+  /// The size of the whole window. If the learner's was the same, the stage is arranged as theirs was.
+  var window: Size?
   /// Remembers what can be clicked. It's nil in an export, which has no tabs or selection either.
   var cache: DiagramCache?
 
@@ -49,11 +54,18 @@ struct ReplayView: Pane {
 
   private var statusBar: StatusBar { StatusBar(text: statusText, theme: theme) }
 
+  /// What the run is for.
+  private var subject: (label: String, text: String)? {
+    if let goal = replayed?.goal { return ("Goal", goal) }
+    if let prediction = replayed?.predictions.first, card == nil { return ("Question", prediction.question) }
+    return (replayed as? ReplayedRun)?.watchedDetail.map { ("Watching", $0.capitalizedFirst) }
+  }
+
   private func goalRows(in rect: Rect) -> TextRows {
     var rows = TextRows(width: rect.width - 2, theme: theme)
     let isShown = (replayed as? ReplayedDrill)?.showsGoal == true
-    guard let goal = replayed?.goal, !isShown, rect.height >= 16 else { return rows }
-    rows.add(goal, prefix: [Span("Goal  ", theme.style(.accent).adding(.bold))])
+    guard let (label, text) = subject, !isShown, rect.height >= 16 else { return rows }
+    rows.add(text, prefix: [Span("\(label)  ", theme.style(.accent).adding(.bold))])
     return rows
   }
 
@@ -69,10 +81,63 @@ struct ReplayView: Pane {
     var title, goal, stage, story, status, timeline: Rect
     /// Whether the stage starts with a row of tabs.
     var hasTabs: Bool
+    /// Set if the stage is arranged as it was recorded. The story may then be inside it.
+    var recorded: RecordedStage?
   }
 
-  /// The story gets only the rows that leave the picture the size at which it was played.
   func layout(in rect: Rect) -> Layout {
+    if let card, autoplay?.isCardAlone == true {
+      let (title, body) = rect.split(top: 1)
+      let width = min(80, rect.width)
+      let box = body.centered(Size(width, text(of: card, width: width).rows.count + 2))
+      return Layout(
+        title: title, goal: Self.nowhere, stage: Self.nowhere, story: box, status: Self.nowhere,
+        timeline: Self.nowhere, hasTabs: false)
+    }
+    guard let window, let stage = (replayed as? ReplayedRun)?.recordedStage(on: window),
+      minRows(for: stage) <= rect.height
+    else { return fittedLayout(in: rect) }
+    return layout(around: stage, in: rect)
+  }
+
+  /// Returns the rows that it takes to show a recorded stage with the title, the text and the timeline.
+  func minRows(for stage: RecordedStage) -> Int { stage.height + textRows(below: stage) + 2 }
+
+  /// Returns the fewest rows for the card or the story, which is none if there's room within the stage.
+  private func textRows(below stage: RecordedStage) -> Int {
+    let width = window?.width ?? 0
+    let beside = stage.text(in: Rect(Size(width, stage.height)))
+    guard let card else { return beside == nil && showsStory ? Self.minStoryRows : 0 }
+    if let beside, text(of: card, width: beside.width).rows.count + 2 <= beside.height { return 0 }
+    return text(of: card, width: width).rows.count + 2
+  }
+
+  /// Shares out the rows that a recorded stage leaves, most important first.
+  private func layout(around stage: RecordedStage, in rect: Rect) -> Layout {
+    var spareRows = rect.height - minRows(for: stage)
+    func take(_ rows: Int) -> Int {
+      guard rows <= spareRows else { return 0 }
+      spareRows -= rows
+      return rows
+    }
+    let statusRows = statusText.isEmpty || card != nil ? 0 : statusBar.preferredRows(width: rect.width)
+    let isTextBelow = textRows(below: stage) > 0
+    // The status always has a row waiting, or else the story's, so that the stage holds still.
+    if !isTextBelow { _ = take(1) }
+    let (title, belowTitle) = rect.split(top: 1)
+    let (goal, body) = belowTitle.split(top: take(goalRows(in: rect).rows.count))
+    let tabRows = take(tabRows)
+    let (upper, timeline) = body.split(bottom: 1)
+    let (area, lower) = upper.split(top: tabRows + stage.height)
+    let (below, status) = lower.split(bottom: min(statusRows, lower.height))
+    let story = isTextBelow ? below : stage.text(in: area) ?? Self.nowhere
+    return Layout(
+      title: title, goal: goal, stage: area, story: story, status: status, timeline: timeline,
+      hasTabs: tabRows > 0, recorded: stage)
+  }
+
+  /// Without a recorded stage, the story gets only the rows that leave the picture its usual size.
+  private func fittedLayout(in rect: Rect) -> Layout {
     let (title, belowTitle) = rect.split(top: 1)
     let (goal, body) = belowTitle.split(top: min(3, goalRows(in: rect).rows.count))
     // A comparison has timelines of its own.
@@ -96,13 +161,12 @@ struct ReplayView: Pane {
   private func makeRoom(for card: ReferenceCard, in layout: inout Layout, within rect: Rect) {
     let minPictureRows = 10
     let rows = max(text(of: card, width: rect.width).rows.count + 2, layout.timeline.y - layout.story.y)
-    let none = Rect(Size(0, 0))
-    layout.status = none
+    layout.status = Self.nowhere
     var area = rect.inset(top: layout.goal.height, bottom: 1)
     var stageRows = max(0, area.height - rows)
     if stageRows - tabRows < ScreenLayout.fullDiagram.height {
-      layout.goal = none
-      layout.timeline = none
+      layout.goal = Self.nowhere
+      layout.timeline = Self.nowhere
       layout.hasTabs = false
       area = rect
       stageRows = max(0, area.height - rows)
@@ -122,12 +186,14 @@ struct ReplayView: Pane {
     if let card { draw(card, on: &canvas, in: story) }
     guard let replayed, !stage.isEmpty else { return }
     canvas.withClip(to: stage) { canvas in
-      if layout.hasTabs, let cache, let run = replayed as? ReplayedRun {
+      let run = (replayed as? ReplayedRun)?.arranged(as: layout.recorded)
+      if layout.hasTabs || layout.recorded != nil, let cache, let run {
         run.drawForLooking(on: &canvas, in: stage, theme: theme, isPlaying: isPlaying, cache: cache)
       } else {
         cache?.startFrame()
         let drill = layout.hasTabs ? (replayed as? ReplayedDrill)?.withTabs : nil
-        (drill ?? replayed).draw(on: &canvas, in: stage, theme: theme, isPlaying: isPlaying)
+        let shown: any ReplayedAttempt = run ?? drill ?? replayed
+        shown.draw(on: &canvas, in: stage, theme: theme, isPlaying: isPlaying)
       }
     }
     guard !isComparing else { return }
@@ -144,7 +210,8 @@ struct ReplayView: Pane {
     return text
   }
 
-  private func draw(_ card: ReferenceCard, on canvas: inout Canvas, in box: Rect) {
+  private func draw(_ card: ReferenceCard, on canvas: inout Canvas, in rect: Rect) {
+    let box = rect.split(top: text(of: card, width: rect.width).rows.count + 2).0
     canvas.withClip(to: box) { canvas in
       let inside = theme.dialogFrame(card.title).draw(on: &canvas, in: box, glyphs: theme.glyphs)
       text(of: card, width: box.width).draw(on: &canvas, in: inside.inset(left: 1, right: 1))
@@ -164,6 +231,7 @@ struct ReplayView: Pane {
     let (place, name) = (heading.place, heading.attemptTitle)
     let hasName = ![heading.title, ""].contains(name) && room - title.columns - place.columns > 10
     bar.details = [hasName ? "\(place): \(name)".truncated(to: room - title.columns) : place]
+    if autoplay?.isCardAlone == true { bar.details = ["Replay"] }
     if autoplay?.rewinding != nil { bar.notices = ["◄◄ Rewinding"] }
     bar.showsPlayState = showsPlayState && replayed != nil && bar.notices.isEmpty
     if let notice { bar.notices.append(notice) }
@@ -173,7 +241,8 @@ struct ReplayView: Pane {
 
   private func drawNarration(of replayed: any ReplayedAttempt, on canvas: inout Canvas, in rect: Rect) {
     guard !rect.isEmpty, var pane = narration else { return }
-    let (heading, list) = rect.split(top: pane.minRows(width: rect.width) < rect.height ? 1 : 0)
+    let (heading, list) = rect.split(
+      top: max(Self.minStoryRows, pane.minRows(width: rect.width)) < rect.height ? 1 : 0)
     if !heading.isEmpty {
       canvas.fill(heading, with: Cell("─", theme.style(.faint)))
       // The list of events has the usual heading already.

@@ -19,6 +19,8 @@ package protocol ReplayedAttempt: Sendable {
   var rerunNotice: String? { get }
   /// What the learner was trying to do, with markup, or nil if they were only playing.
   var goal: String? { get }
+  /// The predictions that this run tested.
+  var predictions: [ReplayedPrediction] { get }
   /// What the learner was told afterward, if anything.
   var debrief: ReferenceCard? { get }
   /// The moments that playback mustn't hurry past, in order.
@@ -35,6 +37,8 @@ package protocol ReplayedAttempt: Sendable {
   mutating func rewindInstant()
   /// Moves the playhead, but not outside the attempt.
   mutating func seek(to time: Instant)
+  /// Does the same, but leaves the views of that instant to be opened one by one.
+  mutating func arrive(at time: Instant)
   mutating func step(isForward: Bool)
   /// Returns how much of the attempt to play in some wall-clock time.
   mutating func simulatedTime(for elapsed: Duration) -> Duration
@@ -47,10 +51,15 @@ extension ReplayedAttempt {
   package var narrationSoFar: [NarrationLine] {
     narration.prefix { $0.time <= now }.suffix(NarrationPane.maxRows)
   }
+  package var predictions: [ReplayedPrediction] { [] }
+  package mutating func arrive(at time: Instant) { seek(to: time) }
   package var stops: [Instant] { narration.map(\.time) }
   package var isBetweenMoves: Bool { false }
   package func moveCount(at time: Instant) -> Int { narration.count { $0.time == time && $0.kind == .move } }
   package mutating func rewindInstant() {}
+
+  /// Whether the story would give away a fault that the learner has yet to find.
+  package var hidesStory: Bool { (self as? ReplayedRun)?.play.hidesStory == true }
 
   var isAtEnd: Bool { now >= end && !isBetweenMoves }
 }

@@ -10,6 +10,9 @@ import TUI
 
 /// A recorded run, with its lesson's picture if it has one.
 struct ReplayedRun: ReplayedAttempt {
+  /// With more opening settings than this, a lesson's setup would crowd out the story.
+  private static let maxSetupLines = 3
+
   @Boxed private(set) var play: PlayScreen
   private(set) var narration: [NarrationLine] = []
   /// The notices, a scenario's captions and the verdict, which aren't part of the story.
@@ -22,8 +25,10 @@ struct ReplayedRun: ReplayedAttempt {
   private(set) var verdict: CheckedVerdict?
   private(set) var goal: String?
   private(set) var debrief: ReferenceCard?
-  /// The views to open along the way, starting with the first. It's empty once the viewer has chosen one.
-  private(set) var views: [OpenedView] = []
+  private(set) var predictions: [ReplayedPrediction] = []
+  /// For a run that was only watched, whose it was and what had changed.
+  private(set) var watchedDetail: String?
+  private(set) var viewTrack = ViewTrack()
   /// The run at its end, which can be between two events of one instant. A preview has only come part way.
   @Boxed private(set) var finished: Session
   private let lessonStep: StepReference?
@@ -40,22 +45,23 @@ struct ReplayedRun: ReplayedAttempt {
     finished = play.session
     testFailure = recorded.recording.contents.testFailure
     if testFailure == nil { remark = recorded.recording.contents.notes.last.map { "Note: \($0)" } }
-    if !recorded.attempt.views.isEmpty { views = [OpenedView(atStartOf: play)] + recorded.attempt.views }
+    predictions = recorded.recording.predictions(testedBy: recorded.attempt)
+    if recorded.attempt.summary.isWatched { watchedDetail = recorded.attempt.summary.detail }
+    let views = recorded.attempt.views
+    viewTrack = ViewTrack(views.first?.time == .zero ? views : [OpenedView(atStartOf: play)] + views)
   }
 
   /// Creates the part of a run that's ready. It has no verdict, since it hasn't been checked yet. Fails
   /// unless that part goes beyond the attempt's start.
-  init?(previewing recorded: RecordedRun, on screen: PlayScreen, preparedAs preparation: RunPreparation) {
-    var play = screen
-    play.controller.session = preparation.session
-    play.controller.storyTracker = preparation.tracker
+  init?(previewing recorded: RecordedRun, on play: PlayScreen, upTo time: Instant) {
     self.init(recorded, on: play)
     // The last instant may not be over yet.
-    preview = (preparation.time - .microseconds(1), recorded.run.end.instant)
-    guard preparation.time > start else { return nil }
-    narration = play.controller.narration(upTo: finished.world).sorted { $0.time < $1.time }
+    preview = (time - .microseconds(1), recorded.run.end.instant)
+    guard time > start else { return nil }
+    announcements = cues.map { NarrationLine($0) }
+    narrate(hidingStory: false)
     describeGoal(isWon: false, bookmarks: recorded.recording.contents.bookmarks)
-    seek(to: start)
+    arrive(at: start)
   }
 
   /// Creates a whole run. If `mismatch` prevents playing it as the original, it's labeled as a rerun.
@@ -65,7 +71,10 @@ struct ReplayedRun: ReplayedAttempt {
     self.verdict = verdict
     rerunNotice = mismatch?.rerunNotice.map { "\($0)." }
     let isRerun = rerunNotice != nil
-    if isRerun { testFailure = nil }
+    if isRerun {
+      testFailure = nil
+      predictions = []
+    }
     finalState = play.controller.visibleRun.storyEnding
     let stopReason = session.world.hasPrograms ? nil : play.playhead.stopReason
     remark = mismatch.map { "\($0.summary)." } ?? stopReason ?? remark
@@ -75,11 +84,14 @@ struct ReplayedRun: ReplayedAttempt {
     self.play.controller.findCaptions(upTo: end)
     announcements += cues.map { NarrationLine($0) }
     if let verdict { announcements.append(NarrationLine(time: end, kind: verdict.kind, text: verdict.text)) }
-    narration = (play.controller.narration(upTo: session.world) + announcements).sorted { $0.time < $1.time }
+    announcements += predictions.map {
+      NarrationLine(time: end, kind: $0.isRight ? .success : .failure, text: $0.result)
+    }
+    narrate(hidingStory: recorded.hidesStory(on: play))
     // A classic failure is the author's solution, which has no verdict of its own.
     let isWon = recorded.attempt.summary.result == .won || recording.author == .authors
     describeGoal(isWon: isWon && !isRerun, bookmarks: recording.contents.bookmarks)
-    seek(to: start)
+    arrive(at: start)
   }
 
   /// Takes a run as it's being viewed. If that's an explanation, it comes last, after the picture.
@@ -89,7 +101,7 @@ struct ReplayedRun: ReplayedAttempt {
       steppedPosition = Position(play.session.now, eventCount: play.world.eventsAtNow)
     }
     if play.isExplaining {
-      views = [OpenedView(atStartOf: play), OpenedView(in: play)]
+      viewTrack = ViewTrack([OpenedView(atStartOf: play), OpenedView(in: play)])
     }
     play.controller.isReplay = true
     play.controller.isPlaying = false
@@ -105,7 +117,7 @@ struct ReplayedRun: ReplayedAttempt {
     finalState = play.controller.visibleRun.storyEnding
     rerunNotice = footage.rerunNotice
     describeGoal(isWon: footage.outcome?.kind == .success, bookmarks: [])
-    seek(to: start)
+    arrive(at: start)
   }
 
   /// Replaces a preview with a longer one, or with the whole run, and keeps the viewer's place and views.
@@ -114,17 +126,37 @@ struct ReplayedRun: ReplayedAttempt {
     shown.controller.session.adoptFuture(of: longer.finished)
     shown.controller.storyTracker = longer.play.controller.storyTracker
     shown.controller.mode = longer.play.controller.mode
+    shown.controller.script = longer.play.controller.script
     shown.refreshPanels()
-    let remainingViews = views
+    let shownViews = viewTrack
     self = longer
     play = shown
-    views = remainingViews
+    viewTrack = shownViews
+  }
+
+  /// - Parameter hidingStory: Whether to tell only the learner's moves and the announcements, from now on.
+  private mutating func narrate(hidingStory: Bool) {
+    var lines = play.controller.narration(upTo: finished.world)
+    if play.controller.storyTracker?.scriptAuthor == .lesson,
+      lines.count(where: \.isSetup) > Self.maxSetupLines
+    {
+      lines.removeAll(where: \.isSetup)
+    }
+    if hidingStory {
+      lines.removeAll { $0.kind != .move }
+      finalState = []
+      play.controller.storyTracker = nil
+      remark = remark ?? "The story is hidden, because it could give the answer away."
+    }
+    narration = (lines + announcements).sorted { $0.time < $1.time }
   }
 
   private mutating func describeGoal(isWon: Bool, bookmarks: [Run]) {
     var session = finished
     for run in bookmarks { session.addBookmark(run) }
-    guard let lesson = play.lesson, let account = GoalAccount(of: lesson, attemptedIn: session) else {
+    guard watchedDetail == nil, let lesson = play.lesson,
+      let account = GoalAccount(of: lesson, attemptedIn: session)
+    else {
       return
     }
     goal = account.parts.joined(separator: " · ")
@@ -134,7 +166,7 @@ struct ReplayedRun: ReplayedAttempt {
   }
 
   /// When the learner took control. Before that, a puzzle is still being set up.
-  var start: Instant { min(end, play.lesson?.page.activity?.start ?? .zero) }
+  var start: Instant { min(end, play.lesson?.page.runStart ?? .zero) }
 
   /// Whether the run is from a lesson that's missing, or that it no longer fits.
   var hasLostLesson: Bool { lessonStep != nil && play.lesson == nil }
@@ -159,7 +191,7 @@ struct ReplayedRun: ReplayedAttempt {
     }.filter { !$0.1.isEmpty }
   }
 
-  /// Returns a recording that ends at the playhead. Someone else's run leaves its lesson behind.
+  /// Returns a recording that ends at the playhead. Only the learner's own attempt stays in its lesson.
   ///
   /// - Parameter keepsOpeningMoves: Whether moves stay made even if the clock hasn't left the start.
   func recordingSoFar(in recording: LoadedRecording, keepsOpeningMoves: Bool) -> Recording {
@@ -167,13 +199,16 @@ struct ReplayedRun: ReplayedAttempt {
     part.scenarioFileLines = recording.contents.scenarioFileLines
     var session = play.session
     // A puzzle allows no moves while it's being set up.
-    if now < start || now == start && !keepsOpeningMoves {
+    if watchedDetail == nil, now < start || now == start && !keepsOpeningMoves {
       // A first move that changed the number of nodes is part of the recorded scenario.
       session = play.lesson?.puzzle?.makeSession() ?? Session(finished.scenario)
       if session.now < start { session.advance(by: start - session.now) }
     }
     part.runs = [session.runUpToPlayhead(named: play.session.name)]
-    guard recording.isOwn, play.lesson != nil else { return part }
+    guard recording.isOwn, play.lesson != nil, watchedDetail == nil else {
+      part.origin = PageOrigin(leaving: play)
+      return part
+    }
     part.lesson = lessonStep
     // These are from the end of the sitting, so this run's own would be a later attempt.
     part.bookmarks = recording.contents.bookmarks.filter { $0.name != play.session.name }
@@ -185,7 +220,12 @@ struct ReplayedRun: ReplayedAttempt {
   var isBetweenMoves: Bool { play.session.branches.commands.count < finished.branches.commands.count }
 
   var narrationSoFar: [NarrationLine] {
-    let lines = play.controller.latestNarration
+    var lines = play.controller.latestNarration
+    if !narration.contains(where: \.isSetup) { lines.removeAll(where: \.isSetup) }
+    if play.hidesStory {
+      lines = Array(
+        narration.filter { $0.kind == .move && $0.time <= now }.prefix(play.session.movesSoFar.count))
+    }
     guard !isInNodeView else { return lines }
     let due = announcements.filter { $0.time < now || $0.time == now && !isBetweenMoves }
     return (lines + due).sorted { $0.time < $1.time }
@@ -199,11 +239,11 @@ struct ReplayedRun: ReplayedAttempt {
     isInNodeView ? [] : play.controller.storyTracker?.impact(since: .zero, in: play.world).harms ?? []
   }
 
-  var stops: [Instant] { (narration.map(\.time) + views.map(\.time)).sorted() }
+  var stops: [Instant] { (narration.map(\.time) + viewTrack.stops).sorted() }
 
   func forkTime(from earlier: any ReplayedAttempt) -> Instant? {
     guard let earlier = earlier as? ReplayedRun, earlier.finished.scenario == finished.scenario,
-      earlier.lessonStep == lessonStep
+      earlier.lessonStep == lessonStep, watchedDetail == nil, earlier.watchedDetail == nil
     else { return nil }
     let moves = [finished, earlier.finished].map(\.branches.commands)
     let sharedCount = zip(moves[0], moves[1]).prefix { $0 == $1 }.count
@@ -211,38 +251,86 @@ struct ReplayedRun: ReplayedAttempt {
     return max(start, min(firstChange ?? .zero, end, earlier.end))
   }
 
-  /// Opens one of the recorded views.
-  mutating func open(_ view: OpenedView) {
+  // MARK: Views
+
+  /// Opens the next view of the current instant.
+  mutating func openNextView() {
+    viewTrack.advance(within: now)
+    showView()
+  }
+
+  /// Brings the screen up to date with the playhead, and with the view that the track is at.
+  private mutating func showView() {
+    play.refresh()
+    guard let view = viewTrack.current else { return }
+    if let node = view.inspectedNode.flatMap(play.roster.id(named:)) { play.selection = .node(node) }
+    // An explanation is about the moment at which it was asked for, and then leaves the story open.
+    let name =
+      view.name == OpenedView.explanationName && view.time != now ? PanelID.story.rawValue : view.name
+    let picture = view.picture(among: play.world.pictures) ?? play.lesson?.layout.picture
+    let wanted = OpenedView(name, node: view.node, picture: picture?.words ?? [], at: now)
+    guard !wanted.looksLike(OpenedView(in: play)) else { return }
     play.storyController.closeExplanation()
     play.controller.audience = view.node.flatMap(play.roster.id(named:)).map { .node($0) } ?? .everyone
-    play.controller.chosenPicture = view.picture(among: play.world.pictures)
-    if view.name == OpenedView.explanationName {
+    play.controller.chosenPicture = picture
+    play.updateSelection(isNewPage: true)
+    if name == OpenedView.explanationName {
       play.perform(WhyCommand.explain)
-    } else if let panel = PanelID(named: view.name) {
+    } else if let panel = PanelID(named: name) {
       play.putOnStage(StagedView(panel: panel))
     }
     play.clearOutcome()
     play.refresh()
   }
 
+  /// Returns how the learner's stage was arranged, unless the window or the viewer's choices rule that out.
+  func recordedStage(on window: Size) -> RecordedStage? {
+    let stage = viewTrack.current?.arrangement.flatMap { RecordedStage($0, on: window) }
+    return stage.flatMap { play.workspace.fits($0) ? $0 : nil }
+  }
+
+  /// Returns a copy to draw with its panels where they were, or with nil, wherever they fit.
+  func arranged(as stage: RecordedStage?) -> ReplayedRun {
+    var copy = self
+    copy.play.workspace.recordedStage = stage
+    return copy
+  }
+
+  /// Puts away every other view, but still changes the picture when the learner did.
+  ///
+  /// - Parameter node: The node whose view to take, if any.
+  mutating func showOnlyPictures(seenBy node: String? = nil) {
+    let opening = OpenedView(atStartOf: play)
+    let views = (viewTrack.views.isEmpty ? [opening] : viewTrack.views).map { view in
+      OpenedView(
+        opening.name, node: node, picture: view.picture(among: play.world.pictures)?.words ?? [],
+        at: view.time)
+    }
+    if let panel = PanelID(named: opening.name) { play.putOnStage(StagedView(panel: panel)) }
+    play.clearOutcome()
+    play.workspace.recordedStage = nil
+    viewTrack = ViewTrack(views)
+    viewTrack.move(to: now)
+    showView()
+  }
+
   /// Puts away everything but the picture, and retells the story for a viewer who made none of the moves.
   mutating func prepareForClip() {
-    seek(to: end)
     play.search = PanelSearch()
     // A lesson may be about what one node can see.
-    let node = play.lesson == nil ? nil : OpenedView(in: play).node
-    let opening = OpenedView(atStartOf: play)
-    let picture = (views.last ?? opening).picture(among: play.world.pictures)
-    open(OpenedView(opening.name, node: node, picture: picture?.words ?? [], at: .zero))
-    let author = play.controller.storyTracker?.scriptAuthor
+    showOnlyPictures(seenBy: play.lesson == nil ? nil : OpenedView(in: play).node)
+    seek(to: end)
+    let (author, hidesStory) = (play.controller.storyTracker?.scriptAuthor, play.hidesStory)
     play.controller.tellWholeStory(scriptBy: author, attribution: .all(to: .authors))
-    narration = (play.controller.narration(upTo: finished.world) + announcements).sorted { $0.time < $1.time }
+    narrate(hidingStory: hidesStory)
   }
 
   /// Waits for whatever the open view is still working out.
   mutating func finishLoading() {
     while play.isLoadingPanels, !Cancellation.isRequested { play.doPendingWork() }
   }
+
+  // MARK: The playhead
 
   func moveCount(at time: Instant) -> Int { finished.branches.commands.count { $0.position.instant == time } }
 
@@ -254,7 +342,10 @@ struct ReplayedRun: ReplayedAttempt {
   /// Goes to the end of the instant instead if the move with this index isn't in it.
   private mutating func stop(beforeMove index: Int) {
     let moves = finished.branches.commands
-    guard let next = moves[ifPresent: index]?.position, next.instant == now else { return seek(to: now) }
+    guard let next = moves[ifPresent: index]?.position, next.instant == now else {
+      movePlayhead(to: now)
+      return showView()
+    }
     let branches = Branches(commands: Array(moves[..<index]), end: next)
     play.controller.session = Session(
       resuming: Run(name: finished.name, scenario: finished.scenario, branches: branches),
@@ -263,6 +354,18 @@ struct ReplayedRun: ReplayedAttempt {
   }
 
   mutating func seek(to time: Instant) {
+    movePlayhead(to: time)
+    viewTrack.move(to: now)
+    showView()
+  }
+
+  mutating func arrive(at time: Instant) {
+    movePlayhead(to: time)
+    viewTrack.move(toStartOf: now)
+    showView()
+  }
+
+  private mutating func movePlayhead(to time: Instant) {
     let time = min(time, preview?.ready ?? time)
     if isBetweenMoves { play.controller.session = finished }
     if time >= end {
@@ -270,7 +373,6 @@ struct ReplayedRun: ReplayedAttempt {
     } else {
       play.controller.session.seek(to: max(.zero, time))
     }
-    play.refresh()
   }
 
   mutating func step(isForward: Bool) {
@@ -288,7 +390,8 @@ struct ReplayedRun: ReplayedAttempt {
     if isForward, preview == nil, play.session.isAtLatest || play.session.nextTime == nil {
       play.controller.session = finished
     }
-    play.refresh()
+    viewTrack.move(to: now)
+    showView()
   }
 
   mutating func simulatedTime(for elapsed: Duration) -> Duration {
@@ -304,7 +407,7 @@ struct ReplayedRun: ReplayedAttempt {
     let isExplaining = play.isExplaining
     let result = change(&play)
     // An explanation also closes by itself when the playhead moves on.
-    if !OpenedView(in: play).looksLike(view), !isExplaining || now == time { views = [] }
+    if !OpenedView(in: play).looksLike(view), !isExplaining || now == time { viewTrack = ViewTrack() }
     assert(play.session.branches.commands == moves, "Looking can't change a recording.")
     // The session knows neither where the recording ends, nor the moves that are still being held back.
     let hasMoved = now != time || play.world.eventCount != eventCount
@@ -312,6 +415,9 @@ struct ReplayedRun: ReplayedAttempt {
       isBetweenMoves || now > preview?.ready ?? end || play.world.eventCount > finished.world.eventCount
     {
       seek(to: now)
+    } else if hasMoved {
+      // Jumping from a list mustn't close that list.
+      viewTrack = ViewTrack()
     }
     return result
   }

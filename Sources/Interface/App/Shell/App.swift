@@ -123,16 +123,18 @@ package struct App {
   package mutating func reveal(_ item: Menu.Item) { screens.update(Menu.self) { $0.reveal(item) } }
   package mutating func showRecordings() { screens.update(Menu.self) { $0.open(.recordings) } }
 
-  package mutating func watch(_ path: String, isLooping: Bool = false, allowsReruns: Bool = false)
-    throws(StoreError)
-  {
-    watch(try launcher.loadRecording(at: path, allowsReruns: allowsReruns), isLooping: isLooping)
+  package func recording(at path: String) throws(StoreError) -> LoadedRecording {
+    try LoadedRecording(reading: path, files: files, library: library, drills: drills)
   }
 
-  /// Plays a recording from its start. With reduced motion, it opens paused.
-  package mutating func watch(_ recording: LoadedRecording, isLooping: Bool = false) {
+  package mutating func watch(_ path: String) throws(StoreError) { watch(try recording(at: path)) }
+
+  /// Plays a recording. With reduced motion, or at a particular time, it opens paused.
+  package mutating func watch(
+    _ recording: LoadedRecording, from start: ReplayMoment = .start, isLooping: Bool = false
+  ) {
     close()
-    screens.show(ReplayScreen(recording, settings: settings, isLooping: isLooping))
+    screens.show(ReplayScreen(recording, from: start, settings: settings, isLooping: isLooping))
   }
 
   /// Opens a review or a test. Returns an explanation if there's nothing to ask.
@@ -163,8 +165,11 @@ package struct App {
   }
 
   private mutating func load(_ job: @escaping @Sendable (JobProgress) -> Launch?) {
-    _ = startJob(job) { app, launch in
-      if let launch { app.show(launch) }
+    _ = startJob { progress in
+      job(progress).map { (run: $0, origin: $0.wayBack?(progress)) }
+    } then: { app, launches in
+      if let origin = launches?.origin { app.waitingLessons.push(origin) }
+      if let run = launches?.run { app.show(run) }
       return .proceed
     }
   }
@@ -432,7 +437,7 @@ package struct App {
     case .openSystem(let name): try open(system: name)
     case .openExample(let example): open(try example.file(systems: library.systems), named: example.system)
     case .openRecording(let path): try resume(path)
-    case .watch(let path): try watch(path)
+    case .watch(let path, let attempt): watch(try recording(at: path), from: ReplayMoment(attempt: attempt))
     case .watchClassic(let failure): watch(try launcher.replays.recording(of: .classic(failure)))
     case .takeOver(let recording, let isOwn, let hasLostLesson):
       load(launcher.takeover(of: recording, from: screen, isOwn: isOwn, hasLostLesson: hasLostLesson))

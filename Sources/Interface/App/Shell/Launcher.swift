@@ -10,6 +10,8 @@ struct Launch: Sendable {
   var destination: Recorder.Destination?
   /// Whether it branches off a replay of a lesson, which mustn't move the learner's place back.
   var isTakeover = false
+  /// Opens the lesson to go back to, if this is free play that began on one of its pages.
+  var wayBack: Launcher.Loader?
 }
 
 extension Launch {
@@ -182,7 +184,7 @@ struct Launcher {
         let resumption = Resumption(
           ofMovesIn: recording, of: lesson, library: library, progress: progress, job: job)
       {
-        return resumption.launch(isOwn: recording.attempts?.last?.inheritedCount ?? 0 == 0)
+        return resumption.launch(isOwn: recording.endsWithOwnMoves)
       }
       var play = PlayScreen(run, LessonRun.makeSession(for: lesson), step: startStep)
       if let notice { play.announce(notice) }
@@ -196,11 +198,12 @@ struct Launcher {
     guard let (recording, text) = try? files.readRecording(path, systems: library.systems),
       let run = recording.runs.last, !run.scenario.system.schema.isExternal
     else { return nil }
+    let wayBack = recording.origin.flatMap(lesson(returningTo:))
     return { [library, progress] job in
       job.start("Replaying the run to where you left off")
-      let inheritedCount = recording.attempts?.last?.inheritedCount ?? 0
       var launch = Resumption(of: run, in: recording, library: library, progress: progress, job: job)
-        .launch(isOwn: inheritedCount == 0)
+        .launch(isOwn: recording.endsWithOwnMoves)
+      launch.wayBack = wayBack
       if text.hasPartialLastLine {
         launch.play.status += " The last line of \(printablePath(path)) was cut off."
       }
@@ -208,10 +211,22 @@ struct Launcher {
     }
   }
 
-  func loadRecording(at path: String, allowsReruns: Bool) throws(StoreError) -> LoadedRecording {
-    var recording = try LoadedRecording(reading: path, files: files, library: library, drills: drills)
-    recording.allowsReruns = allowsReruns
-    return recording
+  /// Prepares a lesson at the page that free play began on, or at the learner's place if that has moved.
+  private func lesson(returningTo origin: PageOrigin) -> Loader? {
+    let id = library.currentID(of: origin.lesson, step: origin.step)
+    let step = progress.state(of: id) == .done && progress.currentStep(in: id) == nil ? origin.step : nil
+    guard library.title(of: id) != nil, let open = try? lesson(id, step: step, keepsMoves: true) else {
+      return nil
+    }
+    return { job in
+      var launch = open(job)
+      if let lesson = launch.play.lesson, lesson.step.id == origin.step, lesson.pageIndex != origin.page,
+        lesson.canOpen(page: origin.page)
+      {
+        launch.play.turnPage { $0.open(page: origin.page, in: &$1) }
+      }
+      return launch
+    }
   }
 
   /// Prepares to go on from the end of a recording's only run, which the player has been showing. The result
@@ -222,7 +237,7 @@ struct Launcher {
     let unchecked = (player as? ReplayScreen)?.loader
     let watched = (player as? ReplayScreen)?.shownRun
     return { [library, progress] job in
-      guard unchecked?.awaitCheck(progress: job) != false else { return nil }
+      if case .failure = unchecked?.awaitResult(progress: job) { return nil }
       job.start("Replaying the run up to here")
       var launch = Resumption(
         of: recording.runs[0], in: recording, watched: watched?.controller, library: library,
@@ -235,7 +250,7 @@ struct Launcher {
         launch.isTakeover = true
       }
       launch.play.status =
-        isOwn || launch.play.lesson != nil
+        isOwn && watched?.lesson == nil || launch.play.lesson != nil
         ? "You've taken over, in a new recording."
         : "You've taken over in free play, since this run doesn't count toward your progress."
       if hasLostLesson {
@@ -250,12 +265,13 @@ struct Launcher {
     { [library, progress] job in
       job.start("Opening this page in free play")
       let run = page.session.runUpToPlayhead(named: "main")
+      var recording = Recording()
+      recording.origin = PageOrigin(leaving: page)
       let isSolution = page.lesson?.origin(in: page.session) == .solution
       var launch = Resumption(
-        of: run, in: Recording(), watched: page.controller, library: library, progress: progress, job: job
+        of: run, in: recording, watched: page.controller, library: library, progress: progress, job: job
       )
       .launch(isOwn: !isSolution && page.controller.attempts.inheritedMoves.isEmpty)
-      launch.play.controller.recordedScriptAuthor = .lesson
       ViewState(of: page).apply(to: &launch.play)
       launch.play.controller.isPlaying = plays
       return launch
@@ -306,5 +322,11 @@ struct Launcher {
     let standard = Scenario(playground: try library.systems.entry(named: name), seed: seed)
     let scenario = settings.reduce(standard) { $0.starting(with: $1) }
     return Launch(play: PlayScreen(playground: scenario), destination: .newFile(named: name))
+  }
+}
+
+extension Recording {
+  fileprivate var endsWithOwnMoves: Bool {
+    attempts?.last { !$0.summary.isWatched }?.inheritedCount ?? 0 == 0
   }
 }

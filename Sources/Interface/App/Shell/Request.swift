@@ -29,8 +29,8 @@ package enum Request: Equatable, Sendable {
   case openExample(ExampleScenario)
   /// Continue the recording at this path, as a new sitting.
   case openRecording(String)
-  /// Play the recording at this path from its start.
-  case watch(String)
+  /// Play the recording at this path from the attempt with this index.
+  case watch(String, attempt: Int = 0)
   case watchClassic(ClassicFailure)
   /// Go on from the end of a recording's only run.
   case takeOver(Recording, isOwn: Bool, hasLostLesson: Bool)

@@ -55,8 +55,9 @@ struct Recorder {
   /// Starts recording a run. The previous recording must already be closed.
   mutating func start(_ destination: Destination, for play: inout PlayScreen) {
     let file = play.controller.scenarioFile?.file
-    let title =
-      play.lesson?.lesson.header.title ?? file?.title ?? "\(play.world.schema.description.title), free play"
+    let origin = play.controller.source.page
+    let subject = origin.flatMap { play.course.lessonTitle($0.lesson) } ?? play.world.schema.description.title
+    let title = play.lesson?.lesson.header.title ?? file?.title ?? "\(subject), free play"
     let earlierAttempts = play.controller.attempts
     play.controller.attempts = Attempts()
     play.controller.didOpenRun()
@@ -74,6 +75,7 @@ struct Recorder {
       else { return }
       play.controller.attempts = earlierAttempts
       noteTaker = notes
+      noteTaker.forgetView()
     }
   }
 
@@ -113,33 +115,37 @@ struct Recorder {
 
   private mutating func write(_ newLines: [String], of play: inout PlayScreen) {
     var lines = newLines
-    addNotes(on: &play, before: lines)
+    write(notes: noteTaker.lines(for: play, before: lines))
     // A long seek is recorded when it ends. Its outcome would replace any problem that we reported earlier.
     guard !lines.isEmpty || !play.hasLongTask else { return }
     // A run that's playing records its position regularly, and that's often enough.
-    guard !lines.isEmpty || !play.isAnimating else { return }
-    let attemptLines = play.controller.takeAttemptLines()
+    let isBetweenCheckpoints = lines.isEmpty && play.isAnimating
+    var notes = noteTaker.lines(for: play, after: lines)
+    var attemptLines: [String] = []
+    if !isBetweenCheckpoints {
+      attemptLines = play.controller.takeAttemptLines() + noteTaker.resultLines(in: &play.controller)
+    }
     if !attemptLines.isEmpty, lines.isEmpty {
       // This also writes out what the learner's programs have done.
       play.controller.recordPosition()
       lines = play.controller.session.takeLines()
     }
-    guard !lines.isEmpty else { return }
+    guard !lines.isEmpty else { return write(notes: notes) }
     if !isEnabled, play.controller.hasActivity { hasMissedRun = true }
     if writer?.hasRoom(for: lines) == false {
       if writer?.file?.truncation != nil { truncationNotice = nil }
       close()
       writer = RecordingWriter(named: name, in: files, startingWith: openingLines)
       lines = Array(play.controller.takeFullRecording().dropFirst())
+      notes = noteTaker.lines(for: play, after: lines)
     }
-    lines += attemptLines
+    lines += notes + attemptLines
     let isWorthSaving = play.controller.hasActivity || beganWithMoves
     writer?.write(lines, isWorthSaving: isWorthSaving)
     reportTruncation(in: &play)
   }
 
-  private mutating func addNotes(on play: inout PlayScreen, before lines: [String]) {
-    let notes = noteTaker.lines(for: play, before: lines)
+  private mutating func write(notes: [String]) {
     guard !notes.isEmpty, writer?.hasRoom(for: notes) == true else { return }
     writer?.write(notes, isWorthSaving: false)
   }
@@ -241,6 +247,7 @@ extension RunController {
       session.record(Audience.node(node))
       session.record(Audience.everyone)
     }
+    if let origin = source.page { session.record(lines: [origin.line]) }
     return lines + session.takeLines()
   }
 }

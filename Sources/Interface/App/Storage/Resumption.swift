@@ -91,11 +91,15 @@ extension PlayScreen {
   /// Continues a recording that `session` has already replayed. Without a lesson, it continues in free play.
   ///
   /// - Parameter story: What has already been told of the run, if anything.
-  init(resuming recording: Recording, _ session: Session, _ lesson: LessonRun?, story: StoryTracker? = nil) {
+  init(
+    resuming recording: Recording, _ session: Session, _ lesson: LessonRun?,
+    story: StoryTracker? = nil
+  ) {
     var resumed = RunController(session, mode: .free)
     resumed.claims = recording.claims
     if lesson == nil { resumed.script = OpenScenario(in: recording, of: session.scenario.system) }
-    resumed.recordedScriptAuthor = .init(ofRecorded: session.scenario)
+    resumed.source = RunSource(of: session.run, in: recording)
+    if lesson == nil { resumed.chosenPicture = recording.view?.picture(among: session.world.pictures) }
     resumed.isTouched = true
     resumed.storyTracker = story
     // With a different attribution, the story would start over.

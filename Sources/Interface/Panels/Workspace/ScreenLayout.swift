@@ -161,6 +161,14 @@ package struct ScreenLayout: Equatable, Sendable {
     for companion in companions { place(companion) }
   }
 
+  /// Lays out a stage as it was recorded, with the tabs above it if the area has a row to spare.
+  init(stage: Rect, as recorded: RecordedStage, tabs: ViewTabs = ViewTabs()) {
+    size = Size(stage.maxX, stage.maxY)
+    self.tabs = tabs
+    panels = recorded.panels.mapValues { recorded.place($0, in: stage) }
+    if tabs.panels.count > 1, stage.height > recorded.height { panels[.tabs] = stage.split(top: 1).0 }
+  }
+
   package subscript(panel: PanelID) -> Rect? { panels[panel] }
 
   /// The visible panels, in drawing order.

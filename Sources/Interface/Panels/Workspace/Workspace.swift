@@ -31,6 +31,9 @@ package struct Workspace: Sendable {
   /// In the player, the part of the screen that the tabs and the stage get. The player draws the rest.
   package var replayArea: Rect?
 
+  /// In the player, how the stage was arranged when the run was played, if it can be shown that way.
+  package var recordedStage: RecordedStage?
+
   /// One instance of each of `panelTypes`, in the same order.
   var panels: [any Panel] = panelTypes.map { $0.init() }
 
@@ -153,6 +156,9 @@ package struct Workspace: Sendable {
   /// Returns where each panel goes, on the context's screen unless another size is given.
   package func layout(for size: Size? = nil, in context: ViewContext) -> ScreenLayout {
     if let replayArea {
+      if let recordedStage {
+        return ScreenLayout(stage: replayArea, as: recordedStage, tabs: tabs(in: context))
+      }
       let companions = companions(in: context)
       var layout = ScreenLayout(stage: replayArea, companions: companions, tabs: tabs(in: context))
       if companions.isEmpty, context.run.hasStory { layout.placeLiveSpaceTime(on: context.size) }
@@ -206,7 +212,15 @@ package struct Workspace: Sendable {
 
   /// Returns where the panels go in an export, which gives them all of `stage` and leaves out the lesson.
   package func layout(ofStage stage: Rect, in context: ViewContext) -> ScreenLayout {
-    ScreenLayout(stage: stage, companions: companions(in: context))
+    if let recordedStage { return ScreenLayout(stage: stage, as: recordedStage) }
+    return ScreenLayout(stage: stage, companions: companions(in: context))
+  }
+
+  /// Returns whether a recorded stage has every panel that's been asked for.
+  package func fits(_ recorded: RecordedStage) -> Bool {
+    [focus, stage, detail ?? stage].allSatisfy {
+      Self.permanentPanels.contains($0) || recorded.panels[$0] != nil
+    }
   }
 
   private func lessonSpace(for size: Size, in context: ViewContext) -> ScreenLayout.LessonSpace? {

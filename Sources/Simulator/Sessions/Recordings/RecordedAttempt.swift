@@ -7,6 +7,9 @@ import Engine
 /// The attempt is the recording's current run up to that time, or without a time, its current drill record.
 /// The line is repeated as the attempt goes on, and the last one with each number counts. If that's
 /// `attempt 2 withdrawn`, the attempt was undone right away, and the next one takes its number.
+///
+/// A sitting's other segments are runs that the learner only watched: one that tested a prediction, or a
+/// rerun of their moves against a fix. Those are numbered along with the attempts, and have `watched=yes`.
 package struct AttemptSummary: Equatable, Sendable {
   package enum Result: String, CaseIterable, Sendable {
     case won, lost
@@ -23,10 +26,12 @@ package struct AttemptSummary: Equatable, Sendable {
   package let title: String
   /// Why it was lost, or what it took, such as `2 moves`.
   package let detail: String
+  package let isWatched: Bool
   /// False if it was read without a checksum, as in files from release 1.0, so an edit would go unnoticed.
   package private(set) var hasChecksum = true
 
-  package init(number: Int, result: Result, title: String, detail: String) {
+  package init(number: Int, result: Result, title: String, detail: String, isWatched: Bool = false) {
+    self.isWatched = isWatched
     self.number = number
     self.result = result
     self.title = title
@@ -41,6 +46,7 @@ package struct AttemptSummary: Equatable, Sendable {
     detail = try reader.quotedString()
     var lookahead = reader
     let fields = RecordingFields(&lookahead)
+    isWatched = fields["watched"] != nil
     hasChecksum = fields["checksum"] != nil
     guard hasChecksum, try fields.hash("checksum") != checksum(of: [title, detail]) else { return }
     throw reader.diagnostic("attempt \(number)'s result was changed after it was recorded", at: reader.peek)
@@ -61,7 +67,7 @@ package struct AttemptSummary: Equatable, Sendable {
       "\(Self.keyword) \(number) \(result.rawValue)", RecordingText.quoted(title),
       RecordingText.quoted(detail),
       "checksum=" + RecordingText.digestText(checksum(of: [title, detail].map(RecordingText.storable))),
-      modelVersion.map { "model=\($0)" },
+      modelVersion.map { "model=\($0)" }, isWatched ? "watched=yes" : nil,
       end?.text, inheritedCount > 0 ? "inherited \(inheritedCount)" : nil, digest?.text,
     ]
     return words.compactMap(\.self).joined(separator: " ")
@@ -80,12 +86,17 @@ package struct RecordedAttempt: Equatable, Sendable {
   package let content: Content
   /// How many of a run's first commands were someone else's, before the learner took over.
   package let inheritedCount: Int
-  /// What the learner looked at along the way, besides the picture that the run opened with.
+  /// What the learner looked at along the way. Before release 1.4, that left out the opening view.
   package internal(set) var views: [OpenedView] = []
+  /// The index of the lesson's page in its step. Releases before 1.4 didn't record it.
+  package internal(set) var page: Int?
   /// The version of a drill's model. Releases before 1.2 didn't record it.
   package private(set) var modelVersion: Int?
 
-  package init(_ summary: AttemptSummary, _ content: Content, inheritedCount: Int = 0) {
+  package init(
+    _ summary: AttemptSummary, _ content: Content, inheritedCount: Int = 0, opensWith view: OpenedView? = nil
+  ) {
+    views = view.map { [$0] } ?? []
     self.summary = summary
     self.content = content
     self.inheritedCount = inheritedCount
@@ -119,7 +130,7 @@ package struct RecordedAttempt: Equatable, Sendable {
   }
 
   /// When its run ends, or nil for a drill.
-  var end: Instant? { if case .run(let run, _) = content { run.end.instant } else { nil } }
+  package var end: Instant? { if case .run(let run, _) = content { run.end.instant } else { nil } }
 
   var lineCount: Int {
     switch content {
@@ -127,4 +138,9 @@ package struct RecordedAttempt: Equatable, Sendable {
     case .drill(let lines, _): lines.count
     }
   }
+}
+
+extension [RecordedAttempt] {
+  /// The index of the last one that the learner played, or else of the last that they watched.
+  package var lastPlayedIndex: Int { lastIndex { !$0.summary.isWatched } ?? count - 1 }
 }

@@ -139,6 +139,12 @@ package struct Recording: Equatable, Sendable {
   /// The release of netsplit that made it.
   package var release = Release.current
   package var lesson: StepReference?
+  /// For a single attempt, the index of the step's page that it was played on.
+  package var page: Int?
+  /// The lesson's page that this free play was opened from, if any.
+  package var origin: PageOrigin?
+  /// The last view of the current run, if any was recorded.
+  package var view: OpenedView?
   /// The lines of the scenario file that the sitting was opened from, if any, which has the run's notes.
   package var scenarioFileLines: [String] = []
   /// What the learner played, in order. It's nil for a file that only holds a run, such as a failed test's.

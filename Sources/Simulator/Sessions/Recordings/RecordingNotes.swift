@@ -16,6 +16,10 @@ package struct OpenedView: Equatable, Sendable {
   package let picture: [String]
   /// The picture's position in the menu, counting from 1, which is how releases before 1.4 identified it.
   package private(set) var pictureNumber: Int?
+  /// The node that the inspector was showing, if it was open.
+  package var inspectedNode: String?
+  /// Nil if there was no screen, or the recording is from before release 1.4.
+  package var arrangement: Arrangement?
 
   package init(_ name: String, node: String? = nil, picture: [String] = [], at time: Instant) {
     self.name = name
@@ -32,16 +36,19 @@ package struct OpenedView: Equatable, Sendable {
     node = fields["node"]
     picture = fields["shows"]?.split(separator: "+").map(String.init) ?? []
     pictureNumber = try fields.positiveNumber("picture")
+    inspectedNode = fields["inspects"]
+    arrangement = fields["layout"].flatMap(Arrangement.init)
   }
 
   package var line: String {
     let fields = [
       node.map { " node=\($0)" }, picture.isEmpty ? nil : " shows=" + picture.joined(separator: "+"),
+      inspectedNode.map { " inspects=\($0)" }, arrangement.map { " layout=\($0.text)" },
     ]
     return "\(Self.keyword) \(name) \(Position(time).text)" + fields.compactMap(\.self).joined()
   }
 
-  /// Returns whether both show the same thing, whenever they were opened.
+  /// Returns whether both show the same thing, whenever they were opened and however they were arranged.
   package func looksLike(_ other: OpenedView) -> Bool {
     name == other.name && node == other.node && picture == other.picture
       && pictureNumber == other.pictureNumber
@@ -50,8 +57,8 @@ package struct OpenedView: Equatable, Sendable {
 
 /// The views that were opened on the current branch of a run, in order.
 struct ViewHistory {
-  /// A replay lingers on each view, so more than this would only make it drag.
-  private static let maxCount = 40
+  /// Each attempt keeps a copy, so a huge file could otherwise fill the memory.
+  private static let maxCount = 500
 
   private(set) var views: [OpenedView] = []
 
@@ -68,10 +75,10 @@ struct ViewHistory {
   }
 }
 
-/// A prediction that a run has tested. In a recording, it's the question, the learner's answer and the right
-/// answer:
+/// A prediction that a run has tested. In a recording, it's the question, the learner's answer, the right
+/// answer and the number of the attempt whose run tested it:
 /// ```
-/// prediction "Who gets the seat?" "Ana" "Both of them"
+/// prediction "Who gets the seat?" "Ana" "Both of them" attempt=2
 /// ```
 package struct RecordedPrediction: Equatable, Sendable {
   static let keyword = "prediction"
@@ -79,10 +86,13 @@ package struct RecordedPrediction: Equatable, Sendable {
   package let question: String
   package let answer: String
   package let rightAnswer: String
+  /// Nil in a recording from before release 1.4, which didn't keep that run.
+  package let attempt: Int?
   /// How many of the sitting's attempts had begun by then.
   package private(set) var attemptCount = 0
 
-  package init(question: String, answer: String, rightAnswer: String) {
+  package init(question: String, answer: String, rightAnswer: String, attempt: Int) {
+    self.attempt = attempt
     self.question = question
     self.answer = answer
     self.rightAnswer = rightAnswer
@@ -94,10 +104,11 @@ package struct RecordedPrediction: Equatable, Sendable {
     answer = try reader.quotedString()
     rightAnswer = try reader.quotedString()
     self.attemptCount = attemptCount
-    try RecordingFields(ending: &reader)
+    attempt = try RecordingFields(ending: &reader).positiveNumber("attempt")
   }
 
   package var line: String {
     ([Self.keyword] + [question, answer, rightAnswer].map(RecordingText.quoted)).joined(separator: " ")
+      + (attempt.map { " attempt=\($0)" } ?? "")
   }
 }

@@ -10,7 +10,8 @@ struct RecordingReader {
   private var currentRun: PartialRun?
   private var drillRecord: [String] = []
   private var viewHistory = ViewHistory()
-  /// Whether the latest attempt was made on the current run.
+  private var page: Int?
+  /// Whether the latest attempt was made on the current run and page.
   private var isRunAttempted = false
   /// The total number of commands in all finished runs and bookmarks.
   private var commandCount = 0
@@ -39,11 +40,7 @@ struct RecordingReader {
   }
 
   mutating func read(_ text: String, line: Int) throws(Diagnostic) {
-    if hasHeader, text.hasPrefix("+") {
-      let prefix = RecordingText.scenarioFilePrefix
-      if text.hasPrefix(prefix) { recording.scenarioFileLines.append(String(text.dropFirst(prefix.count))) }
-      return
-    }
+    if hasHeader, text.hasPrefix("+") { return readOptionalLine(text) }
     if hasHeader, let outputLogReader, text.utf8.starts(with: OutputLogCursor.linePrefix.utf8) {
       try outputLogReader.read(text, line: line)
       return
@@ -89,6 +86,22 @@ struct RecordingReader {
     }
   }
 
+  /// Skips the line unless it makes sense, since a later release may have written it.
+  private mutating func readOptionalLine(_ text: String) {
+    func rest(after prefix: String) -> String? {
+      text.hasPrefix(prefix) ? String(text.dropFirst(prefix.count)) : nil
+    }
+    if let line = rest(after: RecordingText.scenarioFilePrefix) {
+      recording.scenarioFileLines.append(line)
+    } else if let number = rest(after: RecordingText.pagePrefix) {
+      page = Int(number)
+      viewHistory = ViewHistory()
+      isRunAttempted = false
+    } else if let words = rest(after: PageOrigin.prefix), var reader = try? TokenReader(words) {
+      recording.origin = try? PageOrigin(&reader)
+    }
+  }
+
   /// Finishes the last run and returns the recording.
   ///
   /// - Parameter partialLine: The unterminated last line, if there is one.
@@ -107,6 +120,7 @@ struct RecordingReader {
     } else {
       try finishRun()
     }
+    recording.view = viewHistory.views.last
     if hasObsoleteMoves {
       recording.runs = recording.runs.map(\.withoutObsoleteMoves)
       recording.bookmarks = recording.bookmarks.map(\.withoutObsoleteMoves)
@@ -162,6 +176,7 @@ struct RecordingReader {
       &reader, run: hasObsoleteMoves ? currentRun?.run?.withoutObsoleteMoves : currentRun?.run,
       step: recording.lesson, drill: drillRecord)
     if let end = attempt.end { attempt.views = viewHistory.views.filter { $0.time <= end } }
+    attempt.page = page
     removeAttempt(numbered: attempt.summary.number)
     var attempts = recording.attempts.take() ?? []
     attempts.append(attempt)
@@ -373,7 +388,7 @@ struct RecordingReader {
 
 extension TokenReader {
   /// Parses the name of a lesson, a step or a run. In a lesson, those can be longer than other names.
-  fileprivate mutating func identifier(_ expected: String) throws(Diagnostic) -> Token {
+  mutating func identifier(_ expected: String) throws(Diagnostic) -> Token {
     guard let text = peek?.text, isName(text, dashes: true), text.utf8.count <= TextLimits.maxIdentifierLength
     else { return try name(expected, dashes: true) }
     return try unquotedToken(expected)

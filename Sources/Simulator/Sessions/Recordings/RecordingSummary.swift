@@ -11,7 +11,9 @@ package struct RecordingSummary: Equatable, Sendable {
   package let lesson: String?
   /// The ID of the step at which it ends, if it has a lesson.
   package let step: String?
-  /// It's empty if the learner only read or watched. A file that isn't a sitting has one, its last run.
+  /// The ID of the lesson that this free play was opened from, if any.
+  package let originLesson: String?
+  /// It's empty if the learner only read. A file that isn't a sitting has one, its last run.
   package let attempts: [AttemptSummary]
   /// The simulated time at which the last run ends.
   package let end: Instant
@@ -36,6 +38,7 @@ package struct RecordingSummary: Equatable, Sendable {
     self.title = title
     self.system = system
     lesson = argument(of: "lesson")
+    originLesson = argument(of: "+from")
     step = lesson.flatMap { argument(of: "lesson \($0) step") }
     attempts = sitting == nil ? [Self.savedRun] : Self.attempts(in: lines)
     end = system == nil ? .zero : lines.reversed().lazy.compactMap(Self.reachedTime).first ?? .zero
@@ -48,7 +51,13 @@ package struct RecordingSummary: Equatable, Sendable {
   package var line: String {
     if lesson == nil, attempts.count == 1, !attempts[0].detail.isEmpty { return attempts[0].detail }
     let goalCount = lesson == nil ? 0 : Set(attempts.filter { $0.result == .won }.map(\.title)).count
-    return (goalCount > 0 ? counted(goalCount, "goal") + ", " : "") + counted(attempts.count, "attempt")
+    let watchedCount = attempts.count(where: \.isWatched)
+    var parts = goalCount > 0 ? [counted(goalCount, "goal")] : []
+    if attempts.count > watchedCount || attempts.isEmpty {
+      parts.append(counted(attempts.count - watchedCount, "attempt"))
+    }
+    if watchedCount > 0 { parts.append("\(counted(watchedCount, "run")) watched") }
+    return parts.joined(separator: ", ")
   }
 
   /// Gives a recording another title. It only adds a line, so it's safe while the sitting goes on.

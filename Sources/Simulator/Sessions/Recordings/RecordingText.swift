@@ -15,6 +15,9 @@ package enum RecordingText {
   /// What goes in front of each of `Recording.scenarioFileLines`.
   package static let scenarioFilePrefix = "+scenario "
 
+  /// What goes in front of the index of the lesson's page, whenever the learner turns to one.
+  package static let pagePrefix = "+page "
+
   /// Formats a line, without a trailing newline. `commandText` must use the run's roster.
   package static func line(_ line: RecordingLine, in commandText: CommandText) -> String {
     switch line {

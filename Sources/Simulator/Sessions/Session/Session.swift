@@ -450,6 +450,7 @@ package struct Session: Sendable {
   }
 
   package mutating func record(lesson step: StepReference) { pendingLines.append(format(.lesson(step))) }
+  package mutating func record(lines: [String]) { pendingLines += lines }
   package mutating func record(_ claim: Claim) { pendingLines.append(format(.claim(claim))) }
   package mutating func record(_ audience: Audience) {
     pendingLines.append(format(.nodeView(audience.node.map(commandText.print))))

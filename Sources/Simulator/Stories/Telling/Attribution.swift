@@ -17,6 +17,9 @@ package struct Attribution: Equatable, Sendable {
   /// A lesson's own names for the requests that it offers.
   package var requestLabels: [Command: String] = [:]
 
+  /// The settings in a lesson's script that are really the player's own.
+  package var chosenSettings: [Command] = []
+
   package init(inheritedCount: Int = 0, from other: Other = .someone) {
     self.inheritedCount = inheritedCount
     self.other = other
@@ -24,6 +27,9 @@ package struct Attribution: Equatable, Sendable {
 
   /// Returns the attribution of a run in which the reader had no part.
   package static func all(to other: Other) -> Attribution { Attribution(inheritedCount: .max, from: other) }
+
+  /// Who has played since taking over, as the subject of a sentence.
+  var player: String { inheritedCount == .max ? other.rawValue : "You" }
 
   /// Returns who made a command, counting from 0, as the subject of a sentence.
   func actor(ofCommand number: Int) -> String { number < inheritedCount ? other.rawValue : "You" }

@@ -14,6 +14,11 @@ package struct StoryTracker: Sendable {
     /// A chaos test, whose faults are moves, but whose requests are only traffic.
     case chaosTest
 
+    /// Works out who wrote the script of one of a recording's runs.
+    package init(of run: Run, in recording: Recording) {
+      self = recording.lesson != nil || recording.origin != nil ? .lesson : Self(ofRecorded: run.scenario)
+    }
+
     /// Works out who wrote the script of a recording from outside a lesson. Free play puts only its initial
     /// settings there, so a request or any later move came from a file.
     package init(ofRecorded scenario: Scenario) {
@@ -155,7 +160,7 @@ package struct StoryTracker: Sendable {
     follow(session)
     let cast = TraceReader.Cast(scriptAuthor, new, of: scenario, in: WorldDriver(scenario).world)
     let namesSamePeople =
-      new.requestLabels == attribution.requestLabels
+      new.requestLabels == attribution.requestLabels && new.chosenSettings == attribution.chosenSettings
       && cast.scriptAuthor == shadow.memory.reader.cast.scriptAuthor
       && commands.indices.allSatisfy { new.actor(ofCommand: $0) == attribution.actor(ofCommand: $0) }
     guard namesSamePeople || landmarks.allSatisfy({ $0.command == nil }) else {

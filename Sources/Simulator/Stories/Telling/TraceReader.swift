@@ -108,11 +108,18 @@ struct TraceReader: Equatable, Sendable {
     if origin == .script, event.time == .zero, cast.setup.contains(command) { return [] }
     if origin != .learner, command.kind == .request, cast.ignoresScriptedRequests { return [] }
     if command.kind == .set, world.ignoredCommands.hasRedundantSetting(command, at: event.time) { return [] }
-    let actor = origin == .learner ? player : origin == .script ? cast.scriptAuthor : "The chaos monkey"
+    let isChosen = event.time == .zero && cast.attribution.chosenSettings.contains(command)
+    let actor =
+      switch origin {
+      case .learner: player
+      case .script: isChosen ? cast.attribution.player : cast.scriptAuthor
+      default: "The chaos monkey"
+      }
     var entry = StoryEntry(
       kind: .move(command), time: event.time, record: record, text: "", nodes: command.subjects, actor: actor)
     entry.isSetup =
-      cast.setsScene && origin == .script && event.time == .zero && [.set, .link].contains(command.kind)
+      cast.setsScene && !isChosen && origin == .script && event.time == .zero
+      && [.set, .link].contains(command.kind)
     entry.isRepair = command.kind.isRepair
     // The chaos monkey only crashes and restarts nodes, and its faults would make the ledger grow forever.
     if case .fault(let fault) = command, origin == .learner || origin == .script {

@@ -82,6 +82,25 @@ import Testing
     #expect(recordings.first { $0.lesson == nil }?.runs.last?.commands == app.play?.session.branches.commands)
   }
 
+  @Test func `free play resumes with its way back, and credits the lesson with only its own setup`() throws {
+    var app = home.app()
+    try app.open(lesson: "scaling-bottlenecks")
+    let page = try #require(app.play?.lesson)
+    try app.press(keys: "P")
+    for line in ["set rate 7", "reset step", "crash web1"] { _ = app.updatePlay { $0.run(line: line) } }
+    let path = try #require(app.autosaver.recorder.path)
+    #expect(RecordingSummary(reading: path)?.title.hasPrefix(page.lesson.header.title) == true)
+    var later = home.app()
+    try later.resume(path)
+    let settings = try #require(later.play?.controller.storyTracker).entries.filter {
+      $0.command?.kind == .set
+    }
+    #expect(settings.count { !$0.isSetup } == 1 && settings.count > 1)
+    #expect(later.play?.controller.picture == page.layout.picture)
+    try later.press(keys: "q")
+    #expect(later.play?.lesson?.page == page.page)
+  }
+
   @Test(arguments: [false, true])
   func `coming back continues the sitting's recording, unless it's gone`(isDeleted: Bool) throws {
     var app = home.app()

@@ -101,6 +101,38 @@ import Testing
     #expect(try ticks(of: recording).last?.autoplay.card?.paragraphs.contains("Is n3 up?") == true)
   }
 
+  @Test func `an old recording's prediction is shown without a picture`() throws {
+    var app = home.app()
+    try app.openIdle(system: "replicated-kv")
+    run(["crash n1", "seek 1s"], in: &app)
+    app.close()
+    let text = try TextFile(reading: #require(home.files.listRecordings().first).path).text
+    try TextFile.create(home.folder + "/old.netsplit", text + "prediction \"Who?\" \"Ana\" \"Ben\"\n")
+    let last = try #require(try ticks(of: app.recording(at: home.folder + "/old.netsplit")).last).autoplay
+    let view = ReplayView(heading: ReplayHeading(title: ""), autoplay: last, theme: Theme())
+    #expect(
+      last.card?.paragraphs.contains("Who?") == true && view.layout(in: Rect(Size(80, 22))).stage.isEmpty)
+  }
+
+  @Test func `a search goes to a move in another attempt`() throws {
+    var app = home.app()
+    try app.openIdle(system: "replicated-kv")
+    run(["crash n1", "seek 1s", "reset step", "seek 300ms", "freeze n2", "seek 1s"], in: &app)
+    let recording = try recording(of: &app)
+    #expect(Set(recording.attempts.map(\.summary.title)).count == 2)
+    try app.press(keys: "/ y o u space f r o z e enter")
+    while app.hasPendingWork { app.doPendingWork() }
+    let player = try #require(app.screen as? ReplayScreen)
+    #expect(player.attemptIndex == 1 && player.replayed?.now == Self.time(300) && !player.isPlaying)
+  }
+
+  @Test func `a setting that's changed just before starting over is replayed`() throws {
+    var app = home.app()
+    try app.openIdle(system: "raft")
+    run(["seek 100ms", "set reads lease", "reset step"], in: &app)
+    #expect(try recording(of: &app).simulate(attempt: 0).moveCount(at: Self.time(100)) == 1)
+  }
+
   @Test func `a rewind runs backward to the fork, and the opening isn't played again`() throws {
     var app = home.app()
     try app.openIdle(system: "replicated-kv")
@@ -146,8 +178,9 @@ import Testing
     var play = try PlayScreen.free("replicated-kv")
     var noteTaker = NoteTaker()
     let start = ContinuousClock.now
+    _ = noteTaker.lines(for: play, after: [], at: start)
     _ = play.run(line: "view history")
-    #expect(noteTaker.lines(for: play, before: [], at: start).isEmpty)
+    #expect(noteTaker.lines(for: play, after: [], at: start).isEmpty)
     _ = play.run(line: "view cluster")
     #expect(
       noteTaker.lines(for: play, before: [], at: start + .milliseconds(milliseconds)).isEmpty != isRecorded)

@@ -214,7 +214,8 @@ struct SaveRunCommand: NamedCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     // Work on a copy, so that the automatic recording carries on where it was.
     var controller = play.controller
-    let lines = controller.takeFullRecording()
+    var lines = controller.takeFullRecording()
+    if controller.chosenPicture != nil { lines.append(OpenedView(atStartOf: play).line) }
     return .request(
       .writeFile(
         path: path, text: lines.joined(separator: "\n") + "\n", summary: "watch it with netsplit replay",

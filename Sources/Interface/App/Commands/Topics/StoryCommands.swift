@@ -104,7 +104,8 @@ enum WhyCommand: NamedCommand {
         return .redirect(ProblemsCommand())
       }
       guard let (explanation, time) = answer else {
-        return play.isFreePlay ? .message("There's nothing to explain yet. Make a move first.") : showStory
+        let advice = play.controller.isReplay ? "Ask again after a move has been made." : "Make a move first."
+        return play.isFreePlay ? .message("There's nothing to explain yet. \(advice)") : showStory
       }
       play.storyController.open(explanation, askedAt: time)
       if play.isFreePlay { play.storyController.startReruns() }

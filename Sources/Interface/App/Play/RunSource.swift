@@ -1,0 +1,31 @@
+import Lessons
+import Sessions
+import Stories
+
+/// Where a run that's in free play came from, which decides who is credited with its setup.
+struct RunSource: Sendable {
+  var scriptAuthor = StoryTracker.ScriptAuthor.learner
+  /// The lesson's page on which it began, if any.
+  var page: PageOrigin?
+}
+
+extension RunSource {
+  init(of run: Run, in recording: Recording) {
+    self.init(scriptAuthor: .init(of: run, in: recording), page: recording.origin)
+  }
+}
+
+extension PageOrigin {
+  /// Creates the origin of free play that starts from a screen. Fails if that never had a lesson.
+  init?(leaving play: PlayScreen) {
+    if let lesson = play.lesson {
+      self.init(
+        lesson: lesson.lesson.header.id, step: lesson.step.id, page: lesson.pageIndex,
+        scenario: play.session.scenario)
+    } else if let earlier = play.controller.source.page {
+      self = earlier
+    } else {
+      return nil
+    }
+  }
+}

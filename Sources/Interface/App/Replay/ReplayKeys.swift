@@ -1,0 +1,77 @@
+import Engine
+import Figures
+import TUI
+
+/// Builds the player's keymap.
+struct ReplayKeys {
+  private typealias Binding = KeyBinding<ReplayAction>
+
+  let player: ReplayScreen
+
+  var keymap: Keymap<ReplayAction> {
+    if player.hasDialog {
+      return Keymap(footer: Binding.input(player.notices != nil ? NoticeDialog.footer : Picker.footer))
+    }
+    if player.isWaiting {
+      return Keymap(
+        barHeight: 1,
+        footer: [Binding("esc", "stop", .stopWaiting), Binding("q", "back", request: .openMenu)])
+    }
+    let leave = Binding("q esc", "back", request: .openMenu)
+    let skips = [("[", -1), ("]", 1)].map {
+      player.recording.attempts.count > 1
+        ? Binding($0, "attempt", .skipAttempts($1)) : Binding($0, "jump", .jump(isForward: $1 > 0))
+    }
+    guard player.autoplay != nil else {
+      let offer =
+        player.failure?.canRerun == true ? [Binding("enter", "Rerun on the current model", .rerun)] : []
+      return Keymap(
+        moves: offer, barHeight: 1, footer: (player.recording.attempts.count > 1 ? skips : []) + [leave])
+    }
+    let readOnly = player.shownRun.map(ReadOnlyBindings.init)
+    var footer = [
+      Binding("space", player.isPlaying ? "pause" : "play", .setPlaying(!player.isPlaying)),
+      Binding(",", "step", .step(isForward: false)), Binding(".", "step", .step(isForward: true)),
+    ]
+    footer += skips + (readOnly?.bindings("/", label: "search") ?? [])
+    footer += [
+      Binding("left", "scrub", .scrub(isForward: false)), Binding("right", "scrub", .scrub(isForward: true)),
+      Binding("+ =", "faster", .changeSpeed(isFaster: true)),
+      Binding("-", "slower", .changeSpeed(isFaster: false)), Binding("0", "start over", .startOver),
+      Binding("l", player.isLooping ? "stop looping" : "loop", .setLooping(!player.isLooping)),
+    ]
+    footer += (readOnly?.bindings("v", label: "node's view") ?? []) + [leave]
+    let ends = [Binding("home", "start over", .startOver), Binding("end", "go to the end", .seek(.end))]
+    let buttons =
+      player.autoplay?.card == nil ? readOnly?.buttons ?? [] : [Binding("esc", "Close", .closeCard)]
+    let taken = buttons.flatMap(\.keys) + (readOnly?.claimedKeys ?? [])
+    func free(_ bindings: [Binding]) -> [Binding] { bindings.filter { !taken.contains($0.keys[0]) } }
+    let bar = (buttons + free(moves)).filter { $0.refusal == nil }
+    let others = free(moves + ends) + (readOnly?.all ?? [])
+    guard player.hasActionBar else {
+      let first =
+        free(footer).prefix(1) + bar.prefix(1).map { $0.modified { $0.label = $0.label.lowercased() } }
+      return Keymap(footer: Array(first + free(footer).dropFirst()), others: bar + others)
+    }
+    return Keymap(moves: bar, barHeight: 1, footer: free(footer), others: others)
+  }
+
+  private var moves: [Binding] {
+    let export = Binding("X", "Export", request: .export(nil))
+    guard !player.isComparing else {
+      return [
+        Binding("esc", "Back to the recording", .endComparison),
+        Binding("tab shift-tab", "Other run", .highlightOtherRun), export,
+      ]
+    }
+    var moves = [Binding("enter", "Take over from here", .takeOver), export]
+    if let run = player.run, run.play.world.hasPrograms {
+      moves[0] = moves[0].disabled(
+        "Opening a recording never starts a program. To go on, run: netsplit play RECORDING -- COMMAND")
+      if !run.notices.isEmpty { moves.append(Binding("!", "What went wrong", .showNotices)) }
+    } else if let play = player.shownRun, !play.world.schema.parameters.isEmpty, !play.hidesStory {
+      moves.append(Binding("R", "Replay with a setting changed", .pickSetting))
+    }
+    return moves
+  }
+}
