@@ -130,9 +130,19 @@ package struct LoadedRecording: Sendable {
     "\(attempts[index].summary.isWatched ? "Run" : "Attempt") \(index + 1)"
   }
 
+  /// Returns a phrase such as `your run, with Mode set to majority`, or nil unless the run was only watched.
+  func watchedDetail(of attempt: RecordedAttempt) -> String? {
+    guard attempt.summary.isWatched else { return nil }
+    return isOwn
+      ? attempt.summary.detail
+      : attempt.summary.detail.replacing(RunOrigin.learner.rawValue, with: "their run")
+  }
+
   func predictions(testedBy attempt: RecordedAttempt) -> [ReplayedPrediction] {
     contents.predictions.filter { $0.attempt == attempt.summary.number }.map {
-      ReplayedPrediction($0, isOwn: isOwn)
+      var prediction = ReplayedPrediction($0, isOwn: isOwn)
+      prediction.testedOn = watchedDetail(of: attempt)
+      return prediction
     }
   }
 

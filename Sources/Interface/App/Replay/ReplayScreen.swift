@@ -377,7 +377,7 @@ package struct ReplayScreen: CommandScreen {
     switch found.count {
     case 0: status = "Nothing in this recording matches \(quotedForMessage(finished.text))."
     case 1: go(to: found[0].moment)
-    default: matches = finished.picker(of: found, in: recording, width: size.width)
+    default: matches = finished.picker(of: found, in: recording)
     }
   }
 

@@ -61,10 +61,10 @@ struct ReplayView: Pane {
     return (replayed as? ReplayedRun)?.watchedDetail.map { ("Watching", $0.capitalizedFirst) }
   }
 
-  private func goalRows(in rect: Rect) -> TextRows {
-    var rows = TextRows(width: rect.width - 2, theme: theme)
+  private func goalRows(width: Int) -> TextRows {
+    var rows = TextRows(width: width - 2, theme: theme)
     let isShown = (replayed as? ReplayedDrill)?.showsGoal == true
-    guard let (label, text) = subject, !isShown, rect.height >= 16 else { return rows }
+    guard let (label, text) = subject, !isShown else { return rows }
     rows.add(text, prefix: [Span("\(label)  ", theme.style(.accent).adding(.bold))])
     return rows
   }
@@ -125,12 +125,19 @@ struct ReplayView: Pane {
     // The status always has a row waiting, or else the story's, so that the stage holds still.
     if !isTextBelow { _ = take(1) }
     let (title, belowTitle) = rect.split(top: 1)
-    let (goal, body) = belowTitle.split(top: take(goalRows(in: rect).rows.count))
+    let hasColumn = !isTextBelow && card == nil && stage.text(in: rect).map { $0.x > 0 } == true
+    var (goal, body) = belowTitle.split(top: take(goalRows(width: rect.width).rows.count))
     let tabRows = take(tabRows)
     let (upper, timeline) = body.split(bottom: 1)
     let (area, lower) = upper.split(top: tabRows + stage.height)
-    let (below, status) = lower.split(bottom: min(statusRows, lower.height))
-    let story = isTextBelow ? below : stage.text(in: area) ?? Self.nowhere
+    // As in a live run, a long status covers the bottom of the picture.
+    let status = upper.split(bottom: statusRows).1
+    var story = isTextBelow ? lower.inset(bottom: statusRows) : stage.text(in: area) ?? Self.nowhere
+    if goal.isEmpty, hasColumn, subject != nil {
+      let (top, rest) = story.split(top: goalRows(width: story.width).rows.count + 1)
+      goal = top
+      story = rest
+    }
     return Layout(
       title: title, goal: goal, stage: area, story: story, status: status, timeline: timeline,
       hasTabs: tabRows > 0, recorded: stage)
@@ -139,7 +146,8 @@ struct ReplayView: Pane {
   /// Without a recorded stage, the story gets only the rows that leave the picture its usual size.
   private func fittedLayout(in rect: Rect) -> Layout {
     let (title, belowTitle) = rect.split(top: 1)
-    let (goal, body) = belowTitle.split(top: min(3, goalRows(in: rect).rows.count))
+    let (goal, body) = belowTitle.split(
+      top: rect.height < 16 ? 0 : min(3, goalRows(width: rect.width).rows.count))
     // A comparison has timelines of its own.
     let (upper, timeline) = body.split(bottom: isComparing ? 0 : 1)
     let statusRows = statusText.isEmpty ? 0 : statusBar.preferredRows(width: rect.width)
@@ -180,9 +188,12 @@ struct ReplayView: Pane {
   func draw(on canvas: inout Canvas, in rect: Rect) {
     let layout = layout(in: rect)
     let (stage, story) = (layout.stage, layout.story)
-    goalRows(in: rect).draw(on: &canvas, in: layout.goal.inset(left: 1, right: 1))
+    goalRows(width: max(3, layout.goal.width)).draw(on: &canvas, in: layout.goal.inset(left: 1, right: 1))
     titleBar(width: rect.width).draw(on: &canvas, in: layout.title)
-    statusBar.draw(on: &canvas, in: layout.status)
+    defer {
+      canvas.fill(layout.status)
+      statusBar.draw(on: &canvas, in: layout.status)
+    }
     if let card { draw(card, on: &canvas, in: story) }
     guard let replayed, !stage.isEmpty else { return }
     canvas.withClip(to: stage) { canvas in

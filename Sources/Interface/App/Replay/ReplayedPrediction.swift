@@ -10,6 +10,8 @@ package struct ReplayedPrediction: Sendable {
   /// Whether they were right, with the right answer.
   let result: String
   let isRight: Bool
+  /// Whose run tested it, and with what changed, if that run was only watched.
+  var testedOn: String?
 
   init(_ recorded: RecordedPrediction, isOwn: Bool) {
     question = recorded.question
@@ -19,12 +21,15 @@ package struct ReplayedPrediction: Sendable {
   }
 
   var openingCard: ReferenceCard {
-    ReferenceCard(title: "A prediction", lines: [.text(question), .text(guess)])
+    ReferenceCard(
+      title: "A prediction",
+      lines: [question, guess, testedOn.map { "Tested on \($0)." }].compactMap { $0.map(ProseLine.text) })
   }
 
   package var closingCard: ReferenceCard {
     ReferenceCard(
-      title: "How it turned out", lines: openingCard.lines + [.text(isRight ? "That was right." : result)])
+      title: "How it turned out",
+      lines: [.text(question), .text(guess), .text(isRight ? "That was right." : result)])
   }
 
   /// For a prediction whose run wasn't recorded.

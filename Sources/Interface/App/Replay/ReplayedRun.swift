@@ -46,7 +46,7 @@ struct ReplayedRun: ReplayedAttempt {
     testFailure = recorded.recording.contents.testFailure
     if testFailure == nil { remark = recorded.recording.contents.notes.last.map { "Note: \($0)" } }
     predictions = recorded.recording.predictions(testedBy: recorded.attempt)
-    if recorded.attempt.summary.isWatched { watchedDetail = recorded.attempt.summary.detail }
+    watchedDetail = recorded.recording.watchedDetail(of: recorded.attempt)
     let views = recorded.attempt.views
     viewTrack = ViewTrack(views.first?.time == .zero ? views : [OpenedView(atStartOf: play)] + views)
   }
@@ -116,6 +116,7 @@ struct ReplayedRun: ReplayedAttempt {
     announcements = cues.map { NarrationLine($0) } + [footage.outcome].compactMap(\.self)
     finalState = play.controller.visibleRun.storyEnding
     rerunNotice = footage.rerunNotice
+    if footage.play.hidesStory { narrate(hidingStory: true) }
     describeGoal(isWon: footage.outcome?.kind == .success, bookmarks: [])
     arrive(at: start)
   }

@@ -89,11 +89,11 @@ struct SittingSearch: Sendable {
     return intents?.contains { if case .searchStory = $0 { true } else { false } } == false
   }
 
-  func picker(of matches: [Match], in recording: LoadedRecording, width: Int) -> Picker {
+  func picker(of matches: [Match], in recording: LoadedRecording) -> Picker {
     let rows = matches.map { match in
       let place =
         "\(recording.label(ofAttempt: match.moment.attempt)), \(storyTimeText(match.moment.time ?? .zero))"
-      return Picker.Row(title: match.text.truncated(to: width * 3 / 5), detail: place, command: match.moment)
+      return Picker.Row(title: place, detail: match.text, command: match.moment)
     }
     return Picker(title: "\(quotedForMessage(text)) in this recording", rows: rows)
   }

@@ -244,6 +244,9 @@ private final class Witness {
     #expect(run.now == memory.time, memory.place)
     #expect(sight == memory.sight, memory.place)
     let text = app.frame(size).rows.joined()
+    for word in sight.questions.prefix(run.goal == nil ? 1 : 0).flatMap({ $0.split { !$0.isLetter } }) {
+      #expect(text.contains(word), memory.place)
+    }
     if let opening = run.narrationSoFar.last?.text.split(separator: " ").first {
       #expect(text.contains(opening.filter { !"*`".contains($0) }), memory.place)
     }
