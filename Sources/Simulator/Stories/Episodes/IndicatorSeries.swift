@@ -33,6 +33,8 @@ struct IndicatorSeries: Sendable {
     readings.append(Reading(time: world.now, record: world.traceCount - 1, subjects: newSubjects))
   }
 
+  var readingCount: Int { readings.count }
+
   mutating func add(values: [Int], in world: any World) {
     let previous = readings.last?.values ?? []
     // A counter has no totals while they can't be known.

@@ -11,6 +11,9 @@ struct Measurements: Sendable {
 
   var indicators: [IndicatorSchema] { series.map(\.schema) }
 
+  /// It grows whenever an indicator changes.
+  var readingCount: Int { series.reduce(0) { $0 + $1.readingCount } }
+
   var timesStates: Bool { series.contains { $0.schema.kind == .time } }
 
   /// Returns whether a timed state kept coming and going so fast that some of it may have been missed.

@@ -36,11 +36,14 @@ struct ConditionSampler: Equatable, Sendable {
   /// Stops asking about all but some concerns.
   mutating func focus(on kept: [Int]) { indices.removeAll { !kept.contains($0) } }
 
+  /// Returns how many samples it takes to be sure that every concern has been asked about.
+  static func samplesPerRound(in world: any World) -> Int { 1 + world.operationCount / operationsPerSkip }
+
   /// Takes the sample that's due now, and returns what has changed since the last one.
   mutating func sample(_ world: any World) -> [StoryEntry] {
     guard !indices.isEmpty, let narrated = world.narrated else { return [] }
     let number = Int(world.now.microseconds / concerns.sampleInterval.inMicroseconds)
-    let checksWrites = number.isMultiple(of: 1 + world.operationCount / Self.operationsPerSkip)
+    let checksWrites = number.isMultiple(of: Self.samplesPerRound(in: world))
     return indices.filter { checksWrites || concerns[$0].kind == .condition }.compactMap { index in
       guard let report = narrated.report(onConcern: index) else { return end(index, narrated, in: world) }
       if occurrences[index] == nil { occurrences[index] = Occurrence(start: world.now) }

@@ -16,6 +16,9 @@ struct ShadowRun: Sendable {
   /// An interval with more events than this is a message storm, and ends the story.
   private static let maxEventsPerInterval = 300_000
 
+  /// A leap over idle time is this many times shorter than the quiet that came before it.
+  private static let quietSamplesPerLeap = 8
+
   private(set) var driver: WorldDriver
   var memory: Memory
   private let hasWorkload: Bool
@@ -23,6 +26,9 @@ struct ShadowRun: Sendable {
   /// The time of the latest sample, or nil before the first one, which is at time zero.
   private(set) var time: Instant?
   private(set) var hasStopped = false
+
+  /// For how many samples nothing has happened or changed.
+  var quietSamples = 0
 
   /// - Parameter driver: The run at the end of `time`, or before any event if that's nil.
   init(_ driver: WorldDriver, at time: Instant?, memory: Memory, hasWorkload: Bool) {
@@ -50,6 +56,35 @@ struct ShadowRun: Sendable {
   }
 
   private var concerns: Concerns { memory.reader.concerns }
+
+  /// Leaps over some samples in which nothing happens, and returns whether it did. It stops before `limit`.
+  ///
+  /// A condition or an indicator can change with time alone, usually soon after an event. So the leaps grow
+  /// with the gap, and one that lands on a change is halved until `advance` can find the exact sample. This
+  /// only misses a state that both begins and ends within one leap.
+  mutating func skipIdleTime(_ commands: [Timed<Command>], before limit: Instant, measurements: Measurements)
+    -> Bool
+  {
+    var count = quietSamples / Self.quietSamplesPerLeap
+    guard count > 1, let time, quietSamples >= ConditionSampler.samplesPerRound(in: driver.world) else {
+      return false
+    }
+    let last = concerns.lastSample(before: min(limit, driver.nextTime(commands) ?? limit))
+    count = min(count, Int((last - time).inMicroseconds / concerns.sampleInterval.inMicroseconds))
+    while count > 1 {
+      var later = self
+      later.time = time + concerns.sampleInterval * (count - 1)
+      if later.advance(commands).isEmpty, later.memory == memory,
+        measurements.known(in: later.driver.world).readingCount == measurements.readingCount
+      {
+        self = later
+        quietSamples += count
+        return true
+      }
+      count /= 2
+    }
+    return false
+  }
 
   /// Plays up to the next sample, and returns the entries since the last one.
   mutating func advance(_ commands: [Timed<Command>]) -> [StoryEntry] {

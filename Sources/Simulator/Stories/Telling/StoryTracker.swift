@@ -302,12 +302,19 @@ package struct StoryTracker: Sendable {
     let sampleCost = 20
     var budget = maxEvents
     while shadow.time.map({ $0 < time }) ?? true, !shadow.hasStopped, budget > 0 {
+      budget -= sampleCost
+      if shadow.skipIdleTime(commands, before: time, measurements: measurements) { continue }
       let start = shadow
+      let readingCount = measurements.readingCount
       let newEntries = shadow.advance(commands)
       append(newEntries)
       measure(since: start, entries: newEntries)
       if newEntries.contains(where: { $0.command != nil }) { keep(start) }
-      budget -= shadow.driver.world.eventCount - start.driver.world.eventCount + sampleCost
+      budget -= shadow.driver.world.eventCount - start.driver.world.eventCount
+      let isQuiet =
+        start.driver.nextTime(commands).map { $0 > latestWorld.now } ?? true
+        && newEntries.isEmpty && shadow.memory == start.memory && measurements.readingCount == readingCount
+      shadow.quietSamples = isQuiet ? shadow.quietSamples + 1 : 0
       if checkpoints.last?.memory != shadow.memory {
         checkpoints.append((shadow.time ?? .zero, shadow.memory))
       }
