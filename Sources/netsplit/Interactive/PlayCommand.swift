@@ -71,7 +71,9 @@ struct PlayCommand: ParsableCommand {
       throw ExitStatus.usage.error("\(option) is only for your own program; add its command after --")
     }
     try options.checkCombination()
-    guard var file = try find(scenario: system, in: screen.lessons) else { return try playSystem() }
+    guard var file = try find(scenario: system, in: screen.lessons, defersSlowRoles: canShowProgress) else {
+      return try playSystem()
+    }
     try reject(["--idle": idle], with: "a scenario")
     let scenario = try options.overriding(file)
     if let end = try chosenEnd() { file.moveEnd(to: end) }
@@ -99,6 +101,11 @@ struct PlayCommand: ParsableCommand {
   private var seed: UInt64 { options.seed }
   private var isRecording: Bool { system.hasSuffix(".netsplit") }
 
+  private var canShowProgress: Bool {
+    !plain && FileDescriptor.standardInput.isTerminal && FileDescriptor.standardOutput.isTerminal
+      && ProcessInfo.processInfo.environment["TERM"] != "dumb"
+  }
+
   private func playProgram() throws {
     try reject(
       [
@@ -124,7 +131,8 @@ struct PlayCommand: ParsableCommand {
     if let (chaos, plan) = try options.faultPlan(for: entry, until: until, settings: settingCommands) {
       script = Script(commands: chaos.play(plan, seed: seed).commands, until: Position(chaos.end))
     }
-    let file = try options.scenarioFile(for: script, of: entry, settings: settingCommands)
+    let file = try options.scenarioFile(
+      for: script, of: entry, settings: settingCommands, defersSlowRoles: canShowProgress)
     try show(system) { $0.open(file, named: system) }
   }
 }

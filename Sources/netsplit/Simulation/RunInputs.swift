@@ -21,7 +21,7 @@ struct RunOptions: ParsableArguments {
 
   var seed: UInt64 { chosenSeed ?? 1 }
 
-  /// Returns a file's scenario with `--seed` and `--set` applied.
+  /// Returns a file's scenario with `--seed` and `--set` applied. It lacks any `deferredMoves`, too.
   func overriding(_ file: ScenarioFile) throws -> Scenario {
     try reject(["--script": script != nil, "--faults": faults != nil], with: "a scenario")
     let original = file.unresolved?.base ?? file.scenario
@@ -36,16 +36,20 @@ struct RunOptions: ParsableArguments {
       }
     }
     try rejectSettingConflict(in: scenario)
+    if scenario == original { return file.scenario }
+    guard file.deferredMoves.isEmpty else { return scenario.withRequestedTraffic }
     do {
       return try scenario.withRequestedTraffic.adding(file.unresolved?.moves ?? [])
     } catch { throw ExitStatus.usage.error("with these options, line \(error.line) fails: \(error.message)") }
   }
 
   /// Returns the scenario that a script is the short form of, with a node in place of each role.
-  func scenarioFile(for moves: Script, of entry: SystemEntry, settings: [Command]) throws -> ScenarioFile {
+  func scenarioFile(
+    for moves: Script, of entry: SystemEntry, settings: [Command], defersSlowRoles: Bool = false
+  ) throws -> ScenarioFile {
     var file = ScenarioFile(moves, for: entry, seed: seed, settings: settings)
     do {
-      file.scenario = try file.scenario.adding(moves.roleMoves)
+      try file.add(moves.roleMoves, defersSlowRoles: defersSlowRoles)
     } catch { throw ExitStatus.badInput.error(withLocation: locatedMessage(script ?? "", error)) }
     return file
   }

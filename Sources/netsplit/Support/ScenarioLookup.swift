@@ -10,7 +10,9 @@ import Systems
 ///
 /// - Parameter folder: The value of `--lessons`.
 /// - Returns: Nil if the argument is a system's name, or is more likely meant as one than as a path.
-func find(scenario name: String, in folder: String? = nil) throws -> ScenarioFile? {
+func find(scenario name: String, in folder: String? = nil, defersSlowRoles: Bool = false) throws
+  -> ScenarioFile?
+{
   guard Catalog.netsplit[name] == nil else { return nil }
   let path = FilePath(name)
   if path.metadata?.isRegularFile != true {
@@ -30,7 +32,7 @@ func find(scenario name: String, in folder: String? = nil) throws -> ScenarioFil
     throw ExitStatus.usage.error("\(printablePath(name)) is a recording; open it with `netsplit replay`")
   }
   do {
-    var file = try ScenarioFile.read(text.text, systems: .netsplit)
+    var file = try ScenarioFile.read(text.text, systems: .netsplit, defersSlowRoles: defersSlowRoles)
     file.title = file.title ?? printablePath(path.stem ?? name)
     return file
   } catch {

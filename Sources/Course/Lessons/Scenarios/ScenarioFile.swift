@@ -9,6 +9,9 @@ package struct ScenarioFile: Equatable, Sendable {
   /// When a run ends if nothing says otherwise.
   package static let defaultEnd = Position(.zero + .seconds(10))
 
+  /// Simulating this many events causes no noticeable wait.
+  private static let maxQuickEvents = 500
+
   package var title: String?
   package var description: String?
   /// The book, paper or course that the example comes from.
@@ -19,6 +22,8 @@ package struct ScenarioFile: Equatable, Sendable {
   package var scenario: Scenario
   /// What it takes to look up roles such as `leader` again, for another seed or other settings.
   package var unresolved: ScenarioWithRoles?
+  /// The moves that `scenario` lacks until `addDeferredMoves()`, because their roles are slow to look up.
+  package private(set) var deferredMoves: [RoleMove] = []
   /// Where `play` opens, paused.
   package var opening: Position?
   /// The picture that `play` opens on, if the file chooses one.
@@ -48,17 +53,40 @@ package struct ScenarioFile: Equatable, Sendable {
   ///
   /// - Parameter isRecorded: Whether the run has already happened, so that an impossible move is no error.
   package static func read(
-    _ text: String, systems: Catalog, isRecorded: Bool = false
+    _ text: String, systems: Catalog, isRecorded: Bool = false, defersSlowRoles: Bool = false
   ) throws(Diagnostic) -> ScenarioFile {
     let lines = text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
     let joined = JoinedLines(lines)
     var reader = ScenarioFileReader(joined.lines, systems: systems)
-    do { return try reader.read(isRecorded: isRecorded) } catch { throw joined.locating(error) }
+    do { return try reader.read(isRecorded: isRecorded, defersSlowRoles: defersSlowRoles) } catch {
+      throw joined.locating(error)
+    }
+  }
+
+  /// Adds moves that name roles, which takes simulating the run up to the last of them.
+  ///
+  /// - Parameter defersSlowRoles: Whether they become `deferredMoves` instead, if that would take a while.
+  package mutating func add(_ moves: [RoleMove], defersSlowRoles: Bool) throws(Diagnostic) {
+    if defersSlowRoles, let last = moves.map(\.position).max() {
+      var driver = WorldDriver(scenario)
+      guard driver.run([], to: last, maxEvents: Self.maxQuickEvents) else {
+        deferredMoves = moves
+        return
+      }
+    }
+    scenario = try scenario.adding(moves)
+  }
+
+  package mutating func addDeferredMoves() throws(Diagnostic) {
+    scenario = try scenario.adding(deferredMoves)
+    deferredMoves = []
   }
 
   /// The whole run. Without `until`, it lasts 10 s, or until 2 s after the last time that the file mentions.
   package var run: Run {
-    let times = [scenario.script.last?.position, opening] + expectations.map(\.position)
+    let times =
+      [scenario.script.last?.position, deferredMoves.map(\.position).max(), opening]
+      + expectations.map(\.position)
     let last = (times.compactMap { $0?.instant } + captions.compactMap(\.time)).max() ?? .zero
     let end = end ?? max(Self.defaultEnd, Position(last + .seconds(2)))
     return Run(name: "run", scenario: scenario, branches: Branches(end: end))

@@ -36,7 +36,7 @@ struct ScenarioFileReader {
     scenarioReader.otherKeywords = Self.keywords
   }
 
-  mutating func read(isRecorded: Bool) throws(Diagnostic) -> ScenarioFile {
+  mutating func read(isRecorded: Bool, defersSlowRoles: Bool) throws(Diagnostic) -> ScenarioFile {
     for (index, text) in lines.enumerated() { try read(text, line: index + 1) }
     var file = ScenarioFile(
       try scenarioReader.finish().withRequestedTraffic, title: prose["title"], opening: opening, end: end)
@@ -55,7 +55,7 @@ struct ScenarioFileReader {
     }
     if !isRecorded { try scenarioReader.requirePossibleCommands() }
     file.unresolved = ScenarioWithRoles(file.scenario, moves: roleMoves)
-    file.scenario = try file.scenario.adding(roleMoves)
+    try file.add(roleMoves, defersSlowRoles: defersSlowRoles)
     for (position, expression) in conditions {
       file.expectations.append(try Expectation(expression, at: position, in: file.scenario))
     }

@@ -102,7 +102,12 @@ package struct App {
   ///   - variant: What to play in place of the file's own scenario, such as a copy with another seed.
   ///   - name: What the recording is named after.
   package mutating func open(_ file: ScenarioFile, as variant: Scenario? = nil, named name: String) {
-    load(launcher.scenario(file, as: variant, named: name, waitsForEnd: jobs.maxWait == nil))
+    let job = launcher.scenario(file, as: variant, named: name, waitsForEnd: jobs.maxWait == nil)
+    _ = startJob(job) { app, launch in
+      if case .success(let launch) = launch { app.show(launch) }
+      if case .failure(let error) = launch { app.report("Can't play line \(error.line): \(error.message)") }
+      return .proceed
+    }
   }
 
   /// Opens a lesson or a drill for its author, and reloads it when the file changes. Progress isn't saved.

@@ -265,14 +265,21 @@ struct Launcher {
   /// Prepares a scenario file, or a variant of it, for free play.
   ///
   /// - Parameter waitsForEnd: If false, it's ready as soon as the moment at which it opens is.
-  func scenario(_ file: ScenarioFile, as variant: Scenario?, named name: String, waitsForEnd: Bool) -> Loader
+  func scenario(_ file: ScenarioFile, as variant: Scenario?, named name: String, waitsForEnd: Bool)
+    -> @Sendable (JobProgress) -> Result<Launch, Diagnostic>
   {
-    let file = library.withholdsSolutions ? file.withoutAnswers : file
-    return { job in
+    { [library] job in
+      var file = library.withholdsSolutions ? file.withoutAnswers : file
+      var variant = variant == file.scenario ? nil : variant
+      if !file.deferredMoves.isEmpty { job.start("Finding out which nodes the moves refer to") }
+      do throws(Diagnostic) {
+        variant = try variant?.adding(file.deferredMoves)
+        try file.addDeferredMoves()
+      } catch { return .failure(error) }
       var play = PlayScreen(Session(variant ?? file.scenario))
       play.progress = job
       play.preload(file, waitsForEnd: waitsForEnd)
-      return Launch(play: play, destination: .newFile(named: name))
+      return .success(Launch(play: play, destination: .newFile(named: name)))
     }
   }
 
