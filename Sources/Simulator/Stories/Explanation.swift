@@ -29,6 +29,7 @@ package struct Explanation: Sendable {
   /// Why some reruns are missing, if any are.
   private var apology: String?
   private let run: Run
+  private let original: Scenario?
   private let world: any World
   private let tracker: StoryTracker
 
@@ -36,10 +37,12 @@ package struct Explanation: Sendable {
   ///
   /// - Parameters:
   ///   - breach: The broken guarantee to explain, if it isn't the episode's own.
+  ///   - original: The run's scenario before a move changed its number of nodes, if one did.
   ///   - world: The moment at which the question is asked.
   ///   - tracker: The tracker of `run`, showing `world` to everyone.
   package init(
-    of episode: Story.Episode, breach: Problem? = nil, in run: Run, at world: any World,
+    of episode: Story.Episode, breach: Problem? = nil, in run: Run, resizedFrom original: Scenario? = nil,
+    at world: any World,
     toldBy tracker: StoryTracker
   ) {
     let breach = breach ?? episode.breach
@@ -48,6 +51,7 @@ package struct Explanation: Sendable {
     let episode = earlierTime.map(EpisodeList(tracker, in: world).episode) ?? episode
     self.episode = episode
     self.run = run
+    self.original = original
     self.world = world
     self.tracker = tracker
     impact = episode.impact
@@ -59,7 +63,8 @@ package struct Explanation: Sendable {
   ///
   /// - Parameter guarantee: The guarantee to explain, if several broke.
   package init?(
-    ofWhole run: Run, endingIn world: any World, toldBy tracker: StoryTracker, guarantee: String? = nil
+    ofWhole run: Run, resizedFrom original: Scenario? = nil, endingIn world: any World,
+    toldBy tracker: StoryTracker, guarantee: String? = nil
   ) {
     let episodes = EpisodeList(tracker, in: world)
     let breaches = tracker.story.firstBreaches
@@ -68,7 +73,7 @@ package struct Explanation: Sendable {
       breach.map { episodes.episode(at: $0.first.time) }
       ?? episodes.last { $0.hasMoves && !$0.impact.harms.isEmpty } ?? episodes.latest
     guard episode.needsExplaining else { return nil }
-    self.init(of: episode, breach: breach, in: run, at: world, toldBy: tracker)
+    self.init(of: episode, breach: breach, in: run, resizedFrom: original, at: world, toldBy: tracker)
   }
 
   /// The lines that tell how it came about.
@@ -115,7 +120,8 @@ package struct Explanation: Sendable {
     // Programs can only replay what they've already done, without being run again.
     guard !world.schema.isExternal, breach != nil || !impact.indicators.isEmpty else { return self }
     var player = WhatIfPlayer(
-      WhatIfPlan(episode, breach: breach?.problem, of: run, at: world, tracker: tracker))
+      WhatIfPlan(
+        episode, breach: breach?.problem, of: run, resizedFrom: original, at: world, tracker: tracker))
     var explanation = self
     explanation.isPartial = true
     if let actual = player.play(player.plan.actual) {

@@ -19,7 +19,7 @@ struct HeadlessReplay {
   func run() throws {
     if recording.attempts == nil {
       let run = try requireRun(in: recording, at: path)
-      try report(run, isFromLesson: recording.lesson != nil)
+      try report(run, at: recording.lesson)
     } else {
       try reportSitting()
     }
@@ -67,7 +67,7 @@ struct HeadlessReplay {
     printLine("Attempt \(index + 1) of \(replay.attempts.count): \(attempt.summary.title)")
     if let verdict = replayed.verdict { printLine(verdict.text) }
     if case .run(let run, let step) = attempt.content {
-      try report(run, isFromLesson: step != nil)
+      try report(run, at: step)
     } else if let record = (replayed as? ReplayedDrill)?.recorded {
       if let notice = replayed.rerunNotice { printLine(notice) }
       let drill = try withDrillErrors { try drills.caughtUp(with: record) }
@@ -97,16 +97,18 @@ struct HeadlessReplay {
     return world
   }
 
-  private func report(_ run: Run, isFromLesson: Bool) throws {
+  private func report(_ run: Run, at step: StepReference?) throws {
     let (world, rerunNotice) = try replay(run)
     if let rerunNotice { printLine(rerunNotice) }
     let testFailure = rerunNotice == nil ? recording.testFailure : nil
     let author: StoryTracker.ScriptAuthor =
-      recording.testFailure != nil ? .chaosTest : isFromLesson ? .lesson : .init(ofRecorded: run.scenario)
+      recording.testFailure != nil ? .chaosTest : step != nil ? .lesson : .init(ofRecorded: run.scenario)
+    let original = step.flatMap { try? library.lesson(at: $0) }?.scenario(resizedIn: run)
     RunReport(
       world: world, verdict: RunVerdict(of: world, requiresProgress: false), unreached: [],
       testFailure: testFailure,
-      story: RunStory(run: run, world: world, scriptAuthor: author, includesDetails: includesDetails)
+      story: RunStory(
+        run: run, world: world, scriptAuthor: author, includesDetails: includesDetails, original: original)
     ).print()
     if let truncation = Truncation(of: run, replayedAs: world) { throw failure(.unknown, truncation.summary) }
     if let reason = world.stopReason, testFailure == nil {

@@ -12,13 +12,15 @@ struct RunStory {
   /// The guarantee to explain, if the story has several broken ones.
   var guarantee: String?
   var includesDetails = false
+  /// The lesson's scenario, if the learner changed its number of nodes.
+  var original: Scenario?
 
   /// Works out the story, and reruns the run to explain the episode that matters most.
   func told() -> (tracker: StoryTracker, explanation: Explanation?) {
     let tracker = StoryTracker(telling: run, endingIn: world, scriptBy: scriptAuthor)
-    return (
-      tracker, Explanation(ofWhole: run, endingIn: world, toldBy: tracker, guarantee: guarantee)?.completed()
-    )
+    let explanation = Explanation(
+      ofWhole: run, resizedFrom: original, endingIn: world, toldBy: tracker, guarantee: guarantee)
+    return (tracker, explanation?.completed())
   }
 
   var lines: [String] { lines(of: told()) }

@@ -16,6 +16,21 @@ extension Lesson {
     page(of: goal).map(scenario(for:)) ?? scenario
   }
 
+  /// Returns the scenario that a run had before the learner changed its number of nodes, or nil if they
+  /// didn't.
+  package func scenario(resizedIn run: Run) -> Scenario? {
+    guard let size = run.scenario.system.schema.sizeParameter, run.lastChange(to: size.name) != nil else {
+      return nil
+    }
+    let pages = steps.flatMap(Page.pages).filter(\.hasOwnRun)
+    // Two pages may differ only in their size, so the one that names the run goes first.
+    return (pages.filter { $0.runName == run.name } + pages).lazy.map(scenario(for:)).first { original in
+      var resized = original.resized(by: run.commands.map(\.content))
+      resized.version = run.scenario.version
+      return resized == run.scenario && resized.roster != original.roster
+    }
+  }
+
   /// Returns the `do` fence on a goal's page.
   func activity(of goal: Goal) -> Activity? { page(of: goal)?.activity }
 

@@ -90,7 +90,7 @@ package struct Puzzle: Sendable {
   /// Starts another attempt, with these settings as its first moves.
   private func startOver(with settings: [Command], in session: inout Session) throws(CommandError) {
     let resizes = settings.filter { lessonScenario.isResized(by: $0) }
-    start(resizes.reduce(lessonScenario) { $0.starting(with: $1) }, in: &session)
+    start(lessonScenario.resized(by: resizes), in: &session)
     let changes = settings.filter { resizes.contains($0) || !session.world.isAlreadySet(by: $0) }
     for change in changes.suffix(activity.maxMoves ?? .max) { try session.submit(change) }
   }
@@ -439,13 +439,6 @@ extension Session {
   }
 }
 
-extension Scenario {
-  /// Returns whether a command changes the number of nodes, which takes a new run.
-  package func isResized(by command: Command) -> Bool {
-    system.schema.resized(roster, by: command).map { $0 != roster } ?? false
-  }
-}
-
 extension [Command] {
   /// The last change to each setting, in order.
   fileprivate var latestSettings: [Command] {
@@ -462,12 +455,6 @@ extension Timed<Command> {
   package func isDelivered(with other: Self) -> Bool {
     isDelivery && other.isDelivery && position.instant == other.position.instant
       && (position.eventCount ?? 0) == (other.position.eventCount ?? 0)
-  }
-
-  /// Returns whether both commands change one setting at one instant, as the notches of a slider do.
-  package func isAdjusted(with other: Self) -> Bool {
-    guard case .set(let name, _) = content, case .set(let otherName, _) = other.content else { return false }
-    return name == otherName && position.instant == other.position.instant
   }
 }
 

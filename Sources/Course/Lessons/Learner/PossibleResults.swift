@@ -10,10 +10,12 @@ extension Lesson {
   package func possibleResults(of session: Session, at recorded: StepReference) -> Set<AttemptSummary.Result>
   {
     guard let step = step(recorded.step), step.sourceHash == recorded.fingerprint?.text,
-      session.scenario.system == scenarios[step.part].system,
-      session.scenario.roster == scenarios[step.part].roster
+      session.scenario.system == scenarios[step.part].system
     else { return [.won, .lost] }
     let pages = Page.pages(of: step).filter { !$0.hasOwnRun || $0.startsRun(named: session.name) }
+    let rosters = [scenarios[step.part].roster] + pages.map { scenario(for: $0).roster }
+    let original = scenario(resizedIn: session.run) ?? session.scenario
+    guard rosters.contains(original.roster) else { return [.won, .lost] }
     return Set(pages.compactMap(\.goal).flatMap { $0.possibleResults(of: session) })
   }
 }

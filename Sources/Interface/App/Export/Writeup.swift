@@ -199,7 +199,9 @@ private struct RunExcerpt {
   /// Reruns the run. As on the screen, a puzzle gets no reruns, since they would give its answer away.
   func explanation() -> Explanation? {
     guard run.play.isFreePlay, let tracker,
-      let explanation = Explanation(ofWhole: run.finished.run, endingIn: run.play.world, toldBy: tracker)
+      let explanation = Explanation(
+        ofWhole: run.finished.run, resizedFrom: run.play.controller.scenarioBeforeResizing,
+        endingIn: run.play.world, toldBy: tracker)
     else { return nil }
     let end =
       explanation.breach.map { $0.problem.end ?? range.upperBound } ?? explanation.episode.span.upperBound

@@ -37,7 +37,9 @@ struct StoryReport {
     guard let tracker = play.controller.storyTracker,
       let episode = EpisodeList(tracker, in: play.world).last(where: \.needsExplaining)
     else { return ["There's nothing to explain without a move. Type story for what has happened."] }
-    var explanation = Explanation(of: episode, in: play.session.run, at: play.world, toldBy: tracker)
+    var explanation = Explanation(
+      of: episode, in: play.session.run, resizedFrom: play.controller.scenarioBeforeResizing, at: play.world,
+      toldBy: tracker)
     if play.isFreePlay { explanation = explanation.completed() }
     let impact = (explanation.impact.harms + explanation.impact.remarks).joined(separator: " ")
     var output = explanation.breach.map { ["\($0.problem.label): \($0.problem.worst.text)"] } ?? []

@@ -154,15 +154,22 @@ struct RunComparison: Sendable {
   /// Returns a phrase such as `(Failover rule: majority, and 2 more changes)`.
   private static func summary(of commands: [Timed<Command>], in session: Session) -> String {
     guard let first = commands.first else { return "" }
-    let time = first.position.instant == .zero ? "" : " at \(secondsText(first.position.instant - .zero))"
     let others = commands.count > 1 ? ", and " + counted(commands.count - 1, "more change") : ""
+    return "(\(phrase(for: first, in: session))\(others))"
+  }
+
+  /// Describes a move and its time. For a setting that a later move replaces, it also says how long it lasts.
+  static func phrase(for move: Timed<Command>, in session: Session) -> String {
+    let start = move.position.instant
+    let time = start == .zero ? "" : " at \(secondsText(start - .zero))"
+    guard case .set(let name, let value) = move.content else {
+      return MoveSentence.predicate(of: move.content, in: session.world) + time
+    }
+    let changes = session.run.allMoves.filter { $0.content.settingName == name && $0.content != move.content }
+    let end = changes.map(\.position.instant).filter { $0 > start && $0 <= session.end }.min()
+    let limit = end.map { " until \(secondsText($0 - .zero))" } ?? ""
     let labels = session.world.labels
-    let change =
-      switch first.content {
-      case .set(let name, let value): "\(labels[.setting(name)]): \(labels.text(ofSetting: value))"
-      default: MoveSentence.predicate(of: first.content, in: session.world)
-      }
-    return "(\(change)\(time)\(others))"
+    return "\(labels[.setting(name)]): \(labels.text(ofSetting: value))\(time)\(limit)"
   }
 
   /// Where the runs diverge. A warning comes first, since a small window may have no room for the rest.

@@ -84,6 +84,9 @@ extension RunController {
     return scenarioFile == nil ? recordedScriptAuthor ?? .learner : .scenario
   }
 
+  /// The lesson's scenario, if the learner has changed its number of nodes.
+  var scenarioBeforeResizing: Scenario? { lesson?.lesson.scenario(resizedIn: session.run) }
+
   /// Who made the moves that are being played, and what the lesson calls its requests.
   var attribution: Attribution {
     let inherited = zip(attempts.inheritedMoves, session.branches.commands).prefix { $0 == $1 }

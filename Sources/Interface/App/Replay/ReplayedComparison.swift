@@ -55,8 +55,10 @@ extension ReplayedComparison {
   init(of original: ReplayedRun, with setting: Command, progress: (any ProgressReporting)?) {
     self.original = original
     var run = original.finished.run.copy(named: original.rerunNotice == nil ? "recorded" : "rerun")
+    let varied = run.varying(
+      setting, named: "changed", resizedFrom: original.play.controller.scenarioBeforeResizing)
     // The change can make a request take longer than the recording lasts.
-    var trial = Session(resuming: Session.makeReplay(of: run, named: "changed", with: setting))
+    var trial = Session(resuming: varied)
     let pending = trial.world.history.filter { $0.status == .pending }.map(\.number)
     for _ in 0..<100 where pending.contains(where: { trial.world.operation($0).status == .pending }) {
       trial.advance(by: .milliseconds(100))

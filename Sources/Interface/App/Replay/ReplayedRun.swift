@@ -150,13 +150,7 @@ struct ReplayedRun: ReplayedAttempt {
 
   /// The settings that the run could be repeated with. Programs would have to be running.
   var settings: [(name: String, moves: [Move])] {
-    guard !play.world.hasPrograms else { return [] }
-    var start = finished
-    start.seek(to: .zero)
-    let moves = LegalMoves(in: start)
-    return start.world.parameters.map {
-      ("\($0.label): \(start.world.labels.text(ofSetting: $0.value))", moves.moves(on: $0))
-    }.filter { !$0.1.isEmpty }
+    play.world.hasPrograms ? [] : SettingPicker.settings(in: finished)
   }
 
   /// Returns a recording that ends at the playhead. Someone else's run leaves its lesson behind.

@@ -1,6 +1,7 @@
 import Engine
 import Lessons
 import Panels
+import Sessions
 import Stage
 import TUI
 
@@ -11,6 +12,20 @@ struct SettingPicker: Sendable {
   private var selectedIndex = 0
 
   init(_ settings: [(name: String, moves: [Move])]) { self.settings = settings }
+
+  /// Returns a run's settings with their other values, each as of the moment at which a comparison varies it.
+  static func settings(in session: Session) -> [(name: String, moves: [Move])] {
+    var start = session
+    start.seek(to: .zero)
+    return start.world.parameters.compactMap { initial in
+      var moment = start
+      if let change = session.run.lastChange(to: initial.name) { moment.seek(to: change.position.instant) }
+      let setting = moment.world.parameters.first { $0.name == initial.name } ?? initial
+      let moves = LegalMoves(in: moment).moves(on: setting)
+      let change = Timed(Position(moment.now), Command.set(parameter: setting.name, to: setting.value))
+      return moves.isEmpty ? nil : (RunComparison.phrase(for: change, in: session), moves)
+    }
+  }
 
   /// Returns the change, once both have been chosen.
   mutating func handle(_ key: Key, in rect: Rect) -> Command? {

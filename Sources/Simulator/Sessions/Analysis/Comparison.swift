@@ -88,12 +88,22 @@ package struct Comparison: Sendable {
   /// Each of the other run's commands can match only once.
   private static func commands(of run: Run, missingFrom other: Run) -> [Timed<Command>] {
     func allCommands(in run: Run) -> [Timed<Command>] {
-      (run.scenario.nodeCountSetting.map { [Timed(.start, $0)] } ?? []) + run.allMoves
+      let moves = (run.scenario.nodeCountSetting.map { [Timed(.start, $0)] } ?? []) + run.allMoves
+      // A value that was replaced at once doesn't describe the run.
+      return moves.enumerated().filter { index, move in
+        move.content.kind != .set || !moves[(index + 1)...].contains(where: move.isAdjusted)
+      }.map(\.element)
     }
+    // With other nodes, the same moment has another count of events.
+    let isResized = run.scenario.roster != other.scenario.roster
     var others = allCommands(in: other)
     return allCommands(in: run).filter { command in
       let translation = [command].translated(from: run.scenario.roster, to: other.scenario.roster).first
-      guard let translation, let index = others.firstIndex(of: translation) else { return true }
+      let index = others.firstIndex {
+        $0.position.instant == command.position.instant && $0.content == translation?.content
+          && (isResized || $0.position == command.position)
+      }
+      guard let index else { return true }
       others.remove(at: index)
       return false
     }

@@ -1,6 +1,16 @@
 import Engine
 
 extension Scenario {
+  /// Returns whether a command changes the number of nodes, which takes a new run.
+  package func isResized(by command: Command) -> Bool {
+    system.schema.resized(roster, by: command).map { $0 != roster } ?? false
+  }
+
+  /// Returns the scenario with as many nodes as some commands call for.
+  package func resized(by commands: [Command]) -> Scenario {
+    commands.reduce(self) { $0.isResized(by: $1) ? $0.starting(with: $1) : $0 }
+  }
+
   /// The setting that gives the scenario's number of nodes, such as `set acceptors 5`, if there is one.
   package var nodeCountSetting: Command? {
     guard let parameter = system.schema.sizeParameter, let uncountedNodes = parameter.sizing?.uncountedNodes

@@ -398,11 +398,13 @@ package struct Session: Sendable {
   package func bookmark(named name: String) -> Run? { bookmarks.last { $0.name == name } }
 
   /// Returns a copy of `run` with `command` applied at the start, typically to replay the run with one
-  /// setting changed.
+  /// setting changed. The learner's own changes to that setting would override it, so they're left out.
   package static func makeReplay(of run: Run, named name: String, with command: Command) -> Run {
     let scenario = run.scenario.starting(with: command)
-    let commands = run.commands.removingInitialSettings(replacedBy: command)
-      .translated(from: run.scenario.roster, to: scenario.roster)
+    let commands = run.commands.filter {
+      command.kind != .set || $0.content.settingName != command.settingName
+    }
+    .translated(from: run.scenario.roster, to: scenario.roster)
     return Run(name: name, scenario: scenario, branches: Branches(commands: commands, end: run.end))
   }
 

@@ -29,8 +29,12 @@ struct WhatIfPlan {
   /// The moves after this time are dropped.
   private let cutoff: Instant
 
+  /// The scenario before a move changed its number of nodes, if one did.
+  private let original: Scenario?
+
   init(
-    _ episode: Story.Episode, breach: Problem?, of original: Run, at world: any World, tracker: StoryTracker
+    _ episode: Story.Episode, breach: Problem?, of whole: Run, resizedFrom original: Scenario?,
+    at world: any World, tracker: StoryTracker
   ) {
     let concerns = tracker.concerns
     let start = episode.span.lowerBound
@@ -46,9 +50,10 @@ struct WhatIfPlan {
     span = start...concerns.lastSample(before: end + concerns.sampleInterval)
     let lastAnswer = span.upperBound + world.roster.maxOperationTime
     // A fix has to hold for as long as the run went on, and not merely put the breach off.
-    let run = original.droppingMoves(
+    let run = whole.droppingMoves(
       after: cutoff, endingAt: breach == nil ? lastAnswer : max(lastAnswer, limit))
     self.run = run
+    self.original = original
     self.cutoff = cutoff
     self.episode = episode
     self.breach = breach
@@ -62,6 +67,8 @@ struct WhatIfPlan {
     allInterventions = Intervention.all(in: run, toldBy: tracker) { move, entry in
       let kind = move.timed.content.kind
       if kind == .set, tracker.scriptAuthor == .lesson, move.index < run.scenario.script.count { return true }
+      // With no size to go back to, leaving the move out would only repeat the run.
+      if original == nil, run.isSized(by: move) { return true }
       return breach == nil && (entry.isSetup || kind == .request && !variesRequests)
     }
   }
@@ -144,10 +151,21 @@ struct WhatIfPlan {
         && refused.contains { $0.time == move.position.instant && $0.command == move.content }
       return omitted.contains(index) || wasRefused ? nil : move
     }
+    let restored = restoringSize(of: reduced)
     return WhatIf(
       kind: first.start < span.lowerBound ? .withoutEarlierMove : .withoutMove, title: title(without: first),
-      run: reduced, divergence: first.start,
+      run: restored ?? reduced, divergence: restored == nil ? first.start : .zero,
       setting: removed.count == 1 ? first.command.settingName : nil)
+  }
+
+  /// Returns a version with the nodes that its remaining moves call for, or nil if it already has those.
+  private func restoringSize(of reduced: Run) -> Run? {
+    guard var scenario = original else { return nil }
+    let omitted = run.scenario.script.filter { !reduced.scenario.script.contains($0) }
+      .translated(from: run.scenario.roster, to: scenario.roster)
+    scenario.script.removeAll { $0.position.instant > cutoff || omitted.contains($0) }
+    let restored = reduced.restarted(from: scenario)
+    return restored.scenario.roster == run.scenario.roster ? nil : restored
   }
 
   /// Returns the moves of some interventions, except for a repair that another fault still needs.
@@ -205,8 +223,9 @@ struct WhatIfPlan {
 
   /// Returns the value that a setting had until a move first changed it, which a lesson may have chosen.
   private func originalValue(of name: String) -> Value? {
+    if case .set(name, let count)? = original?.nodeCountSetting { return count }
     let change = interventions.first { $0.command.settingName == name }
-    let earlier = run.scenario.script.prefix {
+    let earlier = (original ?? run.scenario).script.prefix {
       $0 != change?.moves[0].timed && $0.position.instant <= change?.start ?? .zero
     }
     if case .set(_, let value)? = earlier.last(where: { $0.content.settingName == name })?.content {
@@ -320,6 +339,16 @@ extension World {
 extension Run {
   fileprivate var faultCount: Int {
     allMoves.count { ![.set, .request].contains($0.content.kind) }
+  }
+
+  /// Returns whether a move names a size that's built into the scenario.
+  fileprivate func isSized(by move: Intervention.Move) -> Bool {
+    let command = move.timed.content
+    guard let size = scenario.system.schema.sizeParameter, size.name == command.settingName else {
+      return false
+    }
+    let firstChange = commands.first { $0.content.settingName == size.name }
+    return size.isNodeCount || move.timed == firstChange && scenario.script.contains(Timed(.start, command))
   }
 
   /// Returns whether a setting has a value for the whole run.

@@ -132,7 +132,9 @@ enum WhyCommand: NamedCommand {
     guard episode.needsExplaining else { return nil }
     let breach = line.flatMap(story.problem(on:)).flatMap { $0.isBreach ? $0 : nil }
     return (
-      Explanation(of: episode, breach: breach, in: session.run, at: session.world, toldBy: tracker),
+      Explanation(
+        of: episode, breach: breach, in: session.run, resizedFrom: play.controller.scenarioBeforeResizing,
+        at: session.world, toldBy: tracker),
       session.now
     )
   }
