@@ -23,7 +23,7 @@ struct HeadlessReplay {
     let chosen = try onlyAttempt.map { try attemptIndex(numbered: $0, among: choices) }
     if recording.attempts == nil {
       let run = try requireRun(in: recording, at: path)
-      try report(run)
+      try report(run, at: recording.lesson)
     } else {
       try reportSitting(only: chosen)
     }
@@ -78,8 +78,8 @@ struct HeadlessReplay {
     }
     if replayed.hidesStory {
       printLine("The story is hidden, because it could give the answer away.")
-    } else if case .run(let run, _) = attempt.content {
-      try report(run)
+    } else if case .run(let run, let step) = attempt.content {
+      try report(run, at: step)
     } else if let record = (replayed as? ReplayedDrill)?.recorded {
       if let notice = replayed.rerunNotice { printLine(notice) }
       let drill = try withDrillErrors { try drills.caughtUp(with: record) }
@@ -109,16 +109,18 @@ struct HeadlessReplay {
     return world
   }
 
-  private func report(_ run: Run) throws {
+  private func report(_ run: Run, at step: StepReference?) throws {
     let (world, rerunNotice) = try replay(run)
     if let rerunNotice { printLine(rerunNotice) }
     let testFailure = rerunNotice == nil ? recording.testFailure : nil
     let author: StoryTracker.ScriptAuthor =
       recording.testFailure != nil ? .chaosTest : .init(of: run, in: recording)
+    let original = step.flatMap { try? library.lesson(at: $0) }?.scenario(resizedIn: run)
     RunReport(
       world: world, verdict: RunVerdict(of: world, requiresProgress: false), unreached: [],
       testFailure: testFailure,
-      story: RunStory(run: run, world: world, scriptAuthor: author, includesDetails: includesDetails)
+      story: RunStory(
+        run: run, world: world, scriptAuthor: author, includesDetails: includesDetails, original: original)
     ).print()
     if let truncation = Truncation(of: run, replayedAs: world) { throw failure(.unknown, truncation.summary) }
     if let reason = world.stopReason, testFailure == nil {
