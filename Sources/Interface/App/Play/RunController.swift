@@ -131,7 +131,7 @@ struct RunController: Sendable {
   mutating func simulatedTime(for elapsed: Duration) -> Duration? {
     if linger(for: elapsed) { return nil }
     if let constantSpeed { return clock.simulatedTime(for: elapsed, at: constantSpeed) }
-    return clock.simulatedTime(for: elapsed, in: session, plan: plan)
+    return clock.simulatedTime(for: elapsed, in: session, plan: plan).map { slowedForScene($0, in: elapsed) }
   }
 
   /// Plays a span of simulated time, pausing early at the end of the run or at an alert (a condition that the

@@ -15,6 +15,14 @@ extension RunController {
   /// A scene is only an illustration, so it gets a third of the time that a whole run would.
   var sceneLengthForPacing: Duration? { sceneStretch.map { ($0.upperBound - $0.lowerBound) * 3 } }
 
+  /// Limits the span that the automatic speed plays in some wall-clock time. Even with no message to slow
+  /// down for, a scene takes three seconds, or it would be over before anyone had looked.
+  func slowedForScene(_ span: Duration, in elapsed: Duration) -> Duration {
+    guard let stretch = sceneStretch else { return span }
+    return min(
+      span, max(.microseconds(1), (stretch.upperBound - stretch.lowerBound) * (elapsed / .seconds(3))))
+  }
+
   /// Plays the rest of the scene or, from its end, all of it again. Returns false if there's none to play.
   @discardableResult
   mutating func playScene() -> Bool {
