@@ -148,7 +148,9 @@ package struct VisibleRun {
   /// Returns what the lesson's pause is about.
   package func spotlight(of lesson: LessonRun) -> Spotlight {
     guard let pause = lesson.pause(in: truth) else { return Spotlight() }
-    return Spotlight(on: pause, in: world, dimsOthers: pauseMessage(of: lesson) != nil)
+    // The evidence for a win can be anywhere, and not only on the nodes that the pause names.
+    let isWon = lesson.goal != nil && lesson.taskState == .done
+    return Spotlight(on: pause, in: world, dimsOthers: !isWon && pauseMessage(of: lesson) != nil)
   }
 }
 
