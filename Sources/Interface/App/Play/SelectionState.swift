@@ -107,8 +107,20 @@ extension PlayScreen {
   /// The nodes and clients that menus list.
   var visibleNodes: [NodeID] { world.idsInUse.filter(selectableNodes.contains) }
 
-  /// The digit that selects each of the first nine.
-  var nodeNumbers: [NodeID: Int] { Dictionary(uniqueKeysWithValues: zip(selectableNodes, 1...9)) }
+  /// The digits that select up to nine of them. If the nodes' names differ only in a final digit, as in P0
+  /// to P7, each gets its own. A zero starts the run over, so P0 takes a spare one, as the clients do.
+  var nodeNumbers: [NodeID: Int] {
+    let ids = selectableNodes
+    var numbers: [NodeID: Int] = [:]
+    if Set(roster.nodes.map { $0.dropLast() }).count == 1 {
+      for id in ids where !roster.isClient(id) {
+        if let digit = Int(roster.name(id).suffix(1)), digit > 0 { numbers[id] = digit }
+      }
+    }
+    let spareDigits = (1...9).filter { !numbers.values.contains($0) }
+    for (id, digit) in zip(ids.filter { numbers[$0] == nil }, spareDigits) { numbers[id] = digit }
+    return numbers
+  }
 
   /// Returns the node that a second digit leads to. Typed quickly, 1 and 7 select n17.
   func node(completing digit: Int) -> NodeID? {
