@@ -82,8 +82,11 @@ struct LossLabelView {
     let others = wires.union(board.map.losses.map(\.cell)).subtracting([mark])
     // A message could come along any route while the label is there.
     let routes = board.options.isPaused ? [] : board.map.routeCells
+    // With only a space between them, two labels would read as one.
+    let labels = board.map.texts.filter { $0.text.contains(where: \.isLetter) }.map(\.area)
     return write(caption, at: beside + Spot.aboveAndBelow(mark), touching: mark, on: &board) {
       others.isDisjoint(with: $0.outset(by: 1).cells) && routes.isDisjoint(with: $0.cells)
+        && !$0.widened(by: 2).overlaps(anyOf: labels)
     }
   }
 
