@@ -181,8 +181,10 @@ private struct MembershipOverview {
 
   /// The time that's left before a member declares its oldest suspect dead.
   private func countdown(of member: SWIM.Member) -> Countdown? {
-    member.suspects.compactMap { Countdown("suspicion timeout", timer: .verdict($0), of: member.id, in: run) }
-      .min { $0.fraction < $1.fraction }
+    let timers = member.suspects.compactMap { run.timer(.verdict($0), of: member.id) }
+    guard let timer = timers.min(by: { $0.due < $1.due }) else { return nil }
+    let label = Caption("suspicion times out in", or: "times out in", "ends in", state: .muted)
+    return Countdown(label, timeLeft: timer.due - run.now, of: timer.due - timer.setAt)
   }
 
   /// Returns how long ago a member last changed its entry for another.
