@@ -96,7 +96,7 @@ private struct ShardLoads {
     var figure = MapFigure(
       sites: sites, links: links, remark: outage ?? explanation(hub: hub, shardCount: peers.count))
     figure.hub = hub
-    figure.requestName = run.system.fanout == .read ? "queries" : "new posts"
+    figure.requestName = run.system.fanout == .read ? "queries" : "one sample post"
     figure.tableTitle = "Load per shard"
     figure.legend = [Caption("message", state: .muted)]
     return figure

@@ -124,12 +124,7 @@ struct HubView {
     }
     for (index, spoke) in spokes.enumerated() {
       let y = y(ofSpoke: index)
-      guard let link = link(to: spoke.card.node) else {
-        if figure.requestName != nil {
-          board.label(Caption("not involved", state: .muted), at: spots(y: y), over: .nothing)
-        }
-        continue
-      }
+      guard let link = link(to: spoke.card.node) else { continue }
       guard let time = link.roundTrip.map(abbreviated), board.scene.canSend(from: link.from, to: link.to),
         board.scene.canSend(from: link.to, to: link.from)
       else { continue }
