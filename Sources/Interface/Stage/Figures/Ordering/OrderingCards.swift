@@ -66,6 +66,8 @@ struct OrderingCards {
     let roster = board.scene.roster
     // Wiring up a longer row would suggest that only neighbors can talk.
     let hasWires = !isCrowded && roster.nodes.count <= 2
+    // On a wire, an arrow for the last hop, often an acknowledgment, would seem to show which way data flows.
+    if hasWires { board.scene.lastDelivery = nil }
     for (index, left) in places.enumerated() {
       for (distance, right) in places[(index + 1)...].enumerated() {
         guard distance == 0, left.area.maxX < right.area.x else {
