@@ -173,6 +173,14 @@ struct TrueTimeRuler {
     return mark
   }
 
+  private func commitWait(of transaction: Transaction) -> TimeRuler.Period {
+    let wait = transaction.wait
+    return TimeRuler.Period(
+      from: wait.lowerBound, to: wait.upperBound,
+      Caption("T\(transaction.number) commit wait, \(abbreviated(wait.length))", or: "commit wait"),
+      state: transaction.isWaiting ? .waiting : .muted)
+  }
+
   /// Returns a region's lane, or nil if its clock doesn't matter because it leads no shard.
   private func lane(of site: Site) -> TimeRuler.Lane? {
     let id = site.node.id
@@ -189,6 +197,7 @@ struct TrueTimeRuler {
       : Card.Line("\(usesPlainWords ? "margin" : "ε =") \(abbreviated(site.epsilon))", state: .muted)
     var lane = TimeRuler.Lane(Card(id, [status, detail]))
     lane.marks = transactions.filter { $0.node == id && $0.wait.length == .zero }.map(mark)
+    lane.periods = transactions.filter { $0.node == id && $0.wait.length > .zero }.map(commitWait)
     guard site.node.condition != .down else { return lane }
     lane.clock = TimeRuler.Clock(uncertainty: site.epsilon, state: waiting == nil ? .normal : .waiting)
     lane.clock?.awaitedStamp = waiting?.stamp
@@ -208,15 +217,6 @@ struct TrueTimeRuler {
     let acknowledged = Card.Line(
       "\(history.receipts.count) acknowledged", or: "\(history.receipts.count) acked")
     var lane = TimeRuler.Lane(Card(app, [pending ?? acknowledged, pending == nil ? "" : acknowledged]))
-    for transaction in transactions where transaction.wait.length > .zero {
-      let name = "T\(transaction.number)"
-      lane.periods.append(
-        TimeRuler.Period(
-          from: transaction.wait.lowerBound, to: transaction.wait.upperBound,
-          Caption("\(name) commit wait, \(abbreviated(transaction.wait.length))", or: "commit wait"),
-          state: transaction.isWaiting ? .waiting : .muted,
-          knownTo: transaction.node))
-    }
     let clock = MonotonicClock(of: app, in: run)
     let replies = history.receipts.suffix(8).filter { reply in
       transactions.contains { $0.number == reply.transaction.number }

@@ -54,7 +54,7 @@ struct LaneView {
       if failure?.x == x { failure = nil }
       let isRaised = lane.periods.contains { $0.end == mark.time && self.isRaised($0) }
       let y = isRaised && mark.symbol == .failure ? raisedY : y
-      if y == row.trackY { periodIndices[x] = nil }
+      if y == barY { periodIndices[x] = nil }
       board.overwrite(String(mark.symbol.scalar), board.theme.style(mark.state), at: Point(x, y), as: .shape)
       board.reserve(Point(x, y))
       let labels = [mark.symbol.name] + (mark.label?.itemLabels ?? [])
@@ -71,12 +71,15 @@ struct LaneView {
     if let clock = lane.clock { drawReading(of: clock, on: &board) }
   }
 
-  /// The row for a countdown that runs during an outage.
+  /// The row for a period that would hide something on the track.
   private var raisedY: Int { y > row.area.y ? y - 1 : y + 1 }
+
+  /// The row for the periods' bars, which make way for a clock's interval.
+  private var barY: Int { hasLabelRows && lane.clock?.uncertainty != nil ? raisedY : y }
 
   /// Returns whether a period is a countdown that moves off the track, where it would hide an outage.
   private func isRaised(_ period: TimeRuler.Period) -> Bool {
-    hasLabelRows && period.texture == .thin
+    hasLabelRows && barY == y && period.texture == .thin
       && lane.outages.contains { $0.start < period.end && $0.end ?? ruler.now > period.start }
   }
 
@@ -139,14 +142,14 @@ struct LaneView {
         [nil, previous].contains(periodIndices[before]), period.texture != .thin, before != nowX
       {
         periodIndices[before] = nil
-        board.erase(Rect(cell: Point(before, y)))
+        board.erase(Rect(cell: Point(before, barY)))
       }
       for x in columns {
         periodIndices[x] = index
         guard x != nowX || columns.count == 1 else { continue }
         let future: Unicode.Scalar = period.texture == .thin ? "╌" : "░"
         let isDeadline = period.texture == .thin && x == scale.x(of: period.end).map { $0 - 1 }
-        board.put(x > nowX ? (isDeadline ? "┫" : future) : past, style, at: Point(x, y))
+        board.put(x > nowX ? (isDeadline ? "┫" : future) : past, style, at: Point(x, barY))
       }
     }
   }
@@ -159,7 +162,8 @@ struct LaneView {
     }
     guard let run = runs.max(by: { $0.count < $1.count }), let start = run.first else { return }
     board.offer(
-      .event, labeled: label.itemLabels, of: lane.node, at: Rect(x: start, y: y, width: run.count, height: 1))
+      .event, labeled: label.itemLabels, of: lane.node,
+      at: Rect(x: start, y: barY, width: run.count, height: 1))
     let style = board.theme.style(label.state == .normal ? period.state : label.state)
     if period.texture != .thin, let text = label.wording(fitting: run.count - 1) {
       // A short name goes at the very start, so that a row of them lines up.
@@ -168,11 +172,14 @@ struct LaneView {
       let isFilled = hasLabelRows && period.texture == .solid && start < nowX
       let span = Span(isPadded ? " \(text) " : text, style.adding(isFilled ? .reverse : .bold))
       let indent = isFilled || !isPadded ? 0 : (run.count - span.text.columns) / 2
-      board.write([span], at: Point(start + indent, y))
+      board.write([span], at: Point(start + indent, barY))
+    } else if barY != y {
+      let whole = (runs.first?.first ?? start)..<(runs.last?.last ?? start) + 1
+      labels.append(RulerLabel(caption: label, spots: spots(beside: whole, y: barY), style: style))
     } else if (hasLabelRows && label.text.columns > 3) || period.texture == .thin {
       let whole = start..<(runs.last?.last ?? start) + 1
       let along = period.texture == .thin ? [] : labelRows.flatMap { spots(along: whole, y: $0) }
-      let places = (ruler.hasInstantMessages ? spots(beside: whole) : []) + along + spots(around: whole)
+      let places = (ruler.hasInstantMessages ? spots(beside: whole, y: y) : []) + along + spots(around: whole)
       // A long label would reach over the next period.
       let caption = ruler.hasInstantMessages ? Caption(label.shortText) : label
       labels.append(RulerLabel(caption: caption, spots: places, style: style))
@@ -288,8 +295,8 @@ struct LaneView {
     return nearby[0] + nearby[1] + beside + nearby[2] + nearby[3]
   }
 
-  /// Returns the spots on the track before and after some columns, skipping the line that marks the present.
-  private func spots(beside columns: Range<Int>) -> [Spot] {
+  /// Returns the spots in a row before and after some columns, skipping the line that marks the present.
+  private func spots(beside columns: Range<Int>, y: Int) -> [Spot] {
     let before = Spot(columns.lowerBound - 2, y, .right)
     let after = Spot(
       (nowX - 1...nowX).contains(columns.upperBound) ? nowX + 2 : columns.upperBound + 1, y, .left)
@@ -307,7 +314,7 @@ struct LaneView {
 
   /// Returns a mark's spots on the track. The labels of marks that touch must still read in order of time.
   private func spotsInOrder(beside mark: TimeRuler.Mark, at x: Int) -> [Spot] {
-    let sides = spots(beside: x..<x + 1)
+    let sides = spots(beside: x..<x + 1, y: y)
     let touching = lane.marks.filter { other in
       other.label != nil && scale.x(ofEventAt: other.time).map { abs($0 - x) <= 1 } == true
     }
