@@ -87,12 +87,16 @@ extension Shop {
       let safeLength = lengths.sorted(by: >)[1]
       let end = copies.map { $0?.storage.log.count ?? 0 }.max() ?? 0
       let window = ReplicaTable.window(ofLogLength: end, committed: safeLength)
+      // Where the logs have diverged, two different orders at one position would look like copies.
+      let fork = zip(copies, lengths).filter { $0?.storage.log.count ?? 0 > $1 }.map(\.1).min() ?? end
       let rows = shard.indices.map { index -> ReplicaTable.Row in
         guard let copy = copies[index] else { return ReplicaTable.Row(Card(shard[index]), cells: []) }
         let log = copy.storage.log
         let cells = window.filter { $0 < log.count }.map { offset -> ReplicaTable.Cell? in
           let state: State = offset >= lengths[index] ? .bad : offset < safeLength ? .good : .waiting
-          return ReplicaTable.Cell(Caption(label(log[offset]), state: state), isSettled: state == .good)
+          let fate = offset < lengths[index] ? "new" : "lost"
+          let text = offset < fork ? label(log[offset]) : fate
+          return ReplicaTable.Cell(Caption(text, state: state), isSettled: state == .good)
         }
         let role = Card.Line(
           copy.isPrimary ? "primary" : "replica", state: copy.isPrimary ? .strong : .normal)
