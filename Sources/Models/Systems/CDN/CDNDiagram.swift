@@ -179,6 +179,9 @@ private struct Delivery {
         "\(percent)% cache hits", or: "\(percent)% hits", state: Self.state(ofHitRatio: percent))
     case .wait:
       guard !isFlooded, let wait = site.audience.medianWait else { return nil }
+      // The median counts only the viewers who got a video, so it says nothing about an outage.
+      let longestWait = site.oldestArrival.map { run.monotonicTime(at: node) - $0 } ?? .zero
+      guard longestWait < wait + .milliseconds(500) else { return nil }
       let text = abbreviated(wait)
       return Card.Line(
         Caption("median wait \(text)", or: "wait \(text)", text, state: Self.state(ofWait: wait)))
