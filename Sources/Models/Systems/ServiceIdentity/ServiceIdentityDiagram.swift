@@ -43,8 +43,6 @@ extension ServiceIdentity: MultiPicture {
       role.id.index < run.roster.nodes.count ? run.latestProcess(at: role.id) : nil
     }
 
-    private var stolenCards: [User] { service(.recs)?.stolenCards ?? [] }
-
     /// Whether the intruder has called billing itself, which no honest service but profile does.
     private var callsBillingDirectly: Bool {
       run.latestOperations.contains { operation in
@@ -62,11 +60,9 @@ extension ServiceIdentity: MultiPicture {
     }
 
     var headlines: [Headline] {
-      let count = stolenCards.count
+      let count = service(.recs).map { $0.stolenCards.count + $0.stolenMovies.count } ?? 0
       return [
-        Headline(
-          count: count, "credit card", "stolen",
-          state: count > 0 ? .bad : .normal),
+        Headline(count: count, "private record", "stolen", state: count > 0 ? .bad : .normal),
         Headline(
           count: checks.count, "check", "on each call", detail: checks.joined(separator: ", "),
           state: run.system.checkLevel == .scoped ? .normal : .waiting),

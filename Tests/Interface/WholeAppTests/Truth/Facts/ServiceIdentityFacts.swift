@@ -5,7 +5,7 @@ import Engine
 extension ServiceIdentity: Audited {
   static var facts: [Fact] {
     [
-      Fact("{n} credit card|cards stolen", .total, equals: { Set($0.thefts.map { $0.words[3].text }).count }),
+      Fact("{n} private record|records stolen", .total, equals: { $0.stolenRecordCount }),
       Fact("{n} check|checks on each call", .lasting) { said, evidence in
         let levels = ["nothing", "caller", "token", "scoped"]
         let endpointCount = evidence.global("endpoints") == .bool(true) ? 1 : 0
@@ -40,6 +40,7 @@ extension ServiceIdentity: Audited {
         "op recs ask profile card ben", "wait 1s",
       ],
       ["set workload off", "set check caller", "op recs ask billing card ben", "wait 1s"],
+      ["set workload off", "set check caller", "op recs ask profile movies ben", "wait 1s"],
       ["set workload off", "set endpoints on", "op recs ask profile card ana", "wait 1s"],
       ["set workload off", "clock profile +9s", "op gateway account ana", "wait 1s"],
     ]
@@ -52,6 +53,14 @@ extension Evidence {
     world.history.filter {
       $0.kind == "ask" && $0.words[2].text == "card" && $0.output?.unquotedText.first?.isNumber == true
     }
+  }
+
+  /// How many different cards and lists of movies the intruder has asked for and received.
+  fileprivate var stolenRecordCount: Int {
+    let movies = world.history.filter {
+      $0.kind == "ask" && ["Alien", "Up"].contains($0.output?.unquotedText)
+    }
+    return Set((thefts + movies).map { [$0.words[2].text, $0.words[3].text] }).count
   }
 
   /// Returns whether some service's latest denial was for this reason.
