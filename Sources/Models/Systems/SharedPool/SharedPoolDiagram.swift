@@ -4,11 +4,14 @@ import Figures
 extension SharedPool: MultiPicture {
   enum PictureOption: String, CaseIterable {
     case noWaiting = "no-waiting"
+    /// Draws each tenant's share as an area, instead of with its initial.
+    case shaded
   }
 
   static func diagram(of run: Simulation<Self>, as picture: OnlyPicture, options: [PictureOption]) -> Diagram
   {
-    let moment = Moment(run: run, showsWaiting: !options.contains(.noWaiting))
+    let moment = Moment(
+      run: run, showsWaiting: !options.contains(.noWaiting), isShaded: options.contains(.shaded))
     return Diagram(headlines: moment.headlines, moment.flow, messages: .routine)
   }
 
@@ -17,6 +20,9 @@ extension SharedPool: MultiPicture {
     @Boxed var run: Simulation<SharedPool>
     /// Whether to show latencies and the queue. A page that's only about who uses the servers doesn't.
     let showsWaiting: Bool
+    let isShaded: Bool
+
+    private static let shades: [Character] = ["▒", "░", "█"]
 
     /// A larger pool is drawn to scale.
     private static let maxChartRows = 9
@@ -30,9 +36,10 @@ extension SharedPool: MultiPicture {
       p99 >= .seconds(1) ? .bad : p99 >= .milliseconds(250) ? .waiting : .normal
     }
 
-    /// A tenant's initial in its own color, which marks its jobs in the queue and on the servers.
+    /// A tenant's initial or shade in its own color, which marks its jobs in the queue and on the servers.
     private func mark(of tenant: NodeID) -> Mark {
-      Mark(.identity(tenant.index * 2 + 1), symbol: run.roster.name(tenant).first ?? "?")
+      let shade = isShaded ? Self.shades.dropFirst(tenant.index).first : nil
+      return Mark(.identity(tenant.index * 2 + 1), symbol: shade ?? run.roster.name(tenant).first ?? "?")
     }
 
     var headlines: [Headline] {
