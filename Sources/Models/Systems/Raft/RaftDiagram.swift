@@ -145,7 +145,7 @@ extension RaftSystem {
       return Diagram(headlines: [overview.writes], overview.clusterWithoutTerms, messages: plain)
     case .election where options.contains(.plainWords):
       let plain = MessageCaptions(caption: plainCaption)
-      return Diagram(headlines: [overview.leadership], overview.cluster, messages: plain)
+      return Diagram(headlines: [overview.leadership], overview.clusterWithValues, messages: plain)
     case .election:
       return Diagram(headlines: [overview.leadership], overview.cluster, messages: captions)
     case .logs:

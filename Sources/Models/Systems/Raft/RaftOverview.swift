@@ -31,6 +31,11 @@ struct RaftOverview<S: RaftSystem> {
     leader.membership.hasQuorum { run.canReplicate(from: leader.id, to: $0) }
   }
 
+  private func hasHeardFromQuorum(_ leader: Server) -> Bool {
+    let peers = leader.responsivePeers
+    return leader.membership.hasQuorum { $0 == leader.id || peers.contains($0) }
+  }
+
   private func backlog(of leader: Server) -> Int {
     leader.disk.log.count - commits.count(in: leader.disk.log)
   }
@@ -143,7 +148,11 @@ struct RaftOverview<S: RaftSystem> {
         return Remark(caption, about: leader.id)
       }
       guard isRunning(leader), !reachesQuorum(leader) else { return nil }
-      let caption = Caption("No majority, can't commit", or: "No majority", state: .waiting)
+      // Until a leader misses some replies, its card still says that a majority replied.
+      let caption =
+        hasHeardFromQuorum(leader)
+        ? Caption("Has since lost its majority", or: "Majority since lost", "Lost majority", state: .waiting)
+        : Caption("No majority, can't commit", or: "No majority", state: .waiting)
       return Remark(caption, about: leader.id)
     }
     let lineCount = isSendingSlow || S.Request.changesMembership ? 3 : 2
@@ -159,6 +168,17 @@ struct RaftOverview<S: RaftSystem> {
     for index in cluster.nodes.indices {
       cluster.nodes[index].card.tag = nil
       cluster.nodes[index].card.countdown = nil
+    }
+    return cluster
+  }
+
+  /// The cluster with each server's latest write in place of its routine status, for a picture with no logs.
+  var clusterWithValues: Cluster {
+    var cluster = cluster
+    for server in servers where cluster.nodes[server.id.index].card.lines.last?.caption.state == .muted {
+      guard let value = server.disk.log.entries.last?.command?.input?.unquotedText else { continue }
+      cluster.nodes[server.id.index].card.lines.removeLast()
+      cluster.nodes[server.id.index].card.lines.append(Card.Line("stored \"\(value)\"", or: "stored it"))
     }
     return cluster
   }
@@ -244,7 +264,7 @@ struct RaftOverview<S: RaftSystem> {
   /// can't know whom it would reach now.
   private func details(of leader: Server) -> [Card.Line] {
     let peers = leader.responsivePeers
-    guard leader.membership.hasQuorum(where: { $0 == leader.id || peers.contains($0) }) else {
+    guard hasHeardFromQuorum(leader) else {
       let names = peers.isEmpty ? "nobody" : "only " + peers.map(name).joined(separator: ", ")
       let count = peers.isEmpty ? "none" : "only \(peers.count)"
       return [Card.Line(Caption("\(names) replied", or: "\(count) replied", "few acks", state: .waiting))]

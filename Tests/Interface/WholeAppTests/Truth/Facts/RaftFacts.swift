@@ -54,6 +54,7 @@ extension Raft: Audited {
         $0.counts == [$1.reach(of: $0.nodes[0]).count, $1.nodes.count]
       },
       Fact("{node} no majority can't commit") { $1.reach(of: $0.nodes[0]).count < $1.majority },
+      Fact("{node} has since lost its majority") { $1.reach(of: $0.nodes[0]).count < $1.majority },
       Fact("{node} stale still thinks it leads") { $1.isReplaced($0.nodes[0]) },
       Fact("{node} leader a majority replied") { said, evidence in
         let repliers = evidence.repliers(to: said.nodes[0], inLastRounds: 3)
@@ -170,6 +171,7 @@ extension RaftReconfig: Audited {
           && 2 * said.counts[0] <= said.counts[1] && said.counts[1] <= evidence.nodes.count
       },
       Fact("{node} no majority can't commit") { !$1.reachesItsVoters($0.nodes[0]) },
+      Fact("{node} has since lost its majority") { !$1.reachesItsVoters($0.nodes[0]) },
       Fact("{n} voting server|servers") { said, evidence in
         let newestTerm = evidence.leaders.map(evidence.term).max()
         return evidence.leaders.contains { leader in
