@@ -1,0 +1,80 @@
+import Engine
+import Figures
+import Lessons
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+@testable import Stage
+
+/// Whether a page's picture lets its evidence be seen, in ways that a `visible` fence can't express.
+@Suite struct LessonEvidenceTests {
+  private func open(_ id: String, step: String) throws -> PlayScreen {
+    let path = try #require(TextScenes.lessonPaths.first { $0.hasSuffix("-\(id)") })
+    var play = PlayScreen(try TextScenes.lesson(path), step: step, isPreview: true)
+    while play.isLoadingPanels { play.refreshPanels() }
+    return play
+  }
+
+  private func board(of play: PlayScreen) throws -> Board {
+    let diagram = try #require(play.world.declaredDiagram(picture: play.controller.picture))
+    let pane = StagePane(
+      diagram, scene: Scene(play.world), theme: Theme(), options: play.context.stageOptions)
+    return pane.backdrop(in: Rect(Size(80, 32))).board
+  }
+
+  @Test(arguments: [
+    ("clock-skew", "stamps", "│◄─"), ("cap-theorem", "overlap", "lost cut"),
+    ("data-locality", "hybrid", "not involved"), ("cdns", "expired", "wait 10 ms"),
+    ("design-your-own", "unshipped", "(buy)"),
+  ])
+  func `a picture doesn't contradict its page`(lesson: String, step: String, mistake: String) throws {
+    let play = try open(lesson, step: step)
+    for text in [Golden.text(play.renderScreen()), Golden.text(try board(of: play).canvas)] {
+      #expect(!text.contains(mistake), "netsplit learn \(lesson) --step \(step)\n\(text)")
+    }
+  }
+
+  @Test func `a leader that was just cut off doesn't both have and lack a majority`() throws {
+    var play = try open("electing-a-leader", step: "stall")
+    _ = play.run(line: "partition n1 n2 | rest")
+    let text = Golden.text(play.renderScreen())
+    #expect(text.contains("since lost") && !text.contains("No majority"), "\(text)")
+  }
+
+  @Test func `a pause at a win dims nothing`() throws {
+    var play = try open("cap-theorem", step: "theft")
+    _ = play.run(line: "partition n3 shop | rest")
+    for _ in 0..<10 where !play.controller.isSolved {
+      play.controller.isPlaying = true
+      play.advance(by: .seconds(5))
+    }
+    let pause = try #require(play.lesson?.pause(in: play.session))
+    #expect(play.context.stageOptions.spotlight == Spotlight(on: pause, in: play.world, dimsOthers: false))
+  }
+
+  @Test func `a scene with only routine messages lasts long enough to watch`() throws {
+    var play = try open("caching", step: "pattern")
+    play.controller.playScene()
+    for _ in 0..<50 { play.tick(.milliseconds(50)) }
+    #expect(play.controller.isPlaying)
+    for _ in 0..<50 { play.tick(.milliseconds(50)) }
+    #expect(!play.controller.isPlaying)
+  }
+
+  @Test func `a commit wait is on its leader's lane`() throws {
+    var play = try PlayScreen.free("truetime")
+    for line in ["set workload off", "op app chain y x", "seek 1s"] { _ = play.run(line: line) }
+    let diagram = play.world.declaredDiagram(picture: PictureChoice("clock-uncertainty"))
+    let lanes = try #require(diagram?.figures.first as? TimeRuler).lanes.filter { !$0.periods.isEmpty }
+    #expect(lanes.map { play.roster.name($0.node) }.sorted() == ["east", "west"])
+  }
+
+  @Test func `a digit selects the process that has it in its name`() throws {
+    var play = try PlayScreen.free("elections")
+    _ = play.update(.character("4"))
+    #expect(play.selection?.node.map(play.roster.name) == "P4")
+    #expect(Set(play.nodeNumbers.values).count == play.roster.count)
+  }
+}
