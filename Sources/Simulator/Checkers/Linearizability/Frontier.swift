@@ -181,6 +181,10 @@ struct Frontier: Equatable, Sendable {
     from start: Configuration, _ action: Register.Action, isReadOnly: Bool,
     into successors: inout [Configuration]
   ) -> Bool {
+    // Identical writes can swap places, so the others may as well come later. Trying every subset of them
+    // took over 10 s for a burst of 200.
+    let areAllAlike = pendingUpdates.allSatisfy { $0.isResultKnown && $0.action == action }
+    let updates = areAllAlike ? [] : pendingUpdates
     var level = [start]
     var visited = OrderedSet([start])
     while !level.isEmpty {
@@ -192,7 +196,7 @@ struct Frontier: Equatable, Sendable {
           successors.append(successor)
           if isReadOnly { continue }
         }
-        for update in pendingUpdates {
+        for update in updates {
           guard let successor = linearizing(update, in: configuration), visited.append(successor).inserted
           else {
             continue
