@@ -222,7 +222,7 @@ struct LearnCommand: ParsableCommand {
       return
     }
     do {
-      try app.open(lesson: lesson, step: step)
+      try app.followLink(to: lesson, step: step)
     } catch let error as LessonFileError {
       if case .unknownStep = error { throw ExitStatus.usage.error(error.lines.joined(separator: "\n")) }
       guard case .unknownLesson = error else { throw ExitCode(error.report().rawValue) }

@@ -82,7 +82,9 @@ struct KeyPromise {
     case "show me": return after.isShowingSolution
     case "stop": return after.demonstration == nil
     case "next", "finish", "answer", "give up and skip this task": return turnedPage
-    case "break it": return after.lesson == nil && after.session.now == before.session.now
+    case "break it": return after.lesson == nil && after.session.now <= before.session.now
+    case "jump to any step of this lesson": return after.overlay?.isDialog == true && !turnedPage
+    case "return": return after.lesson?.isLooking != true
     case "lesson": return after.lesson != nil
     case "continue", "skip ahead":
       return turnedPage || after.isAnimating || after.session.now > before.session.now

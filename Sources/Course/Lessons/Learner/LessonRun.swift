@@ -14,6 +14,8 @@ package struct LessonRun: Sendable {
   /// Whether to show every page and paragraph even after a skipped task, so that an author can proofread.
   package let isPreview: Bool
   package private(set) var isFinished = false
+  /// Whether the learner came to look something up, rather than to go on from their place.
+  package var beganAsLook = false
 
   let outline: LessonOutline
   /// The maximum number of events in one run.
@@ -34,9 +36,6 @@ package struct LessonRun: Sendable {
     outline = LessonOutline(lesson)
     stepState = StepState(0, of: lesson)
   }
-
-  /// Creates a fresh session for a lesson.
-  package static func makeSession(for lesson: Lesson) -> Session { Session(lesson.scenario) }
 
   /// Restores the answers and goals that were saved for this lesson, except those that it no longer has.
   package mutating func restore(_ progress: CourseProgress) {

@@ -4,6 +4,9 @@ import Sessions
 
 /// The read-only queries on a learner's visit to a lesson. The UI draws the lesson from these.
 extension LessonRun {
+  /// Creates a fresh session for a lesson.
+  package static func makeSession(for lesson: Lesson) -> Session { Session(lesson.scenario) }
+
   // MARK: Position
 
   package var stepIndex: Int { stepState.index }
@@ -136,7 +139,14 @@ extension LessonRun {
   }
 
   /// Whether an assignment keeps the learner on this page until they reach its goal.
-  var isGoalRequired: Bool {
+  var isGoalRequired: Bool { isGoalRequired(on: page) }
+
+  /// The index of the last step that the learner may jump to. A required goal closes the ones after it.
+  package var lastOpenStep: Int {
+    outline.entries.first { isGoalRequired(on: $0.page) }?.position.step ?? lesson.steps.count - 1
+  }
+
+  private func isGoalRequired(on page: Page) -> Bool {
     lesson.withholdsSolutions && !tasks.isCompleted(page)
       && lesson.gradedGoals.contains { $0.id == page.goalID }
   }
@@ -326,6 +336,8 @@ extension LessonRun {
 
   // MARK: Results
 
+  /// Whether the visit leaves the learner's place and progress alone. Reaching a goal makes it count.
+  package var isLooking: Bool { beganAsLook && reachedGoals.isEmpty }
   /// The ids of the goals reached during this visit.
   package var reachedGoals: [String] { tasks.reachedGoals }
   /// The keys under which to save the goals and replays that were completed during this visit.
@@ -345,9 +357,12 @@ extension LessonRun {
     return entry.map { lesson.steps[$0.position.step].id }
   }
   /// Whether the lesson counts as done, rather than only read: the learner reached every goal.
-  package var isSolved: Bool { isFinished && unsolvedStep == nil }
+  package var isSolved: Bool { isFinished && !isLooking && unsolvedStep == nil }
   /// How a finished lesson ended, in a few words.
-  package var verdict: String { isSolved ? "Lesson done" : "Read, but not solved" }
+  package var verdict: String {
+    if isLooking { return "Just looking" }
+    return isSolved ? "Lesson done" : "Read, but not solved"
+  }
 
   /// The learner's commands and claims (statements about the run), for evaluating conditions. The
   /// reached goals are left out; `learnerStateWithGoals` includes them.

@@ -92,7 +92,9 @@ indirect enum CommandOutcome: Sendable {
       // In a lesson, a second row would take the timeline's place, just when it's needed.
       let line = StatusLine(text: text, hint: detail)
       return play.lesson == nil ? StatusLine(text: line.fullText) : line
-    case .stalled(let text): return StatusLine(text: play.playhead.stopReason ?? text)
+    case .stalled(let text):
+      let advice = DetourOutlook(play)?.requestAdvice.map { " \($0)" } ?? ""
+      return StatusLine(text: play.playhead.stopReason ?? text + advice)
     // The status line explains why the learner's answer is right, so append to it. In plain mode, the
     // page announces the goal.
     case .goalReached(byAnswer: true):

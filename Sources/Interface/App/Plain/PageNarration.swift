@@ -6,7 +6,6 @@ import Sessions
 /// Describes a lesson's page, or what has changed on it, as paragraphs for plain mode.
 struct PageNarration: Sendable {
   private static let afterRunInstructions = "Press Enter to continue, or rewind with seek -1s or step back."
-  private static let closingInstructions = "Press Enter to quit, or type previous to go back."
 
   let view: LessonView
   private var stepIndex = 0
@@ -17,6 +16,11 @@ struct PageNarration: Sendable {
   private var canSkip = false
   private var hasMoves = false
   private var hasSceneToPlay = false
+  private var isLooking = false
+
+  private var closingInstructions: String {
+    "Press Enter to \(isLooking ? "stop looking" : "quit"), or type previous to go back."
+  }
 
   /// Narrates a page that isn't part of a lesson, such as a review question.
   init(_ view: LessonView) { self.view = view }
@@ -32,6 +36,7 @@ struct PageNarration: Sendable {
     self.view = view
     score = run.score(in: session)
     origin = run.origin(in: session)
+    isLooking = run.isLooking
     canSkip = run.canSkip
     // There's no story to read out while a prediction is open or a fault is hidden.
     hasSceneToPlay = run.page.scene != nil && run.sceneStart != nil && !run.isPrediction && !run.hidesStory
@@ -154,13 +159,13 @@ struct PageNarration: Sendable {
     output += view.deeperTitles.map { "Go deeper: \($0)" }
     output += view.challengeTitles.map { "Extra challenge: \($0)" }
     if let next = view.nextLessonTitle { output.append("Next in the course: \(next)") }
-    return output + [Self.closingInstructions]
+    return output + [closingInstructions]
   }
 
   /// What the last page leaves out of the recap.
   var restOfRecap: [String] {
     Array(ReferenceCard(title: "", lines: view.restOfRecap).paragraphs.dropFirst())
-      + ["", Self.closingInstructions]
+      + ["", closingInstructions]
   }
 
   // MARK: Changes

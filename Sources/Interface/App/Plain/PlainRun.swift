@@ -45,9 +45,13 @@ package struct PlainRun {
   }
 
   package mutating func respond(to line: String) -> [String] {
-    let wasDetour = app.play?.isDetour
-    let output = update { $0.handle(line, in: &$1) }
-    guard let isDetour = app.play?.isDetour, isDetour != wasDetour else { return output }
+    var leavesRun = false
+    let output = update { transcript, play in
+      let requests = transcript.handle(line, in: &play)
+      leavesRun = requests.contains(where: \.switchesRun)
+      return requests
+    }
+    guard leavesRun, !isOver, app.screens.depth == 1, let isDetour = app.play?.isDetour else { return output }
     transcript = Transcript(commands: commands)
     recordingPath = nil
     let opening = output + start()
@@ -108,6 +112,16 @@ package struct PlainRun {
   }
 }
 
+extension Request {
+  /// Whether it can put another run on the screen, which then has to be introduced.
+  fileprivate var switchesRun: Bool {
+    switch self {
+    case .detour, .look, .openMenu: true
+    default: false
+    }
+  }
+}
+
 /// Where the learner left an unfinished lesson.
 private struct ResumePoint {
   let lessonID: String
@@ -116,7 +130,7 @@ private struct ResumePoint {
   let stepCount: Int
 
   init?(_ run: LessonRun) {
-    guard !run.isFinished, run.challenge == nil else { return nil }
+    guard !run.isFinished, !run.isLooking, run.challenge == nil else { return nil }
     lessonID = run.lesson.header.id
     stepID = run.step.id
     stepNumber = run.stepIndex + 1

@@ -43,8 +43,13 @@ struct Transcript: Sendable {
     output.append(lesson.lesson.header.title)
     output.append(
       "Type one command or key per line: help lists them, status shows the current state, and quit exits.")
-    if lesson.stepIndex > 0 { output.append("Resuming where you left off. Type previous to go back.") }
-    if let notice = play.resumeNotice { output.append(notice) }
+    if lesson.stepIndex > 0, !lesson.isLooking {
+      output.append("Resuming where you left off. Type previous to go back.")
+    }
+    if let notice = play.resumeNotice.take() { output.append(notice) }
+    if lesson.isLooking, play.course.nextLesson?.request == .openMenu {
+      output.append("Type q to go back to where you were.")
+    }
     describePage(in: play)
   }
 
@@ -82,7 +87,7 @@ struct Transcript: Sendable {
     }
     if play.isFreePlay {
       continueFreePlay(&play, didSubmit: didSubmit, didEdit: play.session.generation != generation)
-      return requests.compactMap { $0 == .openMenu && play.isDetour ? $0 : adaptToFreePlay($0) }
+      return requests.compactMap { adapt($0, toFreePlay: play) }
     }
     continueLesson(&play, didSubmit: didSubmit)
     // Plain mode covers one lesson at a time, and its last page says how to open the next.
@@ -126,9 +131,10 @@ struct Transcript: Sendable {
 
   private mutating func startFreePlay(_ play: inout PlayScreen) {
     // A detour opens playing only if it began with a move, which the status describes.
+    let rewind = play.controller.source.rewindNotice.map { $0 + " " } ?? ""
     let detourOpening =
       play.controller.isPlaying
-      ? "\(play.status) Type play to see what follows" : "You can make any move here"
+      ? "\(play.status) Type play to see what follows" : "\(rewind)You can make any move here"
     play.controller.isPlaying = false
     // The nodes have no state to describe until they've booted.
     if play.session.now == .zero { play.advance(by: .zero, maxEvents: play.controller.eventBudget) }
@@ -180,9 +186,15 @@ struct Transcript: Sendable {
   }
 
   /// There's no menu to go back to, so leaving quits, and choosing a challenge mustn't cost the run.
-  private mutating func adaptToFreePlay(_ request: Request) -> Request? {
-    guard case .openLesson(let id, _) = request else { return request == .openMenu ? .quit : request }
-    output += ["To take that challenge, quit and run:", commands.challenge(id)]
+  private mutating func adapt(_ request: Request, toFreePlay play: PlayScreen) -> Request? {
+    if request == .openMenu, !play.isDetour { return .quit }
+    guard case .openLesson(let id, _) = request else { return request }
+    if play.isDetour, id == play.controller.source.page?.lesson { return .openMenu }
+    if play.course.challenges.contains(where: { $0.challenge.id == id }) {
+      output += ["To take that challenge, quit and run:", commands.challenge(id)]
+    } else {
+      output += ["To take that lesson, quit and run:", commands.lesson(id)]
+    }
     return nil
   }
 

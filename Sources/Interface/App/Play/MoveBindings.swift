@@ -230,7 +230,7 @@ struct MoveBindings {
 }
 
 extension Command.Kind {
-  fileprivate var actsOnMessages: Bool { [.drop, .duplicate, .hold, .release, .deliver].contains(self) }
+  var actsOnMessages: Bool { [.drop, .duplicate, .hold, .release, .deliver].contains(self) }
 }
 
 extension PlayScreen {

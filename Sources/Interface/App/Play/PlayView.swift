@@ -74,6 +74,9 @@ struct PlayView {
     case .title:
       var bar = RunTitle(controller: play.controller).bar(now: context.now, theme: theme)
       bar.isPlaying = play.isAnimating
+      if !play.controller.isReplay, ContentsCommand.refusal(in: play) == nil {
+        bar.stepKey = Key(ContentsCommand.key)
+      }
       if let preload = play.activePreload { bar.notices.append(preparationNotice(preload.fraction)) }
       bar.isSolved = play.controller.isSolved && !play.isAnimating
       bar.draw(on: &canvas, in: rect)

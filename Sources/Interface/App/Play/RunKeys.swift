@@ -76,6 +76,11 @@ struct RunKeys {
     return hasSeveral ? ("up down", "setting") : ("left right", "change")
   }
 
+  private var leaveLabel: String {
+    if play.lesson?.isLooking == true, play.course.nextLesson?.request == .openMenu { return "return" }
+    return play.isDetour ? "lesson" : "leave"
+  }
+
   /// The core keys, most important first.
   private var footer: [KeyHint] {
     // Both labels have the same width, so that the keys after them hold still.
@@ -84,7 +89,7 @@ struct RunKeys {
     if play.controller.mode.isComparing { return [run, step, ("tab", "other run"), ("esc", "close")] }
     if let demonstration = play.demonstration { return demonstration.footer }
     let select = ("left up down right", "select")
-    let leave = ("q", play.isDetour ? "lesson" : "leave")
+    let leave = ("q", leaveLabel)
     let retry = [("z", "undo"), ("0", "start over")]
     if play.isExplaining {
       let close: [KeyHint] = play.lesson == nil ? [("esc", "whole story")] : []

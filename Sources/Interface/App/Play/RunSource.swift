@@ -7,6 +7,8 @@ struct RunSource: Sendable {
   var scriptAuthor = StoryTracker.ScriptAuthor.learner
   /// The lesson's page on which it began, if any.
   var page: PageOrigin?
+  /// What to say if it opened at an earlier moment than that page showed.
+  var rewindNotice: String?
 }
 
 extension RunSource {

@@ -43,10 +43,9 @@ package struct App {
     let autosaver = Autosaver(files: files, library: library)
     self.autosaver = autosaver
     notice = joinedNotices(autosaver.startupProblem, problem)
-    var menu = Launcher(
+    let menu = Launcher(
       files: files, library: library, drills: drills, progress: autosaver.progress, settings: settings
-    ).firstMenu
-    if let notice { menu.status = notice }
+    ).firstMenu(notice: notice)
     screens = ScreenStack(menu, glossary: TermLookup(library))
   }
 
@@ -72,7 +71,13 @@ package struct App {
 
   /// Opens a lesson at a step. The default is the step where the learner left off, or else the first.
   package mutating func open(lesson name: String, step: String? = nil) throws {
+    if step == nil, let launch = waitingLessons.pop(to: name) { return show(launch) }
     load(try launcher.lesson(name, step: step, keepsMoves: review?.challenge == nil))
+  }
+
+  /// Does the same, but never costs the learner a place that they have at another step.
+  package mutating func followLink(to lesson: String, step: String?) throws {
+    if let step { load(try launcher.link(to: lesson, step: step)) } else { try open(lesson: lesson) }
   }
 
   /// Opens a system for free play, already running under its background workload.
@@ -168,8 +173,7 @@ package struct App {
     _ = startJob { progress in
       job(progress).map { (run: $0, origin: $0.wayBack?(progress)) }
     } then: { app, launches in
-      if let origin = launches?.origin { app.waitingLessons.push(origin) }
-      if let run = launches?.run { app.show(run) }
+      if let launches { app.show(launches.run, over: launches.origin) }
       return .proceed
     }
   }
@@ -182,23 +186,27 @@ package struct App {
 
   /// Does the same for any run, and then makes a move in it.
   private mutating func visit(_ loader: @escaping Launcher.Loader, making move: DetourMove? = nil) {
-    guard let origin = play.flatMap({ Launch(returningTo: $0, savedBy: autosaver) }) else { return }
+    let origin = play.flatMap { Launch(returningTo: $0, savedBy: autosaver) }
     _ = startJob(loader) { app, launch in
-      app.waitingLessons.push(origin)
-      app.show(launch)
-      app.report("Press q to go back to where you were.")
-      return move.map { app.updatePlay($0.make) } ?? .proceed
+      app.show(launch, over: origin)
+      return app.updatePlay { $0.beginVisit(with: move) }
     }
   }
 
-  private mutating func show(_ launch: Launch) {
+  private mutating func look(at id: String, step: String) throws {
+    if waitingLessons.isLatest(id, step: step), let launch = waitingLessons.pop() { return show(launch) }
+    let loader = try launcher.look(at: id, step: step)
+    // One look replaces another, so that it never takes more than one key to get back.
+    if play?.lesson?.isLooking == true { load(loader) } else { visit(loader) }
+  }
+
+  private mutating func show(_ launch: Launch, over origin: Launch? = nil) {
     close()
+    if let origin { waitingLessons.push(origin) }
     invalidateFrame()
-    var play = launcher.placeInCourse(launch.play, on: menu.track)
-    if let notice, case .newFile? = launch.destination { play.status = notice }
-    play.applyDefaults(from: settings)
+    var play = launcher.screen(for: launch, on: menu.track, notice: notice)
     autosaver.start(&play, recordingTo: launch.destination, isTakeover: launch.isTakeover)
-    if let title = waitingLessons.latestTitle { play.course.nextLesson = (.openMenu, "Back to \"\(title)\"") }
+    play.course.nextLesson = waitingLessons.wayBack ?? play.course.nextLesson
     screens.show(run: play)
     if launch.destination != nil { save() }
   }
@@ -236,7 +244,9 @@ package struct App {
     if let requests = screens.preempt(key, asksBeforeQuitting: files.seat != nil, jobs: &jobs) {
       return perform(requests)
     }
-    if isBusy { return updateWhileBusy(key) }
+    if isBusy {
+      return screens.updateWhileBusy(key, on: size, jobs: &jobs).map { finishUpdate($0) } ?? .proceed
+    }
     // Shortcuts are mapped to Latin letters so that they work on any layout. Text is left as typed.
     guard let latinKey = screens.isEditingText ? key : keyboard.translate(key) else {
       report("\(key) isn't a shortcut. Switch the keyboard to Latin letters (English).")
@@ -254,20 +264,6 @@ package struct App {
     var canvas = Canvas(size)
     draw(on: &canvas)
     return canvas.key(at: point)
-  }
-
-  private mutating func updateWhileBusy(_ key: Key) -> LoopStep {
-    let hasLongTask = backgroundScreen?.hasLongTask == true
-    guard jobs.isSlow || hasLongTask, jobs.isCanceled(by: key, isTyping: screens.isEditingText) else {
-      jobs.enqueue(key)
-      return .proceed
-    }
-    let notice = jobs.cancelWithQueuedKeys()
-    if key != .escape, backgroundScreen?.isAlwaysWorking == true { jobs.enqueue(key) }
-    defer { if let notice { report("\(screen.status) \(notice)") } }
-    if hasLongTask { return finishUpdate(screens.top.update(key, on: size)) }
-    screens.jobWasCanceled()
-    return .proceed
   }
 
   // MARK: Updating the screen
@@ -348,6 +344,9 @@ package struct App {
     // Going through the wrapper's property would claim all of `self`, including the screens.
     _autosaver.wrappedValue.save(&screens, isPreview: isAuthoring)
     if screens.depth > 1 { screens.update(Review.self) { [lesson = play?.lesson] in $0.observe(lesson) } }
+    guard let run = play?.lesson, waitingLessons.dropVisit(replacedBy: run) else { return }
+    let next = waitingLessons.wayBack ?? launcher.offer(after: run.lesson.header.id, on: menu.track)
+    screens.update(PlayScreen.self) { $0.course.nextLesson = next }
   }
 
   // MARK: Jobs
@@ -421,10 +420,10 @@ package struct App {
     case .suspend where files.seat != nil: report("To take a break, just close this window.")
     case .suspend: return .suspend
     case .openMenu: return leaveScreen()
-    case .openLesson(let id, let step): try open(lesson: id, step: step)
+    case .openLesson(let id, let step): try followLink(to: id, step: step)
+    case .look(let id, let step): try look(at: id, step: step)
     case .visitLesson(let id): try visit(lesson: id)
-    case .detour(let move):
-      if let play { visit(launcher.detour(from: play, plays: move != nil), making: move) }
+    case .detour(let move): if let play { visit(launcher.detour(from: play, for: move), making: move) }
     case .openRecap(let id):
       guard let recap = ReferenceCard(recapOf: try library.lesson(id)) else { break }
       screens.update(Menu.self) { [size, theme] in $0.show(recap, of: id, on: size, theme: theme) }

@@ -15,11 +15,13 @@ struct Launch: Sendable {
 }
 
 extension Launch {
-  /// Prepares to come back to a lesson later, paused and in the same recording. Fails in free play.
+  /// Prepares to come back to a run later, paused and in the same recording. Fails for a drill's run.
   init?(returningTo play: PlayScreen, savedBy autosaver: Autosaver) {
     let holdsPlace = autosaver.tracker.holdsPlace
-    guard let id = play.lesson?.lesson.header.id else { return nil }
-    let name = holdsPlace ? LessonSittings.takeoverName(for: id) : id
+    guard !play.isPartOfDrill else { return nil }
+    var name = play.lesson?.lesson.header.id ?? play.session.scenario.system.name
+    if holdsPlace { name = LessonSittings.takeoverName(for: name) }
+    if play.lesson?.isLooking == true { name = LessonSittings.lookName(for: name) }
     let isOwn = play.controller.attempts.inheritedMoves.isEmpty
     let destination = autosaver.recorder.destinationOnReturn(named: name, isOwn: isOwn)
     self.init(play: play, destination: destination, isTakeover: holdsPlace)
@@ -89,7 +91,7 @@ struct Launcher {
   }
 
   /// The menu at startup, which offers to resume the last run.
-  var firstMenu: Menu {
+  func firstMenu(notice: String?) -> Menu {
     var menu = menu
     if let lastSitting { menu.offerResume(lastSitting, library: library, progress: progress) }
     if library.coursework == nil,
@@ -104,6 +106,7 @@ struct Launcher {
         menu.open(.classwork)
       }
     }
+    if let notice { menu.status = notice }
     return menu
   }
 
@@ -131,17 +134,25 @@ struct Launcher {
     }
   }
 
-  /// The newest recording or, if that's only a detour from a lesson, the one with the learner's place in it.
+  /// The newest recording or, if that's only a side trip in a lesson, the one with the learner's place in it.
   private var lastSitting: UserFiles.RecordingEntry? {
     guard let newest = files.listRecordings().first else { return nil }
     guard let id = RecordingSummary(reading: newest.path)?.lesson else { return newest }
     let sittings = LessonSittings(lesson: id, files: files, library: library)
-    return sittings.isTakeover(newest)
+    return sittings.isSideTrip(newest)
       ? sittings.latest(endingAt: progress.currentStep(in: id))?.file : newest
   }
 
   private var drillStandings: [DrillStanding] {
     DrillStanding.all(in: drills, history: progress.drills, files: files, coursework: library.coursework)
+  }
+
+  /// Returns a launch's run as it goes on the screen. A new one opens with the notice about files, if any.
+  func screen(for launch: Launch, on track: CourseOutline.Track, notice: String?) -> PlayScreen {
+    var play = placeInCourse(launch.play, on: track)
+    if let notice, case .newFile? = launch.destination { play.status = notice }
+    play.applyDefaults(from: settings)
+    return play
   }
 
   /// Returns a run that knows its challenges, and what follows its lesson.
@@ -154,14 +165,17 @@ struct Launcher {
     play.course.deeperLessons = deeperIDs.compactMap { id in library.title(of: id).map { (id, $0) } }
     // A preview doesn't lead on to another lesson.
     guard play.authoring == nil, let id = play.lesson?.lesson.header.id else { return play }
-    play.course.nextLesson = library.nextOffer(after: id, progress: progress, on: track)
-    // The last lesson is a guided interview, so it leads on to one without a guide.
-    if play.course.nextLesson?.request == .review(.final),
-      let brief = drillStandings.first(where: { $0.id.kind == .interview && !$0.isTried })
-    {
-      play.course.nextLesson = (.openDrill(.latest(brief.id)), brief.subject.title)
-    }
+    play.course.nextLesson = offer(after: id, on: track)
     return play
+  }
+
+  func offer(after id: String, on track: CourseOutline.Track) -> (request: Request, title: String)? {
+    let next = library.nextOffer(after: id, progress: progress, on: track)
+    // The last lesson is a guided interview, so it leads on to one without a guide.
+    guard next?.request == .review(.final),
+      let brief = drillStandings.first(where: { $0.id.kind == .interview && !$0.isTried })
+    else { return next }
+    return (.openDrill(.latest(brief.id)), brief.subject.title)
   }
 
   /// Prepares a lesson at a step. The default is the step where the learner left off, or else the first.
@@ -192,6 +206,34 @@ struct Launcher {
     }
   }
 
+  /// Prepares a look at a step, or at the goal that an assignment requires before it.
+  func look(at name: String, step: String) throws -> Loader {
+    let lesson = try library.lesson(library.currentID(of: name, step: step))
+    var run = LessonRun(lesson)
+    run.restore(progress)
+    run.beganAsLook = true
+    let wanted = try lesson.step(named: step).id
+    let openSteps = lesson.steps[...run.lastOpenStep].map(\.id)
+    return { [run] job in
+      job.start("Opening \(lesson.header.title)")
+      let isOpen = openSteps.contains(wanted)
+      var play = PlayScreen(run, LessonRun.makeSession(for: lesson), step: isOpen ? wanted : openSteps.last)
+      play.announce(
+        isOpen ? "Just looking. Your place moves only if you solve a goal." : ContentsCommand.closedNotice)
+      return Launch(play: play, destination: .newFile(named: LessonSittings.lookName(for: lesson.header.id)))
+    }
+  }
+
+  /// Prepares the step that a link names. It's only a look if the learner has a place elsewhere to lose.
+  func link(to name: String, step: String) throws -> Loader {
+    let id = library.currentID(of: name, step: step)
+    guard let saved = progress.currentStep(in: id), try saved != library.lesson(id).step(named: step).id
+    else {
+      return try lesson(name, step: step, keepsMoves: false)
+    }
+    return try look(at: name, step: step)
+  }
+
   /// Prepares to continue a recording where it stopped. Returns nil if it can only be watched, because it's
   /// damaged or needs the learner's program.
   func recording(at path: String) -> Loader? {
@@ -214,10 +256,10 @@ struct Launcher {
   /// Prepares a lesson at the page that free play began on, or at the learner's place if that has moved.
   private func lesson(returningTo origin: PageOrigin) -> Loader? {
     let id = library.currentID(of: origin.lesson, step: origin.step)
-    let step = progress.state(of: id) == .done && progress.currentStep(in: id) == nil ? origin.step : nil
-    guard library.title(of: id) != nil, let open = try? lesson(id, step: step, keepsMoves: true) else {
-      return nil
-    }
+    let hasPlace = progress.currentStep(in: id) != nil
+    guard library.title(of: id) != nil,
+      let open = try? hasPlace ? lesson(id, step: nil, keepsMoves: true) : look(at: id, step: origin.step)
+    else { return nil }
     return { job in
       var launch = open(job)
       if let lesson = launch.play.lesson, lesson.step.id == origin.step, lesson.pageIndex != origin.page,
@@ -260,20 +302,23 @@ struct Launcher {
     }
   }
 
-  /// Prepares to take over a lesson's run at its playhead, in free play and with the same picture.
-  func detour(from page: PlayScreen, plays: Bool) -> Loader {
+  /// Prepares to take over a lesson's run, in free play and with the same picture.
+  func detour(from page: PlayScreen, for move: DetourMove?) -> Loader {
     { [library, progress] job in
       job.start("Opening this page in free play")
-      let run = page.session.runUpToPlayhead(named: "main")
+      let start = DetourStart(from: page, for: move)
+      let watched = start.run.scenario == page.session.scenario ? page.controller : nil
       var recording = Recording()
       recording.origin = PageOrigin(leaving: page)
       let isSolution = page.lesson?.origin(in: page.session) == .solution
       var launch = Resumption(
-        of: run, in: recording, watched: page.controller, library: library, progress: progress, job: job
+        of: start.run, in: recording, watched: watched, library: library, progress: progress, job: job
       )
       .launch(isOwn: !isSolution && page.controller.attempts.inheritedMoves.isEmpty)
       ViewState(of: page).apply(to: &launch.play)
-      launch.play.controller.isPlaying = plays
+      start.selectServer(in: &launch.play)
+      launch.play.controller.source.rewindNotice = start.notice
+      launch.play.controller.isPlaying = move?.isMadeAtOnce == true
       return launch
     }
   }

@@ -65,6 +65,21 @@ struct ScreenStack {
     push(play)
   }
 
+  /// Queues a key, unless it cancels the work. Returns the screen's requests if the key was delivered.
+  mutating func updateWhileBusy(_ key: Key, on size: Size, jobs: inout JobRunner) -> [Request]? {
+    let hasLongTask = (top as? any BackgroundScreen)?.hasLongTask == true
+    guard jobs.isSlow || hasLongTask, jobs.isCanceled(by: key, isTyping: isEditingText) else {
+      jobs.enqueue(key)
+      return nil
+    }
+    let notice = jobs.cancelWithQueuedKeys()
+    if key != .escape, (top as? any BackgroundScreen)?.isAlwaysWorking == true { jobs.enqueue(key) }
+    defer { if let notice { top.status += " \(notice)" } }
+    if hasLongTask { return top.update(key, on: size) }
+    jobWasCanceled()
+    return nil
+  }
+
   /// Shows a screen over the current one.
   mutating func push(_ screen: any Screen) {
     update(Menu.self) { $0.closePreviews() }

@@ -13,16 +13,21 @@ struct LessonSittings: Sendable {
   /// Returns what to name a recording that began by taking over a replay of a lesson.
   static func takeoverName(for lesson: String) -> String { "\(lesson)-takeover" }
 
-  func isTakeover(_ file: UserFiles.RecordingEntry) -> Bool {
-    ids.contains { file.name.hasPrefix(Self.takeoverName(for: $0) + "-") }
+  static func lookName(for lesson: String) -> String { "\(lesson)-look" }
+
+  /// Returns whether a sitting began away from the learner's place, as a takeover or a look.
+  func isSideTrip(_ file: UserFiles.RecordingEntry) -> Bool {
+    (ids.map(Self.takeoverName) + ids.map(Self.lookName)).contains { file.name.hasPrefix($0 + "-") }
   }
 
   /// Returns the latest sitting, provided that it ended at the learner's saved step. A challenge has no saved
-  /// step. A takeover counts only if it's what brought them there.
+  /// step. A side trip counts only if it's what brought them there.
   func latest(endingAt step: String?) -> (file: UserFiles.RecordingEntry, recording: Recording)? {
     let candidates = files.listRecordings().filter { file in ids.contains { file.name.hasPrefix($0 + "-") } }
-    let takeovers = step == nil ? [] : candidates.filter(isTakeover)
-    for group in [candidates.filter { !isTakeover($0) }, takeovers] {
+    let sideTrips = candidates.filter {
+      step != nil && isSideTrip($0) && RecordingSummary(reading: $0.path)?.step == step
+    }
+    for group in [candidates.filter { !isSideTrip($0) }, sideTrips] {
       guard let file = group.first(where: { ids.contains(RecordingSummary(reading: $0.path)?.lesson ?? "") }),
         let (recording, _) = try? files.readRecording(file.path, systems: library.systems),
         step == nil || recording.lesson?.step == step

@@ -37,6 +37,7 @@ struct ProgressTracker {
   /// Saves the learner's position in a lesson, and any answers and goals since the last call.
   mutating func record(_ run: LessonRun) -> String? {
     if run.challenge != nil { return recordWin(in: run) }
+    if run.isLooking { return nil }
     let id = run.lesson.header.id
     if holdsPlace, isPastSavedStep(run) { holdsPlace = false }
     var changes = holdsPlace ? [] : positionChanges(in: run)

@@ -215,7 +215,8 @@ struct Recorder {
 extension RunController {
   /// Whether anything has happened that's worth recording.
   var hasActivity: Bool {
-    session.end > .zero || !session.branches.commands.isEmpty || lesson?.stepIndex ?? 0 > 0
+    if let lesson, lesson.isLooking { return lesson.goal != nil && !session.branches.commands.isEmpty }
+    return session.end > .zero || !session.branches.commands.isEmpty || lesson?.stepIndex ?? 0 > 0
   }
 
   /// Adds a line to the recording that says how far the run has been played.

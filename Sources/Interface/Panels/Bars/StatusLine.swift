@@ -50,6 +50,15 @@ package struct StatusLine: Sendable {
     return line
   }
 
+  /// Returns the line with the same change to each of its wordings, now and as the playhead moves.
+  package func reworded(_ change: @escaping @Sendable (String) -> String) -> StatusLine {
+    var line = self
+    line.text = change(text)
+    line.textBesideStory = textBesideStory.map(change)
+    if let currentText { line.currentText = { currentText($0).map(change) } }
+    return line
+  }
+
   /// Returns the line with a warning in front, which stays even if the story says the rest.
   package func prefixed(with warning: String) -> StatusLine {
     var line = self

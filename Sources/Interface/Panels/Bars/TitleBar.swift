@@ -12,6 +12,9 @@ package struct TitleBar: Pane {
   /// The lesson's current step, counting from 1, or nil outside a lesson.
   package var step: (number: Int, count: Int)?
 
+  /// What a click on the step presses.
+  package var stepKey: Key?
+
   /// Facts that change what the screen means, such as `n3's view`. They're the last thing to be dropped.
   package var notices: [String] = []
 
@@ -49,6 +52,10 @@ package struct TitleBar: Pane {
     let trailingX = max(rect.x + 1, rect.maxX - 1 - Self.width(of: trailing))
     canvas.withClip(to: rect) { canvas in
       let end = canvas.write(leading, at: Point(rect.x + 1, rect.y), width: trailingX - rect.x - 3)
+      if let stepKey {
+        let start = rect.x + 1 + leading[0].text.columns + 2
+        canvas.addButton(stepKey, in: Rect(x: start, y: rect.y, width: max(0, end - start), height: 1))
+      }
       let rule = Rect(x: end + 2, y: rect.y, width: trailingX - end - 4, height: 1)
       canvas.fill(rule, with: Cell("─", theme.style(.faint)))
       canvas.write(trailing, at: Point(trailingX, rect.y), width: rect.maxX - 1 - trailingX)

@@ -91,11 +91,12 @@ package struct PickerPane: Pane {
         canvas[Point(rect.x, y)] = Cell(theme.glyph(.selection), highlight)
         canvas.moveCursor(to: Point(rect.x, y))
       }
-      let number = index < 9 ? "\(index + 1)" : " "
+      // Only the first nine numbers are keys.
+      let numberStyle = theme.style(index < 9 ? .focusedFrame : .muted)
       let maxTitleWidth = row.detail.isEmpty ? rect.width - 6 : titleWidth
       canvas.write(
         [
-          Span("\(number)  ", highlight ?? theme.style(.focusedFrame)),
+          Span("\(index + 1)".padded(to: 3), highlight ?? numberStyle),
           Span(row.title.truncated(to: maxTitleWidth).padded(to: titleWidth) + "  ", highlight ?? .plain),
           Span(row.detail, highlight ?? theme.style(.muted)),
         ], at: Point(rect.x + 2, y), width: rect.width - 3)

@@ -33,9 +33,9 @@ import Testing
     let command: Comment = "netsplit learn \(id) --step \(page.lesson?.step.id ?? ""), and then c and q"
     try app.press(keys: "c")
     let free = try #require(app.play)
-    #expect(free.isDetour && free.session.now == page.session.now, command)
+    #expect(free.isDetour && free.session.now <= page.session.now, command)
     #expect(free.controller.picture == page.controller.picture, command)
-    #expect(free.session.branches.commands.count == page.session.movesSoFar.count + 1, command)
+    #expect(free.session.branches.commands.last?.content.kind == .crash, command)
     app.tick(.milliseconds(300))
     _ = app.frame(Size(80, 24))
     try app.press(keys: "W")
@@ -52,6 +52,63 @@ import Testing
   func `every lesson can be broken`(_ id: String) throws {
     guard Sample.includes(.each(id)) else { return }
     try checkDetour(in: id)
+  }
+
+  /// Opens a step, and lets its scene play to the end.
+  private func app(at step: String, of id: String) throws -> App {
+    var app = home.app()
+    try app.open(lesson: id, step: step)
+    _ = app.updatePlay { play in
+      play.controller.finishScene()
+      return []
+    }
+    return app
+  }
+
+  @Test(arguments: [("timeouts", "call", "c"), ("cap-theorem", "overlap", "P 2 c space")])
+  func `a crash comes in time to fail the page's request`(id: String, step: String, keys: String) throws {
+    var app = try app(at: step, of: id)
+    let shown = try #require(app.play?.world.history.last)
+    try app.press(keys: keys)
+    for _ in 0..<600 where app.isAnimating { app.tick(.milliseconds(100)) }
+    let broken = try #require(app.play?.world.history.last)
+    #expect(shown.status == .ok && broken.number == shown.number && ![.ok, .pending].contains(broken.status))
+  }
+
+  @Test(arguments: [("why-distribute", "crowd"), ("chaos-engineering", "steady")])
+  func `the default victim is a running server`(id: String, step: String) throws {
+    var app = try app(at: step, of: id)
+    try app.press(keys: "c")
+    let play = try #require(app.play)
+    let victim = try #require(play.selection?.node)
+    #expect(play.world.condition(of: victim) == .down)
+    #expect(!["users", "viewers", "profile"].contains(play.roster.name(victim)))
+  }
+
+  @Test func `a primary that's aimed at is still the primary, and a repair has its fault`() throws {
+    var app = try app(at: "verdict", of: "split-brain")
+    let end = try #require(app.play?.session.now)
+    try app.press(keys: "2 P")
+    #expect(app.play?.world.nodes[1].inspection?.tone == .strong && app.play?.world.operationCount == 0)
+    try app.press(keys: "q h")
+    #expect(app.play?.session.now == end && app.play?.session.movesSoFar.last?.content == .fault(.heal))
+  }
+
+  @Test func `the status says when the script will override a fault`() throws {
+    var app = try app(at: "verdict", of: "split-brain")
+    _ = app.updatePlay { $0.run(line: "partition n3 | rest", isTyped: true) }
+    #expect(app.play?.status.contains("1.000") == true)
+  }
+
+  @Test func `reopening the lesson from free play leaves no older place to fall back to`() throws {
+    var app = try app(at: "verdict", of: "split-brain")
+    try app.press(keys: "P")
+    _ = app.perform([.openLesson("split-brain", step: nil)])
+    _ = app.updatePlay { $0.run(line: "previous") }
+    let step = app.play?.lesson?.step.id
+    try app.press(keys: "q")
+    #expect(
+      app.isInMenu && step != "verdict" && app.autosaver.progress.currentStep(in: "split-brain") == step)
   }
 
   @Test func `it's refused wherever it could give an answer away`() throws {

@@ -1,21 +1,48 @@
 import Engine
 import Lessons
+import Panels
 import TUI
 
 /// The move with which a learner leaves a lesson's page for free play.
 package enum DetourMove: Equatable, Sendable {
   case key(Key)
   case typed(Command)
+  /// `PlainRun` presses the key itself, since it has to read out any menu that opens.
+  case plainKey(Key)
 
-  func make(in play: inout PlayScreen) -> [Request] {
-    switch self {
-    case .key(let key): play.update(key)
-    case .typed(let command): play.perform(SubmitCommand(command, startsClock: true))
-    }
+  var isMadeAtOnce: Bool { if case .plainKey = self { false } else { true } }
+
+  /// Whether it acts on a fault or a message, which wouldn't be there at an earlier moment.
+  var needsThisMoment: Bool {
+    let kind: Command.Kind? =
+      switch self {
+      case .key(let key), .plainKey(let key): MoveKey.faults.first { Key($0) == key }?.kinds.first
+      case .typed(let command): command.kind
+      }
+    return kind.map { $0.isRepair || $0.actsOnMessages } == true
   }
 }
 
-/// Opens free play at the moment that a lesson's page shows. Leaving it returns to the page as it was.
+extension PlayScreen {
+  /// Makes the move that the learner came for, or else tells them the way back.
+  mutating func beginVisit(with move: DetourMove?) -> [Request] {
+    let requests: [Request]
+    switch move {
+    case .key(let key): requests = update(key)
+    case .typed(let command): requests = perform(SubmitCommand(command, startsClock: true))
+    case .plainKey, nil:
+      let notice = lesson?.isLooking == true ? resumeNotice : controller.source.rewindNotice
+      status = notice.map { "\($0) Press q to go back." } ?? "Press q to go back to where you were."
+      return []
+    }
+    if let notice = controller.source.rewindNotice {
+      show(.status(statusLine.reworded { "\(notice) \($0)" }))
+    }
+    return requests
+  }
+}
+
+/// Opens free play on the run that a lesson's page shows. Leaving it returns to the page as it was.
 struct DetourCommand: SimpleCommand {
   static let name = "break"
   static let key = "P"
@@ -32,8 +59,7 @@ struct DetourCommand: SimpleCommand {
     guard play.lesson != nil, !play.takesMoves, play.controller.refusal(traits: []) == nil,
       MoveKey.faults.contains(where: { Key($0) == key })
     else { return nil }
-    // `PlainRun` presses the key itself, since it has to read out any menu that opens.
-    move = play.hasScreen ? .key(key) : nil
+    move = play.hasScreen ? .key(key) : .plainKey(key)
   }
 
   /// Fails unless the command is a fault, on a lesson's page of explanation.

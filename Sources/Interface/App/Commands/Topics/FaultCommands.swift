@@ -52,7 +52,12 @@ struct SubmitCommand: UserCommand {
       play.advance(by: .microseconds(1))
     }
     if !wasPlaying, play.controller.isPlaying { play.timeSinceRequest = .zero }
-    return outcome
+    guard case .fault(let fault) = command, case .status(let line) = outcome,
+      let remark = DetourOutlook(play)?.remark(on: fault)
+    else { return outcome }
+    var extended = line.reworded { "\($0) \(remark)" }
+    extended.textBesideStory = remark
+    return .status(extended)
   }
 }
 

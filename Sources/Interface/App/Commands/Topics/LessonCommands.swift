@@ -9,7 +9,7 @@ extension CommandTopic {
   static let lesson = CommandTopic([
     ConfirmCommand.self, NextCommand.self, PreviousCommand.self, PagingKeys.self, AnswerCommand.self,
     HintCommand.self, SkipCommand.self, DefineCommand.self, RestOfRecapCommand.self, DetourCommand.self,
-    OpenMenuCommand.self,
+    ContentsCommand.self, OpenMenuCommand.self,
   ])
 }
 
@@ -116,7 +116,8 @@ struct PreviousCommand: SimpleCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     let isAtStart = play.lesson.map { $0.stepIndex == 0 && $0.pageIndex == 0 && !$0.isFinished } ?? false
     play.turnPage { $0.previousPage(in: &$1) }
-    return isAtStart ? .message("This is the first page. Press q for the menu.") : nil
+    let exit = play.course.nextLesson?.request == .openMenu ? "to go back" : "for the menu"
+    return isAtStart ? .message("This is the first page. Press q \(exit).") : nil
   }
 }
 

@@ -1,0 +1,51 @@
+import Engine
+import Figures
+import Lessons
+import Sessions
+
+/// What the rest of a page's script has in store, so that a fault that does nothing doesn't look harmless.
+struct DetourOutlook {
+  private let play: PlayScreen
+  private let upcoming: [Timed<Command>]
+
+  /// Fails unless it's free play that began on a page. No single node knows the script, either.
+  init?(_ play: PlayScreen) {
+    guard play.isDetour, play.controller.audience == .everyone else { return nil }
+    self.play = play
+    upcoming = play.session.scenario.script.filter { $0.position.instant > play.session.now }
+  }
+
+  /// Returns why a fault that was just made may come to nothing, if there's a reason.
+  func remark(on fault: Fault) -> String? {
+    if let time = cancellation(of: fault) {
+      return "The page's script overrides this at \(timestampText(time)) s."
+    }
+    return isOutOfRequests ? requestAdvice.map { "No more requests are scripted. \($0)" } : nil
+  }
+
+  /// Names the key that sends a request, if there is one.
+  var requestAdvice: String? {
+    RequestRow(play, legalMoves: play.controller.legalMoves).moves.first.map {
+      "\(play.hasScreen ? "Press" : "Type") \($0.key) to send a request."
+    }
+  }
+
+  /// Returns when the script repairs or replaces a fault.
+  func cancellation(of fault: Fault) -> Instant? {
+    var ledger = FaultLedger()
+    ledger.record(fault, as: 0, at: play.session.now, in: play.world)
+    guard !ledger.entries.isEmpty else { return nil }
+    for (number, command) in zip(1..., upcoming) {
+      guard case .fault(let later) = command.content, later != fault else { continue }
+      ledger.record(later, as: number, at: command.position.instant, in: play.world)
+      if ledger.entries[0].endingMove != nil { return ledger.entries[0].end }
+    }
+    return nil
+  }
+
+  private var isOutOfRequests: Bool {
+    let hasOwnLoad = play.session.scenario.hasWorkload || play.world.playground.keepsWorkload
+    return !hasOwnLoad && !upcoming.contains { $0.content.kind == .request }
+      && !play.world.history.contains { $0.status == .pending }
+  }
+}
