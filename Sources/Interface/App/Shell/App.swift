@@ -203,7 +203,8 @@ package struct App {
   private mutating func show(_ launch: Launch, over origin: Launch? = nil) {
     close()
     if let origin { waitingLessons.push(origin) }
-    invalidateFrame()
+    // The last run's labels of lost messages would otherwise carry over.
+    frameCache = FrameCache()
     var play = launcher.screen(for: launch, on: menu.track, notice: notice)
     autosaver.start(&play, recordingTo: launch.destination, isTakeover: launch.isTakeover)
     play.course.nextLesson = waitingLessons.wayBack ?? play.course.nextLesson

@@ -41,7 +41,9 @@ import Testing
     try app.press(keys: "W")
     #expect(app.play?.isExplaining == true, command)
     try app.press(keys: "q")
-    #expect(app.frame(Size(80, 24)).rows == frame && app.autosaver.progress == progress, command)
+    let changes = zip(frame, app.frame(Size(80, 24)).rows).filter { $0 != $1 }
+    #expect(changes.isEmpty, "\(command): \(changes)")
+    #expect(app.autosaver.progress == progress, command)
   }
 
   @Test func `a page opens in free play with the move made, and comes back as it was`() throws {
