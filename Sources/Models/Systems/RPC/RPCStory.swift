@@ -117,7 +117,7 @@ extension RPC: Narrated {
       case .dropsSome: "While \(fault.clause), any lost message cost \(name) a whole timeout."
       case .holds, .dropsAll:
         "No payment could get a response, because \(fault.clause). "
-          + "\(name) couldn't tell why, and could only retry."
+          + "\(name) couldn't tell why, and could only retry or give up."
       }
     return Symptom(
       sentence, now: fault.isOutage ? "No payment can get a response." : nil, about: [NodeID(0), client],

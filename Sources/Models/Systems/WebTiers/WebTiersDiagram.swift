@@ -200,7 +200,7 @@ extension WebTiers: MultiPicture {
       else { return [] }
       let name = run.roster.name(node)
       let arrivals = run.arrivalRate(at: node)
-      let subject = saturated.count > 1 ? "\(saturated.count) servers are saturated: \(name)" : name
+      let subject = saturated.count > 1 ? "\(name) is furthest behind: it" : name
       let text =
         arrivals > machine.capacity && isArrivalRateCurrent(at: node)
         ? "\(subject) gets \(arrivals) req/s but can only serve \(machine.capacity)"
