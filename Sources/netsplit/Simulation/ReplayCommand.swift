@@ -67,7 +67,9 @@ struct ReplayCommand: ParsableCommand {
       throw ExitStatus.usage.error(
         "--at \(Position(time).text): attempt \(index + 1) runs from 0s to \(Position(end).text)")
     }
-    return ReplayMoment(attempt: index, time: time)
+    // The clock shows whole milliseconds, so include whatever happened while it showed this one.
+    let rest = Duration.microseconds(time.microseconds.isMultiple(of: 1_000) ? 999 : 0)
+    return ReplayMoment(attempt: index, time: min(time + rest, attempts[index].end ?? time))
   }
 
   private func watch(_ file: String) throws {

@@ -58,6 +58,10 @@ struct KeyPromise {
     app.play?.session.movesSoFar.count ?? app.drill?.record.lines.count ?? 0
   }
 
+  private func isDeeperLesson(_ after: PlayScreen, of before: PlayScreen) -> Bool {
+    after.lesson?.lesson.header.id == before.course.deeperLessons[(key.digit ?? 0) - 1].id
+  }
+
   private func inRun(_ label: String, _ before: PlayScreen, _ after: PlayScreen) -> Bool? {
     if let moves = before.keymap[key]?.action?.moves { return isMade(label, moves, before, after) }
     // Some keys depend on more than the mode, and then they have to say what's in the way.
@@ -97,8 +101,7 @@ struct KeyPromise {
     case "define":
       guard case .prompt(let prompt)? = after.overlay else { return saysWhy }
       return !prompt.definedTerms.isEmpty && !turnedPage && moveCount(new) == moveCount(old)
-    case "go deeper":
-      return after.lesson?.lesson.header.id == before.course.deeperLessons[(key.digit ?? 0) - 1].id
+    case "go deeper": return isDeeperLesson(after, of: before)
     case "open that lesson": return after.lesson?.lesson.header.id != before.lesson?.lesson.header.id
     case "turn the background traffic off or on": return after.world.isWorkloadOn != before.world.isWorkloadOn
     case "Change it", "change": return after.world.parameters != before.world.parameters || saysWhy

@@ -72,6 +72,9 @@ struct Attempts: Sendable {
     checkpoints = []
   }
 
+  /// Takes note of moves that were made before this sitting, so that no attempt is named after them.
+  mutating func carryOn(from moves: [Timed<Command>]) { latestMoves = moves }
+
   mutating func rewindPastVerdict() {
     if case .decided = state { state = .ready }
   }
@@ -241,8 +244,8 @@ extension RunController {
   /// Names an attempt after its experiment, or else after the first move that sets it apart.
   private func freePlayTitle(of run: Run) -> String {
     let earlierCount = max(attempts.sharedMoveCount, attribution.inheritedCount)
-    guard let move = run.commands[ifPresent: earlierCount] ?? run.commands.last else {
-      return "Just watching"
+    guard let move = run.commands[ifPresent: earlierCount] else {
+      return run.commands.isEmpty ? "Just watching" : "No new moves"
     }
     if let experiment, isPartOfExperiment(move) { return experiment.title }
     return MoveSentence.predicate(of: move.content, in: session.world).capitalizedFirst

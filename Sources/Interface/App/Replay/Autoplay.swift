@@ -125,6 +125,11 @@ package struct Autoplay: Sendable {
     isFinished = false
   }
 
+  /// Goes on to the cards that follow the attempt, if it's at its end.
+  mutating func showClosingCards() {
+    if hasPlayedAttempt, !closingCards.isEmpty { scenes = closingCards }
+  }
+
   /// Takes away the card that's on the screen.
   mutating func closeCard() {
     guard card != nil else { return }

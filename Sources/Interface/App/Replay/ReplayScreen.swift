@@ -312,6 +312,12 @@ package struct ReplayScreen: CommandScreen {
     if postpones(.action(.seek(.time(time - .zero))), until: time) { return }
     hasStepped = false
     autoplay?.move { $0.seek(to: time) }
+    // An answer means little without its question, so use the card if there's no other room for that.
+    if replayed?.predictions.isEmpty == false, !isScrubbing,
+      view(theme: Theme()).layout(in: area(on: size)).goal.isEmpty
+    {
+      autoplay?.showClosingCards()
+    }
   }
 
   private mutating func scrub(with mouse: Mouse, in area: Rect) {

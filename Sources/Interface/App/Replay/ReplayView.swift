@@ -242,7 +242,9 @@ struct ReplayView: Pane {
     let (place, name) = (heading.place, heading.attemptTitle)
     let hasName = ![heading.title, ""].contains(name) && room - title.columns - place.columns > 10
     bar.details = [hasName ? "\(place): \(name)".truncated(to: room - title.columns) : place]
-    if autoplay?.isCardAlone == true { bar.details = ["Replay"] }
+    // The title may name a move that the node knows nothing about.
+    if (replayed as? ReplayedRun)?.isInNodeView == true { bar.details = [place] }
+    if autoplay?.isCardAlone == true || autoplay?.rewinding != nil { bar.details = ["Replay"] }
     if autoplay?.rewinding != nil { bar.notices = ["◄◄ Rewinding"] }
     bar.showsPlayState = showsPlayState && replayed != nil && bar.notices.isEmpty
     if let notice { bar.notices.append(notice) }

@@ -65,6 +65,7 @@ struct Recorder {
     case .newFile(let name): start(named: name, title: title, from: file)
     case .continuation(let name, let isOwn):
       start(named: name, title: title, from: file, lines: play.controller.takeFullRecording().dropFirst())
+      if play.lesson == nil { play.controller.attempts.carryOn(from: play.session.branches.commands) }
       beganWithMoves = !play.session.branches.commands.isEmpty
       play.controller.attempts.inheritedMoves = isOwn ? [] : play.session.branches.commands
     case .sameFile(let path, let notes, let name, let isOwn):

@@ -213,6 +213,7 @@ private final class Witness {
         }
       }
       try expect(memory)
+      try expectQuestion(of: memory)
       // Taking over simulates the run again, and the first few are of every kind.
       guard index < 4 else { continue }
       _ = app.perform(
@@ -236,6 +237,12 @@ private final class Witness {
     }
   }
 
+  private func expectQuestion(of memory: Memory) throws {
+    guard let question = memory.sight.questions.first, try player.run?.goal == nil else { return }
+    let text = app.frame(size).rows.joined()
+    #expect(question.split { !$0.isLetter }.allSatisfy { text.contains($0) }, memory.place)
+  }
+
   private func expect(_ memory: Memory) throws {
     let run = try #require(try player.run)
     var sight = Sight(of: run.play, questions: run.predictions.map(\.question))
@@ -244,10 +251,9 @@ private final class Witness {
     #expect(run.now == memory.time, memory.place)
     #expect(sight == memory.sight, memory.place)
     let text = app.frame(size).rows.joined()
-    for word in sight.questions.prefix(run.goal == nil ? 1 : 0).flatMap({ $0.split { !$0.isLetter } }) {
-      #expect(text.contains(word), memory.place)
-    }
-    if let opening = run.narrationSoFar.last?.text.split(separator: " ").first {
+    if try player.autoplay?.card == nil,
+      let opening = run.narrationSoFar.last?.text.split(separator: " ").first
+    {
       #expect(text.contains(opening.filter { !"*`".contains($0) }), memory.place)
     }
   }
