@@ -111,7 +111,8 @@ extension PlayScreen {
       controller.mode = .lesson(lesson)
       workspace.focus = .lesson
       turnPage { $0.resume(step: step, from: recording, in: &$1) }
-      status = "Welcome back. Press Space to play, or Enter to continue."
+      // While a task is open, Enter doesn't turn the page.
+      status = self.lesson?.taskState == .done ? "Welcome back. Press Enter to continue." : "Welcome back."
     }
     guard let name = recording.viewedNode, let node = roster.id(named: name) else { return }
     controller.audience = .node(node)
