@@ -82,7 +82,7 @@ import Testing
     }
 
     mutating func run() { _ = puzzle.advance(&session) }
-    mutating func undo() { _ = puzzle.undo(in: &session) }
+    mutating func undo() { _ = puzzle.recover(in: &session) ?? puzzle.undo(in: &session) }
   }
 
   @Test(arguments: [
@@ -262,14 +262,14 @@ import Testing
     #expect(game.session.world.history.last?.returned == game.session.now - .microseconds(1))
   }
 
-  @Test func `undo takes back the waiting, then each move, and never returns to the loss`() throws {
+  @Test func `undo takes back the fatal move, then each of the others, and never returns to the loss`() throws
+  {
     var game = try Game("allow: crash\nturns: every 500ms")
     var digests = [game.session.world.digest]
     try game.make("crash n1")
     game.run()
     digests.append(game.session.world.digest)
     try game.make("crash n3")
-    digests.append(game.session.world.digest)
     game.finish()
     #expect(game.offered == [])
     for digest in digests.reversed() + digests.prefix(1) {
@@ -277,6 +277,38 @@ import Testing
       #expect(game.session.world.digest == digest)
       #expect(game.puzzle.verdict(in: game.session) == nil)
     }
+  }
+
+  @Test func `going back doesn't restore the moves of an abandoned branch`() throws {
+    var game = try Game("allow: crash\nturns: every 500ms")
+    try game.make("crash n1")
+    for _ in 0..<2 { game.run() }
+    try game.make("restart n1")
+    game.session.seek(to: .zero + .milliseconds(500))
+    try game.make("crash n3")
+    game.finish()
+    game.undo()
+    #expect(game.session.branches.commands.count == 1 && game.session.now == .zero + .milliseconds(500))
+  }
+
+  @Test func `the search for a way to win ends when it's canceled or out of events`() throws {
+    var game = try Game("allow: crash")
+    for move in ["crash n2", "crash n3"] { try game.make(move) }
+    game.finish()
+    func keptCount(maxEvents: Int = RecoverySearch.maxEvents) -> Int {
+      RecoverySearch.recovery(from: game.session, in: game.puzzle, maxEvents: maxEvents).session.movesSoFar
+        .count
+    }
+    let canceled = Cancellation.run(until: { true }, { keptCount() })
+    let counts: [Int] = [keptCount(), keptCount(maxEvents: 0), canceled]
+    #expect(counts == [1, 0, 0])
+  }
+
+  @Test(arguments: ["", "\nmoves: 1", "\nforbid: restart", "\nmoves: 1\nforbid: restart"])
+  func `the clock is said to start by itself only if it does`(rules: String) throws {
+    var game = try Game("allow: crash\noffer: crash n2" + rules)
+    let starts = try game.make("crash n2") == .run
+    #expect(game.puzzle.clockRule.contains(" or ") == starts)
   }
 
   @Test func `watching first ends in a verdict, and costs nothing`() throws {

@@ -71,6 +71,16 @@ package struct Activity: Equatable, Sendable {
   /// Whether `allow:` lists a way of looking at the run, which the goal may depend on.
   var asksToLook: Bool { permissions.contains { if case .view = $0 { true } else { false } } }
 
+  /// Whether a move can leave its inverse to be made, which keeps the turn going even with no moves left.
+  var hasReversibleMoves: Bool {
+    let pairs: [(move: Command.Kind, inverse: Command.Kind)] = [
+      (.crash, .restart), (.freeze, .thaw), (.isolate, .heal), (.cut, .restore), (.clog, .heal),
+      (.link, .heal),
+      (.hold, .release), (.slow, .slow),
+    ]
+    return pairs.contains { permits($0.move) && !forbiddenRepairs.contains($0.inverse) }
+  }
+
   /// Whether there are moves for which a node has to be selected.
   package var hasNodeFaults: Bool {
     [MoveKey.crash, .freeze, .slow, .clock, .links].flatMap(\.kinds).contains(where: permits)

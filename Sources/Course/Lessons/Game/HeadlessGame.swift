@@ -23,9 +23,11 @@ package struct HeadlessGame: Sendable {
   /// What the player did, and when.
   package private(set) var steps: [Timed<Step>] = []
 
-  package init(_ puzzle: Puzzle) {
+  package init(_ puzzle: Puzzle) { self.init(puzzle, from: puzzle.makeSession()) }
+
+  init(_ puzzle: Puzzle, from session: Session) {
     self.puzzle = puzzle
-    session = puzzle.makeSession()
+    self.session = session
   }
 
   package var verdict: Puzzle.Stop? { puzzle.verdict(in: session) }
@@ -37,7 +39,7 @@ package struct HeadlessGame: Sendable {
   }
 
   /// Passes all of the remaining turns, without counting them as steps.
-  mutating func finish() { _ = puzzle.finish(&session) }
+  mutating func finish(maxEvents: Int = .max) { _ = puzzle.finish(&session, maxEvents: maxEvents) }
 
   /// Makes a move, provided that it's on offer.
   package mutating func make(_ command: Command) throws(Obstacle) {
@@ -56,15 +58,34 @@ package struct HeadlessGame: Sendable {
   package mutating func play(_ script: [Timed<Command>]) throws(Obstacle) {
     let moves = session.scenario.preparing(for: script).commands
     for move in moves where verdict == nil {
-      while session.now < move.position.instant {
-        var later = session
-        guard puzzle.advance(&later, to: move.position.instant)?.isVerdict == false else { break }
-        steps.append(Timed(Position(session.now), .run))
-        session = later
-      }
+      passTurns(until: move.position.instant)
       try make(move.content)
     }
     while verdict == nil { run() }
+  }
+
+  /// Makes moves at the same turns as `play(_:)`, but passes over any that can't be made, since the player
+  /// may have done the same thing another way.
+  mutating func makeAvailableMoves(of plan: [Timed<Command>]) {
+    for move in plan where verdict == nil {
+      passTurns(until: move.position.instant)
+      try? make(move.content)
+    }
+  }
+
+  /// Plays a recovery's plan to its verdict.
+  mutating func follow(_ recovery: Recovery) {
+    makeAvailableMoves(of: recovery.plan)
+    while verdict == nil { run() }
+  }
+
+  private mutating func passTurns(until time: Instant) {
+    while session.now < time {
+      var later = session
+      guard puzzle.advance(&later, to: time)?.isVerdict == false else { return }
+      steps.append(Timed(Position(session.now), .run))
+      session = later
+    }
   }
 
   private func offeredMove(for command: Command) throws(Obstacle) -> Move {
@@ -75,7 +96,7 @@ package struct HeadlessGame: Sendable {
     {
       return move
     }
-    guard let move = moves.all.first(where: { $0.command == command || $0.command == command.mirrored })
+    guard let move = moves.all.first(where: { $0.command.isSameMove(as: command) })
     else {
       throw .notOffered(command, moves.refusal(of: command))
     }
@@ -84,8 +105,16 @@ package struct HeadlessGame: Sendable {
 }
 
 extension Command {
+  /// Returns whether two commands differ at most in the order in which they name their nodes.
+  func isSameMove(as other: Command) -> Bool {
+    if case .fault(.partition(let sides)) = self, case .fault(.partition(let otherSides)) = other {
+      return Set(sides.map(Set.init)) == Set(otherSides.map(Set.init))
+    }
+    return self == other || self == other.mirrored
+  }
+
   /// The same command, with the ends of a two-way link swapped.
-  fileprivate var mirrored: Command {
+  private var mirrored: Command {
     switch self {
     case .fault(.cut(.both(let a, let b), let kind)): .fault(.cut(.both(b, a), kind: kind))
     case .fault(.restore(.both(let a, let b), let kind)): .fault(.restore(.both(b, a), kind: kind))

@@ -60,3 +60,19 @@ extension Duration {
   /// The duration as a clock's jump, such as `2 s back`.
   var jumpText: String { self > .zero ? "\(abbreviated(self)) ahead" : "\(abbreviated(.zero - self)) back" }
 }
+
+extension Timed<Command> {
+  package var isDelivery: Bool { if case .fault(.deliver) = content { true } else { false } }
+
+  /// Returns whether both commands are part of one manual delivery, with no event between them.
+  package func isDelivered(with other: Self) -> Bool {
+    isDelivery && other.isDelivery && position.instant == other.position.instant
+      && (position.eventCount ?? 0) == (other.position.eventCount ?? 0)
+  }
+
+  /// Returns whether both commands change one setting at one instant, as the notches of a slider do.
+  package func isAdjusted(with other: Self) -> Bool {
+    guard case .set(let name, _) = content, case .set(let otherName, _) = other.content else { return false }
+    return name == otherName && position.instant == other.position.instant
+  }
+}

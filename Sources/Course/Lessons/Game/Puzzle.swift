@@ -40,8 +40,8 @@ package struct Puzzle: Sendable {
   /// Where undo has taken the learner.
   package enum Retreat: Equatable, Sendable {
     case beforeMove(Command)
-    /// The attempt was lost by waiting, so the last move stands.
-    case beforeWaiting(after: Command)
+    /// The first turn after a move, which stands.
+    case afterMove(Command)
     /// The first turn after part of the goal was won.
     case afterPartialWin
     case previousTurn
@@ -70,6 +70,10 @@ package struct Puzzle: Sendable {
     solution = lesson.solution(of: goal.id)
     lessonScenario = lesson.scenario(for: page)
     watches = step.watches
+  }
+
+  var solutionMoves: [Timed<Command>] {
+    lessonScenario.preparing(for: solution?.script.commands ?? []).commands
   }
 
   // MARK: Starting
@@ -250,7 +254,7 @@ package struct Puzzle: Sendable {
   package var clockRule: String {
     let sendsRequests = activity.permits(.request)
     let canRunOut =
-      !activity.asksToLook && activity.permittedKinds.contains { $0 != .set }
+      !activity.asksToLook && !activity.hasReversibleMoves && activity.permittedKinds.contains { $0 != .set }
       && (activity.maxMoves != nil || !sendsRequests && !activity.permits(.set))
     let runningOut = activity.maxMoves == nil ? "have nothing left to do" : "run out of moves"
     let causes = [
@@ -263,8 +267,9 @@ package struct Puzzle: Sendable {
   /// finished their turn, so this tells them to run the clock only if there's nothing else to do.
   package func promptAfterMove(in session: Session) -> String {
     guard hasChoice(in: session) else { return "Press Space to run the clock." }
+    // The next step may be a request, in which case running the clock would lead nowhere.
     return activity.permits(.request)
-      ? "Move again, or press Space." : "Press Space when you're ready to run."
+      ? "It's still your turn." : "Press Space when you're ready to run."
   }
 
   /// Makes a move that `legalMoves(in:)` doesn't refuse.
@@ -356,36 +361,59 @@ package struct Puzzle: Sendable {
     !session.branches.commands.isEmpty || session.now > activity.start
   }
 
-  /// Takes back the last move. If the learner has lost by passing up turns since then, this takes back all
-  /// of that waiting instead, because a later turn may have been too late already.
+  /// Takes back the last move or, if there's none, some waiting.
   ///
   /// - Returns: Where that led, or nil if there was nothing to take back.
   package func undo(in session: inout Session) -> Retreat? {
     guard canUndo(in: session) else { return nil }
-    let verdict = verdict(in: session)
-    if case .lost = verdict, let time = checkpoint(in: session),
-      session.branches.commands.allSatisfy({ $0.position.instant < time })
-    {
-      session.seek(to: time)
-      return .afterPartialWin
-    }
     guard let last = session.branches.commands.last else {
-      let turn = verdict == nil ? turnTimes(since: activity.start, in: session).last : nil
+      let turn = verdict(in: session) == nil ? turnTimes(since: activity.start, in: session).last : nil
       session.seek(to: turn ?? activity.start)
       return turn == nil ? .start : .previousTurn
-    }
-    if case .lost = verdict, hasMovesLeft(in: session), last.content.settingName == nil,
-      let turn = turnTimes(since: last.position.instant, in: session, limit: 1).first
-    {
-      session.seek(to: last.position.instant)
-      let awaitsRequest = last.content.kind == .request && detector(in: session).awaitsRequest
-      if awaitsRequest || !hasChoice(in: session) { session.seek(to: turn) }
-      return .beforeWaiting(after: last.content)
     }
     repeat {
       takeBackLastMove(in: &session)
     } while session.branches.commands.last?.isDelivered(with: last) == true
     return .beforeMove(last.content)
+  }
+
+  /// Takes a lost attempt back to where our solution shows that it can still be won. If settings are the only
+  /// moves, it returns to the `checkpoint` instead.
+  ///
+  /// - Returns: Where that led, or nil if this is a case for `undo(in:)`.
+  func recover(in session: inout Session) -> Retreat? {
+    guard canUndo(in: session), case .lost = verdict(in: session) else { return nil }
+    if let recovery = recovery(from: session) {
+      session = recovery.session
+      return recovery.retreat
+    }
+    guard let time = checkpoint(in: session),
+      session.branches.commands.allSatisfy({ $0.position.instant < time })
+    else { return nil }
+    session.seek(to: time)
+    return .afterPartialWin
+  }
+
+  /// Returns the latest point from which our solution wins, or nil if settings are the only moves.
+  func recovery(from attempt: Session) -> Recovery? {
+    activity.permittedKinds == [.set] ? nil : RecoverySearch.recovery(from: attempt, in: self)
+  }
+
+  /// Returns a run at the first moment after its last move at which the clock waits, or the goal is lost.
+  func turn(after move: Timed<Command>, in session: Session) -> Session {
+    var moved = session
+    // The receiver's response is part of a delivery.
+    moved.seek(to: move.isDelivery ? Position(move.position.instant) : move.position)
+    let awaitsRequest =
+      move.content.kind == .request && detector(in: moved).awaitsRequest && !moved.world.isManualScheduling
+    guard awaitsRequest || !hasChoice(in: moved) else { return moved }
+    var later = moved
+    return advance(&later) == .won ? moved : later
+  }
+
+  func takeBackMoves(after count: Int, in session: inout Session) {
+    // Undoing a move that was made in the past brings back the ones that it replaced, so those go too.
+    while session.branches.commands.count > count { takeBackLastMove(in: &session) }
   }
 
   private func takeBackLastMove(in session: inout Session) {
@@ -403,13 +431,12 @@ package struct Puzzle: Sendable {
     }
   }
 
-  /// Returns the times of the first turns between an earlier moment and the playhead, excluding both.
-  private func turnTimes(since start: Instant, in session: Session, limit: Int = .max) -> [Instant] {
+  /// Returns the times of the turns between an earlier moment and the playhead, excluding both.
+  private func turnTimes(since start: Instant, in session: Session) -> [Instant] {
     var replay = session
     replay.seek(to: start)
     var times: [Instant] = []
-    while times.count < limit, advance(&replay, to: session.now)?.isVerdict == false, replay.now < session.now
-    {
+    while advance(&replay, to: session.now)?.isVerdict == false, replay.now < session.now {
       times.append(replay.now)
     }
     return times
@@ -452,22 +479,6 @@ extension [Command] {
     reduce([]) { kept, next in
       next.kind == .set ? kept.filter { $0.settingName != next.settingName } + [next] : kept
     }
-  }
-}
-
-extension Timed<Command> {
-  package var isDelivery: Bool { if case .fault(.deliver) = content { true } else { false } }
-
-  /// Returns whether both commands are part of one manual delivery, with no event between them.
-  package func isDelivered(with other: Self) -> Bool {
-    isDelivery && other.isDelivery && position.instant == other.position.instant
-      && (position.eventCount ?? 0) == (other.position.eventCount ?? 0)
-  }
-
-  /// Returns whether both commands change one setting at one instant, as the notches of a slider do.
-  package func isAdjusted(with other: Self) -> Bool {
-    guard case .set(let name, _) = content, case .set(let otherName, _) = other.content else { return false }
-    return name == otherName && position.instant == other.position.instant
   }
 }
 

@@ -175,7 +175,7 @@ package struct LessonRun: Sendable {
     if page.isReadOnly, !isLearnerRun { pageState.earlierRunEnd = run.end.instant }
   }
 
-  private func startRun(_ scenario: Scenario, named name: String, in session: inout Session) {
+  func startRun(_ scenario: Scenario, named name: String, in session: inout Session) {
     session.start(scenario, name: name, observer: freshObserver)
     session.advanceIgnoringWatches(to: page.runStart, maxEvents: maxEvents)
   }
@@ -310,20 +310,17 @@ package struct LessonRun: Sendable {
     resetObserver(in: &session)
   }
 
-  /// Restarts the page's goal in a run that earns no credit, and returns the steps that reach the goal.
+  /// Copies the learner's good moves to a run that earns no credit, and returns the steps that remain.
   package mutating func startSolution(in session: inout Session) -> [SolutionStep] {
-    guard let name = page.solutionRunName, let solution else { return [] }
+    guard let name = page.solutionRunName, solution != nil else { return [] }
     tasks.recordHint()
+    let opening = openingToKeep(in: session)
     restart(in: &session)
-    if hasOwnRun || !solution.script.commands.isEmpty {
-      startRun(lesson.scenario(for: page), named: name, in: &session)
-    } else {
-      session.open(session.run.copy(named: name))
-    }
+    startSolutionRun(named: name, after: opening, in: &session)
     pageState.taskState = .open
     isFinished = false
     resetObserver(in: &session)
-    return solutionSteps(in: session)
+    return solutionSteps(in: session, after: opening)
   }
 
   /// Restores the learner's recorded actions, which a restart cleared.

@@ -90,11 +90,7 @@ struct PuzzleProof {
     guard game.verdict != nil else { return finding(false, "at random", game.summary) }
     guard let beforeLastMove else { return nil }
     var undone = game.session
-    switch puzzle.undo(in: &undone) {
-    // These take back only the time that has passed, so the move is next.
-    case .beforeWaiting, .afterPartialWin: _ = puzzle.undo(in: &undone)
-    default: break
-    }
+    _ = puzzle.undo(in: &undone)
     let isRestored =
       undone.now == beforeLastMove.now && undone.world.digest == beforeLastMove.world.digest
       && puzzle.verdict(in: undone) == nil

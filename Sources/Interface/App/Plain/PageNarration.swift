@@ -134,7 +134,10 @@ struct PageNarration: Sendable {
   }
 
   private var goalReachedMessage: String {
-    let notice = view.isSolution ? " This run doesn't count as yours: type 0 to try it yourself." : ""
+    let credit =
+      view.hasOwnWin
+      ? "Your own win still counts." : "This run doesn't count as yours: type 0 to try it yourself."
+    let notice = view.isSolution ? " \(credit)" : ""
     return "\(view.winSummary ?? "Goal reached").\(notice) Press Enter to continue."
   }
   private var scoreLine: [String] { score.map { ["Score: \($0)."] } ?? [] }

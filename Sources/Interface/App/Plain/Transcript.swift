@@ -341,7 +341,7 @@ struct Transcript: Sendable {
   /// Plays all of "Show me", giving each step as it would be typed, and then what it leads to.
   private mutating func narrateDemonstration(in play: inout PlayScreen) {
     guard play.demonstration != nil else { return }
-    output.append("Our solution, from the start:")
+    output.append("Our solution, \(play.keptMovesPhrase.map { "keeping \($0)" } ?? "from the start"):")
     feed.skip(in: &play)
     while let caption = play.demonstration?.caption {
       output.append("Show me: \(caption)")
@@ -433,7 +433,7 @@ struct Transcript: Sendable {
     } else if moves == turn?.moves {
       output.append("\(heading) The moves are the same.")
     } else {
-      output += ["\(heading) Type play to go on, or make a move:"] + moves
+      output += ["\(heading) Type play to wait, or make a move:"] + moves
     }
   }
 

@@ -137,11 +137,18 @@ struct Demonstration: Sendable {
 extension PlayScreen {
   var isShowingSolution: Bool { lesson?.isShowingSolution(in: session) == true }
 
+  /// Names the learner's moves that a demonstration has just started with, or is nil if there are none.
+  var keptMovesPhrase: String? {
+    let count = session.movesSoFar.count
+    guard lesson?.puzzle != nil, count > 0 else { return nil }
+    return count == 1 ? "your first move" : "your first \(count) moves"
+  }
+
   mutating func startDemonstration() {
     let steps = controller.changeLesson { $0.startSolution(in: &$1) } ?? []
     showPage()
     controller.isPlaying = false
-    status = ""
+    status = keptMovesPhrase.map { "Keeping \($0)." } ?? ""
     demonstration = Demonstration(steps: steps[...])
     announceStep()
   }

@@ -54,6 +54,23 @@ extension RunController {
     return .turn(.notYet)
   }
 
+  /// Takes a lost attempt back to where it can still be won. Returns nil if that's not on offer.
+  mutating func recover() -> CommandOutcome? {
+    let moves = session.movesSoFar
+    guard let lesson, let retreat = lesson.recover(in: &session) else { return nil }
+    isPlaying = false
+    beforeRestart = nil
+    let undone = moves.dropFirst(session.movesSoFar.count)
+    undoneMove = (undone.first ?? moves.last)?.content
+    let sentence = retreat.sentence(in: session.world, activity: lesson.page.activity)
+    let further = "Press z to go back further."
+    if retreat == .afterPartialWin { return .message("\(sentence) \(further)") }
+    var hint = canUndo ? further : nil
+    // The moves may have been part of a plan that the check knows nothing about.
+    if undone.count > 1, session.branches.canRedo { hint = "To get a move back, type :redo." }
+    return .message(retreat == .start ? sentence : "\(sentence) You can still win from here.", hint: hint)
+  }
+
   /// Whether playback has stopped to show a remark, and will go on by itself.
   var isAtRemark: Bool { isPlaying && readingTime > .zero && lesson?.pauseMessage(in: session) != nil }
 
@@ -104,7 +121,7 @@ extension Puzzle.Retreat {
     }
     return switch self {
     case .beforeMove(let move): "Back to before you \(words(for: move))."
-    case .beforeWaiting(let move): "Back to just after you \(words(for: move))."
+    case .afterMove(let move): "Back to just after you \(words(for: move))."
     case .afterPartialWin: "Back to just after you won part of the goal."
     case .previousTurn: "You're back at the previous turn."
     case .start: "You're back at the start."

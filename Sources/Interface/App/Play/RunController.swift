@@ -60,7 +60,7 @@ struct RunController: Sendable {
   /// The titles of the programs' problems that the learner has been told about.
   var reportedProblems: Set<String> = []
   /// The run and lesson state from before the last restart, so that undo can bring them back.
-  @Boxed private var beforeRestart: (run: Run, lesson: LessonRun?)?
+  @Boxed var beforeRestart: (run: Run, lesson: LessonRun?)?
 
   init(_ session: Session, mode: Mode) {
     self.session = session

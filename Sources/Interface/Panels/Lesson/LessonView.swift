@@ -135,6 +135,8 @@ package struct LessonView: Equatable, Sendable {
   package var withholdsSolution = false
   /// Whether the run began as our solution.
   package var isSolution = false
+  /// Whether the learner has reached the goal themselves, in this run or another.
+  package var hasOwnWin = false
   /// What "Show me" is about to do, or nil if it isn't playing.
   var solutionCaption: String?
   /// Why the goal can no longer be reached in this run, or nil if it can.
@@ -279,6 +281,7 @@ extension LessonView {
       facts = run.briefing?.facts(in: session) ?? facts
       if isTaskDone || run.setback(in: session) != nil { facts.schedule = [] }
       isSolution = run.isShowingSolution(in: session)
+      hasOwnWin = run.hasOwnWin
       offersSolution = run.offersSolution && !isTaskDone && !isSolution
       goalParts = run.goalStatus(in: session).map {
         GoalPart($0.label, $0.holds, isConstraint: $0.isConstraint)

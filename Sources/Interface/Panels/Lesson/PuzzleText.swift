@@ -160,8 +160,11 @@ struct PuzzleText {
     }
     guard view.isSolution else { return nil }
     let label = "Show me:"
-    let text =
-      view.solutionCaption ?? "This run doesn't count as yours. Press <kbd>0</kbd> to try it yourself."
+    let notice =
+      view.hasOwnWin
+      ? "This is our solution. Your own win still counts."
+      : "This run doesn't count as yours. Press <kbd>0</kbd> to try it yourself."
+    let text = view.solutionCaption ?? notice
     return page.block {
       $0.add("\(label) \(text)", labelWidth: label.columns, labelStyle: theme.style(.waiting))
     }

@@ -47,8 +47,9 @@ import Testing
       ("1 c space z 2 f space", [AttemptSummary.Result.lost, .won]), ("1 c z 3 c", [.played]),
       ("space 0 space", [.lost, .lost]), ("1 c space , , , space", [.lost]),
       ("2 f space enter space backspace space", [.won]), ("1 c space H H", [.lost]),
-      ("1 c space z 1 c space", [.lost]), ("1 c space 0 z space", [.lost]),
+      ("1 c space z z 1 c space", [.lost]), ("1 c space 0 z space", [.lost]),
       ("1 c space 0 z z 2 f space", [.lost, .won]), ("2 f space space", [.won]),
+      ("1 c 3 c space z 2 c space", [.lost, .won]),
     ])
   func `only the learner's own runs are attempts`(keys: String, results: [AttemptSummary.Result]) throws {
     var app = try openLesson()

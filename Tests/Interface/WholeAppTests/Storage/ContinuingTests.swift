@@ -61,6 +61,22 @@ import Testing
     #expect(try launch("plug", pressing: "space").autosaver.progress.reachedGoals(in: "plug").count == 1)
   }
 
+  @Test func `the point that undo found survives leaving, and a win from there counts`() throws {
+    var app = try launch("plug", pressing: "1 c 3 c space z q enter")
+    #expect(moves(in: app) == ["crash"] && app.play?.controller.openPuzzle != nil)
+    press("2 c space", in: &app)
+    #expect(app.autosaver.progress.reachedGoals(in: "plug").count == 1)
+  }
+
+  @Test(arguments: ["esc", "enter"])
+  func `a solution that kept a move earns nothing after resuming`(key: String) throws {
+    var app = try launch("plug", pressing: "2 c H")
+    for key in Key.list("H \(key)") { _ = app.update(key) }
+    try #require(app.play?.isShowingSolution == true && moves(in: app) == ["crash"])
+    app.close()
+    #expect(try launch("plug", pressing: "space").autosaver.progress.reachedGoals(in: "plug").isEmpty)
+  }
+
   @Test func `a loss that was rewound doesn't come back`() throws {
     var app = try launch("plug", pressing: "1 c space")
     _ = app.updatePlay { $0.run(line: "seek 100ms") }

@@ -33,6 +33,14 @@ final class ScreenPlayer {
   var screen: Comment { "\(rows.joined(separator: "\n"))" }
   private var rows: [String] { app.frame(Self.size).rows }
 
+  /// Changes the run directly, which is much faster than looking for buttons.
+  func update(_ change: (inout PlayScreen) -> Void) {
+    _ = app.updatePlay { play in
+      change(&play)
+      return []
+    }
+  }
+
   /// Takes a step, and waits for the clock to stop.
   func take(_ step: HeadlessGame.Step) throws {
     if case .move(let move) = step { try make(move) } else { try press("run", in: .footer) }

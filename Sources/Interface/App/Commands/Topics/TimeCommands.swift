@@ -9,7 +9,8 @@ extension CommandTopic {
   /// Playing, stepping, seeking and undoing.
   static let time = CommandTopic([
     PlayPauseCommand.self, PauseCommand.self, StepCommand.self, MarkerCommand.self,
-    SpeedCommand.self, SeekCommand.self, ResetCommand.self, UndoCommand.self, RedoCommand.self,
+    SpeedCommand.self, SeekCommand.self, ResetCommand.self, UndoCommand.self, UndoMoveCommand.self,
+    RedoCommand.self,
   ])
 }
 
@@ -307,7 +308,7 @@ struct ResetCommand: NamedCommand {
   }
 }
 
-/// Undoes the last action in the run.
+/// Undoes the last action in the run or, after a loss, goes back to where the goal can still be reached.
 struct UndoCommand: SimpleCommand {
   static let name = "undo"
   // If the focused panel has something to undo, the key goes to the panel.
@@ -324,6 +325,26 @@ struct UndoCommand: SimpleCommand {
   private static func isHandledByPanel(in play: PlayScreen) -> Bool {
     play.workspace.preview(.undo, to: play.workspace.focus, in: play.context) != nil
   }
+
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    guard !play.isShowingSolution else { return play.leaveSolution() }
+    defer { play.controller.didUndo() }
+    return play.controller.recover() ?? play.controller.undo()
+  }
+}
+
+/// Takes back exactly one move, even after a loss, for a learner who has a plan of their own.
+struct UndoMoveCommand: SimpleCommand {
+  static let name = "undo-move"
+  static let bindings = [
+    RunBinding.keyless("after a loss, undo just one move", UndoMoveCommand()).suggested()
+      .refused { play in
+        guard case .lost = play.lesson?.puzzle?.verdict(in: play.session) else {
+          return .other("is for an attempt that's over: press z to undo")
+        }
+        return play.session.movesSoFar.isEmpty ? .nothingToUndo : nil
+      }
+  ]
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard !play.isShowingSolution else { return play.leaveSolution() }
