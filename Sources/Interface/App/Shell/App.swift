@@ -175,9 +175,7 @@ package struct App {
   }
 
   private mutating func load(_ job: @escaping @Sendable (JobProgress) -> Launch?) {
-    _ = startJob { progress in
-      job(progress).map { (run: $0, origin: $0.wayBack?(progress)) }
-    } then: { app, launches in
+    _ = startJob(Launcher.addingWayBack(to: job)) { app, launches in
       if let launches { app.show(launches.run, over: launches.origin) }
       return .proceed
     }
@@ -453,11 +451,7 @@ package struct App {
     case .writeFile(let path, let text, let summary, let warning):
       report(files.createFile(path, containing: text, summary: summary, warning: warning))
     case .export(let choices):
-      let path = autosaver.recorder.path
-      return ExportJob(
-        choices, of: screen, recordingPath: path, replays: launcher.replays, size: size, theme: theme
-      )
-      .map { run($0) }
+      return launcher.export(choices, of: self, on: size).map { run($0) }
     }
     return nil
   }

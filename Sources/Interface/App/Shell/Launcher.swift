@@ -2,6 +2,7 @@ import Engine
 import Figures
 import Lessons
 import Sessions
+import TUI
 
 /// A run that's ready to go on the screen.
 struct Launch: Sendable {
@@ -342,6 +343,20 @@ struct Launcher {
       play.preload(file, waitsForEnd: waitsForEnd)
       return .success(Launch(play: play, destination: .newFile(named: name)))
     }
+  }
+
+  /// Returns a job that also prepares the lesson that a run leads back to, if it has one.
+  static func addingWayBack(to job: @escaping @Sendable (JobProgress) -> Launch?)
+    -> @Sendable (JobProgress) -> (run: Launch, origin: Launch?)?
+  {
+    { progress in job(progress).map { ($0, $0.wayBack?(progress)) } }
+  }
+
+  /// Prepares to export what's on the screen. Returns nil if there's nothing to export there.
+  func export(_ choices: ExportChoices?, of app: App, on size: Size) -> ExportJob? {
+    ExportJob(
+      choices, of: app.screen, recordingPath: app.autosaver.recorder.path, replays: replays, size: size,
+      theme: app.theme)
   }
 
   /// Prepares an incident or an interview, and decides where it's saved.
