@@ -79,7 +79,7 @@ package struct HeadlessGame: Sendable {
     while verdict == nil { run() }
   }
 
-  private mutating func passTurns(until time: Instant) {
+  mutating func passTurns(until time: Instant) {
     while session.now < time {
       var later = session
       guard puzzle.advance(&later, to: time)?.isVerdict == false else { return }

@@ -40,8 +40,8 @@ package struct Puzzle: Sendable {
   /// Where undo has taken the learner.
   package enum Retreat: Equatable, Sendable {
     case beforeMove(Command)
-    /// The first turn after a move, which stands.
-    case afterMove(Command)
+    /// The first turn after a move, which stands. If `waits`, our solution passes that turn.
+    case afterMove(Command, waits: Bool)
     /// The first turn after part of the goal was won.
     case afterPartialWin
     case previousTurn

@@ -44,7 +44,10 @@ struct RecoverySearch {
       if !remainders.isEmpty, move.position.instant != lastTried {
         let point = puzzle.turn(after: move, in: session)
         if point.now != lastTried, let plan = winningPlan(from: point, among: remainders) {
-          return Recovery(session: point, retreat: .afterMove(move.content), plan: plan)
+          var game = HeadlessGame(puzzle, from: point)
+          game.passTurns(until: plan.first?.position.instant ?? point.now)
+          return Recovery(
+            session: point, retreat: .afterMove(move.content, waits: !game.steps.isEmpty), plan: plan)
         }
       }
       repeat { moves.removeLast() } while moves.last?.isDelivered(with: move) == true

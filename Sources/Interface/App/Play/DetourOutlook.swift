@@ -18,7 +18,7 @@ struct DetourOutlook {
   /// Returns why a fault that was just made may come to nothing, if there's a reason.
   func remark(on fault: Fault) -> String? {
     if let time = cancellation(of: fault) {
-      return "The page's script overrides this at \(timestampText(time)) s."
+      return "The page's script overrides your move at \(timestampText(time)) s."
     }
     return isOutOfRequests ? requestAdvice.map { "No more requests are scripted. \($0)" } : nil
   }

@@ -67,8 +67,11 @@ extension RunController {
     if retreat == .afterPartialWin { return .message("\(sentence) \(further)") }
     var hint = canUndo ? further : nil
     // The moves may have been part of a plan that the check knows nothing about.
-    if undone.count > 1, session.branches.canRedo { hint = "To get a move back, type :redo." }
-    return .message(retreat == .start ? sentence : "\(sentence) You can still win from here.", hint: hint)
+    if undone.count > 1, session.branches.canRedo { hint = "To redo a move, type :redo." }
+    var outlook = retreat == .start ? "" : " You can still win from here."
+    // Someone who only forgot the last move would otherwise make it right away, and lose again.
+    if case .afterMove(_, waits: true) = retreat { outlook += " We'd let the clock run first." }
+    return .message(sentence + outlook, hint: hint)
   }
 
   /// Whether playback has stopped to show a remark, and will go on by itself.
@@ -121,7 +124,7 @@ extension Puzzle.Retreat {
     }
     return switch self {
     case .beforeMove(let move): "Back to before you \(words(for: move))."
-    case .afterMove(let move): "Back to just after you \(words(for: move))."
+    case .afterMove(let move, _): "Back to just after you \(words(for: move))."
     case .afterPartialWin: "Back to just after you won part of the goal."
     case .previousTurn: "You're back at the previous turn."
     case .start: "You're back at the start."
