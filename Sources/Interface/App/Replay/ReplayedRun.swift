@@ -10,9 +10,6 @@ import TUI
 
 /// A recorded run, with its lesson's picture if it has one.
 struct ReplayedRun: ReplayedAttempt {
-  /// With more opening settings than this, a lesson's setup would crowd out the story.
-  private static let maxSetupLines = 3
-
   @Boxed private(set) var play: PlayScreen
   private(set) var narration: [NarrationLine] = []
   /// The notices, a scenario's captions and the verdict, which aren't part of the story.
@@ -138,11 +135,8 @@ struct ReplayedRun: ReplayedAttempt {
   /// - Parameter hidingStory: Whether to tell only the learner's moves and the announcements, from now on.
   private mutating func narrate(hidingStory: Bool) {
     var lines = play.controller.narration(upTo: finished.world)
-    if play.controller.storyTracker?.scriptAuthor == .lesson,
-      lines.count(where: \.isSetup) > Self.maxSetupLines
-    {
-      lines.removeAll(where: \.isSetup)
-    }
+    // The learner never saw the lesson's settings, which can be the answer to its puzzle.
+    if play.controller.storyTracker?.scriptAuthor == .lesson { lines.removeAll(where: \.isSetup) }
     if hidingStory {
       lines.removeAll { $0.kind != .move }
       finalState = []

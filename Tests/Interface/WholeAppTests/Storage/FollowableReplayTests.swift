@@ -2,6 +2,7 @@ import Engine
 import Foundation
 import Lessons
 import Panels
+import Sampling
 import Sessions
 import Stage
 import Systems
@@ -131,6 +132,19 @@ import Testing
     try app.openIdle(system: "raft")
     run(["seek 100ms", "set reads lease", "reset step"], in: &app)
     #expect(try recording(of: &app).simulate(attempt: 0).moveCount(at: Self.time(100)) == 1)
+  }
+
+  @Test(.long) func `an unsolved puzzle's hidden fault stays hidden`() throws {
+    var app = home.app()
+    try app.open(lesson: "follow-the-trace")
+    let move = try #require(app.play?.controller.legalMoves.all.first)
+    _ = app.updatePlay { $0.perform(SubmitCommand(move.command)) }
+    run(["seek \(Position(try #require(app.play).session.now + .milliseconds(10)).text)"], in: &app)
+    let replayed = try recording(of: &app).simulate(attempt: 0)
+    #expect(replayed.hidesStory && replayed.narration.allSatisfy { $0.kind != .event })
+    try app.press(keys: "end W R")
+    let player = try #require(app.screen as? ReplayScreen)
+    #expect(player.shownRun?.workspace.stage != .story && !player.hasDialog)
   }
 
   @Test func `a rewind runs backward to the fork, and the opening isn't played again`() throws {

@@ -249,6 +249,7 @@ private final class Witness {
     // A long page can take the picture's place, but the replay still draws it.
     if memory.sight.room == nil { sight.room = nil }
     #expect(run.now == memory.time, memory.place)
+    #expect(run.narrationSoFar.allSatisfy { !$0.isSetup }, memory.place)
     #expect(sight == memory.sight, memory.place)
     let text = app.frame(size).rows.joined()
     if try player.autoplay?.card == nil,
