@@ -41,8 +41,13 @@ struct KeyAudit {
   private var deadCaps: [String] {
     let arrows: [String: Key] = ["←": .left, "→": .right, "↑": .up, "↓": .down]
     let points = (0..<size.height).flatMap { y in (0..<size.width).map { Point($0, y) } }
-    let style = app.theme.palette.keyCap
-    return points.filter { frame[$0].style == style }.compactMap { point in
+    let palette = app.theme.palette
+    // Above the footer, a heading can have the same style as a key without a fill.
+    func isKey(_ point: Point) -> Bool {
+      frame[point].style == palette.keyCap
+        || point.y == size.height - 1 && frame[point].style == palette.barKey
+    }
+    return points.filter(isKey).compactMap { point in
       let text = frame[point].text
       guard text != " ", text != "-" else { return nil }
       guard let key = frame.key(at: point) else {

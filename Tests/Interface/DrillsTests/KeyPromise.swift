@@ -135,7 +135,7 @@ struct KeyPromise {
     case "Crash", "Crash and wipe disk": return condition == .down
     case "Freeze": return condition == .frozen
     case "Restart", "Thaw": return condition == .up
-    case "Heal the network": return after.world.hasDefaultLinks
+    case "Heal", "Heal the network": return after.world.hasDefaultLinks
     default: return move.label == label
     }
   }

@@ -25,7 +25,9 @@ import Testing
     try pty.wait(for: "the end") { $0.displayedMilliseconds == 3000 }
     pty.expect("Someone crashed n1")
     try pty.type("0", until: "0.000 s")
-    #expect(!pty.screen.rows.dropLast(3).joined().contains("crashed"), "only the timeline knows yet")
+    #expect(
+      !pty.screen.rows.filter { !$0.hasPrefix(" 0 ") }.dropLast(2).joined().contains("crashed"),
+      "only the timeline knows yet")
     try pty.type("]", until: "Paused   1.000 s")
     for key in ["c", "p", "z"] { try pty.type(key, until: "\(key) doesn't work in a replay") }
     #expect(try pty.quitFromRun() == .exited(0))

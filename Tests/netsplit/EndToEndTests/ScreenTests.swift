@@ -126,7 +126,7 @@ import Testing
     // The emulator gives each accent a cell, so it shows the line correctly only after a full repaint.
     try pty.waitUntilIdle()
     try pty.type("\u{C}", until: "xyx")
-    try pty.type("\u{15}pause\r", until: "Paused.")
+    try pty.type("\u{15}seek 1s\r", until: "At 00:01.000.")
   }
 
   // MARK: Terminals

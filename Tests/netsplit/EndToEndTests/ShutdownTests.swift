@@ -45,7 +45,7 @@ import Testing
     #expect(
       Duration.milliseconds(timeAfter - timeBefore) < playedTime + .seconds(1),
       "\(timeBefore) ms, then \(timeAfter) ms\n\(shell.screenshot)")
-    try shell.type(" ", until: "Paused.")
+    try shell.type(" ", until: "Paused  ")
     try shell.leaveRun()
     try shell.type("q", until: "ended 0")
     shell.expectRestored(modes)

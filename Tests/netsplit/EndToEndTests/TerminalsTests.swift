@@ -46,7 +46,7 @@ import Testing
     try pty.wait(for: "a frame at 90x26") { screen in
       screen.row(0).contains("Playing") && screen.row(25).contains("help")
     }
-    try pty.type(" ", until: "Paused.")
+    try pty.type(" ", until: "Paused  ")
     #expect(pty.screen.unknownSequences == [])
     if kind.isASCII { #expect(pty.received.allSatisfy { $0 < 128 }) }
     pty.send("\u{3}")

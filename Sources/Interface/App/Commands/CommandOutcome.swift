@@ -87,11 +87,7 @@ indirect enum CommandOutcome: Sendable {
       return StatusLine(text: "\(key?.description ?? "That") \(refusal.reason).")
     case .turn(let turn): return StatusLine(text: turn.sentence)
     case .describeCurrentEvent: return StatusLine(text: play.playhead.lastEvent)
-    case .seekFinished:
-      let (text, detail) = play.playhead.seekMessage
-      // In a lesson, a second row would take the timeline's place, just when it's needed.
-      let line = StatusLine(text: text, hint: detail)
-      return play.lesson == nil ? StatusLine(text: line.fullText) : line
+    case .seekFinished: return StatusLine(text: play.playhead.seekMessage)
     case .stalled(let text):
       let advice = DetourOutlook(play)?.requestAdvice.map { " \($0)" } ?? ""
       return StatusLine(text: play.playhead.stopReason ?? text + advice)

@@ -48,9 +48,9 @@ struct ClipView {
   func screen(of replayed: any ReplayedAttempt, isMoving: Bool) -> Canvas {
     var canvas = Canvas(camera.size)
     let (top, body) = Rect(camera.size).split(top: 1)
+    let (upper, box) = body.split(bottom: captionSize.height + 2)
     // A comparison has timelines of its own.
-    let (upper, timeline) = body.split(bottom: isCrowded || replayed is ReplayedComparison ? 0 : 1)
-    let (stage, box) = upper.split(bottom: captionSize.height + 2)
+    let (stage, timeline) = upper.split(bottom: isCrowded || replayed is ReplayedComparison ? 0 : 1)
     var bar = TitleBar(title: title, isPlaying: isMoving, now: replayed.now, theme: theme)
     bar.showsPlayState = false
     if !["", title].contains(detail) { bar.details = [detail] }
@@ -66,7 +66,7 @@ struct ClipView {
     }
     switch caption {
     case .story(let lines):
-      let inside = drawBox(titled: "What happened", on: &canvas, in: box)
+      let inside = drawBox(titled: "", on: &canvas, in: box)
       NarrationPane(lines: lines, end: replayed.end, theme: theme).draw(on: &canvas, in: inside)
     case .page(let title, let rows):
       let inside = drawBox(titled: title, on: &canvas, in: box)

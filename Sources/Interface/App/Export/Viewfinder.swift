@@ -86,7 +86,7 @@ struct Viewfinder {
     var bar = RunTitle(controller: play.controller).bar(now: now, theme: theme)
     bar.step = nil
     if play.lesson != nil { bar.key = nil }
-    bar.details = play.lesson == nil ? ["seed \(play.world.setup.seed)"] : []
+    bar.details = play.lesson == nil ? TitleBar.details(forSeed: play.world.setup.seed) : []
     bar.speed = speed.flatMap { $0 == .realTime ? nil : "\($0.text)× speed" }
     bar.showsPlayState = false
     return bar

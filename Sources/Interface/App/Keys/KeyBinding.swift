@@ -29,6 +29,8 @@ package struct KeyBinding<Action: Sendable>: Sendable {
   var refusal: Refusal?
   /// Whether it stays in view when its bar runs out of room.
   var isPinned = false
+  /// Whether the action bar leaves it to "More…", even if there's room.
+  var isRare = false
 
   package var key: Key? { keys.first }
   package var action: Action? { if case .action(let action) = effect { action } else { nil } }
@@ -56,7 +58,7 @@ package struct KeyBinding<Action: Sendable>: Sendable {
       }
     return KeyBinding<Other>(
       keys: keys, label: label, effect: newEffect, command: command, warning: warning, refusal: refusal,
-      isPinned: isPinned)
+      isPinned: isPinned, isRare: isRare)
   }
 }
 

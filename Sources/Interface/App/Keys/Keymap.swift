@@ -77,10 +77,11 @@ package struct Keymap<Action: Sendable>: Sendable {
 
   func actionBar(theme: Theme) -> ActionBar {
     let barGroups = groups.map { group in
-      let buttons = Self.sharingCaps(group.bindings).map {
+      let buttons = Self.sharingCaps(group.bindings.filter { !$0.isRare }).map {
         ActionBar.Button(keys: Self.names(of: $0), $0[0].label, isPinned: $0[0].isPinned)
       }
-      return ActionBar.Group(group.subject, buttons, isSelected: group.isSelected)
+      let more = group.bindings.contains(where: \.isRare) ? [ActionBar.more] : []
+      return ActionBar.Group(group.subject, buttons + more, isSelected: group.isSelected)
     }
     return ActionBar(barGroups, theme: theme)
   }

@@ -91,10 +91,10 @@ extension PlayScreen {
     if hasScreen {
       let result =
         controller.audience == .everyone ? request.result(in: world, label: controller.label) : nil
-      var line = StatusLine(text: result ?? "Paused.", hint: "Press Space to keep playing.")
+      var line = StatusLine(text: result ?? "", hint: "Press Space to keep playing.")
       controller.updateStory(isWanted: StoryAccess(self).isWanted)
       if case .response? = controller.storyTracker?.story.lines.newest?.kind {
-        line.textBesideStory = "Paused."
+        line.textBesideStory = ""
       }
       show(.status(line))
     } else {

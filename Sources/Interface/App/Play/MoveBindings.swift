@@ -31,7 +31,7 @@ struct MoveBindings {
       subject: own.isEmpty ? "" : selectionName, bindings: own + answers + others, isSelected: true)
     guard play.lesson == nil else { return lessonGroups(startingWith: first) }
     let isSettings = { (binding: RunBinding) in binding.key == Key(MoveKey.settings) }
-    first.bindings = answers + byImportance(own + others.filter { !isSettings($0) })
+    first.bindings = answers + byImportance(own + others.filter { !isSettings($0) }, hasRow: answers.isEmpty)
     return freePlayGroups(startingWith: first, settings: others.filter(isSettings).map { $0.pinned() })
   }
 
@@ -70,10 +70,13 @@ struct MoveBindings {
     return [Group(subject: "No move to make now", bindings: keys.bindings(for: ("space", "Run the clock")))]
   }
 
-  /// Leads with Crash, Partition and the system's featured moves, and keeps those that end a fault in view.
-  private func byImportance(_ bindings: [RunBinding]) -> [RunBinding] {
+  /// Leads with the basic moves and the system's featured ones, and keeps those that end a fault in view.
+  ///
+  /// - Parameter hasRow: Whether the moves have their row to themselves, without a panel's buttons.
+  private func byImportance(_ bindings: [RunBinding], hasRow: Bool) -> [RunBinding] {
     let playground = play.world.playground
-    let kinds = [.crash, .partition] + playground.featuredMoves + [.fire, .freeze, .heal, .cut, .drop]
+    let basics: [MoveKey] = [.crash, .partition, .freeze, .heal]
+    let kinds = basics.map { $0.kinds[0] } + playground.featuredMoves + [.fire, .cut, .drop]
     let order = kinds.flatMap { kind -> [Character] in
       if kind == .fire { return playground.timers.map(\.key) }
       if kind.actsOnMessages { return [ReservedKey.messages.rawValue] }
@@ -85,9 +88,26 @@ struct MoveBindings {
     let sorted = keepsOrder ? bindings : bindings.sorted { rank($0) < rank($1) }
     // The settings' own keys fill the row, and the one that closes them mustn't be pushed out.
     guard play.workspace.focus != .settings else { return sorted }
+    let pinnedKeys = hasRow && !keepsOrder && play.size.width >= 80 ? basics.map { Key($0) } : []
+    let rareKeys = rareMoves.map { Key($0) }
     return sorted.map { binding in
-      binding.pinned(binding.action?.moves?.contains(where: \.command.kind.isRepair) == true)
+      let isRepair = binding.action?.moves?.contains(where: \.command.kind.isRepair) == true
+      return binding.modified {
+        $0.isPinned = isRepair || $0.keys.contains(where: pinnedKeys.contains)
+        $0.isRare = $0.keys.contains(where: rareKeys.contains)
+        if $0.key == Key(MoveKey.heal) { $0.label = "Heal" }
+      }
     }
+  }
+
+  /// The unusual faults, apart from those that the system is about or that the selected node already has.
+  private var rareMoves: [MoveKey] {
+    guard let node = play.selection?.node.map(play.world.node) else { return [] }
+    let featured = play.world.playground.featuredMoves
+    var moves = [MoveKey.wipe]
+    if !featured.contains(.slow), node.slowdown == 1 { moves.append(.slow) }
+    if !featured.contains(.clock), !node.hasWrongClock { moves.append(.clock) }
+    return moves
   }
 
   /// A pause may move the selection to a message, but that mustn't take away the key that ends a fault.

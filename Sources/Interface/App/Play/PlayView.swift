@@ -49,7 +49,9 @@ struct PlayView {
 
   private func drawKeys(_ keymap: Keymap<Void>, on canvas: inout Canvas, in layout: ScreenLayout) {
     if let rect = layout[.actions] {
-      (play.menuBar(theme: theme) ?? keymap.actionBar(theme: theme)).draw(on: &canvas, in: rect)
+      var bar = play.menuBar(theme: theme) ?? keymap.actionBar(theme: theme)
+      bar.fillsKeys = play.lesson != nil && !play.isExplaining
+      bar.draw(on: &canvas, in: rect)
     }
     if let rect = layout[.footer] { keymap.footerBar(theme: theme).draw(on: &canvas, in: rect) }
   }

@@ -80,7 +80,8 @@ struct RunTitle {
 
   private var details: [String] {
     guard controller.mode.lesson == nil else { return [] }
-    return [controller.scenarioFile == nil ? "Free play" : "Scenario", "seed \(world.setup.seed)"]
+    return [controller.scenarioFile == nil ? "Free play" : "Scenario"]
+      + TitleBar.details(forSeed: world.setup.seed)
   }
 
   /// The speed, if the run is playing at a constant one that isn't simply real time.

@@ -15,6 +15,8 @@ package struct NarrationLine: Equatable, Sendable {
   var delay = Duration.zero
   /// Whether a script is only setting up its run.
   var isSetup = false
+  /// Whether it tells of a broken guarantee.
+  var isBreach = false
 
   /// When it began, which is the time that's shown beside it.
   var onset: Instant { time - delay }
@@ -37,5 +39,6 @@ extension NarrationLine {
     self.init(
       time: line.entry.timeTold, kind: kind, text: line.text, command: line.entry.command,
       delay: line.entry.timeTold - line.time, isSetup: line.entry.isSetup)
+    if case .problem(let index) = line.kind { isBreach = concerns[index].severity == .broken }
   }
 }

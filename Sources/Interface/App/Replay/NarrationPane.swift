@@ -26,35 +26,35 @@ struct NarrationPane: Pane {
     lines.last.map { rows($0.text, label: "".padded(to: timeWidth), width: width).count } ?? 1
   }
 
-  private func rows(_ text: String, label: String, isLatest: Bool = false, style: Style = .plain, width: Int)
+  private func rows(_ text: String, label: String, mark: Span? = nil, style: Style = .plain, width: Int)
     -> [TextRows.Row]
   {
-    let mark = Span(isLatest ? "▌ " : "  ", theme.style(.waiting))
     var rows = TextRows(width: width, theme: theme)
-    rows.add(text, prefix: [mark, Span("\(label)  ", theme.style(.muted))], style: style)
+    rows.add(text, prefix: [mark ?? Span("  "), Span("\(label)  ", theme.style(.muted))], style: style)
     return rows.rows
   }
 
   func draw(on canvas: inout Canvas, in rect: Rect) {
     let timeWidth = timeWidth
-    func rows(_ text: String, label: String, isLatest: Bool, style: Style) -> [TextRows.Row] {
+    func rows(_ text: String, label: String, mark: Span? = nil, style: Style) -> [TextRows.Row] {
       self.rows(
-        text, label: label.rightAligned(to: timeWidth), isLatest: isLatest, style: style, width: rect.width)
+        text, label: label.rightAligned(to: timeWidth), mark: mark, style: style, width: rect.width)
     }
     var closing =
       ending.isEmpty
-      ? [] : rows(ending.joined(separator: " "), label: "Now", isLatest: false, style: theme.style(.muted))
+      ? [] : rows(ending.joined(separator: " "), label: "Now", style: theme.style(.muted))
     if !harms.isEmpty {
-      let impact = rows(harms.joined(separator: " "), label: "Impact", isLatest: false, style: .plain)
+      let impact = rows(harms.joined(separator: " "), label: "Impact", style: theme.style(.waiting))
       let news = lines.filter { $0.time == lines.last?.time }
-        .flatMap { rows($0.text, label: "", isLatest: true, style: .plain) }
+        .flatMap { rows($0.text, label: "", style: .plain) }
       if news.count + impact.count + closing.count <= rect.height { closing = impact + closing }
     }
     var shown: [(onset: Instant, row: TextRows.Row)] = []
     for line in lines.reversed() {
       let isLatest = line.time == lines.last?.time
       let more = rows(
-        line.text, label: storyTimeText(line.onset), isLatest: isLatest, style: style(of: line.kind))
+        line.text, label: storyTimeText(line.onset), mark: mark(of: line),
+        style: style(of: line, isLatest: isLatest))
       if isLatest, more.count + shown.count + closing.count > rect.height { closing = [] }
       guard shown.isEmpty || more.count + shown.count + closing.count <= rect.height else { break }
       shown = more.map { (line.onset, $0) } + shown
@@ -65,12 +65,17 @@ struct NarrationPane: Pane {
     theme.applyASCIIFallback(&canvas, in: rect)
   }
 
-  private func style(of kind: NarrationLine.Kind) -> Style {
-    switch kind {
-    case .move: theme.style(Role.accent)
-    case .event: .plain
-    case .failure: theme.style(Role.bad)
-    case .success: theme.style(Role.good)
+  private func style(of line: NarrationLine, isLatest: Bool) -> Style {
+    if line.isBreach { return theme.style(Role.bad) }
+    return isLatest ? .plain : theme.style(Role.muted)
+  }
+
+  private func mark(of line: NarrationLine) -> Span {
+    switch line.kind {
+    case .move: Span("◆ ", theme.style(Role.accent))
+    case .event: Span("· ", theme.style(Role.muted))
+    case .failure: Span("! ", theme.style(line.isBreach ? Role.bad : .waiting))
+    case .success: Span("+ ", theme.style(Role.good))
     }
   }
 }

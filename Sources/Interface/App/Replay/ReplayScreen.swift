@@ -321,7 +321,9 @@ package struct ReplayScreen: CommandScreen {
   }
 
   private mutating func scrub(with mouse: Mouse, in area: Rect) {
-    let row = area.split(bottom: 1).1
+    let track = view(theme: Theme()).layout(in: area).timeline
+    // A comparison draws its own timelines, at the bottom.
+    let row = track.isEmpty ? area.split(bottom: 1).1 : track
     if mouse.action != .drag { isScrubbing = mouse.action == .press && row.contains(mouse.point) }
     guard isScrubbing, let timeline = replayed?.timeline(theme: Theme()) else { return }
     status = ""

@@ -15,7 +15,7 @@ package struct ReplayHeading: Sendable {
   var damage: String?
 }
 
-/// One frame of a replay: the title, the goal, the picture, what has happened so far, and the timeline.
+/// One frame of a replay: the title, the goal, the picture, the timeline, and what has happened so far.
 struct ReplayView: Pane {
   private static let minStoryRows = 2
   private static let nowhere = Rect(Size(0, 0))
@@ -83,9 +83,26 @@ struct ReplayView: Pane {
     var hasTabs: Bool
     /// Set if the stage is arranged as it was recorded. The story may then be inside it.
     var recorded: RecordedStage?
+
+    /// Moves the timeline from the last row to the top of the story, unless that's in a column of its own.
+    fileprivate mutating func raiseTimeline() {
+      let isBelowStage = story.y >= stage.maxY
+      guard story.width > 0, story.x == stage.x, status.y >= story.y,
+        isBelowStage || story.height > ReplayView.minStoryRows
+      else { return }
+      timeline = Rect(x: story.x, y: story.y, width: story.width, height: 1)
+      story = isBelowStage ? story.lowered : story.inset(top: 1)
+      status = status.lowered
+    }
   }
 
   func layout(in rect: Rect) -> Layout {
+    var layout = shareRows(of: rect)
+    if card == nil, showsStory { layout.raiseTimeline() }
+    return layout
+  }
+
+  private func shareRows(of rect: Rect) -> Layout {
     if let card, autoplay?.isCardAlone == true {
       let (title, body) = rect.split(top: 1)
       let width = min(80, rect.width)
@@ -254,23 +271,14 @@ struct ReplayView: Pane {
 
   private func drawNarration(of replayed: any ReplayedAttempt, on canvas: inout Canvas, in rect: Rect) {
     guard !rect.isEmpty, var pane = narration else { return }
-    let (heading, list) = rect.split(
-      top: max(Self.minStoryRows, pane.minRows(width: rect.width)) < rect.height ? 1 : 0)
-    if !heading.isEmpty {
-      canvas.fill(heading, with: Cell("─", theme.style(.faint)))
-      // The list of events has the usual heading already.
-      let listsEvents = (replayed as? ReplayedRun)?.play.layout[.events] != nil
-      let title = listsEvents ? "The story " : "What happened "
-      canvas.write(title, at: heading.origin, style: Style(attributes: .bold))
-    }
     let run = replayed as? ReplayedRun
     if replayed.isAtEnd, let run {
       pane.ending = run.ending
       pane.harms = run.harms
     }
-    pane.draw(on: &canvas, in: list)
-    guard pane.lines.isEmpty, pane.ending.isEmpty, pane.harms.isEmpty, !list.isEmpty else { return }
+    pane.draw(on: &canvas, in: rect)
+    guard pane.lines.isEmpty, pane.ending.isEmpty, pane.harms.isEmpty else { return }
     let placeholder = run?.isInNodeView == true ? "Nothing that this node knows of." : "Nothing yet."
-    canvas.write(placeholder, at: list.inset(left: 2).origin, style: theme.style(.muted))
+    canvas.write(placeholder, at: rect.inset(left: 2).origin, style: theme.style(.muted))
   }
 }

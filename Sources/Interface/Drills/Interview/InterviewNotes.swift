@@ -128,7 +128,7 @@ struct InterviewNotes {
     guard interview.hasQuestionsLeft else { return [.text("You've asked every question.", .muted)] }
     return [.heading("What would you like to ask?")]
       + brief.questions.enumerated().map { index, question in
-        .item(question.text, mark: "\(index + 1)", interview.asked.contains(question.id) ? .faint : .text)
+        .item(question.text, mark: "\(index + 1)", interview.asked.contains(question.id) ? .muted : .text)
       }
   }
 

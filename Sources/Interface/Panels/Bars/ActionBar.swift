@@ -61,12 +61,15 @@ package struct ActionBar: Pane {
   private enum Wrapping: CaseIterable { case afterEachGroup, betweenGroups, anywhere }
 
   private static let gap = 2
-  private static let more = Button(keys: "?", "More…", isPinned: true)
+  /// Opens the palette.
+  package static let more = Button(keys: "?", "More…", isPinned: true)
 
   package let groups: [Group]
   package var theme: Theme
   /// The key of the button that Enter would press, in a menu.
   package var cursor: Key?
+  /// Whether the keys stand out as caps, as a puzzle's moves do.
+  package var fillsKeys = false
 
   package init(_ groups: [Group], theme: Theme) {
     self.groups = groups
@@ -92,7 +95,9 @@ package struct ActionBar: Pane {
     {
       return pieces
     }
-    if hasPins, let pieces = keepingPinnedButtons(in: rect) { return pieces }
+    var groups = groups
+    for index in groups.indices { groups[index].buttons.removeAll { $0 == Self.more } }
+    if hasPins, let pieces = keepingPinnedButtons(of: groups, in: rect) { return pieces }
     let width = Self.more.width
     let moreRect = Rect(x: rect.maxX - 1 - width, y: rect.maxY - 1, width: width, height: 1)
     var shown = flow(groups, in: rect, wrapping: .anywhere).prefix {
@@ -103,7 +108,7 @@ package struct ActionBar: Pane {
   }
 
   /// Trims all groups but the first to one row, and the first to the rows above that.
-  private func keepingPinnedButtons(in rect: Rect) -> [Piece]? {
+  private func keepingPinnedButtons(of groups: [Group], in rect: Rect) -> [Piece]? {
     var (first, rest) = (groups[0], Array(groups.dropFirst()))
     let (upper, lastRow) = rect.split(bottom: 1)
     while fitting(rest, in: lastRow, [.anywhere]) == nil {
@@ -119,7 +124,10 @@ package struct ActionBar: Pane {
     // Without a sender to name, the last row has room for more of the selection's moves.
     let sharesRow = rest.allSatisfy(\.subject.isEmpty)
     while fitting([first] + (sharesRow ? rest : []), in: sharesRow ? rect : upper, [.betweenGroups]) == nil {
-      guard first.dropButton() else { return nil }
+      if first.dropButton() { continue }
+      // Even the pinned buttons are too many, so the one before "More…" goes.
+      guard first.buttons.count > 2 else { return nil }
+      first.buttons.remove(at: first.buttons.count - 2)
     }
     return fitting([first] + rest, in: rect, Wrapping.allCases)
   }
@@ -171,6 +179,6 @@ package struct ActionBar: Pane {
     let hasCursor = cursor != nil && key == cursor
     let label = Span(
       (hasCursor ? "►" : " ") + button.label, hasCursor ? theme.style(.selection) : .plain, key: key)
-    return cap.spans(theme: theme) + [label]
+    return cap.spans(theme: theme, isFilled: fillsKeys) + [label]
   }
 }

@@ -68,7 +68,7 @@ package struct StatusLine: Sendable {
   }
 
   /// The text followed by the hint.
-  package var fullText: String { hint.map { "\(text) \($0)" } ?? text }
+  package var fullText: String { hint.map { text.isEmpty ? $0 : "\(text) \($0)" } ?? text }
 }
 
 /// The key hints that can follow a status message.

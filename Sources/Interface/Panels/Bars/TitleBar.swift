@@ -4,7 +4,7 @@ import TUI
 
 /// The top line of the screen: where you are, whether the run is playing, and the time.
 /// ```
-///  Leader election   ●●○○○○  Step 2 of 6  ─────────────────────  ▌▌ Paused   1.162 s
+///  Leader election   ●●○○○○  Step 2 of 6                         ▌▌ Paused   1.162 s
 /// ```
 package struct TitleBar: Pane {
   package var title: String
@@ -46,6 +46,11 @@ package struct TitleBar: Pane {
     self.theme = theme
   }
 
+  /// Returns the detail that names a seed, unless it's the default one.
+  package static func details(forSeed seed: some BinaryInteger) -> [String] {
+    seed == 1 ? [] : ["seed \(seed)"]
+  }
+
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     guard rect.width > 2, rect.height > 0 else { return }
     let (leading, trailing) = fittedSpans(width: rect.width - 2)
@@ -56,14 +61,12 @@ package struct TitleBar: Pane {
         let start = rect.x + 1 + leading[0].text.columns + 2
         canvas.addButton(stepKey, in: Rect(x: start, y: rect.y, width: max(0, end - start), height: 1))
       }
-      let rule = Rect(x: end + 2, y: rect.y, width: trailingX - end - 4, height: 1)
-      canvas.fill(rule, with: Cell("─", theme.style(.faint)))
       canvas.write(trailing, at: Point(trailingX, rect.y), width: rect.maxX - 1 - trailingX)
       theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
-  /// Returns the text on each side of the rule, with as much detail as fits.
+  /// Returns the text at each end, with as much detail as fits.
   private func fittedSpans(width: Int) -> (leading: [Span], trailing: [Span]) {
     let muted = theme.style(.muted)
     let heading = [Span(title, Style(attributes: .bold))]

@@ -30,7 +30,7 @@ package struct ViewTabs: Equatable, Sendable {
     bar(theme).draw(on: &canvas, in: rect.inset(left: 1))
     var room = rect.inset(left: width, right: 1)
     func drawButton(_ key: String, labels: [String]) {
-      let buttons = labels.map { KeyCap(key).spans(theme: theme) + [Span(" \($0)", key: Key(key))] }
+      let buttons = labels.map { KeyCaps.spans(of: (key, $0), theme: theme) }
       guard let spans = buttons.first(where: { $0.columns <= room.width }) else { return }
       let area = room.split(right: spans.columns).1
       canvas.write(spans, at: area.origin, width: area.width)

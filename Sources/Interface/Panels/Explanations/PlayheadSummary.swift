@@ -28,16 +28,8 @@ package struct PlayheadSummary {
     context.run.stopReason.map { $0.message(in: world.roster).capitalizedFirst + "." }
   }
 
-  /// The message to show after a seek: the new time and usually the last event at or before it, or else the
-  /// reason that the simulation stopped.
-  package var seekMessage: (text: String, detail: String?) {
-    if let stopReason { return (stopReason, nil) }
-    let time = "At \(stopwatchText(context.now))."
-    guard !isBrief, context.audience == .everyone, let step = LastStep(in: world) else { return (time, nil) }
-    if step.time == world.now { return (time, lastEvent) }
-    let summary = step.summary(previousState: nil, in: world)
-    return (time, "Last event, at \(timestampText(step.time)) s: \(summary)")
-  }
+  /// The message to show after a seek: the new time, or else the reason that the simulation stopped.
+  package var seekMessage: String { stopReason ?? "At \(stopwatchText(context.now))." }
 
   private func lastEvent(knownTo node: NodeID) -> String {
     let name = world.roster.name(node)

@@ -41,7 +41,7 @@ extension PageText {
     for (key, text) in offers {
       let cap = KeyCap(key)
       let margin = Span(String(repeating: " ", count: keyWidth - cap.text.columns))
-      rows.add(text, prefix: [margin] + cap.spans(theme: theme) + [Span(" ")], key: Key(key))
+      rows.add(text, prefix: [margin] + cap.spans(theme: theme, isFilled: true) + [Span(" ")], key: Key(key))
     }
   }
 }

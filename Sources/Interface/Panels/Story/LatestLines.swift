@@ -3,12 +3,11 @@ import Stage
 import Stories
 import TUI
 
-/// The last lines of the story and how things stand, which sit under the picture in free play.
+/// The last lines of the story and how things stand, which sit under the timeline in free play.
 /// ```
-///  What happened ─────────────────────────────────────────────  W  Why?
+///      Now   n2 is the primary, in epoch 2.                     W  Why?
 ///   3.04 s · n1 stepped down, because it heard of epoch 2.
 ///   3.08 s ! Broken: west was told that "book" was saved, and now it's gone.
-///      Now   n2 is the primary, in epoch 2.
 /// ```
 package struct LatestLines: Pane {
   /// The key that explains an episode.
@@ -38,7 +37,7 @@ package struct LatestLines: Pane {
     var items = told.interleaved(with: context.run.programProblems)
     guard let last = items.last else { return ([StoryItem(text: StoryPanel.emptyMessage, state: .muted)], 0) }
     let index = items.lastIndex { last.target == nil || $0.target?.entry?.isSame(as: newest) == true } ?? 0
-    items[index].isBold = true
+    for other in items.indices { items[other].isOld = other != index }
     return (items, index)
   }
 
@@ -50,6 +49,9 @@ package struct LatestLines: Pane {
 
   /// The cost of the episode that's under way, or else the ending: in one sentence, then in two, and so on.
   private var standings: [StoryItem] {
+    if let world = context.run.session?.world, context.run.storyTracker?.isBehind(world) == true {
+      return [StoryItem(text: "The story is catching up…", state: .muted)]
+    }
     guard context.run.storyLines?.isEmpty == false else { return [] }
     let harms = context.episodes.last.flatMap { $0.isOver || !$0.hasMoves ? nil : $0.impact.harms } ?? []
     let sentences = harms.isEmpty ? context.run.storyEnding : harms
@@ -71,22 +73,24 @@ package struct LatestLines: Pane {
     .last { $0.count <= size.height } ?? []
   }
 
-  /// Returns the rows for an area, and leaves one for the heading unless the newest line needs it.
-  private func rows(in size: Size) -> (lines: [TextRows.Row], standing: [TextRows.Row]) {
+  /// Returns the rows for an area, with at least one for the button unless the newest line needs it.
+  private func rows(in size: Size, buttonColumns: Int) -> (lines: [TextRows.Row], standing: [TextRows.Row]) {
     let (items, newest) = latest
     let labelColumns = items.labelColumns
     func rows(at index: Int) -> [TextRows.Row] {
       items[index].rows(width: size.width, labelColumns: labelColumns, theme: theme)
     }
     var shown = [newest: rows(at: newest)]
-    var room = size.height - 1 - rows(at: newest).count
-    if room < 1, items[newest].state != .bad, let entry = items[newest].target?.entry,
+    var room = size.height - rows(at: newest).count
+    let width = size.width - buttonColumns
+    if room < 1, size.height > 1, items[newest].state != .bad, let entry = items[newest].target?.entry,
       context.now - entry.timeTold > Self.newsTime
     {
-      let rows = standing(in: Size(size.width, size.height - 1), labelColumns: labelColumns)
+      let rows = standing(in: Size(width, size.height), labelColumns: labelColumns)
       if !rows.isEmpty { return ([], rows) }
     }
-    let standing = standing(in: Size(size.width, min(2, max(0, room))), labelColumns: labelColumns)
+    var standing = standing(in: Size(width, min(2, max(0, room))), labelColumns: labelColumns)
+    if standing.isEmpty, room > 0, buttonColumns > 0 { standing = [TextRows.Row(spans: [])] }
     room -= standing.count
     for index in items.indices.reversed() where index != newest {
       let older = rows(at: index)
@@ -99,38 +103,22 @@ package struct LatestLines: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     let width = rect.width - 1
-    let (lines, standing) = rows(in: Size(width, rect.height))
-    let rows = lines + standing
-    let (heading, body) = rect.split(top: rows.count < rect.height ? 1 : 0)
+    let button = button()
+    let (lines, standing) = rows(in: Size(width, rect.height), buttonColumns: button.columns)
+    let area = rect.inset(right: 1)
     canvas.withClip(to: rect) { canvas in
       canvas.fill(rect)
-      drawHeading(on: &canvas, in: heading.inset(left: 1, right: 1), showsStatusAsTitle: standing.isEmpty)
-      TextRows(rows, width: width, theme: theme).draw(on: &canvas, in: body.inset(right: 1))
-      if heading.isEmpty { drawButton(on: &canvas, in: body.inset(right: 1), beside: rows) }
+      TextRows(standing + lines, width: width, theme: theme).draw(on: &canvas, in: area)
+      if standing.isEmpty {
+        drawButton(on: &canvas, in: area, beside: lines)
+      } else {
+        canvas.write(button, at: Point(area.maxX - button.columns, area.y), width: button.columns)
+      }
       theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
-  /// - Parameter showsStatusAsTitle: Whether to say how things stand here, for lack of another row.
-  private func drawHeading(on canvas: inout Canvas, in rect: Rect, showsStatusAsTitle: Bool) {
-    guard !rect.isEmpty else { return }
-    let button = button()
-    let (area, corner) = rect.split(right: button.columns)
-    let versions = (showsStatusAsTitle ? standings : []).map {
-      Span("\($0.label): \($0.text)", $0.style(theme))
-    }
-    var title =
-      versions.last { $0.text.columns < area.width } ?? versions.first
-      ?? Span("What happened", Style(attributes: .bold))
-    if let world = context.run.session?.world, context.run.storyTracker?.isBehind(world) == true {
-      title = Span("The story is catching up…", theme.style(.muted))
-    }
-    title.text = title.text.truncatedAtWord(to: area.width - 1)
-    canvas.drawHeading([title], in: area, theme: theme)
-    canvas.write(button, at: corner.origin, width: corner.width)
-  }
-
-  /// Without a heading, the button goes after the newest line, or else in the margin under its time.
+  /// Without a row to spare, the button goes after the newest line, or else in the margin under its time.
   private func drawButton(on canvas: inout Canvas, in rect: Rect, beside rows: [TextRows.Row]) {
     guard let last = rows.prefix(rect.height).last else { return }
     let button = button(isBrief: true)
@@ -151,8 +139,7 @@ package struct LatestLines: Pane {
     }
     if !context.run.programProblems.isEmpty { return spans("!", isBrief ? "More" : "Read more", .plain) }
     guard let episode, episode.needsExplaining else { return [] }
-    let isHurting = !episode.isOver && !episode.impact.harms.isEmpty
-    return spans(Self.whyKey, "Why?", isHurting ? theme.style(Role.waiting) : .plain)
+    return spans(Self.whyKey, "Why?", .plain)
   }
 }
 

@@ -21,13 +21,24 @@ struct StoryItem {
   var state = State.normal
   var isMove = false
   var isBold = false
+  /// Whether a newer line should get the attention.
+  var isOld = false
   var part = StoryPage.Part.content
   /// Nil if the cursor skips the item.
   var target: Target?
 
   func style(_ theme: Theme) -> Style {
-    let style = isMove && state == .normal ? theme.style(.accent) : theme.style(state)
+    // The symbol carries the color, except in a cost, which has none, and in a broken guarantee.
+    let keepsColor = symbol == " " || state == .bad || state == .muted
+    let style = keepsColor ? theme.style(state) : theme.style(textRole)
     return isBold ? style.adding(.bold) : style
+  }
+
+  private var textRole: Stage.Role { isOld ? .muted : .text }
+
+  private func symbolStyle(_ theme: Theme) -> Style {
+    guard state == .normal else { return theme.style(state) }
+    return theme.style(isMove ? Role.accent : .muted)
   }
 
   /// Returns the wrapped item. Its first column is for the cursor.
@@ -36,7 +47,8 @@ struct StoryItem {
     let fill = isSelected ? theme.style(.selection) : nil
     let style = fill ?? style(theme)
     let margin = [
-      Span((isSelected ? "►" : " ") + label, fill ?? theme.style(Role.muted)), Span(" \(symbol) ", style),
+      Span((isSelected ? "►" : " ") + label, fill ?? theme.style(Role.muted)),
+      Span(" \(symbol) ", fill ?? symbolStyle(theme)),
     ]
     return TextRows.Row.wrapping(text, style, after: margin, width: width, fill: fill)
   }

@@ -5,10 +5,10 @@ import TUI
 
 /// The timeline of a whole run, in one row.
 /// ```
-///  0 ━━━━━━ n1 crashed ×━━━━━━━ partition ╳━━━━●──────────────── 2 s
+///  0 ────── n1 crashed ×━━━━━━━ partition ╳━━━━●──────────────── 2 s
 /// ```
-/// The part that has been played is bold, and takes a fault's color while that's active. The most important
-/// markers get a label.
+/// The track is gray, and thick while a fault is active. Only the markers have color, and the most important
+/// ones get a label.
 package struct TimelinePane: Pane {
   /// What a marker stands for. When two markers share a column, the later case wins.
   package enum MarkerKind: Comparable, Sendable {
@@ -184,11 +184,9 @@ package struct TimelinePane: Pane {
     }
     canvas.fill(track, with: Cell("╌", theme.style(.faint)))
     fill(from: .zero, to: latest, with: Cell("─", theme.style(.faint)))
-    fill(from: .zero, to: now, with: Cell("━", theme.style(.frame)))
-    // Where faults overlap, the most severe one wins.
-    for fault in faultSpans.sorted(by: { $0.kind < $1.kind }) where fault.start <= now {
-      let style = theme.style(fault.kind == .slow || fault.kind == .frozen ? Role.waiting : .bad)
-      fill(from: fault.start, to: min(now, fault.end ?? now), with: Cell("━", style))
+    fill(from: .zero, to: now, with: Cell("─", theme.style(.frame)))
+    for fault in faultSpans where fault.start <= now {
+      fill(from: fault.start, to: min(now, fault.end ?? now), with: Cell("━", theme.style(.frame)))
     }
   }
 
@@ -236,9 +234,7 @@ package struct TimelinePane: Pane {
         span.lowerBound >= track.x && span.upperBound <= track.maxX && avoided.isDisjoint(with: span)
       }
       guard let free, !marker.kind.isOperation || !covered.contains(x) else { continue }
-      var labelStyle = style(of: marker)
-      labelStyle.attributes.remove(.bold)
-      canvas.write(text, at: Point(free.lowerBound, track.y), style: labelStyle)
+      canvas.write(text, at: Point(free.lowerBound, track.y), style: theme.style(.muted))
       obstacles.formUnion(free)
       covered.formUnion(free)
       remainingCount -= 1

@@ -49,7 +49,9 @@ package struct RecordedStage: Equatable, Sendable {
       rects.append((name(of: panel), Rect(x: rect.x, y: rect.y, width: rect.width, height: height)))
     }
     guard let top = rects.map(\.rect.y).min(), let bottom = rects.map(\.rect.maxY).max() else { return nil }
-    if let text = layout[.lesson] ?? layout[.latestLines], (top..<bottom).contains(text.y),
+    // The timeline is the story's heading.
+    let story = layout[.latestLines].map { $0.union(layout[.timeline] ?? $0) }
+    if let text = layout[.lesson] ?? story, (top..<bottom).contains(text.y),
       rects.allSatisfy({ $0.rect.intersection(text).isEmpty })
     {
       rects.append((textName, text))

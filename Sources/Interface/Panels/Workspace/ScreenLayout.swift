@@ -1,3 +1,4 @@
+import Stage
 import TUI
 
 /// The position of every visible panel and bar.
@@ -5,7 +6,7 @@ import TUI
 /// The title bar is at the top, and the status line, the action bar, the timeline and the footer are at the
 /// bottom. The lesson takes a column on the right, or a strip below the diagram in a narrow window. The
 /// diagram gets everything else, and gives up some of that only for the panels that someone asked for, and in
-/// free play, for the story and a large window's live space-time diagram.
+/// free play, for the story and a large window's live space-time diagram. The timeline heads that story.
 ///
 /// A compact window, such as 80x24, has no room for both a page and a large diagram, so it has one layout
 /// for reading and one for watching. A page on which the learner acts has a third, which shows everything.
@@ -150,6 +151,9 @@ package struct ScreenLayout: Equatable, Sendable {
     if let lesson { growColumn(for: lesson) }
     growStatus(to: statusRows, below: story)
     if story != nil, companions.isEmpty { placeLiveSpaceTime(on: size) }
+    if let story { raiseTimeline(above: story) }
+    // A third row is only for menus. It stays blank otherwise, so that the picture holds still.
+    if actions?.isFreePlay == true, !isMenuOpen { panels[.actions] = panels[.actions]?.split(bottom: 2).1 }
   }
 
   /// Lays out only a stage and any tabs, without the bars or the lesson.
@@ -222,6 +226,17 @@ package struct ScreenLayout: Equatable, Sendable {
     if story.statusRows == 0 { panels[.status] = nil } else { cover(status, with: .status) }
   }
 
+  /// Moves the timeline to the top of the story's last lines. If it has lent its row, it takes one of theirs.
+  private mutating func raiseTimeline(above story: StorySpace) {
+    guard let lines = panels[.latestLines] else { return }
+    if panels[.timeline] != nil {
+      for panel in [PanelID.latestLines, .status, .actions] { panels[panel] = panels[panel]?.lowered }
+      panels[.timeline] = lines.split(top: 1).0
+    } else if lines.height > story.minRows() {
+      divide(lines.split(top: 1), between: .timeline, and: .latestLines)
+    }
+  }
+
   /// Gives the right side of the diagram and the story to the live space-time diagram, in a large window.
   mutating func placeLiveSpaceTime(on window: Size) {
     let columns = LiveSpaceTime.columns(on: window)
@@ -248,7 +263,7 @@ package struct ScreenLayout: Equatable, Sendable {
       bottom - rows - storyRows < diagram.maxY,
       let bar = panels[.actions], panels.removeValue(forKey: .timeline) != nil
     {
-      panels[.actions] = Rect(x: bar.x, y: bar.y + 1, width: bar.width, height: bar.height)
+      panels[.actions] = bar.lowered
       bottom += 1
     }
     let grown = Rect(x: status.x, y: bottom - rows, width: status.width, height: rows)

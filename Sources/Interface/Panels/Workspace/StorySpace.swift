@@ -15,7 +15,7 @@ struct StorySpace {
   /// Whether the picture should keep the rows for its charts, which are flat unless the system is under load.
   var prefersCharts = false
 
-  /// Returns how many rows of the stage the lines, their heading and the status take, which may be none.
+  /// Returns how many rows of the stage the lines and the status take, which may be none.
   func rows(of stage: Rect, on size: Size, sharedWith companions: [ScreenLayout.Companion]) -> Int {
     guard !companions.contains(where: { $0.id == .story }) else { return 0 }
     // Any more would cost a window of 60 rows its charts. The Story tab has the rest.

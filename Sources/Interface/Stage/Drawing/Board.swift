@@ -110,6 +110,10 @@ package struct Board {
           let style = canvas[Point(x, y)].style
           guard style.background < 0, !style.attributes.contains(.reverse) else { continue }
           canvas[Point(x, y)].style.background = tint
+          // Lines and shapes, which start at the box-drawing characters, are meant to recede.
+          if canvas[Point(x, y)].scalar < "─" {
+            canvas[Point(x, y)].style = theme.palette.text(style, on: tint)
+          }
         }
       }
     }

@@ -61,7 +61,7 @@ struct CardView {
   /// Draws the name alone, and returns its area.
   @discardableResult
   func drawChip(on board: inout Board, at point: Point, _ alignment: Board.Alignment = .left) -> Rect {
-    let area = board.write(spans(of: title, fill), at: point, alignment)
+    let area = board.write(spans(of: title, nameStyle), at: point, alignment)
     let before = Point(area.x - 1, area.y)
     if isSelected, number != nil, faultMarker != nil, board.isEmpty(before),
       board.content(at: before.moved(.left)) != .text
@@ -91,7 +91,7 @@ struct CardView {
   /// Draws the name without a chip's margins, and returns its area. The selection's marker goes to its left.
   @discardableResult
   func drawName(on board: inout Board, at point: Point, _ alignment: Board.Alignment = .left) -> Rect {
-    let area = board.write([Span(name, highlight ?? fill)], at: point, alignment)
+    let area = board.write([Span(name, highlight ?? nameStyle)], at: point, alignment)
     if let number, board.isFree(Rect(x: area.x - 3, y: area.y, width: 3, height: 1)) {
       board.overwrite(number + separator, theme.style(.accent), at: Point(area.x - 2, area.y))
     }
@@ -268,12 +268,11 @@ struct CardView {
   /// Whether the node is in the red although it's running. Only a crash gets a red fill.
   private var isAiling: Bool { state == .bad && node?.condition == .up }
 
-  /// The style of a name that has no box.
-  private var fill: Style {
-    guard isAiling else { return theme.fill(state) }
-    var style = theme.style(state).adding(.bold)
-    style.background = theme.palette.neutralFill.background
-    return style
+  /// The style of a name that has no box. Where the colors allow, only a crash or a freeze fills it.
+  private var nameStyle: Style {
+    let isStopped = isTroubled && faultMarker != nil
+    if isStopped || !theme.palette.hasSubtleColors && !isAiling { return theme.fill(state) }
+    return state == .muted ? theme.style(state) : theme.style(state).adding(.bold)
   }
 
   /// The style of the name if the node is selected or in the spotlight. Neither hides a fault's color.
@@ -294,6 +293,12 @@ struct CardView {
   /// The lines to show, which depend on the node's condition and on whose view this is.
   var lines: [Card.Line] {
     if options.hides(card.node) { return lastHeardLines }
+    // A quiet status such as "idle" would hide that work is piling up.
+    if options.showsBacklogs, let backlog = node?.backlog, let status = card.lines.first,
+      status.caption.state == .muted, status.gauge == nil
+    {
+      return [Card.Line(backlog.shortText, or: "", state: backlog.state)] + card.lines.dropFirst()
+    }
     guard let node, node.condition == .down else { return card.lines }
     // A crashed node has lost its memory, so its last state would be misleading.
     let damage = node.diskDamageText.map { Card.Line($0, or: "", state: .bad) }

@@ -1,6 +1,9 @@
 import TUI
 
 extension Rect {
+  /// The same area, one row further down.
+  package var lowered: Rect { Rect(x: x, y: y + 1, width: width, height: height) }
+
   /// Every cell, row by row.
   var cells: [Point] { (y..<maxY).flatMap { y in (x..<maxX).map { Point($0, y) } } }
 
@@ -12,7 +15,7 @@ extension Rect {
   func touches(_ other: Rect) -> Bool { Heading.allCases.contains { extended($0, by: 1).overlaps(other) } }
 
   /// Returns the smallest rectangle that encloses both.
-  func union(_ other: Rect) -> Rect {
+  package func union(_ other: Rect) -> Rect {
     let origin = Point(min(x, other.x), min(y, other.y))
     return Rect(Size(max(maxX, other.maxX) - origin.x, max(maxY, other.maxY) - origin.y), at: origin)
   }

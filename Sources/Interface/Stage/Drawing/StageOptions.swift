@@ -24,6 +24,9 @@ package struct StageOptions: Equatable, Sendable {
   /// Whether time is standing still, which leaves time to read the messages' labels.
   package var isPaused = true
 
+  /// Whether to count the messages that wait for a frozen node. A lesson's pause needs the room.
+  var showsBacklogs: Bool { audience == .everyone && !isPreview && !spotlight.isOn }
+
   /// Whether the page has a goal, so that extra rows should go to showing more and not to spacing it out.
   package var hasGoal = false
 

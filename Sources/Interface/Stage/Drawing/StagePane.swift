@@ -59,6 +59,7 @@ package struct StagePane: Pane {
       }
       let visible = rest.extended(.up, by: top.height > 1 ? 1 : 0).inset(bottom: coveredRows)
       LinkMarks.draw(on: &board, in: visible, captions: diagram.messages)
+      if options.showsBacklogs { NodeMarks.drawBacklogs(on: &board) }
       if !options.isPreview { NodeMarks.drawCountdowns(on: &board) }
     }
     if options.spotlight.isOn, rect.height > 1 {

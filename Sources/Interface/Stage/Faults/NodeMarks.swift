@@ -2,7 +2,7 @@ import Engine
 import Figures
 import TUI
 
-/// Adds what the figures had no place for: how wrong each clock is, and the timers of nodes without a box.
+/// Adds what the figures had no place for: wrong clocks, backlogs, and the timers of nodes without a box.
 enum NodeMarks {
   /// The most timers beside names, or wrong clocks at the edge of the stage. Any more would bury the figure.
   private static let maxNotes = 3
@@ -17,6 +17,18 @@ enum NodeMarks {
     for node in unplaced.sorted(by: { $0.clockError.magnitude > $1.clockError.magnitude }).prefix(maxNotes) {
       let caption = caption(forClockError: node.clockError).map { "\(node.name)'s \($0)" }
       board.mention(caption, near: [node.id], isEssential: true)
+    }
+  }
+
+  static func drawBacklogs(on board: inout Board) {
+    for node in board.scene.nodes.filter({ $0.backlog != nil }).prefix(maxNotes) {
+      guard let backlog = node.backlog, let places = board.map.places[node.id] else { continue }
+      let card = places.map { $0.extended(.down, by: 1) }
+      let isStated = board.map.texts.contains {
+        $0.text == backlog.shortText && $0.area.overlaps(anyOf: card)
+      }
+      if isStated || board.annotate(node.id, with: backlog) { continue }
+      board.mention(backlog.map { "\($0) for \(node.name)" }, near: [node.id], isEssential: false)
     }
   }
 
@@ -55,6 +67,14 @@ enum NodeMarks {
 }
 
 extension NodeSnapshot {
+  /// How many messages the node will find when it thaws, or nil if it isn't frozen or has none.
+  var backlog: Caption? {
+    guard condition == .frozen, queuedMessageCount > 0 else { return nil }
+    return Caption(
+      "\(counted(queuedMessageCount, "message")) waiting", or: "\(queuedMessageCount) waiting",
+      state: .waiting)
+  }
+
   /// Whether the node's clock is far enough off for a picture to say so.
   package var hasWrongClock: Bool {
     clockError.magnitude >= .milliseconds(1) && condition != .down && !isSpare

@@ -57,9 +57,13 @@ struct Partition: Hashable {
       : Caption("\(Self.badge) cut off", or: "cut off", Self.badge, state: state)
   }
 
-  /// Returns the label of a side that's behind a wall, such as `cut off: n1, n2, west`.
-  func title(ofSide side: Int, in scene: Scene) -> Caption {
+  /// Returns the label of a side that's behind a wall, such as `cut off: 2 of 5`. It names the members
+  /// instead if none of them votes, or while the learner is picking them.
+  func title(ofSide side: Int, among peers: [NodeID], in scene: Scene) -> Caption {
     let (prefix, names) = (prefix(ofSide: side), names(onSide: side, in: scene.roster))
+    if !isProposed, let votes = votes(onSide: side, among: peers, in: scene) {
+      return Caption("\(prefix): \(votes.size)", or: prefix, state: state)
+    }
     return Caption("\(prefix): \(names.text)", or: "\(prefix): \(names.shortText)", prefix, state: state)
   }
 
@@ -83,9 +87,17 @@ struct Partition: Hashable {
     return Caption(names.count > 6 ? brief : names.joined(separator: ", "), or: brief)
   }
 
-  /// Returns a label such as `minority: 2 of 5`, or nil for a side that has no voters. Only the nodes that
-  /// are running count toward a majority.
+  /// Returns a label such as `minority: 2 of 5`, or nil for a side that has no voters.
   func size(ofSide side: Int, among peers: [NodeID], in scene: Scene) -> Caption? {
+    votes(onSide: side, among: peers, in: scene).map {
+      Caption("\($0.status): \($0.size)", or: $0.status, state: .muted)
+    }
+  }
+
+  /// Only the nodes that are running count toward a majority.
+  private func votes(onSide side: Int, among peers: [NodeID], in scene: Scene) -> (
+    status: String, size: String
+  )? {
     guard let firstVoter = scene.firstVoter else { return nil }
     let all = peers.filter { $0.index >= firstVoter }
     let voters = all.filter(sides[side].contains)
@@ -93,6 +105,6 @@ struct Partition: Hashable {
     let count = voters.count { scene.node($0)?.condition ?? .up == .up }
     let size = count < voters.count ? "\(count) up here" : "\(count) of \(all.count)"
     let status = 2 * count > all.count ? "majority" : 2 * count == all.count ? "half" : "minority"
-    return Caption("\(status): \(size)", or: status, state: .muted)
+    return (status, size)
   }
 }

@@ -50,7 +50,7 @@ extension Board {
   mutating func markPartition(in area: Rect, along division: Division?, counting peers: [NodeID]) {
     guard let partition else { return }
     let marks = PartitionMarks(partition, in: area, footprints: cardFootprints)
-    marks.draw(along: division, on: &self)
+    marks.draw(along: division, counting: peers, on: &self)
     if let division, !options.isPreview { marks.writeSizes(among: peers, in: division, on: &self) }
   }
 
@@ -135,7 +135,7 @@ private struct PartitionMarks {
       }
   }
 
-  func draw(along division: Division?, on board: inout Board) {
+  func draw(along division: Division?, counting peers: [NodeID] = [], on board: inout Board) {
     board.map.dividedAreas.append(area)
     let wall = division?.wall ?? []
     drawWall(through: wall, on: &board)
@@ -148,7 +148,7 @@ private struct PartitionMarks {
         let isSaid = partition.sides.count > 2 ? board.map.titledSides.contains(side) : board.saysCutOff
         return !board.options.isPreview && !isSaid
       }
-      let title = partition.title(ofSide: side, in: board.scene)
+      let title = partition.title(ofSide: side, among: peers, in: board.scene)
       if needsTitle, writeOnCutLink(Caption(title.text, state: title.state), by: wall, in: zones, on: &board)
       {
         board.map.titledSides.insert(side)
@@ -223,8 +223,11 @@ private struct PartitionMarks {
     let wall = Set(cells)
     let level = cells.filter { wall.contains(Point($0.x - 7, $0.y)) && wall.contains(Point($0.x + 7, $0.y)) }
     let ends = cells.filter { $0.y == area.maxY - 1 || $0.y == area.y }.reversed()
+    // Wherever a link meets the wall, a lost message may leave its mark.
+    let crossings = level.isEmpty ? [] : wall.intersection(board.map.routeCells)
+    func crowding(at cell: Point) -> Int { crossings.count { $0.y == cell.y && abs($0.x - cell.x) <= 7 } }
     let spots =
-      (level + ends).map { Spot($0, .center) }
+      (level.sorted { crowding(at: $0) < crowding(at: $1) } + ends).map { Spot($0, .center) }
       + ends.flatMap { [Spot($0.x - 1, $0.y), Spot($0.x + 1, $0.y, .right)] }
     let name = Caption("partition", state: partition.state)
     guard board.label(name.padded, at: spots, over: .wall, margin: 1, within: area) == nil else { return }
@@ -292,8 +295,9 @@ private struct PartitionMarks {
     board.badge(node, with: Partition.badge, state: partition.state)
   }
 
+  /// Labels the sides that have no title.
   func writeSizes(among peers: [NodeID], in division: Division, on board: inout Board) {
-    for (side, zones) in division.zones.enumerated() {
+    for (side, zones) in division.zones.enumerated() where !board.map.titledSides.contains(side) {
       guard let size = partition.size(ofSide: side, among: peers, in: board.scene) else { continue }
       // A link that's idle now will be drawn as soon as there's an election.
       let members = peers.filter(partition.sides[side].contains)

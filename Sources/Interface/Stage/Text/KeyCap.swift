@@ -35,7 +35,7 @@ package struct KeyCap {
   /// The keys that can be clicked.
   package var keys: [Key] { parts.compactMap(\.key) }
 
-  package func spans(theme: Theme) -> [Span] {
-    parts.map { Span($0.text, theme.palette.keyCap, key: $0.key) }
+  package func spans(theme: Theme, isFilled: Bool = false) -> [Span] {
+    parts.map { Span($0.text, isFilled ? theme.palette.keyCap : theme.palette.barKey, key: $0.key) }
   }
 }

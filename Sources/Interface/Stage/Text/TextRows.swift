@@ -50,7 +50,7 @@ package struct TextRows {
       let margin = index == 0 ? prefix : [Span(String(repeating: " ", count: indent), fill ?? .plain)]
       let body = line.runs.flatMap { run -> [Span] in
         guard run.emphasis == .key else { return [Span(run.text, theme.style(run.emphasis, on: style))] }
-        return KeyCap(run.text.replacing(Self.keyPadding, with: "")).spans(theme: theme)
+        return KeyCap(run.text.replacing(Self.keyPadding, with: "")).spans(theme: theme, isFilled: true)
       }
       rows.append(
         Row(spans: indent > 0 ? margin + body : body, fill: fill, isSelected: isSelected && index == 0))

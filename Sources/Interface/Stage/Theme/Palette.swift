@@ -24,6 +24,8 @@ package struct Palette: Equatable, Sendable {
   /// separate variant for light backgrounds.
   package enum Variant: CaseIterable, Sendable { case dark, light, eightColor, eightColorLight, mono }
 
+  private static let navy: Int16 = 17
+
   package let variant: Variant
   package init(_ variant: Variant) { self.variant = variant }
 
@@ -60,7 +62,7 @@ package struct Palette: Equatable, Sendable {
   package var neutralFill: Style {
     switch variant {
     case .dark: Style(foreground: 253, background: 237)
-    case .light: Style(foreground: 235, background: 253)
+    case .light: Style(foreground: 235, background: 254)
     case .eightColor, .eightColorLight, .mono: Style(attributes: .bold)
     }
   }
@@ -68,13 +70,36 @@ package struct Palette: Equatable, Sendable {
   /// Returns the background color of a side that's cut off, or nil if the terminal has no subtle colors.
   func tint(ofSide side: Int) -> Int16? {
     switch variant {
-    case .dark: [17, 53, 22][side % 3]
-    case .light: [224, 195, 230][side % 3]
+    case .dark: [Self.navy, 53, 52][side % 3]
+    case .light: [195, 230, 194][side % 3]
     case .eightColor, .eightColorLight, .mono: nil
     }
   }
 
-  /// The style of a key's name.
+  /// Whether color alone can make a key or a name stand out. If not, it takes a fill.
+  var hasSubtleColors: Bool { variant == .dark || variant == .light }
+
+  /// Returns the style of text on a tint or a tile, in a shade that keeps its contrast at 4.5 or more.
+  func text(_ style: Style, on background: Int16) -> Style {
+    let shade: Int16 =
+      switch (variant, style.foreground) {
+      case (.dark, 240...246): background == Self.navy ? 246 : 248
+      case (.dark, 203) where background != Self.navy: 210
+      case (.dark, 69) where background != Self.navy: 75
+      case (.light, 242...249): 241
+      case (.light, 28): 22
+      case (.light, 29): 23
+      case (.light, 130): 94
+      case (.light, 160): 124
+      default: style.foreground
+      }
+    return Style(foreground: shade, background: background, attributes: style.attributes)
+  }
+
+  /// The style of a key's name in a bar, where its place already says that it's a key.
+  package var barKey: Style { hasSubtleColors ? style(.accent).adding(.bold) : keyCap }
+
+  /// The style of a key's name in prose, or among a puzzle's moves.
   package var keyCap: Style {
     switch variant {
     case .dark, .light:
@@ -95,8 +120,7 @@ package struct Palette: Equatable, Sendable {
   /// Returns the style of a cell that's healthy, which has its color in the text instead of the background.
   func quietFill(_ color: Style) -> Style {
     let background = neutralFill.background
-    return background < 0
-      ? color.adding(.reverse) : Style(foreground: color.foreground, background: background)
+    return background < 0 ? color.adding(.reverse) : text(color, on: background)
   }
 
   /// Returns a style without its color, for whatever a lesson's pause isn't about. It's still readable.
@@ -104,7 +128,7 @@ package struct Palette: Equatable, Sendable {
     let fill = neutralFill.background
     guard fill >= 0 else { return Style(attributes: original.attributes.intersection(.reverse).union(.dim)) }
     if original.background >= 0 || original.attributes.contains(.reverse) {
-      return Style(foreground: style(.muted).foreground, background: fill)
+      return text(style(.muted), on: fill)
     }
     return original.foreground == fill || original == style(.faint) ? original : style(.frame)
   }

@@ -44,7 +44,7 @@ import Testing
     let rows = try CompareTests.scene(size).renderScreen().rows
     let names = size.width < 80 ? ["alone"] : ["alone", "majority"]
     for name in names {
-      #expect(rows.contains { $0.dropFirst().hasPrefix("\(name) ") && $0.contains(" 0 ━") }, "\(rows)")
+      #expect(rows.contains { $0.dropFirst().hasPrefix("\(name) ") && $0.contains(/\ 0 [─━]/) }, "\(rows)")
     }
   }
 
@@ -69,12 +69,13 @@ import Testing
   ) throws {
     var play = try PlayScreen.free("heartbeat-failover", size)
     for line in ["seek 5s", "partition n1 west | n2 n3 east", "seek 5450ms"] { _ = play.run(line: line) }
-    play.status = play.status + " " + play.status + " The end."
+    play.status = String(repeating: "word ", count: size.width / 4) + "The end."
     let rows = play.renderScreen().rows
     let status = try #require(play.layout[.status])
     let words = rows[status.y..<status.maxY].joined().split(separator: " ")
     #expect(status.height > 1 && words == play.status.split(separator: " "))
-    #expect(rows[size.height - 2].contains("●"), "the timeline isn't covered: \(rows)")
+    let timeline = try #require(play.layout[.timeline])
+    #expect(rows[timeline.y].contains("●"), "the timeline isn't covered: \(rows)")
   }
 
   @Test func `the timeline scales to the run's length, even below a second`() throws {

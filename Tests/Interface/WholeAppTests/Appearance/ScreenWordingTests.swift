@@ -155,13 +155,10 @@ import Testing
     #expect(play.status == status, "stepping forward or back to a moment gives the same status")
   }
 
-  @Test func `a seek reports the last event and its time`() throws {
+  @Test func `a seek reports only the time`() throws {
     var play = try PlayScreen.free("heartbeat-failover")
     _ = play.run(line: "seek 1050ms")
-    #expect(
-      play.status.hasPrefix("At 00:01.050. Last event, at 1.040 s: n1 receives from n3: ack"),
-      "\(play.status)")
-    #expect(play.status.contains("1.040"))
+    #expect(play.status == "At 00:01.050.")
   }
 
   @Test func `the title bar mentions the speed and a node's view only when they matter`() throws {

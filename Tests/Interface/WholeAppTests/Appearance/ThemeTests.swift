@@ -11,12 +11,13 @@ import Testing
   /// A color in linear RGB, with components from 0 to 1.
   typealias LinearRGB = [Double]
 
-  /// Converts an index in xterm's 6x6x6 color cube (16 to 231) to linear RGB.
+  /// Converts an index in xterm's 6x6x6 color cube (16 to 231), or among its grays, to linear RGB.
   static func linearRGB(_ index: Int16) -> LinearRGB {
     let levels = [0.0, 95, 135, 175, 215, 255]
     let offset = Int(index) - 16
+    let gray = Double(8 + 10 * (index - 232))
     return [offset / 36, offset / 6 % 6, offset % 6].map { step in
-      let level = levels[step] / 255
+      let level = (index >= 232 ? gray : levels[step]) / 255
       return level <= 0.04045 ? level / 12.92 : pow((level + 0.055) / 1.055, 2.4)
     }
   }
@@ -105,6 +106,26 @@ import Testing
         }
       }
     }
+  }
+
+  /// Returns the contrast of a style, in a terminal with typical default colors.
+  static func contrast(of style: Style, in variant: Palette.Variant) -> Double {
+    let (ink, paper): (Int16, Int16) = variant == .dark ? (252, 234) : (235, 231)
+    return contrast(
+      linearRGB(style.foreground < 0 ? ink : style.foreground),
+      linearRGB(style.background < 0 ? paper : style.background))
+  }
+
+  @Test(arguments: [Palette.Variant.dark, .light])
+  func `text is legible on every tint and tile`(_ variant: Palette.Variant) {
+    let palette = Palette(variant)
+    let inks = Role.allCases.map(palette.style) + (0..<6).map(palette.identityColor)
+    let backgrounds = (0..<3).compactMap(palette.tint) + [palette.neutralFill.background]
+    var styles = backgrounds.flatMap { background in inks.map { palette.text($0, on: background) } }
+    styles += [palette.keyCap, palette.barKey, palette.neutralFill, palette.grayed(palette.neutralFill)]
+    styles +=
+      [Role.muted, .good, .waiting, .bad, .selection].map(palette.style) + inks.map(palette.quietFill)
+    for style in styles { #expect(Self.contrast(of: style, in: variant) >= 4.5, "\(style)") }
   }
 
   @Test func `no identity color can be mistaken for the playhead or an error`() {

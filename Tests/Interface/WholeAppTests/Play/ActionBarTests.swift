@@ -29,7 +29,7 @@ import Testing
     throws
   {
     var play = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
-    for (keys, expected) in [("", "c p E"), ("f", "E f"), ("p 1 enter", "E f h")] {
+    for (keys, expected) in [("", "c p f E"), ("f", "c p f E"), ("p 1 enter", "c p f h E")] {
       press(keys, &play)
       let bar = try #require(play.layout[.actions])
       let drawn = play.renderScreen().buttons.filter { bar.contains($0.rect.origin) }.map(\.key)

@@ -83,7 +83,8 @@ import Testing
     #expect(board.map.defects == [])
     let grays =
       [Role.muted, .faint, .frame].map { board.theme.style($0).foreground } + [
-        board.theme.palette.neutralFill.background
+        board.theme.palette.neutralFill.background,
+        board.theme.palette.grayed(board.theme.fill(.normal)).foreground,
       ]
     let colored = board.bounds.cells.filter {
       board.canvas[$0] != .blank && !grays.contains(board.canvas[$0].style.foreground)

@@ -70,7 +70,7 @@ import Testing
       var view = ReplayView(heading: ReplayHeading(title: ""), autoplay: tick?.autoplay, theme: Theme())
       view.cache = DiagramCache()
       let layout = view.layout(in: Rect(Size(80, 22)))
-      #expect(layout.stage.height == 15 && layout.story.y == layout.stage.maxY)
+      #expect(layout.stage.height == 15 && min(layout.story.y, layout.timeline.y) == layout.stage.maxY)
     }
   }
 

@@ -54,7 +54,8 @@ struct PauseCommand: SimpleCommand {
   var traits: CommandTraits { .worksWhileComparing }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    play.controller.pause(with: .message(play.controller.sceneStretch == nil ? "Paused." : ""))
+    // On a screen, the title says so.
+    play.controller.pause(with: .message(play.hasScreen ? "" : "Paused."))
   }
 }
 

@@ -90,10 +90,10 @@ struct ConsoleScreen {
       Span(clockState + "  "), Span(situation.dashboard.now.timeOfDay, Style(attributes: .bold)),
     ]
     let isWide = size.width >= 110
-    let left = [
-      Span((isWide ? "On call: " : "") + situation.alert.title, Style(attributes: .bold)),
-      Span("  seed \(situation.seed)", muted),
-    ]
+    let left =
+      [
+        Span((isWide ? "On call: " : "") + situation.alert.title, Style(attributes: .bold))
+      ] + TitleBar.details(forSeed: situation.seed).map { Span("  " + $0, muted) }
     canvas.drawTitle((left + right).columns + 3 < rect.width ? left : [left[0]], right: right, in: rect)
   }
 

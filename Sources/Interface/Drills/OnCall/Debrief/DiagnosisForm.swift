@@ -90,7 +90,7 @@ struct DiagnosisForm: Sendable {
       let isSelected = index == cursor
       let style = theme.style(isSelected ? .selection : .text)
       let key = Key("\(index + 1)")
-      let cap = key == nil ? [Span("   ", style)] : KeyCap("\(index + 1)").spans(theme: theme)
+      let cap = key == nil ? [Span("   ", style)] : KeyCap("\(index + 1)").spans(theme: theme, isFilled: true)
       text.add(
         option.text, prefix: cap + [Span(isSelected ? "►" : " ", style)], style: style, fill: style,
         isSelected: isSelected, key: key)

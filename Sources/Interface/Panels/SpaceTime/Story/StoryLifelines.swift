@@ -120,7 +120,7 @@ struct StoryLifelines {
   private func texts(of row: StoryDiagram.Row, isSelected: Bool) -> [Text] {
     switch row.content {
     case .line(let line):
-      let style = isSelected ? theme.style(.selection) : style(of: line)
+      let style = isSelected ? theme.style(.selection) : .plain
       guard let extent = extent(of: line.markedNodes) else {
         return [wrapped(line.text, from: margin ?? columns.lowerBound + 3, y: 0, style)]
       }

@@ -41,6 +41,11 @@ extension Cluster: DrawableFigure {
     board.markPartition(in: layout.field, along: division, counting: layout.order)
   }
 
+  /// Returns a sample of how names look in a state.
+  private func swatch(of state: State, theme: Theme) -> Span {
+    theme.palette.hasSubtleColors ? Span("■■", theme.style(state)) : Span("  ", theme.fill(state))
+  }
+
   /// Whether the legend's colors look too much alike to do without marks.
   private func showsMarks(in theme: Theme) -> Bool { !legend.isEmpty && theme.palette.variant == .mono }
 
@@ -139,7 +144,8 @@ extension Cluster: DrawableFigure {
     let entries = legend.filter { hasRoomForAll || $0.meaning.state != .muted }
     let spans = entries.flatMap { mark, meaning in
       let swatch =
-        showsMarks(in: theme) ? Span(mark, theme.style(meaning.state)) : Span("  ", theme.fill(meaning.state))
+        showsMarks(in: theme)
+        ? Span(mark, theme.style(meaning.state)) : swatch(of: meaning.state, theme: theme)
       let text = isRoomy ? " \(meaning.text)   " : " \(meaning.shortText)  "
       return [swatch, Span(text, theme.style(meaning.state))]
     }

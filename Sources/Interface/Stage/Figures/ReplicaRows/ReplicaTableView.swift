@@ -197,7 +197,9 @@ struct ReplicaTableView {
       }
       let word = board.options.hides(row.node) ? "?" : !table.isLog ? "none" : "·"
       guard word.columns == 1 || word.columns + 2 <= column.width else { continue }
-      board.overwrite(word, faint, at: Point(column.x + (column.width - word.columns) / 2, row.y))
+      board.overwrite(
+        word, word.contains(where: \.isLetter) ? board.theme.style(Role.muted) : faint,
+        at: Point(column.x + (column.width - word.columns) / 2, row.y))
     }
   }
 

@@ -54,7 +54,8 @@ struct SequencePartition {
     board.fill(rule, with: "╌", style, as: .line)
     let scene = board.scene
     let titles = partition.cutOffSides.map {
-      division == nil ? partition.legend(ofSide: $0, in: scene) : partition.title(ofSide: $0, in: scene)
+      division == nil
+        ? partition.legend(ofSide: $0, in: scene) : partition.title(ofSide: $0, among: [], in: scene)
     }
     let list = titles.map(\.text).joined(separator: "; ")
     let event = layout.pinsPartition ? "still partitioned" : "network partitioned"
