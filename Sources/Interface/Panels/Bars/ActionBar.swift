@@ -90,11 +90,10 @@ package struct ActionBar: Pane {
   /// Gives each group its own row if that fits. Otherwise it runs them together, or leaves out some buttons.
   private func pieces(in rect: Rect) -> [Piece] {
     let hasPins = groups.last?.buttons.contains(where: \.isPinned) == true
-    if let pieces = fitting(
-      groups, in: rect, hasPins ? [.afterEachGroup, .betweenGroups] : Wrapping.allCases)
-    {
-      return pieces
-    }
+    var wrappings = hasPins ? [.afterEachGroup, .betweenGroups] : Wrapping.allCases
+    // With "More…" on offer anyway, leaving out a move is better than spilling into the next group's row.
+    if groups.first?.buttons.contains(Self.more) == true { wrappings = [.afterEachGroup] }
+    if let pieces = fitting(groups, in: rect, wrappings) { return pieces }
     var groups = groups
     for index in groups.indices { groups[index].buttons.removeAll { $0 == Self.more } }
     if hasPins, let pieces = keepingPinnedButtons(of: groups, in: rect) { return pieces }
