@@ -153,7 +153,8 @@ extension QuorumKV: Narrated {
         .map { (id: server.id, effect: $0.effect) }
     }
     guard let (first, effect) = blocked.first,
-      let cause = Unreachable(run.voters, in: run, isReachable: { run.reaches($0, from: first, for: effect) })
+      let cause = Unreachable(
+        run.voters, seenBy: first, in: run, isReachable: { run.reaches($0, from: first, for: effect) })
     else {
       return nil
     }

@@ -89,7 +89,9 @@ extension ReplicatedRegister: Narrated {
   @Sendable private static func noMajority(in run: Simulation<Self>) -> Symptom? {
     guard run.system.mode == .majority else { return nil }
     for server in run.unpausedProcesses where server.isWaiting {
-      guard let cause = Unreachable(server.nodes, in: run, isReachable: { run.canAllTalk([server.id, $0]) }),
+      guard
+        let cause = Unreachable(
+          server.nodes, seenBy: server.id, in: run, isReachable: { run.canAllTalk([server.id, $0]) }),
         server.nodes.count - cause.ids.count < server.majority
       else { continue }
       let name = run.name(server.id)

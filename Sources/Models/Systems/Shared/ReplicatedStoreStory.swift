@@ -7,6 +7,7 @@ extension Concern where S: Narrated {
     .condition("a client's server is frozen", .notable, lasting: .milliseconds(100)) { run in
       let request = run.latestRequestsByClient.first {
         !$0.isAcknowledged && run.condition(of: $0.node) == .frozen
+          && !run.link(from: $0.client, to: $0.node).isBlocked
       }
       return request.map {
         Symptom(

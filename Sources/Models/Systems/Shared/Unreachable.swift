@@ -10,22 +10,27 @@ struct Unreachable {
 
   /// Returns nil if `observer` can talk to all the `nodes` or, without an observer, if they're all running.
   init?<S>(_ nodes: [NodeID], from observer: NodeID? = nil, in run: Simulation<S>) {
-    self.init(nodes, in: run) { run.canTalk(observer ?? $0, $0) }
+    self.init(nodes, seenBy: observer, in: run) { run.canTalk(observer ?? $0, $0) }
   }
 
   /// Returns nil if `observer` can send `kind` to all the `nodes`, and get their `reply`.
   init?<S>(
     _ nodes: [NodeID], from observer: NodeID, sending kind: String, reply: String, in run: Simulation<S>
   ) {
-    self.init(nodes, in: run) { run.canSend(kind, from: observer, to: $0, reply: reply) }
+    self.init(nodes, seenBy: observer, in: run) { run.canSend(kind, from: observer, to: $0, reply: reply) }
   }
 
   /// Returns nil if all the `nodes` are reachable, by a test that knows which messages matter.
-  init?<S>(_ nodes: [NodeID], in run: Simulation<S>, isReachable: (NodeID) -> Bool) {
+  init?<S>(
+    _ nodes: [NodeID], seenBy observer: NodeID? = nil, in run: Simulation<S>, isReachable: (NodeID) -> Bool
+  ) {
     let ids = nodes.filter { !isReachable($0) }
-    guard
-      let clause = run.clause(
-        on: ids, cutOff: ids.filter { run.condition(of: $0) == .up }, as: "out of reach")
+    let cutOff = ids.filter { id in
+      // A freeze holds messages back, so it isn't to blame for those that never get there.
+      let isBlocked = observer.map { $0 != id && run.link(from: $0, to: id).isBlocked } ?? false
+      return run.condition(of: id) == .up || run.condition(of: id) == .frozen && isBlocked
+    }
+    guard let clause = run.clause(on: ids.filter { !cutOff.contains($0) }, cutOff: cutOff, as: "out of reach")
     else { return nil }
     self.ids = ids
     past = clause
