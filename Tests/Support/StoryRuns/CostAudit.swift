@@ -100,7 +100,9 @@ package struct CostAudit {
   }
 
   private func isAsDescribed(_ row: WhatIf, in table: WhatIfTable) -> Bool {
-    let cutoff = told.explanation.map { $0.breach?.problem.worst.time ?? $0.episode.span.upperBound } ?? .zero
+    let cutoff =
+      told.explanation.map { max($0.breach?.problem.worst.time ?? .zero, $0.episode.span.upperBound) }
+      ?? .zero
     let oldRoster = told.run.scenario.roster
     let roster = row.run.scenario.roster
     let past = told.run.allMoves.filter { $0.position.instant <= cutoff }

@@ -191,7 +191,9 @@ package struct StoryAudit {
           commands.remove(at: index - scriptCount)
         }
       }
-      let run = Run(name: "", scenario: scenario, branches: Branches(commands: commands, end: actual.end))
+      let end = explanation.searchEnd.map { Position($0) } ?? actual.end
+      commands.removeAll { $0.position.instant > end.instant }
+      let run = Run(name: "", scenario: scenario, branches: Branches(commands: commands, end: end))
       return run.breaks(problem, since: start)
     }
     require(!all.contains(where: \.command.kind.isRepair), "a repair is judged by itself")

@@ -14,8 +14,11 @@ package struct BreachExplanation: Sendable {
   /// The lines of the story that led to the problem, ending with it.
   package private(set) var steps: [Story.Line] = []
 
-  /// The version that the claims are about, which lacks the moves after the problem. Nil before the reruns.
+  /// The version that the claims are about. Nil before the reruns.
   package private(set) var actual: WhatIf?
+
+  /// The time up to which the claims about `moves` hold, if more faults came after the problem.
+  package private(set) var searchEnd: Instant?
 
   /// Which moves mattered, or nil if that isn't known.
   package private(set) var moves: MoveAnalysis?
@@ -36,6 +39,18 @@ package struct BreachExplanation: Sendable {
   var lesson: String? {
     let remedy = problem.concern.remedy
     return fixes.first?.safeguard?.lesson ?? remedy.lesson ?? remedy.safeguards.first?.lesson
+  }
+
+  /// The first new decision by a node that was hit by the last fault before the problem.
+  var firstEffect: Story.Line? {
+    guard let fault = steps.lastIndex(where: { $0.entry.intervention != nil && !$0.entry.isRepair }) else {
+      return nil
+    }
+    let routine = steps[..<fault].compactMap(\.entry.topic)
+    return steps[fault...].first { step in
+      step.kind == .turningPoint && step.entry.topic.map(routine.contains) != true
+        && step.subjects.contains(where: steps[fault].entry.nodes.contains)
+    }
   }
 
   /// The versions that are worth a row in the table.
@@ -103,7 +118,7 @@ package struct BreachExplanation: Sendable {
     var culprits = (moves?.relevant ?? []).map(\.command)
     // A crash can matter, though what it did to the disk doesn't.
     if culprits.contains(where: { $0 != $0.sparingDisks }), let gentler = player.plan.sparingDisks,
-      player.play(gentler)?.repeatsBreach != false
+      player.probe(gentler)?.repeatsBreach != false
     {
       culprits = culprits.map(\.sparingDisks)
     }
@@ -125,11 +140,13 @@ package struct BreachExplanation: Sendable {
     var isConclusive = true
     var hasOtherDetails = false
     var cures: [WhatIf] = []
-    let analysis = MoveAnalysis(of: plan.interventions) { [actual, problem] kept in
-      let removed = plan.interventions.filter { !kept.contains($0) }
+    let analysis = MoveAnalysis(of: plan.suspects) { [actual, problem] kept in
+      let removed = plan.suspects.filter { !kept.contains($0) }
       guard !removed.isEmpty else { return true }
+      let version = plan.without(removed)
+      // Only a version that lacks a single move can get a row in the table.
       guard !Cancellation.isRequested,
-        let result = player.play(plan.without(removed), followsUp: removed.count == 1)
+        let result = removed.count == 1 ? player.play(version, followsUp: true) : player.probe(version)
       else {
         isConclusive = false
         return false
@@ -146,6 +163,7 @@ package struct BreachExplanation: Sendable {
     }
     guard isConclusive, let analysis else { return }
     moves = analysis
+    searchEnd = plan.searchEnd
     omissions = cures
     verdicts = MoveVerdict.all(
       for: analysis, isRepeat: plan.isRepeat, mayComeLater: cures.contains { $0.laterBreachTime != nil })

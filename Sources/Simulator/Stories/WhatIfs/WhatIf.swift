@@ -37,6 +37,9 @@ package struct WhatIf: Equatable, Sendable {
   /// A sentence on one of the `problems` that it prevents or ends, which the costs may not show.
   var cure: String?
 
+  /// For a version without a fault, the first decision that came out differently at another fault's node.
+  var sideEffect: String?
+
   /// Whether it was played to its end, and so has costs.
   var isFinished = false
 

@@ -13,7 +13,7 @@ struct WhatIfPlan {
   /// What every version is measured over. It goes past the playhead if the last move is too recent to judge.
   let span: ClosedRange<Instant>
 
-  /// The run without its later moves. It goes on after `span`, until the last request has ended.
+  /// The run without later episodes. It goes on after `span`, until the last request has ended.
   private let run: Run
   let episode: Story.Episode
   let tracker: StoryTracker
@@ -38,14 +38,14 @@ struct WhatIfPlan {
   ) {
     let concerns = tracker.concerns
     let start = episode.span.lowerBound
-    // A later move could break the guarantee again, and hide which ones mattered this time.
-    let cutoff = breach?.worst.time ?? episode.span.upperBound
-    let lastMove = breach?.worst.time ?? episode.lines.last { $0.entry.command != nil }?.time ?? cutoff
+    let cutoff = max(breach?.worst.time ?? start, episode.span.upperBound)
+    let lastMove = episode.lines.last { $0.entry.command != nil }?.time
+    let lastNews = [lastMove, breach?.worst.time].compactMap(\.self).max() ?? cutoff
     let settlingTime = episode.isOver || !episode.hasMoves ? .zero : concerns.settlingTime
     let earliestEnd =
-      lastMove + (breach == nil ? settlingTime : max(.seconds(2), concerns.sampleInterval * 20))
+      breach.map { $0.worst.time + max(.seconds(2), concerns.sampleInterval * 20) } ?? lastNews + settlingTime
     let nextMove = tracker.landmarks.first { $0.command != nil && $0.time > cutoff }?.time
-    let limit = min(nextMove ?? world.now, world.now, lastMove + Self.maxAftermath)
+    let limit = min(nextMove ?? world.now, world.now, lastNews + Self.maxAftermath)
     let end = max(earliestEnd, min(episode.span.upperBound, limit))
     span = start...concerns.lastSample(before: end + concerns.sampleInterval)
     let lastAnswer = span.upperBound + world.roster.maxOperationTime
@@ -76,6 +76,19 @@ struct WhatIfPlan {
   /// What a version can leave out, in order.
   var interventions: [Intervention] { allInterventions.filter { !$0.isGiven } }
 
+  /// The interventions that came in time to play a part in the breach.
+  var suspects: [Intervention] { interventions.filter { $0.start <= breach?.worst.time ?? cutoff } }
+
+  /// Where the search for the breach's causes stops, or nil if only repairs came after it. A later fault
+  /// could break the guarantee again, and hide which moves mattered this time.
+  var searchEnd: Instant? {
+    guard let worst = breach?.worst, let next = interventions.first(where: { $0.start > worst.time }) else {
+      return nil
+    }
+    let concerns = tracker.concerns
+    return concerns.lastSample(before: max(next.start, worst.timeTold + concerns.sampleInterval))
+  }
+
   /// Whether the guarantee had broken before, and been restored. Those earlier times don't count.
   var isRepeat: Bool {
     guard let breach else { return false }
@@ -90,9 +103,6 @@ struct WhatIfPlan {
 
   /// The title of `actual` for when it's measured differently from the episode's impact.
   var qualifiedTitle: String {
-    if episode.lines.contains(where: { $0.entry.command != nil && $0.time > cutoff }) {
-      return "The moves up to \(storyTimeText(cutoff))"
-    }
     let isShorter = span.upperBound < episode.span.upperBound
     return actual.title + (isShorter ? ", up to \(storyTimeText(span.upperBound))" : ", played on")
   }
@@ -189,7 +199,7 @@ struct WhatIfPlan {
 
   /// The version in which every crash leaves its node's disk intact, or nil if they all do anyway.
   var sparingDisks: WhatIf? {
-    interventions.first { $0.command != $0.command.sparingDisks }.map { first in
+    suspects.first { $0.command != $0.command.sparingDisks }.map { first in
       WhatIf(
         kind: .withoutMove, title: "The disks had survived",
         run: run.replacingMoves { Timed($1.position, $1.content.sparingDisks) }, divergence: first.start)
@@ -198,7 +208,7 @@ struct WhatIfPlan {
 
   /// A version for each setting that was changed, in which it never is.
   var untouchedSettings: [WhatIf] {
-    interventions.compactMap(\.command.settingName).uniqued().map { name in
+    suspects.compactMap(\.command.settingName).uniqued().map { name in
       var whatIf = without(interventions.filter { $0.command.settingName == name })
       whatIf.title = "Leaving \"\(world.labels[.setting(name)])\" as it was"
       whatIf.setting = name
@@ -337,7 +347,7 @@ extension World {
 }
 
 extension Run {
-  fileprivate var faultCount: Int {
+  var faultCount: Int {
     allMoves.count { ![.set, .request].contains($0.content.kind) }
   }
 

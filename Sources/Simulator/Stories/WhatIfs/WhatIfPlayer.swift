@@ -18,7 +18,12 @@ struct WhatIfPlayer {
   var isExhausted: Bool { budget <= 0 }
   private var span: ClosedRange<Instant> { plan.span }
 
-  init(_ plan: WhatIfPlan) { self.plan = plan }
+  private let searchEnd: Instant?
+
+  init(_ plan: WhatIfPlan) {
+    self.plan = plan
+    searchEnd = plan.searchEnd
+  }
 
   /// Returns a what-if with its results, or nil if it couldn't be played far enough to tell anything.
   ///
@@ -35,7 +40,7 @@ struct WhatIfPlayer {
     let world = rerun.latestWorld
     var result = whatIf
     let repetition = repeatedBreach(in: rerun.story)
-    result.repeatsBreach = repetition != nil
+    result.repeatsBreach = repetition?.first.isTold(by: searchEnd) == true
     result.breach = repetition ?? otherBreach(in: rerun.story)
     result.brokenGuarantees = rerun.story.firstBreaches.map(\.concern.name)
     result.isFinished = world.now >= whatIf.run.end.instant && world.stopReason == nil
@@ -50,18 +55,30 @@ struct WhatIfPlayer {
     result.skippedMoves = SkippedMoves(
       among: plan.actual.run.allMoves, in: baseline.latestWorld, rerun: world)
     if plan.breach != nil { result.price = price(of: rerun, comparedTo: baseline) }
+    if whatIf.kind == .withoutMove { result.sideEffect = sideEffect(in: rerun, since: whatIf.divergence) }
     if followsUp, !result.repeatsBreach {
-      followUp(&rerun)
+      if repetition == nil { followUp(&rerun) }
       result.followUpEnd = rerun.latestWorld.now
       result.laterBreachTime = repeatedBreach(in: rerun.story)?.first.time
     }
     return result
   }
 
+  /// Plays a version only as far as it takes to tell whether it repeats the breach. Its costs are no use.
+  mutating func probe(_ whatIf: WhatIf) -> WhatIf? {
+    let run = searchEnd.map { whatIf.run.droppingMoves(after: $0, endingAt: $0) } ?? whatIf.run
+    return play(WhatIf(kind: whatIf.kind, title: whatIf.title, run: run, divergence: whatIf.divergence))
+  }
+
   /// Plays a finished version on for a few settling times, or until it repeats the breach.
   private func followUp(_ rerun: inout StoryTracker) {
     guard let breach = plan.breach else { return }
-    let end = rerun.latestWorld.now + rerun.concerns.settlingTime * 3
+    // The time that it has spent on the later moves counts.
+    let nextMove = plan.episode.lines.first { $0.entry.command != nil && $0.time > breach.worst.time }
+    let lastAnswer = breach.worst.time + .seconds(2) + plan.world.roster.maxOperationTime
+    let start = nextMove.map { max($0.time, lastAnswer) } ?? rerun.latestWorld.now
+    let end = start + rerun.concerns.settlingTime * 3
+    guard end > rerun.latestWorld.now else { return }
     rerun.advance(to: end, maxEvents: Self.maxFollowUpEvents) { entries in
       entries.contains { $0.kind == .problem(breach.index) }
     }
@@ -86,8 +103,9 @@ struct WhatIfPlayer {
   {
     let kind = plan.breach.map { StoryEntry.Kind.problem($0.index) }
     let start = breachStart
+    let end = searchEnd
     func isDone(_ entries: [StoryEntry]) -> Bool {
-      stoppingAtBreach && entries.contains { $0.kind == kind && $0.time >= start }
+      stoppingAtBreach && entries.contains { $0.kind == kind && $0.time >= start && $0.isTold(by: end) }
     }
     func play(to time: Instant) -> Bool {
       let firstEvent = rerun.latestWorld.eventCount
@@ -99,7 +117,9 @@ struct WhatIfPlayer {
     }
     var present: WorldDriver?
     let now = plan.episode.span.upperBound
-    if now <= span.upperBound, play(to: rerun.concerns.lastSample(before: now + .microseconds(1))) {
+    if now <= min(span.upperBound, run.end.instant),
+      play(to: rerun.concerns.lastSample(before: now + .microseconds(1)))
+    {
       present = rerun.driver
       present?.run(run.commands, to: Position(now))
     }
@@ -125,6 +145,15 @@ struct WhatIfPlayer {
     return story.problems.first {
       $0.isBreach && ($0.first.time >= span.lowerBound || !shared.contains($0.index))
     }
+  }
+
+  private func sideEffect(in rerun: StoryTracker, since start: Instant) -> String? {
+    let targets = rerun.landmarks.filter { $0.intervention != nil && !$0.isRepair }.flatMap(\.nodes)
+    let known = Set(plan.tracker.entries.map(\.text))
+    return rerun.entries.first { entry in
+      entry.kind == .turningPoint && entry.time >= start && entry.time <= plan.world.now
+        && entry.nodes.first.map(targets.contains) == true && !known.contains(entry.text)
+    }?.text
   }
 
   private func price(of rerun: StoryTracker, comparedTo baseline: StoryTracker) -> String? {
@@ -154,4 +183,8 @@ struct WhatIfPlayer {
     guard problem.end == nil, let end = last.end, end < plan.world.now else { return nil }
     return "It puts an end to this by \(storyTimeText(end)): \(problem.first.text)"
   }
+}
+
+extension StoryEntry {
+  fileprivate func isTold(by limit: Instant?) -> Bool { timeTold <= limit ?? timeTold }
 }

@@ -53,6 +53,25 @@ package struct WhatIfTable: Equatable, Sendable {
     return others.isEmpty ? [] : [actual] + others
   }
 
+  /// The what-ifs, starting with those that teach the most: the move that's best left out, a safeguard, and
+  /// a defense.
+  package var rankedRows: [WhatIf] {
+    let others = rows.dropFirst()
+    let harmed = harmed
+    func badness(_ row: WhatIf) -> [Int] { [row.breach == nil ? 0 : 1] + harmed.map { row.costs[$0].count } }
+    let omissions = others.filter {
+      [.withoutMove, .withoutEarlierMove].contains($0.kind) && differ($0, actual)
+    }
+    .sorted { badness($0).lexicographicallyPrecedes(badness($1)) }
+    let safeguards = others.filter { $0.safeguard != nil }
+    let defenses = others.filter { if case .withoutDefense = $0.kind { true } else { false } }
+    let groups: [ArraySlice<WhatIf>] = [
+      omissions.prefix(1), safeguards.prefix(1), defenses[...], omissions.dropFirst(), safeguards.dropFirst(),
+    ]
+    let best = groups.flatMap(\.self)
+    return best + others.filter { !best.map(\.title).contains($0.title) }
+  }
+
   /// The indices of the indicators that are worth a column.
   package var columns: [Int] {
     let rows = rows
@@ -77,7 +96,9 @@ package struct WhatIfTable: Equatable, Sendable {
       row.costsSoFar.map { costs in
         var row = row
         for index in costs.indices {
-          if row.costs[index].count > costs[index].count { row.costs[index].isOngoing = true }
+          let willGrow = row.costs[index].isOngoing || row.costs[index].count > costs[index].count
+          // A state that has ended isn't still growing, even if it comes back after the playhead.
+          row.costs[index].isOngoing = willGrow && (costs[index].isOngoing || indicators[index].kind != .time)
           row.costs[index].count = costs[index].count
         }
         return row
@@ -111,7 +132,9 @@ package struct WhatIfTable: Equatable, Sendable {
 
   /// Returns what goes in that column.
   package func guaranteeText(of row: WhatIf) -> String {
-    if row.laterBreachTime != nil, row.breach == nil { return "breaks later" }
+    if row.laterBreachTime != nil, row.breach == nil || row.breach?.index == actual.breach?.index {
+      return "breaks later"
+    }
     return row.breach == nil
       ? "holds" : row.repeatsBreach == actual.repeatsBreach ? "breaks" : "another breaks"
   }
@@ -150,9 +173,22 @@ package struct WhatIfTable: Equatable, Sendable {
       case .withSafeguard(let safeguard):
         return "\(safeguard.title): \(safeguard.tradeoff)" + (row.cure.map { " \($0)" } ?? "")
           + (breach.map { " Here, it breaks a guarantee: \($0)" } ?? "")
-      default: return breach.map { "\(row.title): that breaks a guarantee. \($0)" }
+      default: return breach.map { "\(row.title): that breaks a guarantee. \($0)" } ?? paradox(in: row)
       }
     }
+  }
+
+  /// Comments on the version that suffers most for lacking a fault, which would look like a mistake.
+  private func paradox(in row: WhatIf) -> String? {
+    guard row.kind == .withoutMove, row.run.faultCount < actual.run.faultCount, row.run.faultCount > 0,
+      let loss = harmed.first, excess(of: row, over: actual).contains(loss),
+      row
+        == variations.filter({ $0.kind == .withoutMove }).max(by: {
+          $0.costs[loss].count < $1.costs[loss].count
+        })
+    else { return nil }
+    return "\(row.title): \(quoted([indicators[loss].label])) goes up. One fault can mask another."
+      + (row.sideEffect.map { " In that run, \($0)" } ?? "")
   }
 
   /// A warning for each version that can't make all of the moves.
@@ -167,7 +203,9 @@ package struct WhatIfTable: Equatable, Sendable {
     switch whatIf.kind {
     case .withSafeguard:
       !(targets.isEmpty && whatIf.problems.isEmpty) && safeguards.count - cureCount < Self.maxSafeguards
-    case .withoutDefense: defenses.isEmpty
+    // Doing without a defense against one harm can be the safeguard against another.
+    case .withoutDefense:
+      defenses.isEmpty && !variations.contains { $0.safeguard != nil && $0.run == whatIf.run }
     default: true
     }
   }
