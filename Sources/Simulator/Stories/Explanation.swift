@@ -11,6 +11,7 @@ package struct Explanation: Sendable {
   static let maxLeadTime = Duration.seconds(30)
 
   package let episode: Story.Episode
+  package let synopsis: Synopsis
 
   /// The episode's impact. After the reruns, it sets apart whatever would have happened anyway.
   package private(set) var impact: Impact
@@ -55,6 +56,7 @@ package struct Explanation: Sendable {
     self.world = world
     self.tracker = tracker
     impact = episode.impact
+    synopsis = Synopsis(of: episode, in: run, at: world, toldBy: tracker)
     self.breach = breach.map { BreachExplanation(of: $0, toldBy: tracker) }
   }
 
@@ -78,6 +80,12 @@ package struct Explanation: Sendable {
 
   /// The lines that tell how it came about.
   package var steps: [Story.Line] { breach?.steps ?? episode.outline.lines }
+
+  /// The one line that says the most about how it came about, if any stands out.
+  package var keyStep: Story.Line? { synopsis.reason ?? breach?.firstEffect }
+
+  /// Whether there are so many steps that a written account should lead with the one that matters.
+  package var hasManySteps: Bool { steps.count > 6 }
 
   /// The paragraphs that go under the what-ifs.
   package var comments: [String] {

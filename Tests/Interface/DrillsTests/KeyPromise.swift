@@ -115,6 +115,9 @@ struct KeyPromise {
     case "whole story": return !after.isExplaining && after.workspace.focus == .story
     case "All events": return after.workspace.focus == .events
     case "Go to this moment": return after.session.now == after.workspace.storyCursor?.time
+    case "Step by step":
+      return after.session.now == before.session.now
+        && after.renderScreen().rows != before.renderScreen().rows
     case "Go back": return after.session.now == before.storyController.state.bookmark?.time
     case "Replay with the fix", "Watch the what-if": return after.controller.mode.isComparing
     case _ where label.hasPrefix("Lesson: ") || label == "Open the lesson": return after.lesson != nil

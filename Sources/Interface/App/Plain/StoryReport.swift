@@ -44,6 +44,9 @@ struct StoryReport {
     let impact = (explanation.impact.harms + explanation.impact.remarks).joined(separator: " ")
     var output = explanation.breach.map { ["\($0.problem.label): \($0.problem.worst.text)"] } ?? []
     if !impact.isEmpty { output.append("Impact\(episode.isOver ? "" : " so far"): \(impact)") }
+    if explanation.hasManySteps, let step = explanation.keyStep {
+      output.append("The key step: " + StoryFeed.sentence(for: step, in: play))
+    }
     output += Self.section("How", sentences(for: explanation.steps))
     let ending = play.controller.visibleRun.storyEnding
     if !ending.isEmpty { output.append("Now: " + ending.joined(separator: " ")) }

@@ -51,7 +51,7 @@ struct RunKeys {
   var groups: [Keymap<RunAction>.Group] { MoveBindings(play, keys: self).groups }
 
   private var storyGroup: Keymap<RunAction>.Group {
-    let buttons = play.workspace.status(of: .story, in: play.context).buttons
+    let buttons = play.workspace.buttons(of: .story, in: play.context)
     var followUps = play.isExplaining ? WhyCommand.followUps(in: play) : []
     if play.isExplaining, play.lesson != nil { followUps += bindings(for: ("esc", "Back to the lesson")) }
     return .init(subject: "", bindings: buttons.flatMap { bindings(for: ($0.keys, $0.label)) } + followUps)

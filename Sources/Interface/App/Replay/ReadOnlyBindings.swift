@@ -26,7 +26,8 @@ struct ReadOnlyBindings {
   var buttons: [Binding] {
     let workspace = play.workspace
     let status = panel.map { workspace.status(of: $0, in: play.context) }
-    var buttons = status?.buttons.flatMap { bindings($0.keys, label: $0.label) } ?? []
+    let offered = panel.map { workspace.buttons(of: $0, in: play.context) } ?? []
+    var buttons = offered.flatMap { bindings($0.keys, label: $0.label) }
     if status?.handlesEnter == true, !buttons.contains(where: { $0.key == .enter }) {
       buttons += bindings("enter").map { $0.modified { $0.label = $0.label.capitalizedFirst } }
     }

@@ -4,7 +4,8 @@ import Stage
 import Stories
 import TUI
 
-/// Fits an explanation into the Story tab. In a small window, the steps scroll and the conclusions stay.
+/// Fits an explanation into the Story tab. In a small window, it opens on a `SummaryLayout`. Behind that,
+/// the steps scroll and the conclusions stay.
 ///
 /// It has the impact, the steps and a `WhatIfChart`. A broken guarantee adds a headline and its fix:
 /// ```
@@ -52,9 +53,47 @@ struct ExplanationLayout {
   /// What the cursor can select, from top to bottom.
   var targets: [StoryItem.Target] { (outcome.map { [.line($0)] } ?? []) + steps.compactMap(\.target) }
 
+  /// Returns whether the steps would push the cost, the ending or the what-ifs out of view.
+  func needsSummary(_ size: Size) -> Bool {
+    // Without reruns, the steps are the whole answer. After a jump, they have the way back.
+    guard context.storyTab.progress != .withheld, !context.world.schema.isExternal,
+      context.storyTab.bookmark == nil
+    else { return false }
+    let width = size.width
+    let theme = Theme()
+    var above = impact(width: width, theme: theme) + how(width: width, cursor: nil, theme: theme)
+    var below: [Row]
+    if let breach = explanation.breach {
+      above += headline(of: breach.problem, width: width, cursor: nil, theme: theme)
+      below = verdictSummary(of: breach, width: width, theme: theme)
+      below += conclusions(on: breach, width: width, theme: theme, isBrief: false)
+    } else {
+      below = explanation.whatIfs.map { WhatIfChart($0, width: width, theme: theme).rows } ?? []
+      below += note(explanation.footnote, width, theme)
+      // The comments can scroll, but it takes a row to say so.
+      if !explanation.comments.isEmpty { below.append(.blank) }
+    }
+    return above.count + max(below.count, SummaryLayout.reservedRows) > size.height
+  }
+
+  func summary(_ size: Size, theme: Theme) -> StoryPage {
+    let width = size.width
+    let breach = explanation.breach
+    let keyStep = context.run.concerns.flatMap { concerns in
+      explanation.keyStep.map { StoryItem($0, concerns: concerns) }
+    }
+    return SummaryLayout(
+      explanation: explanation,
+      headline: breach.map { headline(of: $0.problem, width: width, cursor: nil, theme: theme) } ?? [],
+      ending: Self.ending(of: explanation, in: context), keyStep: keyStep,
+      verdict: breach.map { verdictSummary(of: $0, width: width, theme: theme) } ?? [],
+      progress: note(progressNote, width, theme), size: size, theme: theme
+    ).page
+  }
+
   func page(_ size: Size, cursor: StoryItem.Target?, theme: Theme) -> StoryPage {
     let width = size.width
-    let how = section("How", Row.list(steps, cursor: cursor, width: width, theme: theme), width, theme)
+    let how = how(width: width, cursor: cursor, theme: theme)
     let impact = impact(width: width, theme: theme)
     guard let breach = explanation.breach else {
       return outagePage(size, impact: impact, how: how, theme: theme)
@@ -83,6 +122,10 @@ struct ExplanationLayout {
     return StoryPage(body: top + spaced(how, verdicts, whatIfs))
   }
 
+  private func how(width: Int, cursor: StoryItem.Target?, theme: Theme) -> [Row] {
+    section("How", Row.list(steps, cursor: cursor, width: width, theme: theme), width, theme)
+  }
+
   private func section(_ title: String, _ rows: [Row], _ width: Int, _ theme: Theme) -> [Row] {
     rows.isEmpty ? [] : [.heading(title, width: width, theme: theme)] + rows
   }
@@ -101,7 +144,7 @@ struct ExplanationLayout {
     let style = theme.style(Role.waiting)
     guard explanation.breach == nil else { return rows(impact.harms, style) }
     var harms = rows(impact.harms, style.adding(.bold))
-    let remarks = explanation.episode.hasJustBegun ? ["No time has passed since the move."] : impact.remarks
+    let remarks = explanation.remarks
     // In a small window, every row counts.
     let tail = Span(" " + remarks.joined(separator: " "))
     if harms.count > 1, harms[harms.count - 1].text.spans.columns + tail.text.columns <= width {
@@ -141,7 +184,7 @@ struct ExplanationLayout {
     if let body = bodies.first(where: { $0.count <= size.height }) { return StoryPage(body: body) }
     // The table stays in view however many steps there are, and so do the comments if they're short.
     let room = size.height - impact.count - table.count
-    if comments.count <= 2, room - comments.count >= Self.minScrollingRows {
+    if how.count >= room, comments.count <= 2, room - comments.count >= Self.minScrollingRows {
       return StoryPage(top: impact, body: how, bottom: table + comments)
     }
     guard how.count >= room, room >= Self.minScrollingRows else {

@@ -30,6 +30,9 @@ struct StoryPanel: Panel {
   private var isExplaining = false
   private var showsDetails = false
 
+  /// Whether the reader has turned to an explanation's steps, so that no summary takes their place.
+  private var hasOpenedSteps = false
+
   /// An explanation takes the picture's place, unless there's room for all of both.
   var preferredSize: PreferredSize? {
     isExplaining
@@ -44,6 +47,7 @@ struct StoryPanel: Panel {
     isExplaining = context.storyTab.explanation != nil
     guard !isExplaining else { return }
     overscroll = 0
+    hasOpenedSteps = false
     // Another view may have selected a detail.
     if isFocused(in: context), let cursor = context.storyCursor { reveal(cursor, in: context) }
   }
@@ -75,10 +79,19 @@ struct StoryPanel: Panel {
     return targets[ifPresent: cursorIndex(in: targets, context)]
   }
 
+  private func showsSummary(in context: ViewContext) -> Bool {
+    guard !hasOpenedSteps, let explanation = context.storyTab.explanation,
+      let area = context.rect.map(textArea)
+    else { return false }
+    return ExplanationLayout(explanation, in: context).needsSummary(Size(area.width, area.height))
+  }
+
   private func page(_ size: Size, in context: ViewContext, theme: Theme) -> StoryPage {
     var cursor = isFocused(in: context) ? selection(in: context) : nil
     if let explanation = context.storyTab.explanation {
-      return ExplanationLayout(explanation, in: context).page(size, cursor: cursor, theme: theme)
+      let layout = ExplanationLayout(explanation, in: context)
+      if !hasOpenedSteps, layout.needsSummary(size) { return layout.summary(size, theme: theme) }
+      return layout.page(size, cursor: cursor, theme: theme)
     }
     var items = listing(in: context).items
     if let bookmark = context.storyTab.bookmark {
@@ -123,6 +136,11 @@ struct StoryPanel: Panel {
   // MARK: Input
 
   func status(in context: ViewContext) -> PanelStatus {
+    if showsSummary(in: context) {
+      var status = PanelStatus(handlesEnter: true)
+      status.buttons = [ActionBar.Button(.enter, "Step by step")]
+      return status
+    }
     let state = context.storyTab
     let target =
       context.storyCursor == nil && state.bookmark == nil && !isExplaining ? nil : selection(in: context)
@@ -149,6 +167,7 @@ struct StoryPanel: Panel {
     case .key(.pageDown): moveCursor(by: context.pageHeight / 2 + 1, in: context)
     case .key(.home): moveCursor(by: -Int(Int32.max), in: context)
     case .key(.end): moveCursor(by: Int(Int32.max), in: context)
+    case .key(.enter) where showsSummary(in: context): openSteps()
     case .key(.enter): selection(in: context).map { jump(to: $0, in: context) }
     case .key(Self.detailsKey): toggleDetails(in: context)
     case .key(Self.eventsKey): [.open(.events)]
@@ -158,6 +177,11 @@ struct StoryPanel: Panel {
     case .close where isExplaining: [.closeExplanation]
     default: nil
     }
+  }
+
+  private mutating func openSteps() -> [Intent] {
+    hasOpenedSteps = true
+    return [.showMessage("")]
   }
 
   private mutating func toggleDetails(in context: ViewContext) -> [Intent] {
@@ -172,6 +196,7 @@ struct StoryPanel: Panel {
   }
 
   private mutating func moveCursor(by step: Int, in context: ViewContext) -> [Intent] {
+    hasOpenedSteps = isExplaining
     let targets = targets(in: context)
     let current = cursorIndex(in: targets, context)
     let next = (current + step).clamped(toLast: targets.count - 1)
@@ -201,6 +226,7 @@ struct StoryPanel: Panel {
 
   private mutating func jump(to target: StoryItem.Target, in context: ViewContext) -> [Intent] {
     overscroll = 0
+    hasOpenedSteps = isExplaining
     if case .line(let line) = target { return [.selectStoryLine(line.entry), .jumpInStory(to: line)] }
     guard context.storyTab.bookmark != nil else {
       return [.showMessage("Select a line with the arrows.")]
@@ -232,6 +258,7 @@ struct StoryPanel: Panel {
       return [.showMessage("No line matches \(quotedForMessage(context.searchText)). \(advice)")]
     }
     overscroll = 0
+    hasOpenedSteps = isExplaining
     if !isExplaining { reveal(entry, in: context) }
     return [
       .selectStoryLine(entry),

@@ -95,6 +95,13 @@ package struct Workspace: Sendable {
     return status
   }
 
+  /// Returns a panel's buttons, which can depend on how much room it has.
+  package func buttons(of id: PanelID, in context: ViewContext) -> [ActionBar.Button] {
+    var context = context
+    context.rect = layout(in: context)[id]
+    return status(of: id, in: context).buttons
+  }
+
   /// Returns a panel's name, capitalized for the start of a sentence.
   package func title(of id: PanelID, in context: ViewContext) -> String {
     status(of: id, in: context).title ?? id.info?.title ?? ""

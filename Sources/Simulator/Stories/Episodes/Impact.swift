@@ -77,6 +77,9 @@ package struct Impact: Equatable, Sendable {
       + [silence, sentences.count > 1 ? nil : waiting].compactMap(\.self)
   }
 
+  /// The index of the most important indicator among the `harms`.
+  var mainHarm: Int? { indicators.indices.first { sentences[$0] != nil && !usual.contains($0) } }
+
   /// The sentences on what was no worse than usual, and on what went well.
   package var remarks: [String] {
     let usualHarms = usual.compactMap { sentences[$0] }

@@ -18,6 +18,11 @@ package enum StoryText {
     var rows: [(label: String, text: String)] = []
     for passage in tracker.passages(in: world, explainedBy: explanation, includesDetails: includesDetails) {
       if let impact = passage.impact { rows.append(("Impact", impact)) }
+      if let explanation, explanation.episode.span == passage.episode.span, explanation.hasManySteps,
+        let reason = explanation.synopsis.reason
+      {
+        rows.append(("Why", "At \(storyTimeText(reason.time)): \(reason.text)"))
+      }
       rows += passage.lines.map(row)
     }
     if rows.count > maxLines, !includesDetails, tracker.scriptAuthor != .scenario {

@@ -170,6 +170,10 @@ import Testing
     finishWork(&play)
     let explanation = try #require(play.storyController.state.explanation?.breach)
     let needless = try #require(explanation.verdicts.last?.moves.first)
+    for text in [explanation.problem.worst.text] + explanation.advice {
+      #expect(count(of: text, in: play) == 1, play.report("in the summary: \(text)"))
+    }
+    press("enter", &play)
     for text in [explanation.problem.worst.text, needless.text] + explanation.advice {
       #expect(count(of: text, in: play) == 1, play.report(text))
     }
