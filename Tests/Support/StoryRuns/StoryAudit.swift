@@ -178,6 +178,11 @@ package struct StoryAudit {
     let isRepeat = !told.tracker.story.firstBreaches.contains(problem)
     let start = isRepeat ? problem.first.time : .zero
     let all = explanation.moves?.all ?? []
+    // A later fault that the run refused mustn't stand in for one that's left out.
+    let refused = actual.allMoves.filter { move in
+      guard case .fault = move.content, move.position.instant > problem.worst.time else { return false }
+      return world.ignoredCommands.contains { $0.time == move.position.instant && $0.command == move.content }
+    }
     func breaks(without removed: [Intervention]) -> Bool {
       let needed = all.filter { !removed.contains($0) }.flatMap(\.repairs).map(\.index)
       let indices = Set(removed.flatMap { $0.moves + $0.repairs }.map(\.index)).subtracting(needed)
@@ -192,7 +197,8 @@ package struct StoryAudit {
         }
       }
       let end = explanation.searchEnd.map { Position($0) } ?? actual.end
-      commands.removeAll { $0.position.instant > end.instant }
+      scenario.script.removeAll(where: refused.contains)
+      commands.removeAll { $0.position.instant > end.instant || refused.contains($0) }
       let run = Run(name: "", scenario: scenario, branches: Branches(commands: commands, end: end))
       return run.breaks(problem, since: start)
     }
