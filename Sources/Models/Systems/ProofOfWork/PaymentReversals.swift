@@ -12,6 +12,8 @@ struct PaymentReversals: Witness, Monitor {
 
   /// One for each reversed payment, oldest first.
   private(set) var all: [Reversal] = []
+  /// The confirmed payments that a miner gave up for a longer chain in which their coins were unspent.
+  private(set) var dropped: [Blockchain.Payment] = []
   private var chains: [NodeID: Blockchain] = [:]
   /// The confirmed payments that each miner has discarded, until it confirms their coins again.
   private var discarded: [NodeID: [Blockchain.Payment]] = [:]
@@ -23,6 +25,12 @@ struct PaymentReversals: Witness, Monitor {
     chains[step.node] = miner.chain
     let confirmed = old.blocks.prefix(miner.settings.confirmedHeight(of: old))
     let lostBlocks = confirmed.dropFirst(old.sharedHeight(miner.chain))
+    // A miner that has lost its disk starts over with a shorter chain.
+    if miner.chain.height > old.height {
+      dropped += lostBlocks.flatMap(\.payments).filter {
+        miner.spends[$0.coin] == nil && !dropped.contains($0)
+      }
+    }
     let payments = discarded[step.node, default: []] + lostBlocks.flatMap(\.payments)
     discarded[step.node] = payments.filter { !miner.hasConfirmed($0.coin) }
     for payment in payments where !all.contains(where: { $0.payment == payment }) {

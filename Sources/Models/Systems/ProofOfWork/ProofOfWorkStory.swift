@@ -8,10 +8,13 @@ extension ProofOfWork: Narrated {
     .counter(
       "reversed", totals: { [$0.reversals.count] },
       sentence: { cost, _ in "Sellers lost \(counted(cost.count, "confirmed payment"))." }
-    ).otherwise("No confirmed payment was reversed."),
+    ).otherwise("No confirmed payment was replaced by a double spend."),
+    .counter("dropped", totals: { [$0.witness(PaymentReversals.self).dropped.count] }) { cost, _ in
+      "\(counted(cost.count, "confirmed payment")) dropped out of the chain."
+    },
     .time(
-      "forked for", while: { deepFork(in: $0) != nil },
-      sentence: { cost, _ in "Miners had confirmed conflicting blocks \(cost.forHowLong)." }),
+      "forked for", while: { fork(in: $0) != nil },
+      sentence: { cost, _ in "The chain was forked \(cost.forHowLong)." }),
     .time(
       "slowed for", while: { run in run.replicas.contains { run.condition(of: $0.id) != .up } },
       sentence: { cost, _ in "The network was short of hash power \(cost.forHowLong)." }),
@@ -41,11 +44,55 @@ extension ProofOfWork: Narrated {
       "the chain forks", .degraded,
       remedy: Remedy(
         limit: "Miners don't wait for a quorum, so each extends the chain it has.", lesson: lesson),
-      report: deepFork),
+      report: fork),
+    .condition(
+      "a confirmed payment is dropped", .degraded, report: droppedPayment,
+      recovery: { run, _ in
+        guard let payment = run.witness(PaymentReversals.self).dropped.last,
+          run.minersWithDisks.contains(where: { $0.spends[payment.coin]?.payee == payment.payee })
+        else { return nil }
+        return "The payment of \(payment) was in a block again."
+      }),
   ]
 
-  /// Describes a fork that has confirmed blocks on both branches. Shallower ones happen in a healthy run.
-  @Sendable private static func deepFork(in run: Simulation<Self>) -> Symptom? {
+  @Sendable private static func droppedPayment(in run: Simulation<Self>) -> Symptom? {
+    let miners = run.minersWithDisks
+    let payment = run.witness(PaymentReversals.self).dropped.last { payment in
+      miners.allSatisfy { $0.spends[payment.coin] == nil }
+    }
+    guard let payment else { return nil }
+    let holders = miners.filter { $0.disk.pending.contains(payment) }.map(\.id)
+    let subject = holders.count < miners.count ? "Only \(run.names(holders))" : "The miners"
+    return Symptom(
+      "The payment of \(payment) had lost its confirmations, and was in no chain. "
+        + (holders.isEmpty ? "No miner knew of it anymore." : "\(subject) still knew of it."),
+      now: "The payment of \(payment) was once confirmed, but is in no chain.", about: holders,
+      stage: holders.isEmpty ? 1 : 0)
+  }
+
+  /// Describes a fork, unless it's the kind of tie that the next block settles in a healthy run.
+  @Sendable private static func fork(in run: Simulation<Self>) -> Symptom? {
+    deepFork(in: run) ?? forkAcrossCut(in: run)
+  }
+
+  private static func forkAcrossCut(in run: Simulation<Self>) -> Symptom? {
+    let miners = run.unpausedProcesses
+    for miner in miners {
+      for rival in miners where !run.canTalk(miner.id, rival.id) {
+        let shared = miner.chain.sharedHeight(rival.chain)
+        guard shared < min(miner.chain.height, rival.chain.height) else { continue }
+        let ids = [miner.id, rival.id]
+        return Symptom(
+          "The chain forked: \(run.names(ids)) were out of touch, and each had a "
+            + "different block \(shared + 1).",
+          now: "The chain is forked.", about: ids)
+      }
+    }
+    return nil
+  }
+
+  /// Describes a fork that has confirmed blocks on both branches.
+  private static func deepFork(in run: Simulation<Self>) -> Symptom? {
     let chains = run.chains.map { $0.truncated(to: run.system.confirmedHeight(of: $0)) }
     for (index, chain) in chains.enumerated() {
       let rival = chains.firstIndex { $0.sharedHeight(chain) < min($0.height, chain.height) }
@@ -53,8 +100,8 @@ extension ProofOfWork: Narrated {
       let miners = [NodeID(index), NodeID(rival)]
       let height = chain.sharedHeight(chains[rival]) + 1
       return Symptom(
-        "The chain had forked, and \(run.names(miners)) had each confirmed a different block \(height).",
-        now: "The miners disagree about confirmed blocks.", about: miners)
+        "The fork was so deep that \(run.names(miners)) had each confirmed a different block \(height).",
+        now: "The miners disagree about confirmed blocks.", about: miners, stage: 1)
     }
     return nil
   }
