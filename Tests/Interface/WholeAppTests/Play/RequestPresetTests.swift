@@ -75,11 +75,29 @@ import Testing
     #expect(unproven.isEmpty, "netsplit play \(name)")
   }
 
+  private static let operatorKeys = [
+    "primary-backup": "t", "raft-membership": "jl", "gfs": "b", "bigtable": "t",
+  ]
+
+  @Test(arguments: systems)
+  func `only an operator's request leaves the traffic on`(name: String) throws {
+    let play = try Lecture(name).play
+    guard !play.world.playground.keepsWorkload else { return }
+    for move in play.controller.legalMoves.requests where move.command.kind == .request {
+      var session = play.session
+      var stops = TrafficStops()
+      _ = try stops.submit(move.command, to: &session, during: nil)
+      // A scan has no single key, so it passes for an operator's request. It leaves nothing to overwrite.
+      let isOperators = Self.operatorKeys[name]?.contains(move.key) == true || move.label.hasPrefix("Scan")
+      #expect(session.world.isWorkloadOn == isOperators, "netsplit play \(name): \(move.label)")
+    }
+  }
+
   @Test(arguments: systems)
   func `the first request stops the traffic, and one undo takes back both`(name: String) throws {
     var lecture = try Lecture(name)
     lecture.wait(.milliseconds(600))
-    let first = try #require(lecture.requests.first)
+    let first = try #require(lecture.requests.first { Self.operatorKeys[name]?.contains($0.key) != true })
     lecture.press(first.menu == nil ? "\(first.key)" : "\(first.key) enter")
     let (count, commands) = (lecture.world.operationCount, lecture.play.session.branches.commands)
     lecture.wait(.seconds(2))
