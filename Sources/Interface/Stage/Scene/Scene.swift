@@ -225,6 +225,11 @@ package struct Scene: Sendable {
     return !isDown(sender) && !isDown(receiver) && link?.isSevered != true && link?.isEveryUsedKindCut != true
   }
 
+  /// Returns where a client sent its latest request, or else the node that it starts out with.
+  func latestServer(of client: NodeID) -> NodeID? {
+    history.last { $0.client == client }?.node ?? roster.nearestNode(to: client)
+  }
+
   func isPartitioned(_ first: NodeID, from second: NodeID) -> Bool {
     links[Direction(first, second)]?.isPartitioned == true
   }

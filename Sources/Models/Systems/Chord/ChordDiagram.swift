@@ -17,6 +17,11 @@ extension Chord: Illustrated {
     }
     var ring = RingFigure(
       .hashed(tokens: [], labeled: places), members: cards.map { RingFigure.Member($0) }, inscription: [])
+    ring.handoffs = closingLinks(in: run)
+    // A node can't tell that its successor is the wrong one.
+    for index in ring.members.indices {
+      ring.members[index].ownView = RingFigure.OwnView(share: nil, inscription: [], handoffs: [])
+    }
     ring.namedKey = records.last.map { ("key \($0.key)", position($0.key)) }
     ring.routing = RingRouting(
       headings: ["i", "start", "node"], tables: nodes.map { table(of: $0, in: run) },
@@ -26,6 +31,17 @@ extension Chord: Illustrated {
     return Diagram(
       headlines: [records.isEmpty ? hops.unknown("none yet") : hops, health(of: run)], ring,
       messages: MessageCaptions { [roster = run.roster] in caption(for: $0, roster: roster) })
+  }
+
+  /// Returns the successor pointers that leave the circle, if it has split into separate rings.
+  private static func closingLinks(in run: Simulation<Self>) -> [LinkRemark] {
+    let nodes = run.runningProcesses
+    guard ChordNode.ringCount(among: nodes) > 1 else { return [] }
+    let misled = ChordNode.misled(among: nodes)
+    return nodes.filter {
+      misled.contains($0.id) && $0.successor != $0.id && run.canTalk($0.id, $0.successor)
+    }
+    .map { LinkRemark(Caption("successor", state: .waiting), from: $0.id, to: $0.successor) }
   }
 
   private static func health(of run: Simulation<Self>) -> Headline {

@@ -72,7 +72,8 @@ struct RingCardsView {
       figure.handoffs.filter { board.scene.canSend(from: $0.from, to: $0.to) }
       + figure.writes.filter { !board.scene.isDown($0.to) }
     let links = transfers.map { Cluster.Link($0.from, $0.to, state: $0.caption.state) }
-    ClusterLinks(links: links + cluster.links).draw(on: &board)
+    let requests = cluster.links.map { Cluster.Link($0.from, board.scene.latestServer(of: $0.from) ?? $0.to) }
+    ClusterLinks(links: links + requests).draw(on: &board)
     drawRing(on: &board)
     board.markPartition(in: area, allowsWalls: false)
     board.joinZones()

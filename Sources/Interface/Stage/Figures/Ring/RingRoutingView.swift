@@ -88,3 +88,17 @@ struct RingRoutingView {
     }
   }
 }
+
+extension RingFigure {
+  /// Returns the arcs that lookups no longer follow, because the node before each hands them across the ring.
+  func breaks(between names: [Token]) -> [Range<Double>] {
+    guard routing != nil else { return [] }
+    return names.indices.filter { index in handoffs.contains { $0.from == names[index].node } }.flatMap {
+      index in
+      let start = names[index].position
+      let end = index + 1 < names.count ? names[index + 1].position : names[0].position + 1
+      // An arc can cross the top of the ring.
+      return [-1.0, 0, 1].map { (turn: Double) in start + turn..<max(start, end) + turn }
+    }
+  }
+}

@@ -148,12 +148,14 @@ struct RingView {
     let gap = tokens.count * 6 < circle.circumference ? 1 / Double(circle.circumference) : 0
     var token = 0
     var key = 0
+    let breaks = figure.breaks(between: namePositions)
     // The arcs that a change leaves alone recede.
     let plainWidth = figure.keys.contains { $0.status != .stays } ? max(1, width - 1) : width
     for position in stride(from: 0, to: 1, by: 0.7 / circle.stretch / Double(circle.circumference)) {
       while token < tokens.count, tokens[token].position < position { token += 1 }
       while key < figure.keys.count - 1, figure.keys[key].position < position { key += 1 }
       if token > 0, position - tokens[token - 1].position < gap { continue }
+      if breaks.contains(where: { $0.contains(position) }) { continue }
       let isReplicated = figure.isOnReplicaArc(position)
       let status = figure.keys.isEmpty ? .stays : figure.keys[key].status
       let isThick = isReplicated || status != .stays
@@ -270,7 +272,11 @@ struct RingView {
       card.removeLines(widerThan: spot.width - 4)
       return CardView(card, on: board).draw(on: &board, in: spot)
     }
-    let spot = board.occupancy.freeArea(Size(view.chipWidth, 1), near: point, in: area)
+    // Names that end in a number would run into the next one's key.
+    let neighbors = figure.routing == nil ? [] : Array(board.map.places.values.joined())
+    let spot = board.occupancy.freeArea(Size(view.chipWidth, 1), near: point, in: area) {
+      !$0.widened(by: 1).overlaps(anyOf: neighbors)
+    }
     view.drawChip(on: &board, at: spot?.origin ?? point)
   }
 
@@ -314,7 +320,7 @@ struct RingView {
     let roster = board.scene.roster
     for member in figure.members where roster.isClient(member.card.node) {
       let client = member.card.node
-      let server = roster.nearestNode(to: client)
+      let server = board.scene.latestServer(of: client)
       let serverArea = server.flatMap { board.map.places[$0]?.first }
       let view = CardView(member.card, on: board)
       let size = Size(view.chipWidth, 1)
