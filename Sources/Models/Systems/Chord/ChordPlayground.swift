@@ -9,6 +9,11 @@ extension Chord: Playable {
     let asker = roster.name(ring[1 % ring.count])
     // These are the keys in the paper's figures, scaled to the ring.
     let keys = Array([54, 30, 10, 24, 38, 0].map { String($0 * space.size / 64) }.uniqued())
+    // Opposite sides of the ring take turns, so both sides of a partition soon have a lookup.
+    let lookups = (0..<max(ring.count, keys.count)).map { turn in
+      let place = 1 + turn / 2 + turn % 2 * ((ring.count + 1) / 2)
+      return "\(roster.name(ring[place % ring.count])) lookup \(keys[turn % keys.count])"
+    }
     let half = ring.prefix(max(1, ring.count / 2)).map(roster.name).joined(separator: " ")
     let walk = Experiment(
       "Look up a key without fingers", watch: "The lookup has to visit every node on its way to the key.",
@@ -21,7 +26,7 @@ extension Chord: Playable {
     let isPapersRing = roster.nodes == Self.description.nodes
     return Playground(
       slowdown: 4, setup: ["link all 40ms"],
-      workload: [.requests(every: .milliseconds(1_200), keys.map { "\(asker) lookup \($0)" })],
+      workload: [.requests(every: .milliseconds(1_200), lookups)],
       requests: [
         RequestPreset("l", "Look up", "lookup {}", values: keys, labeled: "Look up key {}"),
         RequestPreset("j", "Join", "join"),

@@ -5,7 +5,11 @@ extension HeartbeatFailover: Playable {
   static let playground = Playground(
     slowdown: 4,
     clients: [.sticky, .redirects],
-    workload: [.requests(every: .milliseconds(400), ["west write cart$g book$n", "west read cart$g"])],
+    workload: [
+      .requests(
+        every: .milliseconds(400),
+        ["west write cart$g book$n", "west read cart$g", "east write cart$g lamp$n", "east read cart$g"])
+    ],
     requests: [
       RequestPreset(
         "w", "Write", "write cart {}", values: ["book", "lamp", "pen", "mug", "hat"], suggesting: .fresh),
@@ -16,7 +20,7 @@ extension HeartbeatFailover: Playable {
       Experiment(
         "Cut the primary off",
         watch: "A backup takes over while {primary} carries on: that's split brain.",
-        steps: ["set rule alone", "isolate {primary}", "wait 900ms", "op east write cart lamp"]),
+        steps: ["set rule alone", "isolate {primary}"]),
       Experiment(
         "Crash the primary",
         watch: "The heartbeats from {primary} stop, and a backup takes over.",
@@ -24,6 +28,6 @@ extension HeartbeatFailover: Playable {
       Experiment(
         "Cut the primary off, with majority rule",
         watch: "{primary} can't acknowledge writes alone, so only one side accepts them.",
-        steps: ["set rule majority", "isolate {primary}", "wait 900ms", "op east write cart lamp"]),
+        steps: ["set rule majority", "isolate {primary}"]),
     ])
 }

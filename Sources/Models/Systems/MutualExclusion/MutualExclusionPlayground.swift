@@ -8,11 +8,14 @@ extension MutualExclusion: Playable {
     let first = roster.nodes[0]
     let second = roster.nodes[1]
     let last = roster.nodes[roster.nodes.count - 1]
+    // The processes compete in pairs. Asking again from inside does nothing, which lets the queue drain.
+    let turns = roster.nodes.indices.flatMap { pair in
+      [0, 1, 1].map { (offset: Int) in roster.nodes[(2 * pair + offset) % roster.nodes.count] }
+    }
     return Playground(
       slowdown: 2,
       setup: ["link all 100ms", "set hold 600ms", "set timeout 1s"],
-      // Two processes compete. The rest never ask, to show that even an idle one is needed.
-      workload: [.requests(every: .milliseconds(500), ["\(first) enter", "\(second) enter"])],
+      workload: [.requests(every: .milliseconds(500), turns.map { "\($0) enter" })],
       requests: [RequestPreset("e", "Ask to enter", "enter")],
       featuredMoves: [.crash, .partition, .hold, .drop],
       experiments: [
