@@ -6,7 +6,8 @@ enum ChordDecision: Reportable {
   case runOut(after: NodeID, guess: NodeID?)
   case adopt(NodeID)
   case rediscover(NodeID)
-  case join(before: NodeID)
+  /// The keys run clockwise. They're nil unless the successor still counted them as its own.
+  case join(before: NodeID, keys: (first: Int, last: Int)?)
   case startRing
 
   var telling: Telling? {
@@ -24,7 +25,11 @@ enum ChordDecision: Reportable {
       Telling(
         "asked a well-known node for its place on the ring, and learned of \(node)",
         repeated: "learned of a closer node through a well-known one {} times")
-    case .join(let next): Telling("joined the ring, with \(next) as its successor")
+    case .join(let next, let keys?) where keys.first == keys.last:
+      Telling("joined the ring, to take over key \(keys.last) from its successor, \(next)")
+    case .join(let next, let keys?):
+      Telling("joined the ring, to take over keys \(keys.first) to \(keys.last) from its successor, \(next)")
+    case .join(let next, nil): Telling("joined the ring, with \(next) as its successor")
     case .startRing: Telling("found no well-known node to join through, so it started a ring of its own")
     }
   }

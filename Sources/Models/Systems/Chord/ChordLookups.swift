@@ -45,7 +45,11 @@ struct ChordLookups: Witness {
         records[index].candidates.removeAll { $0 == step.node }
       }
     case .request(.lookup(let key), let call) where node.isMember && key < node.space.size:
-      let members = node.space.clockwise(lastSteps.filter(\.value.isMember).keys.sorted(), from: key)
+      // A setting can turn a founder into a newcomer just after it has started.
+      let joined = lastSteps.filter {
+        $1.isMember && ($1.time > .zero || node.settings.founders.contains($0))
+      }
+      let members = node.space.clockwise(joined.keys.sorted(), from: key)
       records = records.suffix(Self.capacity - 1).filter { $0.number != call.number }
       records.append(Record(number: call.number, key: key, path: [step.node], candidates: members))
     case .message(.find(let lookup, _), _) where node.isMember:

@@ -267,7 +267,13 @@ struct ChordNode: Node {
     _ node: NodeID, precededBy previous: NodeID?, followedBy list: [NodeID], _ io: inout Effects<Self>
   ) {
     guard node == successor || isCloser(node) else { return }
-    if node != successor { io.report(isMember ? ChordDecision.adopt(node) : .join(before: node)) }
+    if node != successor {
+      let keys = previous.flatMap {
+        space.isNode(id, between: $0, and: node)
+          ? (first: space.start(ofFinger: 0, of: $0), last: space[id]) : nil
+      }
+      io.report(isMember ? ChordDecision.adopt(node) : .join(before: node, keys: keys))
+    }
     status = .member
     let beyond = list.prefix { space.isNode($0, between: node, and: id) }
     successors = [node] + beyond.prefix(settings.listLength - 1)

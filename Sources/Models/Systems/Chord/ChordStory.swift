@@ -6,12 +6,23 @@ extension Chord: Narrated {
     .requests(
       "wrong owner",
       where: { request, run in run.witness(ChordLookups.self)[request]?.missedOwner(in: run) != nil },
-      sentence: { cost, _ in "\(counted(cost.count, "lookup")) named the wrong owner." }),
+      sentence: wrongOwners),
     .time(
       "broken for", while: { !ChordNode.misled(among: $0.runningProcesses).isEmpty },
       sentence: { cost, _ in "At least one node had the wrong successor \(cost.forHowLong)." }),
-    .failedRequests("lookup"),
+    .failedRequests("lookup").otherwise("No lookup went unanswered."),
   ]
+
+  @Sendable private static func wrongOwners(_ cost: Cost, in run: Simulation<Self>) -> String {
+    let tally = "\(counted(cost.count, "lookup")) named the wrong owner"
+    guard let request = cost.requests.first.map(run.operation),
+      let record = run.witness(ChordLookups.self)[request], let answer = record.answer,
+      let owner = record.missedOwner(in: run)
+    else { return tally + "." }
+    return
+      "\(tally)\(cost.count == 1 ? ":" : ", as when") \(run.name(request.client)) traced key \(record.key) "
+      + "to \(run.name(answer)) instead of \(run.name(owner))."
+  }
 
   static let safeguards = [
     Safeguard(

@@ -11,6 +11,8 @@ enum GFSDecision: Reportable {
   case declareDead(NodeID, lease: Duration)
   /// Sums up the servers that were declared dead together.
   case giveUp(on: [NodeID], lease: Duration)
+  /// A server that was declared dead turns out to have sent its heartbeat on time.
+  case retract(NodeID)
   case shortenChain(chunk: Int, to: [NodeID])
   case reReplicate(chunk: Int, to: NodeID, replicaCount: Int)
   case takeBack(chunk: Int, on: NodeID)
@@ -21,7 +23,7 @@ enum GFSDecision: Reportable {
     case .declareDead(let server, let lease): "declares \(server) dead: no heartbeat for \(lease.text)"
     case .reReplicate(let chunk, let target, let count):
       "re-replicates chunk \(chunk) to \(target): it has \(count) of 3 replicas"
-    case .deleteLeftover, .appendDuplicate, .giveUp, .shortenChain, .takeBack: nil
+    case .deleteLeftover, .appendDuplicate, .giveUp, .retract, .shortenChain, .takeBack: nil
     }
   }
 
@@ -39,6 +41,10 @@ enum GFSDecision: Reportable {
         repeated: "added {} duplicate records, because the same appends kept arriving")
     case .giveUp(let servers, let lease):
       Telling("declared \(Note(servers)) dead, after at least \(lease) without a heartbeat")
+    case .retract(let server):
+      Telling(
+        "found that \(server) had been healthy, and that its heartbeat had only been held up",
+        repeated: "found {} times that a \"dead\" server had been healthy, and its heartbeat only held up")
     case .shortenChain(let chunk, let holders):
       Telling(
         "let appends to chunk \(chunk) go on with only \(Note(holders))",

@@ -338,6 +338,10 @@ extension GFS.Server {
   ) {
     // Don't let a delayed heartbeat overwrite a newer one.
     guard time >= heartbeatTimestamps[server.index] else { return }
+    let gap = time - heartbeatTimestamps[server.index]
+    if !liveServers.contains(server), gap > .zero, gap <= GFS.heartbeatInterval {
+      io.report(GFSDecision.retract(server))
+    }
     lastHeard[server.index] = io.monotonic
     heartbeatTimestamps[server.index] = time
     reportedVersions[server.index] = versions

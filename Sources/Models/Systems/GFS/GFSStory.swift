@@ -72,6 +72,7 @@ extension GFS: Narrated {
       "chunks are short of replicas", .notable, lasting: .milliseconds(250), report: shortage,
       recovery: { _, _ in "Every chunk had three usable replicas again." }),
     .condition("a failure is unnoticed", .degraded, lasting: .milliseconds(250), report: unnoticedFailure),
+    .condition("a healthy server is considered dead", .notable, report: falseVerdict),
     .condition(
       "a chain of replicas is broken", .stuck,
       remedy: Remedy(
@@ -167,6 +168,16 @@ extension GFS: Narrated {
     return Symptom(
       "While the master still counted on \(run.names(ids)), any append to a chunk there had to wait, but a "
         + "read could retry elsewhere.", about: ids)
+  }
+
+  @Sendable private static func falseVerdict(in run: Simulation<Self>) -> Symptom? {
+    let ids = (run.replicas[master.index].process?.deadServers ?? []).filter {
+      run.condition(of: $0) == .up && run.link(from: $0, to: master).blocks("heartbeat")
+    }
+    guard !ids.isEmpty else { return nil }
+    return Symptom(
+      "\(run.names(ids)) \(inflected("was", plural: "were", for: ids.count)) healthy, but the master "
+        + "can't tell a server that's cut off from one that's dead.", about: ids, stage: ids.count)
   }
 
   @Sendable private static func brokenLink(in run: Simulation<Self>) -> Symptom? {

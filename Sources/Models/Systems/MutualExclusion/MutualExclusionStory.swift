@@ -41,7 +41,11 @@ extension MutualExclusion: Narrated {
       remedy: Remedy(
         limit: "This algorithm depends on every process. A real lock service only needs a majority of its "
           + "servers, and its locks expire.", lesson: "leases-and-fencing"),
-      report: blockage),
+      report: blockage,
+      recovery: { run, _ in
+        run.canAllTalk(run.replicas.map(\.id))
+          ? "Every process could answer again, so the turns could resume." : nil
+      }),
   ]
 
   /// Describes the first running process that needs an OK which a fault is keeping from it.
@@ -85,6 +89,9 @@ extension MutualExclusion: Narrated {
       ids.isEmpty ? "Nobody is" : "\(run.names(ids)) \(inflected("is", plural: "are", for: ids.count))"
     }
     let waiters = processes(.wanted, in: run)
+    if !waiters.isEmpty, processes(.held, in: run).isEmpty, run.canAllTalk(run.replicas.map(\.id)) {
+      return "The lock is between turns: \(subject(waiters)) collecting OKs, and everyone can answer."
+    }
     let queue = waiters.isEmpty ? "" : ", and \(subject(waiters)) waiting"
     return "\(subject(processes(.held, in: run))) in the critical section\(queue)."
   }

@@ -150,6 +150,9 @@ extension Paxos: Narrated {
   static func summary(of run: Simulation<Self>) -> String? {
     let values = Set(run.witness(Tally.self).chosen.map(\.value)).sorted()
     if values.isEmpty { return "No value has been chosen." }
+    if values.count == 1, run.runningProcesses.count(where: { $0.decision == values[0] }) >= proposerCount {
+      return "\(quoted(values)) is chosen, and both proposers know it, so Paxos is finished."
+    }
     let verb = inflected("is the only value that has", plural: "have each", for: values.count)
     return "\(quoted(values)) \(verb) been chosen."
   }

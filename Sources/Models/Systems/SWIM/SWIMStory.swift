@@ -180,8 +180,13 @@ extension SWIM: Narrated {
       run.latestProcess(at: victim)?.membership[victim.index].incarnation ?? 0 > verdict.incarnation
     else { return nil }
     let name = run.name(judge.id)
+    // The two clocks differ, so this compares how long ago each thing happened.
+    let verdictAge = run.monotonicTime(at: judge.id) - verdict.since
+    let wasInTime = run.latestProcess(at: victim)?.lastRefutation.map {
+      run.monotonicTime(at: victim) - $0 > verdictAge
+    }
     let delay =
-      verdict.source == nil && run.system.suspicion > .zero
+      wasInTime == true && verdict.source == nil && run.system.suspicion > .zero
       ? "\(name)'s suspicion timer ran out before it heard" : "\(name) hadn't heard yet"
     return "\(run.name(victim)) had refuted the rumor, but \(delay)."
   }

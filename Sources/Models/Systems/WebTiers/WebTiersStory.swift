@@ -10,7 +10,16 @@ extension WebTiers: Narrated {
       "\(counted(cost.count, "request")) stalled for over \(Users.longWait / 1_000) ms."
     },
     .heldUpTraffic { _ in NodeID(0) },
+    .time("slow for") { run -> Bool in
+      run.activeUsers?.medianLatency ?? 0 > slowMedian.inMicroseconds && hinderedCalls(in: run) != nil
+    } sentence: { cost, _ in
+      "With a server or link impaired, the median page took over "
+        + "\(abbreviated(slowMedian)) \(cost.forHowLong)."
+    },
   ]
+
+  /// On a healthy site, the median page takes about 30 ms.
+  private static let slowMedian = Duration.milliseconds(40)
 
   static let defenses = [
     Defense(

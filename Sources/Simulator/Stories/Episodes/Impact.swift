@@ -43,8 +43,16 @@ package struct Impact: Equatable, Sendable {
     let silent = crashes.compactMap(\.node).uniqued().filter(senders.contains)
     if !silent.isEmpty { silence = "\(world.names(silent)) could make no requests while down." }
     let requests = world.requests(sentIn: span)
-    let overdueCount = requests.count(where: world.isOverdue)
-    if overdueCount > 0 {
+    let overdue = requests.filter(world.isOverdue)
+    let overdueCount = overdue.count
+    let waiters = overdue.map(\.client).uniqued().sorted()
+    if waiters.count < overdueCount,
+      overdue.allSatisfy({ $0.client == $0.node && $0.words == overdue[0].words })
+    {
+      // A node that keeps asking for the same thing, such as a lock, is only waiting once.
+      let verb = inflected("has", plural: "have", for: waiters.count)
+      waiting = "\(world.names(waiters)) \(verb) been waiting over a second."
+    } else if overdueCount > 0 {
       // Newer requests may be waiting too, so this has to say which ones it counts.
       waiting = "\(counted(overdueCount, "request has", plural: "requests have")) been waiting over a second."
     }

@@ -152,6 +152,6 @@ struct WhatIfPlayer {
     }
     // It has to end while the actual run is known to have had it.
     guard problem.end == nil, let end = last.end, end < plan.world.now else { return nil }
-    return "It puts an end to this by \(storyTimeText(end)): \(problem.first.text)"
+    return "By \(storyTimeText(end)), it ends the trouble that began at \(storyTimeText(problem.first.time))."
   }
 }
