@@ -24,6 +24,27 @@ package struct RandomPlay {
     session.advance(by: pause * 4)
   }
 
+  /// Makes a crash, a freeze and a partition in any order, and then repairs them in any order. The pauses are
+  /// long enough for the clients to feel each combination.
+  package init(overlappingFaultsIn system: SystemEntry, seed: UInt64) throws {
+    random = Random(seed: seed, stream: "overlapping faults in \(system.name)")
+    let lines = ["system \(system.name)", "seed \(seed)"] + system.playground.scenarioLines
+    session = Session(try ScenarioText.read(lines, systems: Catalog([system])))
+    let roster = session.world.roster
+    let nodes = shuffled(roster.ids.filter { !roster.isClient($0) })
+    let side = Array(shuffled(roster.ids).prefix(1 + Int(random.below(2))))
+    let faults: [Fault] = [.crash(nodes[0], .plain), .freeze(nodes[1], for: nil), .isolate(side)]
+    session.advance(by: random.duration(.zero ... .seconds(2)))
+    for move in shuffled(faults) + shuffled([Fault.restart(nodes[0]), .thaw(nodes[1]), .heal]) {
+      try? session.submit(.fault(move))
+      session.advance(by: .seconds(random.chance(ppm: 500_000) ? 1 : 5))
+    }
+  }
+
+  private mutating func shuffled<Item>(_ items: [Item]) -> [Item] {
+    items.map { (item: $0, rank: random.next()) }.sorted { $0.rank < $1.rank }.map(\.item)
+  }
+
   private mutating func pick<Item>(_ items: [Item]) -> Item? {
     items.isEmpty ? nil : items[Int(random.below(Int64(items.count)))]
   }

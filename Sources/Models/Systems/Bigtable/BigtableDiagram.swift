@@ -78,6 +78,9 @@ struct TabletAssignments {
       by: Bigtable.tabletServers.filter { run.canSend("log", from: $0, to: Bigtable.gfs, reply: "logged") })
   }
 
+  /// The tablets that are offline, or whose servers no client can get to.
+  var unreachable: [Int] { unserved(by: Bigtable.tabletServers.filter { !run.isCutOffFromClients($0) }) }
+
   private func unserved(by servers: [NodeID]) -> [Int] {
     let served = servers.flatMap { server in
       tablets(on: server).filter { !hasMoved($0, from: server) }.map(\.index)

@@ -8,7 +8,11 @@ extension Bigtable: Narrated {
     .time("down for") { run -> [String] in
       let assignments = TabletAssignments(run)
       let offline = assignments.offline
-      return assignments.unwritable.map { offline.contains($0) ? "offline" : "read-only" }.uniqued()
+      let unreachable = assignments.unreachable
+      return (assignments.unwritable + unreachable).map { tablet in
+        if offline.contains(tablet) { return "offline" }
+        return unreachable.contains(tablet) ? "out of the clients' reach" : "read-only"
+      }.uniqued()
     } sentence: { cost, _ in
       "Tablets were \(alternatives(cost.subjects)) \(cost.forHowLong)."
     },

@@ -49,6 +49,16 @@ extension Kafka {
       return state.inSync.count < run.system.minInSync ? .smallISR : nil
     }
 
+    /// Whether it's down, stalled on an ISR that can't shrink, or out of every producer's reach.
+    var isUnavailable: Bool {
+      if let leader, holdover == nil, run.system.acks == .all, !run.canTalk(leader, controller),
+        !missingFollowers.isEmpty
+      {
+        return true
+      }
+      return outage != nil || [leader, holdover].compactMap(\.self).allSatisfy(run.isCutOffFromClients)
+    }
+
     /// The ISR members that lack some of the leader's records, and can't fetch them.
     var missingFollowers: [NodeID] {
       guard let leader else { return [] }

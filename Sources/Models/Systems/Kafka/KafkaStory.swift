@@ -13,10 +13,10 @@ extension Kafka: Narrated {
     },
     .time(
       "down for",
-      affected: { run in PartitionHealth.all(in: run).filter { $0.outage != nil }.map { "\($0.number)" } },
+      affected: { run in PartitionHealth.all(in: run).filter(\.isUnavailable).map { "\($0.number)" } },
       sentence: { cost, _ in
         let subject = cost.subjects.count == 1 ? "Partition \(cost.subjects[0])" : "At least one partition"
-        return "\(subject) was down \(cost.forHowLong)."
+        return "\(subject) was unavailable \(cost.forHowLong)."
       }),
     .failedRequests("send") { sends, run in
       let replicas = run.replicas

@@ -3,8 +3,10 @@ import Figures
 
 extension PrimaryBackup: Narrated {
   static let indicators: [Indicator<Self>] = [
-    .time("down for", while: { run in !run.primaries.contains(where: run.canAcknowledge) }) { cost, _ in
-      "No write could be acknowledged \(cost.forHowLong)."
+    .time("down for") { run -> Bool in
+      !run.primaries.contains { run.canAcknowledge($0) && !run.isCutOffFromClients($0.id) }
+    } sentence: { cost, _ in
+      "No client could get a write acknowledged \(cost.forHowLong)."
     },
     .failedRequests { writes, run in
       guard let disk = authority(among: run.replicas.compactMap(\.disk)) else { return 0 }

@@ -43,6 +43,12 @@ extension Simulation {
     }
   }
 
+  /// Returns whether a server is cut off from all the running clients, if there are any.
+  func isCutOffFromClients(_ server: NodeID) -> Bool {
+    let clients = roster.ids.filter { roster.isClient($0) && condition(of: $0) == .up }
+    return !clients.isEmpty && !clients.contains { canTalk($0, server) }
+  }
+
   /// Returns whether nothing more can arrive from `sender`, not even what it sent before it stopped.
   func hasGoneSilent(_ sender: NodeID, to receiver: NodeID) -> Bool {
     if link(from: sender, to: receiver).isBlocked { return true }

@@ -72,6 +72,34 @@ import Testing
     }
   }
 
+  @Test(
+    .long,
+    arguments: [
+      ("primary-backup", "1s isolate n2\n1s crash n1\n2s op n2 promote"),
+      ("kafka", "1s freeze controller\n1s crash n3"), ("kafka", "1s partition producer | rest"),
+      ("bigtable", "1s partition west east | rest"),
+    ])
+  func `a leader that's running but can't serve its clients is an outage`(system: String, script: String)
+    throws
+  {
+    #expect(
+      OutageAudit(try Session(system, playing: script + "\nuntil 7s", hasTraffic: true).run).findings == [])
+  }
+
+  @Test(.long, arguments: OutageAudit.systems)
+  func `under overlapping faults, an outage agrees with the clients' history`(_ system: String) throws {
+    guard Sample.includes(.each(system)) else { return }
+    for seed in 1...UInt64(Sample.depth(3, sweep: 40)) {
+      let run = try RandomPlay(overlappingFaultsIn: Catalog.netsplit.entry(named: system), seed: seed).session
+        .run
+      var scenario = run.scenario
+      scenario.script += run.commands
+      let text = ScenarioText.print(scenario).joined(separator: "\n")
+      let findings = OutageAudit(run).findings
+      #expect(findings == [], "to reproduce, give this to `netsplit run --until 32s`:\n\(text)")
+    }
+  }
+
   @Test(.tooSlowForCI("runs chaos across the catalog"), arguments: Catalog.netsplit.names)
   func `with its safeguards in place, a guarantee survives chaos`(_ system: String) throws {
     guard Sample.includes(.each(system)) else { return }

@@ -86,7 +86,59 @@ import Testing
     #expect(try Account("raft", "until 500ms").cost("no leader") == 0)
   }
 
+  @Test func `a primary that no client can reach is down`() throws {
+    let account = try Account(
+      "primary-backup",
+      "set workload on; at 1s partition n2 | rest; at 2s op n2 promote; at 6s heal; until 8s")
+    #expect(try (4_900_000...5_100_000).contains(account.cost("down for")))
+  }
+
+  @Test(arguments: [
+    ("", "Only m2"), ("at 7s crash m2 wipe; ", "No miner"), ("at 7s fire m2 mine; ", "block again"),
+  ])
+  func `a payment that drops out of the chain is followed`(sequel: String, fate: String) throws {
+    let account = try Account(
+      "proof-of-work",
+      "nodes m1 m2; set mining steady; set interval 10m; set confirmations 2; at 1s isolate m2; "
+        + "at 1s op m2 pay tin bob; at 2s fire m1 mine; at 2s fire m2 mine; at 3s fire m1 mine; "
+        + "at 3s fire m2 mine; at 4s fire m1 mine; at 5s heal; \(sequel)until 8s")
+    #expect(try account.cost("dropped") == 1 && account.text.contains(fate), "\(account.text)")
+    #expect(try account.cost("forked for") >= 3_000_000)
+  }
+
+  @Test(arguments: [("slow db2 12", true), ("clock db2 +1s", false)])
+  func `a slow database costs something before any page stalls`(fault: String, isSlow: Bool) throws {
+    #expect(try (Account("web-tiers", "at 1s \(fault); until 6s").cost("slow for") > 0) == isSlow)
+  }
+
+  @Test(arguments: ["heartbeat-failover", "chord", "mutual-exclusion"])
+  func `the traffic comes from everyone, and does no harm by itself`(system: String) throws {
+    let account = try Account(system, "set workload on; at 1s heal; until 13s")
+    #expect(Set(account.world.history.map(\.client)) == Set(account.world.roster.usualSenders))
+    #expect(account.impacts.flatMap(\.harms) == [])
+  }
+
   // MARK: How
+
+  @Test(arguments: [
+    ("isolate s4", true), ("freeze master for 3s", true), ("crash s4", false), ("freeze s4 for 3s", false),
+  ])
+  func `a chunkserver that's wrongly declared dead is said to be healthy`(fault: String, isHealthy: Bool)
+    throws
+  {
+    #expect(try Account("gfs", "at 1s \(fault); until 5s").text.contains("healthy") == isHealthy)
+  }
+
+  @Test func `a newcomer owns no keys until it joins`() throws {
+    let account = try Account(
+      "chord", "nodes N5 N30 N50 N41; set newcomers 1; at 10ms op N5 lookup 40; until 1s")
+    #expect(try account.cost("wrong owner") == 0 && !account.text.contains("belonged"))
+  }
+
+  @Test func `a node that joins says which keys it takes over`() throws {
+    let account = try Account("chord", "nodes N5 N30 N50 N41; set newcomers 1; at 1s op N41 join; until 2s")
+    #expect(account.text.contains("31 to 41"), "\(account.text)")
+  }
 
   @Test func `a new leader commits what it inherits, and an idle client isn't stranded`() throws {
     let account = try Account(
