@@ -65,7 +65,7 @@ extension MutualExclusion: Audited {
   static var scripts: [[String]] {
     [
       ["set processes 5", "experiment 3", "wait 150ms", "wait 300ms"],
-      ["wait 2s", "op p3 enter 1", "wait 300ms"],
+      ["set workload off", "op p1 enter 9", "wait 2s", "op p3 enter 1", "wait 300ms"],
       ["set silence consent", "isolate p1", "op p1 enter", "op p2 enter", "wait 2100ms"],
       ["set silence consent", "crash p3", "op p1 enter", "wait 2100ms"],
     ]
