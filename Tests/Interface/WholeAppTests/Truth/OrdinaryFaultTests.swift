@@ -27,8 +27,9 @@ import Testing
     }
 
     try pressAndInspect("1")
+    let first = try #require(lecture.play.nodeNumbers.first { $0.value == 1 }).key
     try pressAndInspect("c")
-    #expect(lecture.world.condition(of: NodeID(0)) == .down, lecture.play.report(steps))
+    #expect(lecture.world.condition(of: first) == .down, lecture.play.report(steps))
     try pressAndInspect("p 2 enter")
     #expect(hasBrokenLink(lecture.world), lecture.play.report(steps))
     try pressAndInspect("h")
