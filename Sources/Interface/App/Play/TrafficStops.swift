@@ -20,8 +20,8 @@ struct TrafficStops: Sendable {
   mutating func submit(_ command: Command, to session: inout Session, during experiment: ExperimentRun?)
     throws(CommandError) -> String?
   {
-    guard command.kind == .request, Self.givesWay(in: session, experiment: experiment),
-      !Self.isOperators(command, in: session)
+    guard case .call(_, let words) = command, Self.givesWay(in: session, experiment: experiment),
+      !session.world.playground.operatorRequests.contains(words.first?.text ?? "")
     else {
       try session.submit(command)
       // The learner may have made the very same stop by hand, after undoing this one.
@@ -44,20 +44,6 @@ struct TrafficStops: Sendable {
 
   /// Returns whether the run's last command is a stop that's missing its request.
   func endsHalfway(_ session: Session) -> Bool { session.branches.commands.last.map(stops.contains) == true }
-
-  /// Returns whether a request manages a store, as a promotion does, instead of using its data. The traffic
-  /// can't overwrite that, and is what shows its effect.
-  private static func isOperators(_ request: Command, in session: Session) -> Bool {
-    func operation(for command: Command) -> Operation? {
-      var trial = session
-      let number = trial.world.operationCount
-      try? trial.submit(command)
-      return trial.world.operationCount > number ? trial.world.operation(number) : nil
-    }
-    guard let own = operation(for: request), own.effect == .none, own.key == nil else { return false }
-    let traffic = session.scenario.workload.requests.compactMap(operation)
-    return traffic.contains { $0.effect == .write } && !traffic.contains { $0.kind == own.kind }
-  }
 
   /// Traffic that the learner has turned back on stays on.
   private static func givesWay(in session: Session, experiment: ExperimentRun?) -> Bool {

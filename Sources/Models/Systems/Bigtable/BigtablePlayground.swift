@@ -10,6 +10,7 @@ extension Bigtable: Playable {
         every: .milliseconds(400),
         ["west write ana $n", "east read ana", "east write tom $n", "west read tom"])
     ],
+    operatorRequests: ["flush", "merge", "compact"],
     requests: [
       RequestPreset(
         "w", "Write",

@@ -27,6 +27,7 @@ extension Chord: Playable {
     return Playground(
       slowdown: 4, setup: ["link all 40ms"],
       workload: [.requests(every: .milliseconds(1_200), lookups)],
+      operatorRequests: ["join"],
       requests: [
         RequestPreset("l", "Look up", "lookup {}", values: keys, labeled: "Look up key {}"),
         RequestPreset("j", "Join", "join"),

@@ -10,6 +10,7 @@ extension GFS: Playable {
       .requests(
         every: .milliseconds(500), ["user read 7", "user append 3 v$n", "user read 14", "user read 20"])
     ],
+    operatorRequests: ["flip"],
     requests: [
       RequestPreset(
         "r", "Read", "read {}", values: sampleChunks, labeled: "Read chunk {}", suggesting: .latest),

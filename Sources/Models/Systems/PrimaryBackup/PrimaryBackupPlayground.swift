@@ -6,6 +6,7 @@ extension PrimaryBackup: Playable {
     slowdown: 4,
     clients: [.sticky, .redirects],
     workload: [.requests(every: .milliseconds(300), ["user add v$n"])],
+    operatorRequests: ["promote"],
     requests: [
       RequestPreset("w", "Write", "add {}", values: ["ana", "ben", "eve", "mia", "tom"], suggesting: .fresh)
         .sent(by: "user", "n2"),

@@ -6,6 +6,7 @@ extension RaftReconfig: Playable {
     slowdown: 20,
     clients: [.sticky],
     workload: [.requests(every: .milliseconds(200), ["west write cart book", "west write cart lamp"])],
+    operatorRequests: ["add", "remove"],
     requests: [
       RequestPreset(
         "j", "Add",

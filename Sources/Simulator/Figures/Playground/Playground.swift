@@ -32,6 +32,8 @@ public struct Playground: Sendable {
   public let workload: [Activity]
   /// Whether the workload carries on after the learner's first request, because it's the system's subject.
   public let keepsWorkload: Bool
+  /// The first words of the requests that manage the system. The workload carries on, to show their effect.
+  public let operatorRequests: [String]
   /// The requests in the action bar, most important first. With none, it offers the system's examples.
   public var requests: [RequestPreset] {
     renaming.nodes.isEmpty ? declaredRequests : declaredRequests.map { $0.applying(renaming) }
@@ -49,7 +51,8 @@ public struct Playground: Sendable {
 
   public init(
     slowdown: Int, clients: Set<Client.Option> = [], setup: [String] = [], workload: [Activity],
-    keepsWorkload: Bool = false, requests: [RequestPreset] = [], timers: [TimerPreset] = [],
+    keepsWorkload: Bool = false, operatorRequests: [String] = [], requests: [RequestPreset] = [],
+    timers: [TimerPreset] = [],
     featuredMoves: [Command.Kind] = [.crash, .freeze, .partition], experiments: [Experiment]
   ) {
     let keys = requests.map(\.key) + timers.map(\.key)
@@ -59,6 +62,7 @@ public struct Playground: Sendable {
     self.setup = setup
     self.workload = workload
     self.keepsWorkload = keepsWorkload
+    self.operatorRequests = operatorRequests
     declaredRequests = requests
     self.timers = timers
     self.featuredMoves = featuredMoves

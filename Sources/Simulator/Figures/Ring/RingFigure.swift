@@ -116,7 +116,8 @@ public struct RingFigure: Figure {
   /// The arc from the named key to the last node that should store it. It may extend past 1.
   public var replicaArc: ClosedRange<Double>?
 
-  /// The data that nodes still have to deliver to others.
+  /// The data that nodes still have to deliver to others. With `routing`, the successors that skip part of
+  /// the ring, which is then drawn as split.
   public var handoffs: [LinkRemark] = []
 
   /// The copies of a write that's in progress.

@@ -76,7 +76,7 @@ import Testing
   }
 
   private static let operatorKeys = [
-    "primary-backup": "t", "raft-membership": "jl", "gfs": "b", "bigtable": "t",
+    "primary-backup": "t", "raft-membership": "jl", "gfs": "b", "bigtable": "t", "chord": "j",
   ]
 
   @Test(arguments: systems)
@@ -87,8 +87,7 @@ import Testing
       var session = play.session
       var stops = TrafficStops()
       _ = try stops.submit(move.command, to: &session, during: nil)
-      // A scan has no single key, so it passes for an operator's request. It leaves nothing to overwrite.
-      let isOperators = Self.operatorKeys[name]?.contains(move.key) == true || move.label.hasPrefix("Scan")
+      let isOperators = Self.operatorKeys[name]?.contains(move.key) == true
       #expect(session.world.isWorkloadOn == isOperators, "netsplit play \(name): \(move.label)")
     }
   }
