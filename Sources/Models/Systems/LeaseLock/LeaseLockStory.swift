@@ -145,8 +145,10 @@ extension LeaseLock: Narrated {
   static func summary(of run: Simulation<Self>) -> String? {
     let lines = run.replicas.last?.disk?.lines ?? []
     guard !lines.isEmpty else { return "The file is empty." }
-    let backlog =
-      run.overdueRequests(after: run.system.normalWait).isEmpty ? ", and no request is overdue" : ""
+    let overdueCount = run.overdueRequests(after: run.system.normalWait).count
+    let overdue =
+      overdueCount == 0 ? "no request is" : counted(overdueCount, "request is", plural: "requests are")
+    let backlog = ", and \(overdue) overdue"
     let contents = lines.count > 3 ? counted(lines.count, "line") : quoted(lines.map(\.text))
     return "The file has \(contents)\(run.isWorkloadOn ? backlog : "")."
   }

@@ -51,7 +51,7 @@ extension MutualExclusion: Narrated {
   /// Describes the first running process that needs an OK which a fault is keeping from it.
   @Sendable private static func blockage(in run: Simulation<Self>) -> Symptom? {
     for node in run.replicas where run.condition(of: node.id) == .up {
-      let absent = Unreachable(node.process?.missing ?? [], in: run) {
+      let absent = Unreachable(node.process?.missing ?? [], seenBy: node.id, in: run) {
         canGetOK(from: $0, to: node.id, in: run)
       }
       guard let absent else { continue }

@@ -125,7 +125,8 @@ extension Paxos: Narrated {
   @Sendable private static func noMajority(in run: Simulation<Self>) -> Symptom? {
     let blocked = run.unpausedProcesses.filter { $0.isWaiting && !run.reachesMajority($0) }
     guard let first = blocked.first,
-      let cause = Unreachable(first.acceptors, in: run, isReachable: { run.reaches($0, from: first) })
+      let cause = Unreachable(
+        first.acceptors, seenBy: first.id, in: run, isReachable: { run.reaches($0, from: first) })
     else {
       return nil
     }

@@ -202,7 +202,9 @@ extension Simulation<PrimaryBackup> {
   }
 
   private func missingBackup(of primary: NodeID) -> Unreachable? {
-    Unreachable(replicas.map(\.id), in: self) { canSend("replicate", from: primary, to: $0, reply: "ack") }
+    Unreachable(replicas.map(\.id), seenBy: primary, in: self) {
+      canSend("replicate", from: primary, to: $0, reply: "ack")
+    }
   }
 
   fileprivate func holders(of write: Operation) -> [NodeID] {

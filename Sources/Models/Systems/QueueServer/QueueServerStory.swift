@@ -111,7 +111,7 @@ extension QueueServer: Narrated {
         let source = load.retries > load.rejections ? "With retries adding to the load, the" : "The"
         let rate = "\(counted(load.rejections, "request")) a second"
         return Symptom(
-          "\(source) queue hit its limit of \(run.system.queueCap), so the server rejected the excess.",
+          "\(source) queue was at its limit of \(run.system.queueCap), so the server rejected the excess.",
           now: "The server is rejecting \(rate), to keep its queue short.",
           about: [run.serverID])
       },

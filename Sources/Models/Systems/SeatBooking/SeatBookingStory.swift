@@ -109,7 +109,8 @@ extension SeatBooking: Narrated {
     guard run.system.mode != .perRegion else { return nil }
     let blocked = run.unpausedProcesses.map(\.id).filter { !run.canSell(at: $0, keeper: keeper) }
     guard let first = blocked.first,
-      let cause = Unreachable([keeper], in: run, isReachable: { run.canSell(at: first, keeper: $0) })
+      let cause = Unreachable(
+        [keeper], seenBy: first, in: run, isReachable: { run.canSell(at: first, keeper: $0) })
     else {
       return nil
     }

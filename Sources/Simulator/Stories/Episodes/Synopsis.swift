@@ -71,6 +71,8 @@ package struct Synopsis: Sendable {
 
 extension Intervention {
   fileprivate func period(at now: Instant) -> String {
+    // A later jump may put the clock right, but that isn't paired with this one as its repair.
+    if case .fault(.clock(_, _?, _)) = command { return "\(start.briefSeconds) s" }
     guard let fault else { return "\(start.briefSeconds) s" }
     guard let end = fault.end, end <= now else { return "\(start.briefSeconds) s–now" }
     return [start, end].map(\.briefSeconds).uniqued().joined(separator: "–") + " s"
