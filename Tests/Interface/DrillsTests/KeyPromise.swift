@@ -58,8 +58,23 @@ struct KeyPromise {
     app.play?.session.movesSoFar.count ?? app.drill?.record.lines.count ?? 0
   }
 
-  private func isDeeperLesson(_ after: PlayScreen, of before: PlayScreen) -> Bool {
-    after.lesson?.lesson.header.id == before.course.deeperLessons[(key.digit ?? 0) - 1].id
+  private func inStory(_ label: String, _ before: PlayScreen, _ after: PlayScreen) -> Bool? {
+    switch label {
+    case "Why?", "explain what happened, and why": return after.isExplaining
+    case "What happened?": return after.layout[.story] != nil
+    case "Back to the lesson": return !after.isExplaining && after.showsPicture
+    case "Watch a what-if…", "Replay with a fix…": return after.overlay != nil
+    case "whole story": return !after.isExplaining && after.workspace.focus == .story
+    case "All events": return after.workspace.focus == .events
+    case "Go to this moment": return after.session.now == after.workspace.storyCursor?.time
+    case "Step by step":
+      return after.session.now == before.session.now
+        && after.renderScreen().rows != before.renderScreen().rows
+    case "Go back": return after.session.now == before.storyController.state.bookmark?.time
+    case "Replay with the fix", "Watch the what-if": return after.controller.mode.isComparing
+    case _ where label.hasPrefix("Lesson: ") || label == "Open the lesson": return after.lesson != nil
+    default: return nil
+    }
   }
 
   private func inRun(_ label: String, _ before: PlayScreen, _ after: PlayScreen) -> Bool? {
@@ -101,30 +116,20 @@ struct KeyPromise {
     case "define":
       guard case .prompt(let prompt)? = after.overlay else { return saysWhy }
       return !prompt.definedTerms.isEmpty && !turnedPage && moveCount(new) == moveCount(old)
-    case "go deeper": return isDeeperLesson(after, of: before)
+    case "go deeper":
+      return after.lesson?.lesson.header.id == before.course.deeperLessons[(key.digit ?? 0) - 1].id
     case "open that lesson": return after.lesson?.lesson.header.id != before.lesson?.lesson.header.id
     case "turn the background traffic off or on": return after.world.isWorkloadOn != before.world.isWorkloadOn
     case "Change it", "change": return after.world.parameters != before.world.parameters || saysWhy
     case "Close", "Done": return after.workspace.focus != .settings
     case "close", "cancel": return after.overlay == nil && !after.controller.mode.isComparing
     case "choose", "confirm", "partition": return after.overlay == nil || after.overlay?.isDialog == false
-    case "Why?", "explain what happened, and why": return after.isExplaining
-    case "What happened?": return after.layout[.story] != nil
-    case "Back to the lesson": return !after.isExplaining && after.showsPicture
-    case "Watch a what-if…", "Replay with a fix…": return after.overlay != nil
-    case "whole story": return !after.isExplaining && after.workspace.focus == .story
-    case "All events": return after.workspace.focus == .events
-    case "Go to this moment": return after.session.now == after.workspace.storyCursor?.time
-    case "Step by step":
-      return after.session.now == before.session.now
-        && after.renderScreen().rows != before.renderScreen().rows
-    case "Go back": return after.session.now == before.storyController.state.bookmark?.time
-    case "Replay with the fix", "Watch the what-if": return after.controller.mode.isComparing
-    case _ where label.hasPrefix("Lesson: ") || label == "Open the lesson": return after.lesson != nil
     case "Show everything": return after.controller.audience == .everyone
     case _ where label.hasPrefix("View as "):
       return after.controller.audience.node.map { "View as \(after.roster.name($0))" } == label
-    default: return key == Key(ViewTabs.pictureKey) ? moveCount(new) == moveCount(old) : nil
+    default:
+      return key == Key(ViewTabs.pictureKey)
+        ? moveCount(new) == moveCount(old) : inStory(label, before, after)
     }
   }
 

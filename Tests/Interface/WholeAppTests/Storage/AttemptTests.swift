@@ -164,7 +164,8 @@ import Testing
     let original = try TextFile(reading: newestPath())
     try app.watch(original.path)
     while app.hasPendingWork { app.doPendingWork() }
-    press("+ click-3-21", in: &app)
+    let timeline = try #require(app.frame(Size(80, 24)).rows.lastIndex { $0.hasPrefix(" 0 ") })
+    press("+ click-3-\(timeline)", in: &app)
     #expect(try player(in: app).replayed?.now == .zero)
     press("drag-40-10 release-40-10", in: &app)
     let middle = try #require(try player(in: app).replayed)
