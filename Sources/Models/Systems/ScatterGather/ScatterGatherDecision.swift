@@ -13,12 +13,13 @@ enum ScatterGatherDecision: Reportable {
   var telling: Telling? {
     switch self {
     case .hedge(let search, let shard, let server):
-      Telling(
+      return Telling(
         "had no answer for shard \(shard) yet, so it sent a hedged request to \(server)",
         repeated: "sent {} hedged requests, for shards that hadn't answered yet", scope: .request(search))
     case .stopWaiting(let results):
-      Telling(
-        "reached its deadline, and went on without \(counted(results.missingShards.count, "shard"))",
+      let missing = counted(results.missingShards.count, "shard")
+      return Telling(
+        "reached its deadline as the aggregator, and went on without \(missing)",
         scope: .request(results.search.number))
     }
   }

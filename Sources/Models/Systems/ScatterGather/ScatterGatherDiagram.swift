@@ -133,7 +133,7 @@ extension ScatterGather: Illustrated {
           .queryProcessor, "query processor", or: "query",
           Card.Line("fan-out \(servers.count)", or: "", state: .muted)),
         Flow.Tier(servers.map(indexServer), title: title, isFanOut: true),
-        Flow.Tier([Flow.Station(aggregatorCard, title: "root aggregator", or: "aggregator")], textWidth: 33),
+        Flow.Tier([Flow.Station(aggregatorCard, title: "aggregator", or: "aggregator")], textWidth: 33),
         Flow.Tier([Flow.Station(rankerCard, title: "ranker", or: "ranker")], textWidth: 26),
       ]
       let chain: [(Role, Role)] = [
