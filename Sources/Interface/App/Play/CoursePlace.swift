@@ -1,6 +1,6 @@
 import Lessons
 
-/// Where a run stands in the course: what it leads to, and what can be looked up from it.
+/// A run's place in the course: what it leads to, and what can be looked up from it.
 struct CoursePlace: Sendable {
   /// What the learner is offered after this lesson.
   var nextLesson: (request: Request, title: String)?
