@@ -1,4 +1,5 @@
 // swift-tools-version: 6.2
+import Foundation
 import PackageDescription
 
 let package = Package(
@@ -25,8 +26,10 @@ let package = Package(
 // MARK: Support: text, files and processes
 
 package.targets += [
-  library("Sources/Support/Text", uses: ["CPlatform"], settings: Flags.optimized),
+  library("Sources/Support/Text", uses: [], settings: Flags.optimized),
   cLibrary("Sources/Support/CPlatform"),
+  // SwiftPM compiles C last. Keeping this out of Text lets Engine, which everything waits for, start first.
+  library("Sources/Support/TextLayout", uses: ["CPlatform", "Text"], settings: Flags.optimized),
   library("Sources/Support/Platform", uses: ["CPlatform", "SystemPackage"]),
 ]
 
@@ -41,7 +44,7 @@ package.targets += [
     "Sources/Simulator/ModelChecking", uses: ["Checkers", "Engine", "OrderedCollections", "Sessions"],
     settings: Flags.optimized),
   library("Sources/Simulator/Figures", uses: ["Engine"]),
-  library("Sources/Simulator/Stories", uses: ["Checkers", "Engine", "Figures", "Sessions"]),
+  library("Sources/Simulator/Stories", uses: ["Checkers", "Engine", "Figures", "Sessions", "TextLayout"]),
 ]
 
 // MARK: Models: the systems that we simulate
@@ -53,7 +56,7 @@ package.targets += [
     settings: Flags.optimized),
   library(
     "Sources/Models/Systems",
-    uses: ["Checkers", "DequeModule", "Engine", "Figures", "OnlineShop", "ServiceParts"]),
+    uses: ["Checkers", "DequeModule", "Engine", "Figures", "OnlineShop", "ServiceParts", "TextLayout"]),
 ]
 
 // MARK: Programs: the learner's own nodes, run in virtual time
@@ -63,7 +66,7 @@ package.targets += [
   library("Sources/Programs/Maelstrom", uses: ["Checkers", "Engine", "OrderedCollections"]),
   library(
     "Sources/Programs/NodeRunner",
-    uses: ["Checkers", "Engine", "Figures", "Maelstrom", "Platform", "Sessions"]),
+    uses: ["Checkers", "Engine", "Figures", "Maelstrom", "Platform", "Sessions", "TextLayout"]),
 ]
 
 // MARK: Course: lessons, labs, incidents and interviews
@@ -90,7 +93,7 @@ package.targets += [
 // MARK: Interface: the screens and the exports
 
 package.targets += [
-  library("Sources/Interface/TUI", uses: ["Text"], settings: Flags.optimized + Flags.inlinable),
+  library("Sources/Interface/TUI", uses: ["TextLayout"], settings: Flags.optimized + Flags.inlinable),
   cLibrary(
     "Sources/Interface/CTerminal", uses: ["CPlatform"],
     linking: [
@@ -103,7 +106,7 @@ package.targets += [
     "Sources/Interface/Panels",
     uses: [
       "Checkers", "Conditions", "Documents", "Engine", "Figures", "Lessons", "Sessions", "Stage", "Stories",
-      "TUI",
+      "TUI", "TextLayout",
     ]
   ),
   library(
@@ -122,7 +125,7 @@ package.targets += [
     uses: [
       "App", "Documents", "Engine", "Figures", "Incidents", "Interviews", "Lessons", "Panels", "Stage", "TUI",
     ],
-    settings: Flags.unoptimized),
+    settings: Flags.unoptimizedInBatches),
   library(
     "Sources/Interface/Console", uses: ["ArgumentParser", "Engine", "Platform", "Sessions"],
     settings: Flags.unoptimized),
@@ -135,10 +138,10 @@ package.targets += [
     "Sources/netsplit",
     uses: [
       "App", "ArgumentParser", "CSupervisor", "Checkers", "Console", "Curses", "Documents", "Drills",
-      "Engine",
-      "Export", "Figures", "Incidents", "Interviews", "Labs", "LessonTexts", "Lessons", "Maelstrom",
+      "Engine", "Export", "Figures", "Incidents", "Interviews", "Labs", "LessonTexts", "Lessons", "Maelstrom",
       "ModelChecking", "NodeRunner", "Panels", "Platform", "Sessions", "Stage", "Stories", "Systems", "TUI",
-    ])
+      "TextLayout",
+    ], settings: Flags.unoptimizedInBatches)
 ]
 
 // MARK: Tests and benchmarks
@@ -149,7 +152,7 @@ package.targets += [
   library("Tests/Support/StoryRuns", uses: ["Engine", "Figures", "Sessions", "Stories"]),
   executable("Tests/Support/terminal-probe", uses: ["Curses", "Platform", "TUI", "TestSupport"]),
   tests("Tests/Support/TidyTests", uses: ["TestSupport"]),
-  tests("Tests/Simulator/EngineTests", uses: ["Engine", "Sampling", "Sessions", "Systems"]),
+  tests("Tests/Simulator/EngineTests", uses: ["Engine", "Sampling", "Sessions", "Systems", "TextLayout"]),
   tests("Tests/Simulator/CheckersTests", uses: ["Checkers", "Engine", "Sampling"]),
   tests("Tests/Simulator/SessionsTests", uses: ["Checkers", "Engine", "Sampling", "Sessions", "Systems"]),
   tests(
@@ -186,7 +189,7 @@ package.targets += [
       "Documents", "Engine", "Figures", "Interviews", "Lessons", "Sampling", "Sessions", "Systems",
       "TestSupport",
     ]),
-  tests("Tests/Interface/TUITests", uses: ["TUI", "Text"]),
+  tests("Tests/Interface/TUITests", uses: ["TUI"]),
   tests("Tests/Interface/CursesTests", uses: ["CTerminal", "TUI", "TestSupport", "terminal-probe"]),
   tests(
     "Tests/Interface/ExportTests",
@@ -247,7 +250,7 @@ func library(
   .target(
     name: name(of: path), dependencies: dependencies(names), path: path,
     resources: resources.map(Resource.embedInCode),
-    swiftSettings: [Flags.wholeModule, Flags.unverified] + settings,
+    swiftSettings: Flags.common + settings,
     plugins: plugins)
 }
 
@@ -257,10 +260,11 @@ func cLibrary(_ path: String, uses names: [String] = [], linking libraries: [Lin
     cSettings: [.enableWarning("all"), .enableWarning("extra")], linkerSettings: libraries)
 }
 
-func executable(_ path: String, uses names: [String]) -> Target {
+func executable(_ path: String, uses names: [String], settings: [SwiftSetting] = Flags.unoptimized) -> Target
+{
   .executableTarget(
     name: name(of: path), dependencies: dependencies(names), path: path,
-    swiftSettings: [Flags.wholeModule, Flags.unverified] + Flags.unoptimized)
+    swiftSettings: Flags.common + settings)
 }
 
 func plugin(_ path: String, uses names: [String]) -> Target {
@@ -270,19 +274,25 @@ func plugin(_ path: String, uses names: [String]) -> Target {
 func tests(_ path: String, uses names: [String]) -> Target {
   .testTarget(
     name: name(of: path), dependencies: dependencies(names), path: path,
-    swiftSettings: [Flags.wholeModule, Flags.unverified] + Flags.unoptimized)
+    swiftSettings: Flags.common + Flags.unoptimized)
 }
 
 // MARK: Compiler flags
 
 /// These affect only how long a build takes, and how fast the result runs.
+///
+/// A debug build compiles a module either in one job or, by default, in batches of files. Batches take 15 to
+/// 50% more CPU time, but run side by side. So we use them where cores would otherwise be idle: for the last
+/// three modules, which wait for each other, and on a larger machine, for everything that isn't optimized.
 enum Flags {
-  static let oneJob = ["-whole-module-optimization", "-disable-batch-mode", "-num-threads", "2"]
+  static let hasManyCores = ProcessInfo.processInfo.activeProcessorCount >= 4
 
-  /// Compiles a module in one piece, with nothing for a debugger, which shortens the first build.
-  static let wholeModule = SwiftSetting.unsafeFlags(
-    oneJob + ["-no-emit-module-separately-wmo", "-Xfrontend", "-gnone", "-index-ignore-system-modules"],
-    .when(configuration: .debug, traits: ["WholeModule"]))
+  static let firstBuild = BuildSettingCondition.when(configuration: .debug, traits: ["WholeModule"])
+
+  static let oneJob = [
+    "-whole-module-optimization", "-disable-batch-mode", "-num-threads", "2",
+    "-no-emit-module-separately-wmo",
+  ]
 
   /// Returns flags that are hidden, and so are limited to the compiler that we've tried them with.
   static func hidden(_ flags: String...) -> [String] {
@@ -293,18 +303,19 @@ enum Flags {
     #endif
   }
 
-  /// Skips the compiler's checks of its own work, except in the packages, which don't use the default trait.
-  static let unverified = SwiftSetting.unsafeFlags(
-    hidden("-disable-llvm-verify", "-sil-verify-none"), .when(traits: ["WholeModule"]))
+  /// Skips the debugger's information, and the compiler's checks of its own work. The packages keep those
+  /// checks, since they don't use the default trait.
+  static let common: [SwiftSetting] = [
+    .unsafeFlags(["-Xfrontend", "-gnone", "-index-ignore-system-modules"], firstBuild),
+    .unsafeFlags(hidden("-disable-llvm-verify", "-sil-verify-none"), .when(traits: ["WholeModule"])),
+  ]
 
   /// Generates a module's code in one piece, instead of repeating what its files have in common. Optimized
   /// code is better off using several threads.
   static let oneObject = hidden("-enable-single-module-llvm-emission", "-disable-incremental-llvm-codegen")
 
   /// For a module that's optimized only in a release build.
-  static let ordinary: [SwiftSetting] = [
-    .unsafeFlags(oneObject, .when(configuration: .debug, traits: ["WholeModule"]))
-  ]
+  static let ordinary: [SwiftSetting] = hasManyCores ? [] : [.unsafeFlags(oneJob + oneObject, firstBuild)]
 
   /// For the modules in which a simulation or a search spends most of its time. They're optimized even in a
   /// debug build.
@@ -318,12 +329,17 @@ enum Flags {
 
   /// For tests, and for code that runs only once per key press or subcommand. Optimization would account for
   /// four fifths of their compile time.
-  static let unoptimized = ordinary + [.unsafeFlags(["-Onone"] + oneObject, .when(configuration: .release))]
+  static let unoptimized = ordinary + unoptimizedInBatches
 
-  /// For code that runs in every frame, but takes too long to optimize for anything except the packages.
-  static let optimizedInPackages =
-    ordinary + [
-      .unsafeFlags(
-        ["-Onone"] + oneObject, .when(configuration: .release, traits: ["Optimized", "WholeModule"]))
-    ]
+  /// The same, but in batches on any machine.
+  static let unoptimizedInBatches: [SwiftSetting] = [
+    .unsafeFlags(["-Onone"] + oneObject, .when(configuration: .release))
+  ]
+
+  /// For code that runs in every frame, but takes too long to optimize for anything except the packages. It's
+  /// also in batches on any machine.
+  static let optimizedInPackages: [SwiftSetting] = [
+    .unsafeFlags(
+      ["-Onone"] + oneObject, .when(configuration: .release, traits: ["Optimized", "WholeModule"]))
+  ]
 }

@@ -1,5 +1,3 @@
-import Text
-
 /// An approximate set of row numbers, stored in 256 bits. Rows 256 apart share a bit, so `contains` can
 /// return a false positive, but never a false negative.
 package struct RowSet: Sendable {

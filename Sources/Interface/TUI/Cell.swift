@@ -1,5 +1,3 @@
-import Text
-
 /// One position on the screen: a Unicode scalar, any marks that combine with it, and a style. A double-width
 /// character takes two cells, of which the second is its `continuation`.
 ///

@@ -1,5 +1,3 @@
-import Text
-
 /// Word-wrapped text, with support for `**strong**`, `` `code` `` and `<kbd>key</kbd>` markup.
 package struct TextFlow: Hashable, Sendable {
   /// The markup that applies to a span of text.

@@ -176,7 +176,7 @@ struct SystemScaffold {
       for path in names.map({ "\(folder)/\($0)" }) where path.hasSuffix(".swift") {
         let text = try read(path)
         if path.hasPrefix("Sources/"), path.hasSuffix("/\(type).swift") { return path }
-        let isInScope = ["Sources/Support/Text/", "Sources/Simulator/", "Sources/Models/"].contains(
+        let isInScope = ["Sources/Support/Text", "Sources/Simulator/", "Sources/Models/"].contains(
           where: path.hasPrefix)
         guard isInScope || text.contains("import Systems\n"), text.contains(type) else { continue }
         for line in text.split(separator: "\n") {

@@ -8,6 +8,7 @@ import Interviews
 import Lessons
 import Sessions
 import Stage
+import TextLayout
 
 /// `netsplit prove`, which runs a document's simulations to verify what it claims about them.
 struct ProveCommand: ParsableCommand {

@@ -4,6 +4,7 @@ import Console
 import Engine
 import Lessons
 import Sessions
+import TextLayout
 
 /// `netsplit challenges`, which lists the challenges or opens one.
 struct ChallengesCommand: ParsableCommand {

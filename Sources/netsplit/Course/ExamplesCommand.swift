@@ -2,6 +2,7 @@ import ArgumentParser
 import Console
 import Engine
 import Lessons
+import TextLayout
 
 /// `netsplit examples`, which lists the scenario files among the lessons.
 struct ExamplesCommand: ParsableCommand {

@@ -6,6 +6,7 @@ import Engine
 import Lessons
 import Platform
 import Sessions
+import TextLayout
 
 /// `netsplit lessons`, which lists or searches the lessons.
 struct LessonsCommand: ParsableCommand {

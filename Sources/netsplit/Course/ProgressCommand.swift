@@ -6,6 +6,7 @@ import Labs
 import Lessons
 import Platform
 import Sessions
+import TextLayout
 
 /// `netsplit progress`, which shows the learner's progress. Its subcommands export, import and reset it.
 struct ProgressCommand: ParsableCommand {

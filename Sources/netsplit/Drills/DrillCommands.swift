@@ -5,6 +5,7 @@ import Engine
 import Lessons
 import Platform
 import Sessions
+import TextLayout
 
 /// `netsplit on-call`, which pages the learner.
 struct OnCallCommand: ParsableCommand {

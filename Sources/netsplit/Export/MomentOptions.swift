@@ -2,6 +2,7 @@ import ArgumentParser
 import Console
 import Engine
 import Sessions
+import TextLayout
 
 /// Returns the index of the attempt that `--attempt` names.
 ///

@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import TextLayout
 
 /// Lays out a manual as plain text, wrapped to 80 columns.
 enum HelpPage {

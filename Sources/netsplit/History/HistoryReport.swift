@@ -1,6 +1,7 @@
 import Checkers
 import Console
 import Engine
+import TextLayout
 
 /// The result of checking one history, printed as text or as JSON.
 struct HistoryReport: Encodable {

@@ -3,6 +3,7 @@ import Console
 import Engine
 import Labs
 import Sessions
+import TextLayout
 
 /// `netsplit lab`, which lists the labs, prints a lab's text, or runs its stages.
 struct LabCommand: ParsableCommand {

@@ -2,6 +2,7 @@ import ArgumentParser
 import Console
 import Engine
 import Labs
+import TextLayout
 
 /// What a learner does with one lab from the shell: reading it, asking for hints and running its stages.
 struct LabWork {

@@ -1,5 +1,6 @@
 import Engine
 import NodeRunner
+import TextLayout
 
 /// The report of `netsplit test`, in English.
 struct TestReport {

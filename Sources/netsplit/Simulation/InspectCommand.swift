@@ -5,6 +5,7 @@ import Figures
 import Lessons
 import Sessions
 import Systems
+import TextLayout
 
 /// `netsplit inspect`, which prints a system's schema.
 struct InspectCommand: ParsableCommand {

@@ -5,6 +5,7 @@ import Figures
 import Lessons
 import Sessions
 import Stories
+import TextLayout
 
 /// The summary of a headless run.
 struct RunReport {

@@ -6,6 +6,7 @@ import Engine
 import ModelChecking
 import Sessions
 import Systems
+import TextLayout
 
 /// `netsplit search`, which tries every schedule of a small cluster.
 struct SearchCommand: ParsableCommand {

@@ -2,6 +2,7 @@ import ArgumentParser
 import Console
 import Engine
 import Systems
+import TextLayout
 
 /// `netsplit systems`, which lists the systems in the catalog.
 struct SystemsCommand: ParsableCommand {

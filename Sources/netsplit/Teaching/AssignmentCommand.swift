@@ -6,6 +6,7 @@ import Labs
 import Lessons
 import Platform
 import Sessions
+import TextLayout
 
 /// `netsplit assignment`, which opens a student's version of an assignment and writes the file to hand in.
 struct AssignmentCommand: ParsableCommand {

@@ -1,6 +1,5 @@
 import TUI
 import Testing
-import Text
 
 @Suite struct CanvasTests {
   @Test func `control characters never reach the canvas`() {

@@ -1,5 +1,5 @@
-import Engine
 import Testing
+import TextLayout
 
 @Suite struct TextTableTests {
   @Test func `columns line up in any script, and empty ones are left out`() {

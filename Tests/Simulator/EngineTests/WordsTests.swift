@@ -1,5 +1,6 @@
 import Engine
 import Testing
+import TextLayout
 
 /// How times, numbers, counts and lists are put into words.
 @Suite struct WordsTests {

@@ -15,8 +15,8 @@ import Testing
     let imports = try filesOutsideThePlatformLayer().flatMap { file in
       modules.filter { !file.lineNumbers(of: "import \($0)").isEmpty }.map { "\(file.path): \($0)" }
     }
-    // Text needs only `wcwidth`. Importing Platform would make the engine depend on Foundation.
-    #expect(imports == ["Sources/Support/Text/Widths.swift: CPlatform"], "Import Platform instead.")
+    // TextLayout needs only `wcwidth`. Importing Platform would make the models depend on Foundation.
+    #expect(imports == ["Sources/Support/TextLayout/Widths.swift: CPlatform"], "Import Platform instead.")
   }
 
   @Test func `only the platform layer branches on the operating system`() throws {

@@ -104,7 +104,7 @@ import Testing
   private static let deterministicModules = [
     "Engine", "Checkers", "Text", "Systems", "Sessions", "Conditions", "Lessons", "Stage", "Panels", "TUI",
     "Figures", "ServiceParts", "Maelstrom", "OnlineShop", "Incidents", "Interviews", "ModelChecking",
-    "Documents", "Stories",
+    "Documents", "Stories", "TextLayout",
   ]
 
   /// The files of the modules that hold systems, or are built on one.

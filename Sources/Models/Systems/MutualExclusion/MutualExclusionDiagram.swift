@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import TextLayout
 
 extension MutualExclusion: Illustrated {
   /// The most processes that get arrows for their deferred OKs. With more, the arrows would be a tangle.

@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import TextLayout
 
 extension SharedPool: MultiPicture {
   enum PictureOption: String, CaseIterable {

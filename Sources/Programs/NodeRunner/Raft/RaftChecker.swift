@@ -1,4 +1,5 @@
 import Engine
+import TextLayout
 
 /// Checks the nodes' state reports against Raft's safety properties, and explains a violation in its terms.
 ///

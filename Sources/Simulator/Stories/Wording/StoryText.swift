@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import TextLayout
 
 /// A story and its explanation as plain text, for the command line.
 package enum StoryText {

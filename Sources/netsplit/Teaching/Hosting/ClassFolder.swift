@@ -3,6 +3,7 @@ import Engine
 import Lessons
 import Platform
 import Sessions
+import TextLayout
 
 /// Where a hosted class keeps everything. `netsplit help hosting` describes the layout.
 struct ClassFolder {

@@ -1,6 +1,7 @@
 import Engine
 import Figures
 import Stories
+import TextLayout
 
 /// A story and the messages behind it as a Mermaid sequence diagram, which GitHub renders in a code block.
 ///

@@ -2,6 +2,7 @@ import Engine
 import Figures
 import Sessions
 import Stage
+import TextLayout
 
 /// Puts a run's past messages into the words that its picture uses for the ones in flight.
 struct MessageWording {

@@ -1,4 +1,5 @@
 import CPlatform
+import Text
 
 extension Unicode.Scalar {
   /// The widths of every scalar up to the end of braille. A screen asks for thousands of these.

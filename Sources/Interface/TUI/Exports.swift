@@ -1,0 +1,2 @@
+// Nearly every file that draws also measures text.
+@_exported import TextLayout
