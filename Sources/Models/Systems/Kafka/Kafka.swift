@@ -53,7 +53,7 @@ struct Kafka: System {
   init() {}
 
   static let description = SystemDescription(
-    name: "kafka", version: 6, title: "Kafka",
+    name: "kafka", version: 7, title: "Kafka",
     summary:
       "Three brokers store two partitions of payments. Two consumers read them and post each to a bank.",
     sources: [

@@ -68,6 +68,10 @@ extension Kafka {
     var offsets = Array(repeating: 0, count: Kafka.partitionCount)
     var registrations = brokers.map { _ in Registration() }
 
+    /// Returns whether a consumer that last saw `previous` has missed a whole generation, during which
+    /// another consumer may have owned any of its partitions.
+    func skipsGeneration(after previous: Int) -> Bool { generation > previous + 1 }
+
     /// Returns the numbers of the partitions assigned to `consumer`. Partitions are distributed round-robin.
     func partitions(of consumer: NodeID) -> [Int] {
       guard let position = readers.firstIndex(of: consumer) else { return [] }

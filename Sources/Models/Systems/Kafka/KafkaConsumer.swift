@@ -26,12 +26,10 @@ extension Kafka {
     mutating func rebalance(in cluster: ClusterMetadata, previousGeneration: Int, _ io: inout Effects<Server>)
     {
       let assignment = cluster.partitions(of: io.id)
-      // Another consumer may have owned any of the partitions during a generation that this one missed.
-      let hasMissedGeneration = cluster.generation > previousGeneration + 1
       for partition in cursors.indices {
         if !assignment.contains(partition) {
           cursors[partition] = nil
-        } else if cursors[partition] == nil || hasMissedGeneration {
+        } else if cursors[partition] == nil || cluster.skipsGeneration(after: previousGeneration) {
           cursors[partition] = Cursor(offset: cluster.offsets[partition])
         }
         if cursors[partition]?.step == .fetch { sendRequest(for: partition, in: cluster, &io) }
@@ -93,7 +91,10 @@ extension Kafka {
       switch (cursor.step, cursor.record) {
       case (.post, let record?):
         io.send(.post(LedgerEntry(record: record, partition: partition, index: cursor.offset)), to: bank)
-      case (.commit, _): io.send(.commit(partition: partition, offset: cursor.offset + 1), to: controller)
+      case (.commit, _):
+        io.send(
+          .commit(partition: partition, offset: cursor.offset + 1, generation: cluster.generation),
+          to: controller)
       default:
         guard let leader = cluster.partitions[partition].leader else { return }
         io.send(

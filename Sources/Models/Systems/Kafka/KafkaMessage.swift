@@ -17,7 +17,7 @@ extension Kafka {
     case truncate(to: Int, partition: Int, from: Int, after: Int, epoch: Int)
     case post(LedgerEntry)
     case posted(partition: Int, offset: Int)
-    case commit(partition: Int, offset: Int)
+    case commit(partition: Int, offset: Int, generation: Int)
     case committed(partition: Int, offset: Int)
     /// Tells the controller that a broker has restarted. The broker won't lead or fetch until it's
     /// registered.

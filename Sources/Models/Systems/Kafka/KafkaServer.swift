@@ -203,7 +203,8 @@ extension Kafka {
       case .post(let entry): post(entry, for: sender, &io)
       case .posted(let partition, let offset):
         consumer.complete(.post, of: partition, nextOffset: offset, in: cluster, mode: settings.commit, &io)
-      case .commit(let partition, let offset):
+      case .commit(let partition, let offset, let generation):
+        guard !cluster.skipsGeneration(after: generation) else { return }
         guard cluster.partitions(of: sender).contains(partition) else { return }
         disk.cluster.offsets[partition] = max(cluster.offsets[partition], offset)
         io.send(.committed(partition: partition, offset: offset), to: sender)

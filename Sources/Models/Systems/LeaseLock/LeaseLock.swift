@@ -27,7 +27,7 @@ struct LeaseLock: System {
   init() {}
 
   static let description = SystemDescription(
-    name: "lease-lock", version: 3, title: "Leases and fencing tokens",
+    name: "lease-lock", version: 4, title: "Leases and fencing tokens",
     summary: "worker1 and worker2 append to a shared file. Each may write only while it holds the lease.",
     sources: [
       "Gray & Cheriton, Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache "
@@ -215,6 +215,8 @@ extension LeaseLock {
     /// The highest token that the worker has been granted. This exceeds `token` if the worker retried its
     /// request and the lock service granted both attempts.
     private var highestGrantedToken = 0
+    /// When the worker began its current job, according to its own clock.
+    private var jobStart = Instant.zero
     /// When the worker's lease expires, according to its own clock.
     private var leaseExpiry = Instant.zero
     private(set) var localCopy = CallLog<Line>()
@@ -299,7 +301,7 @@ extension LeaseLock {
       case (.add(let text), .worker):
         if jobs.contains(where: { $0.line.callNumber == call.number }) { return }
         jobs.append(Job(line: Line(text: text, callNumber: call.number), call: call))
-        if jobs.count == 1 { requestLock(&io) }
+        if jobs.count == 1 { startJob(&io) }
       case (.read, _): io.reply(.redirect(to: storage), to: call, .refused)
       case (.add, _): io.reply(.redirect(to: nodes[0]), to: call, .refused)
       }
@@ -358,6 +360,11 @@ extension LeaseLock.Participant {
   /// A job's routine steps are only worth telling if the learner asked for it.
   private var jobScope: TurningPoint.Scope { jobs.first.map { .request($0.call.number) } ?? .withoutTraffic }
 
+  private mutating func startJob(_ io: inout Effects<Self>) {
+    jobStart = io.monotonic
+    requestLock(&io)
+  }
+
   private mutating func requestLock(_ io: inout Effects<Self>) {
     step = .acquiring
     endTenure(at: io.monotonic)
@@ -371,6 +378,8 @@ extension LeaseLock.Participant {
     switch step {
     case .idle: io.send(.release(token: token), to: lock)
     case .acquiring:
+      // If two jobs shared a token, storage couldn't fence off a delayed write from the first one.
+      guard requestTime >= jobStart else { return }
       self.token = token
       io.report(LeaseLockDecision.acquire(settings.lease, token: token, scope: jobScope))
       leaseExpiry = requestTime + settings.lease  // measured from the request (Gray & Cheriton)
@@ -421,7 +430,7 @@ extension LeaseLock.Participant {
     step = .idle
     endTenure(at: io.monotonic)
     localCopy = []
-    if !jobs.isEmpty { requestLock(&io) }
+    if !jobs.isEmpty { startJob(&io) }
   }
 }
 
