@@ -39,8 +39,14 @@ enum SourceTree {
     try String(contentsOf: projectRoot.appending(path: path), encoding: .utf8)
   }
 
-  /// Returns the files under `folder` whose names end with `suffix`, sorted by path.
-  static func files(in folder: String, suffix: String = ".swift") throws -> [SourceFile] {
+  /// Returns the Swift files under a folder of `Sources` or `Tests`, sorted by path.
+  static func files(in folder: String) throws -> [SourceFile] {
+    try #require(FileManager.default.fileExists(atPath: projectRoot.appending(path: folder).path()))
+    return try swiftFiles().filter { $0.path.hasPrefix(folder + "/") }
+  }
+
+  /// Reads the files under `folder` whose names end with `suffix`, sorted by path.
+  static func files(in folder: String, suffix: String) throws -> [SourceFile] {
     let names = try FileManager.default.subpathsOfDirectory(
       atPath: projectRoot.appending(path: folder).path())
     return try names.filter { $0.hasSuffix(suffix) }.sorted().map { name in
@@ -57,7 +63,9 @@ enum SourceTree {
   }
 
   /// Reading these takes seconds, so the tests share them.
-  private static let allSwiftFiles = Result { try files(in: "Sources") + files(in: "Tests") }
+  private static let allSwiftFiles = Result {
+    try ["Sources", "Tests"].flatMap { try files(in: $0, suffix: ".swift") }
+  }
 
   /// Returns every Swift file in `Sources` and `Tests`.
   static func swiftFiles() throws -> [SourceFile] { try allSwiftFiles.get() }

@@ -39,8 +39,8 @@ import Testing
     // The formatter only catches declarations. The regex is slow, so it only runs on likely lines.
     let assignment = #/(?:^ *|[{;] )\([^=]+,[^=]+\) = /#
     for file in try SourceTree.swiftFiles() {
-      for (index, line) in file.code.enumerated() where line.contains(") = ") && line.contains(assignment) {
-        Issue.record("\(file.path):\(index + 1): \(line)")
+      for number in file.lineNumbers(of: ") = ") where file.code[number - 1].contains(assignment) {
+        Issue.record("\(file.path):\(number): \(file.lines[number - 1])")
       }
     }
   }

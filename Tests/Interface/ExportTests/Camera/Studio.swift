@@ -53,8 +53,17 @@ final class Studio {
 
   func export(_ arguments: String) throws -> ProcessRun { try shell("\"$netsplit\" export \(arguments)") }
 
-  /// Records a second of Raft with a crash and a restart, and then types more commands.
-  func record(as name: String, then commands: [String] = []) throws {
+  private static let sampleRecording = Result {
+    let studio = try Studio()
+    try studio.record(as: "sample.netsplit", then: [])
+    return try studio.read("sample.netsplit")
+  }
+
+  /// Writes a recording of a second of Raft, with a crash and a restart. The tests share one.
+  func record(as name: String) throws { try write(Self.sampleRecording.get(), to: name) }
+
+  /// Records the same run afresh, and then types more commands.
+  func record(as name: String, then commands: [String]) throws {
     var app = makeApp()
     try app.open(system: "raft")
     for line in ["seek 400ms", "crash n2", "seek 700ms", "restart n2", "seek 1s"] + commands {
@@ -67,8 +76,8 @@ final class Studio {
 extension App {
   mutating func press(_ keys: String) { for key in Key.list(keys) { _ = update(key) } }
 
-  /// Enters a line at the prompt.
+  /// Enters a line at the prompt. It's pasted, since each typed letter would search the palette again.
   mutating func type(_ line: String) {
-    for key in (":" + line).unicodeScalars.map(Key.init(typed:)) + [.enter] { _ = update(key) }
+    for key in [Key.character(":"), .paste(line), .enter] { _ = update(key) }
   }
 }

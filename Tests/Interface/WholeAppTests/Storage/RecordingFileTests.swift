@@ -12,7 +12,7 @@ import Testing
 /// Recording files: concurrent writers, rollover and permissions.
 @Suite struct RecordingFileTests {
   private static func type(_ line: String, _ app: inout App) {
-    for key in (":" + line).unicodeScalars.map(Key.init(typed:)) + [.enter] { _ = app.update(key) }
+    for key in [Key.character(":"), .paste(line), .enter] { _ = app.update(key) }
     while app.hasPendingWork { app.doPendingWork() }
   }
 

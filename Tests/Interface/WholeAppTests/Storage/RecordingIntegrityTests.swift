@@ -18,7 +18,7 @@ import Testing
 
   private func type(_ lines: String..., in app: inout App) {
     for line in lines {
-      for key in (":" + line).unicodeScalars.map(Key.init(typed:)) + [.enter] { _ = app.update(key) }
+      for key in [Key.character(":"), .paste(line), .enter] { _ = app.update(key) }
       while app.hasPendingWork { app.doPendingWork() }
     }
   }
