@@ -61,6 +61,20 @@ import Workloads
       acknowledgedCount > 500 || chaos.entry.schema.requests.isEmpty, "too few operations were acknowledged")
   }
 
+  @Test(.long, arguments: Catalog.netsplit.names)
+  func `every system survives a few seeds of random faults`(_ system: String) throws {
+    guard Sample.includes(.each(system)) else { return }
+    // These two default to the broken rule that their lesson starts with.
+    let fixes: [String: [(String, Value)]] = [
+      "heartbeat-failover": [("rule", .text("majority"))], "lww-register": [("stamp", .text("version"))],
+    ]
+    let settings = fixes[system] ?? []
+    let chaos = try Self.chaos(system, settings)
+    for seed in UInt64(0)..<3 {
+      #expect(try chaos.failure(of: seed)?.violation == nil, Self.reproductionHint(seed, system, settings))
+    }
+  }
+
   /// Classic bugs, such as unilateral promotion, acknowledging before replicating, losing state on restart,
   /// undetected corruption, lost or torn disk writes, and reading without a write-back.
   static let bugs: [(Case, [FaultKind]?)] = [
