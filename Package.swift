@@ -168,9 +168,8 @@ package.targets += [
   tests(
     "Tests/Programs/NodeRunnerTests",
     uses: [
-      "App", "Checkers", "Engine", "Figures", "Incidents", "Interviews", "Labs", "Lessons", "Maelstrom",
-      "NodeRunner", "Panels", "Platform", "Sampling", "Sessions", "Stage", "Systems", "TUI", "TestSupport",
-      "netsplit",
+      "App", "Checkers", "Engine", "Figures", "Labs", "Lessons", "Maelstrom", "NodeRunner", "Panels",
+      "Sampling", "Sessions", "Stage", "Systems", "TUI", "TestSupport", "netsplit",
     ]),
   tests(
     "Tests/Course/LessonsTests",
@@ -190,7 +189,8 @@ package.targets += [
       "TestSupport",
     ]),
   tests("Tests/Interface/TUITests", uses: ["TUI"]),
-  tests("Tests/Interface/CursesTests", uses: ["CTerminal", "TUI", "TestSupport", "terminal-probe"]),
+  tests(
+    "Tests/Interface/CursesTests", uses: ["CTerminal", "Sampling", "TUI", "TestSupport", "terminal-probe"]),
   tests(
     "Tests/Interface/ExportTests",
     uses: [
@@ -202,21 +202,20 @@ package.targets += [
   tests(
     "Tests/Interface/WholeAppTests",
     uses: [
-      "App", "Checkers", "Conditions", "Engine", "Figures", "Lessons", "OnlineShop", "Panels", "Platform",
-      "Sampling", "ServiceParts", "Sessions", "Stage", "Stories", "StoryRuns", "Systems", "TUI",
-      "TestSupport", "Workloads",
+      "App", "Checkers", "Conditions", "Engine", "Figures", "Lessons", "Panels", "Platform", "Sampling",
+      "Sessions", "Stage", "Stories", "StoryRuns", "Systems", "TUI", "TestSupport", "Workloads",
     ]),
   tests(
     "Tests/Interface/DrillsTests",
     uses: [
       "App", "Documents", "Drills", "Engine", "Figures", "Incidents", "Interviews", "Lessons", "OnlineShop",
-      "Panels", "Sampling", "Sessions", "Stage", "Systems", "TUI", "TestSupport",
+      "Panels", "Sampling", "Sessions", "Stage", "Systems", "TUI",
     ]),
   tests(
     "Tests/netsplit/EndToEndTests",
     uses: [
       "App", "Checkers", "Conditions", "Console", "Documents", "Engine", "Export", "Lessons", "Maelstrom",
-      "NodeRunner", "Panels", "Sampling", "Sessions", "Stage", "Systems", "TUI", "TestSupport", "netsplit",
+      "NodeRunner", "Panels", "Sampling", "Sessions", "Stage", "TUI", "TestSupport", "netsplit",
     ]),
   library("Tests/Benchmarks/Workloads", uses: ["Engine"]),
   executable(
@@ -228,6 +227,41 @@ package.targets += [
       "Workloads",
     ]),
 ]
+
+// These have only long tests, so the quick run doesn't compile them. Each borrows its namesake's helpers.
+if Context.environment["NETSPLIT_LONG"] != nil {
+  package.targets += [
+    tests(
+      "Tests/Interface/DrillsLongTests",
+      uses: [
+        "App", "Drills", "DrillsTests", "Engine", "Figures", "Incidents", "Interviews", "Lessons", "Panels",
+        "Sampling", "Sessions", "Stage", "Systems", "TUI", "TestSupport",
+      ]),
+    tests(
+      "Tests/Interface/ExportLongTests",
+      uses: [
+        "App", "Engine", "Export", "ExportTests", "Lessons", "Sampling", "Sessions", "Systems", "TUI",
+        "TestSupport",
+      ]),
+    tests(
+      "Tests/Interface/WholeAppLongTests",
+      uses: [
+        "App", "Engine", "Figures", "Lessons", "OnlineShop", "Panels", "Platform", "Sampling", "ServiceParts",
+        "Sessions", "Stage", "Stories", "StoryRuns", "Systems", "TUI", "TestSupport", "WholeAppTests",
+        "Workloads",
+      ]),
+    tests(
+      "Tests/Programs/NodeRunnerLongTests",
+      uses: [
+        "App", "Checkers", "Engine", "Figures", "Incidents", "Interviews", "Labs", "Lessons", "Maelstrom",
+        "NodeRunner", "NodeRunnerTests", "Panels", "Platform", "Sampling", "Sessions", "Stage", "Systems",
+        "TUI", "TestSupport",
+      ]),
+    tests(
+      "Tests/netsplit/EndToEndLongTests",
+      uses: ["EndToEndTests", "Engine", "Lessons", "Sampling", "Sessions", "Systems", "TUI", "TestSupport"]),
+  ]
+}
 
 // MARK: Kinds of target
 

@@ -47,7 +47,7 @@ struct SystemScaffold {
     "Sources/Models/Systems/TokenRing/TokenRingPlayground.swift",
     "Sources/Models/Systems/TokenRing/TokenRingStory.swift",
     "Tests/Models/SystemsTests/TokenRingTests.swift",
-    "Tests/Interface/WholeAppTests/Truth/Facts/TokenRingFacts.swift",
+    "Tests/Interface/WholeAppLongTests/Truth/Facts/TokenRingFacts.swift",
     "Tests/Fixtures/Scenarios/token-ring.txt",
     "Tests/Fixtures/Stories/token-ring.txt",
   ]

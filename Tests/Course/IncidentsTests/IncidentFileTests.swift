@@ -1,6 +1,7 @@
 import Documents
 import Engine
 import Lessons
+import Sampling
 import TestSupport
 import Testing
 
@@ -91,7 +92,7 @@ import Testing
     }
   }
 
-  @Test(arguments: incidentIDs) func `the guilty change isn't always the newest`(id: String) throws {
+  @Test(.long, arguments: incidentIDs) func `the guilty change isn't always the newest`(id: String) throws {
     let variants = try (1...12).map { try incidents.incident(id: id, seed: $0) }
     let innocent = variants[0].alert.innocentChanges.flatMap { $0.changes(from: .zero) }.map(\.text)
     let newest = variants.compactMap { incident in

@@ -77,7 +77,7 @@ import Testing
     }
   }
 
-  @Test func `every lesson that the program refers to exists`() {
+  @Test(.long) func `every lesson that the program refers to exists`() {
     let referencedIDs = Glossary.all.map(\.lesson) + courseLessons.flatMap(\.header.prerequisites)
     #expect(Set(referencedIDs + [FinalReview.lastLesson]).subtracting(courseLessons.map(\.header.id)) == [])
   }

@@ -1,3 +1,4 @@
+import Sampling
 import TUI
 import TestSupport
 import Testing
@@ -86,7 +87,7 @@ import Testing
     #expect(try probe.exitStatus() == .killed(by: SIGHUP))
   }
 
-  @Test func `a second SIGTERM kills a hung program`() throws {
+  @Test(.long) func `a second SIGTERM kills a hung program`() throws {
     let probe = try startProbe()
     let modes = probe.modes
     probe.send("H")

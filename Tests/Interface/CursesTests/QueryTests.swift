@@ -1,3 +1,4 @@
+import Sampling
 import TUI
 import TestSupport
 import Testing
@@ -103,7 +104,7 @@ import Testing
     #expect(probe.screen.row(1).contains(" 1 keys"), "\(probe.screenshot)")
   }
 
-  @Test func `a late response that arrives byte by byte produces no key presses`() throws {
+  @Test(.long) func `a late response that arrives byte by byte produces no key presses`() throws {
     let probe = try startProbe([:], Traits(isSilent: true))
     try probe.wait(forText: "ready")
     var lateCount = 0

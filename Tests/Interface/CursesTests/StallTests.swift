@@ -1,3 +1,4 @@
+import Sampling
 import TUI
 import TestSupport
 import Testing
@@ -45,7 +46,7 @@ import Testing
     #expect(probe.received.count - initialByteCount > 65_536, "the output never filled the terminal's buffer")
   }
 
-  @Test(arguments: ["q", "\u{1A}"])
+  @Test(.long, arguments: ["q", "\u{1A}"])
   func `the user can quit while the terminal is stalled`(_ key: String) throws {
     let probe = try Pty([BuiltProgram.path("terminal-probe")], size: Size(200, 60))
     try probe.wait(forText: "ready")

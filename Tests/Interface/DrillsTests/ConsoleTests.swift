@@ -69,7 +69,9 @@ import Testing
     return texts.joined(separator: "\n")
   }
 
-  @Test(arguments: alertIDs) func `every action is on the screen, with a key of its own`(alertID: String)
+  @Test(.long, arguments: alertIDs) func `every action is on the screen, with a key of its own`(
+    alertID: String
+  )
     throws
   {
     var drill = try open(Self.incidents.incident(subject: alertID, seed: Self.seed))
@@ -111,7 +113,7 @@ import Testing
     #expect(outlines.count == 1)
   }
 
-  @Test(arguments: alertIDs)
+  @Test(.long, arguments: alertIDs)
   func `the dashboard agrees with the metrics that the learner is judged on`(alertID: String) throws {
     let incident = try Self.incidents.incident(subject: alertID, seed: Self.seed)
     let drill = try open(incident, ["reached 7"])
@@ -160,7 +162,7 @@ import Testing
     }
   }
 
-  @Test func `dead letters can be read, and a search covers every log`() throws {
+  @Test(.long) func `dead letters can be read, and a search covers every log`() throws {
     var drill = try open(incident("poison-orders"), ["at 0 dead letters on", "reached 20"])
     let letter = try #require(dashboard(of: drill).deadLetters?.first)
     let address = try #require(letter.details.last)
@@ -191,7 +193,7 @@ import Testing
     }
   }
 
-  @Test func `a node that's down shows no data, until it's back`() throws {
+  @Test(.long) func `a node that's down shows no data, until it's back`() throws {
     var drill = try open(incident("retry-storm"), ["at 0 restart web2", "reached 4"])
     func row() -> Substring? { screen(drill).split(separator: "\n").first { $0.hasPrefix("  web2") } }
     let server = try #require(dashboard(of: drill).services.first { $0.name == "web2" })
@@ -203,7 +205,7 @@ import Testing
     #expect(row()?.contains("no data") == false)
   }
 
-  @Test func `a record resumes exactly, however it was made`() throws {
+  @Test(.long) func `a record resumes exactly, however it was made`() throws {
     let incident = try incident("cold-cache")
     var drill = try open(incident)
     try press("a b . down c space", &drill)
@@ -245,7 +247,7 @@ import Testing
     #expect(try open(incident, record.lines).result == result)
   }
 
-  @Test func `the console says what damage is left once the cause is fixed`() throws {
+  @Test(.long) func `the console says what damage is left once the cause is fixed`() throws {
     var drill = try open(incident("double-charges"), ["at 0 idempotency keys on"])
     try press(".", &drill)
     #expect(!screen(drill).contains("unrefunded"))
@@ -259,7 +261,7 @@ import Testing
     #expect(!screen(drill).contains("unrefunded"))
   }
 
-  @Test func `any key works at any size`() throws {
+  @Test(.long) func `any key works at any size`() throws {
     var drill = try open(incident("cold-cache"))
     for key in "a esc tab tab end pgup tab tab / x esc esc end H g tab tab esc 1 enter".split(separator: " ")
     {
@@ -271,11 +273,13 @@ import Testing
     #expect(drill.debrief?.lines.count == 1)
   }
 
-  @Test(arguments: [
-    ["at 3 heal"], ["at 3 set rate 0"], ["at 3"], ["at -1 restart web1"], ["reached 99999999999999999999"],
-    ["at 5 restart web1", "at 4 restart web2"], ["reached 100000"], ["gave up", "reached 200"], [""],
-    ["restored"], ["gave up", "answer banana"], Array(repeating: "at 1 restart web1", count: 1_000),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      ["at 3 heal"], ["at 3 set rate 0"], ["at 3"], ["at -1 restart web1"], ["reached 99999999999999999999"],
+      ["at 5 restart web1", "at 4 restart web2"], ["reached 100000"], ["gave up", "reached 200"], [""],
+      ["restored"], ["gave up", "answer banana"], Array(repeating: "at 1 restart web1", count: 1_000),
+    ])
   func `a record that makes no sense is refused`(lines: [String]) {
     let record = DrillRecord(.onCall, subject: "timeouts", seed: Self.seed, lines: lines)
     #expect(throws: DrillError.self) { try OnCallSeries(library: Self.library).resume(record) }

@@ -4,6 +4,7 @@ import Figures
 import Interviews
 import Lessons
 import Panels
+import Sampling
 import Sessions
 import Stage
 import TUI
@@ -60,7 +61,7 @@ import Testing
     #expect(drill.record.lines.count { $0.hasPrefix("set") } == 1)
   }
 
-  @Test(arguments: [(["3"], true), (["2", "3"], true), (["3", "4"], false), (["3", "1"], false)])
+  @Test(.long, arguments: [(["3"], true), (["2", "3"], true), (["3", "4"], false), (["3", "1"], false)])
   func `going back to a design brings back its test`(_ counts: [String], isPassed: Bool) throws {
     var drill = try open(["next", "next", "set web us-east 3", "test"])
     for line in ["set web us-east 1", "test"] { _ = drill.respond(to: line) }
@@ -205,7 +206,7 @@ import Testing
     #expect(throws: Diagnostic.self) { try Brief(parsing: Self.text.replacing(old, with: new)) }
   }
 
-  @Test func `the whiteboard shows every component of any design in full`() throws {
+  @Test(.long) func `the whiteboard shows every component of any design in full`() throws {
     var random = Random(seed: 1, stream: "designs")
     for _ in 0..<40 {
       let lines = brief.round.choices.map { choice -> String in

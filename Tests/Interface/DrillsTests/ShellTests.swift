@@ -2,6 +2,7 @@ import Documents
 import Foundation
 import Lessons
 import Panels
+import Sampling
 import Stage
 import Systems
 import TUI
@@ -102,7 +103,7 @@ final class DrillHome {
     return app
   }
 
-  @Test func `an unfinished drill resumes, and a finished one starts afresh`() throws {
+  @Test(.long) func `an unfinished drill resumes, and a finished one starts afresh`() throws {
     try type("11")
     #expect(try type("1").drill?.result?.isPassed == true)
     #expect(try type("").drill?.record.lines == [])
@@ -114,7 +115,7 @@ final class DrillHome {
         == .notStarted)
   }
 
-  @Test(arguments: [true, false])
+  @Test(.long, arguments: [true, false])
   func `a pass stays in the submission when an edit makes the student carry on`(startsOver: Bool) throws {
     let edited = DrillCatalog([startsOver ? DigitsSeries(digits: 2...9) : DigitsSeries(length: 6)])
     let coursework = try assign()
@@ -163,7 +164,7 @@ final class DrillHome {
     #expect(attempts.map(\.drill.record.lines) == [["1", "2"], ["1", "1", "1"]])
   }
 
-  @Test func `practice, edits and copies don't count`() throws {
+  @Test(.long) func `practice, edits and copies don't count`() throws {
     let coursework = try assign()
     let assignment = try makeAssignment()
     try type("12", coursework: coursework)
@@ -186,9 +187,11 @@ final class DrillHome {
     #expect(GradedSubmission(forged, path: "ada", for: assignment).scores == own.scores)
   }
 
-  @Test(arguments: [
-    ("digits", ["1", "renamed"]), ("digits", ["1", "2", "3"]), ("digits", ["1"]), ("old", []),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      ("digits", ["1", "renamed"]), ("digits", ["1", "2", "3"]), ("digits", ["1"]), ("old", []),
+    ])
   func `a drill that no longer passes is flagged`(_ subject: String, _ lines: [String]) throws {
     let assignment = try makeAssignment()
     let record = DrillRecord(
@@ -199,7 +202,7 @@ final class DrillHome {
     #expect(graded.points == 0 && graded.rejections.map(\.kind) == [.otherVersion])
   }
 
-  @Test func `there's no practice before the attempt that counts is over`() throws {
+  @Test(.long) func `there's no practice before the attempt that counts is over`() throws {
     var app = try type("12", coursework: assign())
     let record = try #require(app.drill?.record)
     for choice in [DrillChoice.new(record.start), .practice(record.start)] {
@@ -208,7 +211,7 @@ final class DrillHome {
     }
   }
 
-  @Test(arguments: [nil, DrillResult(isPassed: true, summary: "")])
+  @Test(.long, arguments: [nil, DrillResult(isPassed: true, summary: "")])
   func `an assigned drill that no longer resumes is kept, and starts again`(_ result: DrillResult?) throws {
     let coursework = try assign()
     var record = try #require(try type("1", coursework: coursework).drill?.record)

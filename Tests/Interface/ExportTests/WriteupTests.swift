@@ -16,7 +16,7 @@ import Testing
   /// The systems whose first experiment is about load or speed, so that no one message explains it.
   private static let withoutMessages = ["social-graph", "scatter-gather", "shared-pool", "mapreduce"]
 
-  @Test(arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Catalog.netsplit.names)
   func `the diagram is valid, and has the story's lines in order`(_ system: String) throws {
     guard Sample.includes(.example(system, of: ["heartbeat-failover", "two-phase-commit", "mapreduce"]))
     else { return }
@@ -53,7 +53,7 @@ import Testing
     #expect(try ParsedMermaid(text(.mermaid, of: footage)).arrows.contains { $0.arrow == "-x" })
   }
 
-  @Test func `an outage comes with its impact, and a table of what-ifs`() throws {
+  @Test(.long) func `an outage comes with its impact, and a table of what-ifs`() throws {
     let studio = try Studio()
     var app = studio.makeApp()
     try app.open(system: "raft")
@@ -66,7 +66,7 @@ import Testing
     #expect(widths.count >= 4 && Set(widths).count == 1, "\(text)")
   }
 
-  @Test func `a value can't become markup`() throws {
+  @Test(.long) func `a value can't become markup`() throws {
     let studio = try Studio()
     var app = studio.makeApp()
     try app.open(system: "heartbeat-failover")

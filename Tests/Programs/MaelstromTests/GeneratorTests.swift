@@ -7,7 +7,7 @@ import Testing
   static let workloads = Workload.allCases.filter { $0 != .election }
   static let seeds: Range<UInt64> = 0..<Sample.depth(5, sweep: 200)
 
-  @Test(arguments: workloads) func `a correct server passes`(_ workload: Workload) {
+  @Test(.long, arguments: workloads) func `a correct server passes`(_ workload: Workload) {
     for seed in Self.seeds {
       let run = GeneratedRun(workload, seed: seed).run
       let verdict = run.verdict
@@ -16,7 +16,7 @@ import Testing
     }
   }
 
-  @Test(arguments: workloads.filter { $0 != .echo })
+  @Test(.long, arguments: workloads.filter { $0 != .echo })
   func `nodes that never talk to each other fail`(_ workload: Workload) {
     for seed in Self.seeds {
       let run = GeneratedRun(workload, seed: seed, isReplicated: false).run
@@ -26,7 +26,7 @@ import Testing
     }
   }
 
-  @Test(arguments: workloads) func `a seed determines the run and its verdict`(_ workload: Workload) {
+  @Test(.long, arguments: workloads) func `a seed determines the run and its verdict`(_ workload: Workload) {
     let runs = [1, 1, 2].map { GeneratedRun(workload, seed: $0, isReplicated: false).run }
     #expect(runs[0].history == runs[1].history && runs[0].verdict == runs[1].verdict)
     #expect(runs[0].history != runs[2].history)

@@ -1,5 +1,6 @@
 import Checkers
 import Engine
+import Sampling
 import Testing
 
 /// The checker reaches its verdict by the cheapest means available.
@@ -50,7 +51,7 @@ import Testing
     #expect(forwardReport == backwardReport && forwardReport.findings.count == 5)
   }
 
-  @Test func `the step bound applies to a check of several keys`() throws {
+  @Test(.long) func `the step bound applies to a check of several keys`() throws {
     let validCall = Call(process: 41, "append", key: .text("ok"), input: .int(1), invoked: 42, returned: 43)
     let report = try Linearizability.check(
       Self.history(Self.intractableCalls + [validCall]), model: .log, within: Bounds(steps: 100_000))

@@ -162,7 +162,7 @@ private func smallHistory(_ kind: Transactions.Kind, _ seed: UInt64) -> History 
       detectedCount > 300 && missedCount < detectedCount, "\(detectedCount) found, \(missedCount) missed")
   }
 
-  @Test func `a history that fails one isolation level fails every stronger one`() throws {
+  @Test(.long) func `a history that fails one isolation level fails every stronger one`() throws {
     let levelsByStrength: [IsolationLevel] = [
       .readUncommitted, .readCommitted, .consistentView, .repeatableRead, .serializable,
       .strongSessionSerializable, .strictSerializable,

@@ -1,5 +1,6 @@
 import Checkers
 import Engine
+import Sampling
 import Testing
 
 /// Expects 60 generated histories to satisfy `level`, and returns the names of the allowed anomalies in them.
@@ -20,7 +21,7 @@ private func anomalyNames(
 }
 
 @Suite struct TransactionStoreTests {
-  @Test(arguments: Transactions.Kind.allCases)
+  @Test(.long, arguments: Transactions.Kind.allCases)
   func `serial execution has no anomalies`(_ kind: Transactions.Kind) throws {
     #expect(try anomalyNames(kind, .strict, allowedBy: .strictSerializable) == [])
   }
@@ -33,14 +34,14 @@ private func anomalyNames(
     #expect(names.isSubset(of: ["G2-item", "G2-item-process", "G2-item-realtime"]), "\(names)")
   }
 
-  @Test(arguments: Transactions.Kind.allCases)
+  @Test(.long, arguments: Transactions.Kind.allCases)
   func `read committed exhibits lost updates but no dirty reads`(_ kind: Transactions.Kind) throws {
     let names = try anomalyNames(kind, .committed, allowedBy: .readCommitted)
     #expect(names.isSuperset(of: ["internal", "lost-update", "G2-item"]), "\(names)")
     #expect(!names.contains { $0.hasPrefix("G0") || $0.hasPrefix("G1") }, "\(names)")
   }
 
-  @Test(arguments: Transactions.Kind.allCases)
+  @Test(.long, arguments: Transactions.Kind.allCases)
   func `read uncommitted exhibits dirty reads but no write cycles`(_ kind: Transactions.Kind) throws {
     let names = try anomalyNames(kind, .uncommitted, allowedBy: .readUncommitted)
     #expect(names.isSuperset(of: ["G1a", "G1b", "G1c"]), "\(names)")

@@ -89,8 +89,9 @@ import Testing
     }
   }
 
-  @Test func `the manifest doesn't depend on the environment`() throws {
-    #expect(try !SourceTree.text("Package.swift").contains("environment"))
+  @Test func `the manifest reads the environment only to add the long tests`() throws {
+    let uses = try SourceTree.text("Package.swift").matches(of: #/environment\S*/#).map(\.0)
+    #expect(uses == [#"environment["NETSPLIT_LONG"]"#])
   }
 
   @Test func `every Swift file belongs to a target`() throws {

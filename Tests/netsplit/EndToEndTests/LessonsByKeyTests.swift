@@ -37,8 +37,15 @@ import Testing
     #expect(replay.status == .exited(0), "\(replay.errors)")
   }
 
-  @Test(arguments: sizes) func `pressing Enter leads a new learner to their first crash`(_ size: Size) throws
-  {
+  @Test func `pressing Enter leads a new learner to their first crash`() throws {
+    try reachFirstCrash(on: Self.sizes[0])
+  }
+
+  @Test(.long, arguments: sizes.dropFirst()) func `it does so in larger windows too`(_ size: Size) throws {
+    try reachFirstCrash(on: size)
+  }
+
+  private func reachFirstCrash(on size: Size) throws {
     let home = try Home(["NETSPLIT_LESSONS": Program.lessonsFolder])
     let pty = try home.launch(size: size)
     try wait(pty, forLessonsDone: 0)

@@ -1,3 +1,4 @@
+import Sampling
 import TestSupport
 import Testing
 
@@ -29,7 +30,7 @@ import Testing
     #expect(told.outputLines.last == untold.outputLines.last && told.exitCode == 1 && untold.exitCode == 1)
   }
 
-  @Test func `an outage gets its impact and its what-ifs, and its details on request`() throws {
+  @Test(.long) func `an outage gets its impact and its what-ifs, and its details on request`() throws {
     let program = try Program()
     let script = try program.write(
       "script", "0s set workload on\n50ms fire n1 election\n500ms crash n1\nuntil 1500ms\n")

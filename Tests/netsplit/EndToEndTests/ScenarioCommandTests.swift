@@ -1,3 +1,4 @@
+import Sampling
 import TestSupport
 import Testing
 
@@ -75,9 +76,11 @@ import Testing
     #expect(try Program().run("chaos", "quorum-kv", "--set", "w=5", "--seeds", "0").exitCode == 64)
   }
 
-  @Test(arguments: [
-    ("A>B kind appendEntries", false), ("B>A kind appendReply", false), ("A>B kind preVote", true),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      ("A>B kind appendEntries", false), ("B>A kind appendReply", false), ("A>B kind preVote", true),
+    ])
   func `a new leader ends an outage only if it can replicate`(cut: String, recovers: Bool) throws {
     let program = try Program()
     let text = """

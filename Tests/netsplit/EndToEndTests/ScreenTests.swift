@@ -19,6 +19,17 @@ import Testing
     #expect(edits.filter { ["undo", "redo"].contains($0) } == ["undo", "redo"])
   }
 
+  @Test func `a crash and a partition can be watched again`() throws {
+    let home = try Home()
+    let pty = try home.launch(["play", "heartbeat-failover", "--idle"])
+    try pty.type("2c", until: "Restart")
+    try pty.type("p1\r", until: "Heal")
+    try pty.type(":seek +100ms\r", until: "At 00:00.100.")
+    #expect(try pty.quitFromRun() == .exited(0))
+    let player = try home.launch(["replay"] + home.recordings)
+    for text in ["Take over", "crashed", "cut off"] { try player.wait(forText: text) }
+  }
+
   @Test func `free play opens running, and an experiment's recording replays`() throws {
     let home = try Home()
     let pty = try home.launch(["play", "raft"])

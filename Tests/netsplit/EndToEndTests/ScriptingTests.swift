@@ -36,7 +36,7 @@ import Testing
     #expect(((json["story"] as? [String: Any])?["lines"] as? [Any])?.isEmpty == false)
   }
 
-  @Test func `an episode's numbers have units, and its lines point into the trace`() throws {
+  @Test(.long) func `an episode's numbers have units, and its lines point into the trace`() throws {
     typealias Object = [String: Any]
     let script = try home.write("crash.script", "1s crash n1\n1s crash n2\n1s crash n3\nuntil 1500ms\n")
     let command = "run raft --script \(script)"

@@ -27,10 +27,12 @@ import Testing
     #expect(typoResult.errors.hasPrefix(message), "\(typoResult.errors)")
   }
 
-  @Test(arguments: [
-    ("quorums", "quorum-kv"), ("split-brian", "heartbeat-failover"), ("generals", "byzantine-generals"),
-    ("broadcast", "bank-broadcast"), ("paxso", "paxos"),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      ("quorums", "quorum-kv"), ("split-brian", "heartbeat-failover"), ("generals", "byzantine-generals"),
+      ("broadcast", "bank-broadcast"), ("paxso", "paxos"),
+    ])
   func `play suggests the system that a name stands for`(_ name: String, _ system: String) throws {
     let result = try Program().run("play", name)
     #expect(result.exitCode == 64)
@@ -101,7 +103,7 @@ import Testing
     #expect(unwritableResult.exitCode == 66 && unwritableResult.errors.contains("cannot write"))
   }
 
-  @Test func `replay verifies a recording's digest`() throws {
+  @Test(.long) func `replay verifies a recording's digest`() throws {
     let program = try Program()
     let header =
       "netsplit recording 2\nrun main\nsystem udp-and-tcp\nseed 2\nnodes n1 n2\n210ms hold n1>n2 datagram#2\n"
@@ -121,7 +123,7 @@ import Testing
         && truncatedResult.errors.hasPrefix("\(truncatedFile):7:1: the last line is truncated"))
   }
 
-  @Test func `check prints ok or lists every error`() throws {
+  @Test(.long) func `check prints ok or lists every error`() throws {
     let program = try Program()
     let validFile = Program.lessonPath("split-brain")
     let validResult = try program.run("check", validFile)
@@ -172,7 +174,7 @@ import Testing
     #expect(result.isTerminalSafe && !result.errors.isEmpty)
   }
 
-  @Test(arguments: ["check", "prove", "replay", "run"])
+  @Test(.long, arguments: ["check", "prove", "replay", "run"])
   func `a file that cannot be opened exits with 66`(_ subcommand: String) throws {
     let program = try Program()
     for path in ["\(program.folder)/no\u{1B}[2J", program.folder] {

@@ -40,7 +40,7 @@ import Testing
     #expect(page.count < 1_000_000)
   }
 
-  @Test(arguments: [nil, Speed("1/1000")])
+  @Test(.long, arguments: [nil, Speed("1/1000")])
   func `a film stays within its budget and still covers the whole range`(_ speed: Speed?) throws {
     var camera = Camera()
     camera.budget = 20_000
@@ -72,7 +72,7 @@ import Testing
     #expect(text.contains("Both sides") && !text.contains("Press"))
   }
 
-  @Test func `an experiment's caption appears only during the experiment`() throws {
+  @Test(.long) func `an experiment's caption appears only during the experiment`() throws {
     let footage = try Self.footage("raft", experiment: 1)
     let experiment = try #require(footage.play.controller.experiment)
     let start = experiment.commands[0].position.instant
@@ -83,7 +83,7 @@ import Testing
     #expect(showsCaption == [false, true, false])
   }
 
-  @Test func `a film's markers and captions tell the story, and never ahead of time`() throws {
+  @Test(.long) func `a film's markers and captions tell the story, and never ahead of time`() throws {
     let footage = try Self.footage("raft", until: Self.time(500))
     let film = try Camera().film(footage, during: .zero...footage.end)
     let election = try #require(film.markers.first { $0.label.contains("became the leader") })
@@ -106,7 +106,7 @@ import Testing
     }
   }
 
-  @Test(arguments: ["cluster", "space-time", "history"], [Size(40, 8), Size(80, 24), Size(160, 50)])
+  @Test(.long, arguments: ["cluster", "space-time", "history"], [Size(40, 8), Size(80, 24), Size(160, 50)])
   func `a still has the chosen size and mentions no keys`(_ view: String, _ size: Size) throws {
     var footage = try Self.footage("raft", until: Self.time(500))
     var reader = try TokenReader(view)

@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import Stories
 import Systems
@@ -31,7 +32,7 @@ import Testing
     (0..<world.traceCount).suffix(count).map { world.traceView($0).timedSentence }
   }
 
-  @Test(arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Catalog.netsplit.names)
   func `no view of a run shows an identifier`(_ system: String) throws {
     var play = PlayScreen(playground: try Catalog.netsplit.entry(named: system), seed: 1)
     _ = play.run(line: "seek 1500ms")

@@ -35,7 +35,7 @@ import Testing
     #expect(text.contains("Identical until"))
   }
 
-  @Test func `each run shows its own impact, up to the playhead`() throws {
+  @Test(.long) func `each run shows its own impact, up to the playhead`() throws {
     var play = try PlayScreen.free("raft")
     for line in [
       "seek 2s", "bookmark calm", "seek 1s", "crash n1", "crash n2", "crash n3", "seek 2s", "bookmark down",
@@ -50,7 +50,7 @@ import Testing
     }
   }
 
-  @Test func `runs that have diverged aren't called identical`() throws {
+  @Test(.long) func `runs that have diverged aren't called identical`() throws {
     var play = try PlayScreen.free("raft", Size(100, 30))
     for line in [
       "seek 1s", "bookmark whole", "seek 500ms", "cut n1>n2", "seek 1s", "bookmark split",

@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import TUI
 import TestSupport
@@ -29,7 +30,7 @@ import Testing
     #expect(play.world.condition(of: NodeID(1)) == .down)
   }
 
-  @Test func `nothing that it lists is refused`() throws {
+  @Test(.long) func `nothing that it lists is refused`() throws {
     let free = try PlayScreen.free("heartbeat-failover")
     let plays = [
       free, typing("v", in: free),
@@ -56,7 +57,8 @@ import Testing
     #expect(play.overlay == nil && play.world.condition(of: NodeID(2)) == .down)
   }
 
-  @Test(arguments: ["crash n", "crash n9", "crsh n2", "set rule maj", "replay main as other with set"])
+  @Test(
+    .long, arguments: ["crash n", "crash n9", "crsh n2", "set rule maj", "replay main as other with set"])
   func `a mistyped command is pointed out, and nothing runs in its place`(_ line: String) throws {
     let play = typing(":\(line)\r", in: try PlayScreen.free("heartbeat-failover"))
     #expect(try palette(of: play).error != nil && play.session.branches.commands.isEmpty)

@@ -71,7 +71,7 @@ import Testing
     try expectWorkToStop(after: "esc", in: &app)
   }
 
-  @Test(arguments: ["tab", "/", "enter esc"])
+  @Test(.long, arguments: ["tab", "/", "enter esc"])
   func `a preview stops once it's out of sight`(keys: String) throws {
     var (app, _) = try makeApp()
     app.showRecordings()

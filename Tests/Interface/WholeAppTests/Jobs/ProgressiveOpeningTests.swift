@@ -1,6 +1,7 @@
 import Engine
 import Foundation
 import Lessons
+import Sampling
 import Sessions
 import Stories
 import Systems
@@ -63,7 +64,7 @@ import Testing
     try prepareStart()
   }
 
-  @Test func `a replay plays before it's ready, and keeps the viewer's place once it is`() throws {
+  @Test(.long) func `a replay plays before it's ready, and keeps the viewer's place once it is`() throws {
     try watch()
     for _ in 0..<300 { app.tick(.milliseconds(100)) }
     try app.press(keys: "space tab")
@@ -76,7 +77,7 @@ import Testing
     #expect(player?.replayed?.narration.map(\.text) == whole.narration.map(\.text))
   }
 
-  @Test(arguments: [false, true])
+  @Test(.long, arguments: [false, true])
   func `seeking ahead shows progress, and arrives unless it's canceled`(cancels: Bool) throws {
     try watch()
     try app.press(keys: cancels ? "end esc" : "end")
@@ -100,7 +101,7 @@ import Testing
     #expect(player?.failure != nil && player?.replayed == nil)
   }
 
-  @Test(arguments: [false, true])
+  @Test(.long, arguments: [false, true])
   func `taking over waits until the replay has been checked`(matches: Bool) throws {
     try watch(ending: matches ? "60s reached" : "60s end events=0123456789abcdef")
     probe.unblock()

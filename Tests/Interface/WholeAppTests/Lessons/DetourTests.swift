@@ -67,7 +67,7 @@ import Testing
     return app
   }
 
-  @Test(arguments: [("timeouts", "call", "c"), ("cap-theorem", "overlap", "P 2 c space")])
+  @Test(.long, arguments: [("timeouts", "call", "c"), ("cap-theorem", "overlap", "P 2 c space")])
   func `a crash comes in time to fail the page's request`(id: String, step: String, keys: String) throws {
     var app = try app(at: step, of: id)
     let shown = try #require(app.play?.world.history.last)
@@ -180,7 +180,7 @@ import Testing
     #expect(isDeleted || lastPath == path)
   }
 
-  @Test(arguments: ["c", "f", "x", "p"])
+  @Test(.long, arguments: ["c", "f", "x", "p"])
   func `in plain mode, a fault's key does what it does in free play`(key: String) throws {
     var direct = PlainRun(try appAtExplanation(in: "cap-theorem"))
     var stepwise = PlainRun(try appAtExplanation(in: "cap-theorem"))

@@ -2,6 +2,7 @@ import Conditions
 import Engine
 import Lessons
 import Panels
+import Sampling
 import Sessions
 import Systems
 import TUI
@@ -107,7 +108,7 @@ import Testing
     #expect(skipper.lesson?.prose(in: skipper.session).count == 1)
   }
 
-  @Test func `a lost goal says why, and undo rewinds to the move that mattered`() throws {
+  @Test(.long) func `a lost goal says why, and undo rewinds to the move that mattered`() throws {
     var play = try play(
       at: "puzzle", "op west read cart", "seek 2s", "crash n1", "seek 3s", "op east read cart")
     #expect(setback(in: play) == "That took a crash.")
@@ -248,14 +249,16 @@ import Testing
     #expect(play.lastRefusal == nil)
   }
 
-  @Test(arguments: [
-    ("at 6s heal", "at 5s slow n1 10\nat 5s slow n2 10\nat 5s slow n3 10", "all 3 of your moves"),
-    ("start: at 1s", "start: at 5s", "turn starts at 5s"),
-    ("until 2s", "until 2s\nplay from 2s", "nothing to play"),
-    ("now > 20s", "now > 3s", "its solution loses"),
-    ("at 200ms op west write cart lamp", "at 2s isolate n1\nworkload: at 4s heal", "without a move"),
-    ("primary and up) >= 2 -> pause", "primary and up) >= 3 -> pause", "never reaches that moment"),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      ("at 6s heal", "at 5s slow n1 10\nat 5s slow n2 10\nat 5s slow n3 10", "all 3 of your moves"),
+      ("start: at 1s", "start: at 5s", "turn starts at 5s"),
+      ("until 2s", "until 2s\nplay from 2s", "nothing to play"),
+      ("now > 20s", "now > 3s", "its solution loses"),
+      ("at 200ms op west write cart lamp", "at 2s isolate n1\nworkload: at 4s heal", "without a move"),
+      ("primary and up) >= 2 -> pause", "primary and up) >= 3 -> pause", "never reaches that moment"),
+    ])
   func `prove finds a problem that can't be solved as promised, or solves itself`(
     old: String, new: String, failure: String
   ) throws {

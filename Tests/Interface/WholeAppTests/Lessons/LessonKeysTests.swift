@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import TUI
 import TestSupport
@@ -25,7 +26,7 @@ import Testing
 
   // MARK: Questions
 
-  @Test(arguments: [Size(80, 24), Size(100, 30), Size(140, 40), Size(60, 20)])
+  @Test(.long, arguments: [Size(80, 24), Size(100, 30), Size(140, 40), Size(60, 20)])
   func `after Tab, a pending question stays visible or is pointed to, and a digit still answers it`(
     _ size: Size
   ) throws {

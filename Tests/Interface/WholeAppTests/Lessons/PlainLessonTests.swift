@@ -268,7 +268,7 @@ import Testing
       "\(answer)")
   }
 
-  @Test(arguments: ["tracing", "diagnose"])
+  @Test(.long, arguments: ["tracing", "diagnose"])
   func `the settings don't name a fault that the learner has yet to find`(step: String) throws {
     let home = Home()
     var app = home.app()

@@ -2,6 +2,7 @@ import Engine
 import Foundation
 import Lessons
 import Panels
+import Sampling
 import Sessions
 import Stage
 import Systems
@@ -179,11 +180,13 @@ import Testing
     #expect(PageProof(try Lesson.parse(Self.text)).findings().map(\.holds) == [true, true])
   }
 
-  @Test(arguments: [
-    ("pamphlet | book", "backup dies"), ("pamphlet | book", "No power"), ("pamphlet | book", "boo"),
-    ("at n3 \"No", "at n3 item lease \"No"),
-    ("when count(nodes where role == primary) == 2", "when now > 8s"),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      ("pamphlet | book", "backup dies"), ("pamphlet | book", "No power"), ("pamphlet | book", "boo"),
+      ("at n3 \"No", "at n3 item lease \"No"),
+      ("when count(nodes where role == primary) == 2", "when now > 8s"),
+    ])
   func `the page's own words, part of a word, a stray callout and a moment after the win prove nothing`(
     old: String, new: String
   ) throws {
@@ -191,7 +194,7 @@ import Testing
     #expect(PageProof(lesson).findings().count { !$0.holds } == 1)
   }
 
-  @Test func `a promise's earlier value stays in view at every size`() throws {
+  @Test(.long) func `a promise's earlier value stays in view at every size`() throws {
     let findings = PageProof(try home.app().library.lesson("paxos")).findings()
     #expect(findings.contains { $0.label == "has 1:mia" })
     #expect(findings.filter { !$0.holds }.map(\.text) == [], "netsplit prove lessons/*/*-paxos.lesson.md")

@@ -1,4 +1,5 @@
 import Lessons
+import Sampling
 import TUI
 import TestSupport
 import Testing
@@ -47,7 +48,7 @@ import Testing
     #expect(play.lesson?.hintCount == 2)
   }
 
-  @Test(arguments: ["", "1 c", "1 c space", "1 c space z", "1 c space tab"], sizes)
+  @Test(.long, arguments: ["", "1 c", "1 c space", "1 c space z", "1 c space tab"], sizes)
   func `a puzzle shows each hint, and then the offer of its solution`(keys: String, size: Size) throws {
     var play = try open(Self.puzzle, size: size, pressing: keys)
     expectHints(in: &play)

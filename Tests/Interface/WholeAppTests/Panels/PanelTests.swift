@@ -31,7 +31,7 @@ import Testing
     return (canvas, rect, rows)
   }
 
-  @Test(arguments: [Size(80, 24), Size(100, 30), Size(140, 40), Size(200, 60)])
+  @Test(.long, arguments: [Size(80, 24), Size(100, 30), Size(140, 40), Size(200, 60)])
   func `a linearizability violation is listed first, and its bar and the verdict are red`(_ size: Size) throws
   {
     let (canvas, rect, rows) = try Self.history(Self.staleReadRun(size))

@@ -230,7 +230,7 @@ import Testing
       "this test needs both picks in one column")
   }
 
-  @Test(arguments: [Size(80, 24), Size(100, 30), Size(140, 40), Size(200, 60)])
+  @Test(.long, arguments: [Size(80, 24), Size(100, 30), Size(140, 40), Size(200, 60)])
   func `at most a fifth of the width is reserved for the future`(_ size: Size) throws {
     for system in ["heartbeat-failover", "udp-and-tcp", "replicated-kv", "lamport-clocks"] {
       let play = try Self.play(system, nodes: 3, size, ["seek 30s"])

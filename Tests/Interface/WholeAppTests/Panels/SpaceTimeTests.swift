@@ -37,10 +37,12 @@ import Workloads
     for word in keys.split(separator: " ") { _ = play.update(try #require(Key(String(word)))) }
   }
 
-  @Test(arguments: [
-    ("space-time", "tab tab 1"), ("space-time-cones", "tab tab 1 up left left left enter"),
-    ("space-time-turned", "tab tab 1"),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      ("space-time", "tab tab 1"), ("space-time-cones", "tab tab 1 up left left left enter"),
+      ("space-time-turned", "tab tab 1"),
+    ])
   func `space-time matches its golden file`(_ name: String, _ keys: String) throws {
     try Golden.checkScene(named: name) { size, theme in
       var play = try Self.scene(size)

@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Systems
 import TUI
 import Testing
@@ -24,7 +25,7 @@ import Testing
     }
   }
 
-  @Test(arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Catalog.netsplit.names)
   func `free play's bar has two rows, and always offers the experiments and the repairs`(_ name: String)
     throws
   {

@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import TUI
 import Testing
 
@@ -51,6 +52,7 @@ import Testing
   }
 
   @Test(
+    .long,
     arguments: ["clock-sync", "raft", "dynamo", "paxos", "truetime", "web-tiers"],
     [(LinkChange(delay: .constant(500_000)), "500"), (LinkChange(lossPPM: 500_000), "50%")])
   func `one direction is degraded visibly, and put back`(system: String, fault: (LinkChange, String)) throws {

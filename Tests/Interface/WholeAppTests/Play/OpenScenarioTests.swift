@@ -1,6 +1,7 @@
 import Engine
 import Figures
 import Lessons
+import Sampling
 import Sessions
 import Stage
 import Stories
@@ -30,7 +31,7 @@ import Testing
 
   private func read(_ text: String) throws -> ScenarioFile { try ScenarioFile.read(text, systems: .netsplit) }
 
-  @Test(arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Catalog.netsplit.names)
   func `switching the workload on gives free play's run`(_ name: String) throws {
     let file = try read("system \(name)\nset workload on")
     let freePlay = Scenario(playground: file.scenario.system, seed: 1)

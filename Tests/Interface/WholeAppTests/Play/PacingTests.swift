@@ -77,7 +77,7 @@ import Testing
     #expect((1...5).allSatisfy { frameCounts[$0, default: 0] >= 12 }, "\(frameCounts)")
   }
 
-  @Test func `routine heartbeats go by faster than a node's view shows them`() throws {
+  @Test(.long) func `routine heartbeats go by faster than a node's view shows them`() throws {
     var play = try PlayScreen.free("raft")
     play.advance(by: .seconds(1))
     play.controller.isPlaying = true

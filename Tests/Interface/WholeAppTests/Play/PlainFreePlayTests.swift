@@ -137,7 +137,7 @@ import Testing
     #expect(!learner.type("story").joined().contains(breach.text))
   }
 
-  @Test func `why answers after any move, and labels each number of a what-if`() throws {
+  @Test(.long) func `why answers after any move, and labels each number of a what-if`() throws {
     let learner = try open("raft")
     for line in ["play 1s", "crash n1"] { learner.type(line) }
     #expect(learner.type("W").contains { $0.contains("You crashed n1") })

@@ -1,6 +1,7 @@
 import Engine
 import Figures
 import Lessons
+import Sampling
 import Sessions
 import Systems
 import TUI
@@ -13,7 +14,7 @@ import Testing
   private static let systems = Catalog.netsplit.all.filter { !$0.schema.description.examples.isEmpty }.map(
     \.name)
 
-  @Test(arguments: systems)
+  @Test(.long, arguments: systems)
   func `a request keeps its key and label whatever is selected`(name: String) throws {
     var lecture = try Lecture(name)
     let playground = lecture.world.playground
@@ -36,7 +37,7 @@ import Testing
     return !["account", "node", "server", "shard"].contains(words[words.startIndex])
   }
 
-  @Test(arguments: systems)
+  @Test(.long, arguments: systems)
   func `one key reaches every sender`(name: String) throws {
     var lecture = try Lecture(name)
     var unseen = lecture.play.controller.legalMoves.requests
@@ -49,7 +50,7 @@ import Testing
     #expect(unseen.isEmpty)
   }
 
-  @Test(arguments: systems)
+  @Test(.long, arguments: systems)
   func `every offered request is accepted, and each key has one that succeeds`(name: String) throws {
     var lecture = try Lecture(name)
     lecture.play.perform(SubmitCommand(.workload(isOn: false)))
@@ -92,7 +93,7 @@ import Testing
     }
   }
 
-  @Test(arguments: systems)
+  @Test(.long, arguments: systems)
   func `the first request stops the traffic, and one undo takes back both`(name: String) throws {
     var lecture = try Lecture(name)
     lecture.wait(.milliseconds(600))

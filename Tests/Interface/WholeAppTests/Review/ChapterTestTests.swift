@@ -1,4 +1,5 @@
 import Lessons
+import Sampling
 import TUI
 import Testing
 
@@ -80,11 +81,13 @@ import Testing
     #expect(app.play?.lesson?.lesson.header.id == "b")
   }
 
-  @Test(arguments: [
-    (["crash n2", "seek 1s"], true), (["crash n2", "seek 1s", "reset step"], true),
-    (["crash n2", "seek 1s", "hint"], true), (["crash n1", "seek 1s"], false),
-    (["hint", "crash n2", "seek 1s"], false), (["hint", "hint", "hint", "next"], false),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      (["crash n2", "seek 1s"], true), (["crash n2", "seek 1s", "reset step"], true),
+      (["crash n2", "seek 1s", "hint"], true), (["crash n1", "seek 1s"], false),
+      (["hint", "crash n2", "seek 1s"], false), (["hint", "hint", "hint", "next"], false),
+    ])
   func `passing takes winning the challenge without help`(_ lines: [String], _ passes: Bool) throws {
     try course.addChallenge("first", lesson: "c")
     var app = try startTest()
@@ -142,7 +145,7 @@ import Testing
     #expect(app.isInMenu && app.menu.status.hasPrefix("Select a lesson"))
   }
 
-  @Test(arguments: [(8, 4, false), (3, 4, false), (2, 3, false), (2, 4, true)])
+  @Test(.long, arguments: [(8, 4, false), (3, 4, false), (2, 3, false), (2, 4, true)])
   func `the course ends only when every lesson is done and the final review is passed`(
     _ wrongCount: Int, _ doneCount: Int, _ isEnd: Bool
   ) throws {

@@ -200,7 +200,7 @@ import Testing
     #expect(terminal.timeouts.allSatisfy { $0 == nil || $0 == .zero })
   }
 
-  @Test func `an unfinished lesson resumes, and a finished one starts over`() throws {
+  @Test(.long) func `an unfinished lesson resumes, and a finished one starts over`() throws {
     let home = Home()
     var app = home.sampleApp()
     try app.open(lesson: "greeting", step: "predict")

@@ -1,4 +1,5 @@
 import Lessons
+import Sampling
 import TUI
 import Testing
 
@@ -33,7 +34,7 @@ import Testing
     #expect(app.isInMenu && app.menu.rows == results && course.progress.isEmpty)
   }
 
-  @Test(arguments: [("?why does the okapi hide", "forest"), ("?what is a gnu", "herd")])
+  @Test(.long, arguments: [("?why does the okapi hide", "forest"), ("?what is a gnu", "herd")])
   func `the palette leads to a passage and back`(_ question: String, _ word: String) throws {
     var app = course.app()
     try app.open(lesson: "a", step: "stripes")

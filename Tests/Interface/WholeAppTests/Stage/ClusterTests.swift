@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import Sampling
 import TUI
 import Testing
 
@@ -21,11 +22,13 @@ import Testing
     StagePane(world.diagram(), scene: Scene(world), theme: Theme()).backdrop(in: Rect(size))
   }
 
-  @Test(arguments: [
-    ("raft", "servers 3"), ("raft", "servers 5"), ("raft", "servers 9"), ("raft", "servers 15"),
-    ("swim", "members 6"), ("swim", "members 24"), ("swim", "members 64"),
-    ("byzantine-generals", "generals 4"),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      ("raft", "servers 3"), ("raft", "servers 5"), ("raft", "servers 9"), ("raft", "servers 15"),
+      ("swim", "members 6"), ("swim", "members 24"), ("swim", "members 64"),
+      ("byzantine-generals", "generals 4"),
+    ])
   func `every member has a place, with and without partitions`(_ system: String, _ setting: String) throws {
     let names = try world(system, "set \(setting)").roster.nodes
     for fault in ["heal", "isolate \(names[0])", "partition \(names[0]) | \(names[1]) | rest"] {
@@ -38,10 +41,13 @@ import Testing
     }
   }
 
-  @Test(arguments: [
-    ("n1", 0), ("n2", 0), ("n1 n2", 0), ("n2 n3", 0), ("n3 n4", 0), ("n4 n5", 0), ("n1 n5", 0), ("n1 n3", 2),
-    ("n2 n5", 2), ("n1 n4", 2), ("n1 n2 | n3", 0), ("n5 east", 0),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      ("n1", 0), ("n2", 0), ("n1 n2", 0), ("n2 n3", 0), ("n3 n4", 0), ("n4 n5", 0), ("n1 n5", 0),
+      ("n1 n3", 2),
+      ("n2 n5", 2), ("n1 n4", 2), ("n1 n2 | n3", 0), ("n5 east", 0),
+    ])
   func `a wall cuts exactly the broken links, and moves as few nodes as it can`(_ side: String, _ moves: Int)
     throws
   {
@@ -169,7 +175,9 @@ import Testing
     }
   }
 
-  @Test(arguments: 0..<5) func `the leader's card stays put when its neighbors are cut off`(_ index: Int)
+  @Test(.long, arguments: 0..<5) func `the leader's card stays put when its neighbors are cut off`(
+    _ index: Int
+  )
     throws
   {
     let election = "fire n\(index + 1) election"

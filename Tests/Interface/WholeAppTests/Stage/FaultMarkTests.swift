@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import Sampling
 import TUI
 import Testing
 
@@ -118,11 +119,13 @@ import Testing
     #expect(!world.inFlightMessages.isEmpty && !text.contains("west→"), "\(text)")
   }
 
-  @Test(arguments: [
-    ("truetime", "isolate west", " lost"), ("mvcc", "isolate app", "cut off"),
-    ("kafka", "crash n1", "n1 silent"), ("mapreduce", "crash w1", "timeout in"),
-    ("raft", "cut all kind appendReply", "reaches only 1 of 5"),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      ("truetime", "isolate west", " lost"), ("mvcc", "isolate app", "cut off"),
+      ("kafka", "crash n1", "n1 silent"), ("mapreduce", "crash w1", "timeout in"),
+      ("raft", "cut all kind appendReply", "reaches only 1 of 5"),
+    ])
   func `a fault shows before anything has timed out`(_ system: String, _ fault: String, _ sign: String) throws
   {
     let end = system == "mapreduce" ? "seek 2s" : "seek 1600ms"

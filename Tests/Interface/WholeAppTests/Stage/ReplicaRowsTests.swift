@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import Sampling
 import Systems
 import TUI
 import Testing
@@ -47,7 +48,7 @@ import Testing
       ])
   }
 
-  @Test(arguments: systems)
+  @Test(.long, arguments: systems)
   func `every node has a place and nothing collides, even with faults`(_ system: String) throws {
     var play = try PlayScreen.free(system)
     let roster = play.world.roster
@@ -86,7 +87,7 @@ import Testing
     #expect(after.boundary == before.boundary && after.rows.map(\.cells) == before.rows.map(\.cells))
   }
 
-  @Test(arguments: [Size(80, 13), Size(60, 12), Size(44, 14)])
+  @Test(.long, arguments: [Size(80, 13), Size(60, 12), Size(44, 14)])
   func `the rows that are cut off are marked, and terms stay visible`(_ size: Size) throws {
     let play = try Self.partitionedRaft()
     let board = try Self.backdrop(of: play, size, picture: PictureChoice("logs")).board
@@ -161,7 +162,7 @@ import Testing
     #expect(board.canvas[Point(last.maxX, last.y)].scalar == "│")
   }
 
-  @Test func `rival entries that are committed at one index count once`() throws {
+  @Test(.long) func `rival entries that are committed at one index count once`() throws {
     var play = try Self.partitionedRaft()
     for line in ["set check off", "heal", "seek +1s"] { _ = play.run(line: line) }
     let headline = try #require(play.world.declaredDiagram(picture: nil)?.headlines.last)

@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import Sampling
 import Sessions
 import StoryRuns
 import Systems
@@ -41,7 +42,7 @@ import Testing
     return pane.backdrop(in: Rect(size)).board.map
   }
 
-  @Test(arguments: systems) func `every node has a place, without defects`(_ system: String) throws {
+  @Test(.long, arguments: systems) func `every node has a place, without defects`(_ system: String) throws {
     let world = try world(system, ["heal"])
     for size in [Size(39, 14), Size(80, 11), Size(80, 20), Size(85, 30), Size(200, 55)] {
       let map = stageMap(of: world, size)

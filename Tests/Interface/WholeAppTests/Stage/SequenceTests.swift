@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import Sampling
 import Systems
 import TUI
 import Testing
@@ -58,7 +59,7 @@ import Testing
     #expect(try #require(figure.keyEvents).messages.allSatisfy { $0.hindsight?.state != .good })
   }
 
-  @Test func `a crashed node's lifeline stays broken however many commands follow`() throws {
+  @Test(.long) func `a crashed node's lifeline stays broken however many commands follow`() throws {
     let changes = (1...120).map { "link n1-n2 \($0)ms" }
     let play = try Self.play("udp-and-tcp", ["seek 200ms", "crash n2"] + changes + ["seek 400ms"])
     let outages = try Self.figure(of: play).events.outages
@@ -218,7 +219,7 @@ import Testing
     #expect(try Self.figure(of: play).events.messages.count < 120)
   }
 
-  @Test(arguments: runs.keys.sorted())
+  @Test(.long, arguments: runs.keys.sorted())
   func `every node has a place, and nothing overlaps`(system: String) throws {
     let play = try Self.play(system, Self.runs[system] ?? [])
     for size in [Size(39, 14), Size(80, 11), Size(80, 13), Size(85, 30), Size(200, 55)] {
@@ -239,8 +240,8 @@ import Testing
     ]
     let play = try Self.play("lamport-clocks", lines + ["seek 3s"])
     let message = try #require(try Self.figure(of: play).events.messages.last)
-    let clocks = [1, 2].map { play.world.node(NodeID($0)).inspection?["counter"]?.int }
-    #expect([message.sent.lamport, message.ended?.lamport] == clocks)
+    let clocks = [1, 2].map { play.world.node(NodeID($0)).inspection?["counter"] }
+    #expect([message.sent.lamport, message.ended?.lamport].map { $0.map(Value.int) } == clocks)
   }
 
   @Test(arguments: [UInt64(1), 2, 3])

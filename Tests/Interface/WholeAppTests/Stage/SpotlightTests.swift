@@ -151,7 +151,7 @@ import Testing
     #expect(throws: Diagnostic.self) { try moment.callout(target) }
   }
 
-  @Test(arguments: [("n2 item epoch", true), ("n2 item 7", false), ("n3>n1 heartbeat", false)])
+  @Test(.long, arguments: [("n2 item epoch", true), ("n2 item 7", false), ("n3>n1 heartbeat", false)])
   func `prove checks a callout at the moment of its pause`(_ target: String, _ exists: Bool) throws {
     let text = try SampleLesson.failover.text().replacing(
       "at n1 \"Discarded", with: "at \(target) \"Discarded")

@@ -1,6 +1,7 @@
 import Engine
 import Lessons
 import Panels
+import Sampling
 import Sessions
 import Stage
 import Systems
@@ -44,7 +45,7 @@ import Testing
     press("\(keys) enter", in: &app)
   }
 
-  @Test(arguments: ["plug", SampleChallenge.id])
+  @Test(.long, arguments: ["plug", SampleChallenge.id])
   func `a move survives leaving and quitting, and so does undoing it`(id: String) throws {
     var app = try launch(id, pressing: "3 c q enter")
     #expect(moves(in: app) == ["crash"])
@@ -93,7 +94,7 @@ import Testing
     #expect(moves(in: app) == [])
   }
 
-  @Test(arguments: [("0", 0), ("left", 0), ("end [ [ [ [", 0), (".", 1), ("right", 1)])
+  @Test(.long, arguments: [("0", 0), ("left", 0), ("end [ [ [ [", 0), (".", 1), ("right", 1)])
   func `taking over at the start leaves the first move to make`(keys: String, moveCount: Int) throws {
     var app = try launch("plug", pressing: "2 c space q")
     try takeOver(after: keys, in: &app)

@@ -71,7 +71,7 @@ import Testing
     }
   }
 
-  @Test func `a skipped goal isn't blamed on an edit, but a removed one is`() throws {
+  @Test(.long) func `a skipped goal isn't blamed on an edit, but a removed one is`() throws {
     let work = rewriting(try solve(EditedCourse(.unchanged))) { $0.goal == "lose" ? $0 : nil }
     for edit in [EditedCourse.Edit.unchanged, .reword, .slowLink] {
       let graded = try EditedCourse(edit).grade(work)
@@ -81,7 +81,8 @@ import Testing
     #expect(graded.points == 0 && graded.needsOtherVersion)
   }
 
-  @Test(arguments: [["backups", "b"], ["a", "b"], ["a\nformerly: [backups]", "b\nformerly: [backups]"]])
+  @Test(
+    .long, arguments: [["backups", "b"], ["a", "b"], ["a\nformerly: [backups]", "b\nformerly: [backups]"]])
   func `credit follows a goal into another lesson`(_ ids: [String]) throws {
     let course = try EditedCourse.split(into: ids)
     let assignment = try course.assignment(course.library.course.map { "lesson \($0.id) 30" })
@@ -93,12 +94,17 @@ import Testing
   }
 
   /// Each of these wins honestly in the student's own copy of the lesson.
-  @Test(arguments: [
-    [("n2.role == primary", "n2.down"), ("0s crash n1", "0s crash n2")],
-    [("reset: run_promote", "reset: run_promote\nworkload: at 1s crash n1"), ("0s crash n1", "0s crash n3")],
-    [("allow: crash", "allow: crash freeze"), ("crash n1", "freeze n1")],
-    [("moves: 1", "moves: 2"), ("at 0s crash n1", "at 0s crash n3\nat 0s crash n1")],
-  ])
+  @Test(
+    .long,
+    arguments: [
+      [("n2.role == primary", "n2.down"), ("0s crash n1", "0s crash n2")],
+      [
+        ("reset: run_promote", "reset: run_promote\nworkload: at 1s crash n1"),
+        ("0s crash n1", "0s crash n3"),
+      ],
+      [("allow: crash", "allow: crash freeze"), ("crash n1", "freeze n1")],
+      [("moves: 1", "moves: 2"), ("at 0s crash n1", "at 0s crash n3\nat 0s crash n1")],
+    ])
   func `an easier version of a goal earns nothing`(_ changes: [(String, String)]) throws {
     let text = changes.reduce(EditedCourse.text(after: .removeGoal)) { $0.replacing($1.0, with: $1.1) }
     let easier = try EditedCourse(lessons: [text])
@@ -120,7 +126,7 @@ import Testing
     #expect(try EditedCourse(.unchanged).grade(solve(EditedCourse(.removeGoal))).points == 30)
   }
 
-  @Test(arguments: [EditedCourse.Edit.unchanged, .slowLink, .renameGoal, .renameLesson])
+  @Test(.long, arguments: [EditedCourse.Edit.unchanged, .slowLink, .renameGoal, .renameLesson])
   func `an edit doesn't hide a copied file`(_ edit: EditedCourse.Edit) throws {
     for var work in bothFormats(of: try solve(EditedCourse(.unchanged))) {
       work.student = "bob"
@@ -151,7 +157,7 @@ import Testing
     return menu.sections.flatMap(\.rows).count { $0.view.marker == .done }
   }
 
-  @Test(arguments: EditedCourse.Edit.allCases)
+  @Test(.long, arguments: EditedCourse.Edit.allCases)
   func `a finished lesson stays finished, even if it's reopened`(_ edit: EditedCourse.Edit) throws {
     try save(.finish("backups"))
     let course = try EditedCourse(edit)
@@ -258,7 +264,7 @@ import Testing
       .ranges(of: Self.laterField.filter { !$0.isWhitespace }).count
   }
 
-  @Test func `a submission names its release, and keeps fields that it doesn't know`() throws {
+  @Test(.long) func `a submission names its release, and keeps fields that it doesn't know`() throws {
     let work = try solve(EditedCourse(.unchanged))
     #expect(work.text.contains(Release.current) && !work.text.contains(NSTemporaryDirectory()))
     let path = home.path + "/ada.submission"

@@ -1,5 +1,6 @@
 import Engine
 import Foundation
+import Sampling
 import TUI
 import Testing
 
@@ -36,7 +37,7 @@ import Testing
     try FileManager.default.contentsOfDirectory(atPath: downloads).sorted()
   }
 
-  @Test func `files stay in the folder, and can't pass for work to grade`() throws {
+  @Test(.long) func `files stay in the folder, and can't pass for work to grade`() throws {
     var app = try freePlay()
     for command in ["save-run", "export still svg"] {
       for name in ["../out", "a/../../out", home.folder + "/out", ".hidden"] {

@@ -55,7 +55,7 @@ import Testing
     #expect(folder.file.read().progress == first)
   }
 
-  @Test func `concurrent writers lose no updates`() async throws {
+  @Test(.long) func `concurrent writers lose no updates`() async throws {
     let folder = try Folder()
     let path = folder.file.path
     await withTaskGroup(of: Void.self) { group in

@@ -24,7 +24,7 @@ import Testing
     }
   }
 
-  @Test(arguments: [false, true])
+  @Test(.long, arguments: [false, true])
   func `a recording that can't be written keeps warning, and then catches up`(isClosedFirst: Bool) throws {
     let home = AppFlowTests.Home()
     var app = home.app()
@@ -102,7 +102,7 @@ import Testing
     #expect(Set(commands) == [[crash(0), crash(1)], [crash(0), crash(2)]])
   }
 
-  @Test(arguments: [false, true])
+  @Test(.long, arguments: [false, true])
   func `commands that another process appends during loading stay out of the resumed run`(_ hasQuit: Bool)
     throws
   {

@@ -136,7 +136,9 @@ import Testing
     try expectBetterIsKept([empty, invalid, win(after: ["freeze n3"]), best])
   }
 
-  @Test(arguments: DrillRecord.Kind.allCases) func `merging keeps the best drill`(_ kind: DrillRecord.Kind)
+  @Test(.long, arguments: DrillRecord.Kind.allCases) func `merging keeps the best drill`(
+    _ kind: DrillRecord.Kind
+  )
     throws
   {
     func work(moves: Int, isPassed: Bool? = nil, score: Int = 0) -> Submission {

@@ -196,7 +196,7 @@ extension Session {
     #expect(explanation.fixes.isEmpty && explanation.advice.joined().contains("disks"))
   }
 
-  @Test func `if no safeguard helps, the setting that mattered is put back`() throws {
+  @Test(.long) func `if no safeguard helps, the setting that mattered is put back`() throws {
     let script = """
       0s set noop off
       50ms fire n1 election

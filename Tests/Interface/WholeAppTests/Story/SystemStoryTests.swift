@@ -1,6 +1,7 @@
 import Lessons
 import Engine
 import Figures
+import Sampling
 import Sessions
 import Stories
 import StoryRuns
@@ -149,7 +150,7 @@ import Testing
     #expect(lookups.count == 3 && lookups.allSatisfy { $0.isAcknowledged })
   }
 
-  @Test(arguments: [("at 1s link all loss 50%", true), ("at 1s isolate n1; at 12s heal", false)])
+  @Test(.long, arguments: [("at 1s link all loss 50%", true), ("at 1s isolate n1; at 12s heal", false)])
   func `a suspicion timer is only blamed if the refutation came first`(fault: String, isBlamed: Bool) throws {
     let text = try Account("swim", "\(fault); until 13s").text
     #expect(text.contains("had refuted") && text.contains("timer ran out") == isBlamed, "\(text)")

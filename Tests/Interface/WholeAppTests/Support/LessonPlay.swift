@@ -8,6 +8,12 @@ import Testing
 @testable import App
 
 extension Lesson {
+  /// The ids of the course's lessons and challenges.
+  static var allIDs: [String] {
+    let library = AppFlowTests.Home().app().library
+    return library.course.map(\.id) + library.challenges.map(\.id)
+  }
+
   static func parse(_ text: String) throws -> Lesson {
     let (lesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
     return try #require(lesson, "\(problems)")

@@ -1,6 +1,7 @@
 import Engine
 import Figures
 import Maelstrom
+import Sampling
 import Testing
 
 @testable import NodeRunner
@@ -30,6 +31,7 @@ import Testing
   }
 
   @Test(
+    .long,
     .needsVirtualTime,
     arguments: [
       ("time.sleep(1e9)", "stopped-answering"), ("if me == 'n1': return", "stopped-answering"),
@@ -42,7 +44,8 @@ import Testing
     #expect(failure?.kind.name == kind, "\(failure?.explanation ?? "it passed")")
   }
 
-  @Test(.needsVirtualTime) func `a slow start delays the requests and faults, and skips none`() throws {
+  @Test(.long, .needsVirtualTime) func `a slow start delays the requests and faults, and skips none`() throws
+  {
     var plan = TestPlan(cluster: ClusterOptions(workload: .echo, nodeCount: 2))
     plan.timeLimit = .seconds(2)
     let pause = Disruption(.pause([NodeID(0)]), from: .zero + .seconds(1), to: .zero + .seconds(2))

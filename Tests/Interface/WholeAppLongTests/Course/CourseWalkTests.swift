@@ -1,0 +1,75 @@
+import Engine
+import Lessons
+import Sampling
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+@testable import Stage
+@testable import WholeAppTests
+
+/// Takes every lesson as a diligent learner and as a hasty one, and inspects each screen.
+///
+/// To check something about the whole course, add an inspection here instead of walking it again.
+@Suite struct CourseWalkTests {
+  private static let library = AppFlowTests.Home().app().library
+
+  @Test(.long, arguments: library.outline.defaultTrack.lessons)
+  func `every page of the introduction passes inspection in a small window`(_ id: String) throws {
+    guard Sample.includes(.each(id)) else { return }
+    try inspect(Self.library.lesson(id), isDiligent: true, sizes: [Size(80, 24)])
+  }
+
+  @Test(
+    .tooSlowForCI("inspects whole lessons, page by page"), arguments: library.course.map(\.id), [true, false])
+  func `every page of a lesson passes inspection`(_ id: String, isDiligent: Bool) throws {
+    let lesson = try Self.library.lesson(id)
+    guard Sample.includes(.lesson(id, systems: lesson.scenarios.map(\.system.name))) else { return }
+    let sizes = Sample.depth(isDiligent ? Size.audited : [Size(80, 24)], sweep: Size.audited)
+    try inspect(lesson, isDiligent: isDiligent, sizes: sizes)
+  }
+
+  private func inspect(_ lesson: Lesson, isDiligent: Bool, sizes: [Size]) throws {
+    let walk = LessonWalk(lesson, isDiligent: isDiligent)
+    let endsWithRecap = walk.isFinished && walk.stops.last?.play.lesson?.step.isRecap == true
+    #expect(endsWithRecap, "netsplit learn \(lesson.header.id)")
+    let recap = PlayScreen(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: "recap")
+    #expect(recap.lesson?.step.isRecap == true, "netsplit learn \(lesson.header.id) --step recap")
+    for stop in walk.stops {
+      expectCleanScreens(stop.play, stop.reproduction, sizes: sizes)
+      let page = try #require(PageInspection(stop))
+      page.expectFixedLayouts()
+      page.expectPauseBesidePicture()
+      page.expectRestartKey()
+      guard stop.moment == .opening, Sample.depth(isDiligent, sweep: true) else { continue }
+      page.expectOneSheet()
+      page.expectGoalWhileActing()
+      page.expectAllOptions()
+      page.expectWholeRecap()
+      guard isDiligent else { continue }
+      page.expectEvidence()
+      page.expectHintsToReachGoal()
+    }
+    try expectTrueDiagrams(in: walk)
+  }
+
+  private func expectTrueDiagrams(in walk: LessonWalk) throws {
+    for system in walk.stops.map(\.play.session.scenario.system.name).uniqued() {
+      let stop = walk.stops.first { $0.play.session.scenario.system.name == system }
+      var audit = DiagramAudit(try #require(stop?.play.world as? any AuditedWorld).facts)
+      audit.check(walk, system: system)
+      audit.findings.report()
+    }
+  }
+}
+
+extension DiagramAudit {
+  /// Checks the pages that show one system, since the facts are about that one, and a lesson can show others.
+  mutating func check(_ walk: LessonWalk, system: String) {
+    for stop in walk.stops where stop.play.session.scenario.system.name == system {
+      startRun()
+      check(stop.play.world, pictures: [stop.play.context.picture], stop.reproduction)
+    }
+  }
+}

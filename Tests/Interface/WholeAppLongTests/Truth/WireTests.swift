@@ -1,0 +1,28 @@
+import Engine
+import Sampling
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import WholeAppTests
+
+/// Breaks every system in every simple way, and checks the stage's wires against the real network.
+@Suite(.tooSlowForCI("draws systems under every network fault"))
+struct WireTests {
+  @Test(arguments: Catalog.netsplit.names)
+  func `wires, cuts and sides match the network`(_ name: String) throws {
+    guard Sample.includes(.system(name)) else { return }
+    let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
+    var findings = Findings()
+    for disturbance in Disturbance.ofNetwork(of: opening) {
+      for moment in try disturbance.moments(from: opening) {
+        for size in [Size(80, 24), Size(120, 35)] {
+          let stage = try #require(DrawnStage(moment.play, size: size))
+          findings.add(stage.problems, on: stage, after: moment.reproduction)
+        }
+      }
+    }
+    findings.report()
+  }
+}
