@@ -244,7 +244,7 @@ package struct App {
   package mutating func update(_ input: Key) -> LoopStep {
     invalidateFrame()
     if input.isMouse, !settings.isMouseEnabled { return .proceed }
-    let key = input.click.flatMap(key(at:)) ?? input
+    let key = input.click.flatMap { view.key(at: $0, on: size, cache: frameCache.diagram) } ?? input
     if let requests = screens.preempt(key, asksBeforeQuitting: files.seat != nil, jobs: &jobs) {
       return perform(requests)
     }
@@ -261,13 +261,6 @@ package struct App {
     recordPosition()
     if case .key(.mouse(let mouse)) = delivered { screens.top.locate(mouse.point, in: frameCache.diagram) }
     return changeScreen { [size] in delivered.deliver(to: &$0, on: size) }
-  }
-
-  /// Only a frame knows what's under the pointer, and a burst of keys can leave the last one out of date.
-  private func key(at point: Point) -> Key? {
-    var canvas = Canvas(size)
-    draw(on: &canvas)
-    return canvas.key(at: point)
   }
 
   // MARK: Updating the screen
@@ -478,23 +471,7 @@ package struct App {
   mutating func invalidateFrame() { frameCache.invalidate() }
 
   /// Returns the next frame, reusing as much of the previous one as possible.
-  package mutating func frame(_ size: Size) -> Canvas {
-    if isAnimating, let play, let frame = frameCache.updatedFrame(of: play, size: size, theme: theme) {
-      return frame
-    }
-    var canvas = Canvas(size)
-    let keys = frameCache.keys(of: screen, isAnimating: screens.isAnimating)
-    draw(on: &canvas, keys: keys)
-    frameCache.store(canvas)
-    return canvas
-  }
-
-  /// Draws a whole frame. Unless it's given the screen's keys, it works them out.
-  package func draw(on canvas: inout Canvas, keys: Keymap<Void>? = nil) {
-    screens.draw(with: keys ?? screen.shownKeys, on: &canvas, theme: theme, cache: frameCache.diagram)
-    // A long task shows its own progress.
-    if backgroundScreen?.hasLongTask != true, screens.question == nil {
-      jobs.progressPane(theme: theme)?.draw(on: &canvas, in: Rect(canvas.size))
-    }
-  }
+  package mutating func frame(_ size: Size) -> Canvas { view.frame(size, reusing: &frameCache) }
+  package func draw(on canvas: inout Canvas) { view.draw(on: &canvas, cache: frameCache.diagram) }
+  private var view: AppView { AppView(screens: screens, jobs: jobs, theme: theme) }
 }
