@@ -18,6 +18,8 @@ package struct OpenedView: Equatable, Sendable {
   package private(set) var pictureNumber: Int?
   /// The node that the inspector was showing, if it was open.
   package var inspectedNode: String?
+  /// The interface's name for the clocks under the picture, if the learner had chosen any or turned them off.
+  package var clocks: String?
   /// Nil if there was no screen, or the recording is from before release 1.4.
   package var arrangement: Arrangement?
 
@@ -37,13 +39,15 @@ package struct OpenedView: Equatable, Sendable {
     picture = fields["shows"]?.split(separator: "+").map(String.init) ?? []
     pictureNumber = try fields.positiveNumber("picture")
     inspectedNode = fields["inspects"]
+    clocks = fields["clocks"]
     arrangement = fields["layout"].flatMap(Arrangement.init)
   }
 
   package var line: String {
     let fields = [
       node.map { " node=\($0)" }, picture.isEmpty ? nil : " shows=" + picture.joined(separator: "+"),
-      inspectedNode.map { " inspects=\($0)" }, arrangement.map { " layout=\($0.text)" },
+      inspectedNode.map { " inspects=\($0)" }, clocks.map { " clocks=\($0)" },
+      arrangement.map { " layout=\($0.text)" },
     ]
     return "\(Self.keyword) \(name) \(Position(time).text)" + fields.compactMap(\.self).joined()
   }
