@@ -4,6 +4,8 @@ import TUI
 
 /// Finds the keys that a status message tells the learner to press, so that they can be clicked.
 enum KeyMentions {
+  private static let conjunctions = ["or", "and", "then"]
+
   /// Returns the spans of each line of a message such as `Press Space to run, or z to undo.`
   static func spans(of lines: [String], style: Style) -> [[Span]] {
     let rows = lines.map { $0.split(separator: " ", omittingEmptySubsequences: false).map(String.init) }
@@ -27,8 +29,11 @@ enum KeyMentions {
       let previous = words[ifPresent: index - 1]?.lowercased() ?? ""
       if previous.count > 1, previous.hasSuffix(".") { isInstruction = false }
       if previous == "press" { isInstruction = true }
-      let hasPurpose = ["to", "for"].contains(words[ifPresent: index + 1])
-      let isAlternative = isInstruction && hasPurpose && (previous == "or" || previous.hasSuffix(","))
+      // Two keys can share a purpose, as in "+ and - to change the speed".
+      let isPaired = conjunctions.contains(words[ifPresent: index + 1] ?? "")
+      let hasPurpose = ["to", "for"].contains(words[ifPresent: index + (isPaired ? 3 : 1)])
+      let followsAnother = conjunctions.contains(previous) || previous.hasSuffix(",")
+      let isAlternative = isInstruction && hasPurpose && followsAnother
       // "Press a number" doesn't mean the letter.
       guard isAlternative || previous == "press" && (words[index] != "a" || hasPurpose) else { return nil }
       return Key(name(in: words[index]))
