@@ -26,6 +26,12 @@ package struct CommandPalette<Action: Sendable>: Sendable {
       self.isSuggested = isSuggested
       self.action = action
     }
+
+    /// Returns whether some text is the whole title, or the name of the command.
+    fileprivate func isNamed(_ text: String) -> Bool {
+      let name = text.lowercased()
+      return [name, name + "…"].contains(title.lowercased()) || "\(detail) ".hasPrefix(":\(name) ")
+    }
   }
 
   package enum Response: Sendable {
@@ -81,7 +87,8 @@ package struct CommandPalette<Action: Sendable>: Sendable {
     selectedIndex = index
   }
 
-  /// Returns the entries in which each word of the query starts a word, and then the glossary's terms.
+  /// Returns the entries in which each word of the query starts a word, and then the glossary's terms. Any
+  /// that the query names exactly come first.
   private func matches(for query: String) -> [Entry] {
     guard !query.isEmpty else { return entries.filter(\.isSuggested) }
     let prefixes = query.lowercased().split(separator: " ")
@@ -90,7 +97,8 @@ package struct CommandPalette<Action: Sendable>: Sendable {
       let words = text.split(separator: " ") + text.split { !$0.isLetter && !$0.isNumber }
       return prefixes.allSatisfy { prefix in words.contains { $0.hasPrefix(prefix) } }
     }
-    return found + terms(query)
+    let rows = found + terms(query)
+    return rows.filter { $0.isNamed(query) } + rows.filter { !$0.isNamed(query) }
   }
 
   // MARK: Input
