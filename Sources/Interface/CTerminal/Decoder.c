@@ -2,7 +2,7 @@
 //
 // ESC is both a key and the start of a sequence, and timing can't tell them apart: tmux joins two keys, and a
 // slow link splits one. So we hold characters back for as long as they could be a sequence. If they turn out
-// not to be, we release them as the keys that were typed. We bind no Alt keys, so there's no third reading.
+// not to be, we release them as the keys that were typed. Alt and a key also come out as Esc and that key.
 // A finished sequence is never released, even one that we don't know, since its letters would make moves.
 //
 // Esc alone can't wait for that. It acts as soon as the input runs dry, and we keep watching for the rest.

@@ -4,6 +4,8 @@ package enum Key: Hashable, Sendable {
   /// Ctrl plus a lowercase letter or a symbol. Tab, Enter and Backspace have their own cases, even though
   /// terminals send them as control characters.
   case control(Unicode.Scalar)
+  /// Alt plus a key. A terminal sends Esc and then that key, so it takes a text field to read the two as one.
+  case alt(WordKey)
   case up, down, left, right
   case home, end, pageUp, pageDown
   case enter, escape, tab, backTab, backspace, delete
@@ -16,6 +18,21 @@ package enum Key: Hashable, Sendable {
   /// The process received this termination signal. Save any state, restore the terminal, and then re-raise
   /// the signal.
   case terminated(Int32)
+}
+
+/// The keys that edit by the word when they're pressed with Alt, as in readline.
+package enum WordKey: CaseIterable, Sendable {
+  case back, forward, deleteForward, deleteBack
+
+  /// The key without Alt.
+  package var key: Key {
+    switch self {
+    case .back: .character("b")
+    case .forward: .character("f")
+    case .deleteForward: .character("d")
+    case .deleteBack: .backspace
+    }
+  }
 }
 
 extension Key {
@@ -58,6 +75,8 @@ extension Key: CustomStringConvertible {
     (.home, ["home"]), (.end, ["end"]), (.pageUp, ["pgup", "pageup"]), (.pageDown, ["pgdn", "pagedown"]),
     (.enter, ["enter", "return"]), (.escape, ["esc", "escape"]), (.tab, ["tab"]),
     (.backTab, ["shift-tab", "backtab"]), (.backspace, ["backspace"]), (.delete, ["del", "delete"]),
+    (.alt(.back), ["alt-b"]), (.alt(.forward), ["alt-f"]), (.alt(.deleteForward), ["alt-d"]),
+    (.alt(.deleteBack), ["alt-backspace"]),
   ]
 
   /// The text form, which `init(_:)` parses: `c`, `?`, `space`, `ctrl-r`, `pgdn`, `f1`, `click-10-5`,

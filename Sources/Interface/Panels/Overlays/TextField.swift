@@ -21,15 +21,18 @@ package struct TextField: Equatable, Sendable {
     case .paste(let pasted):
       for character in pasted.prefix(Self.maxLength) where !character.isNewline { insert(character) }
     case .backspace: deleteBackward()
-    case .delete where cursor < text.count:
-      cursor += 1
-      deleteBackward()
+    case .delete, .control("d"): delete(to: min(text.count, cursor + 1))
+    case .control("k"): delete(to: text.count)
+    case .alt(.deleteBack): delete(to: wordStart)
+    case .alt(.deleteForward): delete(to: wordEnd)
     case .control("w"):
       while text.prefix(cursor).last == " " { deleteBackward() }
       while let last = text.prefix(cursor).last, last != " " { deleteBackward() }
     case .control("u"): self = TextField()
-    case .left: cursor = max(0, cursor - 1)
-    case .right: cursor = min(text.count, cursor + 1)
+    case .left, .control("b"): cursor = max(0, cursor - 1)
+    case .right, .control("f"): cursor = min(text.count, cursor + 1)
+    case .alt(.back): cursor = wordStart
+    case .alt(.forward): cursor = wordEnd
     case .home, .control("a"): cursor = 0
     case .end, .control("e"): cursor = text.count
     default: break
@@ -44,9 +47,19 @@ package struct TextField: Equatable, Sendable {
     cursor = max(0, text.count - countAfterCursor)
   }
 
-  private mutating func deleteBackward() {
-    guard cursor > 0 else { return }
-    text.remove(at: text.index(text.startIndex, offsetBy: cursor - 1))
-    cursor = min(cursor - 1, text.count)
+  private var wordStart: Int { Self.countAfterWord(in: text.prefix(cursor).reversed()) }
+  private var wordEnd: Int { text.count - Self.countAfterWord(in: Array(text.dropFirst(cursor))) }
+
+  /// Returns how many characters follow the first word. Unlike for Ctrl-W, punctuation ends a word too.
+  private static func countAfterWord(in characters: [Character]) -> Int {
+    characters.drop { !$0.isLetter && !$0.isNumber }.drop { $0.isLetter || $0.isNumber }.count
+  }
+
+  private mutating func deleteBackward() { delete(to: max(0, cursor - 1)) }
+
+  /// Deletes what's between the cursor and an offset on either side of it.
+  private mutating func delete(to offset: Int) {
+    text = "\(text.prefix(min(cursor, offset)))\(text.dropFirst(max(cursor, offset)))"
+    cursor = min(cursor, offset, text.count)
   }
 }
