@@ -59,21 +59,21 @@ public struct Headline: Equatable, Identifiable, Sendable {
   /// The number to plot, or nil if it's unknown.
   public var number: Double? { value?.number }
 
-  /// The number as it's written, such as `1.6`, or a question mark.
-  public var numeral: String { value?.numeral ?? "?" }
+  /// The number as it's written, such as `1.6`, or dashes. A question mark would look like the help key.
+  public var numeral: String { value?.numeral ?? "--" }
 
   /// The number with its unit: `1.6 s`, `87%`.
   public var valueText: String { unit.isEmpty || unit == "%" ? numeral + unit : "\(numeral) \(unit)" }
 
   /// The whole headline, for plain mode.
   public var sentence: String {
-    // A screen reader would skip the question mark.
+    // A screen reader would skip the dashes.
     let percentSign = unit == "%" ? "% " : ""
     let statement = value == nil ? "Unknown: \(percentSign)\(label)" : "\(valueText) \(label)"
     return "\(statement)\(detail.isEmpty ? "" : " (\(detail))")."
   }
 
-  /// Returns the headline with a question mark for its number, and `reason` for its detail.
+  /// Returns the headline with dashes for its number, and `reason` for its detail.
   public func unknown(_ reason: String) -> Headline {
     var headline = self
     headline.value = nil

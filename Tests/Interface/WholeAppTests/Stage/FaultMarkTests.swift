@@ -30,7 +30,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("cdn", "isolate tokyo", "? ms wait"), ("cdn", "crash origin", "? ms wait"),
+    ("cdn", "isolate tokyo", "-- ms wait"), ("cdn", "crash origin", "-- ms wait"),
     ("microservices", "isolate db1", "filling in"), ("web-tiers", "isolate db1", "idle"),
   ])
   func `a picture shows what a fault has done`(_ system: String, _ fault: String, _ effect: String) throws {
