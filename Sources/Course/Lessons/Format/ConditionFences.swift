@@ -64,6 +64,7 @@ extension LessonReader {
     var parts: [Goal.Part] = []
     var assertions: [ImpossibilityAssertion] = []
     var failures: [Watch] = []
+    var isGraded = true
     for (text, location) in statements(fence) {
       guard let (label, rest, start) = splitAtColon(text, at: location), !label.isEmpty else {
         report(location, "write a goal line as label: condition")
@@ -77,6 +78,11 @@ extension LessonReader {
         if let failure = failure(rest, at: start) { failures.append(failure) }
         continue
       }
+      if label == Self.gradedKey {
+        if rest != "no" { report(start, "write graded: no, or leave this line out to grade the goal") }
+        isGraded = false
+        continue
+      }
       guard label.count <= LessonLimits.maxLabelLength else {
         report(
           location, "a label has at most \(LessonLimits.maxLabelLength) characters, found \(label.count)")
@@ -86,17 +92,18 @@ extension LessonReader {
       guard let condition = condition(rest, at: start) else { continue }
       parts.append(Goal.Part(label: label, condition: condition, line: location.line))
     }
-    let otherKeys = [Self.impossibleKey, Self.lostKey]
+    let otherKeys = [Self.impossibleKey, Self.lostKey, Self.gradedKey]
     if statements(fence).allSatisfy({ line in otherKeys.contains { line.text.hasPrefix($0 + ":") } }) {
       report(fence.line, 1, "a goal needs a line: label: condition")
     }
     guard let id = fence.id, !parts.isEmpty else { return nil }
-    let goal = Goal(id: id, parts: parts, failures: failures, impossibleUnder: assertions)
+    let goal = Goal(id: id, parts: parts, failures: failures, impossibleUnder: assertions, isGraded: isGraded)
     checkImpossibilityAssertions(of: goal)
     return goal
   }
 
   static let lostKey = "lost"
+  private static let gradedKey = "graded"
 
   /// Parses the rest of a line such as `lost: any(nodes where down) -> "That took a crash."`.
   private mutating func failure(_ text: String, at location: SourceLocation) -> Watch? {

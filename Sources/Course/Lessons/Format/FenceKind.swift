@@ -48,7 +48,10 @@ package struct FenceKind: Sendable {
       ]),
     FenceKind(
       "goal", "goal ID",
-      ["label: condition", "lost: condition -> \"why\"", "impossible under: set rule majority"]),
+      [
+        "label: condition", "lost: condition -> \"why\"", "impossible under: set rule majority",
+        "graded: no",
+      ]),
     FenceKind("watch", "watch", ["label: condition -> pause \"sentence\" [at TARGET \"callout\"]"]),
     FenceKind("hint", "hint", ["when: tries >= 2 or idle >= 90s", "1. A nudge.", "2. The idea."]),
     FenceKind("contrast", "contrast", ["replay RUN as NAME with set rule majority"]),

@@ -257,6 +257,8 @@ package struct Goal: Equatable, Sendable {
   package var failures: [Watch] = []
   /// Settings under which, according to the author, no sequence of faults can reach this goal.
   package var impossibleUnder: [ImpossibilityAssertion] = []
+  /// False if the author has kept the goal out of assignments' grades, with `graded: no`.
+  var isGraded = true
 }
 
 /// A line of a `watch` fence, which pauses the run with a message the first time its condition holds.

@@ -18,10 +18,10 @@ package struct GradedGoal: Sendable {
   private var activity: Activity { entry.page.activity ?? Activity() }
   var version: LessonVersion { LessonVersion(of: lesson) }
 
-  /// Fails unless the page has a goal, which either has a run of its own or asks about an earlier
+  /// Fails unless the page has a graded goal, which either has a run of its own or asks about an earlier
   /// one. Any other goal depends on what the learner did on other pages.
   init?(_ entry: LessonOutline.Entry, of lesson: Lesson) {
-    guard let goal = entry.page.goal,
+    guard let goal = entry.page.goal, goal.isGraded,
       entry.page.hasOwnRun || entry.page.isReadOnly, !goal.parts.contains(where: \.condition.readsOtherRuns)
     else { return nil }
     id = goal.id
