@@ -28,7 +28,7 @@ package struct Keymap<Action: Sendable>: Sendable {
   /// The keys that work, or say why they don't, without being in either bar.
   package var others: [Binding]
   /// Whether `?` opens the palette, instead of being typed.
-  var offersHelp = true
+  package var offersHelp = true
 
   /// - Parameter subject: The name of the selection, if the moves act on it.
   package init(

@@ -63,8 +63,9 @@ package struct Menu: Screen {
   private var openTitles: [MenuPage.Tab: String] = [:]
   /// The text of the status line.
   package var status = ""
-  /// The search text; nil unless the learner is searching.
-  package private(set) var query: String?
+  /// Nil unless the learner is searching.
+  private var searchField: TextField?
+  package var query: String? { searchField?.text }
   var recordings: RecordingsList?
   /// The glossary and the passages, which a search looks through as well as the rows.
   var lookup = TermLookup()
@@ -148,8 +149,8 @@ package struct Menu: Screen {
     var view = MenuView(sections, selectedIndex: selectedIndex, status: status)
     view.collapsesSections = page.collapsesSections
     view.tabs.titles = tabs.map(\.rawValue)
-    if let query {
-      view.pages = MenuTabs(titles: ["Search: \(query)"], selectedIndex: 0)
+    if let searchField {
+      view.pages = MenuTabs(searching: searchField)
     } else {
       view.tabs.selectedIndex = tabs.firstIndex(of: tab)
       view.pages = MenuTabs(titles: pageTitles, selectedIndex: pageTitles.firstIndex(of: page.title))
@@ -160,6 +161,7 @@ package struct Menu: Screen {
 
   package var keymap: Keymap<MenuAction> { MenuKeys(menu: self).keymap }
   package var isEditingText: Bool { isRenaming || query != nil && !isListCovered }
+  package var hasTypedText: Bool { isEditingText && (searchField ?? recordings?.newTitle)?.text != "" }
 
   /// Selects the row at `index`, clamped to the list.
   package mutating func select(_ index: Int) {
@@ -291,7 +293,7 @@ package struct Menu: Screen {
 
   /// Ends any search, and opens a tab at the page with this title, or else where it was left.
   mutating func open(_ tab: MenuPage.Tab, at title: String? = nil) {
-    query = nil
+    searchField = nil
     searchResults = nil
     if tab == .practice { addPracticePages() }
     self.tab = tab
@@ -331,7 +333,7 @@ package struct Menu: Screen {
   }
 
   private mutating func find(_ text: String) {
-    query = text
+    if text != query { searchField = TextField(text) }
     let recorded = Section(title: MenuPage.Tab.recordings.rawValue, rows: recordings?.searchRows() ?? [])
     let passages = tab == .recordings ? nil : lookup.passages
     let search = MenuSearch(ownTerms: lookup.ownTerms, course: passages?.search())
@@ -360,9 +362,8 @@ package struct Menu: Screen {
 
   private mutating func edit(_ query: String, with key: Key) {
     if key == .backspace, query.isEmpty { return endSearch() }
-    var field = TextField(query)
-    field.handle(key)
-    if field.text != query { find(field.text) }
+    searchField?.handle(key)
+    if let text = searchField?.text, text != query { find(text) }
   }
 
   /// Restores the full list and keeps the selection. A term or a passage gives way to its lesson.

@@ -36,6 +36,7 @@ package struct MenuPane: Pane {
       view.pages.draw(on: &canvas, in: regions.pages, selectedStyle: Style(attributes: .bold), theme: theme)
       StatusBar(text: view.status, theme: theme).draw(on: &canvas, in: regions.status)
       defer { theme.applyASCIIFallback(&canvas, in: rect) }
+      defer { view.pages.placeCursor(on: &canvas, in: regions.pages) }
       if let passages { return passages.draw(on: &canvas, in: regions.content) }
       MenuList(view: view, theme: theme).draw(on: &canvas, in: regions.list)
       canvas.fill(regions.rule, with: Cell(regions.rule.height > 1 ? "│" : "─", theme.style(.faint)))

@@ -1,3 +1,4 @@
+import Panels
 import Stage
 import TUI
 
@@ -5,6 +6,9 @@ import TUI
 struct MenuTabs: Equatable, Sendable {
   var titles: [String] = []
   var selectedIndex: Int?
+  /// The cursor's column, if the only title is a search that's being edited in the middle. Otherwise the
+  /// cursor stays on the selected row, for screen readers.
+  var cursor: Int?
 
   var width: Int { labels.map(\.columns).reduce(0, +) }
   private var labels: [String] { titles.map { " \($0) " } }
@@ -20,6 +24,12 @@ struct MenuTabs: Equatable, Sendable {
     }
   }
 
+  func placeCursor(on canvas: inout Canvas, in rect: Rect) {
+    if let cursor, cursor < rect.width, !rect.isEmpty {
+      canvas.moveCursor(to: Point(rect.x + cursor, rect.y))
+    }
+  }
+
   private func layout(in rect: Rect) -> [(index: Int, area: Rect)] {
     let widths = labels.map(\.columns)
     let selected = selectedIndex ?? 0
@@ -30,5 +40,14 @@ struct MenuTabs: Equatable, Sendable {
       rest = remainder
       return (index, area)
     }
+  }
+}
+
+extension MenuTabs {
+  init(searching field: TextField) {
+    let label = "Search: "
+    let cursor = " \(label)\(field.text.prefix(field.cursor))".columns
+    self.init(
+      titles: [label + field.text], selectedIndex: 0, cursor: field.cursor < field.text.count ? cursor : nil)
   }
 }

@@ -20,6 +20,8 @@ indirect enum Overlay: Sendable {
   /// Whether the overlay is drawn on top of the panels. The others use the action bar.
   var isDialog: Bool { if case .moveMenu = self { false } else { partitionEditor == nil } }
 
+  var prompt: Prompt? { if case .prompt(let prompt) = self { prompt } else { nil } }
+
   var partitionEditor: PartitionEditor? {
     get { if case .partitionEditor(let editor) = self { editor } else { nil } }
     set { if let newValue { self = .partitionEditor(newValue) } }

@@ -439,7 +439,8 @@ extension PlayScreen: BackgroundScreen {
   package var hasPendingWork: Bool {
     hasLongTask || isLoadingPanels || activePreload != nil || LinearizabilityCheck.isDue(in: self)
   }
-  package var isEditingText: Bool { if case .prompt? = overlay { true } else { false } }
+  package var isEditingText: Bool { overlay?.prompt != nil }
+  package var hasTypedText: Bool { overlay?.prompt?.text.isEmpty == false }
   package var menuItem: Menu.Item? { lesson.map { Menu.Item($0.lesson) } }
 
   mutating func beginJob(_ progress: JobProgress) {

@@ -161,19 +161,34 @@ package struct EventLoop {
   ) -> Exit? {
     while !app.isBusy, !app.jobs.queuedKeys.isEmpty {
       let key = app.jobs.queuedKeys.removeFirst()
-      if let exit = apply(press(key, in: &app), to: &terminal) { return exit }
+      if case .alt(let word) = key, !app.screens.hasTypedText {
+        app.jobs.queuedKeys.insert(contentsOf: [.escape, word.key], at: 0)
+      } else if let exit = apply(press(key, in: &app), to: &terminal) {
+        return exit
+      }
     }
     var next = first
-    while let key = next {
+    while var key = next {
+      next = key == .escape && mayBeTyping(in: app) ? terminal.nextKey(within: .zero) : nil
+      if let word = WordKey.allCases.first(where: { $0.key == next }) {
+        key = .alt(word)
+        next = nil
+      }
       app.resize(to: terminal.size)
       switch key {
       case .terminated(let signal): return .signal(signal)
       case .resize: redrawEverything(&app)
       default: if let exit = apply(press(key, in: &app), to: &terminal) { return exit }
       }
-      next = terminal.nextKey(within: .zero)
+      next = next ?? terminal.nextKey(within: .zero)
     }
     return nil
+  }
+
+  /// Returns whether Esc and a key that arrive together could be Alt and that key. While earlier keys are
+  /// still being handled, it's too soon to tell, so the pair is queued, and split later if need be.
+  private func mayBeTyping(in app: App) -> Bool {
+    app.screens.hasTypedText || app.isBusy && (app.screens.isEditingText || !app.jobs.queuedKeys.isEmpty)
   }
 
   private mutating func press(_ key: Key, in app: inout App) -> LoopStep {

@@ -30,6 +30,8 @@ package protocol Screen: Sendable {
   var hasPendingWork: Bool { get }
   /// Whether typed letters are entered as text instead of acting as shortcuts.
   var isEditingText: Bool { get }
+  /// Whether the field that's being edited has text in it, and so keeps the keys that could have other uses.
+  var hasTypedText: Bool { get }
   /// The row to select on returning to the menu.
   var menuItem: Menu.Item? { get }
 
@@ -71,6 +73,7 @@ extension Screen {
   package var isLive: Bool { false }
   package var hasPendingWork: Bool { false }
   package var isEditingText: Bool { false }
+  package var hasTypedText: Bool { isEditingText }
   package var menuItem: Menu.Item? { nil }
 
   /// The keymap without its actions, for code that works with any screen.

@@ -46,6 +46,17 @@ struct ScreenStack {
   var hasPendingWork: Bool { top.hasPendingWork || isAwaitingPassages }
   var isEditingText: Bool { hasDialog || top.isEditingText }
 
+  /// Whether keys go to a field that has text in it.
+  var hasTypedText: Bool {
+    guard question == nil else { return false }
+    return switch dialog {
+    case nil: top.hasTypedText
+    case .palette(let prompt): !prompt.text.isEmpty
+    case .export(let export): export.focus == .file && !export.fileName.text.isEmpty
+    case .confirmation, .passage: false
+    }
+  }
+
   /// Whether a test is under way, either on the screen or under the run that it has set.
   var isInTest: Bool {
     screens.contains { screen in

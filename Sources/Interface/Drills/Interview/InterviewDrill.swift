@@ -223,7 +223,7 @@ struct InterviewDrill: Drill {
     switch key {
     // Until a number has been started, letters are still shortcuts.
     case .character where !isEditingText && key.digit == nil && key != .character("."): return false
-    case .character, .paste, .backspace, .control("u"), .control("w"):
+    case .character, .paste, .backspace, .alt, .control("u"), .control("w"):
       var field = TextField(focus.typed)
       field.handle(key)
       focus.typed = field.text

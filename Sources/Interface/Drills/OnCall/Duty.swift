@@ -265,8 +265,10 @@ struct Duty: Sendable {
 
   var keymap: Keymap<Console.Order> {
     guard !isCatchingUp else { return Keymap(footer: []) }
-    if console.searchField != nil {
-      return Keymap(footer: Offer.input([("enter", "done"), ("esc", "cancel")]))
+    if let field = console.searchField {
+      var keymap = Keymap(footer: Offer.input([("enter", "done"), ("esc", "cancel")]))
+      keymap.offersHelp = field.text.isEmpty
+      return keymap
     }
     let isSearch = !console.browser.query.isEmpty && console.openGroup == nil
     let arrows = ("up down", console.tab.selects && !isSearch ? "select" : "scroll")

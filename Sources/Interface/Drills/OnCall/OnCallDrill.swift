@@ -140,6 +140,7 @@ struct OnCallDrill: Drill {
   }
 
   var isEditingText: Bool { duty.console.searchField != nil }
+  var hasTypedText: Bool { duty.console.searchField?.text.isEmpty == false }
 
   var pageID: AnyHashable? { debrief?.isDiagnosed == false ? debrief?.form.answers.count : nil }
 
