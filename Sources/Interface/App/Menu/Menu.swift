@@ -270,7 +270,9 @@ package struct Menu: Screen {
     lookup = previous.lookup
     open(previous.tab)
     guard let question = previous.query, previous.selectedItem?.passage != nil else { return reveal(item) }
-    // The learner left to read a passage, so restore the search results.
+    // The learner left to read a passage, so restore the search results, and the row under them.
+    let origin = previous.pages[previous.pageIndex(of: tab)]
+    reveal(origin.rows[ifPresent: origin.selectedIndex]?.item)
     find(question)
     select(page.index(of: previous.selectedItem) ?? 0)
   }
@@ -366,13 +368,10 @@ package struct Menu: Screen {
     if let text = searchField?.text, text != query { find(text) }
   }
 
-  /// Restores the full list and keeps the selection. A term or a passage gives way to its lesson.
+  /// Returns to where the search began. A recording stays selected, so that it can be renamed or deleted.
   private mutating func endSearch() {
-    var item = selectedItem
-    if case .glossaryTerm(_, let lesson) = item { item = .lesson(id: lesson) }
-    if let lesson = item?.passage?.lesson { item = .lesson(id: lesson) }
+    if tab == .recordings, case .recording(let source) = selectedItem { recordings?.select(source) }
     open(tab)
-    reveal(item)
   }
 
   // MARK: Recaps

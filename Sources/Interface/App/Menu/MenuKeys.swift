@@ -53,7 +53,7 @@ struct MenuKeys {
     if menu.page.collapsesSections { footer.append(nextChapter) }
     let jumps = [
       nextChapter, Binding("pgup", "previous chapter", .select(index: starts.last { $0 < index } ?? 0)),
-      Binding("home", "first", .select(index: 0)), Binding("end", "last", .select(index: last)),
+      Binding("home g", "first", .select(index: 0)), Binding("end G", "last", .select(index: last)),
     ]
     return Keymap(footer: footer + [quit], others: unlisted + jumps + (menu.tab.hasOffers ? [dismiss] : []))
   }
@@ -79,10 +79,11 @@ struct MenuKeys {
   private var arrows: [Binding] {
     let index = menu.selectedIndex
     let count = menu.openRecordings?.entries.count ?? menu.rows.count
+    let (up, down) = menu.isEditingText ? ("up", "down") : ("up k", "down j")
     return [
-      Binding("up", "choose", .select(index: index - 1)).disabled(
+      Binding(up, "choose", .select(index: index - 1)).disabled(
         index > 0 ? nil : "This is the top of the list."),
-      Binding("down", "choose", .select(index: index + 1)).disabled(
+      Binding(down, "choose", .select(index: index + 1)).disabled(
         index + 1 < count ? nil : "This is the end of the list."),
     ]
   }

@@ -103,8 +103,8 @@ struct RecordingsList: Sendable {
     switch key {
     case .pageUp: select(selectedIndex - Self.pageStep)
     case .pageDown: select(selectedIndex + Self.pageStep)
-    case .home: select(0)
-    case .end:
+    case .home, .character("g"): select(0)
+    case .end, .character("G"):
       read(count: .max)
       select(entries.count - 1)
     default: return nil

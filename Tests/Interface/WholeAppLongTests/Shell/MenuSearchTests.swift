@@ -90,13 +90,14 @@ import Testing
     app.ask("/Fenced prim")
     #expect(app.menu.rows.prefix(2).map(\.item) == [.lesson(id: "c"), .lesson(id: "b")])
     #expect(app.menu.view.sections.map(\.title) == ["In the title", "In the topics", CourseSearch.heading])
-    try app.press(keys: "esc")
+    try app.press(keys: "esc down")
+    let origin = app.menu.selectedItem
     app.ask("/is the old primary fenced off")
-    let lesson = try #require(app.menu.selectedItem?.passage?.lesson)
+    try #require(app.menu.selectedItem?.passage?.lesson != nil)
     try app.press(keys: "enter")
     #expect(app.screenText.contains("Some filler") && app.screenText.contains("is fenced off"))
     try app.press(keys: "esc esc")
-    #expect(app.menu.selectedItem == .lesson(id: lesson) && course.progress.isEmpty)
+    #expect(app.menu.selectedItem == origin && course.progress.isEmpty)
     app.ask("/zebra")
     #expect(app.menu.rows.isEmpty, "hints and solutions aren't part of the recap")
   }
@@ -107,12 +108,16 @@ import Testing
     #expect(rows.contains { $0.item.passage?.place == .term(entry.term, lesson: entry.lesson) })
   }
 
-  @Test func `Esc restores the full list and keeps the search result selected`() {
-    var menu = Self.menu(finding: "TrueTime")
-    let searchResult = menu.rows[menu.selectedIndex].item
-    _ = menu.update(.escape, on: Size(80, 24))
-    #expect(menu.query == nil && menu.rows.count > 20 && menu.rows[menu.selectedIndex].item == searchResult)
-    menu = Self.menu(finding: "zebra")
+  @Test func `Esc returns to the row where the search began`() throws {
+    var app = AppFlowTests.Home().app()
+    try app.press(keys: "down down")
+    let view = app.menu.view
+    try app.press(keys: "/ paste-TrueTime esc")
+    #expect(app.menu.query == nil && app.menu.view == view)
+  }
+
+  @Test func `a search that finds nothing says so`() {
+    let menu = Self.menu(finding: "zebra")
     #expect(menu.rows.isEmpty && menu.status.contains("zebra"))
   }
 

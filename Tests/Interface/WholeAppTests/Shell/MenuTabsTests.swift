@@ -69,13 +69,26 @@ import Testing
     #expect(app.menu.rows.count == app.library.systems.all.count)
   }
 
-  @Test func `a search covers the other tabs, and ends on the one with its result`() throws {
+  @Test func `a search covers the other tabs, and Esc returns to the one where it began`() throws {
     let home = Home()
     var app = home.app()
     for scalar in "/lww-register".unicodeScalars { _ = app.update(.character(scalar)) }
     let index = try #require(app.menu.page.index(of: .system("lww-register")))
-    try app.press(keys: String(repeating: "down ", count: index) + "esc")
-    #expect(app.menu.tab == .freePlay && app.menu.selectedItem == .system("lww-register"))
+    try app.press(keys: String(repeating: "down ", count: index))
+    #expect(app.menu.selectedItem == .system("lww-register"))
+    try app.press(keys: "esc")
+    #expect(app.menu.view == home.app().menu.view)
+  }
+
+  @Test func `a pager's keys move through the list, and are typed in a search`() throws {
+    let course = try QuizCourse()
+    var app = course.app()
+    for (keys, index) in [("G", app.menu.rows.count - 1), ("g", 0), ("j j k", 1)] {
+      try app.press(keys: keys)
+      #expect(app.menu.selectedIndex == index, "\(keys)")
+    }
+    try app.press(keys: "/ j k g left ? alt-b G")
+    #expect(app.menu.query == "Gjk?g")
   }
 
   @Test func `the advice about prerequisites reflects the learner's progress`() throws {
