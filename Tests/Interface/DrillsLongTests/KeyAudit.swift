@@ -79,7 +79,7 @@ struct KeyAudit {
     let binding = app.screens.hasDialog ? nil : app.screen.keys[key]
     if result.didQuit { return binding?.label == "quit" ? nil : "quits" }
     var new = result.app
-    if new.screen.status == Refusal.message(forUnbound: key) { return "isn't bound" }
+    if new.screen.status == Refusal.message(forUnbound: key, in: app.screen.keys) { return "isn't bound" }
     guard result.frame != frame else {
       // The reason may be on the screen already, from the key that led here.
       if binding?.refusal != nil, explains(result) { return nil }

@@ -83,7 +83,7 @@ indirect enum CommandOutcome: Sendable {
       return StatusLine(text: text, hint: "Press Space to go on.")
     case .invalid(let text), .alert(let text): return StatusLine(text: text)
     case .refused(let refusal, let command): return StatusLine(text: refusal.message(for: command))
-    case .unavailable(let refusal, let key): return StatusLine(text: refusal.message(forKey: key))
+    case .unavailable(let refusal, let key): return StatusLine(text: refusal.message(forKey: key, in: play))
     case .turn(let turn): return StatusLine(text: turn.sentence)
     case .describeCurrentEvent: return StatusLine(text: play.playhead.lastEvent)
     case .seekFinished: return StatusLine(text: play.playhead.seekMessage)

@@ -54,25 +54,30 @@ enum Refusal: Equatable, Sendable {
   }
 
   /// Returns what to say about a key that has no binding.
-  static func message(forUnbound key: Key) -> String {
+  static func message(forUnbound key: Key, in keymap: Keymap<some Sendable>) -> String {
     if case .paste = key { return "You can't paste here." }
     let name = key.description.count > 1 ? key.description.capitalizedFirst : key.description
-    return "\(name) does nothing here. \(capsLockAdvice(for: key) ?? "Press ? to see what you can do.")"
+    let advice = capsLockAdvice(for: key, in: keymap) ?? "Press ? to see what you can do."
+    return "\(name) does nothing here. \(advice)"
   }
 
   /// Returns the response to a key, or to a choice that has none.
-  func message(forKey key: Key?) -> String {
+  func message(forKey key: Key?, in play: PlayScreen) -> String {
     let name = key?.description ?? "That"
     // With Caps Lock on, the usual advice to press q would lead nowhere.
-    guard let advice = key.flatMap(Self.capsLockAdvice), self == .needsLesson || self == .needsFreePlay else {
+    guard self == .needsLesson || self == .needsFreePlay, let key,
+      let advice = Self.capsLockAdvice(for: key, in: play.keymap)
+    else {
       return "\(name) \(reason)."
     }
     return "\(name) only works in \(self == .needsLesson ? "a lesson" : "free play"). \(advice)"
   }
 
   /// We name the small letter instead of acting on it, since it may be a move that nobody asked for.
-  private static func capsLockAdvice(for key: Key) -> String? {
-    guard case .character(let letter) = key, ("A"..."Z").contains(letter) else { return nil }
-    return "If you meant \(String(letter).lowercased()), check Caps Lock."
+  private static func capsLockAdvice(for key: Key, in keymap: Keymap<some Sendable>) -> String? {
+    guard case .character(let letter) = key, ("A"..."Z").contains(letter),
+      let small = Key(String(letter).lowercased()), let binding = keymap[small], binding.refusal == nil
+    else { return nil }
+    return "If you meant \(small), check Caps Lock."
   }
 }

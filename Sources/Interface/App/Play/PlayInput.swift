@@ -51,7 +51,8 @@ extension PlayScreen {
     let keys = RunKeys(self)
     guard let binding = keys.keymap[key] else {
       if let detour = DetourCommand(for: key, in: self) { return perform(detour) }
-      show(.invalid(MoveBindings(self, keys: keys).explanation(of: key) ?? Refusal.message(forUnbound: key)))
+      let explanation = MoveBindings(self, keys: keys).explanation(of: key)
+      show(.invalid(explanation ?? Refusal.message(forUnbound: key, in: keys.keymap)))
       return []
     }
     if let refusal = binding.refusal {

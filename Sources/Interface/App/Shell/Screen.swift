@@ -90,7 +90,7 @@ extension Screen {
     case .request(let request): return [request]
     case .input, nil:
       let requests = handle(key, on: size)
-      if requests == nil, !key.isMouse { status = Refusal.message(forUnbound: key) }
+      if requests == nil, !key.isMouse { status = Refusal.message(forUnbound: key, in: keymap) }
       return requests ?? []
     }
   }
