@@ -38,6 +38,15 @@ package enum CommandTable {
     return Dictionary(uniqueKeysWithValues: types.map { ($0.name, $0) })
   }()
 
+  /// Returns the command that a line would mean in vim or a shell, or else the line itself.
+  static func resolvingAlias(_ line: String) -> String {
+    switch line.lowercased() {
+    case "q", "q!", "qa", "qa!", "wq", "wq!", "x", "exit": QuitCommand.name
+    case "h": HelpCommand.name
+    default: line
+    }
+  }
+
   /// Returns the bindings that have a key while a panel has focus. The panel's own come first.
   static func keyedBindings(in panel: PanelID?) -> [RunBinding] {
     panelKeys.filter { $0.panel == panel } + globalKeys

@@ -14,7 +14,7 @@ package enum CoreKeys {
     ("H G", "get a hint, or give up on a lesson's goal and skip it"),
     ("X", "export"),
     ("/", "search"),
-    ("? :", "list what you can do, type a command, or look up a term"),
+    ("? : f1", "list what you can do, type a command, or look up a term"),
     ("q", "leave this screen"),
   ]
 }

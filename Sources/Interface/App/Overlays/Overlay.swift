@@ -53,6 +53,13 @@ indirect enum Overlay: Sendable {
     case .prompt(var prompt):
       defer { self = .prompt(prompt) }
       return prompt.handle(key, in: play)
+    case _ where key.opensPalette && !play.hasLongTask:
+      var underneath = play
+      underneath.overlay = nil
+      var prompt = Prompt(in: underneath)
+      prompt.covered = self
+      self = .prompt(prompt)
+      return []
     case .picker(var picker):
       defer { self = .picker(picker) }
       return picker.handle(key)

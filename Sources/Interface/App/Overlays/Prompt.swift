@@ -27,6 +27,8 @@ struct Prompt: Sendable {
   private(set) var definedTerms: [Glossary.Entry] = []
   /// Whether the text should find passages, but the course is still being indexed.
   private(set) var isAwaitingPassages = false
+  /// The menu or the dialog that it was opened over, which comes back if it's canceled.
+  var covered: Overlay?
 
   private static let questionWords: Set<Substring> = [
     "are", "can", "do", "does", "how", "is", "should", "what", "what's", "when", "where", "which", "who",
@@ -58,7 +60,7 @@ struct Prompt: Sendable {
   }
 
   var text: String { palette.field.text }
-  private var line: String { text.split(separator: " ").joined(separator: " ") }
+  private var line: String { CommandTable.resolvingAlias(text.split(separator: " ").joined(separator: " ")) }
 
   /// Returns the part of the screen that's above the footer.
   static func area(in size: Size) -> Rect { Rect(size).inset(bottom: 1) }
@@ -91,10 +93,10 @@ struct Prompt: Sendable {
     default:
       let oldText = text
       switch palette.handle(key, in: Self.area(in: context.size)) {
-      case .canceled: return [.close, .discardPastedLines]
+      case .canceled: return [covered.map { .show(.present($0)) } ?? .close, .discardPastedLines]
       case .chosen(.run(let command)): return [.close, .run(command)]
       case .chosen(.press(let binding)): return [.close, .press(binding)]
-      case .chosen(.submit(let line)): return submit(line, in: context)
+      case .chosen(.submit(let line)): return submit(CommandTable.resolvingAlias(line), in: context)
       case .chosen(.type(let text)): replaceField(with: TextField(text), in: context)
       case nil: if text != oldText { textDidChange(in: context) }
       }
@@ -104,6 +106,11 @@ struct Prompt: Sendable {
 
   /// Runs a line if it parses. Otherwise the palette stays open and points at the error.
   private mutating func submit(_ line: String, in context: some PromptContext) -> [OverlayIntent] {
+    // The palette is the help, so it only has to list everything, or look up the topic.
+    if line.prefix(while: { $0 != " " }) == HelpCommand.name {
+      replaceField(with: TextField(HelpCommand.freeText(in: line) ?? ""), in: context)
+      return []
+    }
     do {
       return [.close, .addToHistory(line), .run(try context.parse(typed: line))]
     } catch {

@@ -12,7 +12,7 @@ enum PlainCommand: String, CaseIterable, Sendable {
   /// Finds the command that takes the place of one of the screen's keys.
   init?(key: String) {
     switch key {
-    case "?", ":": self = .help
+    case "?", ":", "f1": self = .help
     case "W": self = .why
     default: return nil
     }

@@ -48,7 +48,8 @@ package struct PlainMode {
   }
 
   /// Handles a line of input, and returns the lines to print.
-  package mutating func respond(to line: String) -> [String] {
+  package mutating func respond(to typed: String) -> [String] {
+    let line = Self.resolvingHabit(typed)
     guard isHosted else { return respondOnScreen(to: line) }
     let text = echo(line.split(whereSeparator: \.isWhitespace).joined(separator: " "))
     if let question = app.screens.question {
@@ -68,6 +69,14 @@ package struct PlainMode {
     if let run = run.take() { app = run.app }
     app.showMenu(status: nil)
     return output + proceed(after: .proceed)
+  }
+
+  /// Turns `exit`, `:q`, `:help` and the like into the words that every screen takes.
+  private static func resolvingHabit(_ line: String) -> String {
+    let word = Transcript.normalize(line)
+    // Here, a single letter is a key, and `q` goes back one screen at a time.
+    let command = word.count == 1 ? word : CommandTable.resolvingAlias(word)
+    return ["q", QuitCommand.name, HelpCommand.name].contains(command) ? command : line
   }
 
   private mutating func proceed(after step: LoopStep) -> [String] {

@@ -23,7 +23,7 @@ struct ScreenCommands: PromptContext {
   var shownRun: PlayScreen? { (screen as? any CommandScreen)?.shownRun }
 
   var commandNames: [String] {
-    shownRun?.commandNames ?? [PreferenceCommand.name]
+    shownRun?.commandNames ?? [PreferenceCommand.name, HelpCommand.name, QuitCommand.name]
       + (screen is any CommandScreen ? CommandTable.names : [])
   }
 
@@ -48,7 +48,8 @@ struct ScreenCommands: PromptContext {
   }
 
   func refusal(of command: any UserCommand) -> Refusal? {
-    if command is PreferenceCommand || command is QuitCommand || command is OpenPassageCommand { return nil }
+    if command is HelpCommand || command is QuitCommand { return nil }
+    if command is PreferenceCommand || command is OpenPassageCommand { return nil }
     guard let screen = screen as? any CommandScreen else { return .other("only works in a run") }
     return screen.refusal(of: command)
   }

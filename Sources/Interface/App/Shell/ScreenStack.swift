@@ -16,6 +16,8 @@ struct ScreenStack {
 
   private var screens: [any Screen]
   private var dialog: Dialog?
+  /// The dialog that the palette was opened over, which Esc brings back.
+  private var coveredDialog: Dialog?
   /// It covers any dialog, which is still there afterward.
   private(set) var question: AppQuestion?
   private var promptHistory = PromptHistory()
@@ -168,15 +170,28 @@ struct ScreenStack {
 
   /// Gives a key to the dialog, or opens one for it. Returns what the top screen should get, if anything.
   mutating func intercept(_ key: Key, on size: Size) -> ScreenInput? {
+    if palette == nil {
+      let isTyped = hasTypedText && key != .f(1)
+      coveredDialog = key.opensPalette && !isTyped ? dialog.take() : nil
+    } else if key == .escape, let covered = coveredDialog.take() {
+      dialog = covered
+      // A run has to close its own palette.
+      return top.drawsOwnKeys ? .key(key) : nil
+    }
     if let dialog { return update(dialog, with: key, on: size) }
     guard !top.drawsOwnKeys else { return .key(key) }
     let keymap = top.keys
     if let binding = keymap[key] { return activate(binding) == nil ? nil : .key(key) }
-    guard keymap.offersHelp,
-      key == .character("?") || !top.isEditingText && [.character(":"), .character("/")].contains(key)
-    else { return .key(key) }
+    let opensPalette = key.opensPalette || key == .character("/") && !top.isEditingText
+    guard key == .f(1) || keymap.offersHelp && opensPalette else { return .key(key) }
     openPalette("", on: size)
     return nil
+  }
+
+  /// The palette, if it's open, whether as a dialog or as a run's own.
+  private var palette: Prompt? {
+    if case .palette(let prompt) = dialog { return prompt }
+    return top.isEditingText ? (top as? PlayScreen)?.overlay?.prompt : nil
   }
 
   mutating func openPalette(_ text: String, on size: Size) {
@@ -244,11 +259,7 @@ struct ScreenStack {
   // MARK: Passages
 
   /// Whether the palette is waiting for the course to be indexed.
-  private var isAwaitingPassages: Bool {
-    if case .palette(let prompt) = dialog { return prompt.isAwaitingPassages }
-    guard top.isEditingText, case .prompt(let prompt) = (top as? PlayScreen)?.overlay else { return false }
-    return prompt.isAwaitingPassages
-  }
+  private var isAwaitingPassages: Bool { palette?.isAwaitingPassages == true }
 
   /// Waits briefly for the index, and lists the passages in the palette if it's ready.
   mutating func collectPassages() {

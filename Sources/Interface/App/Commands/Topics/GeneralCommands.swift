@@ -1,6 +1,7 @@
 import Engine
 import Lessons
 import Stage
+import TUI
 
 extension CommandTopic {
   /// The palette, preferences, and quitting.
@@ -20,12 +21,18 @@ struct OpenPromptCommand: UserCommand {
 /// Opens the palette.
 struct HelpCommand: SimpleCommand {
   static let name = "help"
+  static let keys = "? : f1"
   static let bindings = [
-    RunBinding("? :", "list what you can do", HelpCommand())
+    RunBinding(keys, "list what you can do", HelpCommand())
   ]
   var traits: CommandTraits { [.worksWhileComparing, .onlyLooks] }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? { .present(.prompt(Prompt(in: play))) }
+}
+
+extension Key {
+  /// Whether it opens the palette, unless a text field takes it.
+  var opensPalette: Bool { Key.list(HelpCommand.keys).contains(self) }
 }
 
 /// Backs out of one thing, such as a comparison, a panel shown in place of the cluster, a node's view or
