@@ -18,6 +18,7 @@ struct CommandParser {
   }
 
   private var commandText: CommandText
+  private let targets: FaultTargets
   private let selection: Selection?
   private let isManualScheduling: Bool
   private let startsClock: Bool
@@ -28,6 +29,8 @@ struct CommandParser {
     commandText = play.commandText
     // A node's view mustn't give away who really leads.
     if play.controller.audience == .everyone { commandText.roles = RoleLookup(in: play.world) }
+    targets = FaultTargets(
+      commandText: commandText, world: play.controller.audience == .everyone ? play.world : nil)
     selection = play.selection
     isManualScheduling = play.world.isManualScheduling
   }
@@ -45,7 +48,7 @@ struct CommandParser {
     }
     let line = insertingSelection(into: line)
     guard isManualScheduling, line.hasPrefix("deliver ") else {
-      return SubmitCommand(try commandText.parse(line), startsClock: startsClock)
+      return SubmitCommand(all: try targets.parse(line), startsClock: startsClock)
     }
     // One line can match several messages, and then it delivers all of them.
     let messages = try commandText.parseAll(line).compactMap { command in

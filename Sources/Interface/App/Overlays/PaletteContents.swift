@@ -18,9 +18,9 @@ struct PaletteContents {
 
   /// Returns why the mode or the puzzle rules out a command, or nil if neither does.
   func refusal(of command: any UserCommand) -> Refusal? {
-    play.controller.refusal(traits: command.traits)
-      ?? (command as? SubmitCommand).flatMap { play.controller.legalMoves.refusal(of: $0.command) }.map(
-        Refusal.move)
+    let moves = (command as? SubmitCommand)?.commands ?? []
+    return play.controller.refusal(traits: command.traits)
+      ?? moves.compactMap { play.controller.legalMoves.refusal(of: $0) }.first.map(Refusal.move)
   }
 
   // MARK: Moves

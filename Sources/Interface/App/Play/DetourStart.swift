@@ -38,7 +38,9 @@ struct DetourStart {
 
   /// Returns the node that the learner has named or selected, if any.
   private static func target(of move: DetourMove?, on page: PlayScreen) -> NodeID? {
-    if case .typed(.fault(let fault)) = move { return fault.endpoints.first }
+    if case .typed(let commands) = move, case .fault(let fault)? = commands.first {
+      return fault.endpoints.first
+    }
     return page.selectionState.isDefault ? nil : page.selection?.node
   }
 

@@ -17,6 +17,7 @@ package struct PlayScreen: Sendable {
   var overlay: Overlay?
   var search = PanelSearch()
   var promptHistory = PromptHistory()
+  var batches = MoveBatches()
   /// The request that the clock is running for, if the learner sent one while paused.
   var awaitedRequest: AwaitedRequest?
   /// For how much wall-clock time the clock has been running, if a request started it.

@@ -6,7 +6,7 @@ import TUI
 /// The move with which a learner leaves a lesson's page for free play.
 package enum DetourMove: Equatable, Sendable {
   case key(Key)
-  case typed(Command)
+  case typed([Command])
   /// `PlainRun` presses the key itself, since it has to read out any menu that opens.
   case plainKey(Key)
 
@@ -17,7 +17,7 @@ package enum DetourMove: Equatable, Sendable {
     let kind: Command.Kind? =
       switch self {
       case .key(let key), .plainKey(let key): MoveKey.faults.first { Key($0) == key }?.kinds.first
-      case .typed(let command): command.kind
+      case .typed(let commands): commands.first?.kind
       }
     return kind.map { $0.isRepair || $0.actsOnMessages } == true
   }
@@ -29,7 +29,7 @@ extension PlayScreen {
     let requests: [Request]
     switch move {
     case .key(let key): requests = update(key)
-    case .typed(let command): requests = perform(SubmitCommand(command, startsClock: true))
+    case .typed(let commands): requests = perform(SubmitCommand(all: commands, startsClock: true))
     case .plainKey, nil:
       let notice = lesson?.isLooking == true ? resumeNotice : controller.source.rewindNotice
       status = notice.map { "\($0) Press q to go back." } ?? "Press q to go back to where you were."
@@ -62,13 +62,14 @@ struct DetourCommand: SimpleCommand {
     move = play.hasScreen ? .key(key) : .plainKey(key)
   }
 
-  /// Fails unless the command is a fault, on a lesson's page of explanation.
-  init?(for command: Command, in play: PlayScreen) {
-    guard case .fault = command, play.lesson?.isTextPage == true, !play.takesMoves, play.authoring == nil
+  /// Fails unless the commands are faults, on a lesson's page of explanation.
+  init?(for commands: [Command], in play: PlayScreen) {
+    guard case .fault? = commands.first, play.lesson?.isTextPage == true, !play.takesMoves,
+      play.authoring == nil
     else {
       return nil
     }
-    move = .typed(command)
+    move = .typed(commands)
   }
 
   @Sendable static func refusal(in play: PlayScreen) -> Refusal? {

@@ -8,19 +8,26 @@ extension CommandTopic {
 
 /// Applies a command to the simulation: a fault, a client's request or a setting.
 struct SubmitCommand: UserCommand {
-  let command: Command
+  /// There are several if a typed fault has several targets.
+  let commands: [Command]
   /// Whether a request runs the clock until it has its response, and a delivery until it has arrived.
   let startsClock: Bool
 
-  init(_ command: Command, startsClock: Bool = false) {
-    self.command = command
+  init(_ command: Command, startsClock: Bool = false) { self.init(all: [command], startsClock: startsClock) }
+
+  init(all commands: [Command], startsClock: Bool) {
+    precondition(!commands.isEmpty, "there has to be something to submit")
+    self.commands = commands
     self.startsClock = startsClock
   }
+
+  /// The first command. Any others are of the same kind.
+  var command: Command { commands[0] }
 
   func line(in play: PlayScreen) -> String? { play.commandText.print(command) }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    if startsClock, let detour = DetourCommand(for: command, in: play) { return .redirect(detour) }
+    if startsClock, let detour = DetourCommand(for: commands, in: play) { return .redirect(detour) }
     if command == .workload(isOn: true), play.isFreePlay, !play.session.scenario.hasWorkload {
       return .refused(.noWorkload, command: "set workload")
     }
@@ -32,7 +39,9 @@ struct SubmitCommand: UserCommand {
     let messages = startsClock ? play.world.inFlightMessages.map(\.name) : []
     let wasPlaying = play.controller.isPlaying
     let wasIdle = play.controller.ranOutOfEvents && play.session.isAtLatest && !play.isStepping
-    let outcome = play.controller.submit(command)
+    var batches = play.batches
+    let outcome = batches.submit(commands, to: &play.controller)
+    play.batches = batches
     // Without its traffic, free play often comes to rest. Nobody paused it, so it carries on once it can.
     if wasIdle, play.lesson == nil, play.hasScreen, play.session.scenario.hasWorkload,
       play.session.nextTime != nil

@@ -330,7 +330,8 @@ struct UndoCommand: SimpleCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard !play.isShowingSolution else { return play.leaveSolution() }
     defer { play.controller.didUndo() }
-    return play.controller.recover() ?? play.controller.undo()
+    let outcome = play.controller.recover() ?? play.controller.undo()
+    return play.batches.finishUndo(in: &play.controller) ?? outcome
   }
 }
 
@@ -350,7 +351,8 @@ struct UndoMoveCommand: SimpleCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard !play.isShowingSolution else { return play.leaveSolution() }
     defer { play.controller.didUndo() }
-    return play.controller.undo()
+    let outcome = play.controller.undo()
+    return play.batches.finishUndo(in: &play.controller) ?? outcome
   }
 }
 
@@ -362,5 +364,8 @@ struct RedoCommand: SimpleCommand {
       .refused { $0.session.branches.canRedo ? nil : .nothingToRedo }
   ]
 
-  func run(in play: inout PlayScreen) -> CommandOutcome? { play.controller.redo() }
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    defer { play.batches.finishRedo(in: &play.controller) }
+    return play.controller.redo()
+  }
 }
