@@ -46,7 +46,7 @@ struct OpeningCard: Sendable {
 
   func draw(on canvas: inout Canvas, in layout: ScreenLayout, theme: Theme) {
     let area = Self.area(in: layout)
-    for bar in [PanelID.latestLines, .status, .actions, .timeline] {
+    for bar in [PanelID.latestLines, .status, .actions, .timeline, .clocks, .clockKey] {
       if let rect = layout[bar] { canvas.fill(rect) }
     }
     let (heading, body) = area.split(top: 1)
@@ -61,7 +61,7 @@ struct OpeningCard: Sendable {
   /// Returns the space between the picture and the footer.
   private static func area(in layout: ScreenLayout) -> Rect {
     let screen = Rect(layout.size)
-    let top = layout[.latestLines].map { layout[.timeline] ?? $0 } ?? layout[.status] ?? screen
+    let top = layout.storyArea ?? layout[.status] ?? screen
     return Rect(x: 1, y: top.y, width: max(1, top.width - 2), height: max(1, screen.maxY - 1 - top.y))
   }
 

@@ -183,6 +183,7 @@ package struct PlayScreen: Sendable {
     context.otherPictures = controller.otherPictures.map(\.title)
     context.isReplay = controller.isReplay
     if controller.isReplay { context.isPredictionOpen = false }
+    context.clocks = ClockAccess(self).shown
     context.searchText = search.text
     context.storyTab = storyController.state
     context.status = overlay?.isDialog == true ? nil : visibleStatusLine.prefixed(with: statusWarning)

@@ -57,7 +57,7 @@ struct PlayView {
   }
 
   /// Redraws only the cluster diagram, and any space-time diagram next to it, on top of an earlier frame.
-  /// A picture may show the time, so the title keeps up with it.
+  /// A picture may show the time, so the title and the clocks keep up with it.
   func redrawDiagrams(on canvas: inout Canvas) {
     let layout = play.workspace.layout(for: canvas.size, in: context)
     guard layout[.diagram] != nil else { return }
@@ -65,7 +65,7 @@ struct PlayView {
       canvas.fill(title)
       canvas.removeButtons(in: title)
     }
-    for panel in [PanelID.title, .diagram, .spaceTime] {
+    for panel in [PanelID.title, .diagram, .spaceTime, .clocks] {
       if let rect = layout[panel] { draw(panel, on: &canvas, in: rect) }
     }
   }
@@ -80,6 +80,7 @@ struct PlayView {
         bar.stepKey = Key(ContentsCommand.key)
       }
       if let preload = play.activePreload { bar.notices.append(preparationNotice(preload.fraction)) }
+      if ClockAccess(play).isWaitingForRoom { bar.notices.append("No room for clocks") }
       bar.isSolved = play.controller.isSolved && !play.isAnimating
       bar.draw(on: &canvas, in: rect)
     case .status:
@@ -87,6 +88,9 @@ struct PlayView {
       StatusBar(isBesideStory ? line.besideStory : line, theme: theme).draw(on: &canvas, in: rect)
     case .liveSpaceTime: LiveSpaceTime(context, theme: theme).draw(on: &canvas, in: rect)
     case .latestLines: LatestLines(context, theme: theme).draw(on: &canvas, in: rect)
+    case .clocks, .clockKey:
+      ClockStrip(context.clocks ?? .off, of: play.selectableNodes, in: context, theme: theme)
+        .draw(on: &canvas, in: rect)
     case .actions, .tabs, .footer: break
     default: play.workspace.draw(panel, on: &canvas, in: rect, context, frame)
     }

@@ -12,6 +12,7 @@ struct ViewState: Sendable {
   private let audience: Audience
   private let focus: PanelID
   private let detail: PanelID?
+  private let clocks: ClockKind?
   private let selection: SelectionState
   private let size: Size
   private let speed: Speed?
@@ -24,6 +25,7 @@ struct ViewState: Sendable {
     audience = play.controller.audience
     focus = play.workspace.focus
     detail = play.workspace.detail
+    clocks = play.workspace.clocks.kind
     selection = play.selectionState
     size = play.size
     speed = play.controller.clock.chosenSpeed
@@ -37,6 +39,7 @@ struct ViewState: Sendable {
     if audience.node.map(play.roster.ids.contains) != false { play.controller.audience = audience }
     play.workspace.stage = stage
     play.workspace.detail = detail
+    play.workspace.clocks.own = clocks
     // Otherwise the keys stay where the new screen wants them, such as on a puzzle's settings.
     if ![.diagram, .lesson].contains(focus) { play.workspace.focus = focus }
     play.controller.clock.chosenSpeed = speed

@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import Panels
 import TUI
 
 /// Builds the player's keymap.
@@ -40,6 +41,7 @@ struct ReplayKeys {
       Binding("-", "slower", .changeSpeed(isFaster: false)), Binding("0", "start over", .startOver),
       Binding("l", player.isLooping ? "stop looping" : "loop", .setLooping(!player.isLooping)),
     ]
+    footer += readOnly?.bindings(ClockStrip.key, label: "clocks").filter { $0.refusal == nil } ?? []
     footer += (readOnly?.bindings("v", label: "node's view") ?? []) + [leave]
     let ends = [Binding("home", "start over", .startOver), Binding("end", "go to the end", .seek(.end))]
     let buttons =

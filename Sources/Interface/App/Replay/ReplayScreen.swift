@@ -36,6 +36,8 @@ package struct ReplayScreen: CommandScreen {
   private var matches: Picker?
   private var size = Size(80, 24)
   private var timestampKind: TimestampKind?
+  /// The clocks that the viewer chose, which carry over from one attempt to the next.
+  private var clocks: ClockKind?
 
   init(
     _ recording: LoadedRecording, from start: ReplayMoment = .start, settings: Settings = Settings(),
@@ -107,6 +109,7 @@ package struct ReplayScreen: CommandScreen {
 
   private mutating func load(with loader: AttemptLoader) {
     self.loader = loader
+    clocks = shownRun?.workspace.clocks.own ?? clocks
     hasStepped = false
     autoplay = nil
     failure = nil
@@ -156,6 +159,7 @@ package struct ReplayScreen: CommandScreen {
       failure = error
     }
     notices = isLooping ? nil : run?.testFailure.map { NoticeDialog([$0]) }
+    _ = autoplay?.look { [clocks] in $0.workspace.clocks.own = clocks }
     placeRun()
     if shownRun?.lesson?.layout.timestamps == nil { showTimestamps() }
   }
@@ -452,6 +456,7 @@ package struct ReplayScreen: CommandScreen {
     _ = autoplay?.look { [size] play in
       play.workspace.replayArea = layout.stage
       play.workspace.recordedStage = layout.recorded
+      play.workspace.replayHasClockRow = layout.hasClockRow
       play.size = size
     }
   }

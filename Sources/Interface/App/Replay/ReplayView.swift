@@ -20,6 +20,7 @@ package struct ReplayHeading: Sendable {
 ///     title     what's being replayed, and the clock
 ///     goal      what the learner was trying to do
 ///     stage     a row of tabs, then the picture and any panels beside it
+///     clocks    every node's, if they're on
 ///     timeline
 ///     story     what has happened so far
 ///     status
@@ -119,6 +120,21 @@ struct ReplayView: Pane {
     var hasTabs: Bool
     /// Set if the stage is arranged as it was recorded. The story may then be inside it.
     var recorded: RecordedStage?
+    var clocks: Rect?
+    /// Whether there's room for the clocks, even if they're off.
+    var hasClockRow = false
+
+    /// Gives the clocks a row of the story or, if that's beside the picture, part of the timeline's.
+    fileprivate mutating func placeClocks(leaving storyRows: Int) {
+      if story.x > stage.x {
+        clocks = timeline.split(left: story.x - stage.x).0
+        timeline = timeline.inset(left: story.x - stage.x)
+      } else if story.height > storyRows {
+        clocks = Rect(x: story.x, y: min(story.y, timeline.y), width: story.width, height: 1)
+        if timeline.y < story.y { timeline = timeline.lowered }
+        story = story.inset(top: 1)
+      }
+    }
 
     /// Moves the timeline from the last row to just above the story, if the story's position allows it.
     fileprivate mutating func raiseTimeline() {
@@ -136,7 +152,17 @@ struct ReplayView: Pane {
 
   func layout(in rect: Rect) -> Layout {
     var layout = layoutWithTimelineLast(in: rect)
-    if card == nil, showsStory { layout.raiseTimeline() }
+    // A card only puts the clocks off until it closes.
+    layout.hasClockRow = card != nil
+    guard card == nil, showsStory else { return layout }
+    layout.raiseTimeline()
+    guard let play = replayedRun?.play else { return layout }
+    // Clocks that nobody asked for stay out of exports, and leave the story its minimum.
+    let isChosen = play.workspace.clocks.kind != nil
+    layout.hasClockRow = layout.story.height > 1
+    if isChosen || isInteractive, let kind = ClockAccess(play).shown, kind != .off {
+      layout.placeClocks(leaving: isChosen ? 1 : Self.minStoryRows)
+    }
     return layout
   }
 
@@ -303,6 +329,12 @@ struct ReplayView: Pane {
     guard !isComparing else { return }
     if card == nil {
       canvas.withClip(to: story) { drawStory(of: replayed, on: &$0, in: story.inset(left: 1, right: 1)) }
+    }
+    if let row = layout.clocks, let play = replayedRun?.play {
+      var strip = ClockStrip(
+        ClockAccess(play).shown ?? .off, of: play.selectableNodes, in: play.context, theme: theme)
+      if !isInteractive { strip.showsKey = false }
+      strip.draw(on: &canvas, in: row)
     }
     if !layout.timeline.isEmpty { replayed.timeline(theme: theme).draw(on: &canvas, in: layout.timeline) }
     theme.applyASCIIFallback(&canvas, in: rect)

@@ -259,6 +259,7 @@ struct ReplayedRun: ReplayedAttempt {
   private mutating func showView() {
     play.refresh()
     guard let view = viewTrack.current else { return }
+    play.workspace.clocks.recorded = view.clocks.flatMap(ClockKind.init)
     if let node = view.inspectedNode.flatMap(play.roster.id(named:)) { play.selection = .node(node) }
     // An explanation is about the moment at which it was asked for, and then leaves the story open.
     let name =
@@ -305,6 +306,7 @@ struct ReplayedRun: ReplayedAttempt {
     if let panel = PanelID(named: opening.name) { play.putOnStage(StagedView(panel: panel)) }
     play.clearOutcome()
     play.workspace.recordedStage = nil
+    play.workspace.clocks.own = nil
     viewTrack = ViewTrack(views)
     viewTrack.move(to: now)
     showView()

@@ -53,7 +53,8 @@ struct NoteTaker {
     }
     var current = OpenedView(in: play)
     // Laying out the screen once more for every frame would slow playback down.
-    if play.isAnimating, wasAnimating, runLines.isEmpty, recorded?.looksLike(current) == true, pending == nil
+    if play.isAnimating, wasAnimating, runLines.isEmpty, recorded?.looksLike(current) == true, pending == nil,
+      recorded?.clocks == current.clocks
     {
       return []
     }
@@ -72,6 +73,7 @@ struct NoteTaker {
     pending = nil
     guard current.arrangement != nil,
       current.arrangement != previous.arrangement || current.inspectedNode != previous.inspectedNode
+        || current.clocks != previous.clocks
     else { return [] }
     recorded = current
     return [current.line]
@@ -124,6 +126,7 @@ extension OpenedView {
       node: play.controller.audience.node.map(play.roster.name),
       picture: play.controller.picture?.words ?? [],
       at: play.session.now)
+    clocks = play.workspace.clocks.kind?.rawValue
   }
 
   /// Creates the view that a run opens with, in the picture that it has now.

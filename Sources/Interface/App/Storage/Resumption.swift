@@ -1,6 +1,7 @@
 import Engine
 import Figures
 import Lessons
+import Panels
 import Sessions
 import Stories
 
@@ -114,6 +115,7 @@ extension PlayScreen {
       // While a task is open, Enter doesn't turn the page.
       status = self.lesson?.taskState == .done ? "Welcome back. Press Enter to continue." : "Welcome back."
     }
+    workspace.clocks.own = recording.view?.clocks.flatMap(ClockKind.init)
     guard let name = recording.viewedNode, let node = roster.id(named: name) else { return }
     controller.audience = .node(node)
     selection = .node(node)

@@ -51,6 +51,11 @@ package struct TitleBar: Pane {
     seed == 1 ? [] : ["seed \(seed)"]
   }
 
+  /// Returns a clock's reading, which is in seconds for the first ten minutes.
+  static func text(of time: Instant) -> String {
+    time.microseconds < 600_000_000 ? "\(timestampText(time)) s" : stopwatchText(time)
+  }
+
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     guard rect.width > 2, rect.height > 0 else { return }
     let (leading, trailing) = fittedSpans(width: rect.width - 2)
@@ -113,7 +118,7 @@ package struct TitleBar: Pane {
   private var clock: [Span] {
     let pauseSymbol = theme.glyphs == .ascii ? "||" : "▌▌"
     let playState = isPlaying ? "► Playing   " : "\(pauseSymbol) Paused   "
-    let time = now.microseconds < 600_000_000 ? "\(timestampText(now)) s" : stopwatchText(now)
+    let time = Self.text(of: now)
     let state = isLearnersTurn ? Span("Your move   ", theme.style(.accent)) : Span(playState)
     let states = isSolved ? [Span(" Solved! ", theme.winStyle), Span("   ")] : [state]
     return (showsPlayState ? states : []) + [Span(time, Style(attributes: .bold))]

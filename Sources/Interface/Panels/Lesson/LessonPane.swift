@@ -19,6 +19,16 @@ package struct LessonPane: Pane {
     init(_ rect: Rect) { self = if rect.x > 0 { .column } else if rect.height > 3 { .strip } else { .notes } }
   }
 
+  /// What would go out of sight if the page were shorter.
+  enum Loss {
+    /// At most its heading, its blank rows or an optional note.
+    case nothing
+    /// The end of its prose, which moves to another sheet.
+    case prose
+    /// Part of a goal, a question, a verdict or a pause's message.
+    case task
+  }
+
   package var view: LessonView
   /// The index of the visible sheet. It's clamped when drawing.
   package var sheet: Int
@@ -65,6 +75,19 @@ package struct LessonPane: Pane {
   /// Returns how many rows of an area the notes need.
   func noteRows(within size: Size) -> Int {
     packedText(width: size.width).requiredNotes(height: size.height).count
+  }
+
+  /// Returns what a page below the picture would lose by giving up one row.
+  func loss(ofRowFrom rect: Rect) -> Loss {
+    let rest = rect.inset(top: 1)
+    if Form(rect) == .notes, view.puzzleExtent == nil {
+      return noteRows(within: Size(rect.width, rect.height)) <= rest.height ? .nothing : .task
+    }
+    guard Form(rest) == .strip else { return .task }
+    if max(stripRows(width: rect.width), rowsWithNews(as: .strip, width: rect.width)) <= rest.height {
+      return .nothing
+    }
+    return view.puzzleExtent == nil && view.quiz == nil && !view.hasVerdict ? .prose : .task
   }
 
   /// Returns whether a puzzle's page has the rows for the hint that the learner has just asked for.

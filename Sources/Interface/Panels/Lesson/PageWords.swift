@@ -31,7 +31,7 @@ extension Workspace {
     return text.indices.dropFirst(earlierCount + offset).first.map { (text, $0) }
   }
 
-  private func lessonPane(in context: ViewContext) -> LessonPane? {
+  func lessonPane(in context: ViewContext) -> LessonPane? {
     PanelID.lesson.index.flatMap { panels[$0].lessonPane(in: context) }
   }
 }

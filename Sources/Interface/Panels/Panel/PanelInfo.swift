@@ -15,8 +15,11 @@ package struct PanelID: Hashable, Sendable {
   package static let tabs = PanelID("tabs")
   package static let latestLines = PanelID("latest lines")
   package static let liveSpaceTime = PanelID("live space-time")
+  package static let clocks = PanelID("clocks")
+  /// The key that shows the clocks, while they're off.
+  package static let clockKey = PanelID("clock key")
   package static let bars: [PanelID] = [
-    .title, .tabs, .latestLines, .liveSpaceTime, .actions, .status, .footer,
+    .title, .tabs, .latestLines, .liveSpaceTime, .clocks, .clockKey, .actions, .status, .footer,
   ]
 
   /// All panels and bars, in drawing order.
@@ -39,6 +42,9 @@ package struct PanelID: Hashable, Sendable {
     default: nil
     }
   }
+
+  /// Whether it's the picture or a view that shares its space, as opposed to text or controls.
+  var isOnStage: Bool { self == .liveSpaceTime || index != nil && self != .lesson && self != .timeline }
 
   /// The panel's position in `panelTypes`, or nil for a bar.
   var index: Int? { Self.indices[self] }

@@ -69,6 +69,9 @@ package struct ViewContext {
   /// Whether the learner has yet to answer a prediction, so that the stage mustn't comment on the run.
   package var isPredictionOpen: Bool
 
+  /// The clocks to show under the picture, or nil if not even their key is on offer.
+  package var clocks: ClockKind?
+
   package var searchText = ""
   package var storyTab = StoryTabState()
 

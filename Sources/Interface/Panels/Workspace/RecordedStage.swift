@@ -23,7 +23,7 @@ package struct RecordedStage: Equatable, Sendable {
       if place.name == Self.textName {
         text = rect
       } else if let panel = PanelID.allCases.first(where: { Self.name(of: $0) == place.name }),
-        Self.isOnStage(panel)
+        panel.isOnStage
       {
         panels[panel] = rect
       } else {
@@ -43,15 +43,13 @@ package struct RecordedStage: Equatable, Sendable {
   /// Returns what to record of a live screen, or nil if it shows only text.
   package static func arrangement(of layout: ScreenLayout) -> Arrangement? {
     var rects: [(name: String, rect: Rect)] = []
-    for (panel, rect) in layout.visiblePanels where isOnStage(panel) && rect != layout.settingsBar {
+    for (panel, rect) in layout.visiblePanels where panel.isOnStage && rect != layout.settingsBar {
       // A long status only covers the picture, which is still laid out for its whole height.
       let height = rect.height + (panel == .diagram ? layout.coveredDiagramRows : 0)
       rects.append((name(of: panel), Rect(x: rect.x, y: rect.y, width: rect.width, height: height)))
     }
     guard let top = rects.map(\.rect.y).min(), let bottom = rects.map(\.rect.maxY).max() else { return nil }
-    // The timeline is the story's heading.
-    let story = layout[.latestLines].map { $0.union(layout[.timeline] ?? $0) }
-    if let text = layout[.lesson] ?? story, (top..<bottom).contains(text.y),
+    if let text = layout[.lesson] ?? layout.storyArea, (top..<bottom).contains(text.y),
       rects.allSatisfy({ $0.rect.intersection(text).isEmpty })
     {
       rects.append((textName, text))
@@ -63,8 +61,4 @@ package struct RecordedStage: Equatable, Sendable {
   }
 
   private static func name(of panel: PanelID) -> String { panel.rawValue.replacing(" ", with: "-") }
-
-  private static func isOnStage(_ panel: PanelID) -> Bool {
-    ![.title, .tabs, .lesson, .latestLines, .status, .actions, .timeline, .footer].contains(panel)
-  }
 }

@@ -29,27 +29,6 @@ package struct ScreenLayout: Equatable, Sendable {
     var priority = Priority.normal
   }
 
-  /// What the layout has to know about the lesson's page.
-  struct LessonSpace {
-    /// Whether the learner is reading the page, as opposed to watching the diagram or acting on it.
-    var isReading = true
-
-    /// Whether the timeline has to stay, even if a long message could use its row.
-    var keepsTimeline = false
-
-    /// Returns whether the page fits in a strip of the given size.
-    var fits: (Size) -> Bool = { _ in true }
-
-    /// Returns how many of the available rows the page needs while the learner is watching.
-    var noteRows: (_ available: Int) -> Int = { _ in 0 }
-
-    /// Returns how many rows the whole page needs while the learner acts, including its heading.
-    var puzzleRows: () -> Int = { 0 }
-
-    /// Returns how many rows the page needs to add a loss or a new hint, or 0 if it has neither.
-    var rowsWithNews: (LessonPane.Form, _ width: Int) -> Int = { _, _ in 0 }
-  }
-
   /// Returns how many rows a puzzle's page can take, with its heading, without squeezing the diagram.
   static func maxPuzzleRows(on size: Size, above actions: ActionSpace) -> Int {
     // The title, the status line and the footer take one row each.
@@ -178,6 +157,23 @@ package struct ScreenLayout: Equatable, Sendable {
   /// The visible panels, in drawing order.
   package var visiblePanels: [(PanelID, Rect)] {
     PanelID.allCases.compactMap { panel in self[panel].map { (panel, $0) } }
+  }
+
+  /// The story's last lines, along with the timeline and the clocks that head them.
+  package var storyArea: Rect? {
+    self[.latestLines].map { lines in
+      [self[.timeline], self[.clocks]].compactMap(\.self).reduce(lines) { $0.union($1) }
+    }
+  }
+
+  /// Whether the action bar's buttons would fit in one row fewer.
+  var hasSpareActionRow: Bool { !isMenuOpen && (self[.actions]?.height ?? 0) > minActionRows }
+
+  /// Adds the clocks or their key. This comes last, so that nothing on the stage can depend on them.
+  mutating func place(_ clocks: ClockSpace) {
+    let hasSettingsInBar = settingsBar != nil && settingsBar == panels[.settings]
+    panels = clocks.panels(in: self)
+    if hasSettingsInBar { settingsBar = panels[.settings] }
   }
 
   /// Returns whether a screen is too small to show more than one panel at a time.

@@ -34,6 +34,11 @@ package struct Workspace: Sendable {
   /// In the player, how the stage was arranged when the run was played, if it can be shown that way.
   package var recordedStage: RecordedStage?
 
+  /// In the player, whether there's a row to spare for the clocks.
+  package var replayHasClockRow = false
+
+  package var clocks = ClockChoice()
+
   /// In the player, the messages that explain why a test failed.
   package var testEvidence: TestEvidence?
 
@@ -183,12 +188,22 @@ package struct Workspace: Sendable {
     actions?.isMenuOpen = context.isMenuOpen
     actions?.isSingleRow =
       focus == .story && context.storyTab.explanation != nil && !context.isMenuOpen && size.width >= 80
-    return ScreenLayout(
+    var layout = ScreenLayout(
       size, lesson: lessonSpace(for: size, in: context), companions: companions(in: context),
       zoomed: onlyPanel(on: size, in: context),
       statusRows: rows(for: context.status, on: size),
       actions: actions,
       tabs: tabs(in: context), story: storySpace(for: size, in: context))
+    if context.clocks != nil { layout.place(clockSpace(for: size, in: context)) }
+    return layout
+  }
+
+  private func clockSpace(for size: Size, in context: ViewContext) -> ClockSpace {
+    ClockSpace(
+      isOn: context.clocks != .off, isChosen: clocks.kind != nil, keepsTimeline: draggedPanel == .timeline,
+      isStatusEmpty: context.status?.fullText.isEmpty == true && !context.isMenuOpen,
+      minStoryRows: { LatestLines(context, theme: Theme()).minRows(width: size.width) },
+      pageLoss: { lessonPane(in: context)?.loss(ofRowFrom: $0) ?? .task })
   }
 
   private func storySpace(for size: Size, in context: ViewContext) -> StorySpace? {
@@ -234,10 +249,10 @@ package struct Workspace: Sendable {
     }
   }
 
-  private func lessonSpace(for size: Size, in context: ViewContext) -> ScreenLayout.LessonSpace? {
+  private func lessonSpace(for size: Size, in context: ViewContext) -> LessonSpace? {
     guard context.lesson != nil else { return nil }
     let panel = PanelID.lesson.index.map { panels[$0] }
-    return ScreenLayout.LessonSpace(
+    return LessonSpace(
       isReading: isReading, keepsTimeline: draggedPanel == .timeline,
       fits: { LessonPanel().pane(in: context)?.fits(inStrip: $0) ?? true },
       noteRows: { LessonPanel().pane(in: context)?.noteRows(within: Size(size.width, $0)) ?? 0 },

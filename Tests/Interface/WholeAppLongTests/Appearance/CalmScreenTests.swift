@@ -39,7 +39,9 @@ import Testing
     let play = try troubledRaft(size)
     let screen = play.renderScreen()
     let (timeline, picture) = (try #require(play.layout[.timeline]), try #require(play.layout[.diagram]))
-    #expect(timeline.y == picture.maxY && screen.rows[timeline.maxY].contains("So far"), play.report("raft"))
+    let above = play.layout[.clocks] ?? picture
+    #expect(above.maxY == picture.maxY + (size.height >= 30 ? 1 : 0))
+    #expect(timeline.y == above.maxY && screen.rows[timeline.maxY].contains("So far"), play.report("raft"))
     let text = screen.cropped(to: picture).rows.joined()
     #expect(text.contains("cut off: 2 of 5") && !text.contains("minority: 2 of 5"), play.report("raft"))
   }

@@ -9,14 +9,14 @@ import Testing
 
 /// How the screen is divided among panels.
 @Suite struct LayoutTests {
-  private static var lesson: ScreenLayout.LessonSpace { .init() }
+  private static var lesson: LessonSpace { .init() }
 
   @Test(.tooSlowForCI("lays out thousands of sizes"))
   func `panels are inside the screen and never overlap, at every size`() {
     let inspector = ScreenLayout.Companion(id: .inspector, space: .column(rows: 16), priority: .required)
     let history = ScreenLayout.Companion(id: .history, space: .standard)
-    let longPage = ScreenLayout.LessonSpace(fits: { _ in false })
-    let watching = ScreenLayout.LessonSpace(isReading: false, noteRows: { min($0, 2) })
+    let longPage = LessonSpace(fits: { _ in false })
+    let watching = LessonSpace(isReading: false, noteRows: { min($0, 2) })
     for width in 0...250 {
       // Outside a sweep, each width gets every third height, and the neighboring widths cover the rest.
       for height in 0...80 where (width + height).isMultiple(of: Sample.depth(3, sweep: 1)) {
@@ -57,7 +57,7 @@ import Testing
   }
 
   /// Returns the first row and the height of each panel at 80x24.
-  private func rows(_ lesson: ScreenLayout.LessonSpace?, statusRows: Int = 0) -> [PanelID: [Int]] {
+  private func rows(_ lesson: LessonSpace?, statusRows: Int = 0) -> [PanelID: [Int]] {
     let layout = ScreenLayout(Size(80, 24), lesson: lesson, statusRows: statusRows)
     return layout.panels.filter { $0.key != .title && $0.key != .footer }.mapValues { [$0.y, $0.height] }
   }
@@ -71,7 +71,7 @@ import Testing
 
   @Test func `a long status takes rows from the text or the timeline, and never from the diagram`() {
     #expect(rows(Self.lesson, statusRows: 2) == [.diagram: [1, 13], .lesson: [14, 7], .status: [21, 2]])
-    let acting = ScreenLayout.LessonSpace(isReading: false, noteRows: { min($0, 1) })
+    let acting = LessonSpace(isReading: false, noteRows: { min($0, 1) })
     #expect(rows(acting, statusRows: 1)[.timeline] == [22, 1])
     #expect(rows(acting, statusRows: 2) == [.diagram: [1, 19], .lesson: [20, 1], .status: [21, 2]])
     let actions = ActionSpace(nil, roster: Roster(nodes: ["n1"], clients: [], groups: []))
@@ -128,7 +128,7 @@ import Testing
 
   @Test(arguments: [true, false])
   func `a bigger window never has a smaller diagram than 80x24`(_ isReading: Bool) throws {
-    let lesson = ScreenLayout.LessonSpace(isReading: isReading)
+    let lesson = LessonSpace(isReading: isReading)
     let history = ScreenLayout.Companion(id: .history, space: .standard, priority: .low)
     let small = try #require(ScreenLayout(Size(80, 24), lesson: lesson, companions: [history])[.diagram])
     for size in (80...200).flatMap({ width in (24...60).map { Size(width, $0) } }) {

@@ -31,6 +31,7 @@ import Testing
   @Test func `the service map shows no partition, loss or wrong clock`() throws {
     var play = try PlayScreen.free("shop", Size(120, 35))
     for line in ["seek 1s", "isolate web1", "clock web2 +7s", "seek 2500ms"] { _ = play.run(line: line) }
+    _ = play.run(line: "clocks off")
     var browser = DashboardBrowser(try #require((play.world as? any Monitored)?.dashboard(since: .zero)))
     browser.show(.map)
     var canvas = Canvas(play.size)

@@ -12,7 +12,7 @@ extension CommandTopic {
   static let views = CommandTopic([
     ShowViewCommand.self, LabelCommand.self, OrderCommand.self, SnapshotCommand.self,
     FindCommand.self, FilterCommand.self, PictureCommand.self, NodeViewCommand.self,
-    ModelCommand.self, AboutCommand.self, CaptionsCommand.self, ProblemsCommand.self,
+    ModelCommand.self, AboutCommand.self, CaptionsCommand.self, ProblemsCommand.self, ClocksCommand.self,
   ])
 }
 

@@ -1,0 +1,61 @@
+import Engine
+import Panels
+import Sessions
+import Stage
+
+/// Shows every node's clock under the picture. `CommandTopic.views` lists it.
+struct ClocksCommand: NamedCommand {
+  static let name = "clocks"
+  static let bindings = [
+    RunBinding(
+      ClockStrip.key, "show every node's wall, Lamport or vector clock", example: "clocks wall",
+      ClocksCommand(kind: nil)
+    )
+    .refused { ClockAccess($0).refusal }
+  ]
+
+  /// Nil for the next kind.
+  let kind: ClockKind?
+  var arguments: String { kind?.rawValue ?? "" }
+  var traits: CommandTraits { .onlyLooks }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    reader.offer(words: ClockKind.allCases.map(\.rawValue))
+    return Self(kind: reader.isAtEnd ? nil : try reader.choice(of: ClockKind.self))
+  }
+
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    let access = ClockAccess(play)
+    let kind = kind ?? (play.hasScreen ? access.next : .wall)
+    if kind != .off, let refusal = access.refusal ?? access.refusal(of: kind) {
+      return .refused(refusal, command: Self.name)
+    }
+    guard play.hasScreen else {
+      let strip = ClockStrip(kind, of: play.selectableNodes, in: play.context, theme: Theme())
+      return .message(kind == .off ? "Plain mode lists the clocks only when you ask." : strip.sentence)
+    }
+    if let shown = Self.showing(kind, in: play) {
+      play = shown
+    } else if play.layout[.diagram] == nil || play.workspace.stage == .story {
+      return .invalid("The clocks are on the Picture tab. Press Tab to get there.")
+    } else if play.controller.isReplay {
+      return .invalid("There's no room for the clocks. Try a taller window.")
+    } else {
+      // The title says that there's no room, since on so full a screen, a message would squeeze the picture.
+      play.workspace.clocks.own = self.kind == nil && access.isWaitingForRoom ? .off : kind
+    }
+    return nil
+  }
+
+  /// Returns the screen with those clocks on it, or nil if there's no room for them.
+  private static func showing(_ kind: ClockKind, in original: PlayScreen) -> PlayScreen? {
+    var play = original
+    play.workspace.clocks.own = kind
+    if kind == .off || ClockAccess(play).isVisible { return play }
+    // An old message may be using the only row that the clocks could have.
+    play.clearOutcome()
+    let holdsStill =
+      RecordedStage.arrangement(of: play.layout) == RecordedStage.arrangement(of: original.layout)
+    return holdsStill && ClockAccess(play).isVisible ? play : nil
+  }
+}

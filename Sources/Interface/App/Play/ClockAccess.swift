@@ -1,0 +1,72 @@
+import Engine
+import Lessons
+import Panels
+import Stage
+import TUI
+
+/// Which clocks a screen may show, and which it does. The strip, its key and plain mode all ask here.
+struct ClockAccess {
+  /// From this height on, free play shows the clocks without being asked.
+  private static let minRowsByDefault = 30
+
+  private let play: PlayScreen
+
+  init(_ play: PlayScreen) { self.play = play }
+
+  /// Why no clock can be shown right now.
+  var refusal: Refusal? {
+    if play.controller.mode.isComparing { return .comparing }
+    if play.isExplaining { return .explained("Press Esc to close the explanation first.") }
+    if play.isPartOfDrill || play.course.glossary.isWithheld || play.hidesStory {
+      return .explained("The clocks could give the answer away.")
+    }
+    guard play.lesson?.isQuestionOpen == true, !play.controller.isReplay else { return nil }
+    return .explained("Answer first, since the clocks could give it away.")
+  }
+
+  /// Returns why one kind can't be shown, even if others can. The picture already marks a wrong wall clock,
+  /// but logical clocks tell who has heard from whom, which is often the puzzle.
+  func refusal(of kind: ClockKind) -> Refusal? {
+    guard kind == .lamport || kind == .vector else { return nil }
+    if play.controller.audience != .everyone {
+      return .explained("A node can read only its own wall clock.")
+    }
+    if let lesson = play.lesson {
+      let isUnsolved = lesson.goal != nil && lesson.taskState == .open || lesson.isQuestionOpen
+      if isUnsolved || lesson.challenge != nil || lesson.layout.timestamps == TimestampKind.none {
+        return .explained("\(kind.title) could give an answer away here.")
+      }
+    }
+    return kind.isTracked(in: play.world) ? nil : .explained("\(kind.title) aren't tracked in this run.")
+  }
+
+  /// What the strip shows, or nil if it isn't on offer. Wall clocks stand in for a kind that's refused.
+  var shown: ClockKind? {
+    let usual: ClockKind = play.size.height >= Self.minRowsByDefault ? .wall : .off
+    guard let wanted = play.workspace.clocks.kind ?? (play.isFreePlay ? usual : nil), refusal == nil else {
+      return nil
+    }
+    return refusal(of: wanted) == nil ? wanted : .wall
+  }
+
+  /// Whether the strip is on the screen.
+  var isVisible: Bool {
+    guard play.controller.isReplay else { return play.layout[.clocks] != nil }
+    return play.workspace.replayHasClockRow && (shown ?? .off) != .off
+  }
+
+  /// Whether the learner has asked for the strip, but nothing under the picture can spare a row.
+  var isWaitingForRoom: Bool {
+    guard (play.workspace.clocks.own ?? .off) != .off, refusal == nil, play.overlay == nil else {
+      return false
+    }
+    let layout = play.layout
+    return layout[.diagram] != nil && layout[.clocks] == nil
+  }
+
+  /// The kind that the key leads to.
+  var next: ClockKind {
+    let kinds = ClockKind.allCases.filter { refusal(of: $0) == nil }
+    return isVisible ? kinds.cycle(from: shown, by: 1) ?? .off : .wall
+  }
+}

@@ -1,0 +1,41 @@
+import Engine
+
+/// What the strip under the picture can show, in the order that its key goes through them.
+package enum ClockKind: String, CaseIterable, Sendable {
+  case wall, lamport, vector, off
+
+  /// The field in which a node keeps its own Lamport clock, which may count differently from the engine's.
+  private static let ownClockField = "counter"
+
+  package var title: String { self == .off ? "Clocks" : "\(rawValue.capitalizedFirst) clocks" }
+
+  /// Returns whether a run has clocks of this kind. A large one has no vectors, and if the nodes keep vectors
+  /// of their own, the engine's would contradict the picture.
+  package func isTracked(in world: any WorldView) -> Bool {
+    guard self == .vector else { return true }
+    return world.roster.ids.first.map(world.node)?.vector.isEmpty == false
+      && !world.schema.nodeFields.contains { $0.type == .clock }
+  }
+
+  /// Returns what a node's clock reads.
+  func reading(of node: NodeSnapshot) -> String {
+    guard node.condition != .down else { return "down" }
+    return switch self {
+    case .wall: TitleBar.text(of: node.clock)
+    case .lamport: abbreviated(node.inspection?[Self.ownClockField] ?? Value.int(node.lamport))
+    case .vector: abbreviated(Value.clock(node.vector))
+    case .off: ""
+    }
+  }
+}
+
+/// Which clocks have been asked for. It outlasts a page that has to hide them.
+package struct ClockChoice: Sendable {
+  /// What whoever is at the keyboard has chosen, if anything.
+  package var own: ClockKind?
+  /// In the player, what the learner had chosen at the playhead.
+  package var recorded: ClockKind?
+
+  /// Nil if it's up to the screen.
+  package var kind: ClockKind? { own ?? recorded }
+}
