@@ -70,6 +70,25 @@ import Testing
     #expect(row.title == "clock skew" && row.action == nil)
   }
 
+  @Test func `an exact name comes before whatever only mentions it`() throws {
+    let play = try PlayScreen.free("raft")
+    #expect(try palette(of: typing("?quorum", in: play)).rows.first?.title == "quorum")
+    for line in [":q", ":wq", ":exit"] {
+      var typed = typing(line, in: play)
+      #expect(typed.update(.enter) == [.quit], "\(line)")
+    }
+  }
+
+  @Test(arguments: ["k", "p2", "E"])
+  func `it opens over a submenu, which Esc brings back`(_ opening: String) throws {
+    let menu = typing(opening, in: try PlayScreen.free("heartbeat-failover"))
+    try #require(menu.overlay != nil)
+    #expect(typing(":help\rcab\u{1B}", in: menu).renderScreen().rows == menu.renderScreen().rows)
+    let play = typing("?crash n3\r", in: menu)
+    #expect(
+      play.overlay == nil && play.session.movesSoFar.map(\.content) == [.fault(.crash(NodeID(2), .plain))])
+  }
+
   @Test func `Up recalls the last command`() throws {
     var play = typing(":seek +1s\r:", in: try PlayScreen.free("heartbeat-failover"))
     for key in [Key.up, .enter] { _ = play.update(key) }

@@ -173,7 +173,7 @@ import Testing
   @Test func `errors use the same wording as the full-screen prompt`() throws {
     let learner = try Self.learner(Home(), .greeting, step: "act")
     for line in [
-      "crash n9", "seek", "op user", "partition n1", "node-view n9", "answer 1", "crash n1 n2", "cut n1",
+      "crash n9", "seek", "op user", "partition n1", "node-view n9", "answer 1", "crash n1 n9", "cut n1",
     ] {
       var play = try #require(learner.play)
       _ = play.run(line: line)
