@@ -19,6 +19,8 @@ package struct DocumentHeader: Equatable, Sendable {
   package var misconceptions: [String] = []
   /// The standard terms that the lesson teaches, such as `Lamport clock`. They double as search keywords.
   package var concepts: [String] = []
+  /// Other names that open the lesson, such as `Spanner`, even if other lessons teach something about them.
+  package var aliases: [String] = []
   /// The ids of the lessons that this one replaces, oldest first. Work that was saved under them counts here.
   package var formerIDs: [String] = []
 

@@ -191,5 +191,5 @@ package struct CourseOutline: Equatable, Sendable {
 
 extension DocumentHeader {
   /// What a search for the lesson matches besides its title.
-  package var keywords: [String] { concepts + [id, subtitle] }
+  package var keywords: [String] { concepts + aliases + [id, subtitle] }
 }
