@@ -42,6 +42,8 @@ package struct Menu: Screen {
     package var view: MenuView.Row
     /// Text that a search matches in addition to the title.
     var keywords: [String] = []
+    /// What a lesson or a system goes by.
+    var names: NameResolver.Candidate?
     /// What the preview shows, for an item that isn't itself a lesson or a system.
     var previewSubject: MenuPreview.Subject?
 
@@ -106,7 +108,7 @@ package struct Menu: Screen {
   }
 
   /// The track that decides which lesson comes next.
-  var track: CourseOutline.Track { pages[pageIndex(of: .learn)].track ?? .wholeCourse }
+  package var track: CourseOutline.Track { pages[pageIndex(of: .learn)].track ?? .wholeCourse }
   /// The ID of the first unfinished lesson that's listed.
   package var firstUnfinishedLesson: String? {
     guard case .lesson(let id)? = rows.first(where: { $0.isLesson && $0.view.marker != .done })?.item else {
@@ -334,7 +336,7 @@ package struct Menu: Screen {
     if let index = page.index(of: item), index != selectedIndex { select(index) }
   }
 
-  private mutating func find(_ text: String) {
+  mutating func find(_ text: String) {
     if text != query { searchField = TextField(text) }
     let recorded = Section(title: MenuPage.Tab.recordings.rawValue, rows: recordings?.searchRows() ?? [])
     let passages = tab == .recordings ? nil : lookup.passages

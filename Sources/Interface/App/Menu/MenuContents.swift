@@ -197,7 +197,7 @@ extension Menu {
         header.title, note: progress.isOnlyRead(header.id) ? "read" : "\(header.minutes) min",
         marker: marker,
         subtitle: header.subtitle, details: details, action: action),
-      keywords: header.keywords)
+      names: NameResolver.Candidate(header))
   }
 
   static func labRows(_ progress: CourseProgress, _ library: LessonLibrary) -> [Row] {
@@ -246,7 +246,8 @@ extension Menu {
         description.title, subtitle: "netsplit play \(description.name)",
         details: [description.summary, "Left out: \(description.omissions)."]
           + description.sources.map { "Source: \($0)." }, action: "Play with this system"),
-      keywords: [description.name, description.summary])
+      keywords: [description.name, description.summary],
+      names: NameResolver.Candidate(id: description.name, title: description.title))
   }
 
   private static func row(of example: ExampleScenario, in system: SystemDescription) -> Row {

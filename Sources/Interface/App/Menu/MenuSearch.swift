@@ -21,7 +21,22 @@ struct MenuSearch {
       return !listed.contains(.glossaryTerm(term, lesson: lesson))
     }
     let closest = Menu.Section(title: CourseSearch.heading, rows: passages.map(row(of:)))
-    return (named + [closest], named.isEmpty ? answer.notice : nil)
+    guard named.isEmpty, let notice = answer.notice else { return (named + [closest], nil) }
+    return ([respellings(of: text.trimmed, among: sections.flatMap(\.rows)), closest], notice)
+  }
+
+  private func lessonNames(among rows: [Menu.Row]) -> NameResolver {
+    NameResolver(rows.filter(\.isLesson).compactMap(\.names), terms: Glossary.all + ownTerms)
+  }
+
+  private func respellings(of text: String, among rows: [Menu.Row]) -> Menu.Section {
+    let name =
+      NameResolver(rows.compactMap(\.names), terms: Glossary.all + ownTerms).respelling(of: text) ?? text
+    let systems = NameResolver(rows.filter { !$0.isLesson }.compactMap(\.names))
+    let items =
+      lessonNames(among: rows).owners(of: name).map { Menu.Item.lesson(id: $0.id) }
+      + systems.owners(of: name).map { Menu.Item.system($0.id) }
+    return Menu.Section(title: "Similar spelling", rows: rows.filter { items.contains($0.item) })
   }
 
   private func matchesByName(_ text: String, in sections: [Menu.Section]) -> [Menu.Section] {
@@ -31,16 +46,23 @@ struct MenuSearch {
       query.isMentioned(in: ([row.view.title] + row.keywords).joined(separator: " "))
     }
     let definers = (course?.list.lessons(defining: query) ?? []).map { Menu.Item.lesson(id: $0) }
-    var lessons = rows.filter { $0.isLesson && matches($0) }
-    lessons += rows.filter { definers.contains($0.item) && !matches($0) }
+    let names = lessonNames(among: rows)
+    // A lesson that only has the name in its glossary is listed there, with the definition.
+    let mentions = rows.filter { $0.isLesson && $0.names?.mentions(query) == true }.map(\.item)
+    let terms = Glossary.entries(for: text, adding: ownTerms)
+    let items = names.matches(for: text).map { Menu.Item.lesson(id: $0.id) }
+      .filter { terms.isEmpty || mentions.contains($0) }
+    var lessons = items.compactMap { item in rows.first { $0.item == item } }
+    lessons += rows.filter { definers.contains($0.item) && !items.contains($0.item) }
     var results = [
       Menu.Section(title: "In the title", rows: lessons.filter { query.isMentioned(in: $0.view.title) }),
       Menu.Section(title: "In the topics", rows: lessons.filter { !query.isMentioned(in: $0.view.title) }),
     ]
+    // The first row is the lesson that `netsplit learn` would open.
+    if results[0].rows.first != lessons.first { results.reverse() }
     results += sections.map { section in
       Menu.Section(title: section.title, rows: section.rows.filter { !$0.isLesson && matches($0) })
     }
-    let terms = Glossary.entries(for: text, adding: ownTerms)
     results.append(Menu.Section(title: "In the glossary", rows: terms.compactMap { row(of: $0, rows) }))
     return results.filter { !$0.rows.isEmpty }
   }
