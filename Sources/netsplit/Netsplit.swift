@@ -41,7 +41,8 @@ struct Netsplit: ParsableCommand {
       CommandGroup(
         name: "Testing",
         subcommands: [
-          TestCommand.self, RunCommand.self, ChaosCommand.self, SearchCommand.self, HistoryCommand.self,
+          TestCommand.self, RunCommand.self, ChaosCommand.self, ModelCheckCommand.self, SearchCommand.self,
+          HistoryCommand.self,
         ]),
       CommandGroup(
         name: "Teaching",
@@ -55,6 +56,17 @@ struct Netsplit: ParsableCommand {
 
   static let version = Release.current
 
+  /// The names of the subcommands that the help lists.
+  static var subcommandNames: [String] {
+    configuration.subcommands.map { $0.configuration }.filter(\.shouldDisplay).compactMap(\.commandName) + [
+      "help"
+    ]
+  }
+
+  static func subcommand(named name: String) -> (any ParsableCommand.Type)? {
+    configuration.subcommands.first { $0.configuration.commandName == name }
+  }
+
   /// Parses the arguments and runs the subcommand. Error messages quote the user's input, so we strip
   /// control characters that a terminal would interpret.
   static func main() {
@@ -65,21 +77,23 @@ struct Netsplit: ParsableCommand {
     CurrentProcess.keepFreedMemory()
     prepareStreams()
     LabWorker.serveIfAsked()
+    let invocation = Invocation(Array(CommandLine.arguments.dropFirst()))
     do {
-      let arguments = Array(CommandLine.arguments.dropFirst())
-      let subcommands = configuration.subcommands.compactMap { $0.configuration.commandName } + ["help"]
-      if let manual = try HelpTopic.requested(by: arguments, subcommands: subcommands) {
+      if let manual = try HelpTopic.requested(by: invocation.arguments) {
         printLine(HelpPage.text(of: manual))
         return
       }
-      var command = try parseAsRoot()
+      var command = try parseAsRoot(invocation.arguments)
       if let session = HostedSession() { try session.run(&command) } else { try command.run() }
       flushStandardOutput()
     } catch {
       let status = exitCode(for: error)
-      let message = fullMessage(for: error)
-      if !message.isEmpty {
-        if status.isSuccess { printLine(sanitizedForTerminal(message)) } else { printError(message) }
+      let text = message(for: error)
+      switch status {
+      case _ where text.isEmpty: break
+      case .success: printLine(sanitizedForTerminal(text))
+      case .validationFailure: printError("netsplit: \(invocation.explanation(of: text))")
+      default: printError("netsplit: \(text)")
       }
       flushStandardOutput()
       exit(withError: ExitCode(status.rawValue))

@@ -48,7 +48,7 @@ package func readTextFile(_ path: String, mayBeTruncated: Bool = false) throws -
   do {
     return try TextFile(reading: path, allowsPartialLastLine: mayBeTruncated)
   } catch {
-    if case .cannotOpen = error { throw ExitStatus.cannotOpen.error(withLocation: error.description) }
+    if case .cannotOpen = error { throw ExitStatus.cannotOpen.error(error.description) }
     throw ExitStatus.badInput.error(withLocation: error.description)
   }
 }

@@ -6,6 +6,7 @@ import Lessons
 import Panels
 import Platform
 import Sessions
+import Systems
 
 /// `netsplit check`, which validates documents without running them.
 struct CheckCommand: ParsableCommand {
@@ -28,6 +29,11 @@ struct CheckCommand: ParsableCommand {
   var files: [String]
 
   func run() throws {
+    if files.count == 1, Catalog.netsplit[files[0]] != nil, FilePath(files[0]).metadata == nil {
+      throw ExitStatus.cannotOpen.error(
+        "check takes a file, and \(files[0]) is a system",
+        suggesting: [Suggestion("chaos \(files[0])", "Check its guarantees under random faults")])
+    }
     var worstCode: Int32 = 0
     let library = LessonLibrary(in: .current())
     let checks = try files.flatMap { path in
@@ -95,7 +101,7 @@ struct CheckCommand: ParsableCommand {
     paths += AssignmentCheck.files(in: path)
     guard !paths.isEmpty else {
       throw ExitStatus.cannotOpen.error(
-        withLocation: "cannot open \(printablePath(path)): no *.lesson.md or other document in this folder")
+        "cannot open \(printablePath(path)): no *.lesson.md or other document in this folder")
     }
     return paths
   }
@@ -104,7 +110,7 @@ struct CheckCommand: ParsableCommand {
 extension LessonFileError {
   /// Prints the errors to standard error and returns their exit status.
   func report() -> ExitStatus {
-    for line in lines { printError(line) }
+    for line in lines { printError(isOpenFailure ? "netsplit: \(line)" : line) }
     return isOpenFailure ? .cannotOpen : .badInput
   }
 }

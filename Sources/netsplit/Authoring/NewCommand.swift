@@ -29,7 +29,8 @@ struct NewLesson: ParsableCommand {
   var system = "heartbeat-failover"
 
   func run() throws {
-    try file.create(.lesson, LessonTemplate(id: file.id, system: find(system: system)).text)
+    let entry = try find(system: system, for: "new lesson \(shellQuoted(file.id)) --system")
+    try file.create(.lesson, LessonTemplate(id: file.id, system: entry).text)
   }
 }
 

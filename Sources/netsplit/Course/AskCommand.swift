@@ -21,9 +21,13 @@ struct AskCommand: ParsableCommand {
   @Argument(help: "A question or a topic.") var question: [String] = []
   @Option(help: "The folder to read lessons from.", completion: .directory) var lessons: String?
 
-  func run() throws {
-    let text = question.joined(separator: " ")
+  private var text: String { question.joined(separator: " ") }
+
+  func validate() throws {
     if let problem = CourseSearch.problem(with: text) { throw ValidationError(problem) }
+  }
+
+  func run() throws {
     try requireFolder(ofLessons: lessons)
     let answer = CourseSearch(LessonLibrary(in: .current(folder: lessons))).answer(text)
     if let notice = answer.notice { printLine(notice) }

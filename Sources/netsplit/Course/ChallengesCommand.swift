@@ -30,9 +30,8 @@ struct ChallengesCommand: ParsableCommand {
     if let name, library.challenge(name) != nil { return try open(name) }
     for problem in library.problems { printError(problem) }
     if let name, library.systems[name] == nil {
-      let suggestion = didYouMean(name, among: library.challenges.map(\.id) + library.systems.names)
-      throw ExitStatus.usage.error(
-        "no challenge or system \(quotedForMessage(name))\(suggestion); `netsplit challenges` lists them")
+      if let match = NameKind.challenge.resolve(name, in: library) { return try open(match.id) }
+      throw NameKind.challenge.error(for: name, in: library)
     }
     if plain { throw ExitStatus.usage.error("--plain needs the id of a challenge") }
     let progress = SavedProgress(in: library).current

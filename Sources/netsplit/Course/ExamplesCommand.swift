@@ -1,3 +1,4 @@
+import App
 import ArgumentParser
 import Console
 import Engine
@@ -23,16 +24,15 @@ struct ExamplesCommand: ParsableCommand {
   func run() throws {
     try requireFolder(ofLessons: lessons)
     let library = LessonLibrary(in: .current(folder: lessons))
-    if let example = name.flatMap(library.example) {
+    let id = name.flatMap { library.systems[$0] == nil ? NameKind.example.resolve($0, in: library)?.id : nil }
+    if let example = (id ?? name).flatMap(library.example) {
       do {
         return printLine(try LessonLibrary.text(at: example.path), terminator: "")
       } catch { throw ExitCode(error.report().rawValue) }
     }
     for problem in library.problems { printError(problem) }
     if let name, library.systems[name] == nil {
-      let suggestion = didYouMean(name, among: library.examples.map(\.id) + library.systems.names)
-      throw ExitStatus.usage.error(
-        "no example or system \(quotedForMessage(name))\(suggestion); `netsplit examples` lists them")
+      throw NameKind.example.error(for: name, givenTo: "examples", in: library)
     }
     let examples = name.map(library.examples(ofSystem:)) ?? library.examples
     guard !examples.isEmpty else {

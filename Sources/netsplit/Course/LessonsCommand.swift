@@ -40,9 +40,12 @@ struct LessonsCommand: ParsableCommand {
       print(matches, in: outline)
       for entry in definitions { printLine("\(entry.term): \(entry.definition) (\(entry.lesson))") }
     }
+    if FillerWord(query) == .list {
+      printError("netsplit: that searched for \(quotedForMessage(query)); `netsplit lessons` lists them all")
+    }
     guard words.isEmpty || !matches.isEmpty || entries.isEmpty else {
       throw ExitStatus.checkFailed.error(
-        "no lesson matches \(quotedForMessage(query)); `netsplit ask` searches their text")
+        "no lesson matches \(quotedForMessage(query))", suggesting: [.asking(query), NameKind.lesson.listing])
     }
     for problem in library.entries.compactMap(\.problem) + library.problems { printError(problem) }
     guard matches.isEmpty else { return }

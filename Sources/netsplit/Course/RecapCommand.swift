@@ -12,17 +12,19 @@ struct RecapCommand: ParsableCommand {
     commandName: "recap",
     abstract: "Print a lesson's recap: the interview answer, the algorithm and real-world use.")
 
-  @Argument(help: "The lesson's id, as listed by `netsplit lessons`.", completion: .lesson) var lesson: String
+  @Argument(help: "A lesson's id, title, topic or number.", completion: .lesson) var lesson: String
   @Option(help: "The folder to read lessons from.", completion: .directory) var lessons: String?
 
   func run() throws {
     try requireFolder(ofLessons: lessons)
     let library = LessonLibrary(in: .current(folder: lessons))
+    let id = try library.lessonID(
+      named: lesson, on: library.outline.track(followedIn: SavedProgress().current))
+    guard let id else { throw NameKind.lesson.error(for: lesson, givenTo: "recap", in: library) }
     let loadedLesson: Lesson
     do {
-      loadedLesson = try library.lesson(lesson)
+      loadedLesson = try library.lesson(id)
     } catch {
-      if case .unknownLesson = error { throw ExitStatus.usage.error(error.lines.joined(separator: "\n")) }
       throw ExitCode(error.report().rawValue)
     }
     guard let recap = ReferenceCard(recapOf: loadedLesson) else {

@@ -113,9 +113,10 @@ struct DrillOptions: ParsableArguments {
     if ids.contains(name) { return name }
     if let number = Int(name), number > 0, number <= ids.count { return ids[number - 1] }
     guard name.contains(where: "./".contains) else {
-      throw ExitStatus.usage.error(
-        "there's no \(kind == .onCall ? "alert" : "brief") \(quotedForMessage(name))"
-          + "\(didYouMean(name, among: ids)) (see `netsplit \(kind.rawValue) --list`)")
+      let library = LessonLibrary(in: .current(folder: screen.lessons))
+      let nameKind: NameKind = kind == .onCall ? .alert : .brief
+      if let match = nameKind.resolve(name, in: library) { return match.id }
+      throw nameKind.error(for: name, in: library)
     }
     _ = try readTextFile(name)
     return files.path(typed: name)

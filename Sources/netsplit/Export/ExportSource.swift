@@ -31,7 +31,8 @@ struct ExportSource: ParsableArguments {
   }
 
   @Argument(
-    help: "A recording (*.netsplit), a scenario, a lesson's or a challenge's id, or a system's name.",
+    help:
+      "A recording (*.netsplit, or last), a scenario, a lesson's or a challenge's id, or a system's name.",
     completion: .exportable)
   var recording: String?
   @Option(
@@ -62,10 +63,14 @@ struct ExportSource: ParsableArguments {
     }
     if FilePath(name).metadata != nil { return .recording(path: name) }
     if let example = try find(scenario: name) { return .scenario(example, argument: name) }
-    let suggestion = didYouMean(name, among: Catalog.netsplit.names + lessonIDs + library.examples.map(\.id))
+    if SavedRecordings.newestNames.contains(name) || Int(name) != nil {
+      return .recording(path: try SavedRecordings().path(named: name))
+    }
+    let guesses = [NameKind.lesson, .system, .example].compactMap { $0.guesses(for: name, in: library).first }
     throw ExitStatus.usage.error(
-      "there's no recording, lesson or system called \(quotedForMessage(name))\(suggestion) "
-        + "(see `netsplit lessons` and `netsplit systems`)")
+      "there's no recording, lesson or system called \(quotedForMessage(name))",
+      suggesting: guesses.map { Suggestion("export \(shellQuoted($0.id)) --to html", $0.title) }
+        + [NameKind.lesson.listing, NameKind.system.listing])
   }
 
   /// Opens a recording for the player. Returns nil if the subject or the options call for a run on its own.

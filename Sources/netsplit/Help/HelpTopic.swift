@@ -8,13 +8,15 @@ enum HelpTopic {
   /// command line. A manual takes precedence over a subcommand with its name, which still has `--help`.
   ///
   /// - Throws: A usage error if the argument of `help` is neither a topic nor a subcommand.
-  static func requested(by arguments: [String], subcommands: [String]) throws -> Manual? {
+  static func requested(by arguments: [String]) throws -> Manual? {
     guard arguments.count == 2, arguments[0] == "help", !arguments[1].hasPrefix("-") else { return nil }
     let name = arguments[1]
     if let manual = Manual.named(name) { return manual }
-    guard !subcommands.contains(name) else { return nil }
+    guard name != "help", Netsplit.subcommand(named: name) == nil else { return nil }
+    let similar = closestMatch(to: name, among: Manual.names + Netsplit.subcommandNames)
     throw ExitStatus.usage.error(
-      "no help on \(quotedForMessage(name))\(didYouMean(name, among: Manual.names + subcommands)) "
-        + "(topics: \(Manual.names.joined(separator: ", ")); subcommands: `netsplit help` lists them)")
+      "no help on \(quotedForMessage(name)) (topics: \(Manual.names.joined(separator: ", ")))",
+      suggesting: similar.map { [Suggestion("help \($0)", "The closest topic")] }
+        ?? UnknownCommand([name]).suggestions)
   }
 }

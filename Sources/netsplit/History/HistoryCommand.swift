@@ -9,6 +9,7 @@ import Sessions
 struct HistoryCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "history", abstract: "Work with histories of client requests and responses.",
+    discussion: "To see what you've played, use `netsplit replay --list` or `netsplit progress`.",
     subcommands: [Check.self])
 
   /// `netsplit history check`, which checks history files against a consistency model.
@@ -150,8 +151,11 @@ private enum HistoryFileError: Error {
   func report() -> ExitStatus {
     switch self {
     case .unreadable(let error):
+      if case .cannotOpen = error {
+        printError("netsplit: \(error)")
+        return .cannotOpen
+      }
       printError(error.description)
-      if case .cannotOpen = error { return .cannotOpen }
     case .invalid(let path, let diagnostic): printError(locatedMessage(path, diagnostic))
     }
     return .badInput

@@ -3,6 +3,7 @@ import App
 import ArgumentParser
 import Console
 import Curses
+import Documents
 import Lessons
 import NodeRunner
 import Panels
@@ -10,6 +11,7 @@ import Platform
 import Stage
 import Systems
 import TUI
+import TextLayout
 
 /// The options that all full-screen subcommands share, and the code that starts the app with them.
 struct ScreenOptions: ParsableArguments {
@@ -42,11 +44,12 @@ struct ScreenOptions: ParsableArguments {
   ///
   /// - Parameters:
   ///   - coursework: The assignment to work on, or nil for the whole course.
+  ///   - textCommand: The arguments to suggest if there's no terminal, and no fallback.
   ///   - prepare: Sets up the app, for example by opening a lesson.
   ///   - fallback: Runs the app in plain mode if the terminal can't be used, and receives the reason.
   ///     Without a fallback, the subcommand fails instead.
   func run(
-    coursework: Coursework? = nil, _ prepare: (inout App) throws -> Void,
+    coursework: Coursework? = nil, textCommand: String? = nil, _ prepare: (inout App) throws -> Void,
     orElse fallback: ((App, TerminalOpenError) throws -> Void)? = nil
   ) throws {
     CurrentProcess.limitHeapGrowth()
@@ -68,7 +71,8 @@ struct ScreenOptions: ParsableArguments {
     } catch {
       // A hosted student has a separate link for plain mode.
       guard let fallback, files.seat == nil, error != .outOfResources else {
-        throw ExitStatus.noTerminal.error(error.description)
+        let advice = error == .notATerminal ? textCommand.map { "; for text, use `netsplit \($0)`" } : nil
+        throw ExitStatus.noTerminal.error(error.description + (advice ?? ""))
       }
       damageNotice = nil
       EventLoop.finishOpening(in: &app)
@@ -98,9 +102,16 @@ struct ScreenOptions: ParsableArguments {
     if let seat = files.seat, coursework == nil { printLine("Your work is saved. \(seat.returnAdvice)") }
   }
 
+  /// Whether someone is at a terminal that can show the full-screen interface.
+  static var hasTerminal: Bool {
+    FileDescriptor.standardInput.isTerminal && FileDescriptor.standardOutput.isTerminal
+      && !["dumb", ""].contains(ProcessInfo.processInfo.environment["TERM"] ?? "")
+  }
+
   /// Opens the menu. Only a seat has one in plain mode, so there's no falling back to that.
   func runMenu(isPlain: Bool, coursework: Coursework? = nil, _ prepare: (inout App) -> Void) throws {
-    guard isPlain else { return try run(coursework: coursework, prepare) }
+    let textCommand = coursework == nil ? "learn --plain" : nil
+    guard isPlain else { return try run(coursework: coursework, textCommand: textCommand, prepare) }
     try run(isPlain: true, coursework: coursework, prepare)
   }
 
@@ -195,9 +206,10 @@ struct LearnCommand: ParsableCommand {
 
   @Argument(
     help:
-      "The lesson's id, as listed by `netsplit lessons`. The default is the track's first unfinished one.",
+      "A lesson's id, title or topic, or its number in --list. The default is the first unfinished one.",
     completion: .lesson)
   var lesson: String?
+  @Flag(help: "List the track's lessons, with your progress.") var list = false
   @Option(help: "Follow the track with this in its name, such as interview or all.") var track: String?
   @Option(help: "The step to open: its number on screen, or its id.") var step: String?
   @Flag(help: "Use plain text, line by line, for screen readers, serial lines and scripts.")
@@ -206,17 +218,45 @@ struct LearnCommand: ParsableCommand {
 
   func validate() throws {
     if plain { try reject(["--theme": screen.theme != nil], with: "--plain") }
+    if list { try reject(["A lesson": lesson != nil, "--step": step != nil], with: "--list") }
   }
 
   func run() throws {
+    if list { return try printList() }
     try screen.run(isPlain: plain, open)
   }
 
+  /// Whether the menu can take the place of an error. A step would mean nothing there.
+  private var canOfferChoice: Bool { !plain && step == nil && ScreenOptions.hasTerminal }
+
   private func open(_ app: inout App) throws {
-    if let track { app.follow(try app.library.outline.track(matching: track)) }
-    guard let lesson = lesson ?? app.menu.firstUnfinishedLesson else {
+    let library = app.library
+    if let track { app.follow(try library.outline.track(matching: track)) }
+    guard let name = lesson else { return try continueTrack(in: &app) }
+    let current = app.menu.track
+    if let id = try library.lessonID(named: name, on: current) { return try open(lesson: id, in: &app) }
+    // The lesson may exist, but in a file whose header can't be parsed.
+    let problems = library.entries.compactMap(\.problem)
+    if track == nil, name.count > 3, let named = try? library.outline.track(matching: name) {
+      app.follow(named)
+      try continueTrack(in: &app)
+    } else if problems.isEmpty, canOfferChoice, NameKind.isWorthSearching(for: name) {
+      app.search(for: sanitizedForTerminal(name))
+    } else {
+      for problem in problems { printError(problem) }
+      throw NameKind.lesson.error(for: name, in: library, status: problems.isEmpty ? .usage : .badInput)
+    }
+  }
+
+  private func continueTrack(in app: inout App) throws {
+    if let id = app.menu.firstUnfinishedLesson { return try open(lesson: id, in: &app) }
+    guard canOfferChoice else {
       throw ExitStatus.usage.error("this track has no unfinished lessons; name a lesson, or another --track")
     }
+    app.report("This track has no unfinished lessons. Choose one, or another track.")
+  }
+
+  private func open(lesson: String, in app: inout App) throws {
     if HostedSession() != nil {
       // A link is treated like a choice in the menu, which offers credit for assigned work.
       _ = app.perform([.openLesson(lesson, step: step)])
@@ -226,18 +266,27 @@ struct LearnCommand: ParsableCommand {
       try app.followLink(to: lesson, step: step)
     } catch let error as LessonFileError {
       if case .unknownStep = error { throw ExitStatus.usage.error(error.lines.joined(separator: "\n")) }
-      guard case .unknownLesson = error else { throw ExitCode(error.report().rawValue) }
-      // The lesson may exist, but in a file whose header can't be parsed.
-      let problems = loadErrors
-      for line in problems + error.lines { printError(line) }
-      let status: ExitStatus = problems.isEmpty ? .usage : .badInput
-      throw ExitCode(status.rawValue)
+      throw ExitCode(error.report().rawValue)
     }
   }
 
-  /// The error messages for the lessons that failed to load.
-  private var loadErrors: [String] {
-    LessonLibrary(in: .current(folder: screen.lessons)).entries
-      .compactMap(\.problem)
+  private func printList() throws {
+    try requireFolder(ofLessons: screen.lessons)
+    let library = LessonLibrary(in: .current(folder: screen.lessons))
+    let progress = SavedProgress(in: library).current
+    let chosen =
+      try track.map(library.outline.track(matching:)) ?? library.outline.track(followedIn: progress)
+    let rows = zip(1..., library.entries(in: chosen).compactMap(\.header)).map { number, header -> [String] in
+      let state =
+        switch progress.state(of: header.id) {
+        case .notStarted: "\(header.minutes) min"
+        case .inProgress: "started"
+        case .done: "done"
+        }
+      return ["\(number)", header.id, state, header.title]
+    }
+    for line in TextTable(rows).lines { printLine(line) }
+    guard !chosen.isWholeCourse else { return }
+    printError("\nThat's the \(chosen.name) track. `netsplit lessons` lists the whole course.")
   }
 }

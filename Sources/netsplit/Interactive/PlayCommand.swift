@@ -14,7 +14,7 @@ struct PlayCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "play", abstract: "Open a system, a scenario or your own node program.",
     usage: """
-      netsplit play <system> [<options>]
+      netsplit play [<system>] [<options>]
       netsplit play <scenario> [<options>]
       netsplit play <workload> [<options>] -- <command> ...
       netsplit play <recording> -- <command> ...
@@ -35,9 +35,13 @@ struct PlayCommand: ParsableCommand {
       + "`netsplit help nodes` describes the protocol and the workloads.")
 
   @Argument(
-    help: "A system from `netsplit systems` or a scenario, or with a command, a workload or a recording.",
+    help: """
+      A system's name or topic, or a scenario. With a command, it's a workload or a recording. \
+      Leave it out to choose a system.
+      """,
     completion: .playable)
-  var system: String
+  var system: String?
+  @Flag(help: "List the systems.") var list = false
   @OptionGroup var options: RunOptions
   @Option(help: "How much to simulate in advance, such as 10s.")
   var until: String?
@@ -49,11 +53,25 @@ struct PlayCommand: ParsableCommand {
 
   func validate() throws {
     if plain { try reject(["--theme": screen.theme != nil], with: "--plain") }
+    if list { try reject(["A system": system != nil, "A run's option": hasRunOptions], with: "--list") }
   }
 
   func run() throws {
+    if list { return try SystemsCommand().run() }
+    if let system { return try play(system) }
+    guard canOfferChoice else {
+      throw ExitStatus.usage.error(
+        "name a system to play",
+        suggesting: [
+          Suggestion("play raft" + (plain ? " --plain" : ""), "Open one"), NameKind.system.listing,
+        ])
+    }
+    try screen.run { $0.showSystems() }
+  }
+
+  private func play(_ system: String) throws {
     // The command is what tells a workload from a system of the same name.
-    guard cluster.commandWords.isEmpty else { return try playProgram() }
+    guard cluster.commandWords.isEmpty else { return try playProgram(system) }
     if Catalog.netsplit[system] == nil, Workload(rawValue: system) != nil || isRecording {
       let example = "netsplit play \(shellQuoted(system))\(plain ? " --plain" : "") -- python3 node.py"
       let replay =
@@ -72,7 +90,7 @@ struct PlayCommand: ParsableCommand {
     }
     try options.checkCombination()
     guard var file = try find(scenario: system, in: screen.lessons, defersSlowRoles: canShowProgress) else {
-      return try playSystem()
+      return try playSystem(named: system)
     }
     try reject(["--idle": idle], with: "a scenario")
     let scenario = try options.overriding(file)
@@ -99,14 +117,19 @@ struct PlayCommand: ParsableCommand {
   }
 
   private var seed: UInt64 { options.seed }
-  private var isRecording: Bool { system.hasSuffix(".netsplit") }
+  private var isRecording: Bool { system?.hasSuffix(".netsplit") == true }
 
-  private var canShowProgress: Bool {
-    !plain && FileDescriptor.standardInput.isTerminal && FileDescriptor.standardOutput.isTerminal
-      && ProcessInfo.processInfo.environment["TERM"] != "dumb"
+  private var canShowProgress: Bool { !plain && ScreenOptions.hasTerminal }
+  /// Whether the menu can take the place of an error. It would ignore a run's options.
+  private var canOfferChoice: Bool { canShowProgress && !hasRunOptions }
+
+  private var hasRunOptions: Bool {
+    let values = [options.script, options.kinds, until, options.settings.first]
+    return idle || values.contains { $0 != nil } || (options.chosenSeed ?? options.faults) != nil
+      || !(cluster.words + cluster.commandWords).isEmpty
   }
 
-  private func playProgram() throws {
+  private func playProgram(_ system: String) throws {
     try reject(
       [
         "--set": !options.settings.isEmpty, "--script": options.script != nil,
@@ -118,8 +141,23 @@ struct PlayCommand: ParsableCommand {
     try play.resume(recordingAt: system)
   }
 
-  private func playSystem() throws {
-    let entry = try find(system: system)
+  private func playSystem(named name: String) throws {
+    if let entry = Catalog.netsplit[name] { return try playSystem(entry) }
+    let library = LessonLibrary(in: .current(folder: screen.lessons))
+    if let match = NameKind.system.resolve(name, in: library) {
+      return try playSystem(Catalog.netsplit.entry(named: match.id))
+    }
+    guard canOfferChoice, NameKind.isWorthSearching(for: name) else {
+      throw NameKind.system.error(for: name, in: library)
+    }
+    try screen.run { app in
+      app.showSystems()
+      app.search(for: sanitizedForTerminal(name))
+    }
+  }
+
+  private func playSystem(_ entry: SystemEntry) throws {
+    let system = entry.name
     let settingCommands = try parseCompatibleSettings(options.settings, for: entry)
     if !idle, options.script == nil, options.faults == nil, until == nil {
       try show(system) { try $0.open(system: system, seed: seed, settings: settingCommands) }

@@ -1,7 +1,9 @@
+import App
 import ArgumentParser
 import Console
 import Engine
 import Labs
+import Lessons
 import Sessions
 import TextLayout
 
@@ -134,12 +136,12 @@ struct LabCommand: ParsableCommand {
   }
 }
 
-/// Returns the lab with this ID.
+/// Returns the lab with this ID or title.
 ///
-/// - Throws: A usage error that lists the labs, if there's no such ID.
-func find(lab id: String) throws -> Lab {
-  if let lab = Lab.named(id) { return lab }
-  let ids = Lab.all.map(\.id)
-  throw ExitStatus.usage.error(
-    "unknown lab \(quotedForMessage(id))\(didYouMean(id, among: ids)) (labs: \(ids.joined(separator: ", ")))")
+/// - Throws: A usage error that suggests what the user may have meant.
+func find(lab name: String) throws -> Lab {
+  if let lab = Lab.named(name) { return lab }
+  let library = LessonLibrary()
+  if let match = NameKind.lab.resolve(name, in: library), let lab = Lab.named(match.id) { return lab }
+  throw NameKind.lab.error(for: name, in: library)
 }

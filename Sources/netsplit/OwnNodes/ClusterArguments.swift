@@ -4,6 +4,7 @@ import Engine
 import Maelstrom
 import NodeRunner
 import Platform
+import Systems
 
 /// The options that describe a cluster of the learner's nodes, which `play` and `test` share. They have the
 /// same names as in Maelstrom.
@@ -95,9 +96,11 @@ extension LatencyDistribution: ExpressibleByArgument {}
 func find(workload name: String) throws -> Workload {
   if let workload = Workload(rawValue: name) { return workload }
   let names = Workload.allCases.map(\.rawValue)
+  let chaos = Catalog.netsplit[name] == nil ? [] : [Suggestion("chaos \(name)", "Test the built-in system")]
   throw ExitStatus.usage.error(
     "unknown workload \(quotedForMessage(name))\(didYouMean(name, among: names)) "
-      + "(workloads: \(names.joined(separator: ", ")))")
+      + "(workloads: \(names.joined(separator: ", ")))",
+    suggesting: chaos + [Suggestion("help nodes", "Read about the workloads")])
 }
 
 /// Returns each option that has a value, followed by that value.

@@ -62,7 +62,7 @@ struct ChaosCommand: ParsableCommand {
   }
 
   func run() throws {
-    let entry = try find(system: system)
+    let entry = try find(system: system, for: "chaos")
     let schema = entry.schema
     let faultKinds = try kinds.map { try parseFaultKinds($0) }
     let end = try until.map(parsePlanEnd)
@@ -107,7 +107,7 @@ struct ChaosCommand: ParsableCommand {
     seed: UInt64, faultOptions: String, checkOptions: [String] = []
   ) -> (run: String, play: String) {
     let arguments =
-      [system, "--seed \(seed)", faultOptions] + settings.map { "--set \(shellQuoted($0))" }
+      [shellQuoted(system), "--seed \(seed)", faultOptions] + settings.map { "--set \(shellQuoted($0))" }
     var runArguments = arguments + checkOptions
     if linearizable { runArguments.append("--linearizable") }
     return (

@@ -17,7 +17,7 @@ struct InspectCommand: ParsableCommand {
   var system: String
 
   func run() throws {
-    let entry = try find(system: system)
+    let entry = try find(system: system, for: "inspect")
     let schema = entry.schema
     let description = schema.description
     printLine("\(description.name) version \(description.version): \(description.title)")
@@ -33,7 +33,7 @@ struct InspectCommand: ParsableCommand {
         "Client: \(client.name) near \(client.nearestNode) \(retryPolicy)\(client.options.suffixText)")
     }
     printTable(
-      "Examples (netsplit play ID)", LessonLibrary().examples(ofSystem: system).map { ($0.id, $0.title) })
+      "Examples (netsplit play ID)", LessonLibrary().examples(ofSystem: entry.name).map { ($0.id, $0.title) })
     printTable(
       "Settings (set NAME VALUE)",
       schema.parameters.map {

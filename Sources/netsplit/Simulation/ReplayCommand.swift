@@ -15,8 +15,13 @@ struct ReplayCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "replay", abstract: "Watch a recording, or list yours.")
 
-  @Argument(help: "A recording (*.netsplit), or - for standard input.", completion: .recording)
-  var file: String?
+  @Argument(
+    help: """
+      A file (*.netsplit), last, a number from --list, a lesson or system that you've played, or - for \
+      standard input. Leave it out to choose one.
+      """, completion: .recording)
+  var recording: String?
+  @Flag(help: "List your recordings, newest first.") var list = false
   @Option(help: "The attempt to start with, or with --headless, the only one to check.") var attempt: Int?
   @Option(help: ArgumentHelp("The moment of that attempt to pause at, such as 2s.", valueName: "time"))
   var at: String?
@@ -34,7 +39,8 @@ struct ReplayCommand: ParsableCommand {
     if trace.path != nil, !headless { throw ValidationError("--trace needs --headless.") }
     if details, !headless { throw ValidationError("--details needs --headless.") }
     if details { try reject(["--trace -": trace.replacesReport], with: "--details") }
-    if file == nil, headless || loop || rerun || attempt != nil || at != nil {
+    if list { try reject(["A recording": recording != nil, "--headless": headless], with: "--list") }
+    if recording == nil, headless || loop || rerun || attempt != nil || at != nil {
       throw ValidationError("Name the recording to \(headless ? "check" : "play").")
     }
     _ = try instant(at, of: "--at")
@@ -46,9 +52,14 @@ struct ReplayCommand: ParsableCommand {
   }
 
   func run() throws {
-    guard let file else { return try screen.run { $0.showRecordings() } }
-    guard headless else { return try watch(file) }
     try requireFolder(ofLessons: screen.lessons)
+    if list { return SavedRecordings(lessons: screen.lessons).printList() }
+    guard let name = recording else {
+      return try screen.run(textCommand: "replay --list") { $0.showRecordings() }
+    }
+    let file =
+      try SavedRecordings.isPath(name) ? name : SavedRecordings(lessons: screen.lessons).path(named: name)
+    guard headless else { return try watch(file) }
     let library = LessonLibrary(in: .current(folder: screen.lessons))
     let traceFile = try trace.file(force: force, inputs: [file])
     let replay = HeadlessReplay(
@@ -73,7 +84,7 @@ struct ReplayCommand: ParsableCommand {
   }
 
   private func watch(_ file: String) throws {
-    try screen.run { app in
+    try screen.run(textCommand: "replay \(shellQuoted(self.recording ?? file)) --headless") { app in
       var recording: LoadedRecording
       do throws(StoreError) {
         recording = try app.recording(at: file)

@@ -57,7 +57,7 @@ struct RunCommand: ParsableCommand {
   func run() throws {
     try options.checkCombination()
     let file = try find(scenario: system)
-    let entry = try file?.scenario.system ?? find(system: system)
+    let entry = try file?.scenario.system ?? find(system: system, for: "run")
     let shownTables = try tables.map { try Self.table(named: $0, in: entry.schema) }
     let inputs = file == nil ? options.script.map { [$0] } ?? [] : [system]
     let historyFile = try history.map { try OutputKind.history.file(at: $0, force: force, inputs: inputs) }

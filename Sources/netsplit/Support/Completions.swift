@@ -14,7 +14,7 @@ extension CompletionKind {
   /// The names of the systems. A `.list` would load the catalog whenever a command line is parsed.
   static var system: CompletionKind { .custom { _, _, _ in Catalog.netsplit.names } }
 
-  /// The names of the systems that `netsplit search` supports.
+  /// The names of the systems that `netsplit model-check` supports.
   static var searchable: CompletionKind { .custom { _, _, _ in Catalog.netsplit.searchableNames } }
 
   /// The names of the workloads that the learner's nodes can serve.

@@ -68,7 +68,8 @@ import Testing
     #expect(
       missingResult.exitCode == 66
         && missingResult.outputLines.last == "3 histories: 0 not ok, 1 ok, 0 unknown, 2 not read")
-    #expect(missingResult.errorLines.first == "cannot open \(missingFile): No such file or directory")
+    #expect(
+      missingResult.errorLines.first == "netsplit: cannot open \(missingFile): No such file or directory")
   }
 
   @Test func `invalid option values are usage errors`() throws {

@@ -238,7 +238,8 @@ import Testing
     let run = try Home(["TERM": "xterm-256color"]).run(arguments)
     #expect(run.status == .exited(69))
     #expect(run.output == "")
-    #expect(run.errors == "netsplit: standard input and output are not a terminal\n")
+    #expect(run.errors.hasPrefix("netsplit: standard input and output are not a terminal; "))
+    #expect(run.errorLines.count == 1)
   }
 }
 

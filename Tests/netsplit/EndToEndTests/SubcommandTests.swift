@@ -30,7 +30,7 @@ import Testing
   @Test(
     .long,
     arguments: [
-      ("quorums", "quorum-kv"), ("split-brian", "heartbeat-failover"), ("generals", "byzantine-generals"),
+      ("qourums", "quorum-kv"), ("split-brian", "heartbeat-failover"), ("generals", "byzantine-generals"),
       ("broadcast", "bank-broadcast"), ("paxso", "paxos"),
     ])
   func `play suggests the system that a name stands for`(_ name: String, _ system: String) throws {
@@ -181,7 +181,7 @@ import Testing
       let result = try program.run(
         [subcommand] + (subcommand == "run" ? ["udp-and-tcp", "--script", path] : [path]))
       #expect(result.exitCode == 66 && result.isTerminalSafe, "\(result.errors)")
-      #expect(result.errors.hasPrefix("cannot open "), "\(result.errors)")
+      #expect(result.errors.hasPrefix("netsplit: cannot open "), "\(result.errors)")
     }
   }
 }

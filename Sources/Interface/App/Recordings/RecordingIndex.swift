@@ -6,33 +6,33 @@ import Sessions
 /// The learner's sittings, newest first, followed by the classic failures.
 ///
 /// There can be thousands of files, so each is read only when the list gets near it.
-struct RecordingIndex: Sendable {
-  struct Entry: Sendable {
+package struct RecordingIndex: Sendable {
+  package struct Entry: Sendable {
     let source: ReplaySource
     /// The day, such as `Yesterday`, or the heading of the classic failures.
-    let group: String
-    var title: String
+    package let group: String
+    package var title: String
     /// The local time at which the sitting ended.
-    var time = ""
+    package var time = ""
     var summary = ""
     /// The ids of its lesson and system.
-    var keywords: [String] = []
+    package var keywords: [String] = []
     var attempts: [AttemptSummary] = []
     /// Nil until the whole file has been parsed.
     var isDamaged: Bool?
-    var file: UserFiles.RecordingEntry?
+    package var file: UserFiles.RecordingEntry?
   }
 
   /// Parsing a larger file would hold up a key, so that's left to its preview.
   private static let maxCheckedBytes = 64_000
 
-  var entries: [Entry] = []
+  package var entries: [Entry] = []
   private var unread: ArraySlice<UserFiles.RecordingEntry>
   private var classics: [ClassicFailure]
   private let systems: Catalog
   private let today: Int
 
-  init(files: UserFiles, library: LessonLibrary) {
+  package init(files: UserFiles, library: LessonLibrary) {
     unread = files.listRecordings()[...]
     // They would give away an assignment's answers.
     classics = library.coursework == nil ? library.outline.classicFailures : []
@@ -42,7 +42,7 @@ struct RecordingIndex: Sendable {
   }
 
   /// Reads files until there are `count` entries, or none are left.
-  mutating func read(count: Int = .max) {
+  package mutating func read(count: Int = .max) {
     while entries.count < count, let file = unread.popFirst() {
       if let entry = entry(for: file) { entries.append(entry) }
     }

@@ -131,6 +131,8 @@ package struct App {
 
   package mutating func follow(_ track: CourseOutline.Track) { screens.update(Menu.self) { $0.open(track) } }
   package mutating func reveal(_ item: Menu.Item) { screens.update(Menu.self) { $0.reveal(item) } }
+  package mutating func search(for text: String) { screens.update(Menu.self) { $0.find(text) } }
+  package mutating func showSystems() { screens.update(Menu.self) { $0.open(.freePlay) } }
   package mutating func showRecordings() { screens.update(Menu.self) { $0.open(.recordings) } }
 
   package func recording(at path: String) throws(StoreError) -> LoadedRecording {

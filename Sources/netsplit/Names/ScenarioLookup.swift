@@ -1,3 +1,4 @@
+import App
 import ArgumentParser
 import Console
 import Engine
@@ -17,7 +18,9 @@ func find(scenario name: String, in folder: String? = nil, defersSlowRoles: Bool
   let path = FilePath(name)
   if path.metadata?.isRegularFile != true {
     try requireFolder(ofLessons: folder)
-    if let example = LessonLibrary(in: .current(folder: folder)).example(name) {
+    let library = LessonLibrary(in: .current(folder: folder))
+    let match = name.contains(where: "./".contains) ? nil : NameKind.example.resolve(name, in: library)
+    if let example = library.example(name) ?? match.flatMap({ library.example($0.id) }) {
       do {
         return try example.file(systems: .netsplit)
       } catch { throw ExitCode(error.report().rawValue) }
