@@ -3,7 +3,7 @@ import Engine
 import ModelChecking
 import Systems
 
-/// Runs a system's default search, as `netsplit search` does.
+/// Runs a system's default search, as `netsplit model-check` does.
 struct SearchBenchmark: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "search", abstract: "Measure how many states a second the model checker explores.")

@@ -6,7 +6,7 @@ import Testing
 
 @testable import ModelChecking
 
-/// Checks what the lesson on testing says about `chaos` and `search`, which `prove` can't run.
+/// Checks what the lesson on testing says about `chaos` and `model-check`, which `prove` can't run.
 @Suite(.tooSlowForCI("runs 1,000 seeds and exhaustive searches"))
 struct TestingLessonTests {
   private let text: String
@@ -40,6 +40,6 @@ struct TestingLessonTests {
     let (counterexample, stateCount) = solve(
       try problem("paxos", steps: steps, crashes: 1), mayBeTooShort: true)
     #expect(counterexample == nil)
-    #expect(text.contains(" \(groupedText(stateCount)) "), "netsplit search paxos --steps \(steps)")
+    #expect(text.contains(" \(groupedText(stateCount)) "), "netsplit model-check paxos --steps \(steps)")
   }
 }

@@ -9,9 +9,9 @@ import Testing
   /// The exit code that the text around each command leads you to expect.
   private static let exitCodes: [String: Int32] = [
     "chaos paxos --set persists=accepted": 0,
-    "search paxos --set persists=accepted": 1,
-    "search paxos": 0,
-    "search replicated-register --set write_back=off": 1,
+    "model-check paxos --set persists=accepted": 1,
+    "model-check paxos": 0,
+    "model-check replicated-register --set write_back=off": 1,
   ]
 
   /// Every command with arguments, whether it's in backticks or on a line of its own.
@@ -29,7 +29,7 @@ import Testing
   private func run(_ command: String) throws -> ProcessRun {
     let program = try Program()
     var arguments = command.components(separatedBy: " ")
-    if arguments[0] == "search" { arguments += ["--output", "\(program.folder)/found.netsplit"] }
+    if arguments[0] == "model-check" { arguments += ["--output", "\(program.folder)/found.netsplit"] }
     // `run` takes the same systems as `play`, and needs no terminal.
     if arguments[0] == "play" { arguments[0] = "run" }
     return try program.run(arguments)
@@ -45,9 +45,11 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("searches each version of Paxos"))
+  @Test(.tooSlowForCI("model-checkes each version of Paxos"))
   func `the search that passes Paxos fails each broken version of it`() throws {
-    let searches = try recommendedCommands().filter { $0.hasPrefix("search paxos") && !$0.contains("--set") }
+    let searches = try recommendedCommands().filter {
+      $0.hasPrefix("model-check paxos") && !$0.contains("--set")
+    }
     try #require(!searches.isEmpty)
     for search in searches.sorted() {
       for bug in ["adopt=off", "persists=accepted", "persists=nothing"] {
@@ -57,7 +59,7 @@ import Testing
   }
 
   @Test func `a search that's too short is inconclusive, and names the option to raise`() throws {
-    let result = try run("search paxos --steps 5")
+    let result = try run("model-check paxos --steps 5")
     #expect(result.exitCode == 2 && result.errors.contains("--steps"), "\(result.output)\(result.errors)")
   }
 }
