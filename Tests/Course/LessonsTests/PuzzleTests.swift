@@ -279,6 +279,15 @@ import Testing
     }
   }
 
+  @Test func `undo takes back only a move that broke a rule, even after an opening unlike ours`() throws {
+    let text = Self.text("allow: crash").replacing(
+      "n3.down and now >= 2s", with: "count(nodes where down) > 1")
+    var game = Game(try #require(parseLesson(text).0?.puzzles.first))
+    for move in ["crash n1", "crash n2"] { try game.make(move) }
+    game.undo()
+    #expect(game.made == ["crash n1"] && game.puzzle.verdict(in: game.session) == nil)
+  }
+
   @Test func `going back doesn't restore the moves of an abandoned branch`() throws {
     var game = try Game("allow: crash\nturns: every 500ms")
     try game.make("crash n1")

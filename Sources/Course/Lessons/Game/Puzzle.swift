@@ -40,6 +40,8 @@ package struct Puzzle: Sendable {
   /// Where undo has taken the learner.
   package enum Retreat: Equatable, Sendable {
     case beforeMove(Command)
+    /// Just before a move that broke a rule. We haven't checked that the earlier moves can win.
+    case beforeFoul(Command)
     /// The first turn after a move, which stands. If `waits`, our solution passes that turn.
     case afterMove(Command, waits: Bool)
     /// The first turn after part of the goal was won.
@@ -378,11 +380,15 @@ package struct Puzzle: Sendable {
   }
 
   /// Takes a lost attempt back to where our solution shows that it can still be won. If settings are the only
-  /// moves, it returns to the `checkpoint` instead.
+  /// moves, it returns to the `checkpoint` instead. A `Foul` is simply taken back.
   ///
   /// - Returns: Where that led, or nil if this is a case for `undo(in:)`.
   func recover(in session: inout Session) -> Retreat? {
     guard canUndo(in: session), case .lost = verdict(in: session) else { return nil }
+    if let foul = Foul(ending: session, in: self) {
+      session = foul.sessionBefore
+      return .beforeFoul(foul.move)
+    }
     if let recovery = recovery(from: session) {
       session = recovery.session
       return recovery.retreat

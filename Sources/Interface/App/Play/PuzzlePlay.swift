@@ -64,11 +64,17 @@ extension RunController {
     undoneMove = (undone.first ?? moves.last)?.content
     let sentence = retreat.sentence(in: session.world, activity: lesson.page.activity)
     let further = "Press z to go back further."
-    if retreat == .afterPartialWin { return .message("\(sentence) \(further)") }
     var hint = canUndo ? further : nil
     // The moves may have been part of a plan that the check knows nothing about.
     if undone.count > 1, session.branches.canRedo { hint = "To redo a move, type :redo." }
-    var outlook = retreat == .start ? "" : " You can still win from here."
+    var outlook: String
+    switch retreat {
+    case .afterPartialWin, .beforeFoul: return .message("\(sentence) \(further)")
+    case .start: outlook = ""
+    // With every move kept, just running the clock would repeat the loss.
+    case .afterMove where undone.isEmpty: outlook = " You can still win, but it takes another move."
+    case .afterMove, .beforeMove, .previousTurn: outlook = " You can still win from here."
+    }
     // Someone who only forgot the last move would otherwise make it right away, and lose again.
     if case .afterMove(_, waits: true) = retreat { outlook += " We'd let the clock run first." }
     return .message(sentence + outlook, hint: hint)
@@ -123,7 +129,7 @@ extension Puzzle.Retreat {
       MoveSentence.predicate(of: move, in: world, label: move.requestLabel(in: world, activity: activity))
     }
     return switch self {
-    case .beforeMove(let move): "Back to before you \(words(for: move))."
+    case .beforeMove(let move), .beforeFoul(let move): "Back to before you \(words(for: move))."
     case .afterMove(let move, _): "Back to just after you \(words(for: move))."
     case .afterPartialWin: "Back to just after you won part of the goal."
     case .previousTurn: "You're back at the previous turn."

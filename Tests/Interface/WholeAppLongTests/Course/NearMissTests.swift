@@ -42,12 +42,21 @@ import Testing
   private func recover(from miss: NearMiss, with player: ScreenPlayer, usesButtons: Bool) throws {
     let puzzle = miss.game.puzzle
     for step in miss.game.steps { player.update { $0.type(step.content) } }
-    let lost = try player.play
+    var lost = try player.play
     let place = try #require(lost.lesson?.stepReference)
     let lines = miss.game.steps.map { lost.line(for: $0.content) }.joined(separator: "; ")
     let report: Comment = "netsplit learn \(place.lesson) --step \(place.step) --plain: \(lines); undo"
     #expect(lost.controller.openPuzzle == nil && lost.lesson?.taskState == .open, report)
 
+    if Foul(ending: lost.session, in: puzzle) != nil {
+      // Only the foul goes. If an earlier move was wrong too, the next loss finds it.
+      player.update { _ = $0.update(.character("z")) }
+      let kept = try player.play.session.movesSoFar
+      #expect(kept[...] == lost.session.movesSoFar.dropLast(), report)
+      while try player.play.controller.openPuzzle != nil { player.update { $0.type(.run) } }
+      lost = try player.play
+      if lost.controller.isSolved { return }
+    }
     player.update { _ = $0.update(.character("z")) }
     let landing = try player.play.session
     #expect(puzzle.verdict(in: landing) == nil && landing.movesSoFar.starts(with: miss.opening), report)
