@@ -35,6 +35,15 @@ extension LessonRun {
     }
   }
 
+  /// Returns what to call the run on the screen, or nil if there's no doubt whose it is.
+  package func runLabel(in session: Session) -> String? {
+    guard let origin = origin(in: session) else { return nil }
+    let name = if case .run(let name, _) = scene(in: session)?.source { name } else { session.name }
+    // The moves are the same, but with a setting changed, it's not a run that anyone has played.
+    let isRerun = outline.entries.contains { $0.page.isReplay && $0.page.runName == name }
+    return isRerun && origin != .example ? "a rerun" : origin.rawValue
+  }
+
   /// Returns whose run a scene or a replay gets if it asks for this name.
   package func origin(ofRunNamed name: String, in session: Session) -> RunOrigin? {
     guard let entry = outline.entries.first(where: { $0.page.runName == name }) else { return nil }

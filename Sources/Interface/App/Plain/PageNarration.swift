@@ -12,7 +12,7 @@ struct PageNarration: Sendable {
   private var pageIndex = 0
   /// A challenge's moves so far, and its par.
   private var score: String?
-  private var origin: RunOrigin?
+  private var runLabel: String?
   private var canSkip = false
   private var hasMoves = false
   private var hasSceneToPlay = false
@@ -35,7 +35,7 @@ struct PageNarration: Sendable {
     view.deeperTitles = deeper
     self.view = view
     score = run.score(in: session)
-    origin = run.origin(in: session)
+    runLabel = run.runLabel(in: session)
     isLooking = run.isLooking
     canSkip = run.canSkip
     // There's no story to read out while a prediction is open or a fault is hidden.
@@ -60,8 +60,8 @@ struct PageNarration: Sendable {
     if previous?.stepIndex != stepIndex || previous?.view.isLessonFinished == true {
       output += ["", view.isChallenge ? view.title : "Step \(view.step) of \(view.stepCount): \(view.title)"]
     }
-    if let origin, origin != previous?.origin, view.replay == nil {
-      output += ["", "(This is \(origin.rawValue).)"]
+    if let runLabel, runLabel != previous?.runLabel, view.replay == nil {
+      output += ["", "(This is \(runLabel).)"]
     }
     for paragraph in view.prose { output += [""] + paragraph.split(separator: "\n").map(String.init) }
     if hasSceneToPlay { output += ["", "Type play to follow this as it happens."] }

@@ -41,8 +41,8 @@ struct RunTitle {
     } else if controller.session.branches.count > 1, controller.lesson == nil {
       notices.append("branch \(controller.session.branchName)")
     }
-    if let origin = controller.lesson?.origin(in: controller.session) {
-      return notices + [origin.rawValue.capitalizedFirst]
+    if let label = controller.lesson?.runLabel(in: controller.session) {
+      return notices + [label.capitalizedFirst]
     }
     return notices + [controller.lesson?.score(in: controller.session)].compactMap(\.self)
   }
