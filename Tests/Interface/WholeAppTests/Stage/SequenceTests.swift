@@ -66,6 +66,13 @@ import Testing
     #expect(outages.map(\.node) == [NodeID(1)] && outages.first?.end == nil)
   }
 
+  @Test(arguments: ["cut paris-boston", "isolate boston"])
+  func `a broadcast that keeps failing doesn't scroll away what came before`(fault: String) throws {
+    let lines = ["set mode per_region", "set exchange 100ms", fault, "op ana book 12A", "seek 1500ms"]
+    let rows = try Self.play("seat-booking", lines).renderScreen().rows
+    #expect(rows.contains { $0.contains("─ book") }, "\(rows.joined(separator: "\n"))")
+  }
+
   @Test func `a timed freeze has no end until it's over`() throws {
     let lines = ["seek 200ms", "freeze n2 for 100ms"]
     let during = try Self.play("udp-and-tcp", lines + ["seek 250ms"]).world.outages()

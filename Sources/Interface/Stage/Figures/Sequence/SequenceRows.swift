@@ -15,6 +15,19 @@ struct SequenceArrow {
   var repeatCount: Int {
     messages.count { $0.name.from == first.name.from && $0.name.to == first.name.to }
   }
+
+  /// Returns whether this is a routine broadcast that reached and missed the same nodes as an earlier one.
+  func failsAgain(like earlier: SequenceArrow) -> Bool {
+    guard !isBent, !earlier.isBent, first.label.state == .muted, first.label == earlier.first.label,
+      messages.contains(where: \.fate.isLost), messages.count * earlier.repeatCount == earlier.messages.count
+    else { return false }
+    return messages.allSatisfy { message in
+      message.ended != nil && message.name.copy == nil
+        && earlier.messages.contains {
+          $0.name.from == message.name.from && $0.name.to == message.name.to && $0.fate == message.fate
+        }
+    }
+  }
 }
 
 /// One row of a sequence diagram.
@@ -47,6 +60,11 @@ struct SequenceRow {
 
   var messages: [SequenceEvents.Message] { arrows.flatMap(\.messages) }
   var hasMessages: Bool { !arrows.isEmpty || !departures.isEmpty }
+
+  /// The row's arrow, if that's all it has.
+  var loneArrow: SequenceArrow? {
+    arrows.count == 1 && departures.isEmpty && labels.isEmpty ? arrows[0] : nil
+  }
 
   func hasLabel(at node: NodeID) -> Bool { labels.contains { $0.node == node } }
   func hasRoom(for label: Label) -> Bool { !labels.contains { $0.extent.overlaps(label.extent) } }
@@ -101,6 +119,7 @@ struct SequenceRows {
     }
     // An arrow can still grow while steps are added, so its surroundings are only known now.
     for mark in reactions { attach(mark) }
+    if self.isCompact { mergeRepeatedBroadcasts() }
   }
 
   /// Returns the row that shows the event at a trace index, or else the first row after it.
@@ -131,6 +150,17 @@ struct SequenceRows {
       rows[rows.count - 1].arrows.append(arrow)
     } else {
       rows.append(SequenceRow(position: step.position, time: step.time, arrows: [arrow]))
+    }
+  }
+
+  /// Counts a broadcast's repeats on one arrow while a fault lasts, or they'd scroll away what led up to it.
+  private mutating func mergeRepeatedBroadcasts() {
+    rows = rows.reduce(into: []) { merged, row in
+      if let arrow = row.loneArrow, let earlier = merged.last?.loneArrow, arrow.failsAgain(like: earlier) {
+        merged[merged.count - 1].arrows[0].messages += arrow.messages
+      } else {
+        merged.append(row)
+      }
     }
   }
 
