@@ -436,7 +436,9 @@ struct SequenceArrows {
     if let partition, partition.stopped(message, y: tip.y) { return }
     let direction = direction(of: message)
     let start = Point(tip.x + 2 * direction, tip.y)
-    let wordings = [reason == .corrupted ? "corrupted" : "lost"]
+    // Once a link has been restored, its losses are the only sign that it was cut.
+    let loss = reason == .cut ? ["link cut", "lost"] : ["lost"]
+    let wordings = reason == .corrupted ? ["corrupted"] : loss
     let style = board.theme.style(Role.bad)
     let receiver = x(message.name.to)
     if write(wordings, style, from: start, to: receiver - 2 * direction, direction, on: &board) { return }
@@ -444,7 +446,7 @@ struct SequenceArrows {
     let limit = layout.columns.next(after: receiver, direction: direction) - 2 * direction
     let isNearReceiver = abs(receiver - tip.x) <= 4
     if isNearReceiver {
-      write(["lost"], style, from: Point(receiver + 3 * direction, tip.y), to: limit, direction, on: &board)
+      write(loss, style, from: Point(receiver + 3 * direction, tip.y), to: limit, direction, on: &board)
     }
   }
 
