@@ -104,6 +104,11 @@ struct KeyPromise {
     case "next", "finish", "answer", "give up and skip this task": return turnedPage
     case "break it": return after.lesson == nil && after.session.now <= before.session.now
     case "jump to any step of this lesson": return after.overlay?.isDialog == true && !turnedPage
+    case "try earlier", "try later":
+      guard let from = before.session.branches.commands.last, let to = after.session.branches.commands.last
+      else { return false }
+      return from.content == to.content && from != to
+        && (to.position < from.position) == (label == "try earlier")
     case "return": return after.lesson?.isLooking != true
     case "lesson": return after.lesson != nil
     case "continue", "skip ahead":

@@ -88,7 +88,7 @@ indirect enum CommandOutcome: Sendable {
     case .describeCurrentEvent: return StatusLine(text: play.playhead.lastEvent)
     case .seekFinished: return StatusLine(text: play.playhead.seekMessage)
     case .stalled(let text):
-      let advice = DetourOutlook(play)?.requestAdvice.map { " \($0)" } ?? ""
+      let advice = DetourOutlook(play)?.adviceAtRest.map { " \($0)" } ?? ""
       return StatusLine(text: play.playhead.stopReason ?? text + advice)
     // The status line explains why the learner's answer is right, so append to it. In plain mode, the
     // page announces the goal.

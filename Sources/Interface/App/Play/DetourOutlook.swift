@@ -15,8 +15,18 @@ struct DetourOutlook {
     upcoming = play.session.scenario.script.filter { $0.position.instant > play.session.now }
   }
 
-  /// Returns why a fault that was just made may come to nothing, if there's a reason.
-  func remark(on fault: Fault) -> String? {
+  /// Returns what to add about a fault that was just made, if anything.
+  func remark(on fault: Fault) -> String? { offeringOtherMoment(after: warning(about: fault)) }
+
+  /// What to try once nothing more is going to happen.
+  var adviceAtRest: String? { offeringOtherMoment(after: requestAdvice) }
+
+  private func offeringOtherMoment(after text: String?) -> String? {
+    joinedNotices(text, RetimeCommand.Offer(in: play)?.sentence)
+  }
+
+  /// Returns why a fault may come to nothing, if there's a reason.
+  private func warning(about fault: Fault) -> String? {
     if let time = cancellation(of: fault) {
       return "The page's script overrides your move at \(timestampText(time)) s."
     }
@@ -24,7 +34,7 @@ struct DetourOutlook {
   }
 
   /// Names the key that sends a request, if there is one.
-  var requestAdvice: String? {
+  private var requestAdvice: String? {
     RequestRow(play, legalMoves: play.controller.legalMoves).moves.first.map {
       "\(play.hasScreen ? "Press" : "Type") \($0.key) to send a request."
     }

@@ -7,33 +7,41 @@ import Stage
 /// Where free play begins when the learner breaks a lesson's page.
 ///
 /// A page usually rests on the outcome of its action, when it's too late for a fault to matter. So we go back
-/// to just before the action, but not to zero, which would undo the setup. Whatever the page did from there
-/// on happens again, as part of the script.
+/// to just before the action, but not to zero, which would undo the setup. That's only a guess at what the
+/// learner meant, so `RetimeCommand` offers the other moment.
 struct DetourStart {
   /// The run so far.
   let run: Run
   /// Says that we went back, if we did.
   let notice: String?
+  /// Whether the run's moves are the learner's.
+  let isOwn: Bool
+  /// Nil if nothing has happened yet, so that there's no earlier moment to offer.
+  let moments: DetourMoments?
   private let page: PlayScreen
 
   init(from page: PlayScreen, for move: DetourMove?) {
     self.page = page
-    let shown = page.session.runUpToPlayhead(named: "main")
+    let session = page.session
+    let shown = session.runUpToPlayhead(named: "main")
+    let origin = page.lesson?.origin(in: session)
     let target = Self.target(of: move, on: page)
-    // The keys of a node that isn't running bring it back, so they need this moment too.
-    guard move?.needsThisMoment != true, target.map(page.world.condition) ?? .up == .up,
-      let start = Self.startOfAction(on: page), start < page.session.now
-    else {
+    let action = page.lesson?.sceneStart ?? Self.startOfRequests(in: session)
+    isOwn = origin != .solution && page.controller.attempts.inheritedMoves.isEmpty
+    guard let start = action ?? Self.startWithoutRequests(in: session), start < session.now else {
       run = shown
       notice = nil
+      self.moments = nil
       return
     }
-    let time = target.flatMap { Self.promotion(of: $0, after: start, in: page.session) } ?? start
-    let past = shown.copy(upTo: Position(time), named: shown.name)
-    var scenario = past.scenario
-    scenario.script = sortedByPosition(scenario.script + shown.commands.dropFirst(past.commands.count))
-    run = Run(name: past.name, scenario: scenario, branches: past.branches)
-    notice = "Rewound to \(timestampText(time)) s."
+    let time = target.flatMap { Self.promotion(of: $0, after: start, in: session) } ?? start
+    let moments = DetourMoments(shown: shown, rewoundTo: time, isOwn: isOwn)
+    // The keys of a node that isn't running bring it back, so they need this moment too.
+    let needsThisMoment = move?.needsThisMoment == true || target.map(page.world.condition) ?? .up != .up
+    let rewinds = action != nil && !needsThisMoment && !Self.isLearnersChoice(page, origin: origin)
+    self.moments = moments
+    run = rewinds ? moments.early : shown
+    notice = rewinds ? moments.rewindNotice : nil
   }
 
   /// Returns the node that the learner has named or selected, if any.
@@ -57,20 +65,32 @@ struct DetourStart {
     return earlier.now < session.now ? earlier.now : nil
   }
 
-  /// Returns nil if the page has no action, or if the moment or the run is the learner's own choice.
-  private static func startOfAction(on page: PlayScreen) -> Instant? {
+  /// Returns whether the learner chose the moment that the page shows, or played its run.
+  private static func isLearnersChoice(_ page: PlayScreen, origin: RunOrigin?) -> Bool {
     let session = page.session
-    guard let lesson = page.lesson, !page.takesMoves, session.now >= lesson.playbackEnd ?? session.end else {
-      return nil
-    }
-    let origin = lesson.origin(in: session)
-    guard origin != .learner, origin == .solution || session.movesSoFar.isEmpty else { return nil }
-    if let start = lesson.sceneStart { return start }
+    let isMidway = session.now < page.lesson?.playbackEnd ?? session.end
+    let hasOwnMoves = origin != .solution && !session.movesSoFar.isEmpty
+    return page.takesMoves || isMidway || origin == .learner || hasOwnMoves
+  }
+
+  /// Returns the moment before the first request, scripted or not.
+  private static func startOfRequests(in session: Session) -> Instant? {
     let requests = (session.scenario.script + session.branches.commands).filter {
       $0.content.kind == .request
     }
-    return requests.map(\.position.instant).min().map { max(.zero, $0 - .milliseconds(1)) }
+    return requests.map(\.position.instant).min().map(justBefore)
   }
+
+  /// Returns the moment before the first command that isn't setup, or else before the first message.
+  private static func startWithoutRequests(in session: Session) -> Instant? {
+    let times = (session.scenario.script + session.branches.commands).map(\.position.instant)
+    if let first = times.filter({ $0 > .zero && $0 <= session.now }).min() { return justBefore(first) }
+    let world = session.world
+    let send = (0..<world.traceCount).first { world.traceKind($0) == .send }
+    return send.map { justBefore(world.traceEvent($0).time) }
+  }
+
+  private static func justBefore(_ time: Instant) -> Instant { max(.zero, time - .milliseconds(1)) }
 
   /// Unless the learner has made a choice, selects a running server: if possible, the one that the page
   /// points at, and not one that the script is about to take down anyway.

@@ -17,7 +17,7 @@ struct RunKeys {
     // A zero starts the run over, unless it completes a node's number.
     let zero = play.node(completing: 0) == nil ? [] : [DigitCommand.binding(for: 0)]
     let pageKeys = SolutionCommand.bindings(in: play) + ClosingKeys.bindings(in: play)
-    commands = zero + pageKeys + table
+    commands = zero + pageKeys + RetimeCommand.bindings(in: play) + table
   }
 
   var keymap: Keymap<RunAction> {
@@ -94,6 +94,9 @@ struct RunKeys {
     if play.isExplaining {
       let close: [KeyHint] = play.lesson == nil ? [("esc", "whole story")] : []
       return [("up down", "select")] + close + [run, ("z", "undo"), ("X", "export"), leave]
+    }
+    if let offer = RetimeCommand.Offer(in: play) {
+      return [run, offer.hint] + retry + [step, select, leave]
     }
     guard let lesson = play.lesson else { return [run, step] + retry + [select, leave] }
     let pageItems = play.workspace.pageKeys(in: play.context)

@@ -1,3 +1,4 @@
+import Engine
 import Lessons
 import Sessions
 import Stories
@@ -9,6 +10,8 @@ struct RunSource: Sendable {
   var page: PageOrigin?
   /// What to say if it opened at an earlier moment than that page showed.
   var rewindNotice: String?
+  /// The moments at which that page can be broken. A recording doesn't keep them.
+  @Boxed var moments: DetourMoments?
 }
 
 extension RunSource {

@@ -311,14 +311,14 @@ struct Launcher {
       let watched = start.run.scenario == page.session.scenario ? page.controller : nil
       var recording = Recording()
       recording.origin = PageOrigin(leaving: page)
-      let isSolution = page.lesson?.origin(in: page.session) == .solution
       var launch = Resumption(
         of: start.run, in: recording, watched: watched, library: library, progress: progress, job: job
       )
-      .launch(isOwn: !isSolution && page.controller.attempts.inheritedMoves.isEmpty)
+      .launch(isOwn: start.isOwn)
       ViewState(of: page).apply(to: &launch.play)
       start.selectServer(in: &launch.play)
       launch.play.controller.source.rewindNotice = start.notice
+      launch.play.controller.source.moments = start.moments
       launch.play.controller.isPlaying = move?.isMadeAtOnce == true
       return launch
     }

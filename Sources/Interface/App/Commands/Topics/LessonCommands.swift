@@ -9,7 +9,7 @@ extension CommandTopic {
   static let lesson = CommandTopic([
     ConfirmCommand.self, NextCommand.self, PreviousCommand.self, PagingKeys.self, AnswerCommand.self,
     HintCommand.self, SkipCommand.self, DefineCommand.self, RestOfRecapCommand.self, DetourCommand.self,
-    ContentsCommand.self, OpenMenuCommand.self,
+    RetimeCommand.self, ContentsCommand.self, OpenMenuCommand.self,
   ])
 }
 
