@@ -10,7 +10,8 @@ extension Menu {
 
   /// Creates the menu of a course, or of the assignment that the library is limited to.
   init(library: LessonLibrary, progress: CourseProgress, files: UserFiles, drills catalog: DrillCatalog) {
-    let dueCount = ReviewSchedule(progress: progress, library: library, today: files.today).dueCards.count
+    let dueCards = ReviewSchedule(progress: progress, library: library, today: files.today).dueCards
+    let dueCount = dueCards.count
     let messages = library.entries.compactMap(\.problem) + library.problems
     if let coursework = library.coursework {
       let drills = DrillStanding.all(
@@ -40,7 +41,10 @@ extension Menu {
     if let classwork = files.loadClasswork?() { pages.append(classwork.page) }
     pages.append(MenuPage(.recordings))
     self.dueCount = dueCount
-    if dueCount > 0 { offer(Self.reviewRow(dueCount: dueCount)) }
+    // Finishing lessons brings questions due too, but today's work shouldn't come back as a backlog.
+    if dueCards.contains(where: { $0.answer.occasion.day < files.today }) {
+      offer(Self.reviewRow(dueCount: dueCount))
+    }
   }
 
   private static func problems(_ messages: [String]) -> Section {
@@ -335,6 +339,6 @@ extension Menu {
       previewSubject: lesson.map { .lesson(id: $0) } ?? .system(system))
     offer(row)
     select(0)
-    status = "Resume \(subject)? Press Enter to resume, or n to dismiss."
+    status = "Press Enter to resume where you left off, or n to dismiss."
   }
 }

@@ -36,6 +36,14 @@ import Testing
     #expect(app.menu.keymap.footer.contains { $0.key == .character("v") })
   }
 
+  @Test func `the menu doesn't press a review of today's lessons, but one can still be taken`() throws {
+    for id in ["a", "b", "c"] { try course.take(id) }
+    var app = course.app()
+    #expect(!app.menu.rows.contains { $0.item == .review })
+    try app.press(keys: "v")
+    #expect(app.review != nil)
+  }
+
   @Test func `every answer is saved, with its option's number in the lesson`() throws {
     var app = try appWithDueQuestions()
     try app.press(keys: "v")
