@@ -99,6 +99,9 @@ struct ScreenOptions: ParsableArguments {
     if let saveError { throw saveError }
     if let transfer = HostedSession.Transfer(from: app) { throw transfer }
     if let notice { printError("netsplit: \(notice)") }
+    if let command = app.replayCommand {
+      printLine("To watch what you did: " + ([command] + courseOptions).joined(separator: " "))
+    }
     if let seat = files.seat, coursework == nil { printLine("Your work is saved. \(seat.returnAdvice)") }
   }
 

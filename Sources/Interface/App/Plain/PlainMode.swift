@@ -125,11 +125,12 @@ package struct PlainMode {
     }
     app.close()
     let problem = app.finishSaving()
+    farewell = commands.replayAdvice(for: app)
     if problem == nil, let drill = app.drill, drill.result == nil, !drill.record.lines.isEmpty {
       let id = DrillID(of: drill.record)
       // An assignment always reopens the attempt that counts, rather than any later practice.
       if commands.coursework != nil, case .progress? = app.autosaver.drillSlot?.destination { return nil }
-      farewell = [.text("Saved. Run this to resume:"), .code(commands.drill(id))].flatMap(format)
+      farewell += [.text("Saved. Run this to resume:"), .code(commands.drill(id))].flatMap(format)
     }
     return problem
   }

@@ -74,7 +74,8 @@ package struct PlainRun {
       ])
         + ["  " + PlainText().sanitized("netsplit replay \(shellQuoted(recordingPath))")]
     }
-    guard let resumePoint else { return [] }
+    let replay = commands.replayAdvice(for: app)
+    guard let resumePoint else { return replay }
     var advice =
       "Progress saved. Run this to resume at step \(resumePoint.stepNumber) of \(resumePoint.stepCount):"
     var command = commands.lesson(resumePoint.lessonID)
@@ -83,7 +84,7 @@ package struct PlainRun {
       if commands.coursework == nil { command += " --step \(resumePoint.stepID)" }
     }
     // A command that's wrapped can't be pasted.
-    return formatter.lines(of: [advice]) + ["  " + formatter.sanitized(command)]
+    return replay + formatter.lines(of: [advice]) + ["  " + formatter.sanitized(command)]
   }
 
   /// Applies a change to the run, and returns the lines that it added to the transcript.

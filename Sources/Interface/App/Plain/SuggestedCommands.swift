@@ -41,6 +41,12 @@ struct SuggestedCommands: Sendable {
     opening(id.subject, with: id.kind.rawValue, isAssigned: coursework?.drillSeeds[id] != nil)
   }
 
+  /// Says how to read back what the app has recorded, if anything. It's one line, so that it can be pasted.
+  func replayAdvice(for app: App) -> [String] {
+    guard coursework == nil, let command = app.replayCommand else { return [] }
+    return ["To replay what you did: \(withOptions(command + " --headless"))"]
+  }
+
   /// Says how to do without the menu.
   var menuAdvice: String {
     let list = coursework.map { "\($0.command) --status" } ?? "netsplit lessons"

@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sessions
 
 /// Something in the list of recordings.
 package enum ReplaySource: Equatable, Sendable {
@@ -19,6 +20,15 @@ struct ReplayLoader: Sendable {
   let files: UserFiles
   @Boxed private(set) var library: LessonLibrary
   let drills: DrillCatalog
+
+  /// Returns the learner's last win in a lesson or, if they have none, their last attempt.
+  func lastWin(inLesson id: String) -> (recording: LoadedRecording, start: ReplayMoment)? {
+    guard let path = LessonSittings(lesson: id, files: files, library: library).pathToReplay,
+      let recording = try? recording(of: .file(path))
+    else { return nil }
+    let win = recording.attempts.lastIndex { $0.summary.result == .won }
+    return (recording, ReplayMoment(attempt: win ?? recording.attempts.lastPlayedIndex))
+  }
 
   /// - Throws: `StoreError` or `LessonFileError` if there's nothing to watch.
   func recording(of source: ReplaySource) throws -> LoadedRecording {

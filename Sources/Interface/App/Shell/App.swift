@@ -56,6 +56,7 @@ package struct App {
   package var review: Review? { screen as? Review }
   package var drill: (any Drill)? { screen as? any Drill }
   package var damageNotice: String? { autosaver.damageNotice }
+  package var replayCommand: String? { autosaver.recorder.replayCommand }
   package var isInMenu: Bool { screens.depth == 0 }
   package var theme: Theme { terminalTheme.applying(settings) }
   /// Whether a run or the menu's preview is playing, so frames have to be drawn even without input.
@@ -147,6 +148,16 @@ package struct App {
   ) {
     close()
     screens.show(ReplayScreen(recording, from: start, settings: settings, isLooping: isLooping))
+  }
+
+  private mutating func watchLesson() {
+    guard let play, let id = play.lesson?.lesson.header.id else { return }
+    guard let (recording, start) = launcher.replays.lastWin(inLesson: id) else {
+      return report(autosaver.recorder.failure ?? LessonSittings.noAttemptsNotice)
+    }
+    let origin = Launch(returningTo: play, savedBy: autosaver)
+    watch(recording, from: start)
+    if let origin { waitingLessons.push(origin) }
   }
 
   /// Opens a review or a test. Returns an explanation if there's nothing to ask.
@@ -344,6 +355,7 @@ package struct App {
     // Going through the wrapper's property would claim all of `self`, including the screens.
     _autosaver.wrappedValue.save(&screens, isPreview: isAuthoring)
     if screens.depth > 1 { screens.update(Review.self) { [lesson = play?.lesson] in $0.observe(lesson) } }
+    guard !autosaver.tracker.holdsPlace else { return }
     guard let run = play?.lesson, waitingLessons.dropVisit(replacedBy: run) else { return }
     let next = waitingLessons.wayBack ?? launcher.offer(after: run.lesson.header.id, on: menu.track)
     screens.update(PlayScreen.self) { $0.course.nextLesson = next }
@@ -438,6 +450,7 @@ package struct App {
     case .openExample(let example): open(try example.file(systems: library.systems), named: example.system)
     case .openRecording(let path): try resume(path)
     case .watch(let path, let attempt): watch(try recording(at: path), from: ReplayMoment(attempt: attempt))
+    case .watchLesson: watchLesson()
     case .watchClassic(let failure): watch(try launcher.replays.recording(of: .classic(failure)))
     case .takeOver(let recording, let isOwn, let hasLostLesson):
       load(launcher.takeover(of: recording, from: screen, isOwn: isOwn, hasLostLesson: hasLostLesson))

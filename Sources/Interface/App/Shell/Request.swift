@@ -36,6 +36,8 @@ package enum Request: Equatable, Sendable {
   case openRecording(String)
   /// Play the recording at this path from the attempt with this index.
   case watch(String, attempt: Int = 0)
+  /// Play the open lesson's recording from its last win, and return when the learner leaves the player.
+  case watchLesson
   case watchClassic(ClassicFailure)
   /// Go on from the end of a recording's only run.
   case takeOver(Recording, isOwn: Bool, hasLostLesson: Bool)

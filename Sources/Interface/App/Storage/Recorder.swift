@@ -28,6 +28,8 @@ struct Recorder {
   private var writer: RecordingWriter?
   /// The recordings that ended with lines still to write.
   private var endedWriters: [RecordingWriter] = []
+  /// The recordings that have been saved in full since the program started, oldest first.
+  private var savedPaths: [String] = []
   /// Whether the learner was last told that a recording is incomplete.
   private var isBehind = false
   private var notice: String?
@@ -51,6 +53,16 @@ struct Recorder {
   var failure: String? { hasMissedRun ? storageProblem : writeFailure }
   /// The file that's being written, if there is one and it's up to date.
   var path: String? { writer?.error == nil ? writer?.file?.path : nil }
+
+  /// The shell command that plays the last recording in which the learner played anything. It's nil if
+  /// there's none, or they have no shell.
+  var replayCommand: String? {
+    guard files.seat == nil,
+      let path = savedPaths.last(where: { RecordingSummary(reading: $0)?.attempts.isEmpty == false })
+    else { return nil }
+    let isLast = files.outsideAssignment.listRecordings().first?.path == path
+    return "netsplit replay \(isLast ? "last" : shellQuoted(printablePath(path)))"
+  }
 
   /// Starts recording a run. The previous recording must already be closed.
   mutating func start(_ destination: Destination, for play: inout PlayScreen) {
@@ -183,7 +195,10 @@ struct Recorder {
   mutating func retryWrites() {
     writer?.retry()
     for index in endedWriters.indices { endedWriters[index].retry() }
-    for ended in endedWriters where ended.error == nil { ended.file?.close() }
+    for ended in endedWriters where ended.error == nil {
+      ended.file?.close()
+      if let path = ended.file?.path { savedPaths.append(path) }
+    }
     endedWriters.removeAll { $0.error == nil }
   }
 

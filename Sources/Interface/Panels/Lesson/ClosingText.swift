@@ -7,16 +7,29 @@ extension PageText {
   var closingBlocks: [Block] {
     guard view.recap.isEmpty else {
       // The page's heading has the headline.
-      let results = block { $0.add(view.results.joined(separator: " · "), prefix: [Span("  ")]) }
-      let showsResults = !view.showsRestOfRecap && !view.results.isEmpty
-      return (showsResults ? [results] : []) + recapBlocks + [block(addOffers)]
+      return (view.showsRestOfRecap ? [] : [block(addResultsAndReplay)]) + recapBlocks + [block(addOffers)]
     }
     let style = view.headlineStyle(in: theme)
     let headline = block { $0.add(view.finalHeadline, prefix: [Span(view.finalMark, style)], style: style) }
     let results = block { rows in
       for line in view.results { rows.add(line, prefix: [Span("  ")]) }
+      if !view.isChallenge { addReplayOffer(&rows) }
     }
     return [headline, results, block(view.isChallenge ? addChallengeOffers : addOffers)]
+  }
+
+  /// Above the recap, the offer is always on the first sheet. It shares a row if that saves a sheet.
+  private func addResultsAndReplay(_ rows: inout TextRows) {
+    let sharesRow = density == .packed
+    let items = view.results + (sharesRow ? ["<kbd>\(LessonView.replayKey)</kbd> **Watch a replay**"] : [])
+    if !items.isEmpty { rows.add(items.joined(separator: " · "), prefix: [Span("  ")]) }
+    if !sharesRow { addReplayOffer(&rows) }
+  }
+
+  private func addReplayOffer(_ rows: inout TextRows) {
+    let key = LessonView.replayKey
+    let cap = KeyCap(key).spans(theme: theme, isFilled: true)
+    rows.add("**Watch a replay** of what you did", prefix: [Span("  ")] + cap + [Span(" ")], key: Key(key))
   }
 
   private func addChallengeOffers(_ rows: inout TextRows) {
@@ -49,6 +62,8 @@ extension PageText {
 extension LessonView {
   /// The key that switches between the recap's summary and the rest of it.
   package static let recapKey = "r"
+  /// The key that plays the lesson's recording.
+  package static let replayKey = "R"
 
   /// Whether the page closes a lesson with its recap.
   var isClosingRecap: Bool { isLessonFinished && !recap.isEmpty }

@@ -24,6 +24,11 @@ struct RestOfRecapCommand: SimpleCommand {
   }
 }
 
+/// Plays the lesson's recording from the learner's last win, and comes back when they leave the player.
+struct WatchLessonCommand: UserCommand {
+  func run(in play: inout PlayScreen) -> CommandOutcome? { .request(.watchLesson) }
+}
+
 /// The keys that only a lesson's last page has.
 enum ClosingKeys {
   static func bindings(in play: PlayScreen) -> [RunBinding] {
@@ -36,6 +41,10 @@ enum ClosingKeys {
         $0.authoring == nil ? nil : .explained("A preview doesn't lead to other lessons.")
       }
     }
-    return (lesson.hasFoldedRecap ? recap : []) + deeper
+    let replay = RunBinding(LessonView.replayKey, "watch a replay", WatchLessonCommand()).refused {
+      $0.authoring == nil ? nil : .explained("A preview isn't recorded, so it has no replay.")
+    }
+    let hasReplay = play.hasScreen && lesson.challenge == nil
+    return (lesson.hasFoldedRecap ? recap : []) + deeper + (hasReplay ? [replay] : [])
   }
 }
