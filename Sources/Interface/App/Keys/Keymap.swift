@@ -58,6 +58,15 @@ package struct Keymap<Action: Sendable>: Sendable {
     return keymap
   }
 
+  /// Adds bindings that take their keys from any move that the action bar doesn't show.
+  mutating func addUnlessShown(_ bindings: [Binding]) {
+    let keys = bindings.flatMap(\.keys)
+    for index in groups.indices {
+      groups[index].bindings.removeAll { $0.isRare && $0.keys.contains(where: keys.contains) }
+    }
+    others = bindings + others
+  }
+
   // MARK: Views
 
   /// The list in plain mode.

@@ -19,7 +19,10 @@ struct OpenCard: Sendable {
 
   /// Scrolls the card. Returns false if `key` isn't a scrolling key.
   mutating func scroll(with key: Key) -> Bool {
-    guard let rows = key.scrollDistance(pageHeight: 12) else { return false }
+    let pagingKeys: [Key: Key] = [.left: .pageUp, .right: .pageDown]
+    guard let rows = (pagingKeys[key] ?? key.resolvingVimKeys).scrollDistance(pageHeight: 12) else {
+      return false
+    }
     offset = (offset + rows).clamped(toLast: maxOffset)
     return true
   }

@@ -64,7 +64,7 @@ struct MoveMenu: Sendable {
 
   mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {
     let pages = pages(in: play)
-    switch key {
+    switch key.resolvingVimKeys {
     case .escape where !path.isEmpty: cursor = path.removeLast()
     case .escape, .character("q"): return [.close]
     case .left, .up: cursor = max(0, cursor - 1)
@@ -86,7 +86,7 @@ struct MoveMenu: Sendable {
 /// A list of choices, split into pages that each fit in the action bar.
 struct BarPages {
   static let more = ActionBar.Button(.pageDown, "More")
-  private static let letters = Array("abcdefghijklmnorstuvwxy")
+  private static let letters = Array("abcdefghilmnorstuvwxy")
 
   private let title: String
   private var buttons: [ActionBar.Button] = []

@@ -20,7 +20,7 @@ struct NoticeDialog: Sendable {
   mutating func handle(_ key: Key, in area: Rect) -> [OverlayIntent] {
     switch key {
     case .escape, .enter, .character("q"), .character("!"): return [.close]
-    default: offset += key.scrollDistance(pageHeight: area.height / 2) ?? 0
+    default: offset += key.resolvingVimKeys.scrollDistance(pageHeight: area.height / 2) ?? 0
     }
     offset = max(0, min(offset, pane(theme: Theme()).maxOffset(in: area)))
     return []

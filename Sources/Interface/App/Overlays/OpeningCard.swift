@@ -38,7 +38,7 @@ struct OpeningCard: Sendable {
     case .escape, .enter, .character("q"): return [.close]
     default:
       let area = Self.area(in: play.layout)
-      offset += key.scrollDistance(pageHeight: area.height - 1) ?? 0
+      offset += key.resolvingVimKeys.scrollDistance(pageHeight: area.height - 1) ?? 0
       offset = max(0, min(offset, maxOffset(in: area)))
       return []
     }

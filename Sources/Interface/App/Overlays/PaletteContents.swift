@@ -27,14 +27,19 @@ struct PaletteContents {
 
   /// The action bar's buttons, including those that it has no room for.
   private var offeredMoves: [Entry] {
-    RunKeys(play).groups.flatMap { group in
+    var underneath = play
+    underneath.overlay = nil
+    let keymap = underneath.keymap
+    return RunKeys(play).groups.flatMap { group in
       group.bindings.compactMap { binding -> Entry? in
         guard let moves = binding.action?.moves, let command = binding.action?.command(play) else {
           return nil
         }
         let subject = moves.allSatisfy { $0.subject == .network } ? "" : "\(group.subject): "
+        // A list or an explanation may have taken the move's key.
+        let key = binding.keys.first { keymap[$0]?.action?.moves != nil && keymap[$0]?.refusal == nil }
         return Entry(
-          key: binding.key?.description ?? "", subject + binding.label,
+          key: key?.description ?? "", subject + binding.label,
           detail: command.line(in: play).map { ":" + $0 } ?? "", action: .run(command))
       }
     }

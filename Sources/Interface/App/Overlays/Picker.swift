@@ -24,11 +24,13 @@ struct Picker: Sendable {
   var statusText: String { rows[ifPresent: selectedIndex]?.summary?.capitalizedFirst ?? hint }
 
   mutating func handle(_ key: Key) -> [OverlayIntent] {
-    switch key {
+    switch key.resolvingVimKeys {
     case .escape, .character("q"): return [.close]
     case .enter: return chooseRow(at: selectedIndex)
     case .up: moveSelection(by: -1)
     case .down: moveSelection(by: 1)
+    case .pageUp, .home: selectedIndex = 0
+    case .pageDown, .end: moveSelection(by: rows.count)
     default: if let digit = key.digit { return chooseRow(at: digit - 1) }
     }
     return []

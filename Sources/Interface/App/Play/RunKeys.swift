@@ -22,7 +22,11 @@ struct RunKeys {
 
   var keymap: Keymap<RunAction> {
     var keymap = bars
-    if play.overlay == nil { keymap.others += commands.map { $0.resolved(in: play) } }
+    guard play.overlay == nil else { return keymap }
+    if play.hasScreen, play.isInList || play.isOnPage || !play.takesMoves {
+      keymap.addUnlessShown(MoveCommand.vimBindings.map { $0.resolved(in: play) })
+    }
+    keymap.others += commands.map { $0.resolved(in: play) }
     return keymap
   }
 
@@ -37,8 +41,9 @@ struct RunKeys {
     var keymap = Keymap(footer: footer.flatMap(bindings))
     keymap.groups = groups
     if play.workspace.focus == .story, play.lesson == nil || play.isExplaining, play.takesMoves {
-      // The selection's moves make way, but their keys still work.
-      keymap.others = keymap.moves
+      // The selection's moves make way. Their keys still work in the story, which shows what they do.
+      let reason = play.isExplaining ? "To make a move, close this explanation with Esc." : nil
+      keymap.others = keymap.moves.map { $0.action?.moves == nil ? $0 : $0.disabled(reason) }
       keymap.groups = [storyGroup] + (play.isExplaining ? [] : keymap.groups.dropFirst())
     } else if play.lesson != nil, play.takesMoves, play.workspace.focus != .story, play.mayExplain {
       let why = bindings(for: (LatestLines.whyKey, "What happened?")).map { $0.pinned() }

@@ -79,7 +79,7 @@ struct ReadOnlyBindings {
   /// The live screen's keys, followed by a refusal for each key that makes a move.
   var all: [Binding] {
     let sharedBindings = ([DigitCommand.binding(for: 0)] + liveBindings).map(adapted)
-    let refusedMoves = MoveKey.allCases.map { key in
+    let refusedMoves = MoveKey.allCases.filter { $0 != .clock || !play.isInList }.map { key in
       Binding(keys: [Key(key)], label: "", effect: .input, refusal: .replaying)
     }
     return sharedBindings + refusedMoves

@@ -164,8 +164,18 @@ package struct Review: Screen {
   }
 
   package mutating func handle(_ input: Key, on size: Size) -> [Request]? {
-    guard let step = input.scrollDistance(pageHeight: 1) else { return nil }
-    if input == .up || input == .down { moveSelection(by: step) } else { scroll(by: step) }
+    switch input {
+    case .up: moveSelection(by: -1)
+    case .down: moveSelection(by: 1)
+    case .left: scroll(by: -1)
+    case .right, .pageDown:
+      // Starting a test or a challenge can't be taken back, so that takes Enter.
+      if isScored { return perform(.proceed, on: size) }
+      scroll(by: 1)
+    default:
+      guard let step = input.scrollDistance(pageHeight: 1) else { return nil }
+      scroll(by: step)
+    }
     status = instructions
     return []
   }

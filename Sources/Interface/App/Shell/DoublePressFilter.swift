@@ -9,6 +9,8 @@ struct DoublePressFilter {
   private var page: AnyHashable?
   private var protectedUntil: ContinuousClock.Instant?
   private var lastKey: Key?
+  /// Whether the last key that got through was pressed on a lesson's page.
+  private var wasOnPage = false
 
   /// Notes what the screen shows.
   mutating func observe(_ screen: any Screen, at now: ContinuousClock.Instant) {
@@ -23,13 +25,19 @@ struct DoublePressFilter {
     // The button's release comes between the two halves of a double click.
     guard !key.isMouse || key.click != nil else { return true }
     defer { lastKey = key }
+    let isOnPage = (screen as? PlayScreen)?.isOnPage == true
     // Only a dialog or a text field withholds help, and then the key isn't meant for the page.
-    guard let protectedUntil, now < protectedUntil, screen.keys.offersHelp else { return true }
-    let turnsPage = key.digit != nil || key.isMouse || key == Key(SkipCommand.key)
+    guard let protectedUntil, now < protectedUntil, screen.keys.offersHelp else {
+      wasOnPage = isOnPage
+      return true
+    }
+    // The arrows may flip through pages at any speed, but not on into a puzzle, where they change settings.
+    let overshoots = wasOnPage && !isOnPage && (key == .left || key == .right)
+    let turnsPage = key.digit != nil || key.isMouse || key == Key(SkipCommand.key) || overshoots
     // People who are used to confirming an answer follow its number with Enter.
     let isDoubled = key == .enter ? lastKey == .enter || lastKey?.digit != nil : key == lastKey && turnsPage
     // A key that's held down stays blocked.
-    if isDoubled { self.protectedUntil = now + Self.interval }
+    if isDoubled { self.protectedUntil = now + Self.interval } else { wasOnPage = isOnPage }
     return !isDoubled
   }
 }

@@ -79,7 +79,9 @@ extension Screen {
   /// The keymap without its actions, for code that works with any screen.
   package var keys: Keymap<Void> { keymap.map { _ in } }
 
-  package mutating func update(_ key: Key, on size: Size) -> [Request] {
+  package mutating func update(_ pressed: Key, on size: Size) -> [Request] {
+    let keymap = keymap
+    let key = isEditingText || keymap[pressed] != nil ? pressed : pressed.resolvingVimKeys
     let binding = keymap[key]
     if let refusal = binding?.refusal {
       status = refusal.message(for: key.description)
@@ -90,7 +92,7 @@ extension Screen {
     case .request(let request): return [request]
     case .input, nil:
       let requests = handle(key, on: size)
-      if requests == nil, !key.isMouse { status = Refusal.message(forUnbound: key, in: keymap) }
+      if requests == nil, !key.isMouse { status = Refusal.message(forUnbound: pressed, in: keymap) }
       return requests ?? []
     }
   }

@@ -110,7 +110,9 @@ struct LessonPanel: Panel {
     let previous = sheet.clamped(toLast: last)
     sheet = (previous + step).clamped(toLast: last)
     guard sheet == previous else { return [] }
-    return [.showMessage(step > 0 ? "End of the page." : "Top of the page.")]
+    guard step > 0 else { return [.showMessage("Top of the page.")] }
+    let hint = context.lesson?.taskState == .done ? "Press Enter to continue." : nil
+    return [.showMessage("End of the page.", hint: hint)]
   }
 
   private mutating func move(_ move: ArrowKey, in context: ViewContext) -> [Intent] {

@@ -21,6 +21,18 @@ import Testing
     #expect(play.lesson?.isFinished == true)
   }
 
+  @Test func `an arrow that's held down stops at a puzzle`() throws {
+    let lesson = try Lesson.sample(.failover)
+    var page = try PlayScreen.reaching("predict", of: lesson) { $0.isQuestionOpen }
+    page.size = Size(140, 40)
+    let puzzle = try PlayScreen.reaching("break", of: lesson) { $0.goal != nil }
+    var filter = DoublePressFilter()
+    let start = ContinuousClock.now
+    let presses = [(page, 0), (page, 30), (puzzle, 60), (puzzle, 90), (puzzle, 900), (puzzle, 930)]
+    let allowed = presses.map { filter.allows(.right, in: $0.0, at: start + .milliseconds($0.1)) }
+    #expect(allowed == [true, true, false, false, true, true])
+  }
+
   @Test func `a number turns to a question that isn't on the screen yet`() throws {
     var play = try PlayScreen.reaching("predict", of: .sample(.failover))
     play.size = Size(44, 16)

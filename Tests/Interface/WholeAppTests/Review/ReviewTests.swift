@@ -132,7 +132,7 @@ import Testing
   @Test(.tooSlowForCI("draws a review at many sizes"))
   func `a review never crashes or draws out of bounds at any size`() throws {
     try addScene()
-    for keys in ["", "down", "1", "1 pgdn pgdn enter", "1 enter 1 enter 1 enter"] {
+    for keys in ["", "down", "1", "1 end enter", "1 enter 1 enter 1 enter"] {
       var baseApp = try appWithDueQuestions()
       try baseApp.press(keys: "v")
       for size in ViewSweepTests.tinySizes + ViewSweepTests.boundarySizes {
@@ -192,7 +192,7 @@ import Testing
     var app = try appWithDueQuestions()
     app.resize(to: size)
     var text = ""
-    for keys in ["v", "down", "enter", "pgdn pgdn enter", "1 pgdn pgdn enter", "1 pgdn pgdn enter"] {
+    for keys in ["v", "down", "enter", "end enter", "1 end enter", "1 end enter"] {
       try app.press(keys: keys)
       text += "== \(keys)\n" + Golden.text(app.frame(size))
     }

@@ -7,7 +7,7 @@ import TUI
 extension CommandTopic {
   /// Moving through a lesson, answering its questions, and asking for hints.
   static let lesson = CommandTopic([
-    ConfirmCommand.self, NextCommand.self, PreviousCommand.self, PagingKeys.self, AnswerCommand.self,
+    ConfirmCommand.self, NextCommand.self, PreviousCommand.self, TurnPageCommand.self, AnswerCommand.self,
     HintCommand.self, SkipCommand.self, DefineCommand.self, RestOfRecapCommand.self, DetourCommand.self,
     RetimeCommand.self, ContentsCommand.self, OpenMenuCommand.self,
   ])
@@ -118,14 +118,6 @@ struct PreviousCommand: SimpleCommand {
     play.turnPage { $0.previousPage(in: &$1) }
     let exit = play.course.nextLesson?.request == .openMenu ? "to go back" : "for the menu"
     return isAtStart ? .message("This is the first page. Press q \(exit).") : nil
-  }
-}
-
-/// The keys that scroll a long page, unless the focused panel scrolls instead.
-enum PagingKeys: CommandDefinition {
-  static let bindings = [("pgup", -1), ("pgdn", 1)].map { key, step in
-    RunBinding(key, "scroll the page", PanelEventCommand(event: .scroll(step), panel: .lesson))
-      .refused { $0.lesson == nil ? .needsLesson : nil }
   }
 }
 

@@ -46,8 +46,8 @@ struct DigitCommand: UserCommand {
   }
 }
 
-/// Handles an arrow key. Unless the focused panel uses the key, this selects the next or previous message or
-/// node.
+/// Handles an arrow key. Unless it turns a page, or the focused panel uses it, this selects the next or
+/// previous message or node.
 struct MoveCommand: UserCommand {
   static let bindings = [
     RunBinding("left", "move the selection", MoveCommand(move: .left)),
@@ -56,10 +56,16 @@ struct MoveCommand: UserCommand {
     RunBinding("down", "move the selection, or scroll", MoveCommand(move: .down)),
   ]
 
+  /// These aren't in the table, because in play, the same letters can be moves.
+  static let vimBindings = [
+    RunBinding("j", "down", MoveCommand(move: .down)), RunBinding("k", "up", MoveCommand(move: .up)),
+  ]
+
   let move: ArrowKey
   var traits: CommandTraits { [.omittedFromPlainHelp, .onlyLooks] }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
+    if play.isOnPage, !move.isVertical { return .redirect(TurnPageCommand(step: move.step)) }
     if play.send(.move(move), to: play.workspace.focus) != nil { return nil }
     if case .message = play.selection, play.actionableNode == nil {
       return .redirect(CycleMessagesCommand(step: move.step))

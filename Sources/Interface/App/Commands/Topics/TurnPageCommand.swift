@@ -1,0 +1,54 @@
+import Lessons
+import Panels
+import Sessions
+
+/// Scrolls a lesson's page, and from its end, turns it. Unlike Enter, it's safe to press without looking: it
+/// never answers a question, runs a puzzle's clock or leaves the lesson.
+struct TurnPageCommand: UserCommand {
+  static let bindings = [
+    RunBinding("pgup", "scroll up, or go back a page", TurnPageCommand(step: -1)),
+    RunBinding("pgdn", "scroll down, or turn the page", TurnPageCommand(step: 1)),
+  ].map { $0.refused { $0.lesson == nil ? .needsLesson : nil } }
+
+  /// 1 to go forward, or -1 to go back.
+  let step: Int
+  var traits: CommandTraits { .needsScreen }
+
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    guard play.hasScreen, let lesson = play.lesson else { return nil }
+    // The panel has something to say only if it can't scroll any further.
+    let context = play.context
+    if play.workspace.send(.scroll(step), to: .lesson, in: context)?.isEmpty == true { return nil }
+    return step > 0 ? forward(in: lesson) : back(in: lesson, on: play)
+  }
+
+  private func forward(in lesson: LessonRun) -> CommandOutcome {
+    if lesson.isFinished { return .message("This is the last page. Press Enter to continue.") }
+    if lesson.isQuestionOpen { return .message("Answer the question first: press an option's number.") }
+    guard lesson.goal != nil, lesson.taskState == .open else { return .redirect(ConfirmCommand()) }
+    return .message("Reach the goal to go on\(lesson.canSkip ? ", or press G to skip it" : "").")
+  }
+
+  private func back(in lesson: LessonRun, on play: PlayScreen) -> CommandOutcome {
+    if lesson.challenge != nil || play.showsRestOfRecap { return .message("Top of the page.") }
+    // Someone who scrolls up to reread the goal doesn't mean to abandon their attempt.
+    if play.takesMoves, lesson.taskState == .open, !play.session.movesSoFar.isEmpty {
+      return .message("Top of the page. Press Backspace for the previous one.")
+    }
+    return .redirect(PreviousCommand())
+  }
+}
+
+extension PlayScreen {
+  /// Whether the keys act on a lesson's page, as opposed to a puzzle or a view that's open beside the page.
+  var isOnPage: Bool {
+    guard hasScreen, !controller.isReplay, !controller.mode.isComparing, let lesson else { return false }
+    if takesMoves { return lesson.isQuestionOpen && workspace.focus == .lesson }
+    return [.lesson, .diagram].contains(workspace.focus)
+  }
+
+  /// Whether the keys act on a list, such as the story or the events.
+  var isInList: Bool {
+    workspace.focus == .inspector || workspace.focus.info?.traits.contains(.scrollable) == true
+  }
+}
