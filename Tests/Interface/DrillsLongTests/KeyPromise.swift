@@ -33,7 +33,10 @@ struct KeyPromise {
     switch label {
     case "back" where key == .escape: return new.play?.overlay == nil
     case "back" where key == .backspace: return new.play?.pageID != old.play?.pageID
-    case "leave", "leave this run", "menu", "back", "give up": return new.isInMenu
+    case "close" where key == .character("q") && old.play != nil, "close or leave":
+      guard let layer = old.play.flatMap(RunLayer.init(topOf:)) else { return new.isInMenu }
+      return new.play.map { RunLayer(topOf: $0) != layer } ?? false
+    case "leave", "back", "give up": return new.isInMenu
     case "search", "search the story, events or page", "list what you can do", "Rename":
       return new.screen.isEditingText || new.screens.hasDialog
     case "export", "Export": return new.screens.hasDialog
@@ -67,7 +70,6 @@ struct KeyPromise {
     case "What happened?": return after.layout[.story] != nil
     case "Back to the lesson": return !after.isExplaining && after.showsPicture
     case "Watch a what-if…", "Replay with a fix…": return after.overlay != nil
-    case "whole story": return !after.isExplaining && after.workspace.focus == .story
     case "All events": return after.workspace.focus == .events
     case "Go to this moment": return after.session.now == after.workspace.storyCursor?.time
     case "Step by step":

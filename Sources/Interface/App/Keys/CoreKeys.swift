@@ -2,7 +2,7 @@
 package enum CoreKeys {
   /// The keys' names, separated by spaces, and what they do.
   package static let table: [(keys: String, meaning: String)] = [
-    ("left right up down", "select, or move in that direction"),
+    ("left right up down", "select or scroll; left and right turn a lesson's pages"),
     ("enter", "continue or confirm; at an open goal, run the clock"),
     ("esc", "close or cancel"),
     ("tab shift-tab", "next or previous tab"),
@@ -15,6 +15,6 @@ package enum CoreKeys {
     ("X", "export"),
     ("/", "search"),
     ("? : f1", "list what you can do, type a command, or look up a term"),
-    ("q", "leave this screen"),
+    ("q", "close what's open, or else leave this screen"),
   ]
 }

@@ -67,6 +67,13 @@ package struct Keymap<Action: Sendable>: Sendable {
     others = bindings + others
   }
 
+  /// Makes `q` do what Esc does, instead of leaving the screen. Call it while Esc has something to close.
+  package mutating func closeLayerOnQ() {
+    guard let close = self[.escape] else { return }
+    footer.removeAll { $0.key == .character("q") }
+    others.insert(close.modified { $0.keys.append(.character("q")) }, at: 0)
+  }
+
   // MARK: Views
 
   /// The list in plain mode.

@@ -65,7 +65,7 @@ struct MoveMenu: Sendable {
   mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {
     let pages = pages(in: play)
     switch key.resolvingVimKeys {
-    case .escape where !path.isEmpty: cursor = path.removeLast()
+    case .escape where !path.isEmpty, .character("q") where !path.isEmpty: cursor = path.removeLast()
     case .escape, .character("q"): return [.close]
     case .left, .up: cursor = max(0, cursor - 1)
     case .right, .down: cursor = min(choices.count - 1, cursor + 1)

@@ -76,7 +76,8 @@ struct PaletteContents {
     let bindings = CommandTable.bindings.filter { binding in
       // A lesson's moves are listed one by one, since it may refuse any other arguments.
       let isOpenEnded = binding.keys.isEmpty && binding.isSimulationCommand
-      return !binding.command.isEmpty && [nil, play.workspace.focus].contains(binding.panel)
+      let isListed = !binding.command.isEmpty || binding.key == .character("q")
+      return isListed && [nil, play.workspace.focus].contains(binding.panel)
         && !(isOpenEnded && play.lesson != nil) && binding.resolved(in: play).refusal == nil
     }
     return bindings.sorted { rank(of: $0) ?? .max < rank(of: $1) ?? .max }.compactMap { binding in

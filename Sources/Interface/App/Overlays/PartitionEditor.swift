@@ -18,13 +18,19 @@ struct PartitionEditor: Sendable {
   /// The node that Enter cuts off if none has been picked. Picking it in advance would make the same keys
   /// mean different partitions, depending on the selection.
   private let selected: NodeID?
+  /// Whether a key on a lesson's page opened it. That may have been the last letter of "help", so Enter alone
+  /// does nothing, and canceling returns to the page.
+  private let isFromPage: Bool
+  private var hasPicked = false
 
   /// Starts with whatever the current partition cuts off, if there is one.
-  init(in play: PlayScreen) {
+  init(in play: PlayScreen, isFromPage: Bool = false) {
+    self.isFromPage = isFromPage
     roster = play.roster
     choices = play.visibleNodes
     let across = play.visibleWorld.partitionSides.dropLast().joined()
-    selected = play.selectionState.isDefault ? nil : choices.first { play.selection == .node($0) }
+    let usesSelection = !isFromPage && !play.selectionState.isDefault
+    selected = usesSelection ? choices.first { play.selection == .node($0) } : nil
     for id in roster.ids where roster.nearestNode(to: id).map(across.contains) != across.contains(id) {
       pinnedSides[id] = across.contains(id) ? 1 : 0
     }
@@ -48,6 +54,7 @@ struct PartitionEditor: Sendable {
 
   /// What Enter would do, or what it still needs.
   var summary: String {
+    if isFromPage, !hasPicked { return "Pick the nodes to cut off, or press Esc to go back to the page." }
     let picked = picked
     if picked.isEmpty, let selected {
       var editor = self
@@ -80,7 +87,11 @@ struct PartitionEditor: Sendable {
 
   mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {
     switch key {
-    case .escape, .character("q"), .character("p"): return [.close, .show(.message("Partition canceled."))]
+    case .escape, .character("q"), .character("p"):
+      return [
+        .close, isFromPage ? .run(LeaveCommand(closesLayer: false)) : .show(.message("Partition canceled.")),
+      ]
+    case .enter where isFromPage && !hasPicked: return [.show(.message(summary))]
     case .enter:
       if picked.isEmpty, let selected { _ = switchSide(of: selected) }
       return confirm(replacing: play.visibleWorld.partitionSides)
@@ -97,6 +108,7 @@ struct PartitionEditor: Sendable {
   /// Moves a node or client to the other side. A client's first pick always cuts it off, even if it has
   /// already followed its server there, so that picking both means the same in either order.
   mutating func switchSide(of node: NodeID) -> [OverlayIntent] {
+    hasPicked = true
     pinnedSides[node] = 1 - pinnedSides[node, default: 0]
     return [.show(.message(summary))]
   }

@@ -65,7 +65,8 @@ extension LessonSnapshot {
       after.verdictCount == verdictCount,
       after.hintLevel == hintLevel, after.picture != picture || after.focus != focus
     else { return }
-    if after.picture == picture, after.focus == .lesson {
+    let hasClosedView = after.picture.stage != picture.stage && after.focus != focus
+    if after.picture == picture || hasClosedView, after.focus == .lesson {
       play.workspace.isReading = true
     } else if play.workspace.isReading {
       // There's nothing to watch on a page of text, so it stays as long as it doesn't hide anything.

@@ -129,8 +129,13 @@ struct MoveBindings {
     }
   }
 
-  /// Returns why one of the moves' keys does nothing right now, or nil if it isn't such a key.
+  /// Returns why a move's key, or any letter on a page, does nothing right now. It's nil for other keys.
   func explanation(of key: Key) -> String? {
+    if play.isOnPage, !play.takesMoves, case .character(let letter) = key, ("a"..."z").contains(letter) {
+      let next = play.lesson?.isQuestionOpen == true ? "a number to answer" : "Enter to continue"
+      let detour = DetourCommand.refusal(in: play) == nil ? ", \(DetourCommand.key) to break it" : ""
+      return "\(key) does nothing here. Press \(next)\(detour), or ? for help."
+    }
     guard let moveKey = MoveKey.allCases.first(where: { Key($0) == key }) else {
       return presetExplanation(of: key)
     }

@@ -208,6 +208,7 @@ extension PlayScreen {
     case .status(let line): show(.status(line))
     case .focus(let panel): workspace.focus = panel
     case .open(let panel): perform(OpenTabCommand(panel: panel))
+    case .closeView where RunLayer(topOf: self) == .view: show(RunLayer.view.close(in: &self))
     case .closeView: putOnStage(.cluster)
     case .prompt(let text): overlay = .prompt(Prompt(text, in: self))
     case .run(let command): perform(ForwardToPanelCommand(payload: command))
@@ -221,7 +222,7 @@ extension PlayScreen {
     case .searchStory: _ = FindCommand.searchStory(in: &self, isNewSearch: true)
     case .closeExplanation:
       storyController.closeExplanation()
-      StoryController.returnToLesson(in: &self)
+      StoryController.uncoverView(in: &self)
     case .set(let parameter, let value): perform(SubmitCommand(.set(parameter: parameter, to: value)))
     case .submit(let command): perform(SubmitCommand(command, startsClock: true))
     case .deliver(let messages): perform(DeliverCommand(messages: messages))

@@ -82,6 +82,7 @@ struct RunKeys {
   }
 
   private var leaveLabel: String {
+    if RunLayer(topOf: play) != nil { return "close" }
     if play.lesson?.isLooking == true, play.course.nextLesson?.request == .openMenu { return "return" }
     return play.isDetour ? "lesson" : "leave"
   }
@@ -97,8 +98,7 @@ struct RunKeys {
     let leave = ("q", leaveLabel)
     let retry = [("z", "undo"), ("0", "start over")]
     if play.isExplaining {
-      let close: [KeyHint] = play.lesson == nil ? [("esc", "whole story")] : []
-      return [("up down", "select")] + close + [run, ("z", "undo"), ("X", "export"), leave]
+      return [("up down", "select"), run, ("z", "undo"), ("X", "export"), leave]
     }
     if let offer = RetimeCommand.Offer(in: play) {
       return [run, offer.hint] + retry + [step, select, leave]

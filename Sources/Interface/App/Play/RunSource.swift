@@ -12,6 +12,8 @@ struct RunSource: Sendable {
   var rewindNotice: String?
   /// The moments at which that page can be broken. A recording doesn't keep them.
   @Boxed var moments: DetourMoments?
+  /// How it opened, if the learner came from that page in this sitting.
+  var detour: Detour?
 }
 
 extension RunSource {

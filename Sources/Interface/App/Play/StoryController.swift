@@ -13,6 +13,8 @@ struct StoryController: Sendable {
   var isRequested = false
   /// The breaches that have already paused the run.
   var announcedBreaches: [StoryEntry] = []
+  /// What was on the screen when the explanation opened.
+  var coveredView: (stage: PanelID, detail: PanelID?, focus: PanelID)?
 
   /// The reruns.
   private var job: Job<Explanation>?
@@ -33,7 +35,7 @@ struct StoryController: Sendable {
     if hasChanged || controller.isPlaying && state.bookmark == nil && state.explanation == nil {
       play.workspace.storyCursor = nil
     }
-    if hadExplanation, state.explanation == nil { returnToLesson(in: &play) }
+    if hadExplanation, state.explanation == nil { uncoverView(in: &play) }
     if let tracker = controller.storyTracker, play.showsEpisodes {
       play.storyController.state.cache.update(
         with: controller.session, toldBy: tracker, isPlaying: controller.isPlaying)
@@ -48,11 +50,12 @@ struct StoryController: Sendable {
     refresh(&play)
   }
 
-  /// Brings back a lesson's own view and controls after an explanation, ready for another attempt.
-  static func returnToLesson(in play: inout PlayScreen) {
-    guard play.lesson != nil, !play.controller.isReplay, play.workspace.stage == .story else { return }
-    play.workspace.stage = play.workspace.lessonStage(in: play.context)
-    play.workspace.focus = play.workspace.actionPanel(in: play.context)
+  /// Brings back the view and the controls that an explanation covered.
+  static func uncoverView(in play: inout PlayScreen) {
+    guard let view = play.storyController.coveredView.take(), play.workspace.stage == .story else { return }
+    play.workspace.stage = view.stage
+    play.workspace.focus = view.focus
+    play.workspace.detail = view.detail
   }
 
   /// Gives a moment to the most urgent of what the story is waiting for, so that keys still get their turn.

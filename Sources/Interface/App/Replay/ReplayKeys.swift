@@ -18,7 +18,7 @@ struct ReplayKeys {
         barHeight: 1,
         footer: [Binding("esc", "stop", .stopWaiting), Binding("q", "back", request: .openMenu)])
     }
-    let leave = Binding("q esc", "back", request: .openMenu)
+    let leave = Binding(hasLayer ? "q" : "q esc", "back", request: .openMenu)
     let skips = [("[", -1), ("]", 1)].map {
       player.recording.attempts.count > 1
         ? Binding($0, "attempt", .skipAttempts($1)) : Binding($0, "jump", .jump(isForward: $1 > 0))
@@ -49,13 +49,23 @@ struct ReplayKeys {
     let taken = buttons.flatMap(\.keys) + (readOnly?.claimedKeys ?? [])
     func free(_ bindings: [Binding]) -> [Binding] { bindings.filter { !taken.contains($0.keys[0]) } }
     let bar = (buttons + free(moves)).filter { $0.refusal == nil }
-    let others = free(moves + ends) + (readOnly?.all ?? [])
+    var keymap = arranged(bar: bar, footer: free(footer), others: free(moves + ends) + (readOnly?.all ?? []))
+    if hasLayer { keymap.closeLayerOnQ() }
+    return keymap
+  }
+
+  /// A card doesn't count, since it comes and goes by itself.
+  private var hasLayer: Bool {
+    player.autoplay?.card == nil
+      && (player.isComparing || player.shownRun.flatMap(RunLayer.init(topOf:)) != nil)
+  }
+
+  private func arranged(bar: [Binding], footer: [Binding], others: [Binding]) -> Keymap<ReplayAction> {
     guard player.hasActionBar else {
-      let first =
-        free(footer).prefix(1) + bar.prefix(1).map { $0.modified { $0.label = $0.label.lowercased() } }
-      return Keymap(footer: Array(first + free(footer).dropFirst()), others: bar + others)
+      let first = footer.prefix(1) + bar.prefix(1).map { $0.modified { $0.label = $0.label.lowercased() } }
+      return Keymap(footer: Array(first + footer.dropFirst()), others: bar + others)
     }
-    return Keymap(moves: bar, barHeight: 1, footer: free(footer), others: others)
+    return Keymap(moves: bar, barHeight: 1, footer: footer, others: others)
   }
 
   private var moves: [Binding] {

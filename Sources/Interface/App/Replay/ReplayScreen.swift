@@ -341,7 +341,7 @@ package struct ReplayScreen: CommandScreen {
       matches = nil
       if case .run(let moment as ReplayMoment) = intent { go(to: moment) }
     }
-    if key == .escape || key == .character("q") { picker = nil }
+    if key == .escape || key == .character("q"), picker?.goBack() == false { picker = nil }
     guard let setting = picker?.handle(key, in: area), let run else { return }
     picker = nil
     isPlaying = true

@@ -43,6 +43,13 @@ struct SettingPicker: Sendable {
     return nil
   }
 
+  /// Returns from a setting's values to the list of settings. Returns false if that's already showing.
+  mutating func goBack() -> Bool {
+    guard let name = chosen.take()?.name else { return false }
+    selectedIndex = settings.firstIndex { $0.name == name } ?? 0
+    return true
+  }
+
   func pane(theme: Theme) -> PickerPane {
     let titles = chosen?.moves.map(\.label) ?? settings.map(\.name)
     return PickerPane(

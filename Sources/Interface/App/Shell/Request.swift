@@ -7,8 +7,10 @@ import TUI
 /// Something that a screen can't do itself, and asks `App` to do.
 package enum Request: Equatable, Sendable {
   case quit
-  /// Leave the screen, for the menu or the review or drill that opened it.
+  /// Leave the screen, for whatever opened it: the menu, a lesson, a review, a drill or the shell.
   case openMenu
+  /// Go to the menu, even if the learner didn't come from there.
+  case browse
   /// Close the app, and take a hosted student somewhere else.
   case go(SeatDestination)
   /// Open something that's assigned, without offering to do it for credit.

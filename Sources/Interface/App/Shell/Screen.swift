@@ -91,7 +91,7 @@ extension Screen {
     case .action(let action): return perform(action, on: size)
     case .request(let request): return [request]
     case .input, nil:
-      let requests = handle(key, on: size)
+      let requests = handle(binding?.key ?? key, on: size)
       if requests == nil, !key.isMouse { status = Refusal.message(forUnbound: pressed, in: keymap) }
       return requests ?? []
     }

@@ -155,7 +155,9 @@ struct OnCallDrill: Drill {
     guard bareResult == nil else { return Keymap(footer: standard) }
     var keymap = visibleDebrief?.keymap.map(Action.debrief) ?? duty.keymap.map(Action.console)
     let canStartOver = library?.coursework == nil || canPractice
-    if !isEditingText { keymap.footer += (canStartOver ? [startOver] : []) + standard }
+    guard !isEditingText else { return keymap }
+    keymap.footer += (canStartOver ? [startOver] : []) + standard
+    if keymap.footer.contains(where: { $0.key == .escape }) { keymap.closeLayerOnQ() }
     return keymap
   }
 

@@ -185,7 +185,7 @@ struct StoryPanel: Panel {
   }
 
   private mutating func toggleDetails(in context: ViewContext) -> [Intent] {
-    guard !isExplaining else { return [.showMessage("The details are in the whole story. Press Esc first.")] }
+    guard !isExplaining else { return [.showMessage("For the details, close this and open the story.")] }
     guard showsDetails || listing(in: context).hasDetails else {
       return [.showMessage("No details are hidden.")]
     }

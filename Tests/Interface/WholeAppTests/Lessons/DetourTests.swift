@@ -8,7 +8,7 @@ import Testing
 
 @testable import App
 
-/// A fault's key on a page of explanation opens free play, and `q` comes back.
+/// A basic fault's key on a page of explanation opens free play, and `q` comes back.
 @Suite struct DetourTests {
   private static let library = AppFlowTests.Home().app().library
   private let home = AppFlowTests.Home()
@@ -30,7 +30,7 @@ import Testing
     var app = try appAtExplanation(in: id)
     let page = try #require(app.play)
     let (frame, progress) = (app.frame(Size(80, 24)).rows, app.autosaver.progress)
-    let command: Comment = "netsplit learn \(id) --step \(page.lesson?.step.id ?? ""), and then c and q"
+    let command: Comment = "netsplit learn \(id) --step \(page.lesson?.step.id ?? ""), and then c W q q"
     try app.press(keys: "c")
     let free = try #require(app.play)
     #expect(free.isDetour && free.session.now <= page.session.now, command)
@@ -40,7 +40,7 @@ import Testing
     _ = app.frame(Size(80, 24))
     try app.press(keys: "W")
     #expect(app.play?.isExplaining == true, command)
-    try app.press(keys: "q")
+    try app.press(keys: "q q")
     let changes = zip(frame, app.frame(Size(80, 24)).rows).filter { $0 != $1 }
     #expect(changes.isEmpty, "\(command): \(changes)")
     #expect(app.autosaver.progress == progress, command)
@@ -92,8 +92,30 @@ import Testing
     let end = try #require(app.play?.session.now)
     try app.press(keys: "2 P")
     #expect(app.play?.world.nodes[1].inspection?.tone == .strong && app.play?.world.operationCount == 0)
-    try app.press(keys: "q h")
+    try app.press(keys: "q")
+    _ = app.updatePlay { $0.run(line: "heal", isTyped: true) }
     #expect(app.play?.session.now == end && app.play?.session.movesSoFar.last?.content == .fault(.heal))
+  }
+
+  @Test func `only the basic faults' keys break a page`() throws {
+    let page = try #require(try app(at: "carts", of: "split-brain").play)
+    let breaking = (Key.moveKeys + Key.list("P b e j l r w")).filter { key in
+      var play = page
+      return !play.update(key).isEmpty
+    }
+    #expect(Set(breaking) == Set(Key.list("c f p P")))
+  }
+
+  @Test(
+    .long,
+    arguments: [
+      ("P esc", true), ("c esc", true), ("c W esc", false), ("c W esc esc", true), ("c c esc", false),
+      ("2 p enter esc", true), ("p 2 enter esc", true), ("P p esc", false),
+    ])
+  func `Esc comes back until there's been a second move`(keys: String, comesBack: Bool) throws {
+    var app = try app(at: "carts", of: "split-brain")
+    try app.press(keys: keys)
+    #expect(app.play?.isDetour == !comesBack)
   }
 
   @Test func `the status says when the script will override a fault`() throws {

@@ -193,6 +193,20 @@ import Testing
       ])
   }
 
+  @Test func `an explanation refuses the moves that it hides, and closes to the view that it covered`() throws
+  {
+    var play = try splitBrain(isOver: true)
+    let moves = play.session.movesSoFar
+    for (opening, closing) in [("", "q"), ("tab", "esc"), ("tab", "q")] {
+      press(opening, &play)
+      let stage = play.workspace.stage
+      press("W c f r w h j k", &play)
+      #expect(play.isExplaining && play.overlay == nil && play.session.movesSoFar == moves)
+      press(closing, &play)
+      #expect(!play.isExplaining && play.workspace.stage == stage)
+    }
+  }
+
   @Test func `an explanation is dropped when the run changes`() throws {
     var play = try splitBrain(isOver: true)
     press("W", &play)
@@ -272,7 +286,7 @@ import Testing
       run([line], &play)
       #expect(play.context.episodes == (try freshEpisodes(in: play)), "after \(line)")
     }
-    for (keys, seconds) in [("W", 13), ("esc home W", 1)] {
+    for (keys, seconds) in [("W", 13), ("esc tab home W", 1)] {
       press(keys, &play)
       let start = play.storyController.state.explanation?.episode.span.lowerBound
       #expect(start == .zero + .seconds(seconds), play.report(keys))

@@ -33,8 +33,7 @@ struct WatchLessonCommand: UserCommand {
 enum ClosingKeys {
   static func bindings(in play: PlayScreen) -> [RunBinding] {
     guard let lesson = play.lesson, lesson.isFinished else { return [] }
-    let recapKeys = [LessonView.recapKey] + (play.showsRestOfRecap ? ["esc"] : [])
-    let recap = recapKeys.map { RunBinding($0, "recap", RestOfRecapCommand()) }
+    let recap = [RunBinding(LessonView.recapKey, "recap", RestOfRecapCommand())]
     // Plain mode covers one lesson at a time, and gives the commands that open the others.
     let deeper = zip(1...9, play.hasScreen ? play.course.deeperLessons : []).map { number, lesson in
       RunBinding("\(number)", "go deeper", VisitLessonCommand(id: lesson.id)).refused {

@@ -26,8 +26,11 @@ package enum DetourMove: Equatable, Sendable {
 extension PlayScreen {
   /// Makes the move that the learner came for, or else tells them the way back.
   mutating func beginVisit(with move: DetourMove?) -> [Request] {
+    if isDetour { controller.source.detour = Detour(openingOn: self) }
     let requests: [Request]
     switch move {
+    case .key(Key(MoveKey.partition)) where controller.legalMoves.canPartition:
+      requests = perform(EditPartitionCommand(isFromPage: true))
     case .key(let key): requests = update(key)
     case .typed(let commands): requests = perform(SubmitCommand(all: commands, startsClock: true))
     case .plainKey, nil:
@@ -50,14 +53,17 @@ struct DetourCommand: SimpleCommand {
     RunBinding(key, "break this page's system in free play", DetourCommand()).refused(refusal)
   ]
 
+  /// On the screen, a stray letter mustn't break the page. A line in plain mode is deliberate.
+  private static let screenKeys: [MoveKey] = [.crash, .partition, .freeze]
+
   private var move: DetourMove?
 
   init() {}
 
-  /// Fails unless the key is a fault's, on a lesson's page that has no moves of its own.
+  /// Fails unless the key is a basic fault's, on a lesson's page that has no moves of its own.
   init?(for key: Key, in play: PlayScreen) {
     guard play.lesson != nil, !play.takesMoves, play.controller.refusal(traits: []) == nil,
-      MoveKey.faults.contains(where: { Key($0) == key })
+      (play.hasScreen ? Self.screenKeys : MoveKey.faults).contains(where: { Key($0) == key })
     else { return nil }
     move = play.hasScreen ? .key(key) : .plainKey(key)
   }
@@ -86,6 +92,9 @@ struct DetourCommand: SimpleCommand {
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    Self.refusal(in: play).map { .refused($0, command: Self.name) } ?? .request(.detour(move: move))
+    if let refusal = Self.refusal(in: play) { return .refused(refusal, command: Self.name) }
+    // A complaint about an earlier key would make no sense on coming back.
+    if play.lastOutcome?.isFailure == true { play.clearOutcome() }
+    return .request(.detour(move: move))
   }
 }

@@ -143,8 +143,10 @@ struct OpenMoveMenuCommand: UserCommand {
 
 /// Opens the partition editor in the action bar.
 struct EditPartitionCommand: UserCommand {
+  var isFromPage = false
+
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    let editor = PartitionEditor(in: play)
+    let editor = PartitionEditor(in: play, isFromPage: isFromPage)
     return .present(.partitionEditor(editor), message: editor.summary)
   }
 }

@@ -35,43 +35,39 @@ extension Key {
   var opensPalette: Bool { Key.list(HelpCommand.keys).contains(self) }
 }
 
-/// Backs out of one thing, such as a comparison, a panel shown in place of the cluster, a node's view or
-/// a picked answer.
+/// Backs out of one thing, such as a `RunLayer`, a picked answer, or free play that has only just begun on a
+/// lesson's page.
 struct CloseCommand: UserCommand {
   static let bindings = [RunBinding("esc", "close or cancel", CloseCommand())]
   var traits: CommandTraits { [.worksWhileComparing, .omittedFromPlainHelp, .onlyLooks] }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    if play.controller.mode.isComparing { return CompareCommand.endComparison(in: &play.controller) }
     let focus = play.workspace.focus
-    if play.send(.close, to: focus) != nil { return nil }
-    if focus == play.workspace.stage, focus != .diagram,
-      !play.workspace.status(of: focus, in: play.context).isPinned
-    {
-      play.apply(.closeView)
-      return nil
+    let layer = RunLayer(topOf: play)
+    if layer != .comparison, play.send(.close, to: focus) != nil { return nil }
+    if let layer { return layer.close(in: &play) }
+    if play.hasScreen, play.controller.source.detour?.isDeliberate(in: play.session) == false {
+      return .request(.openMenu)
     }
+    // What's left are the lesson's own panels, which Esc can put away too.
     if play.workspace.detail != nil {
       play.workspace.detail = nil
       play.workspace.focus = play.context.homePanel
       return .message("")
     }
-    if play.workspace.stage != play.workspace.lessonStage(in: play.context), play.workspace.stage != .diagram,
-      focus == .diagram
+    let stage = play.workspace.stage
+    if stage != .diagram, !play.workspace.status(of: stage, in: play.context).isPinned,
+      focus == stage || focus == .diagram && stage != play.workspace.lessonStage(in: play.context)
     {
       play.apply(.closeView)
       return nil
-    }
-    if play.controller.audience != .everyone {
-      play.controller.audience = .everyone
-      return .message("Showing everything again.")
     }
     if let lesson = play.lesson, lesson.isQuestionOpen, lesson.selectedOption != nil {
       play.controller.mode.lesson?.clearSelection()
       return .message("Selection cleared.")
     }
     guard focus != play.context.homePanel, focus != .lesson else {
-      return .message("Nothing to close. Press q to leave.")
+      return .message("Nothing to close. Press q to \(play.isDetour ? "go back to the lesson" : "leave").")
     }
     play.workspace.focus = play.context.homePanel
     return .message("")

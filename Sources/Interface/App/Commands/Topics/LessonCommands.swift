@@ -9,7 +9,7 @@ extension CommandTopic {
   static let lesson = CommandTopic([
     ConfirmCommand.self, NextCommand.self, PreviousCommand.self, TurnPageCommand.self, AnswerCommand.self,
     HintCommand.self, SkipCommand.self, DefineCommand.self, RestOfRecapCommand.self, DetourCommand.self,
-    RetimeCommand.self, ContentsCommand.self, OpenMenuCommand.self,
+    RetimeCommand.self, ContentsCommand.self, LeaveCommand.self, OpenMenuCommand.self,
   ])
 }
 
@@ -116,7 +116,7 @@ struct PreviousCommand: SimpleCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     let isAtStart = play.lesson.map { $0.stepIndex == 0 && $0.pageIndex == 0 && !$0.isFinished } ?? false
     play.turnPage { $0.previousPage(in: &$1) }
-    let exit = play.course.nextLesson?.request == .openMenu ? "to go back" : "for the menu"
+    let exit = play.course.nextLesson?.request == .openMenu ? "to go back" : "to leave"
     return isAtStart ? .message("This is the first page. Press q \(exit).") : nil
   }
 }
@@ -205,13 +205,26 @@ struct OpenChallengeCommand: UserCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? { .request(.openLesson(id, step: nil)) }
 }
 
-/// Returns to the course menu, or to the review or the drill that opened the run.
-struct OpenMenuCommand: SimpleCommand {
-  static let name = "lessons"
-  static let bindings = [RunBinding("q", "leave this run", OpenMenuCommand())]
+/// Closes the top layer or, if nothing is open, goes back to wherever the learner came from.
+struct LeaveCommand: UserCommand {
+  static let bindings = [RunBinding("q", "close or leave", LeaveCommand())]
+
+  var closesLayer = true
   var traits: CommandTraits { .worksWhileComparing }
 
-  func run(in play: inout PlayScreen) -> CommandOutcome? { .request(.openMenu) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    guard closesLayer, play.hasScreen, let layer = RunLayer(topOf: play) else { return .request(.openMenu) }
+    return layer.close(in: &play)
+  }
+}
+
+/// Opens the course menu, or returns to the review or the drill that opened the run.
+struct OpenMenuCommand: SimpleCommand {
+  static let name = "lessons"
+  static let bindings = [RunBinding.keyless("leave this run for the menu", OpenMenuCommand())]
+  var traits: CommandTraits { .worksWhileComparing }
+
+  func run(in play: inout PlayScreen) -> CommandOutcome? { .request(play.hasScreen ? .browse : .openMenu) }
 }
 
 extension PlayScreen {

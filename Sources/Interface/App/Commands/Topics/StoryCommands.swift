@@ -108,6 +108,7 @@ enum WhyCommand: NamedCommand {
         return play.isFreePlay ? .message("There's nothing to explain yet. \(advice)") : showStory
       }
       play.storyController.open(explanation, askedAt: time)
+      play.storyController.coveredView = (play.workspace.stage, play.workspace.detail, play.workspace.focus)
       if play.isFreePlay { play.storyController.startReruns() }
       play.workspace.storyCursor = explanation.breach?.problem.worst ?? explanation.steps.first?.entry
     }

@@ -1,0 +1,75 @@
+import Lessons
+import Panels
+import Sessions
+
+/// Something that the learner has opened over a run, and that Esc or `q` closes. An `Overlay` comes before
+/// any of these, and handles those keys itself.
+enum RunLayer {
+  case comparison, explanation
+  /// A panel beside the picture, such as the settings.
+  case detail
+  /// A tab other than the one that the run opened with.
+  case view
+  case nodeView, demonstration, restOfRecap
+
+  /// Finds the top layer. Fails if nothing is open but what the lesson itself shows.
+  init?(topOf play: PlayScreen) {
+    let ownPanels = [.diagram] + (play.controller.source.detour?.panels ?? play.context.lessonPanels)
+    if play.controller.mode.isComparing {
+      self = .comparison
+    } else if play.demonstration != nil {
+      self = .demonstration
+    } else if play.isExplaining {
+      self = .explanation
+    } else if Self.hasDetail(besides: ownPanels, in: play) {
+      self = .detail
+    } else if !ownPanels.contains(play.workspace.stage) {
+      self = .view
+    } else if play.controller.audience != .everyone {
+      self = .nodeView
+    } else if play.showsRestOfRecap {
+      self = .restOfRecap
+    } else {
+      return nil
+    }
+  }
+
+  private static func hasDetail(besides ownPanels: [PanelID], in play: PlayScreen) -> Bool {
+    guard let detail = play.workspace.detail else { return false }
+    // A puzzle's settings stay in view. They're open only while they take the keys from its other moves.
+    if detail == .settings, play.context.hasSettingsBar || ownPanels.contains(.settings) {
+      return play.workspace.focus == .settings && play.lesson?.page.activity?.isAboutSettings == false
+    }
+    return !ownPanels.contains(detail)
+  }
+
+  /// Closes the layer, and restores what was under it.
+  func close(in play: inout PlayScreen) -> CommandOutcome? {
+    switch self {
+    case .comparison: return CompareCommand.endComparison(in: &play.controller)
+    case .demonstration: return .redirect(SolutionCommand.stop)
+    case .restOfRecap: return .redirect(RestOfRecapCommand())
+    case .nodeView:
+      play.controller.audience = .everyone
+      return .message("Showing everything again.")
+    case .explanation: play.apply(.closeExplanation)
+    case .detail:
+      play.workspace.detail = nil
+      Self.returnFocus(in: &play)
+    case .view:
+      let stage = play.controller.source.detour?.panels.first ?? play.workspace.lessonStage(in: play.context)
+      play.putOnStage(StagedView(panel: stage))
+      Self.returnFocus(in: &play)
+    }
+    return .message("")
+  }
+
+  private static func returnFocus(in play: inout PlayScreen) {
+    guard let lesson = play.lesson, !play.controller.isReplay else {
+      play.workspace.focus = play.context.homePanel
+      return
+    }
+    let hasTask = play.takesMoves && !lesson.isQuestionOpen && lesson.taskState == .open
+    play.workspace.focus = hasTask ? play.workspace.actionPanel(in: play.context) : .lesson
+  }
+}
