@@ -84,6 +84,7 @@ struct ScreenOptions: ParsableArguments {
     app.setTerminalTheme(Theme(terminal.capabilities, isLight: background == .light))
     let isRemote = environment["SSH_CONNECTION"] != nil || files.seat != nil
     let frameInterval: Duration = isRemote ? .milliseconds(100) : .milliseconds(33)
+    app.didOpenFromShell()
     let exit = EventLoop.run(
       &app, on: &terminal, frameInterval: frameInterval, idleLimit: files.seat?.idleLimit,
       sharesMachine: files.seat != nil)

@@ -15,7 +15,7 @@ import Testing
   /// Every label that a core key may have.
   private static let meanings: [String: Set<String>] = [
     "space": ["run", "pause"], "z": ["undo"], "0": ["start over"], "H": ["hint"], "X": ["export"],
-    "/": ["search"], "q": ["menu", "quit", "give up"], "esc": ["close", "cancel"], "+": ["faster"],
+    "/": ["search"], "q": ["leave", "quit", "give up"], "esc": ["close", "cancel"], "+": ["faster"],
     "-": ["slower"], ",": ["-1 s"], ".": ["+1 s", "+5 s"], "tab": ["section"], "?": [], ":": [],
   ]
   private static let size = Size(80, 24)
@@ -193,7 +193,7 @@ import Testing
     try click("Submit", in: &app)
     while app.hasPendingWork, app.drill?.result == nil { app.doPendingWork() }
     #expect(app.drill?.result?.isPassed == true)
-    try click("menu", in: &app)
+    try click("leave", in: &app)
     #expect(app.isInMenu)
   }
 

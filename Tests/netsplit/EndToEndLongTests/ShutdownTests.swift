@@ -9,13 +9,13 @@ import Testing
 
 /// However netsplit exits, it restores the terminal and saves the learner's work.
 @Suite(.long, .timeLimit(.minutes(10))) struct ShutdownTests {
-  @Test func `pressing q twice exits with 0 and restores the terminal`() throws {
+  @Test func `pressing q exits with 0 and restores the terminal`() throws {
     let home = try Home()
     let (shell, modes) = try home.launchFromShell("play heartbeat-failover --idle")
     try shell.type(":seek +1s\r", until: "At 00:01.000.")
     #expect(shell.screen.isOnAlternateScreen && shell.modes != modes)
     try shell.leaveRun()
-    try shell.type("q", until: "ended 0")
+    try shell.wait(forText: "ended 0")
     shell.expectRestored(modes)
     #expect(
       try RecordingText.read(try home.recording(), systems: .netsplit).recording.runs.last?.digest != nil)
@@ -48,7 +48,7 @@ import Testing
       "\(timeBefore) ms, then \(timeAfter) ms\n\(shell.screenshot)")
     try shell.type(" ", until: "Paused  ")
     try shell.leaveRun()
-    try shell.type("q", until: "ended 0")
+    try shell.wait(forText: "ended 0")
     shell.expectRestored(modes)
   }
 
@@ -112,7 +112,7 @@ import Testing
     try relaunch.wait(forText: "Resume Heartbeat failover")
     try relaunch.type("\r", until: "Paused   2.000 s")
     try relaunch.type("2c", until: "crashed")
-    #expect(try relaunch.quitFromRun() == .exited(0))
+    #expect(try relaunch.quitThroughMenu() == .exited(0))
     let resumed = try home.recordings.filter { try TextFile(reading: $0).text.contains("crash n2") }
     #expect(try home.run(["replay", "--headless"] + resumed).status == .exited(0))
   }

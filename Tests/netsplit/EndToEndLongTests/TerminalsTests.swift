@@ -57,12 +57,12 @@ import Testing
 
   /// A way to exit. `suspend` presses Ctrl-Z, resumes with `fg`, and then presses Ctrl-C.
   enum ExitMethod: CaseIterable, CustomTestStringConvertible {
-    case menu, controlC, suspend
+    case leave, controlC, suspend
     case terminate, hangup, interrupt, segfault, abort
 
     var signal: Int32? {
       switch self {
-      case .menu, .controlC, .suspend: nil
+      case .leave, .controlC, .suspend: nil
       case .terminate: SIGTERM
       case .hangup: SIGHUP
       case .interrupt: SIGINT
@@ -88,9 +88,9 @@ import Testing
       if kind.hasAlternateScreen { shell.expectRestored(modes) }
     }
     switch method {
-    case .menu:
+    case .leave:
       try shell.leaveRun()
-      try shell.type("q", until: "ended 0")
+      try shell.wait(forText: "ended 0")
     case .controlC: try shell.type("\u{3}", until: "ended 0")
     case .suspend:
       try shell.type("\u{1A}", until: "stopped")

@@ -40,7 +40,6 @@ import Testing
     let path = try home.write("piped.netsplit", Self.sampleRecording)
     let (shell, _) = try home.launchFromShell("replay - < \(path)")
     try shell.wait(forText: "Space")
-    try shell.type("q", until: "Recordings")
     try shell.type("q", until: "ended 0")
   }
 
@@ -68,7 +67,7 @@ import Testing
       try pty.wait(forText: "Playing")
     }
     try pty.type("1c", until: "crashed")
-    #expect(try pty.quitFromRun() == .exited(66))
+    #expect(try (arguments.isEmpty ? pty.quitThroughMenu() : pty.quitFromRun()) == .exited(66))
     pty.expect("netsplit: Nothing from this session will be saved: ")
   }
 
@@ -113,8 +112,7 @@ import Testing
     _ = try home.write("1.lesson.md", Self.minimalLesson)
     let pty = try home.launch(["learn", "tiny", "--lessons", home.folder])
     try pty.wait(forText: "It is one.")
-    try pty.leaveRun()
-    pty.expect("1 lessons done")
+    try pty.type(":lessons\r", until: "1 lessons done")
   }
 
   @Test(.long, arguments: injections)

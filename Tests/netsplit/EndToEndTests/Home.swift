@@ -119,18 +119,25 @@ extension Pty {
     } while screen.isPlaying
   }
 
-  /// Goes from a run to the menu. It brings netsplit to rest first, because q cancels any work in progress
-  /// instead of leaving.
+  /// Leaves a run for wherever it was opened from. It brings netsplit to rest first, because q cancels any
+  /// work in progress instead of leaving.
   func leaveRun() throws {
     // Unlike Space, this is safe if the run has just paused by itself.
     if screen.isPlaying { send(":pause\r") }
     try waitUntilAtRest()
-    try type("q", until: "lessons done")
+    send("q")
   }
 
-  /// Leaves the run, and quits from the menu.
+  /// Leaves a run that was opened from the command line, which quits.
   func quitFromRun() throws -> TestSupport.ExitStatus {
     try leaveRun()
+    return try exitStatus()
+  }
+
+  /// Leaves a run that was opened from the menu, and quits from there.
+  func quitThroughMenu() throws -> TestSupport.ExitStatus {
+    try leaveRun()
+    try wait(forText: "lessons done")
     send("q")
     return try exitStatus()
   }

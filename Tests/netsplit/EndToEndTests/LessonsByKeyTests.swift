@@ -29,7 +29,7 @@ import Testing
   /// Quits from a finished lesson, checking that the menu counts it as done and that its recording replays.
   func quitAndVerify(_ pty: Pty, _ home: Home) throws {
     try pty.wait(forText: "Lesson done:")
-    pty.send("q")
+    pty.send(":lessons\r")
     try wait(pty, forLessonsDone: 1)
     pty.send("q")
     #expect(try pty.exitStatus() == .exited(0))
@@ -53,7 +53,7 @@ import Testing
     try pty.proceed(to: "Your move")
     #expect(!pty.screen.text.contains("crashed"), "\(pty.screenshot)")
     try pty.type("2c", until: "crashed")
-    #expect(try pty.quitFromRun() == .exited(0))
+    #expect(try pty.quitThroughMenu() == .exited(0))
     #expect(try home.recording().contains(" crash boston\n"))
   }
 

@@ -264,7 +264,7 @@ import Testing
     try pty.wait(forText: "Your progress couldn't be read")
     pty.send("\r")
     try pty.wait(forText: "Step 1 of")
-    #expect(try pty.quitFromRun() == .exited(0))
+    #expect(try pty.quitThroughMenu() == .exited(0))
     #expect(try String(contentsOfFile: file + ".kept", encoding: .utf8) == ProgressCommandTests.newerProgress)
     #expect(try !CourseProgress(parsing: String(contentsOfFile: file, encoding: .utf8)).isEmpty)
   }

@@ -228,7 +228,8 @@ import Testing
     try pty.wait(forText: "Press Space to play")
     try pty.type("2с", until: "crashed")  // This is the Cyrillic letter on the C key.
     try pty.type("ק", until: " isn't a shortcut. Switch the keyboard to Latin letters (English).")
-    try pty.type("й", until: "lessons done")
+    try pty.type("p", until: "Cut off")
+    try pty.type("й", until: "Partition canceled.")
     pty.send("ｑ")
     #expect(try pty.exitStatus() == .exited(0))
   }

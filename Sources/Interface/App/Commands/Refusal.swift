@@ -31,8 +31,8 @@ enum Refusal: Equatable, Sendable {
     case .move(let refusal): return "isn't available. \(refusal.message.dropLast())"
     case .needsNode: return "needs a selected node: press its number"
     case .needsMessageInFlight: return "needs a message in flight"
-    case .needsLesson: return "only works in a lesson: press q to pick one"
-    case .needsFreePlay: return "only works in free play: press q to pick a system"
+    case .needsLesson: return "only works in a lesson: type :lessons to pick one"
+    case .needsFreePlay: return "only works in free play: type :lessons to pick a system"
     case .noRequests: return "isn't available: this system takes no requests"
     case .noSettings: return "isn't available: this system has no settings"
     case .noWorkload: return "isn't available: this run has no background traffic"
@@ -64,7 +64,7 @@ enum Refusal: Equatable, Sendable {
   /// Returns the response to a key, or to a choice that has none.
   func message(forKey key: Key?, in play: PlayScreen) -> String {
     let name = key?.description ?? "That"
-    // With Caps Lock on, the usual advice to press q would lead nowhere.
+    // With Caps Lock on, the usual advice would lead nowhere.
     guard self == .needsLesson || self == .needsFreePlay, let key,
       let advice = Self.capsLockAdvice(for: key, in: play.keymap)
     else {

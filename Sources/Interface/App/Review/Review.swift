@@ -278,8 +278,8 @@ package struct Review: Screen {
     case .question where selectedOption != nil: "Press Enter to submit your answer."
     case .question: "Press an option's number."
     case .challenge: "Press Enter to start the challenge, or s to skip it."
-    case .results where score.lessonsToRevisit.isEmpty: "Press Enter to return to the course."
-    case .results: "Press a lesson's number to open it, or Enter to return to the course."
+    case .results where score.lessonsToRevisit.isEmpty: "Press Enter to finish."
+    case .results: "Press a lesson's number to open it, or Enter to finish."
     }
   }
 

@@ -29,6 +29,8 @@ package struct App {
   /// The file that an author is previewing.
   private var authoredFile: AuthoredFile?
   private var waitingLessons = WaitingLessons()
+  /// Whether the learner has bypassed the menu, so that leaving the screen quits.
+  private var returnsToShell = false
 
   /// - Parameter problem: A problem with the configuration file, to show in the status line.
   package init(
@@ -171,6 +173,9 @@ package struct App {
     return nil
   }
 
+  /// Notes that whatever is open, or opening, came from the command line. A hosted student has no shell.
+  package mutating func didOpenFromShell() { returnsToShell = files.seat == nil }
+
   /// Cancels any job, and ends the recording of the run on the screen.
   package mutating func close() {
     jobs.cancel()
@@ -235,13 +240,13 @@ package struct App {
     if let status { report(status) }
   }
 
-  /// Returns to the menu, or from a run to the lesson, the review or the drill that opened it.
+  /// Returns to the menu or the shell, or from a run to the lesson, the review or the drill that opened it.
   private mutating func leaveScreen() -> LoopStep {
     if let launch = waitingLessons.pop() {
       show(launch)
       return .proceed
     }
-    if isInMenu || isAuthoring && screens.depth == 1 { return .quit }
+    if isInMenu || (isAuthoring || returnsToShell) && screens.depth == 1 { return .quit }
     guard screens.depth > 1 else {
       showMenu(status: nil)
       return .proceed
@@ -264,6 +269,7 @@ package struct App {
     if isBusy {
       return screens.updateWhileBusy(key, on: size, jobs: &jobs).map { finishUpdate($0) } ?? .proceed
     }
+    if isInMenu { returnsToShell = false }
     // Shortcuts are mapped to Latin letters so that they work on any layout. Text is left as typed.
     guard let latinKey = screens.isEditingText ? key : keyboard.translate(key) else {
       report("\(key) isn't a shortcut. Switch the keyboard to Latin letters (English).")
