@@ -29,7 +29,7 @@ package struct ReplayScreen: CommandScreen {
   private var isScrubbing = false
   /// Whether the viewer stepped forward to the playhead, and so has chosen which of its moves are made.
   private var hasStepped = false
-  private var picker: SettingPicker?
+  private(set) var picker: SettingPicker?
   private(set) var notices: NoticeDialog?
   private var search: SittingSearch?
   /// What the search found.
