@@ -88,6 +88,13 @@ import Testing
     }
   }
 
+  @Test(.long) func `the console never shows the nodes' clocks`() throws {
+    var drill = try open(Self.incidents.incident(subject: Self.alertIDs[0], seed: Self.seed))
+    try press("L", &drill)
+    let text = screen(drill) + "\(drill.respond(to: "clocks wall").lines)"
+    #expect(!text.contains(ClockKind.wall.title))
+  }
+
   @Test(.tooSlowForCI("opens every incident"), arguments: alertIDs)
   func `every cause of an alert gets the same console, which never names it`(alertID: String) throws {
     var outlines: Set<[String]> = []

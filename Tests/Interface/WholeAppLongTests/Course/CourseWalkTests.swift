@@ -42,6 +42,7 @@ import Testing
       page.expectFixedLayouts()
       page.expectPauseBesidePicture()
       page.expectRestartKey()
+      stop.play.expectHarmlessClocks(stop.reproduction)
       guard stop.moment == .opening, Sample.depth(isDiligent, sweep: true) else { continue }
       page.expectOneSheet()
       page.expectGoalWhileActing()

@@ -69,6 +69,12 @@ struct ReadBackTests {
     #expect(try Claim(&reader) == label)
   }
 
+  @Test func `the clocks under the picture`() throws {
+    var recorded = try RecordedApp(script: Self.node, ClusterOptions(workload: .echo, nodeCount: 2))
+    recorded.type("seek 100ms", "clocks vector")
+    #expect(try recorded.quit().first?.view?.clocks == "vector")
+  }
+
   @Test func `the longest names that a lesson allows`() throws {
     let name = String(repeating: "a", count: TextLimits.maxIdentifierLength)
     var session = Session(Scenario(playground: Catalog.template, seed: 1), name: name)

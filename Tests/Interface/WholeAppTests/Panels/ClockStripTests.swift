@@ -1,0 +1,115 @@
+import Engine
+import Lessons
+import Sampling
+import Sessions
+import Systems
+import TUI
+import TestSupport
+import Testing
+
+@testable import App
+@testable import Panels
+@testable import Stage
+
+/// What the row of clocks says, and when.
+@Suite struct ClockStripTests {
+  private let home = AppFlowTests.Home()
+
+  private func play(_ system: String = "replicated-kv", _ lines: String...) throws -> PlayScreen {
+    var play = try PlayScreen.free(system)
+    for line in lines { _ = play.run(line: line) }
+    return play
+  }
+
+  @Test func `each node has its own reading, unless it's down`() throws {
+    let row = try #require(play("replicated-kv", "clock n2 +40ms", "seek 1s", "crash n3", "clocks").clockRow)
+    #expect(row.contains("n1 1.000 s  n2 1.040 s  n3 down"))
+  }
+
+  @Test(.long) func `the key goes through the kinds that are tracked`() throws {
+    #expect(try play().clockCycle() == [.wall, .lamport, .vector])
+    let system = try Catalog.netsplit.entry(named: "replicated-kv")
+    let crowd = Roster(
+      nodes: ["n1", "n2", "n3"], clients: (1...30).map { Client(name: "c\($0)", near: "n1") })
+    #expect(
+      PlayScreen(Session(Scenario(system: system, seed: 1, roster: crowd))).clockCycle() == [.wall, .lamport])
+  }
+
+  @Test func `the clocks never contradict those that the nodes keep`() throws {
+    let wiped = try play(
+      "lamport-clocks", "op p local", "seek 10ms", "crash p wipe", "restart p", "seek 11ms", "clocks lamport")
+    #expect(wiped.world.node(NodeID(0)).lamport > 0 && wiped.clockRow?.contains("p 0") == true)
+    #expect(try play("bank-broadcast").clockCycle() == [.wall, .lamport])
+    for name in Catalog.netsplit.names {
+      let counter = try Catalog.netsplit.entry(named: name).schema.nodeFields.first { $0.name == "counter" }
+      #expect(counter?.summary.contains("clock") != false, "\(name)'s counter would be shown as a clock")
+    }
+  }
+
+  @Test func `clocks that don't all fit start at the selected node`() throws {
+    let row = try #require(play("raft", "clocks vector", "select n4").clockRow)
+    let names = row.matches(of: /(\w+) \[[\d ]+\]/).map(\.1)
+    #expect(names.starts(with: ["n4", "n5"]) && row.contains("+\(7 - names.count) more"))
+  }
+
+  @Test(arguments: [24, 29, 30, 60])
+  func `free play has a key to click, and starts with the clocks on from 30 rows`(_ height: Int) throws {
+    var play = try PlayScreen.free("replicated-kv", Size(80, height))
+    #expect((play.clockRow != nil) == (height >= 30))
+    let screen = play.renderScreen()
+    play.click(try #require(Rect(play.size).cells.first { screen.key(at: $0) == .character("L") }))
+    #expect(play.context.clocks == (height >= 30 ? .lamport : .wall))
+  }
+
+  @Test func `the space-time diagram keeps its own key`() throws {
+    var play = try play("replicated-kv", "view space-time")
+    _ = play.update(.character("L"))
+    #expect(play.workspace.clocks.kind == nil)
+  }
+
+  @Test(arguments: ["crash n2", "freeze n1", "clock n3 +5s", "isolate n1", "clock n1 +500ms"])
+  func `a node's view has only its own reading, and no sign that it's wrong`(_ fault: String) throws {
+    let time = fault == "clock n1 +500ms" ? "500ms" : "1s"
+    let healthy = try play("replicated-kv", "seek 1s", "clocks wall", "node-view n1")
+    let faulty = try play(
+      "replicated-kv", fault, "seek \(time)", "clocks vector", "node-view n1", "select n2")
+    let strips = try [healthy, faulty].map { $0.renderScreen().cropped(to: try #require($0.layout[.clocks])) }
+    #expect(strips[0] == strips[1] && !strips[1].rows[0].contains("n2"))
+    #expect(faulty.clockCycle() == [.wall])
+  }
+
+  @Test func `plain mode reads the clocks out, within the same limits`() throws {
+    var play = try play("replicated-kv", "clock n2 +40ms")
+    play.hasScreen = false
+    _ = play.update(.character("L"))
+    #expect(play.status.contains("n2 0.040 s"))
+    for line in ["node-view n1", "clocks"] { _ = play.run(line: line) }
+    #expect(play.status.contains("n1 0.000 s") && !play.status.contains("n2"))
+    _ = play.run(line: "clocks vector")
+    #expect(play.lastRefusal != nil)
+  }
+
+  @Test(.long) func `a replay follows the learner's clocks until the viewer chooses`() throws {
+    var app = home.app()
+    try app.openIdle(system: "replicated-kv")
+    for line in ["crash n3", "seek 1s", "clocks lamport", "seek 2s"] {
+      _ = app.updatePlay { $0.run(line: line) }
+    }
+    try app.watch(#require(home.files.listRecordings().first).path)
+    while app.hasPendingWork { app.doPendingWork() }
+    func screen(after keys: String) throws -> [String] {
+      try app.press(keys: keys)
+      return app.frame(Size(80, 24)).rows
+    }
+    #expect(try !screen(after: "right").joined().contains("Lamport"))
+    let recorded = try screen(after: "end")
+    let row = try #require(recorded.firstIndex { $0.contains("Lamport  n1") })
+    #expect(try screen(after: "L home right")[row].contains("n1 ["))
+    let off = try screen(after: "L end")
+    #expect(off[..<row] == recorded[..<row] && !off.joined().contains("Lamport"))
+
+    let contents = try #require(app.screen as? ReplayScreen).recording.contents
+    let resumed = PlayScreen(resuming: contents, Session(resuming: try #require(contents.runs.last)), nil)
+    #expect(resumed.context.clocks == .lamport)
+  }
+}
