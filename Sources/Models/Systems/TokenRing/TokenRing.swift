@@ -167,7 +167,7 @@ struct TokenRing: System {
   }
 }
 
-/// Lets `netsplit search` try every schedule. The stations' `stateKey` has to list everything that changes.
+/// Lets `netsplit model-check` try every schedule. The stations' `stateKey` has to list whatever changes.
 extension TokenRing: Searchable {
   static let searchDefaults = SearchDefaults(requests: [], nodeCounts: 2...7, steps: 30, timers: 6)
 }

@@ -1,4 +1,4 @@
-/// A system whose states can be compared, so that `netsplit search` can try all of its schedules.
+/// A system whose states can be compared, so that `netsplit model-check` can try all of its schedules.
 ///
 /// The search has no clock, so a node may use time and randomness only to choose its timers' delays. It must
 /// treat call numbers as mere names, and never crash a node or halt the run. Any monitors must be `Keyed`.
@@ -14,7 +14,7 @@ public protocol Keyed {
   var stateKey: [AnyHashable] { get }
 }
 
-/// What `netsplit search` explores unless it's told otherwise. It should take no more than a few seconds.
+/// What `netsplit model-check` explores unless it's told otherwise. It should take only a few seconds.
 public struct SearchDefaults: Sendable {
   /// Each one is a node and the words of its request, such as `p1 propose mia`.
   public let requests: [String]
