@@ -7,7 +7,7 @@ import TUI
 /// The open screens, and any dialog over them. The menu is always at the bottom, so that it remembers its
 /// selection, and a review stays under the challenge that it has set.
 struct ScreenStack {
-  private enum Dialog {
+  private indirect enum Dialog {
     case palette(Prompt)
     case confirmation(KeyBinding<Void>)
     case export(ExportDialog)
