@@ -112,7 +112,9 @@ import Testing
       let result = try after(keys)
       #expect(result.moves(since: start) == [], "\(keys)")
       if Self.asking.contains(keys) { #expect(result.showsHelp, "\(keys)") }
-      if Self.quitting.contains(keys) { #expect(result.didQuit, "\(keys)") }
+      if Self.quitting.contains(keys) {
+        #expect(result.didQuit != place.traits.contains(.confirms), "\(keys)")
+      }
     }
     if place.layer == nil {
       #expect(try after("q").didQuit != place.traits.contains(.confirms))

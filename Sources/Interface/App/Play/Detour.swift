@@ -7,6 +7,8 @@ struct Detour: Sendable {
   /// The view that the page had open, and any panel beside it.
   let panels: [PanelID]
   private let commands: [Timed<Command>]
+  /// Whether there has ever been a second move, even if it has been undone since.
+  var wasDeliberate = false
 
   init(openingOn play: PlayScreen) {
     panels = [play.workspace.stage, play.workspace.detail].compactMap { $0 }
@@ -18,6 +20,6 @@ struct Detour: Sendable {
   func isDeliberate(in session: Session) -> Bool {
     // A request stops the traffic by itself.
     let moves = session.branches.commands.filter { $0.content != .workload(isOn: false) }
-    return moves.count { !commands.contains($0) } > 1
+    return wasDeliberate || moves.count { !commands.contains($0) } > 1
   }
 }

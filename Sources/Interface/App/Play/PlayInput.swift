@@ -24,6 +24,9 @@ extension PlayScreen {
   /// Lets `handle` respond to the learner's input, and then records how far the run has come.
   mutating func takeInput(_ handle: (inout PlayScreen) -> [Request]) -> [Request] {
     let previousEnd = session.end
+    if controller.source.detour?.isDeliberate(in: session) == true {
+      controller.source.detour?.wasDeliberate = true
+    }
     let requests = handle(&self)
     openNextPastedLine()
     // Only playback records the position periodically, so a step or a seek has to record it here.

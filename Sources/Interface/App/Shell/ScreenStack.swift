@@ -173,7 +173,7 @@ struct ScreenStack {
     if palette == nil {
       let isTyped = hasTypedText && key != .f(1)
       coveredDialog = key.opensPalette && !isTyped ? dialog.take() : nil
-    } else if key == .escape, let covered = coveredDialog.take() {
+    } else if cancelsPalette(key), let covered = coveredDialog.take() {
       dialog = covered
       // A run has to close its own palette.
       return top.drawsOwnKeys ? .key(key) : nil
@@ -183,7 +183,7 @@ struct ScreenStack {
     let keymap = top.keys
     if let binding = keymap[key] { return activate(binding) == nil ? nil : .key(key) }
     let opensPalette = key.opensPalette || key == .character("/") && !top.isEditingText
-    guard key == .f(1) || keymap.offersHelp && opensPalette else { return .key(key) }
+    guard key == .f(1) || coveredDialog != nil || keymap.offersHelp && opensPalette else { return .key(key) }
     openPalette("", on: size)
     return nil
   }
@@ -192,6 +192,10 @@ struct ScreenStack {
   private var palette: Prompt? {
     if case .palette(let prompt) = dialog { return prompt }
     return top.isEditingText ? (top as? PlayScreen)?.overlay?.prompt : nil
+  }
+
+  private func cancelsPalette(_ key: Key) -> Bool {
+    key == .escape || palette?.text == "" && [.backspace, .character("?")].contains(key)
   }
 
   mutating func openPalette(_ text: String, on size: Size) {
@@ -236,6 +240,10 @@ struct ScreenStack {
       case .press(let binding) where binding.keys.isEmpty: return .choice(binding.label)
       case .press(let binding): return current(binding).flatMap { activate($0) }.map(ScreenInput.key)
       case .run(let command):
+        // Quitting forfeits a test just as leaving does, so it gets the same warning.
+        if command is QuitCommand, let leave = top.keys[.character("q")], leave.warning != nil {
+          return activate(leave).map(ScreenInput.key)
+        }
         guard let refusal = commands.refusal(of: command) else { return .command(command) }
         top.status = refusal.message(for: prompt.text.trimmed)
       case .show, .discardPastedLines: break

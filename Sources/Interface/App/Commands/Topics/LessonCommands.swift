@@ -51,7 +51,7 @@ struct NextCommand: SimpleCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard let lesson = play.lesson else {
-      return .message("Free play has no next step. Press q to leave.")
+      return .message("Free play has no next step.")
     }
     if lesson.isFinished { return .request(play.course.nextLesson?.request ?? .openMenu) }
     if lesson.taskState == .done, play.turnSheet() { return nil }
@@ -177,7 +177,7 @@ struct HintCommand: SimpleCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard let lesson = play.lesson else {
-      return .message("Only lessons have hints. Press q to leave.")
+      return .message("Only lessons have hints.")
     }
     guard lesson.hasHelp else { return .message("There is no hint on this page.") }
     if lesson.offersSolution || play.isShowingSolution {
@@ -221,7 +221,7 @@ struct LeaveCommand: UserCommand {
 /// Opens the course menu, or returns to the review or the drill that opened the run.
 struct OpenMenuCommand: SimpleCommand {
   static let name = "lessons"
-  static let bindings = [RunBinding.keyless("leave this run for the menu", OpenMenuCommand())]
+  static let bindings = [RunBinding.keyless("leave this run", OpenMenuCommand())]
   var traits: CommandTraits { .worksWhileComparing }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? { .request(play.hasScreen ? .browse : .openMenu) }
