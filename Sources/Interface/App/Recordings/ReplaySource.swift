@@ -22,10 +22,13 @@ struct ReplayLoader: Sendable {
   let drills: DrillCatalog
 
   /// Returns the learner's last win in a lesson or, if they have none, their last attempt.
-  func lastWin(inLesson id: String) -> (recording: LoadedRecording, start: ReplayMoment)? {
-    guard let path = LessonSittings(lesson: id, files: files, library: library).pathToReplay,
-      let recording = try? recording(of: .file(path))
-    else { return nil }
+  ///
+  /// - Throws: `StoreError` if there's no attempt, or its recording can't be read.
+  func lastWin(inLesson id: String) throws -> (recording: LoadedRecording, start: ReplayMoment) {
+    guard let path = LessonSittings(lesson: id, files: files, library: library).pathToReplay else {
+      throw StoreError(message: LessonSittings.noAttemptsNotice)
+    }
+    let recording = try recording(of: .file(path))
     let win = recording.attempts.lastIndex { $0.summary.result == .won }
     return (recording, ReplayMoment(attempt: win ?? recording.attempts.lastPlayedIndex))
   }

@@ -154,12 +154,12 @@ package struct App {
 
   private mutating func watchLesson() {
     guard let play, let id = play.lesson?.lesson.header.id else { return }
-    guard let (recording, start) = launcher.replays.lastWin(inLesson: id) else {
-      return report(autosaver.recorder.failure ?? LessonSittings.noAttemptsNotice)
-    }
-    let origin = Launch(returningTo: play, savedBy: autosaver)
-    watch(recording, from: start)
-    if let origin { waitingLessons.push(origin) }
+    do {
+      let (recording, start) = try launcher.replays.lastWin(inLesson: id)
+      let origin = Launch(returningTo: play, savedBy: autosaver)
+      watch(recording, from: start)
+      if let origin { waitingLessons.push(origin) }
+    } catch { report(autosaver.recorder.failure ?? "\(error)") }
   }
 
   /// Opens a review or a test. Returns an explanation if there's nothing to ask.
