@@ -63,7 +63,7 @@ struct ExportSource: ParsableArguments {
     }
     if FilePath(name).metadata != nil { return .recording(path: name) }
     if let example = try find(scenario: name) { return .scenario(example, argument: name) }
-    if SavedRecordings.newestNames.contains(name) || Int(name) != nil {
+    if SavedRecordings.newestNames.contains(name.lowercased()) || Int(name) != nil {
       return .recording(path: try SavedRecordings().path(named: name))
     }
     let guesses = [NameKind.lesson, .system, .example].compactMap { $0.guesses(for: name, in: library).first }

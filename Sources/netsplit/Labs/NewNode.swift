@@ -28,13 +28,13 @@ struct NewNode: ParsableCommand {
       Created \(starter.fileName). Your part is at the bottom of the file.
 
       Read the brief:
-        netsplit lab \(lab)
+        netsplit lab \(starter.lab.id)
       Fill in the handlers, and run the stages:
         \(starter.testCommand)
       Watch your nodes on screen, and break them yourself:
         netsplit play \(starter.lab.workload) -- \(starter.runCommand)
       If you get stuck:
-        netsplit lab \(lab) --hint
+        netsplit lab \(starter.lab.id) --hint
       """)
   }
 }

@@ -53,6 +53,8 @@ enum NameKind: String, CaseIterable {
       let lessons = Self.lesson.guesses(for: name, in: library)
       guesses = lessons.compactMap { Self.system(of: $0, in: library) } + guesses
     }
+    // Challenges can also be listed by system.
+    if guesses.isEmpty, self == .challenge { return Self.system.guesses(for: name, in: library) }
     return Array(NameResolver.distinct(guesses).prefix(Suggestion.maxMatches))
   }
 

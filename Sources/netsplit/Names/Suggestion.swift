@@ -23,10 +23,10 @@ struct Suggestion {
 
   static func asking(_ question: String) -> Suggestion {
     let words = question.split(separator: " ").map { shellQuoted(String($0)) }
-    return Suggestion("ask " + words.joined(separator: " "), "Search the course's text")
+    return Suggestion("ask " + words.joined(separator: " "), "Search the course")
   }
 
-  /// Lays out the end of an error. Each purpose is a comment, so that a whole line can be pasted.
+  /// Lays out the end of an error. Each purpose is a shell comment.
   static func text(of suggestions: [Suggestion]) -> String {
     var seen = Set<String>()
     let rows = suggestions.filter { seen.insert($0.arguments).inserted }

@@ -106,8 +106,9 @@ struct ChaosCommand: ParsableCommand {
   private func reproductionCommands(
     seed: UInt64, faultOptions: String, checkOptions: [String] = []
   ) -> (run: String, play: String) {
-    let arguments =
-      [shellQuoted(system), "--seed \(seed)", faultOptions] + settings.map { "--set \(shellQuoted($0))" }
+    // To `run` and `play`, one of the system's other names could mean an example.
+    let name = (try? find(system: system, for: "chaos"))?.name ?? system
+    let arguments = [name, "--seed \(seed)", faultOptions] + settings.map { "--set \(shellQuoted($0))" }
     var runArguments = arguments + checkOptions
     if linearizable { runArguments.append("--linearizable") }
     return (

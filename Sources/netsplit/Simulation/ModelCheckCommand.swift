@@ -108,7 +108,7 @@ struct ModelCheckCommand: ParsableCommand {
     guard var problem = SearchProblem(entry, nodeCount: nodeCount) else {
       let range = counts.count == 1 ? "" : " to \(counts.upperBound)"
       throw ExitStatus.usage.error(
-        "\(setsSize ? "--set" : "--nodes"): \(system) can be searched with \(counts.lowerBound)\(range) nodes"
+        "\(setsSize ? "--set" : "--nodes"): \(entry.name) can be searched with \(counts.lowerBound)\(range) nodes"
       )
     }
     problem.settings = commands
@@ -152,7 +152,7 @@ struct ModelCheckCommand: ParsableCommand {
       counted(problem.duplicates, "duplicate"),
     ]
     let rows: KeyValuePairs<String, [String]> = [
-      "system": ["\(system) on \(listed(problem.roster.nodes))"],
+      "system": ["\(problem.entry.name) on \(listed(problem.roster.nodes))"],
       "with": (problem.settings + problem.requests).map { commandText.print($0) },
       "at most": [listed(bounds)],
       "assuming": ["any timing, and any number of lost messages"],
@@ -177,7 +177,7 @@ struct ModelCheckCommand: ParsableCommand {
       let text = commands.map { commandText.print($0) }.joined(separator: ", then ")
       printLine("  " + "\(index + 1). ".padded(to: 4) + text)
     }
-    let file = try file ?? recordingFile("\(system)-counterexample.netsplit")
+    let file = try file ?? recordingFile("\(run.scenario.system.name)-counterexample.netsplit")
     let lines = [RecordingText.header] + RecordingText.lines(of: run)
     if try file.writeOrFail(lines.joined(separator: "\n") + "\n") {
       printLine("To watch it: netsplit replay \(shellQuoted(printablePath(file.path)))")

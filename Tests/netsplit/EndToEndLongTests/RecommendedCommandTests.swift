@@ -45,7 +45,7 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("model-checkes each version of Paxos"))
+  @Test(.tooSlowForCI("model-checks each version of Paxos"))
   func `the search that passes Paxos fails each broken version of it`() throws {
     let searches = try recommendedCommands().filter {
       $0.hasPrefix("model-check paxos") && !$0.contains("--set")

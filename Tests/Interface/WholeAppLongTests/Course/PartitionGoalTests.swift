@@ -1,4 +1,5 @@
 import Lessons
+import Sampling
 import Testing
 
 @testable import App

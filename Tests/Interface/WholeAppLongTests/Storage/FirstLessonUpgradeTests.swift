@@ -1,4 +1,5 @@
 import Foundation
+import Sampling
 import Sessions
 import TUI
 import TestSupport

@@ -1,5 +1,6 @@
 import Engine
 import Panels
+import Sampling
 import Sessions
 import Stage
 import TUI
