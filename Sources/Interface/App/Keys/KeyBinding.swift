@@ -63,7 +63,7 @@ package struct KeyBinding<Action: Sendable>: Sendable {
 }
 
 extension KeyBinding {
-  package static var leave: Self { Self("q", "leave", request: .openMenu, command: "quit") }
+  package static var leave: Self { Self("q", "leave", request: .leave, command: "quit") }
 
   /// - Parameter keys: The names of the keys, separated by spaces, such as `+ =`.
   package init(

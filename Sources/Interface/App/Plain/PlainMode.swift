@@ -100,7 +100,7 @@ package struct PlainMode {
     if app.drill != nil, text.split(separator: " ").first == "export" { return export(text) }
     // A typed command is deliberate, so it needs no confirmation.
     let request =
-      text == "q" ? .openMenu : keymap.listed.first { $0.command == text && !text.isEmpty }?.request
+      text == "q" ? .leave : keymap.listed.first { $0.command == text && !text.isEmpty }?.request
     return update { screen in request.map { ([], [$0]) } ?? screen.respond(to: text) }
   }
 
@@ -158,9 +158,9 @@ package struct PlainMode {
     let notices = [notice].compactMap(\.self) + app.autosaver.takeNotices()
     var output = formatter.lines(of: notices) + reply.lines.flatMap(format)
     for request in reply.requests {
-      if request != .openMenu { _ = app.perform([request]) }
+      if request != .leave { _ = app.perform([request]) }
       switch request {
-      case .openMenu: isOver = true
+      case .leave: isOver = true
       case .openLesson, .openDrill, .openRun: output += start()
       case .export: output += formatter.lines(of: [app.screen.status])
       default: break

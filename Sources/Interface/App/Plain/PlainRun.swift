@@ -104,8 +104,7 @@ package struct PlainRun {
     if app.isInMenu || outcome == .quit { isOver = true }
     // Only the app knows whether a file was written, and it says so in the status line.
     if requests.contains(where: \.writesFile), let status = app.play?.status { paragraphs.append(status) }
-    if requests.contains(.openMenu), app.play == nil, app.review == nil, app.drill == nil, !commands.isHosted
-    {
+    if requests.contains(.leave), app.play == nil, app.review == nil, app.drill == nil, !commands.isHosted {
       paragraphs.append(commands.menuAdvice)
     }
     let quotesPrograms = app.play?.world.hasPrograms == true
@@ -117,7 +116,7 @@ extension Request {
   /// Whether it can put another run on the screen, which then has to be introduced.
   fileprivate var switchesRun: Bool {
     switch self {
-    case .detour, .look, .openMenu: true
+    case .detour, .look, .leave: true
     default: false
     }
   }

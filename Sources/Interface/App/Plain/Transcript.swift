@@ -47,7 +47,7 @@ struct Transcript: Sendable {
       output.append("Resuming where you left off. Type previous to go back.")
     }
     if let notice = play.resumeNotice.take() { output.append(notice) }
-    if lesson.isLooking, play.course.nextLesson?.request == .openMenu {
+    if lesson.isLooking, play.course.nextLesson?.request == .leave {
       output.append("Type q to go back to where you were.")
     }
     describePage(in: play)
@@ -93,7 +93,7 @@ struct Transcript: Sendable {
     // Plain mode covers one lesson at a time, and its last page says how to open the next.
     return requests.map { request in
       switch request {
-      case .openDrill, .openLesson, .review: .openMenu
+      case .openDrill, .openLesson, .review: .leave
       default: request
       }
     }
@@ -187,9 +187,9 @@ struct Transcript: Sendable {
 
   /// There's no menu to go back to, so leaving quits, and choosing a challenge mustn't cost the run.
   private mutating func adapt(_ request: Request, toFreePlay play: PlayScreen) -> Request? {
-    if request == .openMenu, !play.isDetour { return .quit }
+    if request == .leave, !play.isDetour { return .quit }
     guard case .openLesson(let id, _) = request else { return request }
-    if play.isDetour, id == play.controller.source.page?.lesson { return .openMenu }
+    if play.isDetour, id == play.controller.source.page?.lesson { return .leave }
     if play.course.challenges.contains(where: { $0.challenge.id == id }) {
       output += ["To take that challenge, quit and run:", commands.challenge(id)]
     } else {

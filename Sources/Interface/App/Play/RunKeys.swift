@@ -83,7 +83,7 @@ struct RunKeys {
 
   private var leaveLabel: String {
     if RunLayer(topOf: play) != nil { return "close" }
-    if play.lesson?.isLooking == true, play.course.nextLesson?.request == .openMenu { return "return" }
+    if play.lesson?.isLooking == true, play.course.nextLesson?.request == .leave { return "return" }
     return play.isDetour ? "lesson" : "leave"
   }
 

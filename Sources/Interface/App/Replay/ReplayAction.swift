@@ -36,7 +36,7 @@ package enum ReplayAction: Sendable {
     case let export as ExportRunCommand: self = .request(.export(export.choices))
     case is ProblemsCommand: self = .showNotices
     case is HelpCommand: self = .request(.openPalette(""))
-    case is OpenMenuCommand: self = .request(.browse)
+    case is OpenMenuCommand: self = .request(.openMenu)
     default: return nil
     }
   }

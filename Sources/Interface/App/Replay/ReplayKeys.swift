@@ -16,9 +16,9 @@ struct ReplayKeys {
     if player.isWaiting {
       return Keymap(
         barHeight: 1,
-        footer: [Binding("esc", "stop", .stopWaiting), Binding("q", "back", request: .openMenu)])
+        footer: [Binding("esc", "stop", .stopWaiting), Binding("q", "back", request: .leave)])
     }
-    let leave = Binding(hasLayer ? "q" : "q esc", "back", request: .openMenu)
+    let leave = Binding(hasLayer ? "q" : "q esc", "back", request: .leave)
     let skips = [("[", -1), ("]", 1)].map {
       player.recording.attempts.count > 1
         ? Binding($0, "attempt", .skipAttempts($1)) : Binding($0, "jump", .jump(isForward: $1 > 0))

@@ -141,7 +141,7 @@ package struct Review: Screen {
       }
     }
     let giveUp = Binding(
-      "q", "give up", request: .openMenu, command: "quit",
+      "q", "give up", request: .leave, command: "quit",
       warning: isTest
         ? "Once you've answered a question, you can't take this test again until tomorrow."
         : "Next time, you'll start again from the first question.")
@@ -238,7 +238,7 @@ package struct Review: Screen {
     case .challenge(let index):
       score.recordChallenge(from: challenges[index].lesson, isWon: hasWonChallenge)
       enter(index + 1 < challenges.count ? .challenge(index + 1) : .results)
-    case .results: return [.openMenu]
+    case .results: return [.leave]
     }
     status = instructions
     guard stage == .results, score.isPassing else { return [] }

@@ -437,8 +437,8 @@ package struct App {
     case .repaint: return .repaint
     case .suspend where files.seat != nil: report("To take a break, just close this window.")
     case .suspend: return .suspend
-    case .browse where screens.depth == 1 && !isAuthoring: showMenu(status: nil)
-    case .openMenu, .browse: return leaveScreen()
+    case .openMenu where screens.depth == 1 && !isAuthoring: showMenu(status: nil)
+    case .leave, .openMenu: return leaveScreen()
     case .openLesson(let id, let step): try followLink(to: id, step: step)
     case .look(let id, let step): try look(at: id, step: step)
     case .visitLesson(let id): try visit(lesson: id)

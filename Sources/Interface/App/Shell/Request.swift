@@ -8,9 +8,9 @@ import TUI
 package enum Request: Equatable, Sendable {
   case quit
   /// Leave the screen, for whatever opened it: the menu, a lesson, a review, a drill or the shell.
-  case openMenu
+  case leave
   /// Go to the menu, even if the learner didn't come from there.
-  case browse
+  case openMenu
   /// Close the app, and take a hosted student somewhere else.
   case go(SeatDestination)
   /// Open something that's assigned, without offering to do it for credit.

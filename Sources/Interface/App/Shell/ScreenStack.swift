@@ -80,7 +80,7 @@ struct ScreenStack {
       play.course.glossary.passages = glossary.passages
       return show(play)
     }
-    play.course.nextLesson = (.openMenu, review.title)
+    play.course.nextLesson = (.leave, review.title)
     play.course.glossary.isWithheld = isInTest
     push(play)
   }

@@ -8,7 +8,7 @@ struct WaitingLessons {
   /// What a finished lesson offers next, if `pop()` has something to return to.
   var wayBack: (request: Request, title: String)? {
     guard let play = launches.last?.play else { return nil }
-    return (.openMenu, play.lesson.map { "Back to \"\($0.lesson.header.title)\"" } ?? "Back to free play")
+    return (.leave, play.lesson.map { "Back to \"\($0.lesson.header.title)\"" } ?? "Back to free play")
   }
 
   /// Returns whether `pop()` would return to this step.

@@ -47,7 +47,7 @@ struct CloseCommand: UserCommand {
     if layer != .comparison, play.send(.close, to: focus) != nil { return nil }
     if let layer { return layer.close(in: &play) }
     if play.hasScreen, play.controller.source.detour?.isDeliberate(in: play.session) == false {
-      return .request(.openMenu)
+      return .request(.leave)
     }
     // What's left are the lesson's own panels, which Esc can put away too.
     if play.workspace.detail != nil {

@@ -53,7 +53,7 @@ struct NextCommand: SimpleCommand {
     guard let lesson = play.lesson else {
       return .message("Free play has no next step.")
     }
-    if lesson.isFinished { return .request(play.course.nextLesson?.request ?? .openMenu) }
+    if lesson.isFinished { return .request(play.course.nextLesson?.request ?? .leave) }
     if lesson.taskState == .done, play.turnSheet() { return nil }
     if lesson.taskState == .open, play.isShowingSolution {
       if play.demonstration == nil { play.startDemonstration() }
@@ -116,7 +116,7 @@ struct PreviousCommand: SimpleCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     let isAtStart = play.lesson.map { $0.stepIndex == 0 && $0.pageIndex == 0 && !$0.isFinished } ?? false
     play.turnPage { $0.previousPage(in: &$1) }
-    let exit = play.course.nextLesson?.request == .openMenu ? "to go back" : "to leave"
+    let exit = play.course.nextLesson?.request == .leave ? "to go back" : "to leave"
     return isAtStart ? .message("This is the first page. Press q \(exit).") : nil
   }
 }
@@ -213,7 +213,7 @@ struct LeaveCommand: UserCommand {
   var traits: CommandTraits { .worksWhileComparing }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    guard closesLayer, play.hasScreen, let layer = RunLayer(topOf: play) else { return .request(.openMenu) }
+    guard closesLayer, play.hasScreen, let layer = RunLayer(topOf: play) else { return .request(.leave) }
     return layer.close(in: &play)
   }
 }
@@ -224,7 +224,7 @@ struct OpenMenuCommand: SimpleCommand {
   static let bindings = [RunBinding.keyless("leave this run", OpenMenuCommand())]
   var traits: CommandTraits { .worksWhileComparing }
 
-  func run(in play: inout PlayScreen) -> CommandOutcome? { .request(play.hasScreen ? .browse : .openMenu) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? { .request(play.hasScreen ? .openMenu : .leave) }
 }
 
 extension PlayScreen {
