@@ -107,8 +107,9 @@ struct ModelCheckCommand: ParsableCommand {
     let nodeCount = nodes ?? entry.schema.roster(with: commands).nodes.count
     guard var problem = SearchProblem(entry, nodeCount: nodeCount) else {
       let range = counts.count == 1 ? "" : " to \(counts.upperBound)"
+      let option = setsSize ? "--set" : "--nodes"
       throw ExitStatus.usage.error(
-        "\(setsSize ? "--set" : "--nodes"): \(entry.name) can be searched with \(counts.lowerBound)\(range) nodes"
+        "\(option): \(entry.name) can be searched with \(counts.lowerBound)\(range) nodes"
       )
     }
     problem.settings = commands

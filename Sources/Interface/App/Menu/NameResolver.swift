@@ -4,7 +4,7 @@ import Lessons
 
 /// Works out what someone means by a name, for the menu's search and the command line.
 ///
-/// Case, punctuation, spaces, articles and plurals make no difference, so `Map Reduce` is `mapreduce`.
+/// Case, punctuation, spaces, articles and plurals make no difference, so `Hash Rings` is `hash-ring`.
 package struct NameResolver: Sendable {
   /// Something that can be named, such as a lesson or a system.
   package struct Candidate: Equatable, Sendable {
