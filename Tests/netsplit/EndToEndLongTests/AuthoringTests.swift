@@ -36,7 +36,7 @@ import Testing
   @Test func `a new lesson needs a valid ID, a known system and an existing folder`() throws {
     let program = try Program()
     #expect(try program.run("new", "lesson", "../x").exitCode == 64)
-    #expect(try program.run("new", "lesson", "x", "--system", "heartbeat").exitCode == 64)
+    #expect(try program.run("new", "lesson", "x", "--system", "heartbeet").exitCode == 64)
     #expect(try program.run("new", "lesson", "x", "--in", "\(program.folder)/nowhere").exitCode == 66)
   }
 

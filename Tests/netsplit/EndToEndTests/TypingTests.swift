@@ -22,6 +22,8 @@ import Testing
   }
 
   @Test func `a capital that means nothing here names its small letter`() throws {
+    // The advice names only keys that would work, so there has to be something to undo and to heal.
+    try pty.type("p1\r", until: "Heal")
     for letter in ["P", "Z", "H", "Q"] { try pty.type(letter, until: "meant \(letter.lowercased())") }
   }
 

@@ -49,7 +49,7 @@ import Testing
 
   @Test func `the partition editor has letters for the nodes after the ninth`() throws {
     var play = try play(24, Size(80, 24))
-    for key in ["p", "2", "l", "3"] as [Unicode.Scalar] { _ = play.update(.character(key)) }
+    for key in ["p", "2", "n", "3"] as [Unicode.Scalar] { _ = play.update(.character(key)) }
     _ = play.update(.enter)
     #expect(play.world.partitionSides.map(\.count) == [3, 21], "\(play.status)")
     #expect(play.world.partitionSides.first == [1, 2, 11].map(NodeID.init))
