@@ -32,7 +32,9 @@ import Testing
     #expect(run.status == .exited(0) && run.errors.isEmpty, "\(run.errors)")
     #expect(run.output.contains("Lesson done: ") && run.output.contains("2 of 2 goals"), "\(run.output)")
     #expect(run.output.contains("> op user read greeting\nuser requests: read greeting.\n"))
-    #expect(run.isTerminalSafe && run.outputLines.allSatisfy { $0.hasPrefix("> ") || $0.count <= 72 })
+    // The closing command has the lessons' path, and couldn't be pasted if it were wrapped.
+    let prose = run.outputLines.filter { !$0.hasPrefix("> ") && !$0.contains("netsplit replay last") }
+    #expect(run.isTerminalSafe && prose.allSatisfy { $0.count <= 72 })
     #expect(try Self.learn(otherHome, arguments, Self.sampleInput).output == run.output)
     let progress = try String(contentsOfFile: "\(home.folder)/state/netsplit/progress", encoding: .utf8)
     #expect(try CourseProgress(parsing: progress).state(of: "greeting") == .done)
