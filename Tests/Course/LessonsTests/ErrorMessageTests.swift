@@ -56,6 +56,7 @@ import Testing
     ("```solution g1", "```solution g1\nat 2s heal\n```\n```solution g1"), ("```show", "```show it"),
     ("```run first", "```run 1st"), ("```show", "```"), ("- [ ] That.", "- [ ] That.\n- [ ] "),
     ("Some **words**", String(repeating: "x\n\n", count: 530_000)),
+    ("n2 is down: n2.down", "n2 is down: n2.down\ngraded: maybe"),
   ]
 
   /// Conditions that each produce an error.
