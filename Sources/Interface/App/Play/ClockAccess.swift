@@ -40,7 +40,7 @@ struct ClockAccess {
     return kind.isTracked(in: play.world) ? nil : .explained("\(kind.title) aren't tracked in this run.")
   }
 
-  /// What the strip shows, or nil if it isn't on offer. Wall clocks stand in for a kind that's refused.
+  /// What the strip shows, or nil if it's unavailable. It falls back to wall clocks if a kind is refused.
   var shown: ClockKind? {
     let usual: ClockKind = play.size.height >= Self.minRowsByDefault ? .wall : .off
     guard let wanted = play.workspace.clocks.kind ?? (play.isFreePlay ? usual : nil), refusal == nil else {
