@@ -1,4 +1,4 @@
-// swift-tools-version: 6.2
+// swift-tools-version: 6.3
 import Foundation
 import PackageDescription
 
@@ -330,7 +330,7 @@ enum Flags {
 
   /// Returns flags that are hidden, and so are limited to the compiler that we've tried them with.
   static func hidden(_ flags: String...) -> [String] {
-    #if compiler(>=6.3) && !compiler(>=6.4) && os(Linux)
+    #if compiler(<6.4) && os(Linux)
       flags.flatMap { ["-Xfrontend", $0] }
     #else
       []
