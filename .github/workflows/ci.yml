@@ -9,20 +9,15 @@ permissions:
   contents: read
 
 jobs:
-  # Together with the quick job for Swift 6.3, these cover Tests/run --all.
-  long:
-    name: Long checks (${{ matrix.part }})
-    strategy:
-      fail-fast: false
-      matrix:
-        part: [screens, programs, models, scripts]
+  all:
+    name: Every test
     runs-on: ubuntu-24.04
     container:
       # The browser tests need Chromium, which Ubuntu only ships as a snap.
       image: swift:6.3-bookworm
       # Otherwise bubblewrap can't run, and the tests of grading and hosting are skipped.
       options: --privileged
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
       - id: toolchain
@@ -31,10 +26,9 @@ jobs:
         with:
           path: |
             .build
-            .build-release
             Package.resolved
-          key: ${{ matrix.part }}-${{ steps.toolchain.outputs.hash }}-${{ hashFiles('Package.swift') }}-${{ github.sha }}
-          restore-keys: ${{ matrix.part }}-${{ steps.toolchain.outputs.hash }}-${{ hashFiles('Package.swift') }}-
+          key: build-${{ steps.toolchain.outputs.hash }}-${{ hashFiles('Package.swift') }}-${{ github.sha }}
+          restore-keys: build-${{ steps.toolchain.outputs.hash }}-${{ hashFiles('Package.swift') }}-
       - run: .github/stamp-sources
       - name: Let ordinary users run bubblewrap
         run: |
@@ -42,31 +36,23 @@ jobs:
           if [ -f $setting ]; then echo 0 >$setting; fi
       # Debian 12 has no package for it.
       - name: Install ttyd
-        if: matrix.part == 'scripts'
         run: |
           Tests/Scripts/install-missing curl ca-certificates
           curl --fail --location --output /usr/local/bin/ttyd \
             https://github.com/tsl0922/ttyd/releases/download/1.7.7/ttyd.x86_64
           chmod 755 /usr/local/bin/ttyd
           ttyd --version
-      - run: Tests/run --part ${{ matrix.part }}
+      - run: Tests/run
 
-  # These also build on our oldest Swift, and on a processor where nodes have no virtual time.
-  quick:
-    name: ${{ matrix.name }}
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - { name: Swift 6.3, swift: "6.3", runner: ubuntu-24.04 }
-          - { name: Swift 6.2, swift: "6.2", runner: ubuntu-24.04 }
-          - { name: arm64 Linux, swift: "6.3", runner: ubuntu-24.04-arm }
-    runs-on: ${{ matrix.runner }}
-    container: swift:${{ matrix.swift }}-bookworm
+  # On this processor, nodes have no virtual time.
+  arm64:
+    runs-on: ubuntu-24.04-arm
+    container: swift:6.3-bookworm
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
-      - run: Tests/run
+      - run: Tests/Scripts/install-missing libncurses-dev python3
+      - run: swift test
 
   workflows:
     runs-on: ubuntu-24.04
@@ -80,7 +66,8 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
-      - run: Tests/run
+      # This needs Xcode 26.4 or later, for Swift 6.3.
+      - run: swift test
 
   darwin-headers:
     runs-on: ubuntu-24.04

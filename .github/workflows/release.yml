@@ -36,7 +36,7 @@ jobs:
       image: swift:6.3-bookworm
       # Tests/Scripts/package mounts an overlay.
       options: --privileged
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
       # The checkout belongs to the runner's user, and the container runs as root.

@@ -92,8 +92,8 @@ struct SystemScaffold {
       "swift run netsplit author \(lessonPath)",
       "swift run netsplit prove \(lessonPath) \(Self.path(ofChallenge: challengeID)) --seeds 0...9",
       "NETSPLIT_LONG=1 swift test --filter \(typeName)Tests --filter ScenarioFileTests",
-      "NETSPLIT_LONG=1 NETSPLIT_SYSTEMS=\(name) swift test --filter StoryFileTests",
-      "NETSPLIT_LONG=1 NETSPLIT_SYSTEMS=\(name) swift test --filter StatementTests",
+      "NETSPLIT_LONG=1 NETSPLIT_CASE=\(name) swift test --filter StoryFileTests",
+      "NETSPLIT_LONG=1 NETSPLIT_CASE=\(name) swift test --filter StatementTests",
       "UPDATE_GOLDEN=1 swift test --filter SyllabusTests",
     ]
   }

@@ -3,15 +3,16 @@ import Sampling
 import Testing
 
 @Suite struct ProofTests {
-  @Test(.long, arguments: incidentIDs) func `an incident's claims hold`(id: String) throws {
-    guard Sample.includes(.example(id, of: Sample.every(6, of: incidentIDs))) else { return }
+  @Test(.long, arguments: Sample.of(incidentIDs, every: 6)) func `an incident's claims hold`(id: String)
+    throws
+  {
     for finding in IncidentProof(try incidents.incident(id: id, seed: 1)).findings() {
       #expect(finding.holds, "\(finding.text): \(command(id))")
     }
   }
 
   @Test(
-    .tooSlowForCI("plays a shift for each response"),
+    .long,
     arguments: [["admit 25"], ["drain web1", "drain web2", "drain web3"]])
   func `turning traffic away isn't a recovery`(actions: [String]) throws {
     let moves = actions.enumerated().map { TimedAction(second: 5 * $0, action: $1) }
@@ -19,7 +20,7 @@ import Testing
     #expect(!proof.isSolved(by: moves))
   }
 
-  @Test(.tooSlowForCI("plays a whole shift"))
+  @Test(.long)
   func `the right fix doesn't count while requests are still being shed`() throws {
     let proof = IncidentProof(try incidents.incident(id: "bad-config", seed: 1))
     #expect(
@@ -28,7 +29,7 @@ import Testing
       ]))
   }
 
-  @Test(.tooSlowForCI("plays a whole shift"))
+  @Test(.long)
   func `restarting servers in turn doesn't hide a memory leak`() throws {
     let variants = try (1...20).map { try incidents.incident(id: "bad-config", seed: $0) }
     let leak = try #require(variants.first { $0.chain.contains { $0.text.contains("memory") } })
@@ -37,7 +38,7 @@ import Testing
     #expect(!IncidentProof(leak).isSolved(by: preparations + restarts))
   }
 
-  @Test(.tooSlowForCI("proves an incident"))
+  @Test(.long)
   func `a move that does nothing, or a false claim about a follow-up, fails`() throws {
     let incident = try starter([
       ("0s escalate", "0s escalate\n0s refund duplicates"), ("follow-up solves", "follow-up fails"),
@@ -47,7 +48,7 @@ import Testing
     #expect(failures[0].contains("refund duplicates") && failures[1].contains("follow-up"))
   }
 
-  @Test(.tooSlowForCI("simulates up to the limit"))
+  @Test(.long)
   func `a surge that stops the simulation ends the shift, and says why`() throws {
     let incident = try starter([("0s set payment_time 8s", "0s set rate 2000")])
     let shift = IncidentProof(incident).shift(after: [])

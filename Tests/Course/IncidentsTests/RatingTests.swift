@@ -4,16 +4,12 @@ import Sampling
 import Testing
 
 @Suite struct RatingTests {
-  private static let seeds = 1...UInt64(Sample.depth(1, sweep: 10))
+  private static let seeds = 1...UInt64(Sample.count(1, full: 10))
   /// Steps that neither help nor hurt in any incident.
   private static let harmlessSteps = ["db workers 6", "fail open on", "refund duplicates", "warm on"]
 
   private static let cautious = TabledResponse.all.filter { $0.kind == "cautious" }
   private static let incautious = TabledResponse.all.filter { $0.kind != "cautious" }
-
-  private func example(_ response: TabledResponse, inEveryThirdOf all: [TabledResponse]) -> Sample.Case {
-    .example(response.testDescription, of: Sample.every(3, of: all.map(\.testDescription)))
-  }
 
   private func judge(_ script: String, in id: String, seed: UInt64 = 1) throws -> Postmortem {
     Postmortem(playing: script, in: try incidents.incident(id: id, seed: seed))
@@ -29,31 +25,26 @@ import Testing
     #expect(TabledResponse.all.count(where: \.shouldPass) * 2 == TabledResponse.all.count)
   }
 
-  @Test(.tooSlowForCI("rates every response in the table"), arguments: TabledResponse.all, seeds)
+  @Test(.long, arguments: Sample.of(TabledResponse.all, every: 3), seeds)
   func `a response gets the rating in the table`(response: TabledResponse, seed: UInt64) throws {
-    guard Sample.includes(example(response, inEveryThirdOf: TabledResponse.all)) else { return }
     let postmortem = try judge(response.script, in: response.incident, seed: seed)
     #expect(response.expects(postmortem.rating), postmortem.explanation)
   }
 
-  @Test(.tooSlowForCI("replays shifts with extra steps"), arguments: cautious)
+  @Test(.long, arguments: Sample.of(cautious, every: 3))
   func `harmless steps never turn a pass into a failure`(response: TabledResponse) throws {
-    guard Sample.includes(example(response, inEveryThirdOf: Self.cautious)) else { return }
     // They come once the response's own moves have started, so that they delay nothing.
     let end = try #require(response.script.matches(of: #/(?:^|, )(\d+) /#).last.flatMap { Int($0.1) })
     let steps = Self.harmlessSteps.filter { !response.script.contains($0) }
-    for step in steps.prefix(Sample.depth(1, sweep: .max)) {
+    for step in steps.prefix(Sample.count(1, full: .max)) {
       let postmortem = try judge(response.script + ", \(end) \(step)", in: response.incident, seed: 2)
       #expect(postmortem.rating.isPassing, postmortem.explanation)
     }
   }
 
-  @Test(.tooSlowForCI("replays shifts with extra steps"), arguments: incautious)
+  @Test(.long, arguments: Sample.of(incautious.filter(\.shouldPass), every: 3))
   func `a harmful step that the recovery didn't need never improves a rating`(response: TabledResponse) throws
   {
-    guard Sample.includes(example(response, inEveryThirdOf: Self.incautious.filter(\.shouldPass))) else {
-      return
-    }
     let plain = try judge(response.script, in: response.incident, seed: 2)
     // Where the load balancer is a suspect, restarting it is a fair guess.
     let isSuspect = ["stale-server-list", "deep-health-check"].contains(response.incident)
@@ -65,7 +56,7 @@ import Testing
   }
 
   @Test(
-    .tooSlowForCI("plays and rates whole shifts"),
+    .long,
     arguments: ["5 fail open on, 15 flush all", "5 reconcile logs, 15 refund duplicates"])
   func `neither a best known step nor an audit of complaints makes a scattershot`(steps: String) throws {
     let script = "0 read from primary, 0 warm on, \(steps)"
@@ -74,7 +65,7 @@ import Testing
     #expect(!postmortem.isScattershot, postmortem.explanation)
   }
 
-  @Test(.tooSlowForCI("plays and rates whole shifts"), arguments: [true, false])
+  @Test(.long, arguments: [true, false])
   func `removing a part of the cause gets credit, unless it's put back`(isKept: Bool) throws {
     let script = "0 replication sync, 0 reconcile logs, 5 warm on, 10 fail open on"
     let postmortem = try judge(script + (isKept ? "" : ", 15 replication async"), in: "stranded-writes")
@@ -106,7 +97,7 @@ import Testing
     #expect(postmortem.shift.impactBeforeActing?.contains(Harm.late.rawValue) == true)
   }
 
-  @Test(.tooSlowForCI("plays and rates whole shifts"))
+  @Test(.long)
   func `a much slower recovery doesn't beat the best response`() throws {
     var postmortem = try judge("0 worker threads 8, 150 hotfix workers", in: "poison-orders", seed: 11)
     postmortem.finish()
@@ -129,9 +120,8 @@ import Testing
 
   // MARK: Figures
 
-  @Test(.tooSlowForCI("plays and rates whole shifts"), arguments: cautious)
+  @Test(.long, arguments: Sample.of(cautious, every: 12))
   func `the figures agree with the chart`(response: TabledResponse) throws {
-    guard Sample.includes(.example(response.incident, of: ["bad-config"])) else { return }
     var postmortem = try judge(response.script, in: response.incident)
     postmortem.finish()
     let shift = postmortem.shift
@@ -154,7 +144,7 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("plays and rates whole shifts"))
+  @Test(.long)
   func `a blip that pages nobody doesn't move the time of recovery`() throws {
     let restored = try ["0 rollback", "0 rollback, 25 restart web3"].map {
       try judge($0, in: "bad-config").shift.restoredSecond
@@ -173,7 +163,7 @@ import Testing
   // MARK: Single changes
 
   @Test(
-    .tooSlowForCI("plays and rates whole shifts"),
+    .long,
     arguments: [
       ("0 escalate, 0 tries 1, 5 fail open on, 10 backoff 0s", Rating.resolved), ("80 escalate", .resolved),
       ("0 admit 75, 10 admit 100, 12 escalate", .resolved), ("0 escalate, 0 dead letters on", .mitigated),
@@ -188,14 +178,14 @@ import Testing
     #expect(postmortem.rating == rating, postmortem.explanation)
   }
 
-  @Test(.tooSlowForCI("plays and rates whole shifts"))
+  @Test(.long)
   func `customers who were turned away are no saving`() throws {
     var postmortem = try judge("0 payment timeout 3s, 0 worker threads 8, 5 restart lb1", in: "slow-provider")
     postmortem.finish()
     #expect(postmortem.decisions.last?.effect?.verdict == .hurt, postmortem.explanation)
   }
 
-  @Test(.tooSlowForCI("plays and rates whole shifts"))
+  @Test(.long)
   func `making buyers wait is a cost, though their requests succeed`() throws {
     let script = "0 payment timeout 3s, 0 worker threads 8, 5 charge in checkout"
     let postmortem = try judge(script, in: "slow-provider")
@@ -203,7 +193,7 @@ import Testing
       postmortem.decisions.last?.effect?.cost?.contains(Harm.slow.rawValue) == true, postmortem.explanation)
   }
 
-  @Test(.tooSlowForCI("plays and rates whole shifts"))
+  @Test(.long)
   func `a rolling restart is one change, and so are a failover and its reversal`() throws {
     let script =
       "0 promote db1b, 10 rollback, 10 promote db1a, 21 drain web1, 24 restart web1, 31 restart web2"
@@ -213,7 +203,7 @@ import Testing
   }
 
   @Test(
-    .tooSlowForCI("plays and rates whole shifts"),
+    .long,
     arguments: [
       ("retry-storm", "0 tries 1, 0 restart {origin}", true), ("stale-server-list", "30 restart lb1", true),
       ("retry-storm", "0 skip expired on, 55 restart {origin}", false),
@@ -229,7 +219,7 @@ import Testing
       postmortem.shift.restoredSecond != nil && postmortem.rating.isPassing == passes, postmortem.explanation)
   }
 
-  @Test(.tooSlowForCI("plays and rates whole shifts"))
+  @Test(.long)
   func `the handoff says what's left, and how much still fails`() throws {
     let handoffs = try ["0 {fix}, 0 tries 1", "0 skip expired on, 0 tries 1, 5 read from replicas"].map {
       try judge($0, in: "slow-primary", seed: 191)
@@ -240,14 +230,14 @@ import Testing
     #expect(handoffs[1].shift.residualFailurePercent > 0)
   }
 
-  @Test(.tooSlowForCI("plays and rates whole shifts"))
+  @Test(.long)
   func `a repair's safeguard has to stay on`() throws {
     let script = "0 idempotency keys on, 12 refund duplicates, 55 idempotency keys off"
     #expect(try !judge(script, in: "double-charges", seed: 15).rating.isPassing)
   }
 
   @Test(
-    .tooSlowForCI("plays and rates whole shifts"),
+    .long,
     arguments: [
       ("deep-health-check", "0 rollback, 30 fail open on"),
       ("retry-storm", "0 admit 25, 30 skip expired on, 45 admit 100"),

@@ -46,9 +46,9 @@ extension Brief {
     #expect(error?.column == column)
   }
 
-  @Test(.long, arguments: briefIDs) func claimsHold(id: String) throws {
-    guard Sample.includes(.example(id, of: ["url-shortener"])) else { return }
-    for claim in BriefProof.findings(for: try brief(id), seeds: 0..<Sample.depth(1, sweep: 20)) {
+  @Test(.long, arguments: Sample.of(briefIDs, examples: ["url-shortener"])) func claimsHold(id: String) throws
+  {
+    for claim in BriefProof.findings(for: try brief(id), seeds: 0..<Sample.count(1, full: 20)) {
       #expect(claim.holds, "\(claim.text): netsplit prove lessons/interviews/\(id).brief.md")
     }
   }

@@ -6,7 +6,7 @@ import Testing
 @testable import Interviews
 
 /// Breaks a running design, and checks what its diagram says against what really happened.
-@Suite(.tooSlowForCI("simulates whole designs under faults"))
+@Suite(.long)
 struct DesignStatementTests {
   @Test(arguments: [0, 2]) func `every statement is true after every fault`(replicas: Int) throws {
     let tickets = try brief("ticket-sales")

@@ -4,7 +4,7 @@ import Sampling
 import Testing
 
 /// Looks for ways to pass a brief without solving its problem.
-@Suite(.tooSlowForCI("load-tests many designs for each brief"))
+@Suite(.long)
 struct DifficultyTests {
   /// Cheap designs that were found by hand, as changes to the textbook ones.
   private static let leanDesigns = [
@@ -24,22 +24,20 @@ struct DifficultyTests {
       ("failover", "payments-ledger"), ("replication", "payments-ledger"), ("idempotency", "payments-ledger"),
     ])
   func everyPartIsNeeded(part: String, id: String) throws {
-    guard Sample.includes(.each("\(id) without \(part)")) else { return }
     let brief = try brief(id)
     let removed = brief.round.choices.filter { $0.id.hasPrefix(part) }
-    for reference in brief.references.prefix(Sample.depth(1, sweep: .max)) {
+    for reference in brief.references.prefix(Sample.count(1, full: .max)) {
       let best = search(
-        brief.round, from: reference.design, without: removed, steps: Sample.depth(1, sweep: 15))
+        brief.round, from: reference.design, without: removed, steps: Sample.count(1, full: 15))
       #expect(!best.passes, "\(best.design.lines(for: brief.round))")
     }
   }
 
-  @Test(arguments: briefIDs) func nothingPassesOnHalfTheBudget(id: String) throws {
-    guard Sample.includes(.each(id)) else { return }
+  @Test(arguments: Sample.of(briefIDs)) func nothingPassesOnHalfTheBudget(id: String) throws {
     let brief = try brief(id)
     let lean = try Design(lines: #require(Self.leanDesigns[id]), for: brief.round, from: brief.design())
-    for start in [lean] + Sample.depth([], sweep: brief.references.map(\.design)) {
-      let best = search(brief.round, from: start, steps: Sample.depth(1, sweep: 25))
+    for start in [lean] + Sample.depth([], full: brief.references.map(\.design)) {
+      let best = search(brief.round, from: start, steps: Sample.count(1, full: 25))
       #expect(best.passes)
       #expect(best.blueprint.totalCost * 2 > brief.round.budget, "\(best.design.lines(for: brief.round))")
     }
@@ -51,7 +49,7 @@ struct DifficultyTests {
     let source = try brief(id)
     let others = try briefIDs.filter { $0 != id }.map(brief)
     let shared = Set(source.round.choices.map(\.id))
-    for reference in source.references.prefix(Sample.depth(1, sweep: .max)) {
+    for reference in source.references.prefix(Sample.count(1, full: .max)) {
       let passesAll = others.allSatisfy { other in
         other.references.contains { local in
           var design = local.design

@@ -73,7 +73,7 @@ extension DesignReport {
     #expect(TestRun(Design(), round: round, seed: 0).deployment.episodes.map(\.disruption) == [.webCrash])
   }
 
-  @Test(.tooSlowForCI("load-tests a whole design"))
+  @Test(.long)
   func `a design can't skip a failure by being too large to simulate`() throws {
     let feed = try brief("news-feed")
     let design = try feed.design(
@@ -84,7 +84,7 @@ extension DesignReport {
     #expect(design.test(round, seed: 0).failures.contains { $0.id == "test" })
   }
 
-  @Test(.tooSlowForCI("load-tests a whole design"))
+  @Test(.long)
   func `an affordable design with five copies of the data is tested to the end`() throws {
     let ledger = try brief("payments-ledger")
     let design = try ledger.design(
@@ -94,7 +94,7 @@ extension DesignReport {
     #expect(run.blueprint.totalCost <= ledger.curveball.round.budget && !run.isCutShort)
   }
 
-  @Test(.tooSlowForCI("load-tests a whole design"))
+  @Test(.long)
   func `workers that swamp the primaries get the blame, even once they've caught up`() throws {
     let feed = try brief("news-feed")
     let design = try feed.design(changing: "shards: 8", "workers: 16", "path feed: primary")
@@ -104,7 +104,7 @@ extension DesignReport {
     #expect(reasons.allSatisfy { $0.contains("16 workers") }, "\(reasons)")
   }
 
-  @Test(.tooSlowForCI("load-tests a whole design"))
+  @Test(.long)
   func `workers aren't blamed for an overload of reads`() throws {
     let feed = try brief("news-feed")
     let design = try feed.design(changing: "workers: 16", "path feed: replica")
@@ -136,7 +136,7 @@ extension DesignReport {
       try !report.finding(DesignReport.budgetID).reason.contains(/replica|failover|idempotency|without/))
   }
 
-  @Test(.tooSlowForCI("load-tests every brief"), arguments: briefIDs)
+  @Test(.long, arguments: briefIDs)
   func `a lighter load still passes`(id: String) throws {
     let brief = try brief(id)
     var round = brief.round
@@ -157,7 +157,7 @@ extension DesignReport {
   }
 
   @Test(
-    .tooSlowForCI("load-tests two designs per case"),
+    .long,
     arguments: [
       ("news-feed", "shards", 6, 8), ("news-feed", "workers", 4, 6), ("payments-ledger", "shards", 1, 3),
     ])
@@ -171,7 +171,7 @@ extension DesignReport {
     }
   }
 
-  @Test(arguments: 0..<UInt64(Sample.depth(2, sweep: 20)))
+  @Test(arguments: 0..<UInt64(Sample.count(2, full: 20)))
   func `lost writes are the rate times the lag`(seed: UInt64) throws {
     let ledger = try brief("payments-ledger")
     let finding = try ledger.design(changing: "replication: async")
@@ -183,7 +183,7 @@ extension DesignReport {
     #expect(abs(lost - 2_000 * lag) <= 2 * 20, "\(finding.measured) in \(lag) s")
   }
 
-  @Test(.tooSlowForCI("load-tests a whole design"))
+  @Test(.long)
   func `a shortener's limits still hold after a failover to its only replica, in Asia`() throws {
     let shortener = try brief("url-shortener")
     let design = try shortener.design(changing: "replicas us-east: 0", "replicas europe: 0")
@@ -201,7 +201,7 @@ extension DesignReport {
 
   /// Each active link misses about once per TTL, and Asia has 12,000 redirects a second.
   @Test(
-    .tooSlowForCI("load-tests a whole design"),
+    .long,
     arguments: [(10_000.0, "30s", true), (10_000, "10s", false), (30_000, "30s", false)])
   func `a region needs a replica if over 5% of its reads miss`(links: Double, ttl: String, passes: Bool)
     throws
@@ -212,7 +212,7 @@ extension DesignReport {
     round.datasets[0] = Dataset(
       name: table.name, rows: table.rows, rowBytes: table.rowBytes, activeRows: links, keys: table.keys)
     let design = try shortener.design(changing: "replicas asia: 0", "ttl: \(ttl)")
-    for seed in 0..<UInt64(Sample.depth(1, sweep: 20)) {
+    for seed in 0..<UInt64(Sample.count(1, full: 20)) {
       #expect(try design.test(round, seed: seed).finding("latency redirect").passes == passes, "seed \(seed)")
     }
   }

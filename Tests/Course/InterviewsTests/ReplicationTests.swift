@@ -126,7 +126,7 @@ import Testing
         [.durability, .uniqueCodes, .neverSoldTwice, .neverAppliedTwice, .balanced].contains($0.kind)
       }
       .map { Requirement(kind: $0.kind, endpoint: $0.endpoint, limit: 0) }
-    for seed in 0..<UInt64(Sample.depth(1, sweep: 20)) {
+    for seed in 0..<UInt64(Sample.count(1, full: 20)) {
       var run = TestRun(design, round: round, seed: seed)
       batter(&run)
       #expect(run.finish().failures.map(\.id) == [], "seed \(seed)")

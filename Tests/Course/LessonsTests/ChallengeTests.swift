@@ -83,11 +83,11 @@ import Testing
     #expect(lesson == nil && problems.contains { $0.message.contains(keyword) }, "\(problems)")
   }
 
-  @Test(.tooSlowForCI("proves a challenge"))
+  @Test(.long)
   func `an honest par is proven`() throws { #expect(try Self.failures([:]) == []) }
 
   @Test(
-    .tooSlowForCI("proves a challenge per case"),
+    .long,
     arguments: [
       (["par: 2": "par: 1"], "wins with 2 moves"),
       (["par: 2": "par: 3", "until 3s": "at 2500ms crash n3\nuntil 3s"], "wins with 2 moves"),

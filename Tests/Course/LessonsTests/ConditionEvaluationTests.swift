@@ -98,7 +98,7 @@ struct ToyRuns: RunProvider {
   }
 
   @Test(
-    .tooSlowForCI("brute-forces 40 traces per condition"),
+    .long,
     arguments: [
       "ever(not n1.up)", "always(n1.up)", "never(not n1.up and not n2.up)", "held(n1.up, 1s)",
       "ever(held(n1.up, 2s))",

@@ -7,7 +7,7 @@ import Testing
 
 @testable import Lessons
 
-/// Checks the course's challenges as a whole. `Tests/run --all` proves each of them.
+/// Checks the course's challenges as a whole. `Tests/run` proves each of them.
 @Suite struct CourseChallengeTests {
   @Test func `every system has a challenge`() {
     let missing = Set(Catalog.netsplit.names).subtracting(courseLibrary.challenges.map(\.system))

@@ -69,7 +69,7 @@ import Testing
     ("the summary", ["flp", "kafka-replication", "design-your-own"]),
   ]
 
-  /// This only checks that the lessons exist. `Tests/run --all` proves them.
+  /// This only checks that the lessons exist. `Tests/run` proves them.
   @Test(.long) func `the course has lessons for every topic in the introduction`() {
     let lessonIDs = courseLessons.map(\.header.id)
     for (topic, ids) in Self.topics {

@@ -6,7 +6,7 @@ import Testing
 @testable import Lessons
 
 /// Checks that the course's design puzzles agree with the advice in their recaps.
-@Suite(.tooSlowForCI("plays 18 designs and proves a lesson"))
+@Suite(.long)
 struct DesignGoalTests {
   @Test(arguments: Array(3...17) + [25, 47, 64])
   func `any bucket count wins if it spreads well enough`(_ count: Int) throws {

@@ -17,14 +17,14 @@ import Testing
     return try #require(lesson, "\(problems)")
   }
 
-  @Test(.tooSlowForCI("proves a lesson on ten seeds"))
+  @Test(.long)
   func `random faults lose no acknowledged writes under the majority rule`() throws {
     let findings = Proof.findings(for: try lesson(), seeds: 0..<10).filter { $0.subject == "goal g1" }
     let message = "is not reached under set rule majority by 10 of 10 random fault scripts"
     #expect(findings.contains { $0.holds && $0.message == message }, "\(findings.map(\.text))")
   }
 
-  @Test(.tooSlowForCI("proves a lesson on ten seeds"))
+  @Test(.long)
   func `a false claim is refuted with a script that reaches the goal`() throws {
     let lesson = try lesson(under: "impossible under: set promote_after 700ms")
     let failures = Proof.findings(for: lesson, seeds: 36..<46).filter { !$0.holds }

@@ -10,7 +10,7 @@ import Testing
 
 /// Fuzzes every language that an untrusted file can contain with valid and nearly valid input from a grammar.
 /// No input may crash the program, and every error must point to a location in the input.
-@Suite(.tooSlowForCI("parses nearly 100,000 random inputs"))
+@Suite(.long)
 struct LanguageFuzzTests {
   /// A random text generator. In a rule, `<name>` expands to one of that name's alternatives.
   private struct Grammar {

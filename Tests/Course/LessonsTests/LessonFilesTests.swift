@@ -74,8 +74,8 @@ func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
     }
   }
 
-  /// `Tests/run --all` proves the course's own lessons with `netsplit prove`.
-  @Test(.tooSlowForCI("proves each sample on ten seeds"), arguments: SampleLesson.allCases)
+  /// `Tests/run` proves the course's own lessons with `netsplit prove`.
+  @Test(.long, arguments: SampleLesson.allCases)
   func `the sample lessons prove, with findings for every goal and prediction`(_ sample: SampleLesson) throws
   {
     let lesson = try sample.lesson()

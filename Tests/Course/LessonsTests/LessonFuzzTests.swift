@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Fuzzes the lesson parser with randomly edited copies of the sample lessons.
-@Suite(.tooSlowForCI("parses 200 mutants of each sample"))
+@Suite(.long)
 struct LessonFuzzTests {
   private static let junk = [
     "(", ")", "\"", "```", "---", "## x · Y", "->", "{", "}", "**", "- [x]", "1e999", "not ", "in_run(", "%",
@@ -41,7 +41,7 @@ struct LessonFuzzTests {
     let text = Array(try sample.text())
     var random = Random(seed: 2_026, stream: sample.id)
     var rejectedCount = 0
-    let count = Sample.depth(200, sweep: 1_000)
+    let count = Sample.count(200, full: 1_000)
     for _ in 0..<count {
       let mutant = Self.mutant(of: text, &random)
       let (lesson, problems) = parseLesson(mutant)

@@ -147,7 +147,7 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("loads the whole course"))
+  @Test(.long)
   func `the built-in lessons are used unless a folder is named, or this is a checkout`() throws {
     let folder = try TemporaryFolder()
     var places = searchPaths(folder, ["XDG_DATA_HOME": "\(folder.path)/data"])

@@ -3,7 +3,7 @@ import Sampling
 import Testing
 
 /// Tests a goal that depends on the order in which the learner delivers messages.
-@Suite(.tooSlowForCI("runs full proofs of a lesson"))
+@Suite(.long)
 struct ManualDeliveryTests {
   private static func text(_ solution: String) -> String {
     """

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Lessons
 
-@Suite(.tooSlowForCI("solves every puzzle in the course"))
+@Suite(.long)
 struct PossibleResultsTests {
   /// Otherwise, the player would refuse an honest recording from release 1.0.
   @Test func `a recording of any puzzle's solution is accepted as a win`() throws {

@@ -150,7 +150,7 @@ import Testing
       failures: [("goal tcp: is already reached at the start", "")]),
   ]
 
-  @Test(.tooSlowForCI("proves a lesson per mistake"), arguments: mutants)
+  @Test(.long, arguments: mutants)
   func `a planted mistake is the only failure`(_ mutant: Mutant) throws {
     var text = try mutant.sample.text()
     for (old, new) in mutant.changes {
@@ -180,7 +180,7 @@ import Testing
     #expect(Proof.findings(for: lesson, seeds: 0..<2).filter { !$0.holds }.map(\.line).contains(line))
   }
 
-  @Test(.tooSlowForCI("simulates up to the event limit"))
+  @Test(.long)
   func `a proof that exceeds its event budget stops and names the step`() throws {
     let text = try SampleLesson.failover.text().replacing(
       "until 12s\n```\n```watch", with: "until 1d\n```\n```watch")
@@ -193,7 +193,7 @@ import Testing
   }
 
   /// The same limit applies during play, so that a lesson can't hang the program.
-  @Test(.tooSlowForCI("simulates up to the event limit"))
+  @Test(.long)
   func `a run that exceeds the event limit also stops during play`() throws {
     let text = try SampleLesson.failover.text().replacing(
       "until 12s\n```\n```watch", with: "until 1d\n```\n```watch"
@@ -207,7 +207,7 @@ import Testing
     #expect(session.now < Instant(microseconds: 43_200_000_000))
   }
 
-  @Test(.tooSlowForCI("proves a lesson twice"))
+  @Test(.long)
   func `proofs are deterministic`() throws {
     let lesson = try SampleLesson.failover.lesson()
     #expect(Proof.findings(for: lesson, seeds: 0..<2) == Proof.findings(for: lesson, seeds: 0..<2))

@@ -20,9 +20,8 @@ import Testing
     LessonSearchPaths(folder: SampleLesson.folder, environment: [:], workingFolder: SampleLesson.folder),
     systems: .netsplit, panels: PanelInfo.lessonNames)
   private static let catalog = DrillCatalog([InterviewSeries(library: DrillHome().library())])
-  private static let seeds: [UInt64] =
-    ProcessInfo.processInfo.environment["DAMAGE_SEED"].flatMap { UInt64($0) }.map { [$0] }
-    ?? Array(0..<UInt64(Damage.Kind.allCases.count * Sample.depth(2, sweep: 100)))
+  private static let seeds = Sample.of(
+    Array(0..<UInt64(Damage.Kind.allCases.count * Sample.count(2, full: 100))))
 
   private let home = DrillHome()
   private var files: UserFiles { home.files }
@@ -74,13 +73,13 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("relaunches the app for each damaged file"), arguments: SavedFile.allCases, seeds)
+  @Test(arguments: SavedFile.allCases, seeds)
   func `a damaged file is kept and reported, and the learner can carry on`(_ file: SavedFile, seed: UInt64)
     throws
   {
     let damage = Damage(seed: seed)
     let hint: Comment =
-      "\(damage.kind): DAMAGE_SEED=\(seed) NETSPLIT_LONG=1 swift test --filter DamagedFilesTests"
+      "\(damage.kind): NETSPLIT_LONG=full NETSPLIT_CASE=\(seed) swift test --filter DamagedFilesTests"
     let path = try create(file)
     try #require(isReadable(file, at: path))
     let bytes = Data(damage.applied(to: Array(try Data(contentsOf: URL(filePath: path)))))

@@ -12,7 +12,7 @@ import Testing
 @testable import DrillsTests
 
 /// Every key that's drawn can be pressed and clicked, and does what its label says, or says why it can't.
-@Suite(.tooSlowForCI("tries the keys on every kind of screen"))
+@Suite(.long)
 struct DrawnKeyTests {
   private static let sizes = [Size(80, 24), Size(140, 40), Size(200, 60)]
 
@@ -35,8 +35,8 @@ struct DrawnKeyTests {
       }
       // Copies would share the recording's open file, and leaving the lesson in one would close it for all.
       if app.play?.lesson != nil { app.autosaver.recorder = Recorder(files: home.files, storageProblem: nil) }
-      // Outside the sweep, the screens take turns at being small and large.
-      for size in Sample.depth([Self.sizes[index % 2]], sweep: Self.sizes) {
+      // Outside a full run, the screens take turns at being small and large.
+      for size in Sample.depth([Self.sizes[index % 2]], full: Self.sizes) {
         let audit = KeyAudit(app, size: size)
         let problems = audit.problems
         let place = "netsplit \(command) at \(size.width)x\(size.height)"
@@ -110,8 +110,9 @@ struct DrawnKeyTests {
     #expect(app.play?.isShowingSolution == true)
   }
 
-  @Test(arguments: Catalog.netsplit.names) func `in free play`(_ system: String) throws {
-    guard Sample.includes(.example(system, of: ["dynamo", "clock-sync"])) else { return }
+  @Test(arguments: Sample.of(Catalog.netsplit.names, examples: ["dynamo", "clock-sync"])) func `in free play`(
+    _ system: String
+  ) throws {
     var app = try openFreePlay(system)
     for _ in 0..<10 { app.tick(.milliseconds(200)) }
     try audit(&app, "play \(system)", after: ["", "space m"])

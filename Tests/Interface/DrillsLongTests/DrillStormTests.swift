@@ -10,7 +10,7 @@ import Testing
 @testable import DrillsTests
 
 /// Sends random keys, clicks, pastes and resizes to the real drills.
-@Suite(.tooSlowForCI("plays drills with random input"))
+@Suite(.long)
 struct DrillStormTests {
   private static let sizes = [
     Size(80, 24), Size(80, 24), Size(1, 1), Size(3, 40), Size(200, 2), Size(40, 12), Size(160, 45),
@@ -20,7 +20,7 @@ struct DrillStormTests {
     .pageDown, .home, .end, .character("1"), .paste("12\nrestart web1\u{1B}é"),
   ]
 
-  @Test(arguments: DrillRecord.Kind.allCases, 1...Sample.depth(1, sweep: 20))
+  @Test(arguments: DrillRecord.Kind.allCases, 1...Sample.count(1, full: 20))
   func `no input crashes a drill, and its record resumes`(_ kind: DrillRecord.Kind, seed: Int) throws {
     let home = DrillHome()
     let library = home.library()
@@ -28,7 +28,7 @@ struct DrillStormTests {
     let ids = catalog.ids.filter { $0.kind == kind }
     try #require(!ids.isEmpty)
     let id = ids[seed % ids.count]
-    let hint: Comment = "NETSPLIT_SWEEP=1 swift test --filter DrillStorm (\(id), seed \(seed))"
+    let hint: Comment = "NETSPLIT_LONG=full swift test --filter DrillStorm (\(id), seed \(seed))"
     var app = home.app(catalog)
     try app.open(.new(DrillRecord(kind, subject: id.subject, seed: UInt64(seed))))
     var random = Random(seed: UInt64(seed), stream: "keys")

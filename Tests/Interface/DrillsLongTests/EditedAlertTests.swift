@@ -8,7 +8,7 @@ import Testing
 @testable import DrillsTests
 
 /// Grades an incident after its alert has gained a cause, which changes what the student's seed picks.
-@Suite(.tooSlowForCI("plays and grades an incident"))
+@Suite(.long)
 struct EditedAlertTests {
   private let home = DrillHome()
   private let id = DrillID(.onCall, "pager")

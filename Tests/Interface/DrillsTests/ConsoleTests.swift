@@ -95,7 +95,7 @@ import Testing
     #expect(!text.contains(ClockKind.wall.title))
   }
 
-  @Test(.tooSlowForCI("opens every incident"), arguments: alertIDs)
+  @Test(.long, arguments: alertIDs)
   func `every cause of an alert gets the same console, which never names it`(alertID: String) throws {
     var outlines: Set<[String]> = []
     for id in try #require(Self.incidents.alert(alertID)).causes {
@@ -233,7 +233,7 @@ import Testing
     #expect(try open(incident, drill.record.lines).duty.shift.moves.map(\.action) == [action.id])
   }
 
-  @Test(.tooSlowForCI("plays whole shifts"))
+  @Test(.long)
   func `only the first attempt counts`() throws {
     let incident = try incident("retry-storm")
     var drill = try open(incident)

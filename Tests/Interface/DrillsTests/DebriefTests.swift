@@ -62,7 +62,7 @@ import Testing
     #expect(drill.record.flags.isEmpty)
   }
 
-  @Test(.tooSlowForCI("plays a shift and its debrief"))
+  @Test(.long)
   func givingUpAfterTheFixBlamesNoLaterChange() throws {
     let notes = try [["reached 1", "gave up"], ["reached 60"]].map { ending in
       try drill(typing: ["1", "1", "1"], record: ["at 0 rollback"] + ending).debrief?.findings.actions.notes
@@ -112,7 +112,7 @@ import Testing
     #expect(drill.result == result && drill.record.lines == lines)
   }
 
-  @Test(.tooSlowForCI("plays a shift and its debrief"))
+  @Test(.long)
   func aSafeguardLeftOffFailsAndFollowUpsAreReplayed() throws {
     let record = ["at 3 rollback", "at 3 replication async", "reached 60"]
     var drill = try drill(typing: ["web2", "config", "no-rollback"], record: record)

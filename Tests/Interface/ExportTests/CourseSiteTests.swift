@@ -13,7 +13,7 @@ func pieces(of text: String, after opening: String, upTo closing: Character) -> 
 }
 
 /// Exports each lesson, challenge and example of the course once, and inspects its films and its page.
-@Suite(.tooSlowForCI("exports the course's website"))
+@Suite(.long)
 struct CourseSiteTests {
   private static let headers = Studio.library.entries.compactMap(\.header)
   private static let challenges = Studio.library.challenges
@@ -46,9 +46,8 @@ struct CourseSiteTests {
     #expect(test.challenges.allSatisfy { page.contains("challenges/\($0.content.id).html") })
   }
 
-  @Test(arguments: ids)
+  @Test(arguments: Sample.of(ids, every: 15))
   func `every lesson exports with all its scenes, runs, solutions, values and links`(_ id: String) throws {
-    guard Sample.includes(.example(id, of: Sample.every(15, of: Self.ids))) else { return }
     let lesson = try Studio.library.lesson(id)
     let pages = lesson.steps.flatMap(Page.pages)
     let article = Article(lesson)
@@ -69,12 +68,10 @@ struct CourseSiteTests {
     try expectProse(of: pages, in: text)
   }
 
-  @Test(arguments: Studio.library.examples.map(\.id))
+  @Test(arguments: Sample.of(Studio.library.examples.map(\.id), every: 6))
   func `every example opens at the moment that it describes, and ends with a closing caption`(_ id: String)
     throws
   {
-    let sample = Sample.every(6, of: Studio.library.examples.map(\.id))
-    guard Sample.includes(.example(id, of: sample)) else { return }
     let example = try #require(Self.examples.first { $0.path == "examples/\(id).html" })
     let film = SiteCamera(maxFrameCount: 4).film(ofExample: example.file)
     expectOrderedFrames(in: film)

@@ -16,10 +16,11 @@ import Testing
   /// The systems whose first experiment is about load or speed, so that no one message explains it.
   private static let withoutMessages = ["social-graph", "scatter-gather", "shared-pool", "mapreduce"]
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(
+    .long,
+    arguments: Sample.of(
+      Catalog.netsplit.names, examples: ["heartbeat-failover", "two-phase-commit", "mapreduce"]))
   func `the diagram is valid, and has the story's lines in order`(_ system: String) throws {
-    guard Sample.includes(.example(system, of: ["heartbeat-failover", "two-phase-commit", "mapreduce"]))
-    else { return }
     let footage = try Footage(playground: Catalog.netsplit.entry(named: system), experiment: 1)
     let source = try text(.mermaid, of: footage)
     let diagram = try ParsedMermaid(source)

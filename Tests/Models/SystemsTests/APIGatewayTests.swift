@@ -23,12 +23,12 @@ import Testing
     #expect(number(late.field("recs", "busy")) <= 2)
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `tolerated faults never violate a guarantee`() throws {
     #expect(try guaranteesViolatedUnderChaos(in: "api-gateway") == [])
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `chaos finds the shared pool and the missing timeout`() throws {
     let withSharedPool = try guaranteesViolatedUnderChaos(
       in: "api-gateway", with: ["bulkhead": .bool(false)], kinds: [.crash])

@@ -29,7 +29,7 @@ import Testing
     #expect(flushed.rows(of: "versions") == [])
   }
 
-  @Test(.long, arguments: UInt64(0)..<Sample.depth(8, sweep: 200))
+  @Test(.long, arguments: UInt64(0)..<Sample.count(8, full: 200))
   func `reads agree with a dictionary of versions under random crashes`(_ seed: UInt64) throws {
     var trial = try Trial(seed: seed, keepsTombstones: true)
     let mismatch = try trial.firstMismatch()

@@ -20,10 +20,10 @@ import Testing
     #expect(world.history.map(\.output) == [0, 1, 3, 3, 6, 6, 6, 0].map { .text("N\($0)") })
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `the guarantees hold under every fault the system claims to survive`() throws {
     let chaos = Chaos(try Catalog.netsplit.entry(named: "chord"))
-    for seed: UInt64 in 0..<Sample.depth(4, sweep: 100) {
+    for seed: UInt64 in 0..<Sample.count(4, full: 100) {
       #expect(try chaos.failure(of: seed)?.violation == nil, "netsplit chaos chord --seeds \(seed)")
     }
   }

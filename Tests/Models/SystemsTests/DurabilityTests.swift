@@ -92,7 +92,7 @@ import Testing
 
   /// Failures this frequent and repairs this slow make losses measurable with only 160 photos.
   @Test(
-    .tooSlowForCI("simulates years of failures"),
+    .long,
     arguments: [
       Case(copies: 1, minFragments: 1, afr: 10, repairDays: 7, years: 5),
       Case(copies: 2, minFragments: 1, afr: 100, repairDays: 14, years: 8),
@@ -122,7 +122,7 @@ import Testing
     #expect(abs(measured - expected) < 0.06, "lost \(measured), expected \(expected)")
   }
 
-  @Test(.tooSlowForCI("simulates years of failures"))
+  @Test(.long)
   func `fires destroy a single data center's photos at the expected rate`() throws {
     let script = "set datacenters 1\nset fire 5"
     let totalLosses = try (UInt64(1)...40).count { seed in
@@ -164,7 +164,7 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `tolerated faults never lose a photo or stall repairs permanently`() throws {
     let failures = try violations([], kinds: nil, seeds: 0..<8)
     #expect(failures.isEmpty, "netsplit run durability --seed N --faults N --until 60s: \(failures)")

@@ -14,7 +14,7 @@ import Testing
 
   // MARK: The ring (4.2, 4.3)
 
-  @Test(.tooSlowForCI("looks up 2,000 keys on two rings"))
+  @Test(.long)
   func `when a node leaves the ring, only its own keys move`() {
     let nodes = (0..<10).map(NodeID.init)
     let fullRing = HashRing(nodes: nodes, virtualNodes: 64)
@@ -43,7 +43,7 @@ import Testing
       })
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `under faults, no acknowledged write is lost and a cart's homes converge`() throws {
     #expect(try violations([], seeds: 0..<12) == [], "netsplit chaos dynamo --seeds 0...11")
     // Without handoff or anti-entropy, only the next request can bring a home up to date.

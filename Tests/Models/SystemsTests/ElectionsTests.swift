@@ -23,12 +23,12 @@ import Testing
     #expect(world.settingConflicts(assuming: [:]).count == 1)
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"), arguments: ["bully", "ring"], [false, true])
+  @Test(.long, arguments: ["bully", "ring"], [false, true])
   func `the processes agree again after every fault`(_ algorithm: String, _ isVariant: Bool) throws {
     let violations = try guaranteesViolatedUnderChaos(
       in: "elections",
       with: ["algorithm": .text(algorithm), "ask_leader": .bool(!isVariant), "purge": .bool(isVariant)],
-      seeds: 0..<UInt64(Sample.depth(5, sweep: 100)))
+      seeds: 0..<UInt64(Sample.count(5, full: 100)))
     #expect(violations == [])
   }
 }

@@ -26,7 +26,7 @@ import Testing
     #expect(try play("forum", script, until: "4s").field("asia", "applied") == .clock([1, 1, 0]))
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"), arguments: ["fifo", "causal"])
+  @Test(.long, arguments: ["fifo", "causal"])
   func `replicas converge after random faults`(_ delivery: String) throws {
     let violations = try guaranteesViolatedUnderChaos(
       in: "forum", with: ["token": .text("all"), "delivery": .text(delivery)], seeds: 0..<15)
@@ -101,14 +101,14 @@ import Testing
     ("all", "causal", Set(Consistency.allCases)),
   ]
 
-  @Test(.tooSlowForCI("checks 30 histories per setting"), arguments: promises)
+  @Test(.long, arguments: promises)
   func `the checkers confirm what each setting promises, and refute everything else`(
     _ token: String, _ delivery: String, _ holds: Set<Consistency>
   ) throws {
     let script = "set token \(token)\nset delivery \(delivery)\n\(Self.post)\(Self.overtaking)"
     var everViolated = try violatedModels(in: play("forum", script))
     #expect(everViolated.isDisjoint(with: holds))
-    for seed in UInt64(0)..<Sample.depth(30, sweep: 500) {
+    for seed in UInt64(0)..<Sample.count(30, full: 500) {
       let world = try randomRun(seed: seed, token: token, delivery: delivery, length: 100)
       let violated = try violatedModels(in: world)
       #expect(violated.isDisjoint(with: holds), "seed \(seed)")
@@ -118,7 +118,7 @@ import Testing
     #expect(everViolated.union(holds) == Set(Consistency.allCases))
   }
 
-  @Test(.tooSlowForCI("checks 150 histories"))
+  @Test(.long)
   func `a short run reports exactly what the checkers find`() throws {
     var violationCount = 0
     for seed in UInt64(0)..<150 {

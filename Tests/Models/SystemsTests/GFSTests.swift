@@ -92,7 +92,7 @@ import Testing
 
   // MARK: Random faults
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `tolerated faults never lose a record or leave a chunk under-replicated`() throws {
     let chaos = Chaos(try Catalog.netsplit.entry(named: "gfs"), until: Instant(microseconds: 60_000_000))
     for seed in UInt64(0)..<8 {

@@ -103,7 +103,7 @@ import Testing
 
   // MARK: Random faults
 
-  @Test(.tooSlowForCI("simulates 12 seconds of traffic per seed"), arguments: UInt64(0)..<4)
+  @Test(.long, arguments: UInt64(0)..<4)
   func `a key's records stay in order on a lossy network, and the backlog clears`(_ seed: UInt64) throws {
     let script = """
       workload every 150ms
@@ -130,7 +130,7 @@ import Testing
       })
   }
 
-  @Test(.tooSlowForCI("simulates a busy cluster twice"))
+  @Test(.long)
   func `wiping a broker's disk loses records only without broker epochs`() throws {
     let entry = try Catalog.netsplit.entry(named: "kafka")
     #expect(entry.schema.guarantees.survives.contains(.reimage))
@@ -143,7 +143,7 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `chaos finds violations with acks one and commit after, but not with the defaults`() throws {
     #expect(try chaosViolations([]) == [], "netsplit chaos kafka --seeds 0...9")
     let acksOne = try chaosViolations([.set(parameter: "acks", to: .text("one"))])

@@ -23,7 +23,7 @@ import Testing
     every 500ms from 1s until 15s op r tell p
     """
 
-  @Test(.tooSlowForCI("checks the clocks throughout three runs"), arguments: [UInt64(1), 2, 3])
+  @Test(.long, arguments: [UInt64(1), 2, 3])
   func `a node's Lamport clock always matches the engine's`(_ seed: UInt64) throws {
     var comparisons = 0
     for millisecond in stride(from: Int64(0), through: 30_000, by: 500) {
@@ -85,7 +85,7 @@ import Testing
     #expect(chain?.map { "\(world.roster.name($0.from))>\(world.roster.name($0.to))" } == ["p>q", "q>r"])
   }
 
-  @Test(.tooSlowForCI("compares every pair of events"), arguments: [UInt64(4)])
+  @Test(.long, arguments: [UInt64(4)])
   func `vector clocks capture happens-before exactly, and Lamport clocks only respect it`(
     _ seed: UInt64
   )

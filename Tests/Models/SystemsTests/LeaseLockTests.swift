@@ -78,12 +78,12 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `tolerated faults violate no guarantee`() throws {
     #expect(try chaosViolations([]) == [], "netsplit chaos lease-lock --seeds 0...39")
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"), arguments: ["off", "writes"])
+  @Test(.long, arguments: ["off", "writes"])
   func `unless every request is fenced, acknowledged lines get lost`(_ fencing: String) throws {
     // Slow workers make it more likely that a pause or a late message hits the vulnerable window.
     let time = Value.time(.milliseconds(500))

@@ -26,9 +26,9 @@ import Testing
     #expect(world.settingConflicts(assuming: [:]).contains { $0.contains(reason) })
   }
 
-  @Test(.tooSlowForCI("plays ten random schedules"))
+  @Test(.long)
   func `no mix of chosen timestamps and restarts lets two in`() throws {
-    for seed in UInt64(0)..<Sample.depth(10, sweep: 300) {
+    for seed in UInt64(0)..<Sample.count(10, full: 300) {
       var random = Random(seed: seed, stream: "moves")
       var script = "set timeout 200ms\nset hold 200ms\nlink all uniform 1ms 300ms\n"
       for step in 1...60 {
@@ -42,16 +42,16 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `the guarantees hold under every fault the system claims to survive`() throws {
     let chaos = Chaos(try Catalog.netsplit.entry(named: Self.system))
-    for seed in UInt64(0)..<Sample.depth(20, sweep: 300) {
+    for seed in UInt64(0)..<Sample.count(20, full: 300) {
       #expect(try chaos.failure(of: seed)?.violation == nil, "netsplit chaos \(Self.system) --seeds \(seed)")
     }
   }
 
   @Test(
-    .tooSlowForCI("simulates many random faults"),
+    .long,
     arguments: [("silence", Value.text("consent")), ("catch_up", .bool(false))])
   func `chaos lets two in without a safeguard`(_ name: String, _ value: Value) throws {
     let entry = try Catalog.netsplit.entry(named: Self.system)

@@ -6,7 +6,7 @@ import Testing
 @testable import Systems
 
 /// Tests the odds and the guarantees of `ProofOfWork`. Its scripted runs are in the scenario file.
-@Suite(.tooSlowForCI("simulates 1,000 attacks, and runs chaos"))
+@Suite(.long)
 struct ProofOfWorkTests {
   private static let system = "proof-of-work"
 
@@ -36,9 +36,9 @@ struct ProofOfWorkTests {
     return (didTie, !run.reversals.isEmpty)
   }
 
-  @Test(arguments: [(30, 2, 0.184)] + Sample.depth([], sweep: [(30, 3, 0.079), (20, 1, 0.25)]))
+  @Test(arguments: [(30, 2, 0.184)] + Sample.depth([], full: [(30, 3, 0.079), (20, 1, 0.25)]))
   func `an attacker catches up as often as Nakamoto says`(share: Int, deficit: Int, odds: Double) throws {
-    let count = Sample.depth(1_000, sweep: 20_000)
+    let count = Sample.count(1_000, full: 20_000)
     let races = try (0..<count).map { try race(share: share, deficit: deficit, seed: UInt64($0)) }
     let ratio = Double(share) / Double(100 - share)
     // Reversing the payment takes a lead, which is one block more than a tie.
@@ -57,7 +57,7 @@ struct ProofOfWorkTests {
   private func brokenGuarantees(under kinds: [FaultKind]?) throws -> Set<String> {
     let chaos = Chaos(try Catalog.netsplit.entry(named: Self.system), kinds: kinds)
     var broken: Set<String> = []
-    for seed: UInt64 in 0..<Sample.depth(20, sweep: 500) {
+    for seed: UInt64 in 0..<Sample.count(20, full: 500) {
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
       broken.formUnion(RunVerdict(of: world, requiresProgress: true).violations.map(\.guarantee))
       let notes = (0..<world.traceCount).filter { world.traceKind($0) == .note }.map(world.traceView)

@@ -32,7 +32,7 @@ import Testing
   // MARK: The lesson's numbers
 
   @Test(.long) func `three immediate retries keep goodput at zero for the remaining 77 seconds`() throws {
-    for seed in UInt64(1)...Sample.depth(1, sweep: 20) {
+    for seed in UInt64(1)...Sample.count(1, full: 20) {
       let world = try Self.stalled(seed: seed, until: "90s")
       let goodput = world.series(\.goodput)
       let offered = world.series(\.offered)
@@ -45,9 +45,9 @@ import Testing
   }
 
   @Test(.long) func `backoff with jitter is not enough to recover`() throws {
-    for seed in UInt64(1)...Sample.depth(1, sweep: 20) {
+    for seed in UInt64(1)...Sample.count(1, full: 20) {
       let world = try Self.stalled(
-        "backoff exponential", seed: seed, until: Sample.depth("40s", sweep: "90s"))
+        "backoff exponential", seed: seed, until: Sample.depth("40s", full: "90s"))
       #expect(world.series(\.goodput)[13...].allSatisfy { $0 == 0 }, "seed \(seed)")
       // Backoff delays retries, but doesn't reduce their number.
       let mean = world.series(\.offered)[25..<40].reduce(0, +) / 15
@@ -59,8 +59,8 @@ import Testing
   /// second. That takes 16 s on average, with a standard deviation of 5 s. The test allows three standard
   /// errors.
   @Test(.long) func `a 10 percent retry budget always recovers, in about 16 seconds on average`() throws {
-    let seconds = try (UInt64(1)...Sample.depth(5, sweep: 40)).map { seed in
-      let world = try Self.stalled("budget on", seed: seed, until: Sample.depth("45s", sweep: "70s"))
+    let seconds = try (UInt64(1)...Sample.count(5, full: 40)).map { seed in
+      let world = try Self.stalled("budget on", seed: seed, until: Sample.depth("45s", full: "70s"))
       return try #require(Self.recoverySeconds(world), "seed \(seed)")
     }
     let count = Double(seconds.count)
@@ -71,7 +71,7 @@ import Testing
   /// A full queue takes 0.8 s to drain on average. In a few percent of runs it takes longer than the clients'
   /// 1 s timeout, and that one bad second restarts the five-second count.
   @Test(.long) func `a queue limit of 80 always recovers, within a second in nine runs out of ten`() throws {
-    let seconds = try (UInt64(1)...Sample.depth(3, sweep: 40)).map { seed in
+    let seconds = try (UInt64(1)...Sample.count(3, full: 40)).map { seed in
       try #require(
         Self.recoverySeconds(Self.stalled("queue_cap 80", seed: seed, until: "25s")), "seed \(seed)")
     }
@@ -234,15 +234,15 @@ import Testing
 
   /// Times are in milliseconds, and the mean service time is 10. In M/M/1, sojourn times are exponential with
   /// mean W = 1 / (mu - lambda). M/D/1 has half the waiting time, by the Pollaczek-Khinchine formula.
-  @Test(.long, arguments: Sample.depth([50], sweep: [50, 80, 90]))
+  @Test(.long, arguments: Sample.depth([50], full: [50, 80, 90]))
   func `sojourn times match the formulas for exponential and constant service`(_ rate: Int) throws {
     let load = Double(rate) / 100
-    let seconds = Sample.depth(240, sweep: 3_600)
+    let seconds = Sample.count(240, full: 3_600)
     let sojourn = 10 / (1 - load)
     let exponential = try Self.run("exponential", rate: rate, seconds: seconds)
     let width = exponential.halfWidth { Double($0.reduce(0, +)) / Double($0.count) }
     #expect(abs(exponential.mean - sojourn) < width, "W \(exponential.mean), expected \(sojourn) +- \(width)")
-    #expect(width < sojourn * Sample.depth(0.15, sweep: 0.2), "the run is too short to be conclusive")
+    #expect(width < sojourn * Sample.depth(0.15, full: 0.2), "the run is too short to be conclusive")
     for (percent, factor) in [(95, 2.9957), (99, 4.6052)] {
       let expected = factor * sojourn
       let actual = exponential.quantile(percent)

@@ -114,7 +114,7 @@ import Testing
   }
 
   @Test(
-    .tooSlowForCI("enumerates every choice of quorums"),
+    .long,
     arguments: [
       Staleness(n: 3, r: 1, w: 1, freshProbabilities: [0.3333, 0.5556, 0.7037]),
       Staleness(n: 3, r: 2, w: 1, freshProbabilities: [0.6667, 0.8889]),
@@ -168,7 +168,7 @@ import Testing
     return Int64(1_000 * (uniform() < 0.9122 ? 0.235 / pow(uniform(), 1 / 10) : -log(uniform()) / 1.66))
   }
 
-  @Test(.tooSlowForCI("needs a large sample of reads"))
+  @Test(.long)
   func `with LinkedIn's SSD latencies, 97.4% of reads right after a write see it`() throws {
     var world = try world("nodes n1 n2 n3 far\nclient c near far\nset w 1\nset r 1", until: "1s")
     let far = NodeID(3)
@@ -211,14 +211,14 @@ import Testing
       })
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `the guarantees hold under faults if R + W exceeds N or reads go to the leader`() throws {
     #expect(try violations(by: [], seeds: 20) == [], "netsplit chaos quorum-kv --seeds 0...19")
     #expect(try violations(by: [("reads", .text("leader"))], seeds: 12) == [], "--set reads=leader")
     #expect(try violations(by: [("w", .int(3)), ("r", .int(1))], seeds: 8) == [], "--set w=3 --set r=1")
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `faults cause stale reads without overlapping quorums, but the replicas converge`() throws {
     let stale: Set = [HistoryGuarantee.staleReads.summary]
     #expect(try violations(by: [("r", .int(1))], seeds: 10) == stale, "--set r=1")

@@ -87,7 +87,7 @@ import Testing
     let chaos = try chaos("atomic")
     var retries = 0
     var crashes = 0
-    for seed in UInt64(0)..<Sample.depth(40, sweep: 1_000) {
+    for seed in UInt64(0)..<Sample.count(40, full: 1_000) {
       let run = chaos.play(try chaos.plan(seed), seed: seed)
       let keys = run.world.column("key", of: "ledger")
       let violations = RunVerdict(of: run.world, requiresProgress: true).violations

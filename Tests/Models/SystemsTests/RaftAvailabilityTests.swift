@@ -46,7 +46,7 @@ import Testing
   }
 
   @Test(
-    .tooSlowForCI("simulates many random faults"),
+    .long,
     arguments: [["prevote"], ["check_quorum"], ["prevote", "check_quorum"]], UInt64(0)..<3)
   func `random faults violate no guarantee`(_ settings: [String], _ seed: UInt64) throws {
     let chaos = Chaos(

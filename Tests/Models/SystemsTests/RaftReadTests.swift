@@ -59,16 +59,16 @@ import Testing
     RaftNemesis(system: "raft", nodes: ["n1", "n2", "n3"], settings: settings, maxDriftPPM: maxDriftPPM)
   }
 
-  @Test(.tooSlowForCI("tries 20 seeds per case"), arguments: [("confirmed", 800_000), ("lease", 200_000)])
+  @Test(.long, arguments: [("confirmed", 800_000), ("lease", 200_000)])
   func `reads are linearizable under random faults`(_ mode: String, _ maxDriftPPM: Int) throws {
     let nemesis = nemesis("set reads \(mode)", maxDriftPPM: maxDriftPPM)
-    for seed in 0..<UInt64(Sample.depth(20, sweep: 500)) {
+    for seed in 0..<UInt64(Sample.count(20, full: 500)) {
       #expect(try nemesis.run(seed: seed).violations == [], nemesis.reproduction(seed: seed))
     }
   }
 
   @Test(
-    .tooSlowForCI("searches up to 200 seeds"),
+    .long,
     arguments: [
       ("set reads local", 0), ("set noop off", 0), ("set reads lease\nset lease 400ms", 0),
       ("set reads lease", 800_000),

@@ -106,12 +106,12 @@ private let safetyNames = RaftReconfig.Store.safetyInvariants.map(\.name)
       settings: "set snapshot_after 8\n" + settings, changesMembership: true)
   }
 
-  @Test(.tooSlowForCI("tries ten seeds per case"), arguments: ["joint", "single"], ["on", "off"])
+  @Test(.long, arguments: ["joint", "single"], ["on", "off"])
   func `random changes and faults violate no guarantee`(_ method: String, _ learners: String) throws {
     let nemesis = nemesis("set change \(method)\nset learners \(learners)")
     var memberships: Set<String> = []
     var installCount = 0
-    for seed in 0..<UInt64(Sample.depth(10, sweep: 500)) {
+    for seed in 0..<UInt64(Sample.count(10, full: 500)) {
       let (violations, world) = try nemesis.run(seed: seed)
       #expect(violations == [], nemesis.reproduction(seed: seed))
       memberships.formUnion(world.column("voters", of: "nodes").map(\.description))
@@ -120,13 +120,13 @@ private let safetyNames = RaftReconfig.Store.safetyInvariants.map(\.name)
     #expect(memberships.count >= 5 && installCount >= 10, "the runs are too mild to prove anything")
   }
 
-  @Test(.tooSlowForCI("searches up to 200 seeds"))
+  @Test(.long)
   func `random changes and faults expose the direct switch`() throws {
     let nemesis = nemesis("set change direct\nset learners off")
     #expect(try nemesis.exposes(safetyNames, seeds: 0..<200))
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"), arguments: ["joint", "single"], UInt64(0)..<3)
+  @Test(.long, arguments: ["joint", "single"], UInt64(0)..<3)
   func `the cluster recovers from every fault that it claims to survive`(_ method: String, _ seed: UInt64)
     throws
   {

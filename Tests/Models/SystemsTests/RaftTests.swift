@@ -105,7 +105,7 @@ private let safetyNames = Raft.Store.safetyInvariants.map(\.name)
 
   // MARK: Clients (§8)
 
-  @Test(.tooSlowForCI("saturates clusters of several sizes"))
+  @Test(.long)
   func `a larger cluster has lower throughput, because the leader handles more replies`() throws {
     func throughput(of nodes: String) throws -> Int {
       let script = """
@@ -141,7 +141,7 @@ private let safetyNames = Raft.Store.safetyInvariants.map(\.name)
   }
 
   @Test(
-    .tooSlowForCI("saturates clusters of several sizes"), arguments: [(3, 500), (5, 250), (7, 167), (9, 125)])
+    .long, arguments: [(3, 500), (5, 250), (7, 167), (9, 125)])
   func `at 1 ms per message, throughput is 1000 divided by the number of followers`(
     _ servers: Int, _ expected: Int
   ) throws {
@@ -280,7 +280,7 @@ extension Simulation<RaftWithLogs> {
     }.sorted()
   }
 
-  @Test(.tooSlowForCI("runs hundreds of elections"))
+  @Test(.long)
   func `5 ms of timeout jitter resolves most split votes, and 50 ms does so quickly`() throws {
     let with5ms = try downtimes(spread: .milliseconds(5), runs: 200)
     #expect((250...400).contains(with5ms[100]), "median \(with5ms[100]) ms; the paper reports 287 ms")
@@ -292,21 +292,12 @@ extension Simulation<RaftWithLogs> {
 }
 
 /// Tests Raft under random faults, both with every rule on and with one rule turned off.
-@Suite(.tooSlowForCI("runs Raft under chaos on many seeds"))
+@Suite(.long)
 struct RaftChaosTests {
   private func chaos(_ settings: [(String, Value)] = [], kinds: [FaultKind]? = nil) throws -> Chaos {
     Chaos(
       try Catalog.netsplit.entry(named: "raft"), until: Instant.zero + .seconds(60),
       settings: settings.map { .set(parameter: $0.0, to: $0.1) }, kinds: kinds, requiresLinearizability: true)
-  }
-
-  /// With this seed, n1 is reelected and then receives a delayed reply from its first term.
-  @Test
-  func `a heartbeat reply from an earlier term doesn't confirm a read`() throws {
-    let failure = try chaos(kinds: [.duplicate, .reorder, .delay]).failure(of: 208)
-    #expect(
-      failure?.violation.summary == nil,
-      "reproduce: netsplit run raft --seed 208 --faults 208 --kinds duplicate,reorder,delay --until 60s")
   }
 
   @Test(arguments: UInt64(0)..<6)

@@ -6,7 +6,7 @@ import Testing
 
 /// Tests `ReplicatedRegister` against the papers it cites. Replicas are 20 ms apart, and each client is 1 ms
 /// from its replica: west uses n1, mid uses n2, and east uses n3.
-@Suite(.tooSlowForCI("runs dozens of seeds under faults"))
+@Suite(.long)
 struct ReplicatedRegisterTests {
   // MARK: Under random faults
 

@@ -35,7 +35,7 @@ import Testing
   }
 
   /// Section 3.1.
-  @Test(.tooSlowForCI("simulates a minute of gossip twice"))
+  @Test(.long)
   func `indirect pings keep a single cut link from causing a false positive`() throws {
     let withIndirectPings = try play("swim", "\(Self.noSuspicion(indirect: 3))\n1s cut n3-n7", until: "60s")
     #expect(
@@ -100,7 +100,7 @@ import Testing
   }
 
   /// Section 3.2: 1 / (1 - (1 - 1/(n - 1))^(n - 1)) periods, which tends to e / (e - 1) = 1.582.
-  @Test(.tooSlowForCI("simulates minutes of gossip"), arguments: [(10, "400s", 1.5301), (50, "80s", 1.5726)])
+  @Test(.long, arguments: [(10, "400s", 1.5301), (50, "80s", 1.5726)])
   func `with random pings, detection time barely depends on cluster size`(
     _ members: Int, _ end: String, _ expected: Double
   ) throws {
@@ -129,7 +129,7 @@ import Testing
     #expect(memberValues(in: world, field: "suspects").allSatisfy { $0 == .list([]) })
   }
 
-  @Test(.tooSlowForCI("simulates a minute of gossip"))
+  @Test(.long)
   func `both sides rediscover each other after a partition heals`() throws {
     let world = try play(
       "swim", "1s partition n1 n2 n3 n4 n5 n6 | rest\n20s heal", until: "60s")
@@ -159,7 +159,7 @@ import Testing
 
   // MARK: Load
 
-  @Test(.tooSlowForCI("simulates clusters of two sizes"))
+  @Test(.long)
   func `doubling the cluster doubles each member's load only with all-to-all`() throws {
     func load(_ members: Int, _ detector: String) throws -> Value? {
       try play("swim", "set members \(members)\nset detector \(detector)", until: "10s").global("load")

@@ -50,7 +50,7 @@ import Testing
   // MARK: Tail latency
 
   /// 1 - 0.95^20 = 64%.
-  @Test(.tooSlowForCI("fans many searches out to every shard"))
+  @Test(.long)
   func `with 20 servers that are slow 5% of the time, two thirds of searches are slow`() throws {
     let worlds = try (UInt64(1)...3).map { try searches("replicas 1", seed: $0) }
     let slow = worlds.map { percentage("slow", $0) }
@@ -60,7 +60,7 @@ import Testing
   }
 
   /// 1 - 0.99^100 = 63%.
-  @Test(.tooSlowForCI("fans many searches out to every shard"))
+  @Test(.long)
   func `with 100 servers that are slow 1% of the time, two thirds of searches are slow`() throws {
     let nodes = (1...100).map { "n\($0)" } + ["lb", "web", "query", "root", "rank"]
     let script = """
@@ -77,7 +77,7 @@ import Testing
   }
 
   /// Both replicas are slow 1 time in 400, and 1 - (399/400)^20 = 4.9%.
-  @Test(.tooSlowForCI("fans many searches out to every shard"))
+  @Test(.long)
   func `hedging after 15 ms cuts slow searches to 5% at the cost of 5% more requests`() throws {
     let worlds = try (UInt64(1)...3).map { try searches("hedge 15ms", seed: $0) }
     let slow = worlds.map { percentage("slow", $0) }
@@ -87,7 +87,7 @@ import Testing
     #expect(worlds.allSatisfy { percentage("coverage", $0) == 100 })
   }
 
-  @Test(.tooSlowForCI("fans many searches out to every shard"))
+  @Test(.long)
   func `hedging too early doubles the load, and hedging too late doesn't help`() throws {
     #expect(percentage("extra_load", try searches("hedge 5ms", until: "1s")) > 95)
     #expect(percentage("slow", try searches("hedge 150ms", until: "2s")) > 50)
@@ -95,13 +95,13 @@ import Testing
 
   // MARK: Missing shards
 
-  @Test(.tooSlowForCI("fans many searches out to every shard"))
+  @Test(.long)
   func `a short deadline keeps searches fast by skipping slow shards`() throws {
     let world = try searches("replicas 1", "deadline 50ms")
     #expect(percentage("slow", world) == 0 && abs(percentage("coverage", world) - 95) < 2)
   }
 
-  @Test(.tooSlowForCI("fans many searches out to every shard"))
+  @Test(.long)
   func `when a shard is down, the results omit its pages and say so`() throws {
     let unreplicated = try searches("replicas 1", "slow_once_in 0", then: "at 500ms crash n17", until: "2s")
     #expect(hits(unreplicated).first == "Missing answers" && hits(unreplicated).count == 5)
@@ -114,7 +114,7 @@ import Testing
     #expect(replicated.column("on", of: "hits").first == .text("n18") && percentage("slow", replicated) == 0)
   }
 
-  @Test(.tooSlowForCI("fans many searches out to every shard"))
+  @Test(.long)
   func `a search that times out counts as slow`() throws {
     let world = try searches("slow_once_in 0", then: "at 1s crash rank", until: "3s")
     #expect(percentage("slow", world) > 30)
@@ -124,14 +124,14 @@ import Testing
 
   // MARK: The classic bug
 
-  @Test(.tooSlowForCI("fans many searches out to every shard"))
+  @Test(.long)
   func `without deduplication, two responses for one shard count as two shards`() throws {
     #expect(try searches("hedge 5ms", until: "2s").violations == [])
     let world = try searches("hedge 5ms", "dedupe off", until: "2s")
     #expect(world.violations == ScatterGather.invariants.map(\.name))
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `chaos finds violations only without deduplication`() throws {
     let entry = try Catalog.netsplit.entry(named: Self.system)
     func violations(_ settings: [Command], _ seeds: ClosedRange<UInt64>) throws -> [String] {

@@ -43,12 +43,12 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `with compare-and-set, random faults never sell a seat twice`() throws {
     #expect(try violationsUnderChaos("compare_and_set") == [], "netsplit chaos seat-booking --seeds 0...39")
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"), arguments: ["check_then_write", "per_region"])
+  @Test(.long, arguments: ["check_then_write", "per_region"])
   func `chaos finds both ways to sell a seat twice`(_ mode: String) throws {
     #expect(try violationsUnderChaos(mode) == [Self.noDoubleBooking], "--set mode=\(mode)")
   }

@@ -124,15 +124,15 @@ import Testing
     return Anomaly.all(in: try play("truetime", seed: seed, script, until: "30s").history)
   }
 
-  @Test(.tooSlowForCI("checks 12 busy histories"))
+  @Test(.long)
   func `a busy history is externally consistent, and its snapshots are exact`() throws {
-    for seed in UInt64(0)..<Sample.depth(12, sweep: 500) {
+    for seed in UInt64(0)..<Sample.count(12, full: 500) {
       #expect(try anomalies(seed: seed) == [], "seed \(seed):\n\(Self.busyScript(seed, error: 50))")
     }
   }
 
   @Test(
-    .tooSlowForCI("searches seeds for each anomaly"),
+    .long,
     arguments: [
       ("set wait off", 50, Anomaly.misordered), ("", 150, .misordered),
       ("set safe_time off", 50, .unbalanced),
@@ -145,17 +145,17 @@ import Testing
       try (UInt64(0)..<30).contains { try anomalies(seed: $0, error: error, setting).contains(anomaly) })
   }
 
-  @Test(.tooSlowForCI("checks several busy histories"))
+  @Test(.long)
   func `snapshots are exact even if the clocks are far outside their bound`() throws {
-    for seed in UInt64(0)..<Sample.depth(3, sweep: 100) {
+    for seed in UInt64(0)..<Sample.count(3, full: 100) {
       #expect(try anomalies(seed: seed, error: 150).subtracting([.misordered]) == [], "seed \(seed)")
     }
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `the guarantees hold under every kind of fault that the system claims to survive`() throws {
     let chaos = Chaos(try Catalog.netsplit.entry(named: "truetime"))
-    for seed in UInt64(0)..<Sample.depth(12, sweep: 1_000) {
+    for seed in UInt64(0)..<Sample.count(12, full: 1_000) {
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
       let reproduction: Comment = "netsplit run truetime --seed \(seed) --faults \(seed) --until 60s"
       #expect(RunVerdict(of: world, requiresProgress: true).violations.map(\.summary) == [], reproduction)

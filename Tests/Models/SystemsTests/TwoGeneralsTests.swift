@@ -93,7 +93,7 @@ import Testing
 
   @Test func `extra copies make disagreement exponentially rarer, but never impossible`() throws {
     // With 30% loss and no acknowledgments, g1 attacks alone if every copy is lost: probability 0.3^copies.
-    let nights = Sample.depth(1_000, sweep: 10_000)
+    let nights = Sample.count(1_000, full: 10_000)
     for (copies, probability) in [(1, 0.3), (2, 0.09), (4, 0.0081)] {
       let script =
         "link all 1s loss 30%\nset k 0\nset dawn 2s\nset nights \(nights)\nset copies \(copies)"

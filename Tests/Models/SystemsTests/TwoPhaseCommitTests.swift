@@ -88,14 +88,14 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"), arguments: ["two_phase", "replicated", "saga"])
+  @Test(.long, arguments: ["two_phase", "replicated", "saga"])
   func `under tolerated faults, transfers end up atomic and nobody blocks forever`(_ mode: String) throws {
     let guarantees = try chaosViolations(["mode": .text(mode)])
     #expect(guarantees == [], "netsplit chaos two-phase-commit --set mode=\(mode) --seeds 0...39")
   }
 
   @Test(
-    .tooSlowForCI("simulates many random faults"),
+    .long,
     arguments: [
       (["wait": .bool(false)], "no transfer is committed at one node and aborted at another"),
       (

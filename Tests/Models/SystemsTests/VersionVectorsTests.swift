@@ -82,12 +82,12 @@ import Testing
 
   // MARK: Under random faults
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `under random faults, version vectors match the true causal history`() throws {
     let chaos = try Self.chaos()
     var writes = 0
     var siblings = 0
-    for seed in UInt64(0)..<Sample.depth(15, sweep: 300) {
+    for seed in UInt64(0)..<Sample.count(15, full: 300) {
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
       let run = try #require(world as? Simulation<VersionVectors>)
       var history = CausalHistory(world)
@@ -139,13 +139,13 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `both rules converge, but only Lamport timestamps lose writes`() throws {
     for rule in VersionVectors.Rule.allCases {
       let chaos = try Self.chaos(rule)
       var lostWrites = 0
       var faults = 0
-      for seed in UInt64(0)..<Sample.depth(20, sweep: 1_000) {
+      for seed in UInt64(0)..<Sample.count(20, full: 1_000) {
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
         let violations = RunVerdict(of: world, requiresProgress: true).violations
         let otherViolations = violations.filter { $0.guarantee != HistoryGuarantee.lostAcked.summary }

@@ -172,7 +172,7 @@ import Testing
 }
 
 /// Checks the simulated queues against textbook results from queueing theory.
-@Suite(.tooSlowForCI("needs many requests for its averages to settle"))
+@Suite(.long)
 struct WebTiersTheoryTests {
   /// Returns the mean time from request to response, excluding 2 ms of network latency, as a multiple of the
   /// 20 ms mean service time.

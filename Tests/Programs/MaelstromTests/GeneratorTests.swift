@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct GeneratorTests {
   static let workloads = Workload.allCases.filter { $0 != .election }
-  static let seeds: Range<UInt64> = 0..<Sample.depth(5, sweep: 200)
+  static let seeds: Range<UInt64> = 0..<Sample.count(5, full: 200)
 
   @Test(.long, arguments: workloads) func `a correct server passes`(_ workload: Workload) {
     for seed in Self.seeds {

@@ -53,8 +53,8 @@ private func frontierVerdict(_ history: History, _ model: Register) throws -> Ve
   return frontier.verdict
 }
 
-/// The sampling stride for each history size. Sizes above three are exhaustive only in a sweep.
-private let strides = Sample.depth([1, 1, 1, 47, 1_999], sweep: [1, 1, 1, 1, 1])
+/// The sampling stride for each history size. Sizes above three are exhaustive only in a full run.
+private let strides = Sample.depth([1, 1, 1, 47, 1_999], full: [1, 1, 1, 1, 1])
 
 /// Checks that the offline and online checkers agree with the definition on small histories.
 private func compare(_ name: ModelName) throws {
@@ -79,7 +79,7 @@ private func compare(_ name: ModelName) throws {
     let histories = SmallHistories(actions: SmallHistories.actions(of: name), size: size)
     try histories.forEach(stride: strides[size - 1], compare)
   }
-  for seed in UInt64(0)..<Sample.depth(150, sweep: 5_000) {
+  for seed in UInt64(0)..<Sample.count(150, full: 5_000) {
     try compare(historyWithTimeouts(name, seed: seed))
   }
   #expect(violationCount > historyCount / 20 && violationCount < historyCount)

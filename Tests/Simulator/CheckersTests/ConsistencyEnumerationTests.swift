@@ -42,7 +42,7 @@ private func firstDiscrepancy(_ history: History, _ passCounts: inout [Consisten
   return nil
 }
 
-@Test(.tooSlowForCI("enumerates every small history"), arguments: 1...4)
+@Test(.long, arguments: 1...4)
 func `every checker agrees with its definition on all small histories`(size: Int) throws {
   let operations = ["wx1", "wx2", "rx-", "rx1", "rx2", "wy1", "wy2", "ry-", "ry1", "ry2"]
   let processPatterns: [String] =
@@ -58,7 +58,7 @@ func `every checker agrees with its definition on all small histories`(size: Int
   for processPattern in processPatterns {
     // The keys are symmetric, so only enumerate histories whose first call is on x. Two clients with two
     // calls each distinguish the most guarantees, so the other four-call patterns are only sampled.
-    let step = size < 4 || processPattern == "aabb" ? 1 : Sample.depth(7, sweep: 1)
+    let step = size < 4 || processPattern == "aabb" ? 1 : Sample.depth(7, full: 1)
     for number in stride(from: 0, to: total / 2, by: step) {
       var digits = total / 2 - 1 - number
       var calls: [String] = []
@@ -110,10 +110,10 @@ private func randomHistory(_ seed: UInt64) -> History {
   return history
 }
 
-@Test(.tooSlowForCI("brute-forces 1,500 histories"))
+@Test(.long)
 func `every checker agrees with its definition on random histories`() throws {
   var passCounts: [Consistency: Int] = [:]
-  let count = Sample.depth(1_500, sweep: 6_000)
+  let count = Sample.count(1_500, full: 6_000)
   for seed in 1...UInt64(count) {
     let history = randomHistory(seed)
     if let problem = try firstDiscrepancy(history, &passCounts) {

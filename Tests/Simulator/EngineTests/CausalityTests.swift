@@ -78,7 +78,7 @@ private struct TimestampedEvent {
     }
   }
 
-  @Test(.long, arguments: 0..<Sample.depth(3, sweep: 12))
+  @Test(.long, arguments: 0..<Sample.count(3, full: 12))
   func `one event happens before another exactly when its vector timestamp is smaller`(seed: Int) throws {
     let events = try events(seed: UInt64(seed))
     #expect(events.count > 100)

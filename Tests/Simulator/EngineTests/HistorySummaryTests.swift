@@ -175,7 +175,7 @@ extension Simulation: SummarizableWorld where S: WriteStoringSystem {
     Case("heartbeat-failover", ("persist", .bool(false)), kinds: [.crash, .wipe, .torn]),
   ]
 
-  @Test(.tooSlowForCI("checks 12 chaos runs per case"), arguments: cases)
+  @Test(.long, arguments: cases)
   func `the engine's incremental history matches the definitions throughout a chaos run`(_ testCase: Case)
     throws
   {
@@ -227,7 +227,7 @@ extension Simulation: SummarizableWorld where S: WriteStoringSystem {
 
   /// Uses few distinct values and instants, so that many writes are equal and many operations are
   /// simultaneous.
-  @Test(.tooSlowForCI("checks 60 random histories"))
+  @Test(.long)
   func `refused, pending and simultaneous writes match the definitions`() throws {
     var lostCount = 0
     var staleCount = 0

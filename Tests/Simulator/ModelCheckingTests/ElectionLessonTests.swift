@@ -30,13 +30,13 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("explores an election's state space"))
+  @Test(.long)
   func `the pseudocode elects one leader per term`() throws {
     #expect(try mostLeadersInOneTerm(following: pseudocode) == 1)
   }
 
   @Test(
-    .tooSlowForCI("explores an election's state space"),
+    .long,
     arguments: [
       ("save the term and the vote in one atomic write\n    lower:", "lower:"),
       ("save the term and the vote in one atomic write\n    restart", "restart"),
@@ -50,7 +50,7 @@ import Testing
     #expect(try mostLeadersInOneTerm(following: pseudocode.replacing(right, with: wrong)) == 2)
   }
 
-  @Test(.tooSlowForCI("explores an election's state space"))
+  @Test(.long)
   func `every server but the leader always has an election timer`() throws {
     func canLoseTimer(_ text: String) throws -> Bool {
       // Granting a vote restarts the timer too, so one candidate has to be refused for its short log.

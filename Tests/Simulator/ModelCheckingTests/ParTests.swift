@@ -11,7 +11,7 @@ import Testing
 /// A challenge has a clock, and the search doesn't, so the search can only rule out whole kinds of move. What
 /// it leaves is enumerated on the real simulation and judged by the challenge's own goal. Those moves are
 /// tried at the start, after every event, and a microsecond before every event, but not at other times.
-@Suite(.tooSlowForCI("searches exhaustively for shorter solutions"))
+@Suite(.long)
 struct ParTests {
   /// Checks that no sequence of fewer than par moves wins by `seconds`.
   private func expectNoShortcut(in id: String, by seconds: Int, moves: (any World) -> [Fault]) throws {
@@ -54,9 +54,9 @@ struct ParTests {
   }
 
   /// Losses, partitions and crashes without a restart only keep messages from arriving. Paxos has endless
-  /// runs, so that half of the argument covers only 18 steps, with no retries (or one, in a sweep).
+  /// runs, so that half of the argument covers only 18 steps, with no retries (or one, in a full run).
   @Test func `selling the house twice takes more than a crash and a restart`() throws {
-    let search = try problem("paxos", ["set persists accepted"], steps: 18, timers: Sample.depth(0, sweep: 1))
+    let search = try problem("paxos", ["set persists accepted"], steps: 18, timers: Sample.depth(0, full: 1))
     #expect(solve(search).counterexample == nil)
     try expectNoShortcut(in: "sold-twice", by: 15) { reboots(.plain, in: $0) }
   }

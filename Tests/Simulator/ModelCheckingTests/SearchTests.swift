@@ -48,7 +48,7 @@ private struct Enumeration {
 }
 
 @Suite struct SearchTests {
-  @Test(.tooSlowForCI("explores whole state spaces"))
+  @Test(.long)
   func `the search finds the same violations as plain enumeration, as early`() throws {
     let localRequests = ["set mode local", "op n1 write k a", "op n2 read k"]
     let cases = [
@@ -84,7 +84,7 @@ private struct Enumeration {
     let problem = try problem(S.description.name, commands, timers: 5, crashes: 2, wipes: 1, duplicates: 2)
     let space = StateSpace(problem)
     let model = try #require(space.model as? SystemModel<S>)
-    for seed in 0..<UInt64(Sample.depth(100, sweep: 2_000)) {
+    for seed in 0..<UInt64(Sample.count(100, full: 2_000)) {
       var random = Random(seed: seed, stream: "walk")
       var state = space.initialState
       var actions: [SearchStep] = []
@@ -119,7 +119,7 @@ private struct Enumeration {
     }
   }
 
-  @Test(.tooSlowForCI("explores whole state spaces"))
+  @Test(.long)
   func `nodes with equal keys have equal successors`() throws {
     try compareRandomWalks(of: TokenRing.self, ["op n2 use", "op n3 use"])
     try compareRandomWalks(of: Paxos.self, ["set persists nothing"])
@@ -166,7 +166,7 @@ private struct Enumeration {
     }
   }
 
-  @Test(.tooSlowForCI("explores whole state spaces"))
+  @Test(.long)
   func `bounds that leave no room for a system's normal work don't pass`() throws {
     let cases: [(SearchProblem, Search.Shortfall)] = [
       (try problem("paxos", ["set adopt off"], steps: 12), .unfinishedRequests),
@@ -182,7 +182,7 @@ private struct Enumeration {
     }
   }
 
-  @Test(.tooSlowForCI("explores whole state spaces"), arguments: Catalog.netsplit.searchableNames)
+  @Test(.long, arguments: Catalog.netsplit.searchableNames)
   func `the default bounds are long enough`(_ system: String) throws {
     var search = Search(try problem(system))
     if case .holds = search.run() {} else { Issue.record("it should pass") }

@@ -7,7 +7,7 @@ import Testing
 @testable import ModelChecking
 
 /// Checks what the lesson on testing says about `chaos` and `model-check`, which `prove` can't run.
-@Suite(.tooSlowForCI("runs 1,000 seeds and exhaustive searches"))
+@Suite(.long)
 struct TestingLessonTests {
   private let text: String
 

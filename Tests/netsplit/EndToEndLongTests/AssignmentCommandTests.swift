@@ -37,7 +37,7 @@ import Testing
     try run("cmp damaged week-ada.submission.kept")
   }
 
-  @Test(.tooSlowForCI("kills and restarts a hosted session"), arguments: [SIGKILL, SIGXCPU])
+  @Test(arguments: [SIGKILL, SIGXCPU])
   func `a hosted student returns to an assignment until they quit it`(signal: Int32) throws {
     let hosted = ["NETSPLIT_HOSTED": "", "NETSPLIT_LESSONS": home.folder + "/course"]
     func open(_ command: String, until text: String) throws -> Pty {
@@ -87,7 +87,7 @@ import Testing
     try run("netsplit challenges --lessons course && netsplit progress export | grep pair")
   }
 
-  @Test(.tooSlowForCI("plays a shift in the real program"), arguments: [SIGHUP, SIGKILL])
+  @Test(arguments: [SIGHUP, SIGKILL])
   func `a finished incident is handed in even if netsplit is killed`(_ signal: Int32) throws {
     _ = try home.write("pager.txt", "netsplit assignment 1\nname week\non-call timeouts\n")
     let assignment = "pager.txt --lessons '\(Program.lessonsFolder)'"
@@ -101,7 +101,7 @@ import Testing
     #expect(try run("netsplit grade \(assignment) week-ada.submission").output.contains("not passed"))
   }
 
-  @Test(.tooSlowForCI("launches netsplit repeatedly"))
+  @Test
   func `the suggested commands stay in the assignment`() throws {
     try run("echo lesson failover >> 'week 1.txt'")
     let output = try run("\(command) failover --plain", ["quit"]).outputLines

@@ -6,7 +6,7 @@ import Testing
 
 /// `netsplit new`, which creates lessons and systems from templates.
 @Suite(.long) struct AuthoringTests {
-  @Test(.tooSlowForCI("proves a lesson for every system"))
+  @Test
   func `the lesson template passes check and prove for every system`() throws {
     let program = try Program()
     let systems = try program.run("systems").outputLines.map { String($0.prefix { $0 != " " }) }
@@ -61,7 +61,6 @@ import Testing
 
   /// The template is in the catalog, so everything that other tests verify about it also holds for the copy.
   @Test(
-    .tooSlowForCI("sets up a checkout per case"),
     arguments: [
       ("ant", "Ant"), ("my-token-ring", "MyTokenRing"),
       ("a-system-with-the-longest-of-ids", "ASystemWithTheLongestOfIds"),
@@ -116,7 +115,7 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("launches netsplit for each bad name"))
+  @Test
   func `a new system needs a checkout and a valid, unused name`() throws {
     let program = try Program()
     let folder = try makeCheckout(in: program)

@@ -5,7 +5,7 @@ import Testing
 @testable import EndToEndTests
 
 /// Malformed input files must produce exit status 65 and a clear error, never a crash or a hang.
-@Suite(.tooSlowForCI("launches netsplit for every bad file and subcommand"))
+@Suite(.long)
 struct BadInputTests {
   /// A kind of file that netsplit reads.
   enum Kind: String, CaseIterable, Sendable {

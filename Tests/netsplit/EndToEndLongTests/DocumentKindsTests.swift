@@ -30,19 +30,19 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("proves three kinds of document"), arguments: ["challenge", "incident", "brief"])
+  @Test(arguments: ["challenge", "incident", "brief"])
   func `every kind of proof has the same report`(kind: String) throws {
     let result = try program.run("prove", create(kind).path, "--seeds", "1")
     #expect(result.exitCode == 0 && result.outputLines.last?.hasSuffix("claims hold") == true)
   }
 
-  @Test(.tooSlowForCI("proves an incident"))
+  @Test
   func `an alert that never fires fails, even with another alert's causes`() throws {
     let text = try create("alert").text.replacing(#/```firing\n.*/#, with: "```firing\nsuccess < 0%")
     #expect(try program.run("prove", program.write("mine.alert.md", text), "--seeds", "1").exitCode == 1)
   }
 
-  @Test(.tooSlowForCI("launches netsplit repeatedly"))
+  @Test
   func `installing an incident lists it, and doesn't change what a seed means`() throws {
     func page() throws -> Substring? {
       try program.run("on-call", "--seed", "7", "--plain").outputLines.first { $0.hasPrefix("On call") }

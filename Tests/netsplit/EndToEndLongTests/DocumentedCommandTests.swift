@@ -8,7 +8,6 @@ import Testing
 /// Types the commands that the guides and the help show, in order, in an empty folder.
 @Suite(.long) struct DocumentedCommandTests {
   @Test(
-    .tooSlowForCI("runs every command in the guides"),
     arguments: [
       "README.md", "lessons/README.md", "lessons/on-call/README.md", "lessons/interviews/README.md",
     ])

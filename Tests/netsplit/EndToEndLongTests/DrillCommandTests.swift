@@ -6,7 +6,7 @@ import Testing
 @testable import EndToEndTests
 
 /// `netsplit on-call` and `netsplit interview`, with the project's own alerts and briefs.
-@Suite(.tooSlowForCI("plays drills in the real program"), .timeLimit(.minutes(10)))
+@Suite(.long, .timeLimit(.minutes(10)))
 struct DrillCommandTests {
   private let home: Home
 

@@ -35,7 +35,7 @@ import Testing
     return try program.run(arguments)
   }
 
-  @Test(.tooSlowForCI("runs every command that lessons recommend"))
+  @Test
   func `every recommended command ends the way its lesson says`() throws {
     let commands = try recommendedCommands()
     #expect(commands == Set(Self.exitCodes.keys))
@@ -45,7 +45,7 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("model-checks each version of Paxos"))
+  @Test
   func `the search that passes Paxos fails each broken version of it`() throws {
     let searches = try recommendedCommands().filter {
       $0.hasPrefix("model-check paxos") && !$0.contains("--set")

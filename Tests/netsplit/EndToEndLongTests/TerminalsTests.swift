@@ -34,7 +34,7 @@ import Testing
   ].filter { isLinux || $0.name != DirectColorTerminfo.name }  // RGB colors need ncurses 6.1.
   static let traits = VirtualTerminal.Traits(background: "rgb:0000/0000/0000", supportsSync: true)
 
-  @Test(.tooSlowForCI("starts a session per kind of terminal"), arguments: kinds)
+  @Test(arguments: kinds)
   func `drawing, keys and resizing work`(_ kind: Kind) throws {
     let pty = try kind.makeHome().launch(["play", "udp-and-tcp", "--idle"], traits: Self.traits)
     try pty.wait(forText: "Press Space to play")
@@ -74,7 +74,7 @@ import Testing
     var testDescription: String { "\(self)" }
   }
 
-  @Test(.tooSlowForCI("starts a session per terminal and exit"), arguments: kinds, ExitMethod.allCases)
+  @Test(arguments: kinds, ExitMethod.allCases)
   func `every way of exiting restores the terminal`(_ kind: Kind, _ method: ExitMethod) throws {
     let (shell, modes) = try kind.makeHome().launchFromShell(
       "play udp-and-tcp --idle", then: method == .suspend ? "; echo stopped; read go; fg" : "",
@@ -156,7 +156,7 @@ import Testing
     ThemeCase(flag: "light", configuration: "dark", background: "rgb:0000/0000/0000", isLight: true),
   ]
 
-  @Test(.tooSlowForCI("starts a session per theme"), arguments: themes)
+  @Test(arguments: themes)
   func `the theme comes from the option, the config, the terminal or COLORFGBG, in that order`(
     _ theme: ThemeCase
   ) throws {
@@ -194,7 +194,7 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("sends hundreds of events to a terminal"))
+  @Test
   func `a flood of mouse and resize events draws few frames and leaves no artifacts`() throws {
     let home = try Home()
     let (shell, modes) = try home.launchFromShell("play heartbeat-failover --idle", traits: Self.traits)
@@ -243,7 +243,7 @@ import Testing
     #expect(shell.screen.unrestoredState == [] && !shell.screen.isOnAlternateScreen && shell.modes == modes)
   }
 
-  @Test(.tooSlowForCI("waits on a stalled terminal"))
+  @Test
   func `a stalled terminal blocks neither the run nor input`() throws {
     let home = try Home()
     let pty = try home.launch(["play", "heartbeat-failover", "--idle"], size: Size(200, 60))

@@ -57,7 +57,7 @@ import Testing
     #expect(try home.recording().contains(" crash boston\n"))
   }
 
-  @Test(.tooSlowForCI("takes a whole lesson at each size"), arguments: sizes)
+  @Test(.long, arguments: sizes)
   func `a lesson with requests can be completed`(_ size: Size) throws {
     let (pty, home, lesson) = try open(.greeting, size)
     try pty.press(":pause\r")
@@ -87,7 +87,7 @@ import Testing
     try quitAndVerify(pty, home)
   }
 
-  @Test(.tooSlowForCI("takes a whole lesson at each size"), arguments: sizes)
+  @Test(.long, arguments: sizes)
   func `a lesson about single messages can be completed`(_ size: Size) throws {
     let (pty, home, lesson) = try open(.numbers, size)
     try pty.choose(lesson.correctOption("predict p1"))
@@ -116,7 +116,7 @@ import Testing
     try quitAndVerify(pty, home)
   }
 
-  @Test(.tooSlowForCI("takes a whole lesson at each size"), arguments: sizes)
+  @Test(.long, arguments: sizes)
   func `a lesson with a partition can be completed`(_ size: Size) throws {
     let (pty, home, lesson) = try open(.failover, size)
     try pty.speedUp()

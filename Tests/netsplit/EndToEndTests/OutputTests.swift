@@ -30,7 +30,7 @@ import Testing
   ]
 
   @Test(
-    .tooSlowForCI("launches every subcommand twice"), .enabled(if: isLinux, "needs /dev/full"),
+    .long, .enabled(if: isLinux, "needs /dev/full"),
     arguments: subcommands)
   func `every subcommand exits with a one-line error if it cannot write its output`(_ subcommand: String)
     throws
@@ -45,7 +45,7 @@ import Testing
   }
 
   /// Some service managers start their children with SIGPIPE ignored, so we test that too.
-  @Test(.tooSlowForCI("launches several subcommands per case"), arguments: ["", "trap '' PIPE; "])
+  @Test(.long, arguments: ["", "trap '' PIPE; "])
   func `a subcommand exits quietly when its output pipe is closed`(_ setup: String) throws {
     let program = try ProgressCommandTests.makeProgram()
     for subcommand in [
@@ -95,7 +95,7 @@ import Testing
 
   // MARK: Saved progress and recordings
 
-  @Test(.tooSlowForCI("launches a lesson repeatedly"))
+  @Test(.long)
   func `netsplit never claims to have saved progress when it did not`() throws {
     let program = try Program()
     let blockingFile = try program.write("file", "in the way")

@@ -31,7 +31,7 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("films a whole scenario"))
+  @Test
   func `a scenario's clip tells only its captions, in about half a minute`() throws {
     let file = try #require(Studio.library.example("raft-figure-8")).file(systems: .netsplit)
     let camera = Camera(size: Size(80, 24))

@@ -64,7 +64,6 @@ import Testing
   }
 
   @Test(
-    .tooSlowForCI("exports each format repeatedly"),
     arguments: ExportFormat.allCases.filter { !$0.needsFFmpeg })
   func `hostile notes and names are harmless, and every export gives the same bytes`(_ format: ExportFormat)
     throws

@@ -128,7 +128,7 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("exports a sitting three ways"))
+  @Test
   func `the list, the player and the subcommand export the same narrated attempts`() throws {
     let path = try record()
     let replay = try loader.recording(of: .file(path))
@@ -145,7 +145,7 @@ import Testing
     #expect(try studio.fileNames.map { try studio.read($0) == PlayerPage(film).html } == [true, true, true])
   }
 
-  @Test(.tooSlowForCI("replays every classic failure"))
+  @Test
   func `every classic failure plays, in its lesson's picture`() throws {
     let entries = try #require(list().menu.recordings?.entries)
     #expect(entries.count >= 3 && Studio.library.outline.problems.isEmpty)

@@ -54,9 +54,8 @@ import Testing
     return file
   }
 
-  @Test(arguments: Catalog.netsplit.names)
+  @Test(arguments: Sample.of(Catalog.netsplit.names, examples: ["paxos", "quorum-kv", "queue-server"]))
   func `an experiment reopens as the same run, with its traffic in one line`(_ system: String) throws {
-    guard Sample.includes(.example(system, of: ["paxos", "quorum-kv", "queue-server"])) else { return }
     let studio = try Studio()
     var app = studio.makeApp()
     try app.open(system: system)

@@ -67,7 +67,7 @@ import Testing
     try expectNoTrace()
   }
 
-  @Test(.tooSlowForCI("starts a video export per case"), arguments: [SIGTERM, SIGHUP], ["", "--plain"])
+  @Test(arguments: [SIGTERM, SIGHUP], ["", "--plain"])
   func `a signal also stops an export from inside a run`(signal: Int32, option: String) throws {
     let pty = try launch("play token-ring \(option)", sending: signal)
     try pty.wait(forText: "help")
@@ -84,7 +84,6 @@ import Testing
   }
 
   @Test(
-    .tooSlowForCI("encodes and decodes with ffmpeg"),
     arguments: [(ExportFormat.gif, "gif"), (.mp4, "h264"), (.png, "png")])
   func `each format decodes, lasts as long as the film, and shows its text`(
     format: ExportFormat, codec: String

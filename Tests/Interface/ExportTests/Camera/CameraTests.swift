@@ -17,7 +17,7 @@ import Testing
     try Footage(playground: Catalog.netsplit.entry(named: system), experiment: experiment, until: end)
   }
 
-  @Test(.tooSlowForCI("exports every system"), arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Catalog.netsplit.names)
   func `every system exports in every format, and to the same bytes every time`(_ system: String) throws {
     var camera = Camera()
     camera.speed = .realTime
@@ -32,9 +32,9 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("exports every system"), arguments: Catalog.netsplit.names)
+  @Test(
+    .long, arguments: Sample.of(Catalog.netsplit.names, examples: ["raft", "dynamo", "web-tiers", "swim"]))
   func `the page for a 30-second run is under 1 MB`(_ system: String) throws {
-    guard Sample.includes(.example(system, of: ["raft", "dynamo", "web-tiers", "swim"])) else { return }
     let footage = try Self.footage(system, until: Self.time(30_000))
     let page = try Exporter(.html).contents(of: .footage(footage, .whole))
     #expect(page.count < 1_000_000)
@@ -51,7 +51,7 @@ import Testing
     #expect(film.frames.first?.instant == range.lowerBound && film.frames.last?.instant == range.upperBound)
   }
 
-  @Test(.tooSlowForCI("films an hour-long run"))
+  @Test(.long)
   func `an hour becomes a film of a watchable length`() throws {
     let footage = try Self.footage("token-ring", until: Self.time(3_600_000))
     let film = try Camera().film(footage, during: .zero...footage.end)

@@ -10,7 +10,7 @@ import Testing
 @testable import WholeAppTests
 
 /// Invariants of the cluster's panes across many sizes, themes and systems.
-@Suite(.tooSlowForCI("draws every pane and system many times"))
+@Suite(.long)
 struct PaneSweepTests {
   /// Returns each pane in several states, for each hand-built screen.
   private static func panes(_ theme: Theme) -> [any Pane] {
@@ -65,7 +65,7 @@ struct PaneSweepTests {
       let description = entry.schema.description
       var world = entry.makeWorld(
         Setup(seed: 7, roster: Roster(nodes: description.nodes, clients: description.clients)))
-      for milliseconds in stride(from: Int64(0), through: 2000, by: Sample.depth(1000, sweep: 250)) {
+      for milliseconds in stride(from: Int64(0), through: 2000, by: Sample.depth(1000, full: 250)) {
         world.run(until: Scenes.at(milliseconds))
         for size in ScreenTests.sizes {
           var canvas = Canvas(size)

@@ -14,17 +14,17 @@ import Testing
 ///
 /// Random keys quickly leave such a state, so they come in short bursts that each start from it again. After
 /// a crash, the last test case that started names the system and the state. To reproduce it, run
-/// `NETSPLIT_SWEEP=1 swift test --filter KeyStorm`.
-@Suite(.tooSlowForCI("tries keys in every edge case"), .serialized)
+/// `NETSPLIT_LONG=full swift test --filter KeyStorm`.
+@Suite(.long, .serialized)
 struct KeyStormTests {
   enum State: CaseIterable {
     case nodesDown, clientsDown, noClients, nothingInFlight, longLists
   }
 
   private static let systems = Catalog.netsplit.all.map(\.schema.description.name)
-  /// A sweep tries every system in every state. Otherwise each system gets one of the states.
+  /// A full run tries every system in every state. Otherwise each system gets one of the states.
   private static let cases = systems.enumerated().flatMap { index, system in
-    Sample.depth([State.allCases[index % State.allCases.count]], sweep: State.allCases).map { (system, $0) }
+    Sample.depth([State.allCases[index % State.allCases.count]], full: State.allCases).map { (system, $0) }
   }
 
   /// Inputs that open or focus a list. Each burst starts with one.
@@ -45,11 +45,10 @@ struct KeyStormTests {
 
   @Test(arguments: cases)
   func `no key crashes the app in an edge-case state`(_ system: String, _ state: State) throws {
-    guard Sample.includes(.each(system)) else { return }
     let initialPlay = try Self.play(system, in: state)
     let seed = try #require(Self.systems.firstIndex(of: system))
     var random = Splitmix(UInt64(seed))
-    let openers = Sample.depth([Self.openers[seed % Self.openers.count]], sweep: Self.openers)
+    let openers = Sample.depth([Self.openers[seed % Self.openers.count]], full: Self.openers)
     for opener in openers {
       var play = initialPlay
       play.size = Self.sizes[random.next(Self.sizes.count)]
@@ -73,7 +72,7 @@ struct KeyStormTests {
     let boundKeys =
       CommandTable.bindings.flatMap(\.keys).map(\.description) + "cCfskxphdougarw".map(String.init)
     return pick(4, from: moves) + pick(1, from: shrinkers + nodeCountCommands) + pick(3, from: moves)
-      + pick(Sample.depth(2, sweep: 8), from: boundKeys)
+      + pick(Sample.count(2, full: 8), from: boundKeys)
   }
 
   /// Sends a key by its name, or a command that starts with a colon.

@@ -7,7 +7,7 @@ import Testing
 @testable import WholeAppTests
 
 /// Tries every sequence of messages in the puzzles about logical clocks. `pq` is a message from p to q.
-@Suite(.tooSlowForCI("searches the puzzles' possible moves"))
+@Suite(.long)
 struct ClockPuzzleTests {
   private func game(_ id: String, goal: String) throws -> HeadlessGame {
     let lesson = try AppFlowTests.Home().app().library.lesson(id)

@@ -15,20 +15,19 @@ import Testing
 @Suite struct CourseWalkTests {
   private static let library = AppFlowTests.Home().app().library
 
-  @Test(.long, arguments: library.outline.defaultTrack.lessons)
+  @Test(.long, arguments: Sample.of(library.outline.defaultTrack.lessons))
   func `every page of the introduction passes inspection in a small window`(_ id: String) throws {
-    guard Sample.includes(.each(id)) else { return }
     let walk = try inspect(Self.library.lesson(id), isDiligent: true, sizes: [Size(80, 24)])
     let stillness = StillnessInspection(lessonID: id, walk: walk)
     for size in [Size(80, 24), Size(120, 35)] { stillness.expectStillBoxes(on: size) }
   }
 
   @Test(
-    .tooSlowForCI("inspects whole lessons, page by page"), arguments: library.course.map(\.id), [true, false])
+    .long, arguments: Sample.of(library.course.map(\.id), examples: ["split-brain", "two-phase-commit"]),
+    [true, false])
   func `every page of a lesson passes inspection`(_ id: String, isDiligent: Bool) throws {
     let lesson = try Self.library.lesson(id)
-    guard Sample.includes(.lesson(id, systems: lesson.scenarios.map(\.system.name))) else { return }
-    let sizes = Sample.depth(isDiligent ? Size.audited : [Size(80, 24)], sweep: Size.audited)
+    let sizes = Sample.depth(isDiligent ? Size.audited : [Size(80, 24)], full: Size.audited)
     try inspect(lesson, isDiligent: isDiligent, sizes: sizes)
   }
 
@@ -46,7 +45,7 @@ import Testing
       page.expectPauseBesidePicture()
       page.expectRestartKey()
       stop.play.expectHarmlessClocks(stop.reproduction)
-      guard stop.moment == .opening, Sample.depth(isDiligent, sweep: true) else { continue }
+      guard stop.moment == .opening, isDiligent || Sample.isFull else { continue }
       page.expectOneSheet()
       page.expectGoalWhileActing()
       page.expectAllOptions()

@@ -16,9 +16,8 @@ import Testing
 
   // MARK: Every goal
 
-  @Test(arguments: Lesson.allIDs)
+  @Test(arguments: Sample.of(Lesson.allIDs, examples: shortLessons))
   func `a spoiled solution keeps its good opening, and can be won from there`(_ id: String) throws {
-    guard Sample.includes(.example(id, of: Self.shortLessons)) else { return }
     let lesson = try lesson(id)
     var missCount = 0
     for step in lesson.steps where lesson.challenge == nil {
@@ -107,7 +106,6 @@ import Testing
     throws
   {
     let report: Comment = "netsplit learn \(id) --step \(step) --plain: \(moves), and then wait"
-    guard Sample.includes(id.hasPrefix("raft") ? .deep("\(id)-\(step)") : .each(id)) else { return }
     let open = play(try lesson(id), step, moves)
     let lost = typing("wait", in: open)
     let undone = typing("undo", in: lost)

@@ -158,7 +158,7 @@ private enum FailedAttempt: CaseIterable {
     var play = page
     if self == .crashing { _ = play.run(line: "crash \(play.roster.nodes[0])") }
     // Cap the events, because a busy system goes off course long before the time is up.
-    let maxEvents = Sample.depth(play.world.eventCount + 2_000, sweep: .max)
+    let maxEvents = Sample.depth(play.world.eventCount + 2_000, full: .max)
     for _ in 0..<(self == .waiting ? 2 : 60)
     where play.world.eventCount < maxEvents {
       _ = play.run(line: "seek +1s")

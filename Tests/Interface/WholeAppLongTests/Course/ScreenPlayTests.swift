@@ -44,7 +44,6 @@ import Testing
   }
 
   @Test(
-    .tooSlowForCI("plays a puzzle per kind of move"),
     arguments: [
       "crash", "freeze", "drop", "release", "duplicate", "deliver", "op", "partition", "heal", "cut", "clock",
       "set",
@@ -74,7 +73,7 @@ import Testing
     #expect(try player.play.lesson?.taskState == .done, player.screen)
   }
 
-  @Test(.tooSlowForCI("opens every view in each scene"), arguments: ["next", "previous"])
+  @Test(arguments: ["next", "previous"])
   func `a scene of another system can be left, whatever is selected or open`(_ command: String) throws {
     let places = try Self.places.get().filter { place in
       let opensPart = place.lesson.steps.first { $0.part == place.step.part }?.id == place.step.id
@@ -159,17 +158,17 @@ import Testing
     try Self.places.get().filter { $0.lesson.header.id == id && puzzle(at: $0) != nil }
   }
 
-  @Test(.tooSlowForCI("plays the course's puzzles on screen"), arguments: Lesson.allIDs)
+  @Test(arguments: Sample.of(Lesson.allIDs, examples: ["scaling-bottlenecks", "cap-theorem"]))
   func `a hint or a loss never hides the instructions`(_ id: String) throws {
-    guard Sample.includes(.example(id, of: ["scaling-bottlenecks", "cap-theorem"])) else { return }
     for place in try puzzles(in: id) { try expectInstructions(at: place) }
   }
 
-  /// `prove` already wins every puzzle, so only the sweep takes all of them through the screen.
-  @Test(.tooSlowForCI("plays the course's puzzles on screen"), arguments: Lesson.allIDs)
+  /// `prove` already wins every puzzle, so only a full run takes all of them through the screen.
+  @Test(
+    arguments: Sample.of(
+      Lesson.allIDs,
+      examples: ["split-brain", "electing-a-leader", "two-phase-commit", "heterogeneity", "timeouts"]))
   func `puzzles are won with the keys on the screen`(_ id: String) throws {
-    let examples = ["split-brain", "electing-a-leader", "two-phase-commit", "heterogeneity", "timeouts"]
-    guard Sample.includes(.example(id, of: examples)) else { return }
     for place in try puzzles(in: id) {
       #expect(throws: Never.self, "netsplit learn \(id) --step \(place.step.id)") {
         try win(at: place, using: .keys)

@@ -21,7 +21,7 @@ import Workloads
 
   private func screen(_ play: PlayScreen) -> String { play.renderScreen().rows.joined(separator: "\n") }
 
-  @Test(.tooSlowForCI("simulates an hour twice"))
+  @Test
   func `a long seek shows progress and ends in the same state as a direct advance`() throws {
     var play = try play("heartbeat-failover", "seek 1h")
     #expect(play.hasLongTask)
@@ -36,7 +36,7 @@ import Workloads
     #expect(play.world.digest == reference.world.digest)
   }
 
-  @Test(.tooSlowForCI("runs a long seek"))
+  @Test
   func `Esc stops a seek and keeps the progress made so far`() throws {
     var play = try play("heartbeat-failover", "seek 1h")
     for _ in 0..<3 { play.advanceLongTask() }

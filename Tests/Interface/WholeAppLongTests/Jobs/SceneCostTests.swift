@@ -15,9 +15,9 @@ import Testing
   /// The automatic speed looks ahead twice, once for messages and once for captions.
   private static let maxLookahead = 20_000
 
-  @Test(arguments: AppFlowTests.Home().app().library.outline.defaultTrack.lessons)
+  @Test(
+    arguments: Sample.of(AppFlowTests.Home().app().library.outline.defaultTrack.lessons, examples: examples))
   func `a frame of a scene simulates only what it plays or paces`(_ id: String) throws {
-    guard Sample.includes(.example(id, of: Self.examples)) else { return }
     let viewer = SceneViewer()
     var sceneCount = 0
     for step in try viewer.app.library.lesson(id).steps {

@@ -233,7 +233,7 @@ import Testing
     #expect(rows.allSatisfy { $0.rejections.map(\.kind) == [.damaged] })
   }
 
-  @Test(.tooSlowForCI("simulates up to the limit"))
+  @Test
   func `an endless run is cut off`() throws {
     var submission = try work(as: "ada")
     var win = try #require(submission.wins.first)
@@ -273,9 +273,8 @@ import Testing
   ]
   private static let challengeIDs = AppFlowTests.Home().app().library.challenges.map(\.id)
 
-  @Test(.tooSlowForCI("solves and grades whole lessons"), arguments: PlainLessonTests.lessonIDs)
+  @Test(arguments: Sample.of(PlainLessonTests.lessonIDs, examples: variedLessons))
   func `a student who solves a lesson of the course gets full credit`(_ id: String) throws {
-    guard Sample.includes(.example(id, of: Self.variedLessons)) else { return }
     let folder = projectRoot.path + "/lessons"
     let assignment = try Self.assignment(["lesson \(id)"], in: folder)
     let seeds = [assignment.seed(of: "ada", in: assignment.lessons[0])]
@@ -290,9 +289,8 @@ import Testing
     #expect(graded.scores[0].partCount == gradedCount)
   }
 
-  @Test(.tooSlowForCI("solves and grades challenges"), arguments: challengeIDs)
+  @Test(arguments: Sample.of(challengeIDs, examples: [challengeIDs[0]]))
   func `a student who solves a challenge of the course gets full credit`(_ id: String) throws {
-    guard Sample.includes(.example(id, of: [Self.challengeIDs[0]])) else { return }
     let folder = projectRoot.path + "/lessons"
     let assignment = try Self.assignment(["challenge \(id)"], in: folder)
     let seeds = [assignment.seed(of: "ada", in: assignment.lessons[0])]

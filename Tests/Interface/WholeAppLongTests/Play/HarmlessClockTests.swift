@@ -39,7 +39,7 @@ import Testing
   }
 
   private func squeeze(_ start: PlayScreen, _ place: String) {
-    for size in Sample.depth([Size(60, 20), Size(80, 24), Size(120, 35)], sweep: Self.sizes) {
+    for size in Sample.depth([Size(60, 20), Size(80, 24), Size(120, 35)], full: Self.sizes) {
       var play = start
       play.size = size
       play.expectHarmlessClocks(place)
@@ -89,7 +89,7 @@ import Testing
 
   @Test(
     arguments: Sample.depth(
-      ["clock-skew"], sweep: ["what-is-a-distributed-system", "timeouts", "happens-before", "clock-skew"]))
+      ["clock-skew"], full: ["what-is-a-distributed-system", "timeouts", "happens-before", "clock-skew"]))
   func `a lesson keeps its picture, its task and its answers`(_ id: String) throws {
     for (place, play) in try screens(of: id) {
       squeeze(play, place)

@@ -50,8 +50,8 @@ import Testing
       requests(in: try renamedScenario(of: system)) == requests(in: Scenario(playground: system, seed: 1)))
   }
 
-  @Test(arguments: systems) func `experiments run, and use only the new names`(name: String) throws {
-    guard Sample.includes(.system(name)) else { return }
+  @Test(arguments: Sample.of(systems, every: 6))
+  func `experiments run, and use only the new names`(name: String) throws {
     let system = try Catalog.netsplit.entry(named: name)
     let original = PlayScreen(playground: try renamedScenario(of: system))
     // A name without a digit may also be an ordinary word, such as "server".

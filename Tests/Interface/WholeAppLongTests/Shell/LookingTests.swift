@@ -64,7 +64,6 @@ import Testing
   }
 
   @Test(
-    .tooSlowForCI("drives a replay and a live run per case"),
     arguments: [
       [":view events", "/vote", "/", "enter", "esc"], [":seek 2s", ":seek -500ms", ":step back"],
       ["tab", "shift-tab", "@Story", "up up", "A", "up up", "home", "end", "@Picture"],

@@ -53,9 +53,8 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("simulates each system's preview"), arguments: Catalog.netsplit.names)
+  @Test(arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
   func `a small preview has few words, and none that collide`(_ name: String) throws {
-    guard Sample.includes(.system(name)) else { return }
     var play = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
     play.controller.session.advance(by: play.world.playground.simulatedTime(in: .seconds(3)))
     let board = StagePane(previewOf: play.world, theme: Theme()).backdrop(in: Rect(Size(42, 10))).board
@@ -63,7 +62,7 @@ import Testing
     #expect(words.count <= 40 && board.map.defects == [], Comment(rawValue: Golden.text(board.canvas)))
   }
 
-  @Test(.tooSlowForCI("simulates every preview in the menu"), arguments: ["left", "tab", "tab tab"])
+  @Test(arguments: ["left", "tab", "tab tab"])
   func `every lesson and system has a picture and its whole summary at 80x24`(_ keys: String) throws {
     let home = AppFlowTests.Home()
     var app = home.app()

@@ -17,7 +17,6 @@ import Testing
   }
 
   @Test(
-    .tooSlowForCI("searches the whole course per case"),
     arguments: [
       ("Lamport", "lamport-clocks"), ("idempotency", "idempotency"), ("quorum", "quorums"),
       ("two generals", "two-generals"),
@@ -29,7 +28,6 @@ import Testing
   }
 
   @Test(
-    .tooSlowForCI("searches the whole course per case"),
     arguments: [
       ("Berkeley's", "Berkeley algorithm", "clock-synchronization"),
       ("2PL", "two-phase locking", "isolation-levels"), ("3PC", "three-phase commit", "two-phase-commit"),

@@ -15,9 +15,8 @@ import Testing
     "consistent-hashing": (["E", "F"], "The spare servers are listed beside the ring until they join it.")
   ]
 
-  @Test(arguments: Catalog.netsplit.names)
+  @Test(arguments: Sample.of(Catalog.netsplit.names))
   func `no box moves through a crash and a restart`(_ name: String) throws {
-    guard Sample.includes(.each(name)) else { return }
     let moments = try Self.moments(of: name)
     let excused = Self.exceptions[name]?.nodes ?? []
     for size in [Size(80, 24), Size(120, 35)] {

@@ -7,7 +7,7 @@ import Testing
 @testable import WholeAppTests
 
 /// Every goal is written for 80x24 and won there, so what that window shows is the state that it needs.
-@Suite(.tooSlowForCI("draws the course's goals at several sizes"))
+@Suite(.long)
 struct GoalVisibilityTests {
   /// Something that 80x24 shows, and a bigger window doesn't.
   private struct Loss {
@@ -38,9 +38,8 @@ struct GoalVisibilityTests {
   private static let examples =
     ["paxos", "unreliable-networks", "leases-and-fencing", "truetime"] + knownLosses.map(\.id)
 
-  @Test(arguments: (Lesson.allIDs + examples).uniqued())
+  @Test(arguments: Sample.of((Lesson.allIDs + examples).uniqued(), examples: examples))
   func `a bigger window shows all the state of a goal that 80x24 does`(_ id: String) throws {
-    guard Sample.includes(.example(id, of: Self.examples)) else { return }
     let lesson = try AppFlowTests.Home().app().library.lesson(id)
     var losses: [Loss] = []
     for step in lesson.steps {

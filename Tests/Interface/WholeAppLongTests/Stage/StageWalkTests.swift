@@ -18,9 +18,8 @@ import Testing
     #expect(!diagram.figures.isEmpty && diagram.figures.allSatisfy { $0 is any DrawableFigure })
   }
 
-  @Test(arguments: Catalog.netsplit.names)
+  @Test(arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
   func `free play is clean as it opens, in every experiment and under faults`(_ name: String) throws {
-    guard Sample.includes(.system(name)) else { return }
     for (steps, play) in try Self.moments(of: name) {
       expectCleanScreens(play, "netsplit play \(name), then \(steps)")
     }
@@ -28,9 +27,8 @@ import Testing
 
   /// A standby link carries nothing until something fails, so this also runs the experiments, sends requests
   /// from every client, and crashes each node in turn.
-  @Test(arguments: Catalog.netsplit.names)
+  @Test(arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
   func `every link that's drawn carries messages`(_ name: String) throws {
-    guard Sample.includes(.system(name)) else { return }
     var opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
     opening.size = Size(120, 35)
     opening.advance(by: .seconds(2))

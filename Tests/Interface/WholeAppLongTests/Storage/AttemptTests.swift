@@ -43,7 +43,6 @@ import Testing
   private func player(in app: App) throws -> ReplayScreen { try #require(app.screen as? ReplayScreen) }
 
   @Test(
-    .tooSlowForCI("records and replays a lesson per case"),
     arguments: [
       ("1 c space z 2 f space", [AttemptSummary.Result.lost, .won]), ("1 c z 3 c", [.played]),
       ("space 0 space", [.lost, .lost]), ("1 c space , , , space", [.lost]),
@@ -146,7 +145,7 @@ import Testing
       [.diagram, .story, .spaceTime, .inspector].allSatisfy(views.contains) && !views.contains(.lesson))
   }
 
-  @Test(.tooSlowForCI("simulates an hour"))
+  @Test
   func `an idle hour plays in seconds`() throws {
     var app = home.app()
     try app.openIdle(system: "replicated-kv")

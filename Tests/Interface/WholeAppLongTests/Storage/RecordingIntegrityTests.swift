@@ -55,7 +55,6 @@ import Testing
   // MARK: Digests
 
   @Test(
-    .tooSlowForCI("records and replays many systems"),
     arguments: Catalog.netsplit.all.filter { $0.schema.nodeCountParameter != nil }.map(\.name))
   func `a run with a different node count replays in sync`(_ name: String) throws {
     let system = try Catalog.netsplit.entry(named: name)

@@ -58,7 +58,7 @@ import Testing
     #expect(app.play?.lesson?.learnerState.claims.count == 1)
   }
 
-  @Test(.tooSlowForCI("fills a recording to its limit"))
+  @Test
   func `labels and viewpoint use survive a rollover to a new recording file`() throws {
     let home = Home()
     _ = try Self.resumed(home, after: ["label p 3 q 2 before", "node-view q", "node-view off"])

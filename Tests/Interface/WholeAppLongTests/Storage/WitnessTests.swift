@@ -17,9 +17,8 @@ import Testing
   private static let sizes = [Size(80, 24), Size(120, 35), Size(200, 60)]
   private static let examples = ["cap-theorem", "idempotency", "timeouts"]
 
-  @Test(.long, arguments: library.course.map(\.id))
+  @Test(.long, arguments: Sample.of(library.course.map(\.id), examples: examples))
   func `a lesson replays as it was played`(_ id: String) throws {
-    guard Sample.includes(.example(id, of: Self.examples)) else { return }
     let size = Self.sizes[(Self.examples.firstIndex(of: id) ?? id.count) % Self.sizes.count]
     let witness = Witness(of: id, on: size)
     try witness.takeLesson()
@@ -27,9 +26,8 @@ import Testing
     try witness.checkReplays()
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names, examples: ["kafka"]))
   func `each of a system's pictures replays as it was played`(_ name: String) throws {
-    guard Sample.includes(.example(name, of: ["kafka"])) else { return }
     let witness = Witness(of: name, on: Self.sizes[name.count % Self.sizes.count])
     try witness.visitPictures()
     try witness.checkReplays()

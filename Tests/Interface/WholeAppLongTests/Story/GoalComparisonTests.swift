@@ -13,9 +13,8 @@ import Testing
   private static let library = AppFlowTests.Home().app().library
   private let home = AppFlowTests.Home()
 
-  @Test(arguments: library.course.map(\.id))
+  @Test(arguments: Sample.of(library.course.map(\.id), examples: ["cap-theorem", "timeouts"]))
   func `a run's outcome is the verdict that its player got`(_ id: String) throws {
-    guard Sample.includes(.example(id, of: ["cap-theorem", "timeouts"])) else { return }
     for puzzle in try Self.library.lesson(id).puzzles {
       var solved = HeadlessGame(puzzle)
       var idle = solved

@@ -46,9 +46,8 @@ import Testing
     #expect(missing == [], play.report("NETSPLIT_CASE=\(play.session.scenario.system.name)"))
   }
 
-  @Test(arguments: Catalog.netsplit.names)
+  @Test(arguments: Sample.of(Catalog.netsplit.names, examples: ["primary-backup", "heartbeat-failover"]))
   func `the cost, the ending and the best what-ifs fit in 80x24`(_ system: String) throws {
-    guard Sample.includes(.example(system, of: ["primary-backup", "heartbeat-failover"])) else { return }
     var play = try afterThreeFaults(in: system)
     _ = play.update(.character("W"))
     expect(try #require(play.storyController.state.explanation).impact.harms, in: play)

@@ -16,11 +16,10 @@ import Testing
   private static let library = AppFlowTests.Home().app().library
   private static let playTime = Duration.milliseconds(200)
 
-  @Test(arguments: library.course.map(\.id))
+  @Test(
+    arguments: Sample.of(
+      library.course.map(\.id), examples: ["heterogeneity", "scaling-limits", "cap-theorem"]))
   func `a comparison is the run that its title names`(_ id: String) throws {
-    guard Sample.includes(.example(id, of: ["heterogeneity", "scaling-limits", "cap-theorem"])) else {
-      return
-    }
     let lesson = try Self.library.lesson(id)
     for puzzle in lesson.puzzles where puzzle.activity.permits(.set) {
       let start = puzzle.makeSession()

@@ -10,9 +10,8 @@ import Testing
 /// Makes the moves that everyone tries first, in every system. `StatementTests`, `StageWalkTests` and
 /// `WireTests` apply the same checks to many more moves, but CI has time for only a few systems there.
 @Suite struct OrdinaryFaultTests {
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names))
   func `the screen stays clean and true through a crash and a partition`(_ name: String) throws {
-    guard Sample.includes(.each(name)) else { return }
     var lecture = try Lecture(name)
     var audit = DiagramAudit(try #require(lecture.world as? any AuditedWorld).facts)
     var steps = "netsplit play \(name)"

@@ -10,12 +10,11 @@ import Testing
 
 /// Piles random faults on every system, and compares the picture with what really happened.
 @Suite(.long) struct RandomFaultTests {
-  @Test(.tooSlowForCI("draws systems under random faults"), arguments: Catalog.netsplit.names)
+  @Test(arguments: Sample.of(Catalog.netsplit.names))
   func `the picture shows the faults, and a node's view hides them`(_ name: String) throws {
-    guard Sample.includes(.each(name)) else { return }
     let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
     var findings = Findings()
-    for seed in 0..<Sample.depth(1, sweep: 6) {
+    for seed in 0..<Sample.count(1, full: 6) {
       let size = Size.audited[seed % Size.audited.count]
       let moments = try Disturbance.random(for: opening, seed: UInt64(seed)).moments(from: opening)
       var previous: DrawnStage?

@@ -12,11 +12,10 @@ import Testing
 @testable import WholeAppTests
 
 /// Breaks every system in every simple way, and checks what its diagram says against what really happened.
-@Suite(.tooSlowForCI("checks systems under every disturbance"))
+@Suite(.long)
 struct StatementTests {
-  @Test(arguments: Catalog.netsplit.names)
+  @Test(arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
   func `headlines and captions are true under every disturbance`(_ name: String) throws {
-    guard Sample.includes(.system(name)) else { return }
     let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
     let system = try #require(
       opening.world as? any AuditedWorld, "Add \(name) to Tests/Interface/WholeAppLongTests/Truth/Facts")
@@ -41,9 +40,8 @@ struct StatementTests {
     #expect(audit.unusedPatterns == [], "\(name) never says these. Add a script that triggers them.")
   }
 
-  @Test(arguments: Catalog.netsplit.names)
+  @Test(arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
   func `facts reject a wrong number`(_ name: String) throws {
-    guard Sample.includes(.system(name)) else { return }
     let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
     var audit = DiagramAudit(try #require(opening.world as? any AuditedWorld).facts)
     let moments = try Disturbance(lines: ["wait 1500ms", "wait 3s"]).moments(from: opening)

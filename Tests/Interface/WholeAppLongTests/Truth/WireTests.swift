@@ -8,11 +8,10 @@ import Testing
 @testable import WholeAppTests
 
 /// Breaks every system in every simple way, and checks the stage's wires against the real network.
-@Suite(.tooSlowForCI("draws systems under every network fault"))
+@Suite(.long)
 struct WireTests {
-  @Test(arguments: Catalog.netsplit.names)
+  @Test(arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
   func `wires, cuts and sides match the network`(_ name: String) throws {
-    guard Sample.includes(.system(name)) else { return }
     let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
     var findings = Findings()
     for disturbance in Disturbance.ofNetwork(of: opening) {

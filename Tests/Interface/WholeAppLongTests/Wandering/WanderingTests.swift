@@ -9,21 +9,20 @@ import Testing
 @Suite(.long) struct WanderingTests {
   @Test func `a hosted student loses nothing, and is given nothing away`() throws { try wander(.hosted) }
 
-  @Test(.tooSlowForCI("takes eight more walks"), arguments: [WanderingTerminal.Setting.alone, .assigned])
+  @Test(arguments: [WanderingTerminal.Setting.alone, .assigned])
   func `the same holds on the learner's own machine`(_ setting: WanderingTerminal.Setting) throws {
     try wander(setting)
   }
 
   private func wander(_ setting: WanderingTerminal.Setting) throws {
-    guard Sample.includes(.each(setting.rawValue)) else { return }
-    let chosenSeeds = ProcessInfo.processInfo.environment["NETSPLIT_SEEDS"]?.split(separator: ",")
+    let seeds = Sample.of(Array(UInt64(1)...30), examples: ["1", "2", "3", "4"])
     var feats: Set<Wanderer.Feat> = []
-    for seed in chosenSeeds?.compactMap({ UInt64($0) }) ?? Array(1...Sample.depth(4, sweep: 30)) {
+    for seed in seeds {
       var wanderer = try Wanderer(setting, seed: seed)
       do {
         for _ in 0..<2 { try wanderer.wander() }
       } catch {
-        let variables = "NETSPLIT_LONG=1 NETSPLIT_CASE=\(setting) NETSPLIT_SEEDS=\(seed)"
+        let variables = "NETSPLIT_LONG=1 NETSPLIT_CASE=\(seed)"
         Issue.record(
           """
           Problem: \(error). To repeat it: \(variables) swift test --filter WanderingTests
@@ -33,7 +32,7 @@ import Testing
       }
       feats.formUnion(wanderer.feats)
     }
-    guard chosenSeeds == nil else { return }
+    guard seeds.starts(with: 1...4) else { return }
     var expected = Wanderer.Route.allCases.map(Wanderer.Feat.route) + [.answer, .win]
     if setting == .alone { expected.append(.solution) }
     if setting == .hosted { expected.append(.creditOffer) }

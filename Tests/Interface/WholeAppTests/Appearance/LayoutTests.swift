@@ -11,15 +11,15 @@ import Testing
 @Suite struct LayoutTests {
   private static var lesson: LessonSpace { .init() }
 
-  @Test(.tooSlowForCI("lays out thousands of sizes"))
+  @Test(.long)
   func `panels are inside the screen and never overlap, at every size`() {
     let inspector = ScreenLayout.Companion(id: .inspector, space: .column(rows: 16), priority: .required)
     let history = ScreenLayout.Companion(id: .history, space: .standard)
     let longPage = LessonSpace(fits: { _ in false })
     let watching = LessonSpace(isReading: false, noteRows: { min($0, 2) })
     for width in 0...250 {
-      // Outside a sweep, each width gets every third height, and the neighboring widths cover the rest.
-      for height in 0...80 where (width + height).isMultiple(of: Sample.depth(3, sweep: 1)) {
+      // Outside a full run, each width gets every third height, and the neighboring widths cover the rest.
+      for height in 0...80 where (width + height).isMultiple(of: Sample.depth(3, full: 1)) {
         let size = Size(width, height)
         let lessons = ScreenLayout.fitsOnlyOnePanel(size) ? [nil] : [nil, Self.lesson, longPage, watching]
         for lesson in lessons {

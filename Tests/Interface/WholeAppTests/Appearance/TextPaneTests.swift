@@ -54,7 +54,7 @@ import Testing
     return lessons + others + TextScenes.bars(theme)
   }
 
-  @Test(.tooSlowForCI("draws each pane at many sizes"))
+  @Test(.long)
   func `no text pane crashes or draws out of bounds at any size`() throws {
     for pane in try Self.panes(Theme()) {
       for width in [0, 1, 2, 3, 4, 5, 6, 8, 13, 24, 37, 60, 76] {
@@ -71,7 +71,7 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("draws each pane at several sizes"))
+  @Test(.long)
   func `text panes use only ASCII and no colors in the ASCII monochrome theme`() throws {
     for pane in try Self.panes(Theme(.mono, glyphs: .ascii)) {
       for size in [Size(20, 4), Size(80, 24), Size(200, 60)] {

@@ -9,14 +9,14 @@ import Testing
 @testable import Stage
 
 /// Draws every view across the range of terminal sizes, including absurdly small ones.
-@Suite(.tooSlowForCI("draws every view at many sizes"))
+@Suite(.long)
 struct ViewSweepTests {
-  /// Sizes from 0x0 up to the largest that is still too small to use. Only a sweep tests them all.
+  /// Sizes from 0x0 up to the largest that is still too small to use. Only a full run tests them all.
   static let tinySizes: [Size] = {
     var sizes = (0...12).flatMap { width in (0...5).map { Size(width, $0) } }
-    sizes.removeAll { $0.width > 3 && !($0.width + $0.height).isMultiple(of: Sample.depth(3, sweep: 1)) }
-    for width in stride(from: 13, through: 39, by: Sample.depth(13, sweep: 1)) {
-      for height in stride(from: 6, through: 11, by: Sample.depth(2, sweep: 1)) {
+    sizes.removeAll { $0.width > 3 && !($0.width + $0.height).isMultiple(of: Sample.depth(3, full: 1)) }
+    for width in stride(from: 13, through: 39, by: Sample.depth(13, full: 1)) {
+      for height in stride(from: 6, through: 11, by: Sample.depth(2, full: 1)) {
         sizes.append(Size(width, height))
       }
     }

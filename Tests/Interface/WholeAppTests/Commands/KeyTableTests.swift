@@ -166,7 +166,7 @@ import Testing
 }
 
 /// Presses every key on every page of the sample lessons.
-@Suite(.tooSlowForCI("tries every key on every sample page"))
+@Suite(.long)
 struct KeysOnPagesTests {
   static let size = Size(140, 40)
   static let otherKeys: [Key] = [.home, .end, .delete, .f(5), .f(12), .control("x"), .character("E")]

@@ -94,14 +94,14 @@ import Testing
   }
 
   /// A frozen sender queues its requests, so that run grows without a single event.
-  @Test(.tooSlowForCI("simulates up to the limit"), arguments: [[], ["0s freeze p"]])
+  @Test(.long, arguments: [[], ["0s freeze p"]])
   func `a workload ends with the run that has become too large`(faults: [String]) throws {
     let run = try run(Self.busyRun + faults)
     let world = WorldDriver(playing: run).world
     #expect(world.stopReason != nil && world.now == run.end.instant)
   }
 
-  @Test(.tooSlowForCI("simulates a very long run"))
+  @Test(.long)
   func `a film of years has a limited number of frames`() throws {
     let session = Session(resuming: try run(["run main", "system lamport-clocks"]))
     let pace = Pace(.zero...session.end, of: RunController(session, mode: .free), rate: .smooth)

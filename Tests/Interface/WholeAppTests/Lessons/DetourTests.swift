@@ -50,9 +50,8 @@ import Testing
     try checkDetour(in: "cap-theorem")
   }
 
-  @Test(.tooSlowForCI("opens free play from every lesson"), arguments: library.course.map(\.id))
+  @Test(.long, arguments: Sample.of(library.course.map(\.id)))
   func `every lesson can be broken`(_ id: String) throws {
-    guard Sample.includes(.each(id)) else { return }
     try checkDetour(in: id)
   }
 

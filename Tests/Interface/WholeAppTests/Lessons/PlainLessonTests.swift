@@ -46,12 +46,10 @@ import Testing
   @Test func `the course has lessons`() { #expect(Self.lessonIDs.count >= 3) }
 
   /// Every lesson runs at the narrowest width, where lines are most likely to overflow.
-  @Test(.tooSlowForCI("takes whole lessons at three widths"), arguments: lessonIDs, [20, 40, 72])
+  @Test(.long, arguments: Sample.of(lessonIDs, every: 6), [20, 40, 72])
   func `a lesson can be finished, and prints only plain ASCII lines that fit the width`(
     _ id: String, _ width: Int
   ) throws {
-    let examples = width == 20 ? Sample.every(6, of: Self.lessonIDs) : Array(Self.lessonIDs.prefix(3))
-    guard Sample.includes(.example(id, of: examples)) else { return }
     let home = Home()
     var app = home.app()
     app.setTerminalTheme(Theme(.mono, glyphs: .ascii))
@@ -84,10 +82,9 @@ import Testing
     #expect(learner.lesson.isOver)
   }
 
-  /// Samples two lessons except in a sweep, since the digest tests already cover every system.
-  @Test(.tooSlowForCI("takes whole lessons twice"), arguments: lessonIDs)
+  /// Samples two lessons except in a full run, since the digest tests already cover every system.
+  @Test(.long, arguments: Sample.of(lessonIDs, examples: Array(lessonIDs.prefix(2))))
   func `the same input produces the same transcript`(_ id: String) throws {
-    guard Sample.includes(.example(id, of: Array(Self.lessonIDs.prefix(2)))) else { return }
     let learner = try Self.learner(ofCourseLesson: id)
     let secondLearner = try Self.learner(ofCourseLesson: id)
     #expect(learner.completeLesson())
@@ -352,7 +349,7 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("types 900 random lines"), arguments: 1...3)
+  @Test(.long, arguments: 1...3)
   func `hundreds of random lines never crash or overflow the width`(_ seed: UInt64) throws {
     var random = Splitmix(seed)
     let ids = Self.lessonIDs

@@ -32,7 +32,7 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("runs 220 commands"))
+  @Test(.long)
   func `a long table fills a very tall screen`() throws {
     // In a window this narrow, a view has the screen to itself.
     var play = try PlayScreen.free("heartbeat-failover", Size(58, 236))

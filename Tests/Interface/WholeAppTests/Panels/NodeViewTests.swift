@@ -49,7 +49,7 @@ import Testing
     ["freeze n3", "thaw n3"],
   ]
 
-  @Test(.tooSlowForCI("compares every panel across runs"), arguments: undetectableCommands, sizes)
+  @Test(.long, arguments: undetectableCommands, sizes)
   func `runs that a node can't distinguish look identical in its view`(_ commands: [String], _ size: Size)
     throws
   {
@@ -82,7 +82,7 @@ import Testing
     Issue.record("\(label) at \(size.width)x\(size.height):\n\(differences.joined(separator: "\n"))")
   }
 
-  @Test(.tooSlowForCI("tries each key in each panel"), arguments: undetectableCommands)
+  @Test(.long, arguments: undetectableCommands)
   func `no key reveals anything that the node can't know`(_ commands: [String]) throws {
     let keys: [Key] = [
       .character("."), .character(","), .character("m"), .character("c"), .character("k"),
@@ -125,7 +125,7 @@ import Testing
   }
 
   @Test(
-    .tooSlowForCI("compares every view across runs"),
+    .long,
     arguments: undetectableCommands + [["freeze n3 for 1ms"]])
   func `no view and no line of plain mode reveals anything that the node can't know`(_ commands: [String])
     throws
@@ -154,7 +154,7 @@ import Testing
     Self.expectSameTranscript(baseline, variant, ["status", "select n3"], "frozen")
   }
 
-  @Test(.tooSlowForCI("draws pairs of runs across the catalog"), arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Catalog.netsplit.names)
   func `an isolated node's diagram doesn't show whether the others are still running`(_ system: String)
     throws
   {

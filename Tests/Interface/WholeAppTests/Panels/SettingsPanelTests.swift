@@ -99,7 +99,7 @@ import Testing
       stops: SettingScale.stops(of: changed, presets: [], including: [value, setting.value]))
   }
 
-  @Test(.tooSlowForCI("draws each system's settings"), arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Catalog.netsplit.names)
   func `each setting shows its name, its value and its whole description`(_ system: String) throws {
     var play = try Self.open(system)
     let panel = try #require(play.layout[.settings])

@@ -132,7 +132,7 @@ import Workloads
   }
 
   @Test(
-    .tooSlowForCI("compares every pair of events"),
+    .long,
     arguments: ["heartbeat-failover", "replicated-kv", "raft-shaped"])
   func `causal order agrees with the engine's vector clocks`(_ name: String) throws {
     let entry =
@@ -356,7 +356,7 @@ import Workloads
     #expect(play[SpaceTimePanel.self].selected?.node == NodeID(2))
   }
 
-  @Test(.tooSlowForCI("draws 600 diagrams"))
+  @Test(.long)
   func `the diagram never draws out of bounds at any size`() throws {
     let play = try Self.scene(Size(140, 40))
     let world = play.world
@@ -391,7 +391,7 @@ import Workloads
     }
   }
 
-  @Test(.tooSlowForCI("presses 400 keys per size"))
+  @Test(.long)
   func `random keys never crash the view`() throws {
     let keys = [
       "up", "down", "left", "right", "enter", "1", "2", "3", "tab", "v", ".", ",", "z", "c", "escape",
@@ -408,7 +408,7 @@ import Workloads
     }
   }
 
-  @Test(.tooSlowForCI("builds a run of 40,000 steps"))
+  @Test(.long)
   func `a frame of a long run reads a bounded number of events`() throws {
     let description = BenchmarkWorkload.raftShaped.system.schema.description
     var world = BenchmarkWorkload.raftShaped.system

@@ -29,7 +29,7 @@ import Testing
     return sendCount
   }
 
-  @Test(.tooSlowForCI("plays the catalog's systems"), arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Catalog.netsplit.names)
   func `every system opens running and stays active`(name: String) throws {
     var play = try open(name)
     #expect(play.session.scenario.hasWorkload == !play.world.playground.workload.isEmpty)
@@ -141,7 +141,7 @@ import Testing
     #expect(play.session.branches.commands == commands)
   }
 
-  @Test(.tooSlowForCI("runs each system's experiments"), arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Catalog.netsplit.names)
   func `undoing any experiment brings back the nodes and settings`(name: String) throws {
     var original = try open(name)
     original.advance(by: .milliseconds(100))

@@ -293,7 +293,7 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("reruns an outage for its what-ifs"))
+  @Test(.long)
   func `an outage shows its impact at once, and then what-ifs that can be watched`() throws {
     var play = try outage()
     let harm = try #require(try freshEpisodes(in: play).last?.impact.harms.first)

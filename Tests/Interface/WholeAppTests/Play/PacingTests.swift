@@ -29,9 +29,8 @@ import Testing
       })
   }
 
-  @Test(.tooSlowForCI("plays experiments at two sizes"), arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
   func `every first experiment can be followed, and holds still`(_ system: String) throws {
-    guard Sample.includes(.system(system)) else { return }
     let viewing = try Viewing(system)
     #expect(viewing.tooBrief == [], "netsplit play \(system), E 1")
     #expect(viewing.meanings.count == 1, "\(viewing.meanings)")

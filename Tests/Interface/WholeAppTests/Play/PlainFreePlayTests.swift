@@ -18,9 +18,8 @@ import Testing
     return PlainLearner(app, width: 10_000)
   }
 
-  @Test(.tooSlowForCI("plays the catalog's systems"), arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
   func `every system answers each line briefly, and waits for the next`(_ system: String) throws {
-    guard Sample.includes(.system(system)) else { return }
     let learner = try open(system)
     let play = try #require(learner.play)
     let node = play.roster.names[0]
@@ -28,7 +27,7 @@ import Testing
       "step", "play 100ms", "moves", "status \(node)", "settings", "traffic", "messages", "history",
       "crash \(node)", "status", "guarantees", "undo", "start over",
     ]
-    let experiments = play.world.playground.experiments.indices.prefix(Sample.depth(0, sweep: .max))
+    let experiments = play.world.playground.experiments.indices.prefix(Sample.depth(0, full: .max))
     lines += experiments.flatMap { ["experiment \($0 + 1)", "", "", "status"] }
     for line in lines {
       let output = learner.type(line)
@@ -184,9 +183,8 @@ import Testing
     #expect(learner.play?.session.branches.commands.isEmpty == true)
   }
 
-  @Test(.tooSlowForCI("simulates up to the limit"))
+  @Test(.long)
   func `a very long wait stops early`() throws {
-    guard Sample.includes(.deep("long wait")) else { return }
     let learner = try open("raft")
     learner.type("traffic off")
     #expect(learner.type("play 3000s").count < 25)

@@ -129,7 +129,7 @@ import Testing
     #expect(app.play?.lesson?.lesson.header.id == "a")
   }
 
-  @Test(.tooSlowForCI("draws a review at many sizes"))
+  @Test(.long)
   func `a review never crashes or draws out of bounds at any size`() throws {
     try addScene()
     for keys in ["", "down", "1", "1 end enter", "1 enter 1 enter 1 enter"] {
@@ -153,7 +153,7 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("presses 600 random keys"), arguments: 1...UInt64(Sample.depth(1, sweep: 4)))
+  @Test(.long, arguments: 1...UInt64(Sample.count(1, full: 4)))
   func `random keys never crash a review or lose an answer`(_ seed: UInt64) throws {
     var app = try appWithDueQuestions()
     let savedText = course.progress.text

@@ -97,10 +97,9 @@ import Testing
     return keys
   }
 
-  /// Each seed presses 2,000 keys, so a sweep presses 200,000.
-  @Test(.tooSlowForCI("plays and replays random sessions"), arguments: UInt64(1)...100)
+  /// Each seed presses 2,000 keys, so a full run presses 200,000.
+  @Test(.long, arguments: Sample.of(Array(UInt64(1)...100), examples: ["1"]))
   func `random keys never crash the app, and its recordings replay identically`(_ seed: UInt64) throws {
-    guard Sample.includes(.example("\(seed)", of: ["1"])) else { return }
     let home = Home()
     var app = home.app()
     var random = Splitmix(seed)

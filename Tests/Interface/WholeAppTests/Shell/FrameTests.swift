@@ -12,7 +12,7 @@ import Testing
   private static let size = Size(120, 36)
 
   @Test(
-    .tooSlowForCI("redraws after 300 random keys"), arguments: 1...Sample.depth(1, sweep: 3),
+    .long, arguments: 1...Sample.count(1, full: 3),
     [size, Size(200, 60)])
   func `a cached frame matches one drawn from scratch`(_ seed: UInt64, _ size: Size) throws {
     let home = AppFlowTests.Home()

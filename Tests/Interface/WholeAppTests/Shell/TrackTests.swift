@@ -63,7 +63,7 @@ import Testing
     #expect(CourseProgress().applying([.merge(course.progress)]).hasPassed(track: "Short") == passes)
   }
 
-  @Test(.tooSlowForCI("searches the whole course per topic"))
+  @Test(.long)
   func `each topic in the README's table is found, in a lesson that the introduction reaches`() throws {
     let readme = try String(contentsOf: projectRoot.appending(path: "lessons/README.md"), encoding: .utf8)
     let table = readme.split(separator: "\n").drop { $0 != "| Search for | Lesson |" }.dropFirst(2)

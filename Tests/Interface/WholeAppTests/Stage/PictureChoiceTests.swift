@@ -71,7 +71,7 @@ import Testing
     #expect(play.context.picture == PictureChoice("logs"))
   }
 
-  @Test(.tooSlowForCI("visits every step of the course"))
+  @Test(.long)
   func `free play offers every kind of figure that a lesson asks for`() throws {
     for lesson in try TextScenes.lessonPaths.map(TextScenes.lesson) {
       for step in lesson.steps {
@@ -89,10 +89,10 @@ import Testing
   }
 
   @Test(
-    .tooSlowForCI("draws each system's pictures"),
-    arguments: try Catalog.netsplit.names.filter { try PlayScreen.free($0).world.pictures.menu.count > 1 })
+    .long,
+    arguments: Sample.of(
+      try Catalog.netsplit.names.filter { try PlayScreen.free($0).world.pictures.menu.count > 1 }, every: 3))
   func `each picture is clean, and differs from the others`(_ name: String) throws {
-    guard Sample.includes(.system(name)) else { return }
     var play = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
     play.advance(by: .seconds(2))
     var seen: Set<[String]> = []

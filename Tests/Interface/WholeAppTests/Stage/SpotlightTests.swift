@@ -133,9 +133,8 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
   func `a callout on any node is drawn on a small stage`(_ system: String) throws {
-    guard Sample.includes(.system(system)) else { return }
     let moment = try Moment(system, ["seek 500ms"])
     for name in [moment.play.roster.names.first, moment.play.roster.names.last].compactMap(\.self) {
       let board = try moment.board(name)

@@ -51,7 +51,7 @@ import Testing
 
   // MARK: Grades
 
-  @Test(.tooSlowForCI("solves and regrades work for each edit"), arguments: EditedCourse.Edit.allCases)
+  @Test(.long, arguments: EditedCourse.Edit.allCases)
   func `work keeps its points, or is flagged until it's redone`(_ edit: EditedCourse.Edit) throws {
     let losses: [EditedCourse.Edit: Double] = [
       .addGoal: 20, .replaceGoal: 30, .tightenCondition: 30, .forbidMove: 30,

@@ -135,7 +135,7 @@ import Testing
     #expect(Set(commands) == [[crash(0), crash(1)], [crash(0), crash(2)]])
   }
 
-  @Test(.tooSlowForCI("fills a recording to its limit"))
+  @Test(.long)
   func `a recording rolls over to a new file before it exceeds the size limit`() throws {
     let home = AppFlowTests.Home()
     var app = home.app()

@@ -83,7 +83,7 @@ import Testing
     work.markRead("failover")
     let record = DrillRecord(.onCall, subject: "slow", seed: 12, lines: ["at 3 restart db", "reached 40"])
     work.record(SavedDrill(record, result: DrillResult(isPassed: true, summary: "restored", score: [3])))
-    for damage in (0..<UInt64(Sample.depth(28, sweep: 140))).map(Damage.init) {
+    for damage in (0..<UInt64(Sample.count(28, full: 140))).map(Damage.init) {
       removeFiles()
       let bytes = damage.applied(to: Array(work.text.utf8))
       try write(bytes, to: paths[index])

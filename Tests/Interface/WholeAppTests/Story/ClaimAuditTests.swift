@@ -21,13 +21,12 @@ import Testing
     Set(ClaimAudit(told).findings.map(\.rule))
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names))
   func `with a changed setting and two faults, a story says only what happened`(_ system: String) throws {
-    guard Sample.includes(.each(system)) else { return }
     let entry = try Catalog.netsplit.entry(named: system)
-    for seed in 1...UInt64(Sample.depth(6, sweep: 100)) {
+    for seed in 1...UInt64(Sample.count(6, full: 100)) {
       let run = try RandomPlay(settingAndTwoFaultsIn: entry, seed: seed).session.run
-      let told = Sample.depth(false, sweep: true) ? ToldRun(run) : ToldRun(unexplained: run)
+      let told = Sample.isFull ? ToldRun(run) : ToldRun(unexplained: run)
       let findings = StoryAudit(told).findings
       #expect(findings == [], "to reproduce, give this to `netsplit run`:\n\(run.scenarioFileText)")
     }

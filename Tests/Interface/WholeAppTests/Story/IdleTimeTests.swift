@@ -36,10 +36,11 @@ import Testing
     return (sparse, dense)
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(
+    .long,
+    arguments: Sample.of(
+      Catalog.netsplit.names, examples: ["lww-register", "two-phase-commit", "clock-sync", "rpc"]))
   func `leaping over idle time gives the same story as taking every sample`(_ system: String) throws {
-    guard Sample.includes(.example(system, of: ["lww-register", "two-phase-commit", "clock-sync", "rpc"]))
-    else { return }
     var session = Session(Scenario(playground: try Catalog.netsplit.entry(named: system), seed: 1))
     session.advance(by: .milliseconds(300))
     try session.submit(.workload(isOn: false))

@@ -15,15 +15,14 @@ import Testing
     ToldRun(try Session("token-ring", playing: script, hasTraffic: true).run)
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
   func `nothing is blamed on you if you do nothing, or nothing that matters`(_ system: String) throws {
-    guard Sample.includes(.system(system)) else { return }
     let calm = try Session(system, playing: "until 3s", hasTraffic: true)
     let untouched = ToldRun(calm.run)
     #expect(CostAudit(untouched).checkNothingIsBlamed() == [], "\(untouched.recording)")
     #expect(EpisodeList(untouched.tracker, in: untouched.world).allSatisfy { !$0.hasMoves })
     for node in calm.world.nodes.filter({ $0.condition == .up && !$0.isClient }).prefix(
-      Sample.depth(1, sweep: 8))
+      Sample.count(1, full: 8))
     {
       var session = calm
       try session.submit(.fault(.freeze(node.id, for: .milliseconds(1))))

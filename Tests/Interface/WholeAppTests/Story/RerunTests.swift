@@ -17,7 +17,7 @@ import Testing
     return told
   }
 
-  @Test(.tooSlowForCI("reruns a story for each what-if"))
+  @Test(.long)
   func `a defense that was turned off gets no credit`() throws {
     let moves = ["2s crash n1", "3s partition n1 n2 | rest", "4s set spread 0s", "5s heal", "until 6s"]
     let rows = try #require(told("raft", moves.joined(separator: "\n")).explanation?.whatIfs?.rows)
@@ -31,7 +31,7 @@ import Testing
     #expect(run.explanation?.whatIfs?.defenses == [])
   }
 
-  @Test(.tooSlowForCI("reruns a story for each what-if"))
+  @Test(.long)
   func `a safeguard that only postpones a breach is no fix`() throws {
     let run = try told(
       "proof-of-work", "0s set workload off", "0s set mining steady", "0s set attacker 60",
@@ -78,7 +78,7 @@ import Testing
     #expect(CostAudit(repaired).checkRepairs(in: unrepaired, against: repaired.run).count == 1)
   }
 
-  @Test(.tooSlowForCI("tries 25 seeds per system"), arguments: ["token-ring", "heartbeat-failover"])
+  @Test(.long, arguments: ["token-ring", "heartbeat-failover"])
   func `random faults of every kind are never parted from their repairs`(_ system: String) throws {
     let pairs = [
       ("crash A", "restart A"), ("crash A wipe", "restart A"), ("freeze A", "thaw A"),
@@ -89,7 +89,7 @@ import Testing
       ("link all loss 60%", "link A-B loss 0%"), ("hold A>B K#12", "release A>B K#12"),
       ("drop A>B K#11", "duplicate A>B K#13"), ("clock A +1s", "clock A -1s"),
     ]
-    for seed in 1...UInt64(Sample.depth(25, sweep: 500)) {
+    for seed in 1...UInt64(Sample.count(25, full: 500)) {
       var random = Random(seed: seed, stream: system)
       var session = try Session(system, playing: "until 500ms", hasTraffic: true)
       let kind = session.world.schema.allMessageKinds[0]

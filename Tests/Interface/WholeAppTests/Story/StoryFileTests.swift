@@ -43,26 +43,24 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("reruns each system's stories"), arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names))
   func `the stories are as written, and true, and show every safeguard and defense`(_ system: String) throws {
-    guard Sample.includes(.each(system)) else { return }
     let file = try Self.file(of: system)
     let (text, runs) = try file.retold(experimenter: Self.carryOut)
     try Self.golden(system).check(text)
     for (test, run) in zip(file.cases, runs) {
       #expect(StoryAudit(run).findings == [], "\(test.title)")
-      guard Sample.depth(false, sweep: true) else { continue }
+      guard Sample.isFull else { continue }
       #expect(CostAudit(run).checkImpacts() + CostAudit(run).checkWhatIfs() == [], "\(test.title)")
     }
     #expect(DeclarationAudit(file.system).checkEverythingIsShown(in: runs) == [])
   }
 
-  @Test(.tooSlowForCI("reruns each system's stories"), arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names))
   func `under random moves, a story agrees with its trace, and an explanation with other reruns`(
     _ system: String
   ) throws {
-    guard Sample.includes(.each(system)) else { return }
-    for seed in 1...UInt64(Sample.depth(1, sweep: 100)) {
+    for seed in 1...UInt64(Sample.count(1, full: 100)) {
       let told = ToldRun(try RandomPlay(Catalog.netsplit.entry(named: system), seed: seed).session.run)
       let findings =
         StoryAudit(told).findings + CostAudit(told).checkImpacts() + CostAudit(told).checkWhatIfs()
@@ -93,10 +91,9 @@ import Testing
       OutageAudit(try Session(system, playing: script + "\nuntil 7s", hasTraffic: true).run).findings == [])
   }
 
-  @Test(.long, arguments: OutageAudit.systems)
+  @Test(.long, arguments: Sample.of(OutageAudit.systems))
   func `under overlapping faults, an outage agrees with the clients' history`(_ system: String) throws {
-    guard Sample.includes(.each(system)) else { return }
-    for seed in 1...UInt64(Sample.depth(3, sweep: 40)) {
+    for seed in 1...UInt64(Sample.count(3, full: 40)) {
       let run = try RandomPlay(overlappingFaultsIn: Catalog.netsplit.entry(named: system), seed: seed).session
         .run
       let findings = OutageAudit(run).findings
@@ -104,11 +101,10 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("runs chaos across the catalog"), arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names))
   func `with its safeguards in place, a guarantee survives chaos`(_ system: String) throws {
-    guard Sample.includes(.each(system)) else { return }
     let audit = DeclarationAudit(try Catalog.netsplit.entry(named: system))
-    let seeds = 0..<UInt64(Sample.depth(2, sweep: 100))
+    let seeds = 0..<UInt64(Sample.count(2, full: 100))
     #expect(
       try audit.checkSafeguardsUnderChaos(seeds: seeds) == [], "reproduce: netsplit chaos \(system) --set …")
   }

@@ -30,12 +30,12 @@ extension Session {
 
 @Suite struct StoryTrackerTests {
   @Test(
-    .tooSlowForCI("retells stories after random moves"),
+    .long,
     arguments: ["heartbeat-failover", "two-phase-commit", "queue-server"])
   func `rewinding, undoing and branching give the same story as playing straight through`(_ system: String)
     throws
   {
-    for seed in 1...UInt64(Sample.depth(4, sweep: 100)) {
+    for seed in 1...UInt64(Sample.count(4, full: 100)) {
       var session = try RandomPlay(Catalog.netsplit.entry(named: system), seed: seed).session
       var random = Random(seed: seed, stream: "seeking")
       var tracker = StoryTracker(session.scenario)
@@ -124,9 +124,8 @@ extension Session {
     #expect(tracker.story.problems.isEmpty && tracker.story.lines.map(\.kind) == [.response(.ok)])
   }
 
-  @Test(.tooSlowForCI("runs each system twice"), arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
   func `collecting turning points doesn't change a run`(_ system: String) throws {
-    guard Sample.includes(.system(system)) else { return }
     let run = try RandomPlay(Catalog.netsplit.entry(named: system), seed: 1).session.run
     var driver = WorldDriver(run.scenario)
     driver.collectTurningPoints()

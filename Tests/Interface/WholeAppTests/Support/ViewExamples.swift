@@ -148,7 +148,7 @@ enum ViewExamples {
 }
 
 /// Compares every view with its golden file.
-@Suite(.tooSlowForCI("simulates and draws every view"))
+@Suite(.long)
 struct ViewTests {
   /// The views whose golden files no other suite checks.
   static let goldenNames = ViewExamples.recipes.filter { !$0.value.isCoveredElsewhere }.keys.sorted()

@@ -61,9 +61,8 @@ import Workloads
       acknowledgedCount > 500 || chaos.entry.schema.requests.isEmpty, "too few operations were acknowledged")
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names))
   func `every system survives a few seeds of random faults`(_ system: String) throws {
-    guard Sample.includes(.each(system)) else { return }
     // These two default to the broken rule that their lesson starts with.
     let fixes: [String: [(String, Value)]] = [
       "heartbeat-failover": [("rule", .text("majority"))], "lww-register": [("stamp", .text("version"))],
@@ -93,7 +92,7 @@ import Workloads
     (Case("bank-broadcast", ("broadcast", .text("causal"))), nil),
   ]
 
-  @Test(.tooSlowForCI("finds and shrinks each bug"), arguments: bugs)
+  @Test(.long, arguments: bugs)
   func `chaos finds a classic bug and shrinks it to a script that reproduces it`(
     _ testCase: Case, _ kinds: [FaultKind]?
   )
@@ -156,7 +155,7 @@ import Workloads
     """,
   ]
 
-  @Test(.tooSlowForCI("runs chaos on every system"))
+  @Test(.long)
   func `messages and timers match the kinds that their system declares`() throws {
     for entry in Catalog.netsplit.all {
       let name = entry.schema.description.name
@@ -167,7 +166,7 @@ import Workloads
       let variants = (extraVariants ?? []) + [[]]
       var sentKinds = try Self.scriptsForRareMessages[name].map { try play(name, $0).sentKinds } ?? []
       for seed in UInt64(0)..<200
-      where seed < Sample.depth(1, sweep: 4) || !sentKinds.isSuperset(of: entry.schema.messageKinds) {
+      where seed < Sample.count(1, full: 4) || !sentKinds.isSuperset(of: entry.schema.messageKinds) {
         let settings = variants[Int(seed) % variants.count]
         let chaos = try Self.chaos(name, settings)
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
@@ -185,7 +184,7 @@ import Workloads
     }
   }
 
-  @Test(.tooSlowForCI("simulates up to the limit"))
+  @Test(.long)
   func `a message storm ends the run and is reported as a violation`() throws {
     // Every duplicate of the ball is passed back and forth like the original.
     let chaos = Chaos(

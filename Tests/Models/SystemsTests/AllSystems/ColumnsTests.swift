@@ -6,7 +6,7 @@ import Testing
 
 /// Conditions request only the table columns they read, which must not change the values they see.
 @Suite struct ColumnsTests {
-  @Test(.tooSlowForCI("runs chaos across the catalog"), arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Catalog.netsplit.names)
   func `a column requested alone has the same values as in the full table`(_ system: String) throws {
     let chaos = Chaos(try Catalog.netsplit.entry(named: system))
     var world = chaos.entry.makeWorld(Setup(seed: 1, roster: chaos.roster))

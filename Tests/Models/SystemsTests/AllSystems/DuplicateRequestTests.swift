@@ -12,7 +12,7 @@ import Testing
     return (variants[entry.name] ?? [""]).map { (entry.name, $0.isEmpty ? [] : [$0]) }
   }
 
-  @Test(.tooSlowForCI("runs each example request twice"), arguments: cases)
+  @Test(.long, arguments: cases)
   func `a late duplicate of a write has no effect`(_ system: String, _ setup: [String]) throws {
     let entry = try Catalog.netsplit.entry(named: system)
     for example in entry.schema.description.examples {

@@ -95,7 +95,7 @@ import Testing
     #expect(["lyon", "milan"].allSatisfy { world.field($0, "lock") != Value.none })
   }
 
-  @Test(.tooSlowForCI("tries 41 seeds per system"), arguments: ["primary-backup", "heartbeat-failover"])
+  @Test(.long, arguments: ["primary-backup", "heartbeat-failover"])
   func `failover is linearizable under retries and duplicates`(system: String) throws {
     let settings: [Command] =
       system == "primary-backup" ? [] : [.set(parameter: "rule", to: .text("majority"))]
@@ -106,11 +106,11 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("runs chaos across the catalog"))
+  @Test(.long)
   func `no system's refusals take effect under random faults`() throws {
     for entry in Catalog.netsplit.all where !entry.schema.requests.isEmpty {
       let chaos = Chaos(entry)
-      for seed in UInt64(0)..<Sample.depth(1, sweep: 100) {
+      for seed in UInt64(0)..<Sample.count(1, full: 100) {
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
         #expect(world.falseRefusals == [], "netsplit chaos \(entry.schema.description.name) --seeds \(seed)")
       }

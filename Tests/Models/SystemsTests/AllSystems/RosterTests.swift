@@ -100,15 +100,17 @@ import Testing
     return Chaos(entry, settings: commands, roster: roster)
   }
 
-  @Test(.tooSlowForCI("runs chaos across the catalog"), arguments: resizableSystems)
+  @Test(
+    .long,
+    arguments: Sample.of(
+      resizableSystems,
+      examples: ["paxos", "quorum-kv", "lamport-clocks", "chandy-lamport", "dynamo", "version-vectors"]))
   func `at both ends of its range, a system survives chaos and uses its nodes`(system: String) throws {
-    let examples = ["paxos", "quorum-kv", "lamport-clocks", "chandy-lamport", "dynamo", "version-vectors"]
-    guard Sample.includes(.example(system, of: examples)) else { return }
     let entry = try Catalog.netsplit.entry(named: system)
     for count in [entry.schema.nodeCounts.lowerBound, entry.schema.nodeCounts.upperBound] {
       let chaos = try chaos(entry, nodeCount: count)
       var idleNodes = chaos.roster.nodes.indices.map(NodeID.init)
-      for seed: UInt64 in 0..<Sample.depth(2, sweep: 10) {
+      for seed: UInt64 in 0..<Sample.count(2, full: 10) {
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
         let violations = RunVerdict(of: world, requiresProgress: true).violations.map(\.guarantee)
         #expect(violations == [], "\(system) with \(count) nodes, seed \(seed)")

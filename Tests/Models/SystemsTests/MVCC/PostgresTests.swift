@@ -5,10 +5,10 @@ import Testing
 
 @testable import Systems
 
-/// Compares the model with a real PostgreSQL server. `Tests/run --all` installs one.
-@Suite(.tooSlowForCI("runs many schedules on a real PostgreSQL server"))
+/// Compares the model with a real PostgreSQL server. `Tests/run` installs one.
+@Suite(.long)
 struct PostgresTests {
-  private static let randomCount = Sample.depth(300, sweep: 3_000)
+  private static let randomCount = Sample.count(300, full: 3_000)
 
   /// Cases that a few hundred random schedules can miss.
   private static let rareCases: KeyValuePairs<String, [(Int, Query)]> = [

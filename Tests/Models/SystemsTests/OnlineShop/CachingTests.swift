@@ -65,7 +65,7 @@ import Testing
     #expect(mismatchCount == 0)
   }
 
-  @Test(.tooSlowForCI("needs a large sample of reads"), arguments: [(300, 30), (500, 150)])
+  @Test(.long, arguments: [(300, 30), (500, 150)])
   func `the hit ratio matches Che's approximation`(_ productCount: Int, _ capacity: Int) throws {
     let weights: [Double] = (1...productCount).map { pow(Double($0), -0.8) }
     func chances(at time: Double) -> [Double] { weights.map { 1 - exp(-$0 * time) } }
@@ -127,7 +127,7 @@ import Testing
     #expect(queryCount(in: try shop(script + ["set coalesce off"], until: "900ms")) > 15)
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"), arguments: [false, true])
+  @Test(.long, arguments: [false, true])
   func `chaos finds a price that stays stale, unless the cache tails the log`(_ isSafe: Bool) throws {
     let violated = try guaranteesViolatedUnderChaos(
       in: "shop", with: ["tail_log": .bool(isSafe), "repricing": .int(20)], seeds: 0..<3,
@@ -135,7 +135,7 @@ import Testing
     #expect(violated.contains("no price is stale forever") != isSafe)
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"), arguments: [false, true])
+  @Test(.long, arguments: [false, true])
   func `chaos finds a stale set, unless there are leases`(_ isSafe: Bool) throws {
     let settings: KeyValuePairs<String, Value> = [
       "leases": .bool(isSafe), "repricing": .int(40), "products": .int(12), "timeout": .time(.seconds(5)),
@@ -158,14 +158,14 @@ import Testing
     (["25s set skip_expired on"], true),
   ]
 
-  @Test(.tooSlowForCI("simulates two minutes of load per case"), arguments: responses.indices)
+  @Test(.long, arguments: responses.indices)
   func `a cold cache is metastable`(_ index: Int) throws {
     let response = Self.responses[index]
     let opening = [
       "set warm_keys 1000", "set query_time 1ms", "3s set warm_keys 0", "3s set query_time 50ms",
       "3s set rate 200", "5s op you flush all",
     ]
-    let seeds: Range<UInt64> = 1..<Sample.depth(2, sweep: 10)
+    let seeds: Range<UInt64> = 1..<Sample.count(2, full: 10)
     let rates: [Double] = try seeds.map { seed in
       let script = Self.unprotected + opening + response.script
       let world = try shop(nodes: "lb1 web1 web2 web3 cache1 db1a", seed: seed, script, until: "125s")
@@ -177,7 +177,7 @@ import Testing
   }
 
   @Test(
-    .tooSlowForCI("simulates 25 seconds of load per case"),
+    .long,
     arguments: ["", "set retry_budget on", "set skip_expired on"])
   func `a brief stall starts a retry storm unless something stops it`(_ safeguard: String) throws {
     let script = ["set rate 40", "set web_tries 3", safeguard, "3s freeze db1a", "5s thaw db1a"]

@@ -32,7 +32,7 @@ import Testing
     return try play("shop", seed: seed, script, until: "30s")
   }
 
-  @Test(.tooSlowForCI("simulates a shop through many crashes"), arguments: [1, 2] as [UInt64])
+  @Test(.long, arguments: [1, 2] as [UInt64])
   func `orders, events and charges reconcile after crashes`(_ seed: UInt64) throws {
     let world = try Self.playCrashes(seed: seed)
     let orders = world.orders
@@ -44,21 +44,21 @@ import Testing
     #expect(world.violations.isEmpty && world.unmetEventualInvariants.isEmpty)
   }
 
-  @Test(.tooSlowForCI("simulates a shop through many crashes"))
+  @Test(.long)
   func `without an outbox, the same crashes strand an order`() throws {
     let world = try Self.playCrashes("set outbox off")
     #expect(world.orders.contains { $0.status == .text("placed") && $0.charged == .int(0) })
     #expect(world.unmetEventualInvariants.contains("no order is lost"))
   }
 
-  @Test(.tooSlowForCI("simulates a shop through many crashes"))
+  @Test(.long)
   func `without durable refunds, they leave a canceled order paid for`() throws {
     let world = try Self.playCrashes("set durable_refunds off")
     #expect(world.unmetEventualInvariants == ["a canceled order is refunded"])
   }
 
   @Test(
-    .tooSlowForCI("simulates many random faults"),
+    .long,
     arguments: [
       ("outbox", "no order is lost"), ("payment_keys", "no order is charged twice"),
       ("durable_refunds", "a canceled order is refunded"),
@@ -68,7 +68,7 @@ import Testing
     #expect(violated.contains(guarantee), "reproduce: \(Self.chaosCommand) --set \(safeguard)=off")
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `chaos finds nothing with every safeguard on`() throws {
     #expect(
       try Self.violationsUnderChaos(setting: "outbox", to: true) == [], "reproduce: \(Self.chaosCommand)")
@@ -105,7 +105,7 @@ import Testing
     #expect(try play("shop", script, until: "5s").global("overcharges") == .int(refunds ? 0 : 1))
   }
 
-  @Test(.tooSlowForCI("simulates 11 seconds of load per case"), arguments: ["checkout", "worker"])
+  @Test(.long, arguments: ["checkout", "worker"])
   func `a slow provider takes product pages down only if checkout waits for it`(_ place: String) throws {
     let script = """
       nodes users web1 db1a relay queue worker1 payments

@@ -88,13 +88,13 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"), arguments: [2, 3, 5])
+  @Test(.long, arguments: [2, 3, 5])
   func `with sync, automatic failover loses nothing`(_ replicaCount: Int) throws {
     let found = try problems(mode: "sync", replicaCount: replicaCount)
     #expect(found == [])
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"))
+  @Test(.long)
   func `with async, it loses confirmed writes`() throws {
     let found = try problems(mode: "async", replicaCount: 2)
     #expect(found.contains { $0.hasSuffix("lost_writes") }, "\(found)")

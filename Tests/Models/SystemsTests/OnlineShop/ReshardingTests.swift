@@ -121,7 +121,7 @@ import Testing
     return try playUnderChaos(script, seed: seed)
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"), arguments: [UInt64](0..<4))
+  @Test(.long, arguments: [UInt64](0..<4))
   func `moves stay linearizable under random faults, and finish`(_ seed: UInt64) throws {
     let world = try chaos(seed: seed, "")
     #expect(isLinearizable(world))
@@ -131,7 +131,7 @@ import Testing
     #expect(world.field("web1", "map_epoch") == world.field("controller", "map_epoch"))
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"), arguments: [UInt64](0..<3))
+  @Test(.long, arguments: [UInt64](0..<3))
   func `moves between replicated shards keep every write across failovers`(_ seed: UInt64) throws {
     let world = try chaos(
       seed: seed, "set failover auto", databases: ["db1a", "db2a", "db3a", "db1b", "db3b"])
@@ -140,7 +140,7 @@ import Testing
     #expect(world.field("controller", "move_step") == .text("idle"))
   }
 
-  @Test(.tooSlowForCI("simulates many random faults"), arguments: ["catch_up", "routing_epoch"])
+  @Test(.long, arguments: ["catch_up", "routing_epoch"])
   func `random faults break linearizability without each safeguard`(_ safeguard: String) throws {
     let world = try chaos(seed: 0, "set \(safeguard) off")
     #expect(!isLinearizable(world))

@@ -7,7 +7,7 @@ import Testing
 @testable import NodeRunner
 @testable import NodeRunnerTests
 
-@Suite(.tooSlowForCI("starts real programs for each mistake"), .serialized)
+@Suite(.long, .serialized)
 struct NodeProblemTests {
   /// A program with one bug, and some text that its problem has to show.
   struct Mistake: CustomTestStringConvertible {

@@ -9,7 +9,7 @@ import Testing
 @testable import NodeRunnerTests
 
 /// Runs `netsplit grade` as a teacher would, with its worker processes and the students' programs.
-@Suite(.tooSlowForCI("grades whole classes in real processes"), .serialized)
+@Suite(.long, .serialized)
 struct GradeCommandTests {
   private let shell: LearnerShell
 

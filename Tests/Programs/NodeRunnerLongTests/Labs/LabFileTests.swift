@@ -68,9 +68,8 @@ import Testing
     #expect(try shell.require("ls -A") == "lab.md\n")
   }
 
-  @Test(.tooSlowForCI("waits for a program to time out"))
+  @Test
   func `grading waits only once for a program that hangs as it starts`() throws {
-    guard Sample.includes(.deep("hanging program")) else { return }
     let shell = try shell(with: Self.lab.replacing("0...1", with: "0"))
     let result = try shell.run(
       "netsplit lab lab.md --json -- sh -c 'echo >>$HOME/starts; while :; do :; done'")

@@ -73,7 +73,7 @@ extension Trait where Self == ConditionTrait {
     return Dictionary(uniqueKeysWithValues: rows.map { ($0.source.id, $0) })
   }
 
-  @Test(.tooSlowForCI("builds a program in every language"), .sandbox)
+  @Test(.sandbox)
   func `every language is built and graded in the sandbox`() throws {
     for language in Starter.Language.allCases {
       try handIn(language.rawValue, [Starter(for: lab, in: language).fileName: solution(in: language)])
@@ -82,7 +82,7 @@ extension Trait where Self == ConditionTrait {
     #expect(rows.values.map(\.score) == [30, 30, 30, 30], "\(rows)")
   }
 
-  @Test(.tooSlowForCI("grades real programs"), .sandbox)
+  @Test(.sandbox)
   func `a zero says which file ran, why it failed, and who may be to blame`() throws {
     let starter = Starter(for: lab, in: .python).text
     let script = try solution(in: .javascript)
@@ -168,7 +168,7 @@ extension Trait where Self == ConditionTrait {
     #expect(try shell.require("cat grades.csv class/amy/echo.py") == "mine\n" + honest)
   }
 
-  @Test(.tooSlowForCI("grades real programs"), .sandbox, .landlock)
+  @Test(.sandbox, .landlock)
   func `nodes are kept apart, or else the results say so`() throws {
     let program = try shell.require("cat '\(LearnerShell.nodes)/side_channels.py'")
     try handIn("eve", ["src/echo.py": program, "data/note": ""])
@@ -183,7 +183,7 @@ extension Trait where Self == ConditionTrait {
     #expect(exposed.values.allSatisfy { $0.tests[0].output.contains("not isolated") }, "\(exposed)")
   }
 
-  @Test(.tooSlowForCI("grades real programs"), .sandbox)
+  @Test(.sandbox)
   func `grading one student never runs a classmate's program`() throws {
     try handIn("bob", ["echo.py": solution()])
     try write("class/amy.submission", Submission(assignment: "week", student: "amy").text)
@@ -210,7 +210,7 @@ extension Trait where Self == ConditionTrait {
     try shell.require("test ! -e ran")
   }
 
-  @Test(.tooSlowForCI("runs a lab on real programs"))
+  @Test
   func `a lab shows a crash's error, and what the nodes log`() throws {
     let script = try solution(in: .javascript)
     try write("crash.js", #"require("readline").createInterface(process.stdin).on("line", () => null.x);"#)

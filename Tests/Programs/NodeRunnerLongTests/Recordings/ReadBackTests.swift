@@ -13,9 +13,9 @@ import Testing
 @testable import NodeRunnerTests
 
 /// Whatever netsplit writes about a session, it can read back as the same run.
-@Suite(.tooSlowForCI("records and replays sessions across the catalog"), .serialized)
+@Suite(.long, .serialized)
 struct ReadBackTests {
-  private static let seeds: [UInt64] = Array(1...Sample.depth(1, sweep: 20))
+  private static let seeds: [UInt64] = Array(1...Sample.count(1, full: 20))
   /// Calls three of the four services, logs awkward text, and answers whatever it's asked.
   private static let node = """
     def handle(m, body):
@@ -28,9 +28,8 @@ struct ReadBackTests {
     serve(handle)
     """
 
-  @Test(arguments: Catalog.netsplit.names, seeds)
+  @Test(arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems), seeds)
   func `a random session with a built-in system`(_ system: String, seed: UInt64) throws {
-    guard Sample.includes(.system(system)) else { return }
     var recorded = try RecordedApp()
     try recorded.app.open(system: system, seed: seed)
     let session = try Self.checkRandomSession(in: &recorded, Random(seed: seed, stream: system))

@@ -8,7 +8,7 @@ import Testing
 @testable import NodeRunnerTests
 
 /// Nodes can write more than a recording holds.
-@Suite(.tooSlowForCI("fills recordings to their limit"), .serialized)
+@Suite(.long, .serialized)
 struct TruncationTests {
   /// Sends a service 200 kB for every request.
   private static let node = """

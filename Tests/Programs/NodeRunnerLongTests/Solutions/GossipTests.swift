@@ -5,14 +5,17 @@ import Testing
 @testable import NodeRunnerTests
 
 /// Checks whole runs of broadcast nodes that weren't written with netsplit in mind.
-@Suite(.tooSlowForCI("runs clusters of real programs many times"), .serialized)
+@Suite(.long, .serialized)
 struct GossipTests {
-  @Test(.needsVirtualTime, arguments: ["with_threads.py", "with_asyncio.py", "gossip.js", "gossip.go"])
+  @Test(
+    .needsVirtualTime,
+    arguments: Sample.of(
+      ["with_threads.py", "with_asyncio.py", "gossip.js", "gossip.go"],
+      examples: ["with_threads.py", "gossip.go"]))
   func `real timers and randomness give the same trace in 10 of 10 runs`(file: String) throws {
-    guard Sample.includes(.example(file, of: ["with_threads.py", "gossip.go"])) else { return }
     var plan = TestPlan(cluster: ClusterOptions(workload: .broadcast, nodeCount: 3))
     plan.cluster.latency = .milliseconds(10)
-    plan.timeLimit = .seconds(Sample.depth(3, sweep: 30))
+    plan.timeLimit = .seconds(Sample.count(3, full: 30))
     plan.nemesisInterval = .seconds(1)
     // Only a failure keeps its recording, which has every output and the trace's digest. Budgets are checked
     // last, so failing on this one also shows that the broadcast was correct.
@@ -54,9 +57,8 @@ struct GossipTests {
   /// A coin flip decides whether a request is a broadcast or a read. Over 2,000 requests, that moves the
   /// result by 2.2% (one standard deviation), so about one seed in six is more than 3% off. The cost of each
   /// broadcast is exact for any seed.
-  @Test(.needsVirtualTime, arguments: floods)
+  @Test(.needsVirtualTime, arguments: Sample.of(floods, examples: ["tree4"]))
   func `flooding takes as many messages as it does in Maelstrom`(flood: Flood) throws {
-    guard Sample.includes(.example("\(flood.topology)", of: ["tree4"])) else { return }
     var plan = TestPlan(cluster: ClusterOptions(workload: .broadcast, nodeCount: 25))
     plan.cluster.topology = flood.topology
     plan.rate = 100

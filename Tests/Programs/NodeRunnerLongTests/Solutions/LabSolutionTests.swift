@@ -152,23 +152,21 @@ import Testing
       // The seeds take turns among a stage's schedules, so this tries each of them.
       let schedules = stage.options.drop { $0 != "--schedule" }.dropFirst().first ?? ""
       let lastSchedule = schedules.count { $0 == "," }
-      // The sweep has cases of its own for the Raft labs' other seeds.
-      let lastSeed = Self.raftLabs.contains(id) ? lastSchedule : Sample.depth(lastSchedule, sweep: 99)
+      // `Tests/Scripts/check raft` tries the Raft labs' other seeds.
+      let lastSeed = Self.raftLabs.contains(id) ? lastSchedule : Sample.depth(lastSchedule, full: 99)
       // The last --seeds wins.
       try shell.expectPass("\(options(of: stage, in: lab)) --seeds 0...\(lastSeed)", node: node)
     }
   }
 
-  @Test(.needsVirtualTime, arguments: Lab.all.map(\.id))
+  @Test(.needsVirtualTime, arguments: Sample.of(Lab.all.map(\.id)))
   func `the reference solution passes every stage`(id: String) throws {
-    guard Sample.includes(.each(id)) else { return }
     try expectPass(id, by: LearnerShell.python(id.replacing("-", with: "_") + ".py"), in: LearnerShell())
   }
 
   /// It has PreVote, ReadIndex, batching and its own messages.
-  @Test(.needsVirtualTime, .tooSlowForCI("runs the Raft labs again"), arguments: raftLabs)
+  @Test(.needsVirtualTime, arguments: Sample.of(raftLabs, examples: ["election"]))
   func `a very different Raft passes too`(id: String) throws {
-    guard Sample.includes(.deep(id)) else { return }
     let shell = try LearnerShell()
     try shell.require("go build -o raft '\(LearnerShell.nodes)/raft.go'")
     try expectPass(id, by: "./raft", in: shell)
@@ -179,9 +177,8 @@ import Testing
   }
 
   /// This uses the stage's own seeds, since those are the ones that a learner gets.
-  @Test(.needsVirtualTime, .tooSlowForCI("runs a lab for each mistake"), arguments: mistakes)
+  @Test(.needsVirtualTime, arguments: Sample.of(mistakes, examples: examples))
   func `a typical mistake is caught and explained`(mistake: Mistake) throws {
-    guard Sample.includes(.example(mistake.name, of: Self.examples)) else { return }
     let lab = try #require(Lab.named(mistake.lab))
     let stage = try #require(lab.stages.first { $0.id == mistake.stage })
     let shell = try LearnerShell()

@@ -5,17 +5,18 @@ import Testing
 @testable import NodeRunnerTests
 
 /// Builds and runs the starter files, using the commands that netsplit tells the learner to use.
-@Suite(.tooSlowForCI("runs the labs' starters in every language"), .serialized)
+@Suite(.long, .serialized)
 struct StarterRunTests {
   /// The starters of the last two Raft labs differ from the one before them only in their comments.
   private static let distinctLabs = Lab.all.map(\.id).filter { !["raft-persistence", "lin-kv"].contains($0) }
+  private static let starters = Starter.Language.allCases.flatMap { language in
+    let examples = language == .python ? distinctLabs : ["election"]
+    return Sample.of(Lab.all.map(\.id), examples: examples).map { ($0, language) }
+  }
 
   /// A starter that crashed, or didn't answer `init`, would fail with a different kind.
-  @Test(arguments: Lab.all.map(\.id), Starter.Language.allCases)
+  @Test(arguments: starters)
   func `a starter speaks the protocol but doesn't pass yet`(id: String, language: Starter.Language) throws {
-    guard Sample.includes(.example(id, of: language == .python ? Self.distinctLabs : ["election"])) else {
-      return
-    }
     let starter = Starter(for: try #require(Lab.named(id)), in: language)
     let shell = try LearnerShell()
     try shell.require("netsplit new node \(id) --language \(language)")

@@ -28,19 +28,19 @@ import Testing
       workload: .txnRWRegister, solution: "transactions.py", mistake: "CommitsBlindly", kind: "lost-update"),
   ]
 
-  private let seeds = Sample.depth("--seeds 0...1", sweep: "--seeds 0...99")
+  private let seeds = Sample.depth("--seeds 0...1", full: "--seeds 0...99")
 
   @Test func `every workload has a lab or an example`() {
     let covered = Lab.all.map(\.workload) + Self.examples.map(\.workload.rawValue)
     #expect(Set(covered) == Set(Workload.allCases.map(\.rawValue)))
   }
 
-  @Test(.tooSlowForCI("runs real programs for each example"), arguments: examples)
+  @Test(arguments: examples)
   func `a correct node passes`(example: Example) throws {
     try LearnerShell().expectPass("\(example.options) \(seeds)", node: LearnerShell.python(example.solution))
   }
 
-  @Test(.needsVirtualTime, .tooSlowForCI("runs real programs for each example"), arguments: examples)
+  @Test(.needsVirtualTime, arguments: examples)
   func `a broken node fails for the right reason`(example: Example) throws {
     try LearnerShell().expectFailure(
       example.kind, "\(example.options) --seeds 0...9 --no-shrink",
@@ -48,7 +48,7 @@ import Testing
   }
 
   /// The examples and the labs use the other three services.
-  @Test(.tooSlowForCI("runs real programs under partitions"))
+  @Test
   func `the timestamp oracle stays reachable during partitions`() throws {
     try LearnerShell().expectPass(
       "unique-ids \(Self.options) --availability total \(seeds)",

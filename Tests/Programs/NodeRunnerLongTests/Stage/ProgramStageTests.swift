@@ -12,7 +12,7 @@ import Testing
 @testable import NodeRunnerTests
 
 /// Plays real programs on the screen, the way `netsplit play WORKLOAD -- COMMAND` does.
-@Suite(.tooSlowForCI("draws clusters of up to 25 real programs"), .serialized)
+@Suite(.long, .serialized)
 struct ProgramStageTests {
   private static let sizes = [Size(80, 24), Size(120, 35), Size(200, 60)]
   private static let echo = "serve(lambda m, body: reply(m, echo=body['echo']))"

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 @testable import NodeRunnerTests
 
-@Suite(.tooSlowForCI("traces real programs through many runs"), .needsVirtualTime)
+@Suite(.long, .needsVirtualTime)
 struct VirtualTimeTests {
   /// Runs one of the programs that tick and echo for two seconds, and returns everything that it answered.
   private func transcript(of command: [String], seed: Int) throws -> SupervisorClient {

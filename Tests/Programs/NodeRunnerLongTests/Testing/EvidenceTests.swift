@@ -84,7 +84,7 @@ import Testing
   }
 
   @Test(
-    .needsVirtualTime, .long,
+    .needsVirtualTime,
     arguments: [
       (node(), partition, .lost), (node(sending: "if peer != 'n2': " + plain), nil, .notSent),
       (node(decoding: "[]"), nil, .arrived), (node(), .kill([NodeID(2)]), .crashedAfterArrival),
@@ -96,7 +96,7 @@ import Testing
     #expect(run.outcome == outcome && run.fields == ["m"] && !run.rows.isEmpty, "\(run.text)")
   }
 
-  @Test(.needsVirtualTime, .long) func `the report and the replay show a retry to the wrong peer`() throws {
+  @Test(.needsVirtualTime) func `the report and the replay show a retry to the wrong peer`() throws {
     let retry = "; peer == 'n2' and send('n1' if me == 'n0' else 'n0', type='gossip', m=v)"
     let run = try FailedRun(Self.node(sending: Self.plain + retry), Self.partition)
     let lossCount = run.rows.count { $0.contains("partition") }
@@ -111,8 +111,7 @@ import Testing
   }
 
   @Test(
-    .needsVirtualTime, .long,
-    arguments: ["msg_id=v", "in_reply_to=v", "seq=count", "size=len(seen)", "hops=1"])
+    .needsVirtualTime, arguments: ["msg_id=v", "in_reply_to=v", "seq=count", "size=len(seen)", "hops=1"])
   func `an opaque encoding is admitted, whatever numbers come with it`(decoy: String) throws {
     let script = Self.node(
       sending: "send(peer, type='gossip', m=hex(v), \(decoy))", decoding: "[int(body['m'], 16)]")
@@ -122,7 +121,7 @@ import Testing
   }
 
   @Test(
-    .needsVirtualTime, .long, arguments: ["msg_id=max(1, v - 5)", "round=sorted(seen)[-6:][0]", "seq=count"])
+    .needsVirtualTime, arguments: ["msg_id=max(1, v - 5)", "round=sorted(seen)[-6:][0]", "seq=count"])
   func `a number that only equals the value doesn't deliver it`(decoy: String) throws {
     let run = try FailedRun(
       Self.node(sending: Self.plain + "; send(peer, type='tick', \(decoy))"), Self.partition)
@@ -130,7 +129,7 @@ import Testing
   }
 
   @Test(
-    .needsVirtualTime, .long,
+    .needsVirtualTime,
     arguments: [
       ("[v]", "body['m']"), ("{v: True}", "map(int, body['m'])"), ("[[count, v]]", "body['m'][0][1:]"),
     ])
@@ -140,20 +139,20 @@ import Testing
     #expect(run.fields == ["m"] && run.outcome == .lost, "\(run.text)")
   }
 
-  @Test(.needsVirtualTime, .long) func `a field that may have had the value is mentioned`() throws {
+  @Test(.needsVirtualTime) func `a field that may have had the value is mentioned`() throws {
     let resend = "; send(peer, type='resend', all=sorted(seen))"
     let run = try FailedRun(Self.node(sending: Self.plain + resend), Self.partition)
     #expect(run.text.contains("resend"), "\(run.text)")
   }
 
-  @Test(.needsVirtualTime, .long) func `a shrunk run keeps its evidence`() throws {
+  @Test(.needsVirtualTime) func `a shrunk run keeps its evidence`() throws {
     let run = try FailedRun(Self.node(decoding: "[]"), nil)
     let shrunk = try #require(run.test.shrink(run.result)).result
     #expect(shrunk.trial.end < run.result.trial.end)
     #expect(shrunk.failure?.explanation.contains("gossip from") == true)
   }
 
-  @Test(.needsVirtualTime, .long) func `a log's missing message is followed, and its offset isn't`() throws {
+  @Test(.needsVirtualTime) func `a log's missing message is followed, and its offset isn't`() throws {
     let script = """
       logs = {}
       def handle(m, body):

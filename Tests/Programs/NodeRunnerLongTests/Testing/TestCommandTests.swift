@@ -54,7 +54,7 @@ import Testing
     try shell.expectFailedTest(from: "netsplit replay --headless a.netsplit")
   }
 
-  @Test(.tooSlowForCI("shrinks a real program's failure"), .needsVirtualTime)
+  @Test(.needsVirtualTime)
   func `a failure is shrunk and saved, and the printed commands reproduce it`() throws {
     let shell = try LearnerShell()
     let command = "netsplit test broadcast \(short) --jobs 2 -- \(LearnerShell.mistake("NeverRetries"))"
@@ -70,7 +70,7 @@ import Testing
     #expect(try shell.require("cat \(path)") == recording)
   }
 
-  @Test(.tooSlowForCI("tests a cluster of real programs"), .needsVirtualTime)
+  @Test(.needsVirtualTime)
   func `the report doesn't depend on the number of jobs`() throws {
     let options = "broadcast \(short) --seeds 0...2 --nemesis partition,pause,loss,duplicate --latency 20"
     let reports = try [1, 3].map { jobs in
@@ -81,7 +81,6 @@ import Testing
   }
 
   @Test(
-    .tooSlowForCI("tests a cluster of real programs"),
     arguments: [
       ("too-many-messages", "broadcast --max-messages-per-op 0.1", "broadcast.py"),
       ("slow-convergence", "broadcast --latency 500 --max-stable-latency 100", "broadcast.py"),
@@ -92,7 +91,7 @@ import Testing
       kind, "\(options) \(short) --seeds 0...4 --no-shrink", node: LearnerShell.python(node))
   }
 
-  @Test(.tooSlowForCI("tests a cluster of real programs"), .needsVirtualTime)
+  @Test(.needsVirtualTime)
   func `a program that depends on a changing file isn't called repeatable`() throws {
     // Each process reports how many have started so far.
     let script = """
@@ -106,7 +105,7 @@ import Testing
     #expect(try JSONDecoder().decode(LearnerShell.Report.self, from: Data(output.utf8)).repeatable == false)
   }
 
-  @Test(.tooSlowForCI("tests a cluster of real programs"), .enabled(if: isLinux))
+  @Test(.enabled(if: isLinux))
   func `an interrupt leaves nothing running`() throws {
     let shell = try LearnerShell()
     let marker = UUID().uuidString

@@ -8,6 +8,8 @@ import Testing
 
 /// A cluster that runs a few lines of Python, and a session to drive it.
 struct ScriptedCluster {
+  static let python = "/usr/bin/python3"
+
   /// Defines `send`, `reply` and `serve`, whose handler gets every message but `init` and `topology`.
   private static let prelude = """
     import json, os, sys, time
@@ -66,7 +68,7 @@ struct ScriptedCluster {
 
   static func program(_ script: String) -> NodeProgram {
     NodeProgram(
-      command: ["/usr/bin/python3", "-S", "-c", prelude + script], workingDirectory: "/",
+      command: [python, "-S", "-c", prelude + script], workingDirectory: "/",
       supervisorPath: BuiltProgram.path("netsplit"))
   }
 

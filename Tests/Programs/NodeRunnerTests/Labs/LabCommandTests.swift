@@ -42,7 +42,7 @@ import Testing
     #expect(try progress(in: "broadcast", on: bench).hintCount(in: stage) == 2)
   }
 
-  @Test(.tooSlowForCI("runs a lab's stages on real programs"))
+  @Test(.long)
   func `the stages stop at the first failure, and the recap follows the last one`() throws {
     let bench = try LearnerShell()
     let failure = try bench.run("netsplit lab unique-ids -- \(LearnerShell.mistake("CountsAlone"))")

@@ -10,7 +10,7 @@ import Testing
 @testable import Stage
 
 /// What the stage and the history panel make of a lin-kv node's reports and replies.
-@Suite(.serialized) struct ProgramStoreTests {
+@Suite(.serialized, .needsPython) struct ProgramStoreTests {
   /// Each node keeps a copy of its own.
   private static let store = """
     values = {}

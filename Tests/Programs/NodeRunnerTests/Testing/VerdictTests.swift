@@ -61,7 +61,8 @@ import Testing
     #expect(tooSlow.failure?.kind.isNodeProblem == true)
   }
 
-  @Test(.needsVirtualTime) func `a node that still reads, but no longer writes, fails`() throws {
+  @Test(.needsPython, .needsVirtualTime) func `a node that still reads, but no longer writes, fails`() throws
+  {
     let script = """
       seen = []
       def handle(m, body):
@@ -75,7 +76,7 @@ import Testing
     #expect(try judge(script, .gSet)?.kind.name == "stopped-answering")
   }
 
-  @Test(.needsVirtualTime) func `a wrong total is traced to a stale read`() throws {
+  @Test(.needsPython, .needsVirtualTime) func `a wrong total is traced to a stale read`() throws {
     // Each node writes its own sum to its own key, so nothing is ever lost.
     let script = """
       own, waiting = 0, []
@@ -104,7 +105,8 @@ import Testing
     #expect(failure.explanation.contains("seq-kv") && !failure.explanation.contains("merged"))
   }
 
-  @Test(.needsVirtualTime) func `the live check finds a write that a long outage lost`() throws {
+  @Test(.needsPython, .needsVirtualTime) func `the live check finds a write that a long outage lost`() throws
+  {
     let script = """
       data = {}
       def handle(m, body):
@@ -130,7 +132,7 @@ import Testing
     #expect(try liveCheck(of: cluster).notice?.isUrgent == true)
   }
 
-  @Test func `the live check says when it has stopped`() throws {
+  @Test(.needsPython) func `the live check says when it has stopped`() throws {
     var cluster = ScriptedCluster(ScriptedCluster.gossip, .broadcast)
     try cluster.run("op c1 broadcast 1")
     #expect(try liveCheck(of: cluster).notice == nil)

@@ -58,7 +58,7 @@ import Testing
   }
 
   @Test(
-    .tooSlowForCI("brute-forces six seeds per case"),
+    .long,
     arguments: [
       ("heartbeat-failover", "set rule alone", "set rule majority"),
       ("replicated-kv", "set ack majority", "set ack at_once"),

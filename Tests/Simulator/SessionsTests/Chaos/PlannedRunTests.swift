@@ -15,7 +15,7 @@ func chaos(_ system: String, _ settings: [Command] = [], kinds: [FaultKind]? = n
 let majorityRule = Command.set(parameter: "rule", to: .text("majority"))
 
 @Suite struct PlannedRunTests {
-  @Test(.tooSlowForCI("runs ten seeds twice"))
+  @Test(.long)
   func `the same seed produces the same plan and the same run`() throws {
     let chaos = try chaos("heartbeat-failover", [majorityRule])
     for seed in 0..<UInt64(10) {
@@ -28,7 +28,7 @@ let majorityRule = Command.set(parameter: "rule", to: .text("majority"))
     }
   }
 
-  @Test(.tooSlowForCI("plans faults for 100 seeds"))
+  @Test(.long)
   func `by default, a plan only includes faults that the system claims to survive`() throws {
     let chaos = try chaos("replicated-kv")
     for seed in 0..<UInt64(100) {
@@ -37,12 +37,12 @@ let majorityRule = Command.set(parameter: "rule", to: .text("majority"))
     }
   }
 
-  @Test(.tooSlowForCI("runs chaos across the catalog"), arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Catalog.netsplit.names)
   func `every fault has healed by the end of the fault phase`(_ system: String) throws {
     let chaos = try chaos(system, kinds: FaultKind.allCases)
     // Plans barely depend on the system, so use different seeds for each one to cover more ground.
     let firstSeed = UInt64(try #require(Catalog.netsplit.names.firstIndex(of: system))) * 8
-    for seed in firstSeed..<firstSeed + Sample.depth(2, sweep: 8) {
+    for seed in firstSeed..<firstSeed + Sample.count(2, full: 8) {
       let plan = try chaos.plan(seed)
       let run = chaos.play(plan, seed: seed)
       #expect(run.world.unhealedFaults == [], "seed \(seed)")
@@ -52,7 +52,7 @@ let majorityRule = Command.set(parameter: "rule", to: .text("majority"))
     }
   }
 
-  @Test(.tooSlowForCI("runs 20 seeds twice"))
+  @Test(.long)
   func `running the recorded commands as a script reproduces the run`() throws {
     let chaos = try chaos("heartbeat-failover", [majorityRule], kinds: FaultKind.allCases)
     for seed in 0..<UInt64(20) {

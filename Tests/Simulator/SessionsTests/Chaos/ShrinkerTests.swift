@@ -18,7 +18,7 @@ import Testing
     return RunVerdict(of: WorldDriver(playing: run).world, requiresProgress: shrinker.requiresProgress)
   }
 
-  @Test(.tooSlowForCI("finds and shrinks failures"))
+  @Test(.long)
   func `a shrunk script is minimal and violates the same guarantee`() throws {
     let chaos = try chaos("heartbeat-failover", [aloneRule])
     let failures = try failingSeeds(chaos, 0..<10)
@@ -44,7 +44,7 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("finds and shrinks failures"))
+  @Test(.long)
   func `shrinking rounds times and ends the run soon after the violation`() throws {
     let chaos = try chaos("heartbeat-failover", [aloneRule])
     var roundedCount = 0
@@ -61,7 +61,7 @@ import Testing
     #expect(roundedCount * 2 > totalCount, "\(roundedCount) of \(totalCount)")
   }
 
-  @Test(.tooSlowForCI("finds and shrinks failures"))
+  @Test(.long)
   func `shrinking a liveness violation keeps the commands that heal its faults`() throws {
     let slowFailover = Command.set(parameter: "promote_after", to: .time(.seconds(600)))
     let chaos = try chaos("heartbeat-failover", [majorityRule, slowFailover])

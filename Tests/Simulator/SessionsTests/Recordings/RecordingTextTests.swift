@@ -228,7 +228,7 @@ import Testing
     #expect(errorMessage(text) == message)
   }
 
-  @Test(.tooSlowForCI("parses recordings of up to 16 MB"))
+  @Test(.long)
   func `each size limit has its own message`() {
     let header = "netsplit recording 2\n"
     let runs = (1...1_001).map { "run r\($0)\nsystem heartbeat-failover\n" }.joined()
@@ -250,7 +250,7 @@ import Testing
       restartedRecording.runs.last?.scenario.seed == 1_001 && restartedRecording.run(named: "first") != nil)
   }
 
-  @Test(.tooSlowForCI("parses 1,000 corrupted recordings"))
+  @Test(.long)
   func `a corrupted recording never crashes the parser`() {
     var random = Random(seed: 4, stream: "recordings")
     let noise = Array("0s/|\"\n#x=f \u{1B}")

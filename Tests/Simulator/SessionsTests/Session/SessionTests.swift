@@ -24,7 +24,7 @@ import Testing
     #expect(WorldDriver(playing: reseededRun).world.digest != world.digest)
   }
 
-  @Test(.tooSlowForCI("compares 30 seeks with fresh runs"), arguments: [Scripts.heartbeat, Scripts.busy])
+  @Test(.long, arguments: [Scripts.heartbeat, Scripts.busy])
   func `seeking from any point gives the same state as a fresh run`(_ text: String) throws {
     var session = try session(text)
     session.advance(by: .seconds(3))
@@ -40,7 +40,7 @@ import Testing
     #expect(session.now == Instant.zero + .seconds(3), "seeking stops at the latest moment")
   }
 
-  @Test(.tooSlowForCI("steps back through whole runs"), arguments: [Scripts.heartbeat, Scripts.busy])
+  @Test(.long, arguments: [Scripts.heartbeat, Scripts.busy])
   func `stepping back reverses a step at every position`(_ text: String) throws {
     var session = try session(text)
     var states = [stateDump(session.world)]

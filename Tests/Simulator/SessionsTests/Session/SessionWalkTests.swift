@@ -20,17 +20,17 @@ import Testing
     }
   }
 
-  @Test(.tooSlowForCI("compares each state with a fresh run"), arguments: 0..<24)
+  @Test(.long, arguments: 0..<24)
   func `every state in a random walk matches a fresh run`(seed: Int) throws {
     try walk(Scripts.scenario(Scripts.heartbeat), seed: UInt64(seed), actions: 50)
   }
 
-  @Test(.tooSlowForCI("compares each state with a fresh run"), arguments: 0..<6)
+  @Test(.long, arguments: 0..<6)
   func `a random walk across many snapshots matches a fresh run`(seed: Int) throws {
     try walk(Scripts.scenario(Scripts.busy), seed: UInt64(seed), actions: 50)
   }
 
-  @Test(.tooSlowForCI("resumes every prefix of a recording"), arguments: 0..<6)
+  @Test(.long, arguments: 0..<6)
   func `every prefix of a recording resumes where the session was`(seed: Int) throws {
     var walk = try RandomWalk(Scripts.scenario(Scripts.heartbeat), seed: UInt64(seed))
     var lines = [RecordingText.header]

@@ -54,7 +54,7 @@ import Testing
     #expect(session.world.digest == original.world.digest && session.markers.all == original.markers.all)
   }
 
-  @Test(.tooSlowForCI("takes about 1,000 snapshots"))
+  @Test(.long)
   func `a stretch that was thinned out gets its snapshots back`() throws {
     var session = try play(seconds: 1)
     // This takes far more snapshots than the budget has room for.

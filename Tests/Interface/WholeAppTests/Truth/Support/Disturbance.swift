@@ -64,8 +64,8 @@ extension Disturbance {
     scripts += links(of: opening).map { disturbance(["cut \($0)"], repair: ["heal"]) }
     scripts += opening.world.playground.experiments.indices.map { disturbance(["experiment \($0 + 1)"]) }
     let extremes = extremeSettings(of: opening.world)
-    // The shop has well over a hundred, which take minutes. Tests/Scripts/sweep tries them all.
-    let step = extremes.count <= 60 ? 1 : Sample.depth(6, sweep: 1)
+    // The shop has well over a hundred, which take minutes. A full run tries them all.
+    let step = extremes.count <= 60 ? 1 : Sample.depth(6, full: 1)
     return scripts + stride(from: 0, to: extremes.count, by: step).map { disturbance([extremes[$0]]) }
   }
 

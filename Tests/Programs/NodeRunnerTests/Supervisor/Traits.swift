@@ -1,3 +1,4 @@
+import Foundation
 import TestSupport
 import Testing
 
@@ -6,5 +7,11 @@ extension Trait where Self == ConditionTrait {
   /// the exact list of problems, or simulates more time than we can wait for.
   static var needsVirtualTime: Self {
     .enabled(if: hasVirtualTime, "needs virtual time, which only x86-64 Linux has")
+  }
+
+  /// Marks a quick test that runs a `ScriptedCluster`. `Tests/run` installs Python for the long ones.
+  static var needsPython: Self {
+    let path = ScriptedCluster.python
+    return .enabled(if: FileManager.default.isExecutableFile(atPath: path), "needs \(path)")
   }
 }
