@@ -81,6 +81,27 @@ import Testing
     #expect(findings.map(\.rule) == [.reassurance, .reassurance])
   }
 
+  @Test func `no lost updates is true until the update that will be lost is acknowledged`() throws {
+    let race = """
+      0s set fencing writes
+      0s set save 500ms
+      0s crash storage
+      1500ms op worker1 add a
+      3s op worker2 add b
+      3543ms restart storage
+      """
+    let whole = try Session("lease-lock", playing: race + "\nuntil 8s")
+    let lost = try #require(whole.world.lostWrites.first)
+    let acknowledged = try #require(lost.returned)
+    func rules(at time: Instant) throws -> Set<ClaimAudit.Rule> {
+      let session = try Session("lease-lock", playing: race + "\nuntil \(Position(time).text)")
+      try #require(session.world.lostWrites.isEmpty)
+      return self.rules(brokenBy: ToldRun(unexplained: session.run))
+    }
+    #expect(try rules(at: .zero + .seconds(4)) == [])
+    #expect(try rules(at: acknowledged + .milliseconds(1)) == [.reassurance])
+  }
+
   @Test func `a defense only gets credit if it was on`() throws {
     let outage = "at 500ms cut n1>n2; at 1s heal"
     let honest = ToldRun(try run(outage))

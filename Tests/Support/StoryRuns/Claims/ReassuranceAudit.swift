@@ -87,10 +87,9 @@ private struct Moment {
 
   private mutating func loss(countedBy headline: Headline) -> String? {
     if world.schema.description.name == "kafka" { return lostWrite() ?? unpostedPayment() }
-    if says(["acknowledged"], headline.label), world.schema.guarantees.historyGuarantees.contains(.lostAcked)
-    {
-      return lostWrite()
-    }
+    // A count of acknowledged writes promises nothing about one that's still to be made.
+    let countsWrites = says(["acknowledged", "update|updates"], headline.label)
+    if countsWrites, world.schema.guarantees.historyGuarantees.contains(.lostAcked) { return lostWrite() }
     guard let later = settledVersion(of: headline), later.number ?? 0 > headline.number ?? 0 else {
       return nil
     }
