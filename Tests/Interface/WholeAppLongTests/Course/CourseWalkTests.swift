@@ -19,7 +19,7 @@ import Testing
   func `every page of the introduction passes inspection in a small window`(_ id: String) throws {
     let walk = try inspect(Self.library.lesson(id), isDiligent: true, sizes: [Size(80, 24)])
     let stillness = StillnessInspection(lessonID: id, walk: walk)
-    for size in [Size(80, 24), Size(120, 35)] { stillness.expectStillBoxes(on: size) }
+    stillness.expectStillBoxes(on: [Size(80, 24), Size(120, 35)])
   }
 
   @Test(

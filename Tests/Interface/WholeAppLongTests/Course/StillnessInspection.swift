@@ -54,55 +54,48 @@ struct StillnessInspection {
     }
   }
 
-  /// The lessons whose figures need the rows that a small window frees as a puzzle or a run starts, and why.
-  private static let usesForRows = [
-    "unreliable-networks": longerHistory, "timeouts": longerHistory, "idempotency": longerHistory,
-    "race-conditions": longerHistory, "lamport-clocks": longerHistory, "clock-skew": longerHistory,
-    "chaos-engineering": "The last tier gets cards instead of rows.",
-    "tail-latency": "The first tiers get cards instead of names.",
-    "eleven-nines": "Every disk gets a mark of its own.",
-  ]
-  private static let longerHistory = "The history shows more events."
+  /// What has to change for an exemption to apply.
+  private enum Cause {
+    /// A small window frees rows as a puzzle or a run starts, and takes them back as it ends.
+    case rows
+    case settings
+    /// Servers join or leave a ring.
+    case members
+  }
 
-  /// The lessons in which other settings make for another picture, and why.
-  private static let effectsOfSettings = [
-    "idempotency": "With keys, the server's card has another line.",
-    "race-conditions": "The servers get other roles, whose names set the cards' widths.",
-    "secure-channels": "Encryption adds a row to the packet, and tokens add lines to the cards.",
-    "hash-ring": "The settings decide where the servers are on the ring.",
-    "chaos-engineering": "The fallback's link takes two rows, and only some settings have it.",
-  ]
-
-  /// The other steps at which something moves, and why.
-  private static let exceptions = [
-    "hash-ring grow": otherMembers, "hash-ring leave": otherMembers,
-  ]
-  private static let otherMembers = "Servers join or leave the ring."
+  /// The steps in which a lesson's boxes may move. Each one fails the test once nothing moves there.
+  private static let exemptions: [String: [Cause: Set<String>]] = [:]
 
   let lessonID: String
   let walk: LessonWalk
 
-  func expectStillBoxes(on size: Size) {
-    let shots = walk.stops.compactMap { Shot($0, on: size) }
-    for (before, after) in zip(shots, shots.dropFirst()) where before.subject == after.subject {
-      let moved = before.boxes.filter { after.boxes[$0] != $1 }.keys.sorted().map(after.play.roster.name)
-      guard !moved.isEmpty, reasonToMove(from: before, to: after) == nil else { continue }
-      let screens = [before, after].map { $0.play.report($0.reproduction).rawValue }
-      Issue.record("\(moved) moved between these screens:\n\(screens.joined(separator: "\n"))")
+  func expectStillBoxes(on sizes: [Size]) {
+    let exemptions = Self.exemptions[lessonID] ?? [:]
+    var used: [Cause: Set<String>] = [:]
+    for size in sizes {
+      let shots = walk.stops.compactMap { Shot($0, on: size) }
+      for (before, after) in zip(shots, shots.dropFirst()) where before.subject == after.subject {
+        let moved = before.boxes.filter { after.boxes[$0] != $1 }.keys.sorted().map(after.play.roster.name)
+        guard !moved.isEmpty, let step = after.play.lesson?.step.id else { continue }
+        let causes = possibleCauses(from: before, to: after)
+        if let cause = causes.first(where: { exemptions[$0]?.contains(step) == true }) {
+          used[cause, default: []].insert(step)
+          continue
+        }
+        let screens = [before, after].map { $0.play.report($0.reproduction).rawValue }
+        Issue.record("\(moved) moved in \(step), perhaps for \(causes):\n\(screens.joined(separator: "\n"))")
+      }
     }
+    #expect(used == exemptions, "Remove the exemptions that \(lessonID) no longer needs.")
   }
 
-  private func reasonToMove(from before: Shot, to after: Shot) -> String? {
+  private func possibleCauses(from before: Shot, to after: Shot) -> [Cause] {
     let (old, new) = (before.play, after.play)
     let startsOrEnds = old.takesMoves != new.takesMoves || old.workspace.isReading != new.workspace.isReading
-    let step = "\(lessonID) \(new.lesson?.step.id ?? "")"
-    let use = ScreenLayout.isCompact(new.size) ? Self.usesForRows[lessonID] : nil
-    if startsOrEnds, before.stage != after.stage, let use { return use }
-    if old.world.parameters.map(\.value) != new.world.parameters.map(\.value),
-      let reason = Self.effectsOfSettings[lessonID]
-    {
-      return reason
-    }
-    return Self.exceptions[step]
+    var causes: [Cause] = []
+    if startsOrEnds, before.stage != after.stage, ScreenLayout.isCompact(new.size) { causes.append(.rows) }
+    if old.world.parameters.map(\.value) != new.world.parameters.map(\.value) { causes.append(.settings) }
+    if after.subject.system == "consistent-hashing" { causes.append(.members) }
+    return causes
   }
 }

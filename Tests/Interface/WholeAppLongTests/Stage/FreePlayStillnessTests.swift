@@ -19,6 +19,7 @@ import Testing
   func `no box moves through a crash and a restart`(_ name: String) throws {
     let moments = try Self.moments(of: name)
     let excused = Self.exceptions[name]?.nodes ?? []
+    var hasMoved = false
     for size in [Size(80, 24), Size(120, 35)] {
       var previous: NodePlaces?
       for (steps, var play) in moments {
@@ -29,9 +30,11 @@ import Testing
         let places = NodePlaces(try #require(cache.stage))
         let restless = places.restlessNodes(since: previous ?? places, except: excused)
         #expect(restless == [], "\(steps), at \(size.width)x\(size.height)")
+        if !places.restlessNodes(since: previous ?? places).isEmpty { hasMoved = true }
         previous = places
       }
     }
+    #expect(hasMoved || excused.isEmpty, "\(name) no longer needs its exception.")
   }
 
   /// Returns moments before, during and after the first node's outage, each with the steps that lead to it.
