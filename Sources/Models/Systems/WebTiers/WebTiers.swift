@@ -47,7 +47,7 @@ struct WebTiers: System {
   init() {}
 
   static let description = SystemDescription(
-    name: "web-tiers", version: 5, title: "Scaling a web application",
+    name: "web-tiers", version: 6, title: "Scaling a web application",
     summary: "Users request pages from web servers, which query a database. Every server has a queue.",
     sources: [
       "Kleinrock, Queueing Systems, volume 1, 1975, chapter 3",

@@ -111,6 +111,7 @@ extension WebTiers {
     /// Replaces the set of servers. New servers are assumed to be healthy.
     mutating func setServers(_ servers: [NodeID]) {
       healthyServers = servers.filter { healthyServers.contains($0) || !self.servers.contains($0) }
+      for server in servers where !self.servers.contains(server) { hasResponded[server.index] = true }
       self.servers = servers
     }
 
