@@ -34,6 +34,16 @@ import Testing
     #expect(Set(ciphertexts).count == 256)
   }
 
+  @Test func `the customer encrypts the same amount differently from order to order`() throws {
+    let payments = (1...4).map { "\($0)s op ana pay 100" }.joined(separator: "\n")
+    let ciphertexts = try (1...4).map { second in
+      let world = try play("secure-channel", payments, until: "\(second * 1_000 + 1)ms")
+      let parts = world.inFlightMessages.flatMap(\.payload.parts)
+      return try #require(parts.first { $0.label == "bits" }).value.description
+    }
+    #expect(Set(ciphertexts).count > 1)
+  }
+
   @Test func `the guarantees hold under every fault the system claims to survive`() throws {
     #expect(try guaranteesViolatedUnderChaos(in: "secure-channel") == [])
   }
