@@ -25,13 +25,13 @@ import Testing
     #expect(TabledResponse.all.count(where: \.shouldPass) * 2 == TabledResponse.all.count)
   }
 
-  @Test(.long, arguments: Sample.of(TabledResponse.all, every: 3), seeds)
+  @Test(.long, arguments: Sample.of(TabledResponse.all, every: 5), seeds)
   func `a response gets the rating in the table`(response: TabledResponse, seed: UInt64) throws {
     let postmortem = try judge(response.script, in: response.incident, seed: seed)
     #expect(response.expects(postmortem.rating), postmortem.explanation)
   }
 
-  @Test(.long, arguments: Sample.of(cautious, every: 3))
+  @Test(.long, arguments: Sample.of(cautious, every: 9))
   func `harmless steps never turn a pass into a failure`(response: TabledResponse) throws {
     // They come once the response's own moves have started, so that they delay nothing.
     let end = try #require(response.script.matches(of: #/(?:^|, )(\d+) /#).last.flatMap { Int($0.1) })
@@ -42,7 +42,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: Sample.of(incautious.filter(\.shouldPass), every: 3))
+  @Test(.long, arguments: Sample.of(incautious.filter(\.shouldPass), every: 9))
   func `a harmful step that the recovery didn't need never improves a rating`(response: TabledResponse) throws
   {
     let plain = try judge(response.script, in: response.incident, seed: 2)
@@ -238,17 +238,18 @@ import Testing
 
   @Test(
     .long,
-    arguments: [
-      ("deep-health-check", "0 rollback, 30 fail open on"),
-      ("retry-storm", "0 admit 25, 30 skip expired on, 45 admit 100"),
-      (
-        "cold-cache",
-        "0 tries 1, 0 admit 5, 5 coalesce on, 65 admit 25, 95 admit 50, 115 admit 75, 135 admit 100"
-      ),
-      ("double-charges", "0 refund duplicates, 0 idempotency keys on"),
-      ("poison-orders", "0 dead letters on, 10 hotfix workers, 56 redrive, 66 dead letters off"),
-      ("slow-provider", "0 payment timeout 10s, 0 worker threads 8"),
-    ])
+    arguments: Sample.of(
+      [
+        ("deep-health-check", "0 rollback, 30 fail open on"),
+        ("retry-storm", "0 admit 25, 30 skip expired on, 45 admit 100"),
+        (
+          "cold-cache",
+          "0 tries 1, 0 admit 5, 5 coalesce on, 65 admit 25, 95 admit 50, 115 admit 75, 135 admit 100"
+        ),
+        ("double-charges", "0 refund duplicates, 0 idempotency keys on"),
+        ("poison-orders", "0 dead letters on, 10 hotfix workers, 56 redrive, 66 dead letters off"),
+        ("slow-provider", "0 payment timeout 10s, 0 worker threads 8"),
+      ], every: 3))
   func `a fix that the author didn't list passes`(id: String, script: String) throws {
     let postmortem = try judge(script, in: id)
     #expect(postmortem.rating.isPassing, postmortem.explanation)

@@ -21,7 +21,7 @@ import Testing
     systems: .netsplit, panels: PanelInfo.lessonNames)
   private static let catalog = DrillCatalog([InterviewSeries(library: DrillHome().library())])
   private static let seeds = Sample.of(
-    Array(0..<UInt64(Damage.Kind.allCases.count * Sample.count(2, full: 100))))
+    Array(0..<UInt64(Damage.Kind.allCases.count * Sample.count(1, full: 100))))
 
   private let home = DrillHome()
   private var files: UserFiles { home.files }

@@ -46,7 +46,7 @@ struct CourseSiteTests {
     #expect(test.challenges.allSatisfy { page.contains("challenges/\($0.content.id).html") })
   }
 
-  @Test(arguments: Sample.of(ids, every: 15))
+  @Test(arguments: Sample.of(ids, every: 30))
   func `every lesson exports with all its scenes, runs, solutions, values and links`(_ id: String) throws {
     let lesson = try Studio.library.lesson(id)
     let pages = lesson.steps.flatMap(Page.pages)

@@ -47,7 +47,8 @@ import Testing
 
   @Test(
     .long,
-    arguments: [["prevote"], ["check_quorum"], ["prevote", "check_quorum"]], UInt64(0)..<3)
+    arguments: [["prevote"], ["check_quorum"], ["prevote", "check_quorum"]],
+    UInt64(0)..<Sample.count(1, full: 3))
   func `random faults violate no guarantee`(_ settings: [String], _ seed: UInt64) throws {
     let chaos = Chaos(
       try Catalog.netsplit.entry(named: "raft"), until: Instant.zero + .seconds(60),

@@ -210,10 +210,13 @@ struct WebTiersTheoryTests {
 
   /// With one worker, W = 1 / (mu - lambda). With more, the waiting time follows from the Erlang C formula.
   @Test(
-    arguments: [
-      (workers: 1, rate: 25, expected: 2.0), (2, 50, 1.3333), (2, 80, 2.7778), (3, 120, 2.0787),
-      (5, 200, 1.5541),
-    ]) func `a server behaves like an M/M/c queue`(_ workers: Int, _ rate: Int, _ expected: Double) throws
+    arguments: Sample.of(
+      [
+        (workers: 1, rate: 25, expected: 2.0), (2, 50, 1.3333), (2, 80, 2.7778), (3, 120, 2.0787),
+        (5, 200, 1.5541),
+      ], every: 2)) func `a server behaves like an M/M/c queue`(
+      _ workers: Int, _ rate: Int, _ expected: Double
+    ) throws
   {
     let runs = try (UInt64(1)...3).map { seed in
       try meanSojournTime("set workers \(workers)", rate: rate, seconds: 24_000 / rate, seed: seed)

@@ -87,7 +87,7 @@ import Testing
     try run("netsplit challenges --lessons course && netsplit progress export | grep pair")
   }
 
-  @Test(arguments: [SIGHUP, SIGKILL])
+  @Test(arguments: Sample.of([SIGKILL, SIGHUP], every: 2))
   func `a finished incident is handed in even if netsplit is killed`(_ signal: Int32) throws {
     _ = try home.write("pager.txt", "netsplit assignment 1\nname week\non-call timeouts\n")
     let assignment = "pager.txt --lessons '\(Program.lessonsFolder)'"

@@ -11,14 +11,14 @@ import Testing
     let program = try Program()
     let systems = try program.run("systems").outputLines.map { String($0.prefix { $0 != " " }) }
     #expect(systems.count >= 3)
-    for system in systems {
+    for system in Sample.of(systems, examples: Sample.systems) {
       let creation = try program.run(
         "new", "lesson", "about-\(system)", "--system", system, "--in", program.folder)
       let path = "\(program.folder)/about-\(system).lesson.md"
       #expect(creation.exitCode == 0 && creation.output == "\(path)\n", "\(creation.errors)")
       let checkResult = try program.run("check", path)
       #expect(checkResult.exitCode == 0, "netsplit new lesson x --system \(system): \(checkResult.errors)")
-      let proveResult = try program.run("prove", path, "--seeds", "0...4")
+      let proveResult = try program.run("prove", path, "--seeds", Sample.depth("0", full: "0...4"))
       #expect(proveResult.exitCode == 0, "netsplit new lesson x --system \(system): \(proveResult.errors)")
       #expect(proveResult.output.contains(" down\": reached at"))
     }

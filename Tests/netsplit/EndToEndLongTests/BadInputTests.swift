@@ -182,7 +182,7 @@ struct BadInputTests {
     }
   }
 
-  @Test(arguments: Kind.allCases)
+  @Test(arguments: Sample.depth([Kind.recording], full: Kind.allCases))
   func `empty, binary and oversized files are rejected`(_ kind: Kind) throws {
     let program = try Program()
     let validBytes = Data(try kind.validText().utf8)

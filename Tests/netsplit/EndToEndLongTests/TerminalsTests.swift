@@ -74,7 +74,7 @@ import Testing
     var testDescription: String { "\(self)" }
   }
 
-  @Test(arguments: kinds, ExitMethod.allCases)
+  @Test(arguments: Sample.of(kinds, every: 3), ExitMethod.allCases)
   func `every way of exiting restores the terminal`(_ kind: Kind, _ method: ExitMethod) throws {
     let (shell, modes) = try kind.makeHome().launchFromShell(
       "play udp-and-tcp --idle", then: method == .suspend ? "; echo stopped; read go; fg" : "",

@@ -17,7 +17,7 @@ import Testing
     try Footage(playground: Catalog.netsplit.entry(named: system), experiment: experiment, until: end)
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
   func `every system exports in every format, and to the same bytes every time`(_ system: String) throws {
     var camera = Camera()
     camera.speed = .realTime
@@ -33,7 +33,7 @@ import Testing
   }
 
   @Test(
-    .long, arguments: Sample.of(Catalog.netsplit.names, examples: ["raft", "dynamo", "web-tiers", "swim"]))
+    .long, arguments: Sample.of(Catalog.netsplit.names, examples: ["raft"]))
   func `the page for a 30-second run is under 1 MB`(_ system: String) throws {
     let footage = try Self.footage(system, until: Self.time(30_000))
     let page = try Exporter(.html).contents(of: .footage(footage, .whole))

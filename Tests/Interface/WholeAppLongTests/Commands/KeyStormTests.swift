@@ -43,7 +43,7 @@ struct KeyStormTests {
   ]
   private static let sizes = [Size(80, 24), Size(80, 24), Size(40, 12), Size(160, 45)]
 
-  @Test(arguments: cases)
+  @Test(arguments: Sample.of(cases, every: 2))
   func `no key crashes the app in an edge-case state`(_ system: String, _ state: State) throws {
     let initialPlay = try Self.play(system, in: state)
     let seed = try #require(Self.systems.firstIndex(of: system))

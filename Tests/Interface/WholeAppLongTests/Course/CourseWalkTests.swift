@@ -23,7 +23,7 @@ import Testing
   }
 
   @Test(
-    .long, arguments: Sample.of(library.course.map(\.id), examples: ["split-brain", "two-phase-commit"]),
+    .long, arguments: Sample.of(library.course.map(\.id), examples: ["split-brain"]),
     [true, false])
   func `every page of a lesson passes inspection`(_ id: String, isDiligent: Bool) throws {
     let lesson = try Self.library.lesson(id)

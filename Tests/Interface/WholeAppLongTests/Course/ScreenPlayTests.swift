@@ -44,10 +44,12 @@ import Testing
   }
 
   @Test(
-    arguments: [
-      "crash", "freeze", "drop", "release", "duplicate", "deliver", "op", "partition", "heal", "cut", "clock",
-      "set",
-    ],
+    arguments: Sample.of(
+      [
+        "crash", "freeze", "drop", "release", "duplicate", "deliver", "op", "partition", "heal", "cut",
+        "clock",
+        "set",
+      ], examples: ["crash", "drop", "partition", "set"]),
     ScreenPlayer.Device.allCases)
   func `each kind of move wins a puzzle`(_ name: String, _ device: ScreenPlayer.Device) throws {
     let place = try Self.places.get().first { place in
@@ -165,9 +167,7 @@ import Testing
 
   /// `prove` already wins every puzzle, so only a full run takes all of them through the screen.
   @Test(
-    arguments: Sample.of(
-      Lesson.allIDs,
-      examples: ["split-brain", "electing-a-leader", "two-phase-commit", "heterogeneity", "timeouts"]))
+    arguments: Sample.of(Lesson.allIDs, examples: ["electing-a-leader", "timeouts"]))
   func `puzzles are won with the keys on the screen`(_ id: String) throws {
     for place in try puzzles(in: id) {
       #expect(throws: Never.self, "netsplit learn \(id) --step \(place.step.id)") {

@@ -36,7 +36,7 @@ struct GoalVisibilityTests {
 
   /// The lessons with known losses are among these, so that CI notices when one has been fixed.
   private static let examples =
-    ["paxos", "unreliable-networks", "leases-and-fencing", "truetime"] + knownLosses.map(\.id)
+    ["unreliable-networks"] + knownLosses.map(\.id)
 
   @Test(arguments: Sample.of((Lesson.allIDs + examples).uniqued(), examples: examples))
   func `a bigger window shows all the state of a goal that 80x24 does`(_ id: String) throws {

@@ -10,7 +10,7 @@ import Testing
 
 /// Piles random faults on every system, and compares the picture with what really happened.
 @Suite(.long) struct RandomFaultTests {
-  @Test(arguments: Sample.of(Catalog.netsplit.names))
+  @Test(arguments: Sample.of(Catalog.netsplit.names, every: 3))
   func `the picture shows the faults, and a node's view hides them`(_ name: String) throws {
     let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
     var findings = Findings()

@@ -14,7 +14,9 @@ import Testing
 /// Breaks every system in every simple way, and checks what its diagram says against what really happened.
 @Suite(.long)
 struct StatementTests {
-  @Test(arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
+  @Test(
+    arguments: Sample.of(
+      Catalog.netsplit.names, examples: ["heartbeat-failover", "two-phase-commit", "lease-lock"]))
   func `headlines and captions are true under every disturbance`(_ name: String) throws {
     let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
     let system = try #require(

@@ -10,7 +10,7 @@ import Testing
 /// Breaks every system in every simple way, and checks the stage's wires against the real network.
 @Suite(.long)
 struct WireTests {
-  @Test(arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
+  @Test(arguments: Sample.of(Catalog.netsplit.names, examples: ["heartbeat-failover", "kafka"]))
   func `wires, cuts and sides match the network`(_ name: String) throws {
     let opening = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
     var findings = Findings()

@@ -9,7 +9,7 @@ import Testing
 @Suite(.long) struct WanderingTests {
   @Test func `a hosted student loses nothing, and is given nothing away`() throws { try wander(.hosted) }
 
-  @Test(arguments: [WanderingTerminal.Setting.alone, .assigned])
+  @Test(arguments: [WanderingTerminal.Setting.alone] + Sample.depth([], full: [.assigned]))
   func `the same holds on the learner's own machine`(_ setting: WanderingTerminal.Setting) throws {
     try wander(setting)
   }

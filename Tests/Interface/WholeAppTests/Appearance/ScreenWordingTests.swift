@@ -39,7 +39,7 @@ import Testing
     return play
   }
 
-  @Test(.long, arguments: systems)
+  @Test(.long, arguments: Sample.of(systems, every: 3))
   func `the inspector never shows Swift's debug descriptions`(_ system: String) throws {
     let play = try play(system)
     for id in play.roster.ids {
@@ -53,7 +53,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: systems)
+  @Test(.long, arguments: Sample.of(systems, examples: Sample.systems))
   func `no panel shows a duration in command syntax`(_ system: String) throws {
     var play = try play(system)
     // A regex literal inside the loop would be recompiled for each row.

@@ -61,7 +61,9 @@ struct ViewSweepTests {
     }
   }
 
-  @Test(arguments: ViewExamples.names) func `no view crashes or draws out of bounds`(_ name: String)
+  @Test(arguments: Sample.of(ViewExamples.names, every: 6)) func `no view crashes or draws out of bounds`(
+    _ name: String
+  )
     throws
   {
     let content = try ViewExamples.content(name, Size(100, 30))
@@ -81,7 +83,7 @@ struct ViewSweepTests {
     }
   }
 
-  @Test(arguments: ViewExamples.names)
+  @Test(arguments: Sample.of(ViewExamples.names, every: 6))
   func `every view draws a usable screen at every size`(_ name: String) throws {
     for size in Self.tinySizes + Self.boundarySizes {
       let content = try Self.cache.value(name)

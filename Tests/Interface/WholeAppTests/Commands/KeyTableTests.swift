@@ -200,11 +200,12 @@ struct KeysOnPagesTests {
     return pages
   }
 
-  @Test(arguments: SampleLesson.allCases)
+  @Test(arguments: Sample.of(SampleLesson.allCases, every: 3))
   func `every key has an effect or explains why not, and none crashes`(_ sample: SampleLesson) throws {
     let pages = try Self.pages(sample)
     #expect(pages.count >= 7)
-    for page in pages {
+    for index in stride(from: 0, to: pages.count, by: Sample.depth(3, full: 1)) {
+      let page = pages[index]
       let originalScreen = Self.screenWithoutStatus(page)
       for key in Self.keys {
         var play = page

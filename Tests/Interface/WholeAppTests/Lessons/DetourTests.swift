@@ -50,7 +50,7 @@ import Testing
     try checkDetour(in: "cap-theorem")
   }
 
-  @Test(.long, arguments: Sample.of(library.course.map(\.id)))
+  @Test(.long, arguments: Sample.of(library.course.map(\.id), every: 6))
   func `every lesson can be broken`(_ id: String) throws {
     try checkDetour(in: id)
   }

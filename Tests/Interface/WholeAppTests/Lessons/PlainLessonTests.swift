@@ -46,7 +46,7 @@ import Testing
   @Test func `the course has lessons`() { #expect(Self.lessonIDs.count >= 3) }
 
   /// Every lesson runs at the narrowest width, where lines are most likely to overflow.
-  @Test(.long, arguments: Sample.of(lessonIDs, every: 6), [20, 40, 72])
+  @Test(.long, arguments: Sample.of(lessonIDs, every: 30), [20, 40, 72])
   func `a lesson can be finished, and prints only plain ASCII lines that fit the width`(
     _ id: String, _ width: Int
   ) throws {
@@ -349,7 +349,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: 1...3)
+  @Test(.long, arguments: 1...Sample.count(1, full: 3))
   func `hundreds of random lines never crash or overflow the width`(_ seed: UInt64) throws {
     var random = Splitmix(seed)
     let ids = Self.lessonIDs

@@ -11,7 +11,7 @@ import Testing
 /// A learner who skips an exercise is never shown its outcome.
 @Suite struct SkippingTests {
   /// The screen and `--plain` both show what the `LessonRun` gives them, so this covers both.
-  @Test(.long, arguments: try TextScenes.lessonPaths)
+  @Test(.long, arguments: try Sample.of(TextScenes.lessonPaths, every: 6))
   func `skipping through a lesson shows no outcome, verdict or credit`(_ path: String) throws {
     let lesson = try TextScenes.lesson(path)
     var run = LessonRun(lesson)

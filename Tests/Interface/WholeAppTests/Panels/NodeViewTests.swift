@@ -82,7 +82,7 @@ import Testing
     Issue.record("\(label) at \(size.width)x\(size.height):\n\(differences.joined(separator: "\n"))")
   }
 
-  @Test(.long, arguments: undetectableCommands)
+  @Test(.long, arguments: Sample.of(undetectableCommands, every: 3))
   func `no key reveals anything that the node can't know`(_ commands: [String]) throws {
     let keys: [Key] = [
       .character("."), .character(","), .character("m"), .character("c"), .character("k"),
@@ -154,7 +154,7 @@ import Testing
     Self.expectSameTranscript(baseline, variant, ["status", "select n3"], "frozen")
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names, every: 4))
   func `an isolated node's diagram doesn't show whether the others are still running`(_ system: String)
     throws
   {

@@ -11,7 +11,7 @@ import Testing
 @Suite struct SettingsBarTests {
   private static let library = AppFlowTests.Home().app().library
 
-  @Test(.long, arguments: Lesson.allIDs)
+  @Test(.long, arguments: Sample.of(Lesson.allIDs, every: 6))
   func `every setting is in view, and costs the picture none of its width`(_ id: String) throws {
     let lesson = try Self.library.lesson(id)
     for step in lesson.steps {

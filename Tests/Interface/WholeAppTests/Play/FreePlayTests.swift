@@ -29,7 +29,7 @@ import Testing
     return sendCount
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names, every: 6))
   func `every system opens running and stays active`(name: String) throws {
     var play = try open(name)
     #expect(play.session.scenario.hasWorkload == !play.world.playground.workload.isEmpty)

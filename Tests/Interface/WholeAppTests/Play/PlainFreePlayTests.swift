@@ -185,10 +185,9 @@ import Testing
 
   @Test(.long)
   func `a very long wait stops early`() throws {
-    let learner = try open("raft")
-    learner.type("traffic off")
-    #expect(learner.type("play 3000s").count < 25)
+    let learner = try open("failure-detector")
+    #expect(learner.type("play 80000s").count < 25)
     let play = try #require(learner.play)
-    #expect(play.overlay == nil && play.session.now > .zero && play.session.now < .zero + .seconds(3_000))
+    #expect(play.overlay == nil && play.session.now > .zero && play.session.now < .zero + .seconds(80_000))
   }
 }

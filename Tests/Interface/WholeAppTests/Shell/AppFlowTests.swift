@@ -97,14 +97,14 @@ import Testing
     return keys
   }
 
-  /// Each seed presses 2,000 keys, so a full run presses 200,000.
+  /// A full run presses 200,000 keys.
   @Test(.long, arguments: Sample.of(Array(UInt64(1)...100), examples: ["1"]))
   func `random keys never crash the app, and its recordings replay identically`(_ seed: UInt64) throws {
     let home = Home()
     var app = home.app()
     var random = Splitmix(seed)
     var size = Size(80, 24)
-    for (index, key) in Self.randomKeys(count: 2000, using: &random).enumerated() {
+    for (index, key) in Self.randomKeys(count: Sample.count(700, full: 2_000), using: &random).enumerated() {
       // Left alone, the keys can spend a whole run in a search box.
       if index % 400 == 200 { try Self.openLessonOrSystem(in: &app, using: &random) }
       if case .resize(let newSize) = key {

@@ -20,7 +20,7 @@ import Testing
     var random = Splitmix(seed)
     app.resize(to: size)
     try app.openIdle(system: "heartbeat-failover", seed: seed)
-    for key in AppFlowTests.randomKeys(count: 300, using: &random) {
+    for key in AppFlowTests.randomKeys(count: Sample.count(100, full: 300), using: &random) {
       _ = app.update(key)
       for _ in 0..<random.next(8) {
         app.tick(.milliseconds(33))

@@ -24,7 +24,7 @@ import Testing
   @Test(.long, arguments: Sample.of(Catalog.netsplit.names))
   func `with a changed setting and two faults, a story says only what happened`(_ system: String) throws {
     let entry = try Catalog.netsplit.entry(named: system)
-    for seed in 1...UInt64(Sample.count(6, full: 100)) {
+    for seed in 1...UInt64(Sample.count(2, full: 100)) {
       let run = try RandomPlay(settingAndTwoFaultsIn: entry, seed: seed).session.run
       let told = Sample.isFull ? ToldRun(run) : ToldRun(unexplained: run)
       let findings = StoryAudit(told).findings

@@ -56,7 +56,7 @@ import Testing
     #expect(DeclarationAudit(file.system).checkEverythingIsShown(in: runs) == [])
   }
 
-  @Test(.long, arguments: Sample.of(Catalog.netsplit.names))
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
   func `under random moves, a story agrees with its trace, and an explanation with other reruns`(
     _ system: String
   ) throws {

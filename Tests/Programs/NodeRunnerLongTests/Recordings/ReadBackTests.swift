@@ -38,7 +38,9 @@ struct ReadBackTests {
     #expect(HistoryText.lines(of: try HistoryText.read(history.joined(separator: "\n"))) == history)
   }
 
-  @Test(.needsVirtualTime, arguments: [Workload.echo, .broadcast, .linKV, .kafka, .txnListAppend], seeds)
+  @Test(
+    .needsVirtualTime,
+    arguments: Sample.of([Workload.echo, .broadcast, .linKV, .kafka, .txnListAppend], every: 3), seeds)
   func `a random session with the learner's nodes`(_ workload: Workload, seed: UInt64) throws {
     var random = Random(seed: seed, stream: workload.rawValue)
     var options = ClusterOptions(workload: workload, nodeCount: 1 + Int(random.below(4)))

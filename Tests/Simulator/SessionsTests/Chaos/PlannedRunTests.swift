@@ -37,7 +37,7 @@ let majorityRule = Command.set(parameter: "rule", to: .text("majority"))
     }
   }
 
-  @Test(.long, arguments: Catalog.netsplit.names)
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
   func `every fault has healed by the end of the fault phase`(_ system: String) throws {
     let chaos = try chaos(system, kinds: FaultKind.allCases)
     // Plans barely depend on the system, so use different seeds for each one to cover more ground.
