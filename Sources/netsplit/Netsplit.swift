@@ -12,14 +12,14 @@ struct Netsplit: ParsableCommand {
     commandName: "netsplit",
     abstract: "Learn distributed systems by breaking them.",
     discussion: """
-      Run netsplit by itself to start the course, and press ? to see what you can do.
+      \(Overview.wayIn)
 
         netsplit learn cap-theorem   Take a lesson.
         netsplit play raft           Crash nodes, and partition the network.
         netsplit replay              Watch what you did.
         netsplit ask what is paxos   Look something up.
 
-      `netsplit help TOPIC` explains more: \(Manual.names.joined(separator: ", ")).
+      \(Overview.topics)
       """,
     version: Self.version,
     groupedSubcommands: [
@@ -79,9 +79,9 @@ struct Netsplit: ParsableCommand {
     LabWorker.serveIfAsked()
     let invocation = Invocation(Array(CommandLine.arguments.dropFirst()))
     do {
-      if let manual = try HelpTopic.requested(by: invocation.arguments) {
-        printLine(HelpPage.text(of: manual))
-        return
+      if let help = try invocation.requestedHelp() {
+        printLine(help)
+        return flushStandardOutput()
       }
       var command = try parseAsRoot(invocation.arguments)
       if let session = HostedSession() { try session.run(&command) } else { try command.run() }

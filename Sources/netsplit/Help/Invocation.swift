@@ -55,6 +55,13 @@ struct Invocation {
     if name.count > 1 { arguments.replaceSubrange(name.indices, with: [name.joined(separator: " ")]) }
   }
 
+  /// Returns the help that the arguments ask for, unless it's a subcommand's, which the parser prints.
+  ///
+  /// - Throws: A usage error if there's no such topic.
+  func requestedHelp() throws -> String? {
+    try Overview.requested(by: arguments) ?? HelpTopic.requested(by: arguments).map(HelpPage.text(of:))
+  }
+
   /// Whether the parser accepts the arguments.
   var isValid: Bool {
     do {

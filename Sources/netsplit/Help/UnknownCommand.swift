@@ -40,7 +40,7 @@ struct UnknownCommand {
   /// Verbs that leave it to the next word to say what's wanted, as in `list systems`.
   private static let generalVerbs = ["list", "ls", "show", "view", "get", "open", "start", "take"]
   private static let questionWords = ["what", "whats", "what's", "why", "how", "when", "which", "is", "does"]
-  private static let overview = Suggestion("--help", "List the commands")
+  private static let overview = Suggestion("--help", "List the main commands")
 
   /// The first word, in lowercase and without an option's dashes.
   private let word: String

@@ -42,6 +42,14 @@ import Testing
     #expect(try Program().run("help", "history", "check").output.contains("USAGE: netsplit history check"))
   }
 
+  @Test func `the overview fits on one screen, and the full list has every command`() throws {
+    let overview = try Program().run("--help")
+    #expect(overview.output.count { $0 == "\n" } <= 23 && overview.outputLines.allSatisfy { $0.count <= 80 })
+    #expect(overview.output.contains("netsplit help --all"))
+    let names = try Program().run("help", "--all").output.matches(of: #/(?m)^  (?!netsplit)([a-z][a-z-]+) /#)
+    #expect(names.count == 29)
+  }
+
   @Test(arguments: ["key", "nonsense", "\u{1B}[2J"])
   func `the error for an unknown topic lists the valid ones`(_ word: String) throws {
     let result = try Program().run("help", word)
