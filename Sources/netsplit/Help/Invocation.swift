@@ -48,6 +48,10 @@ struct Invocation {
     arguments = typed
     guard let first = typed.first else { return }
     if ["version", "-V", "-v"].contains(first) { arguments[0] = "--version" }
+    // With a name after it, `start` could just as well mean `play`.
+    if ResumeWord(first) != nil, typed.dropFirst().first?.hasPrefix("-") != false {
+      arguments.insert("learn", at: 0)
+    }
     guard Self.nameTakers.contains(first) else { return }
     // The parser allows one list of words per subcommand, and some need theirs for what follows `--`.
     let name = typed.dropFirst().drop { $0 == "--plain" || $0 == "--headless" }
@@ -74,7 +78,8 @@ struct Invocation {
   func explanation(of problem: String) -> String {
     guard let first = arguments.first else { return problem }
     guard let command = Netsplit.subcommand(named: first) else {
-      let headline = first.hasPrefix("-") ? problem : "no command \(quotedForMessage(first))"
+      let unknown = ResumeWord(first) == nil ? first : arguments.prefix(2).joined(separator: " ")
+      let headline = first.hasPrefix("-") ? problem : "no command \(quotedForMessage(unknown))"
       return headline + "\n" + Suggestion.text(of: UnknownCommand(arguments).suggestions)
     }
     let nested = command.configuration.subcommands.compactMap { $0.configuration.commandName }

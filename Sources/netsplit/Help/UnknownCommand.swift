@@ -63,17 +63,17 @@ struct UnknownCommand {
   private var phrase: String { arguments.prefix { !$0.hasPrefix("-") }.joined(separator: " ") }
 
   private var byMeaning: [Suggestion] {
-    if word.hasSuffix(".netsplit") { return [Self.running("replay", with: arguments)] }
-    if word.hasSuffix(ExampleScenario.suffix) { return [Self.running("play", with: arguments)] }
-    if Netsplit.subcommand(named: word) != nil { return [Self.running(word, with: rest)] }
+    if word.hasSuffix(".netsplit") { return [running("replay", with: arguments)] }
+    if word.hasSuffix(ExampleScenario.suffix) { return [running("play", with: arguments)] }
+    if Netsplit.subcommand(named: word) != nil { return [running(word, with: rest)] }
     if let next = rest.first, Netsplit.subcommand(named: "\(word)-\(next)") != nil {
-      return [Self.running("\(word)-\(next)", with: Array(rest.dropFirst()))]
+      return [running("\(word)-\(next)", with: Array(rest.dropFirst()))]
     }
     if Self.generalVerbs.contains(word), let object = rest.first, !Self.generalVerbs.contains(object) {
       let meant = UnknownCommand(rest, library: library).byMeaning
       if !meant.isEmpty { return meant }
     }
-    if Int(phrase) != nil { return [Self.running("learn", with: arguments)] }
+    if Int(phrase) != nil { return [running("learn", with: arguments)] }
     var meant = commands(for: word) + NameKind.commands(opening: phrase, in: library)
     if Self.questionWords.contains(word) { meant.append(.asking(phrase)) }
     if let manual = Manual.named(word) { meant.append(Suggestion("help \(word)", manual.title)) }
@@ -82,7 +82,7 @@ struct UnknownCommand {
 
   private var byResemblance: [Suggestion] {
     if let name = closestMatch(to: word, among: Netsplit.subcommandNames + ["version"]) {
-      return [Self.running(name, with: rest)]
+      return [running(name, with: rest)]
     }
     let lessons = NameKind.lesson.guesses(for: phrase, in: library).map { Suggestion("learn", opening: $0) }
     let systems = NameKind.system.guesses(for: phrase, in: library).map { Suggestion("play", opening: $0) }
@@ -92,18 +92,30 @@ struct UnknownCommand {
   }
 
   private func commands(for word: String) -> [Suggestion] {
-    Self.synonyms.filter { Self.words(in: $0.value).contains(word) }.map { Self.running($0.key, with: rest) }
+    Self.synonyms.filter { Self.words(in: $0.value).contains(word) }.map { running($0.key, with: rest) }
       + Self.answers.filter { Self.words(in: $0.key).contains(word) }.map(\.value)
   }
 
   /// Suggests a subcommand with the user's own arguments, or with an example's if it wouldn't accept them.
-  private static func running(_ name: String, with arguments: [String]) -> Suggestion {
+  private func running(_ name: String, with arguments: [String]) -> Suggestion {
+    if name == "learn", namesMissingLesson(arguments) {
+      return Suggestion("learn --list", "List your track's lessons")
+    }
     let abstract = Netsplit.subcommand(named: name)?.configuration.abstract ?? "Show the \(name)"
     let purpose = String(abstract.prefix { $0 != "." && $0 != ":" })
     guard Invocation([name] + arguments).isValid else {
       return Invocation.examples[name]?.first ?? Suggestion("\(name) --help", purpose)
     }
     return Suggestion(([name] + arguments).map(shellQuoted).joined(separator: " "), purpose)
+  }
+
+  /// Returns whether the arguments start with a position that the learner's track doesn't have.
+  private func namesMissingLesson(_ arguments: [String]) -> Bool {
+    guard let position = arguments.first.flatMap({ Int($0) }), !arguments.contains("--track") else {
+      return false
+    }
+    let track = library.outline.track(followedIn: SavedProgress().current)
+    return position < 1 || position > library.entries(in: track).count
   }
 
   private static func words(in text: String) -> [String] { text.split(separator: " ").map(String.init) }

@@ -206,7 +206,8 @@ struct LearnCommand: ParsableCommand {
     discussion:
       "To answer a question, press its number. With --plain, or without a capable terminal (TERM=dumb, a "
       + "pipe), the lesson is printed line by line and reads commands such as `answer 2` from standard "
-      + "input. Type help to list them. `netsplit recap LESSON` prints just the recap.")
+      + "input. Type help to list them. `netsplit recap LESSON` prints just the recap, and "
+      + "`netsplit continue` reopens whatever you were doing last.")
 
   @Argument(
     help:
@@ -237,6 +238,9 @@ struct LearnCommand: ParsableCommand {
     let library = app.library
     if let track { app.follow(try library.outline.track(matching: track)) }
     guard let name = lesson else { return try continueTrack(in: &app) }
+    if let word = ResumeWord(name), library.path(of: name) == nil {
+      return try goOn(after: word, in: &app)
+    }
     let current = app.menu.track
     if let id = try library.lessonID(named: name, on: current) { return try open(lesson: id, in: &app) }
     // The lesson may exist, but in a file whose header can't be parsed.
@@ -250,6 +254,15 @@ struct LearnCommand: ParsableCommand {
       for problem in problems { printError(problem) }
       throw NameKind.lesson.error(for: name, in: library, status: problems.isEmpty ? .usage : .badInput)
     }
+  }
+
+  private func goOn(after word: ResumeWord, in app: inout App) throws {
+    guard word == .lastRun, track == nil, step == nil, let path = app.menu.pathToResume else {
+      return try continueTrack(in: &app)
+    }
+    _ = app.perform([.openRecording(path)])
+    // Some recordings can only be watched, and plain mode has no player.
+    if app.screen is ReplayScreen, !canOfferChoice { try continueTrack(in: &app) }
   }
 
   private func continueTrack(in app: inout App) throws {

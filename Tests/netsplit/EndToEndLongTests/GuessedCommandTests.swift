@@ -19,7 +19,8 @@ import Testing
     ("version", "--version"), ("-V", "--version"), ("play --list", "systems"),
     ("learn --plain Lack of Global Clock", "learn clock-skew"), ("learn 2", "learn why-distribute"),
     ("learn 1 --track interview", "learn timeouts --track interview"), ("learn intro", "learn"),
-    ("examples figure 8", "examples raft-figure-8"),
+    ("examples figure 8", "examples raft-figure-8"), ("start", "learn"), ("resume --plain", "learn"),
+    ("learn next", "learn"),
     ("recap CAP", "recap cap-theorem"), ("play 2pc", "play two-phase-commit"),
     ("inspect chaos monkey", "inspect streaming-service"), ("lab Unique IDs", "lab unique-ids"),
   ])
@@ -35,6 +36,7 @@ import Testing
     ("learn paxso", "learn paxos"), ("play rfat", "play raft"), ("play", "systems"),
     ("learn 99", "learn --list"), ("lab list", "lab"), ("help spanner", "learn truetime"),
     ("inspect", "inspect raft"), ("--list", "lessons"), ("examples rfat", "examples raft"),
+    ("99", "learn --list"), ("lesson 0", "learn --list"), ("start raft", "play raft"),
   ])
   func `an error names a command that works, and runs nothing`(_ guess: String, _ meant: String) throws {
     let result = try run(guess)
@@ -42,6 +44,11 @@ import Testing
     let line = try #require(
       result.errorLines.first { $0.contains("netsplit \(meant)  ") }, "\(result.errors)")
     #expect(try run(String(line.trimmingPrefix("  netsplit "))).exitCode == 0)
+  }
+
+  @Test func `continue reopens the last lesson, wherever it is in the course`() throws {
+    let title = try #require(run("learn timeouts", input: "skip\nnext\n").outputLines.first)
+    #expect(try run("continue").outputLines.first == title)
   }
 
   @Test func `search is still the model checker, with its exit status`() throws {

@@ -141,6 +141,11 @@ package struct Menu: Screen {
   var selectedItem: Item? {
     openRecordings?.selection.map { .recording($0.source) } ?? rows[ifPresent: selectedIndex]?.item
   }
+
+  /// The recording of the last run, while the menu offers to resume it.
+  package var pathToResume: String? {
+    if case .resume(let path) = pages[0].rows.first?.item { path } else { nil }
+  }
   /// The recordings, if they're what's listed.
   var openRecordings: RecordingsList? { tab == .recordings && query == nil ? recordings : nil }
   private var isRenaming: Bool { openRecordings?.newTitle != nil }
@@ -197,7 +202,7 @@ package struct Menu: Screen {
       status = ""
     case .deleteRecording:
       let message = recordings?.deleteSelection()
-      if case .resume(let path) = pages[0].rows.first?.item, FilePath(path).metadata == nil {
+      if let path = pathToResume, FilePath(path).metadata == nil {
         dismissResume()
       }
       status = message ?? ""
