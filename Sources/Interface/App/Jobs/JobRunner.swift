@@ -15,6 +15,7 @@ struct JobRunner {
     let poll: (Duration) -> Completion?
     var elapsed = Duration.zero
     var needsCleanup = false
+    var opensFirstScreen = false
   }
 
   /// How long a job runs before its progress bar appears. For a quick job, the bar would only flicker.
@@ -32,6 +33,13 @@ struct JobRunner {
   private var stoppingJobs: [RunningJob] = []
 
   var isRunning: Bool { job != nil }
+
+  /// Whether the job is opening what the command line named, so that there's no screen to show yet.
+  var opensFirstScreen: Bool {
+    get { job?.opensFirstScreen == true }
+    set { job?.opensFirstScreen = newValue }
+  }
+
   /// Whether the job has run long enough to show its progress.
   var isSlow: Bool { job.map { $0.elapsed >= Self.progressDelay } ?? false }
 

@@ -24,7 +24,9 @@ struct AppView {
 
   /// Draws a whole frame. Unless it's given the screen's keys, it works them out.
   func draw(on canvas: inout Canvas, keys: Keymap<Void>? = nil, cache: DiagramCache) {
-    screens.draw(with: keys ?? screens.top.shownKeys, on: &canvas, theme: theme, cache: cache)
+    if !jobs.opensFirstScreen || screens.question != nil {
+      screens.draw(with: keys ?? screens.top.shownKeys, on: &canvas, theme: theme, cache: cache)
+    }
     // A long task shows its own progress.
     if (screens.top as? any BackgroundScreen)?.hasLongTask != true, screens.question == nil {
       jobs.progressPane(theme: theme)?.draw(on: &canvas, in: Rect(canvas.size))

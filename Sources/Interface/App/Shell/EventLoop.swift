@@ -49,6 +49,7 @@ package struct EventLoop {
     app.jobs.maxWait = patience
     defer { app.jobs.maxWait = nil }
     try open(&app)
+    app.jobs.opensFirstScreen = true
     _ = app.jobs.addElapsed(patience)
   }
 

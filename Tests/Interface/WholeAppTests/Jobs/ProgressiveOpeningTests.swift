@@ -119,6 +119,20 @@ import Testing
     try prepareStart()
   }
 
+  @Test func `the menu stays out of sight while the command line's choice is opening`() throws {
+    let menu = Set(app.frame(Size(80, 24)).rows.filter { $0.contains(where: \.isLetter) })
+    let text = (["title \"Long\""] + Self.lines + ["until 60s"]).joined(separator: "\n")
+    let file = try ScenarioFile.read(text, systems: app.library.systems)
+    probe.block(from: .zero)
+    EventLoop.startOpening(in: &app) { app in
+      app.jobs.maxWait = .zero
+      app.open(file, named: "long")
+    }
+    #expect(app.isBusy && menu.isDisjoint(with: app.frame(Size(80, 24)).rows))
+    _ = app.update(.escape)
+    #expect(!menu.isDisjoint(with: app.frame(Size(80, 24)).rows))
+  }
+
   @Test func `a scenario takes keys before it's ready, and its next marker waits`() throws {
     try openScenario()
     try app.press(keys: "]")
