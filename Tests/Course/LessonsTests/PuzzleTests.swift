@@ -313,6 +313,19 @@ import Testing
     #expect(counts == [1, 0, 0])
   }
 
+  @Test(arguments: [(1, true), (3, false)])
+  func `the only move is taken back without a search, unless it came after ours`(turns: Int, isFree: Bool)
+    throws
+  {
+    var game = try Game("allow: crash\nmoves: 1\nturns: every 500ms")
+    for _ in 0..<turns { game.run() }
+    let time = game.session.now
+    try game.make("crash n3")
+    game.finish()
+    let recovery = RecoverySearch.recovery(from: game.session, in: game.puzzle, maxEvents: 1)
+    #expect(recovery.session.now == (isFree ? time : .zero))
+  }
+
   @Test(arguments: ["", "\nmoves: 1", "\nforbid: restart", "\nmoves: 1\nforbid: restart"])
   func `the clock is said to start by itself only if it does`(rules: String) throws {
     var game = try Game("allow: crash\noffer: crash n2" + rules)

@@ -32,6 +32,9 @@ struct RecoverySearch {
 
   private var mayContinue: Bool { eventsLeft > 0 && !Cancellation.isRequested }
 
+  /// Up to this time, a run without moves is the solution's own, which `prove` has already shown to win.
+  private var firstMoveTime: Instant { max(puzzle.activity.start, solution.first?.position.instant ?? .zero) }
+
   private mutating func run(from attempt: Session) -> Recovery {
     var session = attempt
     var moves = attempt.movesSoFar
@@ -55,9 +58,8 @@ struct RecoverySearch {
       repeat { moves.removeLast() } while moves.last?.isDelivered(with: move) == true
       puzzle.takeBackMoves(after: moves.count, in: &session)
       session.seek(to: move.position)
-      // `prove` has already shown that the solution wins from the start.
-      let isStart = moves.isEmpty && session.now == puzzle.activity.start
-      if let plan = isStart ? solution : winningPlan(from: session, among: self.remainders(after: moves)) {
+      let isProven = moves.isEmpty && session.now <= firstMoveTime
+      if let plan = isProven ? solution : winningPlan(from: session, among: self.remainders(after: moves)) {
         return Recovery(session: session, retreat: .beforeMove(move.content), plan: plan)
       }
       waitingLoses = false
