@@ -57,7 +57,9 @@ enum Refusal: Equatable, Sendable {
   static func message(forUnbound key: Key, in keymap: Keymap<some Sendable>) -> String {
     if case .paste = key { return "You can't paste here." }
     let name = key.description.count > 1 ? key.description.capitalizedFirst : key.description
-    let advice = capsLockAdvice(for: key, in: keymap) ?? "Press ? to see what you can do."
+    let advice =
+      capsLockAdvice(for: key, in: keymap) ?? undoAdvice(for: key, in: keymap)
+      ?? "Press ? to see what you can do."
     return "\(name) does nothing here. \(advice)"
   }
 
@@ -71,6 +73,13 @@ enum Refusal: Equatable, Sendable {
       return "\(name) \(reason)."
     }
     return "\(name) only works in \(self == .needsLesson ? "a lesson" : "free play"). \(advice)"
+  }
+
+  private static func undoAdvice(for key: Key, in keymap: Keymap<some Sendable>) -> String? {
+    guard [.character("u"), .character("U"), .delete].contains(key), let undo = keymap[.character("z")],
+      undo.refusal == nil
+    else { return nil }
+    return "To undo, press z."
   }
 
   /// We name the small letter instead of acting on it, since it may be a move that nobody asked for.

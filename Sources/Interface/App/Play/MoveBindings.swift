@@ -148,6 +148,12 @@ struct MoveBindings {
       return "The settings are open. Use the arrows."
     }
     guard play.controller.audience == .everyone else { return "Press Esc to leave this node's view first." }
+    // In vim, this key is undo.
+    if moveKey == .duplicate {
+      let isAllowed = legalMoves.refusal(ofAny: moveKey.kinds) == nil
+      let problem = isAllowed ? "To duplicate a message, select it with m." : "\(key) does nothing here."
+      return "\(problem) To undo, press z."
+    }
     switch legalMoves.all.first(where: { Key(letter: $0.key) == key })?.subject {
     case .node:
       return play.selection?.node.flatMap(legalMoves.refusal(ofMovesOn:))?.message

@@ -43,6 +43,15 @@ import Testing
     #expect(output.count { $0.contains("Goal reached") } == 1, "\(output)")
   }
 
+  @Test(arguments: ["u", "U", "delete"])
+  func `another program's key for undo names ours`(_ key: String) throws {
+    var play = PlayScreen(try .parse(PlugLesson.text))
+    var transcript = Transcript()
+    transcript.start(&play)
+    for line in ["crash n1", key] { _ = transcript.handle(line, in: &play) }
+    #expect(play.status.contains("press z") && play.session.movesSoFar.count == 1, "\(play.status)")
+  }
+
   @Test func `the course has lessons`() { #expect(Self.lessonIDs.count >= 3) }
 
   /// Every lesson runs at the narrowest width, where lines are most likely to overflow.
