@@ -48,6 +48,8 @@ package struct CursesTerminal: Terminal {
   /// Whether the previous frame was dropped because the terminal wasn't ready for output.
   private var didDropFrame = false
   private let kind: TerminalKind
+  /// The colors of a cell that has none of its own.
+  private var defaultColors = Style.plain
   /// Scratch space for passing cells to ncurses.
   private var rowBuffer: [ct_cell] = []
 
@@ -204,7 +206,9 @@ package struct CursesTerminal: Terminal {
     let needsFullRedraw = displayedSize != canvas.size
     if needsFullRedraw {
       ct_erase()
-      displayedCells = Array(repeating: .blank, count: canvas.cells.count)
+      // Erasing leaves the terminal's own background, so over ours, even the blanks have to be drawn.
+      let erased = defaultColors == .plain ? Cell.blank : Cell(" ", Style(background: .min))
+      displayedCells = Array(repeating: erased, count: canvas.cells.count)
       rowBuffer = Array(repeating: ct_cell(), count: canvas.size.width)
       displayedSize = canvas.size
     }
@@ -222,6 +226,7 @@ package struct CursesTerminal: Terminal {
   /// Passes the changed cells of a row to ncurses.
   private mutating func updateRow(_ row: Int, of canvas: Canvas, width: Int) {
     let start = row * canvas.size.width
+    let defaultColors = defaultColors
     canvas.visibleCells(inRow: row, width: width).withUnsafeBufferPointer { new in
       displayedCells.withUnsafeMutableBufferPointer { old in
         rowBuffer.withUnsafeMutableBufferPointer { buffer in
@@ -242,7 +247,7 @@ package struct CursesTerminal: Terminal {
             var count = 0
             while x < width, new[x] != old[start + x] {
               if new[x].columns > 0 {
-                buffer[count] = Self.cursesCell(new[x])
+                buffer[count] = Self.cursesCell(new[x], defaultColors: defaultColors)
                 count += 1
               }
               old[start + x] = new[x]
@@ -255,7 +260,7 @@ package struct CursesTerminal: Terminal {
     }
   }
 
-  private static func cursesCell(_ cell: Cell) -> ct_cell {
+  private static func cursesCell(_ cell: Cell, defaultColors: Style) -> ct_cell {
     let style = cell.style
     let styleAttributes = style.attributes
     var attributes: Int32 = 0
@@ -264,9 +269,22 @@ package struct CursesTerminal: Terminal {
     if styleAttributes.contains(.underline) { attributes |= Int32(CT_UNDERLINE) }
     if styleAttributes.contains(.reverse) { attributes |= Int32(CT_REVERSE) }
     return ct_cell(
-      scalar: cell.scalar.value, marks: cell.marks, foreground: style.foreground,
-      background: style.background,
+      scalar: cell.scalar.value, marks: cell.marks,
+      foreground: style.foreground < 0 ? defaultColors.foreground : style.foreground,
+      background: style.background < 0 ? defaultColors.background : style.background,
       attributes: UInt32(attributes))
+  }
+
+  package mutating func setPaintsBackground(_ isOn: Bool) {
+    let colors: Style =
+      switch capabilities.colors {
+      case .palette256 where isOn: Style(foreground: 252, background: 234)
+      // The Linux console is dark already, and can't dim text that has a color.
+      case .eight where isOn && !kind.isLegacy: Style(foreground: 7, background: 0)
+      default: .plain
+      }
+    if colors != defaultColors { displayedSize = nil }
+    defaultColors = colors
   }
 
   package mutating func repaint() {

@@ -13,13 +13,14 @@ package enum Background: Hashable, Sendable {
   }
 
   /// Uses the 0xRRGGBB color that the terminal reported, if any, and otherwise `COLORFGBG` (where `0;15`
-  /// means black on white). Defaults to dark.
-  package init(reportedColor: Int?, environment: [String: String]) {
+  /// means black on white). Fails if neither says, as through mosh.
+  package init?(reportedColor: Int?, environment: [String: String]) {
     if let reportedColor {
       self.init(rgb: reportedColor)
       return
     }
     let paletteIndex = environment["COLORFGBG"]?.split(separator: ";").last.flatMap { Int($0) }
+    guard let paletteIndex else { return nil }
     self = paletteIndex == 7 || paletteIndex == 15 ? .light : .dark
   }
 }

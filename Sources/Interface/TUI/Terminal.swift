@@ -17,7 +17,16 @@ package protocol Terminal {
   @discardableResult
   mutating func setMouseReporting(_ isOn: Bool) -> Bool
 
+  /// Asks for light text on a dark background in place of the terminal's default colors, starting with the
+  /// next `show`. It's off by default.
+  mutating func setPaintsBackground(_ isOn: Bool)
+
   /// Hands the terminal back to the shell and suspends the process until it is resumed. Call `show`
   /// afterward.
   mutating func suspend()
+}
+
+extension Terminal {
+  /// Only a real terminal has default colors to replace.
+  package mutating func setPaintsBackground(_ isOn: Bool) {}
 }

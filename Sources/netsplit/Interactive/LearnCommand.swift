@@ -87,7 +87,7 @@ struct ScreenOptions: ParsableArguments {
     app.didOpenFromShell()
     let exit = EventLoop.run(
       &app, on: &terminal, frameInterval: frameInterval, idleLimit: files.seat?.idleLimit,
-      sharesMachine: files.seat != nil)
+      sharesMachine: files.seat != nil, knowsBackground: background != nil)
     let notice = terminal.notice
     terminal.close()
     let saveError = app.finishSaving().map { ExitStatus.cannotOpen.error($0) }

@@ -52,13 +52,13 @@ import Testing
 
   @Test(
     arguments: [
-      (nil, "", Background.dark), (nil, "0;15", .light), (nil, "0;default;7", .light), (nil, "15;0", .dark),
-      (nil, "nonsense", .dark), (0xFFFFFF, "15;0", .light), (0, "0;15", .dark),
-    ] as [(Int?, String, Background)])
+      (nil, "", nil), (nil, "0;15", .light), (nil, "0;default;7", .light), (nil, "15;0", .dark),
+      (nil, "nonsense", nil), (0xFFFFFF, "15;0", .light), (0, "0;15", .dark),
+    ] as [(Int?, String, Background?)])
   func `the reported background takes precedence over COLORFGBG`(
-    _ rgb: Int?, _ variable: String, _ expected: Background
+    _ rgb: Int?, _ variable: String, _ expected: Background?
   ) {
     #expect(Background(reportedColor: rgb, environment: ["COLORFGBG": variable]) == expected)
-    #expect(Background(reportedColor: rgb, environment: [:]) == (rgb == 0xFFFFFF ? .light : .dark))
+    #expect(Background(reportedColor: rgb, environment: [:]) == (rgb == nil ? nil : expected))
   }
 }

@@ -174,6 +174,12 @@ import Testing
     // The accent is color 25 in the light theme and 81 in the dark one.
     let colors = Set(pty.screen.cells.map(\.style.foreground))
     #expect(colors.contains(25) == theme.isLight && colors.contains(81) == !theme.isLight)
+    // With nothing to go on, no text may depend on the terminal's own colors.
+    let isGuess = [theme.flag, theme.configuration, theme.background, theme.environment].allSatisfy {
+      $0 == nil
+    }
+    let text = pty.screen.cells.filter { $0.scalar != " " }
+    #expect(text.allSatisfy { $0.style.foreground >= 0 && $0.style.background >= 0 } == isGuess)
   }
 
   /// A deterministic random source for a worst-case stream of mouse events and window resizes.

@@ -30,6 +30,7 @@ package struct EventLoop {
   private let frameInterval: Duration
   private let idleLimit: Duration?
   private let sharesMachine: Bool
+  private var knowsBackground = true
   /// How long the last few frames took on average, including any wait for a core.
   private var frameTime = Duration.zero
   /// Unlike `idleTime`, this ignores whether a run is playing, since an abandoned one costs the most.
@@ -69,13 +70,16 @@ package struct EventLoop {
   ///   - maxWait: How long a key's work may block drawing before it continues in the background.
   ///   - idleLimit: How long to go on without any input; nil for no limit.
   ///   - sharesMachine: Whether a whole class is using the same cores.
+  ///   - knowsBackground: Whether the terminal has said if it's dark or light.
   package static func run(
     _ app: inout App, on terminal: inout some Terminal, frameInterval: Duration = .milliseconds(33),
-    maxWait: Duration = .milliseconds(50), idleLimit: Duration? = nil, sharesMachine: Bool = false
+    maxWait: Duration = .milliseconds(50), idleLimit: Duration? = nil, sharesMachine: Bool = false,
+    knowsBackground: Bool = true
   ) -> Exit {
     app.jobs.maxWait = maxWait
     defer { app.jobs.maxWait = nil }
     var loop = EventLoop(frameInterval: frameInterval, idleLimit: idleLimit, sharesMachine: sharesMachine)
+    loop.knowsBackground = knowsBackground
     while true {
       guard let exit = loop.iterate(&app, on: &terminal) else { continue }
       app.close()
@@ -104,6 +108,8 @@ package struct EventLoop {
   mutating func iterate(_ app: inout App, on terminal: inout some Terminal) -> Exit? {
     if needsFrame {
       terminal.setMouseReporting(app.settings.isMouseEnabled)
+      // No set of colors is legible on every background, so instead of guessing, we bring our own.
+      terminal.setPaintsBackground(!knowsBackground && app.settings.theme == nil)
       // A screen that has just opened doesn't know the window's size, and may play without a key.
       app.resize(to: terminal.size)
       var frame = app.frame(terminal.size)
