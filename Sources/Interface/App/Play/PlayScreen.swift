@@ -459,6 +459,7 @@ extension PlayScreen: BackgroundScreen {
     pointer = (picture.target(at: point, in: visibleWorld), picture.loss(at: point))
   }
 
+  package mutating func record(_ timing: FrameTiming) { controller.record(timing) }
   package mutating func endKeySequence() { selectionState.isTypingNumber = false }
 
   package mutating func doPendingWork() {

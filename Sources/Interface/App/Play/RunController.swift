@@ -131,10 +131,18 @@ struct RunController: Sendable {
     return Speed(atLeast: Tempo.steadyRate(of: world, length: plan.length))
   }
 
+  private var playhead: Instant { mode.comparison?.runs.now ?? session.now }
+
+  /// Notes how long the last frame took, so that a high speed can't freeze the screen.
+  mutating func record(_ timing: FrameTiming) { clock.governor.record(timing, reaching: playhead) }
+
   /// Converts elapsed wall-clock time to the simulated time to play; nil if there's nothing to play yet.
   mutating func simulatedTime(for elapsed: Duration) -> Duration? {
     if linger(for: elapsed) { return nil }
-    if let constantSpeed { return clock.simulatedTime(for: elapsed, at: constantSpeed) }
+    if let constantSpeed {
+      guard let span = clock.simulatedTime(for: elapsed, at: constantSpeed) else { return nil }
+      return clock.governor.limit(span, from: playhead)
+    }
     return clock.simulatedTime(for: elapsed, in: session, plan: plan).map { slowedForScene($0, in: elapsed) }
   }
 

@@ -88,6 +88,7 @@ struct RunTitle {
   /// The speed, if the run is playing at a constant one that isn't simply real time.
   private var speed: String? {
     guard controller.isPlaying, let speed = controller.constantSpeed else { return nil }
-    return speed == .realTime && controller.clock.chosenSpeed == nil ? nil : "\(speed.text)× speed"
+    if speed == .realTime, controller.clock.chosenSpeed == nil { return nil }
+    return "\(controller.clock.governor.label(for: speed)) speed"
   }
 }

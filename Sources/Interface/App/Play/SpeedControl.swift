@@ -4,7 +4,8 @@ import Sessions
 /// Converts wall-clock time to simulated time, at a constant speed or at the automatic one.
 struct SpeedControl: Sendable {
   /// The speed that the learner chose, or nil for the automatic one.
-  var chosenSpeed: Speed?
+  var chosenSpeed: Speed? { didSet { governor = SpeedGovernor() } }
+  var governor = SpeedGovernor()
 
   private var pacer: Pacer?
   /// Wall-clock time that's carried over until it adds up to a microsecond of simulated time.

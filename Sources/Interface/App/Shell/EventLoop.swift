@@ -5,6 +5,8 @@ import TUI
 package struct EventLoop {
   /// The cap on one frame's elapsed time, so a run doesn't jump ahead after the process was suspended.
   private static let maxTick = Duration.milliseconds(250)
+  /// How late a frame may be before a high speed is held down.
+  private static let maxLag = Duration.milliseconds(70)
   private static let filePollInterval = Duration.milliseconds(250)
   private static let jobPollInterval = Duration.milliseconds(5)
   /// How often a lesson gets the chance to offer a hint to an idle learner.
@@ -38,6 +40,8 @@ package struct EventLoop {
   private var lastIteration: ContinuousClock.Instant
   private var lastFileCheck: ContinuousClock.Instant
   private var lastPress: ContinuousClock.Instant
+  /// Nil unless the screen has been playing ever since.
+  private var lastTick: ContinuousClock.Instant?
   private var idleTime = Duration.zero
   private var needsFrame = true
   private var glide = Glide()
@@ -147,8 +151,9 @@ package struct EventLoop {
       if app.jobs.addElapsed(elapsed) { redrawEverything(&app) }
       if let outcome = app.finishJob(within: .zero), let exit = apply(outcome, to: &terminal) { return exit }
     } else if app.isAnimating {
-      app.tick(min(elapsed, Self.maxTick))
-      needsFrame = true
+      tick(&app, by: elapsed)
+    } else {
+      lastTick = nil
     }
     // Keys go first, or else one slow slice after another would keep them waiting.
     if app.hasPendingWork, app.isBusy || app.jobs.queuedKeys.isEmpty {
@@ -160,16 +165,30 @@ package struct EventLoop {
     return handleKeys(startingWith: key, in: &app, on: &terminal)
   }
 
+  private mutating func tick(_ app: inout App, by elapsed: Duration) {
+    // A tick that went to the background has taken several iterations.
+    let sinceLastTick = lastTick.map { lastIteration - $0 } ?? .zero
+    lastTick = lastIteration
+    if app.play?.controller.constantSpeed?.rate ?? 1 > 1 {
+      let timing = FrameTiming(actual: sinceLastTick, allowed: plannedInterval + Self.maxLag)
+      app.updateScreen { $0.record(timing) }
+    }
+    app.tick(min(elapsed, Self.maxTick))
+    needsFrame = true
+  }
+
+  /// How far apart frames should be.
+  private var plannedInterval: Duration {
+    max(frameInterval, sharesMachine ? min(frameTime * Self.frameSpacing, Self.maxTick) : .zero)
+  }
+
   /// Returns how long to wait for a key, or nil to wait indefinitely.
   private func timeout(for app: App) -> Duration? {
     if app.jobs.isRunning { return Self.jobPollInterval }
     // One student's long seek mustn't take a whole core from the class.
     if sharesMachine, app.hasPendingWork, app.jobs.queuedKeys.isEmpty { return frameInterval }
     if app.hasPendingWork || !app.jobs.queuedKeys.isEmpty { return .zero }
-    if app.isAnimating {
-      let relaxed = sharesMachine ? min(frameTime * Self.frameSpacing, Self.maxTick) : .zero
-      return max(.zero, max(frameInterval, relaxed) - (clock() - lastIteration))
-    }
+    if app.isAnimating { return max(.zero, plannedInterval - (clock() - lastIteration)) }
     if needsFrame { return frameInterval }
     if app.isAuthoring { return Self.filePollInterval }
     return app.play?.mayOfferHint == true && idleTime < Self.maxIdleTime ? Self.idlePollInterval : nil

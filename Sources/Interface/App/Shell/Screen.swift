@@ -49,6 +49,8 @@ package protocol Screen: Sendable {
   mutating func record(idleTime: Duration)
   /// Notes how much wall-clock time the last calls to `doPendingWork()` took.
   mutating func record(workTime: Duration)
+  /// Notes how long it took to play and draw the last frame.
+  mutating func record(_ timing: FrameTiming)
   /// Advances by some wall-clock time.
   mutating func tick(_ elapsed: Duration)
   /// Does one short slice of anything slow, such as a replay.
@@ -107,6 +109,7 @@ extension Screen {
   package mutating func endKeySequence() {}
   package mutating func record(idleTime: Duration) {}
   package mutating func record(workTime: Duration) {}
+  package mutating func record(_ timing: FrameTiming) {}
   package mutating func tick(_ elapsed: Duration) {}
   package mutating func doPendingWork() {}
   package mutating func resize(to size: Size, theme: Theme) {}

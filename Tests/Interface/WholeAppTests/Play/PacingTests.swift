@@ -40,6 +40,23 @@ import Testing
     #expect((Duration.seconds(1)...Duration.seconds(45)).contains(viewing.length))
   }
 
+  /// - Parameter capacity: How many seconds the machine can simulate in one.
+  @Test(arguments: [(6, "6× of 60×"), (1_000, "60×")])
+  func `a high speed keeps the frames coming, and says what it manages`(capacity: Int, label: String) throws {
+    let speed = try #require(Speed("60"))
+    var governor = SpeedGovernor()
+    var playhead = Instant.zero
+    var frameTime = Self.frame
+    for _ in 0..<100 {
+      governor.record(FrameTiming(actual: frameTime, allowed: .milliseconds(100)), reaching: playhead)
+      let span = governor.limit(speed.simulatedTime(in: frameTime), from: playhead)
+      playhead = playhead + span
+      frameTime = max(Self.frame, span / capacity)
+      try #require(frameTime < .milliseconds(110))
+    }
+    #expect(governor.label(for: speed) == label)
+  }
+
   @Test(arguments: ["raft", "rpc", "two-phase-commit"])
   func `a constant speed doesn't pass for pacing`(_ system: String) throws {
     #expect(try Viewing(system, isConstant: true).tooBrief != [])

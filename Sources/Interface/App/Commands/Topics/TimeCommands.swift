@@ -155,8 +155,9 @@ struct SpeedCommand: NamedCommand {
     play.controller.clock.chosenSpeed = speed
     guard let speed else { return .message("Automatic speed: playback slows down for whatever matters.") }
     let time = abbreviated(speed.realTimePerSecond)
-    return .message(
-      "Speed x\(speed.text): one simulated second takes \(time).", hint: "To undo, type :speed auto.")
+    let pace =
+      speed.rate > 1 ? ", or as close as this computer can get" : ": one simulated second takes \(time)"
+    return .message("Speed x\(speed.text)\(pace).", hint: "To undo, type :speed auto.")
   }
 }
 
