@@ -29,9 +29,11 @@ enum PlainCommand: String, CaseIterable, Sendable {
     return "\(quotedForMessage(word)) isn't a command\(ending) Type help for a list."
   }
 
-  /// Returns the command that a line of free play is short for, or else the line itself.
+  /// Returns the command that a line is short for, or else the line itself.
   static func expandingShorthand(_ line: String, in play: inout PlayScreen) -> String {
     if let match = line.wholeMatch(of: /play (\d.*)/) { return seek(playingFor: String(match.1), in: &play) }
+    if ["reset", "start over"].contains(line) { return ResetCommand(scope: .step).text }
+    guard play.isFreePlay else { return line }
     if let match = line.wholeMatch(of: /traffic (on|off)/), StatusReport(play).traffic != nil {
       return "set workload \(match.1)"
     }
@@ -39,14 +41,14 @@ enum PlainCommand: String, CaseIterable, Sendable {
     return switch line {
     case "", "enter", "next": PlayPauseCommand.name
     case "experiments": ExperimentCommand.name
-    case "reset", "start over": ResetCommand(scope: .step).text
     default: line
     }
   }
 
-  /// Returns the command that plays for a typed length of time, or until a guarantee breaks.
+  /// Returns the command that plays for a typed length of time, or in free play, until a guarantee breaks.
   private static func seek(playingFor length: String, in play: inout PlayScreen) -> String {
-    guard var reader = try? TokenReader(length), let span = try? reader.time(), reader.peek == nil,
+    guard play.isFreePlay, var reader = try? TokenReader(length), let span = try? reader.time(),
+      reader.peek == nil,
       let breach = play.controller.nextBreach(
         by: play.session.now + span, maxEvents: play.controller.maxEventsPerLine)
     else { return "\(SeekCommand.name) +\(length)" }

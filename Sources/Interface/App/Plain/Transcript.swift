@@ -245,7 +245,7 @@ struct Transcript: Sendable {
       }
       if ["", "enter", "esc"].contains(line) { return [] }
     }
-    let line = play.isFreePlay ? PlainCommand.expandingShorthand(line, in: &play) : line
+    let line = PlainCommand.expandingShorthand(line, in: &play)
     if line.isEmpty { return press(.enter, in: &play) }
     let words = line.split(separator: " ", maxSplits: 1).map(String.init)
     if let command = PlainCommand(key: line) ?? PlainCommand(rawValue: words[0]) {

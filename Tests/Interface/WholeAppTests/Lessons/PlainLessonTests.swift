@@ -52,6 +52,16 @@ import Testing
     #expect(play.status.contains("press z") && play.session.movesSoFar.count == 1, "\(play.status)")
   }
 
+  @Test func `a lesson takes free play's words for running and starting over`() throws {
+    var play = PlayScreen(try .parse(PlugLesson.text))
+    var transcript = Transcript()
+    transcript.start(&play)
+    for line in ["play 50ms", "play 50ms"] { _ = transcript.handle(line, in: &play) }
+    #expect(play.session.now == .zero + .milliseconds(100))
+    _ = transcript.handle("start over", in: &play)
+    #expect(play.session.now == .zero)
+  }
+
   @Test func `the course has lessons`() { #expect(Self.lessonIDs.count >= 3) }
 
   /// Every lesson runs at the narrowest width, where lines are most likely to overflow.
