@@ -47,8 +47,7 @@ struct KeyPromise {
     case "play from here": return new.screen.isAnimating && new.play?.session.now == old.play?.session.now
     case "play from the beginning", "play from the first caption":
       return new.play?.shownCaption != nil && new.play?.controller.hasEarlierCaptions == false
-    case "watch a replay":
-      return new.screen is ReplayScreen || new.screen.status == LessonSittings.noAttemptsNotice
+    case "watch a replay": return new.screen is ReplayScreen
     case "pause": return !new.screen.isAnimating
     default: break
     }

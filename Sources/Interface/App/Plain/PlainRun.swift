@@ -16,6 +16,7 @@ package struct PlainRun {
   /// Where free play has been recorded.
   private var recordingPath: String?
   private let commands: SuggestedCommands
+  private var hasOfferedReplay = false
 
   /// - Parameters:
   ///   - app: An app that has a run open.
@@ -87,6 +88,16 @@ package struct PlainRun {
     return replay + formatter.lines(of: [advice]) + ["  " + formatter.sanitized(command)]
   }
 
+  /// Offers the lesson's replay, or tells it. The transcript can't, since it knows nothing of the files.
+  private mutating func replayParagraphs(after requests: [Request]) -> [String] {
+    if requests.contains(.watchLesson), let id = app.play?.lesson?.lesson.header.id {
+      return PlainReplay.paragraphs(ofLesson: id, in: app)
+    }
+    let hasReplay = app.play?.course.hasReplay == true
+    defer { hasOfferedReplay = hasReplay }
+    return hasReplay && !hasOfferedReplay ? [PlainReplay.offer] : []
+  }
+
   /// Applies a change to the run, and returns the lines that it added to the transcript.
   private mutating func update(_ change: (inout Transcript, inout PlayScreen) -> [Request]) -> [String] {
     var transcript = transcript
@@ -98,14 +109,15 @@ package struct PlainRun {
     let outcome = app.updatePlay { play in
       requests = change(&transcript, &play)
       lesson = play.lesson
-      return requests
+      // There's no player to open.
+      return requests.filter { $0 != .watchLesson }
     }
     if !holdsPlace, let lesson, waiting.pop(rejoinedBy: lesson, from: lastStep) != nil {
       // The transcript describes a fresh page, but the app has gone back to the visit that was waiting.
       self.transcript = Transcript(commands: commands)
       return start()
     }
-    var paragraphs = transcript.takeOutput() + app.autosaver.takeNotices()
+    var paragraphs = transcript.takeOutput() + replayParagraphs(after: requests) + app.autosaver.takeNotices()
     self.transcript = transcript
     resumePoint = lesson.flatMap { ResumePoint($0, progress: app.autosaver.progress) }
     if app.play?.isFreePlay == true { recordingPath = app.autosaver.recorder.path }

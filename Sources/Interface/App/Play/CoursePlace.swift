@@ -14,6 +14,16 @@ struct CoursePlace: Sendable {
   /// Returns the title of the lesson with an ID, if the course has one.
   var lessonTitle: @Sendable (String) -> String? = { _ in nil }
   var glossary = TermLookup()
+  /// The lesson's recordings.
+  var sittings: LessonSittings?
+  /// Whether they have an attempt to replay. It's known only on the lesson's last page.
+  private(set) var hasReplay: Bool?
+
+  /// Call it after saving. It reads the recordings just once for each visit to the last page.
+  mutating func lookForReplay(of lesson: LessonRun) {
+    let isOnLastPage = lesson.isFinished && lesson.challenge == nil
+    hasReplay = isOnLastPage ? hasReplay ?? sittings.map { $0.pathToReplay != nil } : nil
+  }
 }
 
 extension CoursePlace {

@@ -187,6 +187,7 @@ package struct PlayScreen: Sendable {
     context.caption = shownCaption
     context.nextLessonTitle = course.nextLesson?.title
     context.deeperTitles = course.deeperLessons.map(\.title)
+    context.offersReplay = course.hasReplay != false
     context.showsRestOfRecap = showsRestOfRecap
     context.challengeTitles = course.challenges.map(\.challenge.title)
     context.authoringProblems = authoring?.problems

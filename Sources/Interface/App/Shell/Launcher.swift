@@ -146,6 +146,7 @@ struct Launcher {
     // A preview doesn't lead on to another lesson.
     guard play.authoring == nil, let id = play.lesson?.lesson.header.id else { return play }
     play.course.nextLesson = offer(after: id, on: track)
+    play.course.sittings = LessonSittings(lesson: id, files: files, library: library)
     return play
   }
 

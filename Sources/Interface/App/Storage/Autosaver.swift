@@ -90,6 +90,7 @@ struct Autosaver {
     guard !isPreview, !play.isPartOfDrill else { return }
     recorder.append(lines, of: &play)
     guard let lesson = play.lesson else { return }
+    play.course.lookForReplay(of: lesson)
     if let message = tracker.record(lesson) { play.status = message }
     if let message = submissionFile?.record(lesson, in: play.session) { play.status = message }
   }

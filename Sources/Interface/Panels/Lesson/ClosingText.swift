@@ -20,13 +20,14 @@ extension PageText {
 
   /// Above the recap, the offer is always on the first sheet. It shares a row if that saves a sheet.
   private func addResultsAndReplay(_ rows: inout TextRows) {
-    let sharesRow = density == .packed
+    let sharesRow = density == .packed && view.offersReplay
     let items = view.results + (sharesRow ? ["<kbd>\(LessonView.replayKey)</kbd> **Watch a replay**"] : [])
     if !items.isEmpty { rows.add(items.joined(separator: " · "), prefix: [Span("  ")]) }
     if !sharesRow { addReplayOffer(&rows) }
   }
 
   private func addReplayOffer(_ rows: inout TextRows) {
+    guard view.offersReplay else { return }
     let key = LessonView.replayKey
     let cap = KeyCap(key).spans(theme: theme, isFilled: true)
     rows.add("**Watch a replay** of what you did", prefix: [Span("  ")] + cap + [Span(" ")], key: Key(key))

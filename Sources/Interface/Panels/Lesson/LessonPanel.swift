@@ -54,6 +54,7 @@ struct LessonPanel: Panel {
     view.isHintNew = isHintNew
     view.solutionCaption = context.solutionCaption
     view.showsRestOfRecap = context.showsRestOfRecap
+    view.offersReplay = context.offersReplay
     view.deeperTitles = context.deeperTitles
     view.challengeTitles = context.challengeTitles
     var pane = LessonPane(view, sheet: sheet, theme: theme)

@@ -184,6 +184,8 @@ package struct LessonView: Equatable, Sendable {
   package var challengeTitles: [String] = []
   /// The titles of the lessons that go deeper.
   package var deeperTitles: [String] = []
+  /// False if the learner has reached the last page without playing anything.
+  package var offersReplay = true
   /// Whether the page is a challenge rather than part of a lesson.
   package var isChallenge = false
   /// How the challenge was won, such as `You won in 4 moves, 1 over par`.

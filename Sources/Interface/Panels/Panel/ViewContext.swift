@@ -94,6 +94,8 @@ package struct ViewContext {
   package var challengeTitles: [String] = []
   /// The titles of the lessons that go deeper.
   package var deeperTitles: [String] = []
+  /// False if the learner has reached the last page without playing anything.
+  package var offersReplay = true
   /// Whether the lesson's last page shows the rest of the recap, in place of its summary.
   package var showsRestOfRecap = false
 

@@ -67,6 +67,15 @@ import Testing
     #expect(app.replayCommand == nil)
   }
 
+  @Test(arguments: [("G", false), ("2 c space enter", true)])
+  func `it's offered only if there's something to replay`(keys: String, hasReplay: Bool) throws {
+    var app = try play(keys)
+    #expect(app.frame(Size(80, 24)).buttons.contains { $0.key == .character("R") } == hasReplay)
+    let learner = PlainLearner(app)
+    #expect(learner.transcript.contains(PlainReplay.offer) == hasReplay)
+    #expect(learner.type("R").contains { $0.contains("crashed n2") } == hasReplay && learner.isFinished)
+  }
+
   @Test func `the command on exit names the recording that has the moves`() throws {
     var app = try play("2 c space")
     app.close()

@@ -43,7 +43,6 @@ enum ClosingKeys {
     let replay = RunBinding(LessonView.replayKey, "watch a replay", WatchLessonCommand()).refused {
       $0.authoring == nil ? nil : .explained("A preview isn't recorded, so it has no replay.")
     }
-    let hasReplay = play.hasScreen && lesson.challenge == nil
-    return (lesson.hasFoldedRecap ? recap : []) + deeper + (hasReplay ? [replay] : [])
+    return (lesson.hasFoldedRecap ? recap : []) + deeper + (lesson.challenge == nil ? [replay] : [])
   }
 }
