@@ -30,7 +30,9 @@ struct ReplayLoader: Sendable {
     }
     let recording = try recording(of: .file(path))
     let win = recording.attempts.lastIndex { $0.summary.result == .won }
-    return (recording, ReplayMoment(attempt: win ?? recording.attempts.lastPlayedIndex))
+    var start = ReplayMoment(attempt: win ?? recording.attempts.lastPlayedIndex)
+    start.skipsIntro = true
+    return (recording, start)
   }
 
   /// - Throws: `StoreError` or `LessonFileError` if there's nothing to watch.

@@ -132,6 +132,12 @@ package struct Autoplay: Sendable {
   var isCardAlone: Bool { cardKind == .question || cardKind == .unrelated }
   /// Whether the picture is in motion, as opposed to being held for a look.
   var isMoving: Bool { rewinding != nil || card == nil && hold <= .zero && replayed.now < end }
+  /// Whether playback has stopped the clock by itself, for a card, a move, a view or the rest of the run.
+  var isHolding: Bool {
+    guard rewinding == nil else { return false }
+    let ready = (replayed as? ReplayedRun)?.preview?.ready ?? end
+    return !isMoving || replayed.isBetweenMoves || isViewDue || replayed.now >= ready
+  }
   /// Whether the last thing to show is on the screen.
   var isAtEnd: Bool { scenes.count == 1 && (card != nil || hasPlayedAttempt) }
   /// Roughly how much of the attempt has been played, from 0 to 1.
@@ -148,6 +154,11 @@ package struct Autoplay: Sendable {
   /// Moves the playhead, and leaves behind any rewind or card.
   mutating func move(_ change: (inout any ReplayedAttempt) -> Void) {
     change(&replayed)
+    showAttempt()
+  }
+
+  /// Goes straight to the attempt, without any time to read.
+  mutating func showAttempt() {
     scenes = [.attempt] + closingCards
     sceneTime = .zero
     hold = .zero
@@ -162,8 +173,9 @@ package struct Autoplay: Sendable {
   /// Takes away the card that's on the screen.
   mutating func closeCard() {
     guard card != nil else { return }
+    // The attempt's end has already had its time on the screen.
+    sceneTime = scenes.count > 1 ? .zero : Self.finalHold
     scenes = scenes.count > 1 ? Array(scenes.dropFirst()) : [.attempt]
-    sceneTime = .zero
   }
 
   /// Takes away any cards that would hide what the viewer has asked to see.

@@ -45,8 +45,8 @@ struct ReplayKeys {
     footer += readOnly?.bindings(ClockStrip.key, label: "clocks").filter { $0.refusal == nil } ?? []
     footer += (readOnly?.bindings("v", label: "node's view") ?? []) + [leave]
     let ends = [Binding("home", "start over", .startOver), Binding("end", "go to the end", .seek(.end))]
-    let buttons =
-      player.autoplay?.card == nil ? readOnly?.buttons ?? [] : [Binding("esc", "Close", .closeCard)]
+    let close = Binding("esc", player.isPlaying ? "Continue" : "Close", .closeCard)
+    let buttons = player.autoplay?.card == nil ? readOnly?.buttons ?? [] : [close]
     let taken = buttons.flatMap(\.keys) + (readOnly?.claimedKeys ?? [])
     func free(_ bindings: [Binding]) -> [Binding] { bindings.filter { !taken.contains($0.keys[0]) } }
     let bar = (buttons + free(moves)).filter { $0.refusal == nil }

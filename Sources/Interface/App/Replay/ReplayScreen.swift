@@ -27,6 +27,8 @@ package struct ReplayScreen: CommandScreen {
   private(set) var isLooping: Bool
   private(set) var speed = Speed.realTime
   private var isScrubbing = false
+  /// The attempt to play without its opening cards, until it has been shown.
+  private var familiarAttempt: Int?
   /// Whether the viewer stepped forward to the playhead, and so has chosen which of its moves are made.
   private var hasStepped = false
   private(set) var picker: SettingPicker?
@@ -47,6 +49,7 @@ package struct ReplayScreen: CommandScreen {
     self.isLooping = isLooping
     timestampKind = settings.timestampKind
     self.recording = recording
+    familiarAttempt = start.skipsIntro ? start.attempt : nil
     go(to: start)
   }
 
@@ -154,6 +157,7 @@ package struct ReplayScreen: CommandScreen {
     case .success(let both as ReplayedComparison): autoplay = Autoplay(both)
     case .success(let replayed):
       autoplay = Autoplay(replayed, at: attemptIndex, of: recording, after: previous)
+      if familiarAttempt.take() == attemptIndex { autoplay?.showAttempt() }
     case .failure(let error):
       autoplay = nil
       failure = error
@@ -168,6 +172,7 @@ package struct ReplayScreen: CommandScreen {
     guard isAnimating else { return }
     let (view, card) = (run?.viewTrack.current, autoplay?.card)
     autoplay?.tick(speed.simulatedTime(in: elapsed))
+    if autoplay?.card != card { status = "" }
     if run?.viewTrack.current != view || autoplay?.card != card { placeRun() }
     guard hasNextAttempt || isLooping else {
       isPlaying = !isAtEnd
@@ -194,8 +199,7 @@ package struct ReplayScreen: CommandScreen {
     let (now, end) = (replayed?.now ?? .zero, replayed?.end ?? .zero)
     switch action {
     case .setPlaying(let shouldPlay):
-      if shouldPlay, isAtEnd, !hasNextAttempt { startOver() }
-      isPlaying = shouldPlay
+      if shouldPlay { play() } else { isPlaying = false }
     case .setLooping(let shouldLoop):
       isLooping = shouldLoop
       isPlaying = isPlaying || shouldLoop
@@ -239,6 +243,12 @@ package struct ReplayScreen: CommandScreen {
     }
     placeRun()
     return []
+  }
+
+  private mutating func play() {
+    // Whoever paused on a card has had time to read it.
+    if isAtEnd, !hasNextAttempt { startOver() } else if !isPlaying { autoplay?.closeCard() }
+    isPlaying = true
   }
 
   private mutating func endComparison() {

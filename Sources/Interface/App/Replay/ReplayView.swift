@@ -374,10 +374,17 @@ struct ReplayView: Pane {
     text(of: card, width: width).rows.count + 2
   }
 
+  /// A card takes the status line's rows, so its border has to answer keys too.
+  private var cardNote: String {
+    status.isEmpty && isInteractive && isPlaying ? "Waiting while you read · Esc continues" : status
+  }
+
   private func draw(_ card: ReferenceCard, on canvas: inout Canvas, in rect: Rect) {
     let (box, _) = rect.split(top: height(of: card, width: rect.width))
     canvas.withClip(to: box) { canvas in
-      let inside = theme.dialogFrame(card.title).draw(on: &canvas, in: box, glyphs: theme.glyphs)
+      let frame = theme.dialogFrame(card.title, note: cardNote)
+      let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
+      if status.isEmpty { canvas.addButtons(forNote: frame.note, in: box) }
       text(of: card, width: box.width).draw(on: &canvas, in: inside.inset(left: 1, right: 1))
       theme.applyASCIIFallback(&canvas, in: box)
     }
@@ -400,6 +407,7 @@ struct ReplayView: Pane {
     if autoplay?.rewinding != nil { bar.notices = ["◄◄ Rewinding"] }
     bar.showsPlayState = showsPlayState && replayed != nil && bar.notices.isEmpty
     if let notice { bar.notices.append(notice) }
+    if autoplay?.isHolding == true { bar.holdLabel = card == nil ? "Holding" : "Reading" }
     bar.speed = speedText
     return bar
   }

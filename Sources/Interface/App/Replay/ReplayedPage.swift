@@ -40,17 +40,19 @@ struct ReplayedPage: Sendable {
 
   /// Returns the text on as few cards as will hold it. A paragraph is never split.
   ///
-  /// - Parameter task: The lines that end the page, which stay together.
-  func cards(endingWith task: [ProseLine]) -> [IntroCard] {
+  /// - Parameters:
+  ///   - task: The lines that end the page, which stay together.
+  ///   - goal: The lines that end every card.
+  func cards(endingWith task: [ProseLine] = [], goal: [ProseLine] = []) -> [IntroCard] {
     var groups: [[ProseLine]] = []
     for lines in paragraphs.map({ [ProseLine.text($0)] }) + [task] where !lines.isEmpty {
-      if let last = groups.last, Self.fitsOnCard(last + lines) {
+      if let last = groups.last, Self.fitsOnCard(last + lines + goal) {
         groups[groups.count - 1] += lines
       } else {
         groups.append(lines)
       }
     }
-    return groups.map { IntroCard(card: ReferenceCard(title: title, lines: $0), page: self) }
+    return groups.map { IntroCard(card: ReferenceCard(title: title, lines: $0 + goal), page: self) }
   }
 
   private static func fitsOnCard(_ lines: [ProseLine]) -> Bool {
@@ -74,7 +76,7 @@ extension ReplayedAttempt {
 
   /// Returns the cards that come before the attempt, in the lesson's order.
   func introCards(withPremise: Bool = true) -> [IntroCard] {
-    let setup = withPremise ? premise?.cards(endingWith: [goalLine].compactMap(\.self)) : nil
+    let setup = withPremise ? premise?.cards(goal: [goalLine].compactMap(\.self)) : nil
     return predictions.flatMap(\.introCards) + (setup ?? [])
   }
 }

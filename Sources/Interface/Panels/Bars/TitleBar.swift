@@ -25,6 +25,8 @@ package struct TitleBar: Pane {
   package var key: KeyHint?
 
   package var isPlaying: Bool
+  /// What to say instead of "Playing" while a replay holds its clock, such as `Reading`.
+  package var holdLabel: String?
   /// Whether a puzzle is waiting for the learner.
   package var isLearnersTurn = false
   /// Whether the clock has stopped with the goal reached.
@@ -115,9 +117,11 @@ package struct TitleBar: Pane {
     return [dots + [words], [Span("   "), words], [Span("  \(step.number)/\(step.count)", muted)]]
   }
 
+  private var playingText: String { holdLabel.map { "· \($0)   " } ?? "► Playing   " }
+
   private var clock: [Span] {
     let pauseSymbol = theme.glyphs == .ascii ? "||" : "▌▌"
-    let playState = isPlaying ? "► Playing   " : "\(pauseSymbol) Paused   "
+    let playState = isPlaying ? playingText : "\(pauseSymbol) Paused   "
     let time = Self.text(of: now)
     let state = isLearnersTurn ? Span("Your move   ", theme.style(.accent)) : Span(playState)
     let states = isSolved ? [Span(" Solved! ", theme.winStyle), Span("   ")] : [state]

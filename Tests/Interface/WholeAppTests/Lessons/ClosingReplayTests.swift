@@ -42,6 +42,14 @@ import Testing
     #expect(course.files.listRecordings().count == 1 && course.progress.state(of: "plug") == .done)
   }
 
+  @Test func `it starts with the first move, instead of the page that was just read`() throws {
+    var app = try play("2 c space enter R")
+    while app.hasPendingWork { app.doPendingWork() }
+    app.tick(.milliseconds(33))
+    let player = try #require(app.screen as? ReplayScreen)
+    #expect(player.autoplay?.card == nil && player.shownRun?.session.movesSoFar.count == 1)
+  }
+
   @Test func `taking it over leads back to the page too`() throws {
     var app = try play("2 c space enter R")
     while app.hasPendingWork { app.doPendingWork() }

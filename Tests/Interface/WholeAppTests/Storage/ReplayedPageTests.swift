@@ -17,7 +17,7 @@ import Testing
   private let home = AppFlowTests.Home()
 
   private static let lesson = PlugLesson.text
-    .replacing("```solution", with: "The client retried.\n```solution")
+    .replacing("```solution", with: "The client retried. The next page has more.\n```solution")
     .replacing(
       "```run example",
       with: """
@@ -44,9 +44,11 @@ import Testing
     return LessonLibrary(places, systems: .netsplit, panels: PanelInfo.lessonNames, coursework: coursework)
   }
 
-  private func play(_ lines: [String], in library: (() throws -> LessonLibrary)? = nil) throws {
+  private func play(
+    _ lines: [String], of lesson: String = Self.lesson, in library: (() throws -> LessonLibrary)? = nil
+  ) throws {
     try FileManager.default.createDirectory(atPath: home.folder, withIntermediateDirectories: true)
-    try TextFile.create(lessonPath, Self.lesson)
+    try TextFile.create(lessonPath, lesson)
     var app = App(files: home.files, library: try library?() ?? self.library(), theme: Theme())
     try app.open(lesson: "plug")
     for line in lines {
@@ -85,6 +87,7 @@ import Testing
     for text in [screens, try Writeup(progress: nil).markdown(of: .sitting(recording))] {
       #expect(Self.phrases.filter { text.contains($0) } == told)
       #expect(text.contains("Is n3 up?") && text.contains("You predicted"))
+      #expect(!text.contains("next page"))
     }
   }
 
@@ -106,6 +109,30 @@ import Testing
     _ = player.perform(.seek(.end), on: Size(120, 35))
     let text = try #require(player.autoplay?.card).paragraphs.joined()
     #expect(["You predicted", "Hardly", "Its plug is out"].allSatisfy { text.contains($0) })
+  }
+
+  @Test func `the player says that it's playing only while time moves`() throws {
+    try play(["freeze n2", "seek 2s"])
+    var player = ReplayScreen(try recording())
+    while player.hasPendingWork { player.doPendingWork() }
+    try #require(player.autoplay?.card != nil)
+    while player.isAnimating {
+      var canvas = Canvas(Size(80, 24))
+      player.draw(on: &canvas, theme: Theme(), cache: DiagramCache())
+      #expect(canvas.buttons.contains { $0.key == .escape } == (player.autoplay?.card != nil))
+      let before = player.replayed?.now
+      player.tick(.seconds(2))
+      #expect(canvas.rows[0].contains("Playing") == (player.replayed?.now != before))
+    }
+  }
+
+  @Test func `every card of a long premise has the goal`() throws {
+    let filler = String(repeating: "There's a lot to say. ", count: 10)
+    try play(["freeze n2", "seek 2s"], of: Self.lesson.replacing("Make the", with: "\(filler)\n\nMake the"))
+    let replayed = try recording().simulate(attempt: 0)
+    let goal = try #require(replayed.goal)
+    let cards = replayed.introCards().map { $0.card.paragraphs.joined() }
+    #expect(cards.count > 1 && cards.allSatisfy { $0.contains(goal) })
   }
 
   @Test func `a hosted seat leaves out the withheld pages`() throws {
