@@ -34,6 +34,7 @@ package struct ReplayScreen: CommandScreen {
   private(set) var picker: SettingPicker?
   private(set) var notices: NoticeDialog?
   private var search: SittingSearch?
+  private var earlyKeys = EarlyKeys()
   /// What the search found.
   private var matches: Picker?
   private var size = Size(80, 24)
@@ -59,6 +60,7 @@ package struct ReplayScreen: CommandScreen {
   /// A list that one of the run's commands has opened, such as that of its pictures.
   private var runPicker: Picker? { if case .picker(let picker) = shownRun?.overlay { picker } else { nil } }
   var isWaiting: Bool { loader?.wait != nil || search != nil }
+  private var isPreparing: Bool { isWaiting || loader != nil && autoplay == nil }
   var hasDialog: Bool { matches != nil || picker != nil || notices != nil || runPicker != nil }
   var isComparing: Bool { replayed is ReplayedComparison }
   private var isAtEnd: Bool { autoplay?.isAtEnd == true }
@@ -66,7 +68,7 @@ package struct ReplayScreen: CommandScreen {
 
   /// The run keeps what it says about a node or a message up to date as it plays.
   package var status: String {
-    get { message.isEmpty ? shownRun?.visibleStatusLine.fullText ?? "" : message }
+    get { message.isEmpty ? earlyKeys.notice ?? shownRun?.visibleStatusLine.fullText ?? "" : message }
     set {
       message = newValue
       _ = autoplay?.look { $0.clearOutcome() }
@@ -87,7 +89,9 @@ package struct ReplayScreen: CommandScreen {
 
   // MARK: Loading and time
 
-  package var hasPendingWork: Bool { loader != nil || search != nil || shownRun?.isLoadingPanels == true }
+  package var hasPendingWork: Bool {
+    loader != nil || search != nil || !earlyKeys.isEmpty || shownRun?.isLoadingPanels == true
+  }
   package var isAnimating: Bool { isPlaying && autoplay != nil && !hasDialog && !isWaiting }
 
   private mutating func open(attempt index: Int, after previous: (any ReplayedAttempt)? = nil) {
@@ -124,6 +128,9 @@ package struct ReplayScreen: CommandScreen {
     if shownRun?.isLoadingPanels == true { _ = autoplay?.look { $0.refreshPanels() } }
     finishLoading(within: .milliseconds(10))
     finishSearch(within: .milliseconds(10))
+    while !isPreparing, let key = earlyKeys.next() {
+      if autoplay != nil, !hasDialog { _ = update(key, on: size) }
+    }
   }
 
   private mutating func finishLoading(within timeout: Duration) {
@@ -208,7 +215,9 @@ package struct ReplayScreen: CommandScreen {
       if now == run?.start ?? .zero { status = "You're already at the start." }
       startOver()
     case .closeCard: autoplay?.closeCard()
-    case .stopWaiting: status = "Canceled."
+    case .stopWaiting:
+      earlyKeys = EarlyKeys()
+      status = "Canceled."
     case .rerun: rerun()
     case .go(let moment): go(to: moment)
     case .seek(let target):
@@ -271,6 +280,8 @@ package struct ReplayScreen: CommandScreen {
       if !isScrubbing, !navigateDrill(input, on: size) {
         return look(on: size) { $0.update(input, on: size) }
       }
+    } else if isPreparing {
+      status = earlyKeys.add(input) ?? ""
     } else if !navigateDrill(input, on: size) {
       return nil
     }
@@ -406,25 +417,12 @@ package struct ReplayScreen: CommandScreen {
     self.size = size
     autoplay?.closeCoveringCards()
     placeRun()
-    var keepsPlaying = isPlaying
-    var opened: NoticeDialog?
-    let requests = autoplay?.look { play in
-      play.controller.playback.setPlaying(keepsPlaying)
-      let requests = change(&play)
-      keepsPlaying = play.controller.isPlaying
-      if case .notices(let dialog) = play.overlay {
-        opened = dialog
-        play.overlay = nil
-      }
-      guard case .prompt(let prompt) = play.overlay else { return requests }
-      play.overlay = nil
-      return [.openPalette(prompt.text)]
-    }
-    notices = opened ?? notices
-    isPlaying = keepsPlaying
+    let input = autoplay?.look { [isPlaying] in ViewerInput(change, to: &$0, isPlaying: isPlaying) }
+    notices = input?.notices ?? notices
+    isPlaying = input?.keepsPlaying ?? isPlaying
     placeRun()
     if shownRun?.lastOutcome != nil { message = "" }
-    return requests ?? []
+    return input?.requests ?? []
   }
 
   private mutating func showTimestamps() {
@@ -488,12 +486,7 @@ package struct ReplayScreen: CommandScreen {
         recording.title, fraction: search.job.progress.current.fraction, detail: "Searching.", theme: theme
       ).draw(on: &canvas, in: area)
     }
-    if let failure {
-      let box = area.centered(Size(60, 6))
-      var text = TextRows(width: box.width, theme: theme)
-      text.add(failure.message(offeringRerun: "Press Enter"), style: theme.style(.waiting))
-      text.draw(on: &canvas, in: box)
-    }
+    if let failure { ReplayFailurePane(failure: failure, theme: theme).draw(on: &canvas, in: area) }
     if hasDialog { canvas.dim(in: area, theme.palette.dimmed) }
     picker?.pane(theme: theme).draw(on: &canvas, in: area)
     matches?.pane(theme: theme).draw(on: &canvas, in: area)

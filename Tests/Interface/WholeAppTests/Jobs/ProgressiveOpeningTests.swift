@@ -57,11 +57,15 @@ import Testing
   // MARK: Replays
 
   private func watch(ending: String = "60s reached") throws {
+    try openReplay(ending: ending)
+    try prepareStart()
+  }
+
+  private func openReplay(ending: String = "60s reached") throws {
     try #require(home.files.createFolders())
     let file = try home.files.newRecording(of: "long", containing: ["run main"] + Self.lines + [ending])
     file.close()
     try app.watch(file.path)
-    try prepareStart()
   }
 
   @Test(.long) func `a replay plays before it's ready, and keeps the viewer's place once it is`() throws {
@@ -84,6 +88,19 @@ import Testing
     #expect(showsProgress != cancels && player?.replayed?.now == .zero)
     prepareRest()
     #expect(!showsProgress && player?.replayed?.now == (cancels ? .zero : Self.end))
+  }
+
+  @Test(.long, arguments: [false, true])
+  func `early keys wait their turn, but choose nothing unseen`(hasPreview: Bool) throws {
+    if !hasPreview { probe.block(from: .zero + .microseconds(1)) }
+    try hasPreview ? watch() : openReplay()
+    try #require((player?.replayed != nil) == hasPreview)
+    for key in Key.list("end R enter 1") { _ = app.update(key) }
+    #expect(player?.status.isEmpty == false)
+    prepareRest()
+    var picker = try #require(player?.picker)
+    let hasChosenSetting = picker.goBack()
+    #expect(player?.replayed?.now == Self.end && !hasChosenSetting)
   }
 
   @Test func `a search waits for the whole replay`() throws {
