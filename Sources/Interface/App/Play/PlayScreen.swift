@@ -251,6 +251,7 @@ package struct PlayScreen: Sendable {
     }
     watch?.pauseIfBroken(&self, by: command)
     before?.flipToWhatChanged(in: &self)
+    RunSurvey.refresh(&self)
     return if case .request(let request, _) = outcome { [request] } else { [] }
   }
 
@@ -304,6 +305,7 @@ package struct PlayScreen: Sendable {
   mutating func refreshPanels() {
     controller.updateKnownRecords()
     StoryController.refresh(&self)
+    RunSurvey.refresh(&self)
     workspace.refresh(in: context)
   }
 
@@ -383,6 +385,7 @@ package struct PlayScreen: Sendable {
     controller.playback.forgetRequest()
     demonstration = nil
     workspace.isReading = !lesson.isBareRun
+    workspace.runNeedsTallPicture = nil
     stagePanels(of: lesson)
     let actionPanel = workspace.actionPanel(in: context)
     switch lesson.page.task {

@@ -123,6 +123,7 @@ struct RunKeys {
     {
       items = [run, step] + items.filter { $0.key != "space" }
     }
+    if play.layout.hasTextKey { items.append(("tab", "text")) }
     if lesson.challenge != nil {
       items.append(("0", "start over"))
     } else if lesson.stepIndex > 0 || lesson.pageIndex > 0 {

@@ -90,6 +90,15 @@ struct DiagramPanel: Panel {
     pane(in: context, scene: context.scene, theme: Theme()).backdrop(in: rect).board.map
   }
 
+  /// Returns whether the picture at the playhead has a use for the rows that a page's text takes at 80x24.
+  func needsRowsOfText(in context: ViewContext) -> Bool {
+    let tall = ScreenLayout.watchedDiagram
+    let short = Size(tall.width, ScreenLayout.fullDiagram.height)
+    var pane = pane(in: context, scene: context.scene, theme: Theme())
+    pane.steadyHeight = short.height
+    return pane.showsMore(in: tall, than: short)
+  }
+
   func describe(in context: ViewContext) -> [String] {
     // Plain mode already lists every node's fields.
     guard var diagram = declaredDiagram(in: context) else { return [] }

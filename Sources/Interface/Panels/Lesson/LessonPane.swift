@@ -54,6 +54,17 @@ package struct LessonPane: Pane {
     return max(stripRows(width: size.width), unanswered.stripRows(width: size.width)) < size.height
   }
 
+  var withoutPause: LessonPane {
+    var pane = self
+    pane.view.run?.pauseMessage = nil
+    return pane
+  }
+
+  /// Returns the rows that a strip takes with its heading, and with its paragraphs set apart.
+  func spacedRows(width: Int) -> Int {
+    PageText(view, theme: theme, width: Self.stripTextWidth(in: width), density: .normal).requiredRowCount + 1
+  }
+
   /// Returns the fewest rows that the page's text takes in a strip, without the heading.
   func stripRows(width: Int) -> Int { packedText(width: width).requiredRowCount }
 

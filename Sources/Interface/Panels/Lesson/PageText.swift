@@ -37,6 +37,7 @@ struct PageText {
   ///
   /// If the page doesn't fit on one, then whatever just happened comes first, such as a pause or a verdict.
   /// It replaces prose that the learner has already read, unless `keepsProse` is set. A verdict always does.
+  /// A pause leaves the prose whatever rows it doesn't need.
   func sheets(height: Int, keepsProse: Bool) -> [Block] {
     if !view.hasVerdict, let puzzle = PuzzleText(self) { return puzzle.sheets(height: height) }
     let prose = proseBlocks
@@ -48,9 +49,11 @@ struct PageText {
       return paginate([newHint], height: height) + paginate(prose + task.dropLast(), height: height)
     }
     if keepsProse { return paginate(prose + task, height: height) }
-    if view.hasSeenProse || view.run?.pauseMessage != nil && !view.isTaskDone {
-      return paginate(task.isEmpty ? prose : task, height: height)
+    let isPaused = view.run?.pauseMessage != nil && !view.isTaskDone
+    if isPaused, joined(task).count + gap.count + 2 <= height {
+      return paginate(prose, pinning: joined(task), height: height)
     }
+    if view.hasSeenProse || isPaused { return paginate(task.isEmpty ? prose : task, height: height) }
     return paginate(prose + task, height: height)
   }
 

@@ -156,6 +156,9 @@ package struct ViewContext {
   /// The state of the cluster. Every access builds a new scene, so use `PanelFrame.scene` when drawing.
   package var scene: Scene { Scene(world) }
 
+  /// Whether the picture would show more at 80x24 if the page's text made way.
+  package var needsTallPicture: Bool { DiagramPanel().needsRowsOfText(in: self) }
+
   var stageOptions: StageOptions {
     var options = StageOptions()
     options.selection = showsSelection && partitionSides == nil ? selection : nil

@@ -5,11 +5,20 @@ struct LessonSpace {
   /// Whether the learner is reading the page, as opposed to watching the diagram or acting on it.
   var isReading = true
 
+  /// Whether what the learner watches has a use for the text's rows.
+  var needsTallStage = true
+
   /// Whether the timeline has to stay, even if a long message could use its row.
   var keepsTimeline = false
 
   /// Returns whether the page fits in a strip of the given size.
   var fits: (Size) -> Bool = { _ in true }
+
+  /// Returns the same, but leaves out a pause's message, so that it doesn't change as the run plays.
+  var fitsWithoutPause: (Size) -> Bool = { _ in true }
+
+  /// Returns how many rows a strip needs for the heading, the text and the blank rows between paragraphs.
+  var spacedRows: () -> Int = { 0 }
 
   /// Returns how many of the available rows the page needs while the learner is watching.
   var noteRows: (_ available: Int) -> Int = { _ in 0 }

@@ -8,8 +8,8 @@ import TUI
 /// diagram gets everything else, and gives up some of that only for the panels that someone asked for, and in
 /// free play, for the story and a large window's live space-time diagram. The timeline heads that story.
 ///
-/// A compact window, such as 80x24, has no room for both a page and a large diagram, so it has one layout
-/// for reading and one for watching. A page on which the learner acts has a third, which shows everything.
+/// A compact window, such as 80x24, has no room for both a page and a large diagram, so the text makes
+/// way for a run that needs its rows. A page on which the learner acts shows everything at once.
 /// A larger window changes to another arrangement only if that leaves the diagram as much room as 80x24 does.
 package struct ScreenLayout: Equatable, Sendable {
   /// A panel that shares the screen with the diagram.
@@ -57,7 +57,7 @@ package struct ScreenLayout: Equatable, Sendable {
   package static let fullDiagram = Size(76, 13)
 
   /// The most room that a lesson's diagram gets at 80x24.
-  private static let watchedDiagram = Size(80, 19)
+  static let watchedDiagram = Size(80, 19)
 
   /// The smallest size at which a diagram is still worth showing.
   private static let smallDiagram = Size(40, 11)
@@ -82,6 +82,9 @@ package struct ScreenLayout: Equatable, Sendable {
   private var minActionRows = 0
   private var isMenuOpen = false
   private var hasSingleActionRow = false
+
+  /// Whether the footer offers the hidden text, because tabs would change the title bar as a run starts.
+  package private(set) var hasTextKey = false
 
   /// The message to show instead of any panels if the screen is too small.
   package private(set) var tooSmallMessage: String?
@@ -130,7 +133,7 @@ package struct ScreenLayout: Equatable, Sendable {
     }
     if !tabRow.isEmpty {
       panels[.tabs] = tabRow
-    } else if self.tabs.panels.count > 1 {
+    } else if self.tabs.panels.count > 1, !hasTextKey {
       // A lesson has no row to spare, and only a few tabs.
       divide(title.split(right: min(self.tabs.width, size.width * 3 / 5)), between: .title, and: .tabs)
     }
@@ -188,7 +191,7 @@ package struct ScreenLayout: Equatable, Sendable {
   /// Returns whether a screen is too small to show more than one panel at a time.
   package static func fitsOnlyOnePanel(_ size: Size) -> Bool { size.width < 60 || size.height < 20 }
 
-  /// Returns whether a lesson on this screen alternates between a layout for reading and one for watching.
+  /// Returns whether a lesson on this screen may have to hide its text while the learner watches.
   package static func isCompact(_ size: Size) -> Bool {
     // From this height on, the strip and the bars leave room for `watchedDiagram`.
     columnWidth(on: size) == nil && size.height < 34
@@ -310,20 +313,40 @@ package struct ScreenLayout: Equatable, Sendable {
       let content = placeBars(in: body, statusRows: statusRows, keepsTimeline: lesson.keepsTimeline)
       divide(content.split(bottom: rows), between: .diagram, and: .lesson)
       if !lesson.fits(Size(size.width, rows)) { addTextTab(isCurrent: false) }
-    } else if lesson.isReading {
-      var stack = RowStack([.diagram, .lesson, .status], in: body, filledBy: .diagram)
-      stack.grow(.lesson, to: rows, leaving: [.diagram: 0])
-      stack.grow(.status, to: statusRows, leaving: [.lesson: 0])
-      place(stack)
     } else {
-      placeForWatching(lesson, in: body, statusRows: statusRows)
+      placeInCompactWindow(lesson, stripRows: rows, in: body, statusRows: statusRows)
     }
+  }
+
+  /// Keeps the page where it opened, unless the learner is watching something that needs its rows.
+  private mutating func placeInCompactWindow(
+    _ lesson: LessonSpace, stripRows: Int, in body: Rect, statusRows: Int
+  ) {
+    if !lesson.isReading {
+      let opensInStrip = lesson.fitsWithoutPause(Size(size.width, stripRows))
+      let isStageShort = lesson.needsTallStage && body.height - stripRows < Self.watchedDiagram.height
+      if isStageShort || !opensInStrip {
+        hasTextKey = opensInStrip && tabs.panels.count == 1
+        return placeForWatching(lesson, in: body, statusRows: statusRows)
+      }
+    }
+
+    var rows = RowStack([.diagram, .lesson, .status, .timeline], in: body, filledBy: .diagram)
+    rows.grow(.lesson, to: stripRows, leaving: [.diagram: 0])
+    rows.grow(.status, to: statusRows, leaving: [.lesson: 0])
+    if !lesson.isReading {
+      let textRows = lesson.keepsTimeline ? 0 : max(lesson.spacedRows(), Self.watchingRows + 1)
+      rows.grow(.timeline, to: 1, leaving: [.lesson: textRows])
+    }
+    place(rows)
   }
 
   /// Returns one of only two heights, so that the diagram doesn't change size with every page.
   private func stripHeight(for lesson: LessonSpace, in body: Rect) -> Int {
     let usual = Self.stripRows + (Self.isCompact(size) ? 0 : (size.height - 30) / 3)
-    let isLong = lesson.isReading && !lesson.fits(Size(size.width, usual))
+    let strip = Size(size.width, usual)
+    let mayKeepText = Self.isCompact(size) || !lesson.needsTallStage
+    let isLong = lesson.isReading ? !lesson.fits(strip) : mayKeepText && !lesson.fitsWithoutPause(strip)
     return min(isLong ? max(usual, Self.maxStripRows) : usual, body.height - Self.fullDiagram.height)
   }
 

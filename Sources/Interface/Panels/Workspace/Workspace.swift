@@ -19,6 +19,9 @@ package struct Workspace: Sendable {
   /// Whether the lesson's text comes first, on a screen that's too small for it and a large diagram.
   package var isReading = true
 
+  /// Whether the page's run needs the text's rows at some point. It's nil until the learner watches one.
+  package var runNeedsTallPicture: Bool?
+
   /// The open view. It shares the stage with the diagram, or replaces the diagram if there's no room.
   package var stage = PanelID.diagram
 
@@ -188,8 +191,9 @@ package struct Workspace: Sendable {
     actions?.isMenuOpen = context.isMenuOpen
     actions?.isSingleRow =
       focus == .story && context.storyTab.explanation != nil && !context.isMenuOpen && size.width >= 80
+    let companions = companions(in: context)
     var layout = ScreenLayout(
-      size, lesson: lessonSpace(for: size, in: context), companions: companions(in: context),
+      size, lesson: lessonSpace(for: size, beside: companions, in: context), companions: companions,
       zoomed: onlyPanel(on: size, in: context),
       statusRows: rows(for: context.status, on: size),
       actions: actions,
@@ -249,12 +253,18 @@ package struct Workspace: Sendable {
     }
   }
 
-  private func lessonSpace(for size: Size, in context: ViewContext) -> LessonSpace? {
+  private func lessonSpace(
+    for size: Size, beside companions: [ScreenLayout.Companion], in context: ViewContext
+  ) -> LessonSpace? {
     guard context.lesson != nil else { return nil }
     let panel = PanelID.lesson.index.map { panels[$0] }
     return LessonSpace(
-      isReading: isReading, keepsTimeline: draggedPanel == .timeline,
+      isReading: isReading,
+      needsTallStage: runNeedsTallPicture == true || companions.contains { $0.priority != .low },
+      keepsTimeline: draggedPanel == .timeline,
       fits: { LessonPanel().pane(in: context)?.fits(inStrip: $0) ?? true },
+      fitsWithoutPause: { LessonPanel().pane(in: context)?.withoutPause.fits(inStrip: $0) ?? true },
+      spacedRows: { LessonPanel().pane(in: context)?.spacedRows(width: size.width) ?? 0 },
       noteRows: { LessonPanel().pane(in: context)?.noteRows(within: Size(size.width, $0)) ?? 0 },
       puzzleRows: { LessonPanel().pane(in: context)?.puzzleRows(width: size.width) ?? 0 },
       rowsWithNews: { panel?.rowsWithNews(as: $0, width: $1, in: context) ?? 0 })

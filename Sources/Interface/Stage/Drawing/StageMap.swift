@@ -48,6 +48,9 @@ package struct StageMap: Sendable {
 
   package var showsCalloutTarget: Bool { calloutAim == .target }
 
+  /// How many of a sequence diagram's earliest rows are out of sight.
+  var scrolledRowCount = 0
+
   /// The links that are drawn even when they're idle.
   package private(set) var drawnLinks: [Direction] = []
 

@@ -83,6 +83,26 @@ package struct StagePane: Pane {
     return Backdrop(board: board, captions: diagram.messages, rect: rect)
   }
 
+  /// Returns whether a taller stage would show more, as opposed to spreading out or leaving its rows blank.
+  package func showsMore(in tall: Size, than short: Size) -> Bool {
+    let small = backdrop(in: Rect(short)).board
+    let large = backdrop(in: Rect(tall)).board
+    if large.map.showsCalloutTarget, !small.map.showsCalloutTarget { return true }
+    // Lifelines reach the bottom of any stage, and a taller one may only space the same events out.
+    if figures.count == 1, figures[0] is SequenceFigure {
+      return large.map.scrolledRowCount < small.map.scrolledRowCount
+    }
+
+    // A stray label below the picture isn't worth all of those rows.
+    let extraRows = large.canvas.rows.dropFirst(short.height)
+    let usedRowCount = extraRows.count { row in row.contains { $0 != " " } }
+    guard usedRowCount * 2 >= extraRows.count else { return false }
+    func words(on board: Board) -> Set<Substring> {
+      Set(board.canvas.rows.flatMap { row in row.split { !$0.isLetter && !$0.isNumber } })
+    }
+    return !words(on: large).isSubset(of: words(on: small))
+  }
+
   private var isSteadilyTall: Bool { (steadyHeight ?? 0) >= Self.minTallHeight }
 
   /// Returns the part of the stage that the picture is laid out in. Labels and callouts may use the rest.

@@ -18,6 +18,7 @@ import Testing
   @Test(.long, arguments: Sample.of(library.outline.defaultTrack.lessons))
   func `every page of the introduction passes inspection in a small window`(_ id: String) throws {
     let walk = try inspect(Self.library.lesson(id), isDiligent: true, sizes: [Size(80, 24)])
+    ExampleInspection(walk: walk).expectOneLayout()
     let stillness = StillnessInspection(lessonID: id, walk: walk)
     stillness.expectStillBoxes(on: [Size(80, 24), Size(120, 35)])
   }

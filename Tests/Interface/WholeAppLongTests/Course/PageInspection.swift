@@ -22,13 +22,14 @@ struct PageInspection {
     self.lesson = lesson
   }
 
-  /// The picture has one size for reading and one for watching at 80x24, and just one in a larger window.
+  /// The picture has one size with the text and one without it at 80x24, and just one in a larger window.
   /// Only a panel can take part of that.
   func expectFixedLayouts() {
     // `ScreenPlayTests` checks that a puzzle's picture holds still.
     guard !lesson.step.isRecap, !play.takesMoves else { return }
+    let hidesText = !play.workspace.isReading && play.layout.tabs.panels.contains(.lesson)
     let sizes = [
-      (Size(80, 24), Size(80, play.workspace.isReading ? 13 : 19)), (Size(120, 35), Size(80, 30)),
+      (Size(80, 24), Size(80, hidesText ? 19 : 13)), (Size(120, 35), Size(80, 30)),
       (Size(200, 60), Size(150, 55)),
     ]
     for (size, pictureSize) in sizes {

@@ -69,6 +69,13 @@ import Testing
     #expect(rows(nil) == [.diagram: [1, 20], .status: [21, 1], .timeline: [22, 1]])
   }
 
+  @Test func `a run that needs no more rows leaves the text, which outranks the timeline`() {
+    var lesson = LessonSpace(isReading: false, needsTallStage: false, spacedRows: { 9 })
+    #expect(rows(lesson) == rows(Self.lesson))
+    lesson.spacedRows = { 8 }
+    #expect(rows(lesson) == [.diagram: [1, 13], .lesson: [14, 8], .timeline: [22, 1]])
+  }
+
   @Test func `a long status takes rows from the text or the timeline, and never from the diagram`() {
     #expect(rows(Self.lesson, statusRows: 2) == [.diagram: [1, 13], .lesson: [14, 7], .status: [21, 2]])
     let acting = LessonSpace(isReading: false, noteRows: { min($0, 1) })

@@ -14,8 +14,7 @@ import Testing
     for key in keys.unicodeScalars { _ = play.update(.character(key)) }
   }
 
-  @Test func `a run opens with its introduction, plays in a large picture, and ends with its verdict`() throws
-  {
+  @Test func `a run keeps its introduction through its pauses, and ends with its verdict`() throws {
     var play = try PlayScreen.reaching("see", of: .sample(.greeting))
     let introduction = try #require(play.lesson?.page.prose.first).markup()
     #expect(play.showsInLesson(introduction) && play.layout[.diagram]?.height == 13, play.report("opening"))
@@ -23,15 +22,47 @@ import Testing
     for watch in try #require(play.lesson).step.watches {
       _ = play.update(.enter)
       #expect(play.showsInLesson(watch.pause.message), play.report(watch.label))
-      #expect(play.layout[.diagram]?.height == 19 && play.layout[.timeline] != nil)
+      #expect(play.layout[.diagram]?.height == 13 && play.showsInLesson(introduction))
     }
-    _ = play.update(.tab)
-    #expect(play.showsInLesson(introduction))
     _ = play.update(.enter)
     let reason = try #require(play.lesson?.question("p1")?.options.first(where: { $0.isCorrect })).reason
     #expect(play.showsInLesson(reason) && play.showsPicture, play.report("verdict"))
     _ = play.update(.enter)
     #expect(play.lesson?.isQuestionOpen == true)
+  }
+
+  @Test(arguments: [("1s", 13), ("4s", 19)])
+  func `the text makes way from the start for a history that will need its rows`(end: String, rows: Int)
+    throws
+  {
+    let text = """
+      ---
+      id: stream
+      title: A stream
+      minutes: 1
+      ---
+      ## only · Requests
+      Watch the requests.
+
+      Then count the replies.
+      ```scenario
+      system rpc
+      nodes server
+      client user near server
+      ```
+      ```run stream
+      every 500ms from 100ms until \(end) op user check o1
+      until \(end)
+      ```
+      """
+    var play = PlayScreen(try .parse(text))
+    let title = play.layout[.title]
+    Self.press(" ", &play)
+    #expect(play.layout[.diagram]?.height == rows && play.layout[.title] == title, play.report("space"))
+    #expect(play.session.now == .zero && play.showsKey("Tab", "text") == (rows == 19))
+
+    _ = play.update(.tab)
+    #expect(play.showsInLesson("Watch the requests."))
   }
 
   @Test func `a long page takes the screen, and Tab flips to the picture and back`() throws {

@@ -200,6 +200,7 @@ private struct SequencePicture {
   /// Says that earlier rows have scrolled off, if there's room beside the cards.
   private func drawScrollMark(on board: inout Board) {
     guard layout.visibleRows.lowerBound > 0 else { return }
+    board.map.scrolledRowCount = layout.visibleRows.lowerBound
     let spots = (rect.x..<rect.maxX).map { Spot($0, layout.body.lowerBound - 1, width: rect.maxX - 1 - $0) }
     board.label(Caption("▲ earlier", or: "▲ more", state: .muted), at: spots, over: .background)
   }
