@@ -33,6 +33,9 @@ struct RunController: Sendable {
   var isReplay = false
   /// Whether the learner has changed, annotated or rewound a run. If so, it never restarts by itself.
   var isTouched = false
+
+  /// Whether the learner has started the clock since the lesson's page opened.
+  private(set) var hasPlayedOnPage = false
   @Boxed var clock = SpeedControl()
   /// The scenario that's playing outside a lesson. The automatic speed takes its length into account.
   @Boxed var script: OpenScenario?
@@ -93,6 +96,7 @@ struct RunController: Sendable {
   // MARK: Playing
 
   mutating func play() -> CommandOutcome {
+    hasPlayedOnPage = true
     playback.play()
     let speed = constantSpeed.map { " at x\($0.text)" } ?? ""
     return .message("Playing\(speed). Press Space to pause, or + and - to change the speed.")
@@ -406,6 +410,7 @@ struct RunController: Sendable {
 
   /// Sets up playback for a page that was just opened.
   mutating func startPage(of lesson: LessonRun) {
+    hasPlayedOnPage = false
     beforeRestart = nil
     audience = .everyone
     didOpenRun()

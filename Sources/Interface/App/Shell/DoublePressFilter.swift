@@ -31,8 +31,8 @@ struct DoublePressFilter {
       wasOnPage = isOnPage
       return true
     }
-    // The arrows may flip through pages at any speed, but not on into a puzzle, where they change settings.
-    let overshoots = wasOnPage && !isOnPage && (key == .left || key == .right)
+    // These may flip through pages at any speed, but not on into a puzzle, where they do other things.
+    let overshoots = wasOnPage && !isOnPage && [.left, .right, .character(" ")].contains(key)
     let turnsPage = key.digit != nil || key.isMouse || key == Key(SkipCommand.key) || overshoots
     // People who are used to confirming an answer follow its number with Enter.
     let isDoubled = key == .enter ? lastKey == .enter || lastKey?.digit != nil : key == lastKey && turnsPage

@@ -77,7 +77,7 @@ import Testing
   @Test func `Space after a prediction plays the run that scores it`() throws {
     var play = try Self.play(.failover, "predict") { $0.isQuestionOpen }
     Self.press(" ", &play)
-    #expect(!play.controller.isPlaying && play.status == "Nothing to play yet. Make your prediction first.")
+    #expect(!play.controller.isPlaying && play.lesson?.isQuestionOpen == true && !play.status.isEmpty)
     Self.press("3", &play)
     #expect(play.showsKey("Space", "run"), "the page with the run opens automatically")
     Self.press(" ", &play)

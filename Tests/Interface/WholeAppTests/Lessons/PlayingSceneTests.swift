@@ -225,4 +225,19 @@ import Testing
     #expect(findings.contains { $0.label == "has 1:mia" })
     #expect(findings.filter { !$0.holds }.map(\.text) == [], "netsplit prove lessons/*/*-paxos.lesson.md")
   }
+
+  @Test func `Space turns a still page, unless the learner has made it play`() throws {
+    let still = PlayScreen(try Lesson.parse(Self.text.replacing("play from 500ms\n", with: "")))
+    var play = still
+    _ = play.update(.character(" "))
+    #expect(play.lesson?.step.id == "puzzle" && !play.isAnimating)
+
+    play = still
+    _ = play.run(line: "seek 1s")
+    _ = play.update(.character(" "))
+    play.advance(by: .seconds(1))
+    try #require(play.controller.isAtPlayEnd && !play.isAnimating)
+    _ = play.update(.character(" "))
+    #expect(play.lesson?.step.id == "intro")
+  }
 }

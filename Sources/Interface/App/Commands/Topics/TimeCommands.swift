@@ -21,6 +21,7 @@ struct PlayPauseCommand: SimpleCommand {
   static let bindings = [
     RunBinding("space", "run or pause", example: "play") { play in
       if play.controller.isPlaying { return PauseCommand() }
+      if play.isOnStillPage { return TurnPageCommand(step: 1) }
       return PlayPauseCommand()
     }
   ]

@@ -47,6 +47,14 @@ extension PlayScreen {
     return [.lesson, .diagram].contains(workspace.focus)
   }
 
+  /// Whether the page has nothing to play, and never had. A late attempt to pause mustn't turn the page.
+  var isOnStillPage: Bool {
+    guard isOnPage, !takesMoves, let lesson, lesson.isTextPage else { return false }
+    if lesson.step.isRecap { return workspace.isReading }
+    return controller.isAtPlayEnd && controller.sceneStretch == nil && !controller.hasPlayedOnPage
+      && !lesson.nextPageScoresPrediction
+  }
+
   /// Whether the keys act on a list, such as the story or the events.
   var isInList: Bool {
     workspace.focus == .inspector || workspace.focus.info?.traits.contains(.scrollable) == true
