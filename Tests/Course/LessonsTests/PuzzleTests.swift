@@ -329,8 +329,22 @@ import Testing
   @Test(arguments: ["", "\nmoves: 1", "\nforbid: restart", "\nmoves: 1\nforbid: restart"])
   func `the clock is said to start by itself only if it does`(rules: String) throws {
     var game = try Game("allow: crash\noffer: crash n2" + rules)
+    let prompt = game.puzzle.prompt(in: game.session)
     let starts = try game.make("crash n2") == .run
-    #expect(game.puzzle.clockRule.contains(" or ") == starts)
+    #expect(prompt == .move(runsOnRequest: false, runsOnLastMove: starts))
+  }
+
+  @Test func `the prompt names the moves on a message, as long as Space would let it through`() throws {
+    var game = try Game("allow: drop hold")
+    game.run()
+    let messages = game.session.world.inFlightMessages
+    #expect(game.puzzle.prompt(in: game.session) == .messages(count: messages.count, moves: [.drop, .hold]))
+
+    _ = try game.puzzle.make(.fault(.hold(try #require(messages.first).name)), in: &game.session)
+    #expect(game.puzzle.prompt(in: game.session).hint == nil)
+
+    for message in messages { try game.session.submit(.fault(.drop(message.name))) }
+    #expect(game.puzzle.prompt(in: game.session) == .nothingToDecide)
   }
 
   @Test func `watching first ends in a verdict, and costs nothing`() throws {

@@ -259,17 +259,26 @@ package struct Puzzle: Sendable {
 
   // MARK: Moves
 
-  /// Tells the learner what can start the clock, as `make(_:in:)` decides it.
-  package var clockRule: String {
+  /// Tells the learner whether it's their move, and what can start the clock, as `make(_:in:)` decides it.
+  package func prompt(in session: Session) -> TurnPrompt {
+    guard hasChoice(in: session) else { return .nothingToDecide }
+
+    if [Command.Kind.drop, .hold, .duplicate].contains(where: activity.permits) {
+      let legalMoves = legalMoves(in: session)
+      let messages = session.world.inFlightMessages
+      // Space wouldn't let a held message through.
+      if !messages.contains(where: \.isHeld),
+        let message = messages.first(where: { !legalMoves.moves(on: $0).isEmpty })
+      {
+        return .messages(count: messages.count, moves: legalMoves.moves(on: message).map(\.command.kind))
+      }
+    }
+
     let sendsRequests = activity.permits(.request)
     let canRunOut =
       !activity.asksToLook && !activity.hasReversibleMoves && activity.permittedKinds.contains { $0 != .set }
       && (activity.maxMoves != nil || !sendsRequests && !activity.permits(.set))
-    let runningOut = activity.maxMoves == nil ? "have nothing left to do" : "run out of moves"
-    let causes = [
-      "press Space", sendsRequests ? "send a request" : nil, canRunOut ? runningOut : nil,
-    ]
-    return "The clock waits until you \(alternatives(causes.compactMap(\.self)))."
+    return .move(runsOnRequest: sendsRequests, runsOnLastMove: canRunOut)
   }
 
   /// Returns what to say after a move that left the clock stopped. Only the learner knows whether they've

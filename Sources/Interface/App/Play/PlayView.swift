@@ -99,9 +99,11 @@ struct PlayView {
   /// Room that the status doesn't need says what a puzzle's clock is waiting for.
   private func statusLine(width: Int) -> StatusLine {
     var line = play.overlay?.statusText.map { StatusLine(text: $0) } ?? play.visibleStatusLine
-    guard play.overlay == nil, line.hint == nil, let rule = play.controller.clockRule else { return line }
+    guard play.overlay == nil, line.hint == nil, let prompt = play.controller.turnPrompt else { return line }
     if line.text.isEmpty {
-      if (play.statusWarning + rule).columns <= width - 2 { line.text = rule }
+      if (play.statusWarning + prompt.text).columns <= width - 2 { line.text = prompt.text }
+    } else if case .turn(let turn) = play.lastOutcome, turn.message != nil {
+      line.hint = prompt.hint
     } else if case .status = play.lastOutcome,
       play.session.movesSoFar.last?.position.instant == play.session.now
     {

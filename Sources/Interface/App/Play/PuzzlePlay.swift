@@ -20,12 +20,12 @@ extension RunController {
     return lesson.taskState == .done && !lesson.wasDoneOnOpen
   }
 
-  /// What will start the clock, or nil unless a puzzle has stopped it for the learner.
-  var clockRule: String? {
+  /// What the learner can do, or nil unless a puzzle has stopped the clock for them.
+  var turnPrompt: TurnPrompt? {
     guard !isPlaying, !isReplay, !mode.isComparing, !session.world.isManualScheduling,
       lesson?.isShowingSolution(in: session) == false
     else { return nil }
-    return openPuzzle?.clockRule
+    return openPuzzle?.prompt(in: session)
   }
 
   /// Where playback stops next: at a scenario's caption or its end, or every so often once a goal has its
