@@ -25,6 +25,7 @@ import Testing
   @Test(arguments: [
     ("scaling-limits", "resize", "left left enter", true), ("scaling-limits", "resize", "left enter", false),
     ("storing-the-web", "crash", "3 c", true), ("timeouts", "hook", "c", false),
+    ("timeouts", "ask", "space", false),
   ])
   func `the last decision runs to a verdict`(lesson: String, step: String, keys: String, wins: Bool) throws {
     var play = try open(lesson, step: step)
