@@ -426,4 +426,16 @@ import Testing
     let problems = parseLesson(Self.text("allow: crash heal op set\n\(line)")).problems
     #expect(problems.contains { $0.message.contains(message) }, "\(problems)")
   }
+
+  @Test func `adjusting a setting twice doesn't bring back an old pause`() throws {
+    let watch = "```watch\nearly: now >= 200ms -> pause \"It's early.\"\n```\n```goal"
+    let (lesson, problems) = parseLesson(Self.text("allow: crash set").replacing("```goal", with: watch))
+    var game = Game(try #require(lesson?.puzzles.first, "\(problems)"))
+    game.run()
+    try #require((game.session.observer as? LessonObserver)?.alert != nil)
+
+    game.run()
+    for line in ["set heartbeat 300ms", "set heartbeat 250ms"] { try game.make(line) }
+    #expect((game.session.observer as? LessonObserver)?.alert == nil)
+  }
 }

@@ -205,7 +205,7 @@ package struct Puzzle: Sendable {
   private func advanceToAnyStop(
     _ session: inout Session, to limit: Instant? = nil, maxEvents: Int, isPassing: Bool = false
   ) -> Stop? {
-    session.updateObserver { (observer: inout LessonObserver, _) in observer.alert = nil }
+    session.discardAlert()
     if let verdict = verdict(in: session) { return verdict }
     var detector = detector(in: session, isPassing: isPassing)
     let deadline = deadline(in: session)
@@ -353,6 +353,7 @@ package struct Puzzle: Sendable {
     let settings = (lost.movesSoFar.map(\.content) + [setting]).latestSettings
     while session.branches.commands.last?.position.instant ?? .zero >= time { takeBackLastMove(in: &session) }
     session.seek(to: time)
+    session.discardAlert()
     for setting in settings where !session.world.isAlreadySet(by: setting) { try session.submit(setting) }
     return session
   }
@@ -451,6 +452,7 @@ package struct Puzzle: Sendable {
       session.open(
         Run(name: session.name, scenario: session.scenario, branches: branches), observer: observer)
     }
+    session.discardAlert()
   }
 
   /// Returns the times of the turns between an earlier moment and the playhead, excluding both.

@@ -111,8 +111,13 @@ extension Session {
   /// Plays the part of a run that only sets up the learner's problem.
   mutating func advanceIgnoringWatches(to start: Instant, maxEvents: Int = LessonLimits.maxEvents) {
     while start > .zero, advance(to: start, maxEvents: maxEvents) == .paused {
-      updateObserver { (observer: inout LessonObserver, _) in observer.alert = nil }
+      discardAlert()
     }
+  }
+
+  /// Forgets the last watch that fired. Going back replays the run, which fires its old watches again.
+  mutating func discardAlert() {
+    updateObserver { (observer: inout LessonObserver, _) in observer.alert = nil }
   }
 
   /// Executes everything up to the end of an instant, and leaves any alert for the caller to collect.
