@@ -315,4 +315,17 @@ import Testing
     #expect(starts.count > 1 && starts.allSatisfy { $0.time == .zero })
     for size in [Size(80, 17), Size(120, 27)] { #expect(try Self.map(of: play, size).defects.isEmpty) }
   }
+
+  @Test func `a request leaves above the crash that it runs into`() throws {
+    let play = try Self.play("rpc", ["op user pay o1 100", "seek 1ms", "crash server", "seek 500ms"])
+    let order = try Self.figure(of: play).steps.compactMap { step -> String? in
+      switch step.content {
+      case .departure: "sent"
+      case .fault: "crashed"
+      case .arrow(let message, _): message.fate.isLost ? "lost" : nil
+      default: nil
+      }
+    }
+    #expect(order.starts(with: ["sent", "crashed", "lost"]))
+  }
 }

@@ -105,8 +105,23 @@ extension SequenceFigure {
     let crossesObstacle =
       !isRoutine && obstacles.contains { $0 > message.sent.index && $0 < message.endIndex }
     guard isOvertaken || isStalled || crossesObstacle else { return .atSend }
-    let canBend = detail != .arrivalOrder && !message.fate.isLost && message.sent.index < message.endIndex
+    let wasCaught = wasCaughtByCrash(message)
+    // A bend takes another row, which a history of more than two nodes can't spare.
+    if wasCaught, lifelines.count > 2 { return isStalled ? .atArrival : .atSend }
+    let keepsDeparture = !message.fate.isLost || wasCaught
+    let canBend = detail != .arrivalOrder && keepsDeparture && message.sent.index < message.endIndex
     return canBend ? .bent : .atArrival
+  }
+
+  /// Returns whether a message was on its way when its receiver crashed, so that a straight arrow below the
+  /// crash would seem to have left too late. A broadcast has `rejoiningBroadcasts(in:)` for that.
+  private func wasCaughtByCrash(_ message: SequenceEvents.Message) -> Bool {
+    guard message.fate == .lost(.receiverDown) || message.fate == .lost(.receiverCrashed),
+      !events.messages.contains(where: message.isBroadcast(with:))
+    else { return false }
+    return events.outages.contains {
+      $0.node == message.name.to && $0.cause.index > message.sent.index && $0.cause.index <= message.endIndex
+    }
   }
 
   /// Returns the positions that an arrow mustn't jump over, by node. Those for the network are under nil.
