@@ -328,4 +328,16 @@ import Testing
     }
     #expect(order.starts(with: ["sent", "crashed", "lost"]))
   }
+
+  @Test(arguments: ["crash dublin", "cut paris-dublin", "isolate dublin"])
+  func `no arrow goes on past a loss`(fault: String) throws {
+    let lines = ["set mode per_region", "set exchange 100ms", fault, "op ana book 12A", "seek 1s"]
+    let play = try Self.play("seat-booking", lines)
+    let size = Size(80, 17)
+    let board = Board(size, scene: Scene(play.world), theme: Theme(), options: StageOptions())
+    let layout = SequenceLayout(try Self.figure(of: play), on: board, in: Rect(size), footerHeight: 1)
+    let fates = layout.rows.flatMap(\.arrows).map { Set($0.messages.map(\.fate.isLost)) }
+    #expect(Set(fates) == [[true], [false]])
+    #expect(try Self.map(of: play, size).defects.isEmpty)
+  }
 }

@@ -120,6 +120,7 @@ struct SequenceRows {
     // An arrow can still grow while steps are added, so its surroundings are only known now.
     for mark in reactions { attach(mark) }
     if self.isCompact { mergeRepeatedBroadcasts() }
+    rows = rows.flatMap(branchingOffLosses)
   }
 
   /// Returns the row that shows the event at a trace index, or else the first row after it.
@@ -162,6 +163,26 @@ struct SequenceRows {
         merged.append(row)
       }
     }
+  }
+
+  /// Moves a broadcast's lost messages to a branch below it, if others go past them. On one line, they'd look
+  /// like a single message that was both lost and delivered. A group's close tips read as a list.
+  private func branchingOffLosses(from row: SequenceRow) -> [SequenceRow] {
+    guard row.arrows.count == 1, let arrow = row.arrows.first, arrow.messages.count > 1 else { return [row] }
+    func reach(of message: SequenceEvents.Message) -> Int {
+      (columns.x(of: message.name.to) ?? 0) * columns.direction(of: message)
+    }
+    let lost = arrow.messages.filter(\.fate.isLost)
+    let others = arrow.messages.filter { !$0.fate.isLost }
+    guard let nearest = lost.map(reach).min(), others.contains(where: { reach(of: $0) > nearest }),
+      !columns.columns.contains(where: { $0.node == lost[0].name.to && $0.lifeline.group != nil })
+    else { return [row] }
+
+    var trunk = row
+    trunk.arrows[0].messages = others
+    trunk.departures.append(lost[0])
+    let branch = SequenceArrow(messages: lost, isBent: true)
+    return [trunk, SequenceRow(position: row.position, time: row.time, arrows: [branch])]
   }
 
   /// Returns whether another message of the same broadcast leaves in the last row, in the same direction.
