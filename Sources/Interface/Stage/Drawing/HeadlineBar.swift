@@ -79,6 +79,10 @@ struct HeadlineBar {
       ]
       guard isDetailed, !headline.detail.isEmpty else { return statement }
       let muted = theme.style(Role.muted)
+      // With no unit after them, the dashes would read as punctuation, and the detail says as much.
+      if headline.isUnknown, headline.unit.isEmpty {
+        return [Span(headline.label), Span(" (\(headline.detail))", muted)]
+      }
       if index == 0 { return statement + [Span("  \(headline.detail)", muted)] }
       // Without the parentheses, this would seem to continue the first headline's detail.
       return [Span("(\(headline.detail)) ", muted)] + statement

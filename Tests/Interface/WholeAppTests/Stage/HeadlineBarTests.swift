@@ -26,4 +26,12 @@ import Testing
     }
     #expect(rows[2].count { $0 == "x" } == 40)
   }
+
+  @Test func `a headline with no number gives its label, and then the reason`() throws {
+    let headlines = [Headline(count: 1, "leader"), Headline(nil, "latency").unknown("idle")]
+    let scene = Scene(try PlayScreen.free("replicated-kv").world)
+    let pane = StagePane(Diagram(headlines: headlines), scene: scene, theme: Theme())
+    let row = pane.backdrop(in: Rect(Size(80, 14))).board.canvas.rows[0]
+    #expect(row.split(separator: " ") == ["1", "leader", "latency", "(idle)"])
+  }
 }
