@@ -10,7 +10,7 @@ extension UDPAndTCP: Illustrated {
     let lifelines = run.replicas.map { lifeline(of: $0, isTCP: isTCP) }
     let events = SequenceEvents(of: run, labeledBy: StreamLabeler())
     let remark = remark(
-      anomalies, buffered: receiver?.receivingEnd?.bufferedNumbers ?? [], events, isTCP: isTCP)
+      anomalies, buffered: receiver?.receivingEnd?.bufferedNumbers ?? [], events, in: run)
     let faultCount = anomalies.late.count + anomalies.repeated.count + anomalies.missing.count
     let transports = [
       deliveries.usedDatagrams || !isTCP ? "UDP" : nil, deliveries.usedTCP || isTCP ? "TCP" : nil,
@@ -71,7 +71,9 @@ extension UDPAndTCP: Illustrated {
     return SequenceFigure.Lifeline(Card(replica.id, tag: tag, [Card.Line(line)]), status: status)
   }
 
-  private static func remark(_ anomalies: Anomalies, buffered: [Int], _ events: SequenceEvents, isTCP: Bool)
+  private static func remark(
+    _ anomalies: Anomalies, buffered: [Int], _ events: SequenceEvents, in run: Simulation<UDPAndTCP>
+  )
     -> Caption
   {
     if let number = buffered.min() {
@@ -93,13 +95,18 @@ extension UDPAndTCP: Illustrated {
     if let first = faults.first {
       return Caption("Message \(faults.joined(separator: ", "))", or: "Message \(first)", state: .bad)
     }
-    guard isTCP else {
+    guard run.system.transport == .tcp else {
       return Caption(
         "Datagrams can be delayed, reordered, duplicated or lost", or: "Best-effort delivery", state: .muted)
     }
-    if events.messages.last(where: { $0.ended != nil })?.fate.isLost == true {
+    let isConnected = run.replicas.dropFirst().allSatisfy { run.canTalk(NodeID(0), $0.id) }
+    if !isConnected || events.messages.last(where: { $0.ended != nil })?.fate.isLost == true {
       return Caption(
         "Without an ack, the sender can't tell what arrived", or: "The sender can't tell", state: .waiting)
+    }
+    if let end = run.replicas.first?.process?.sendingEnd, end.state == .opening, end.acknowledgedCount > 0 {
+      return Caption(
+        "The connection was reset, so the sender is opening a new one", or: "Reconnecting", state: .waiting)
     }
     return Caption("TCP acknowledges, retransmits and restores the order", or: "TCP", state: .muted)
   }

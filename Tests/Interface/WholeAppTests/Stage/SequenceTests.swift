@@ -340,4 +340,12 @@ import Testing
     #expect(Set(fates) == [[true], [false]])
     #expect(try Self.map(of: play, size).defects.isEmpty)
   }
+
+  @Test func `TCP isn't captioned as working from a cut until it has reconnected`() throws {
+    var play = try Self.play("udp-and-tcp", ["link all 40ms", "set transport tcp", "seek 290ms"])
+    for line in ["cut n1>n2", "seek 1290ms", "restore n1>n2", "seek 1370ms"] {
+      _ = play.run(line: line)
+      #expect(try Self.figure(of: play).remark?.state == .waiting, "\(line)")
+    }
+  }
 }
