@@ -18,7 +18,7 @@ struct JobRunner {
     var opensFirstScreen = false
   }
 
-  /// How long a job runs before its progress bar appears. For a quick job, the bar would only flicker.
+  /// How long a job runs before its progress appears. For a quick job, it would only flicker.
   private static let progressDelay = Duration.milliseconds(200)
   private static let progressRedrawInterval = Duration.milliseconds(100)
   private static let cleanupTimeout = Duration.seconds(2)
@@ -107,11 +107,12 @@ struct JobRunner {
     return Int((previous + time) / Self.progressRedrawInterval) > Int(previous / Self.progressRedrawInterval)
   }
 
-  /// Returns the job's progress bar; nil if there's no job, or it has only just started.
-  func progressPane(theme: Theme) -> ProgressPane? {
+  /// Returns the job's progress; nil if there's no job, or it has only just started.
+  func progressNotice(theme: Theme) -> ProgressNotice? {
     guard let job, isSlow else { return nil }
     let (title, fraction) = job.progress.current
-    return ProgressPane(
-      title, fraction: fraction, detail: "\(secondsText(job.elapsed)) so far. Please wait.", theme: theme)
+    let keys = queuedKeys.isEmpty ? [] : ["\(counted(queuedKeys.count, "key")) waiting"]
+    let time = job.elapsed < .seconds(1) ? [] : ["\(job.elapsed.components.seconds) s"]
+    return ProgressNotice(title, fraction: fraction, details: keys + time, theme: theme)
   }
 }

@@ -21,18 +21,18 @@ enum LongTaskState {
   case finished(CommandOutcome?)
 }
 
-/// The contents of a long task's progress dialog.
+/// What the header says about a long task.
 struct LongTaskProgress {
   let title: String
   /// The completed fraction, from 0 to 1.
   let fraction: Double
   let detail: String
 
-  /// Returns the detail, followed by the estimated time left once there's enough data for an estimate.
-  func detail(after elapsed: Duration) -> String {
-    guard elapsed > .seconds(1), fraction > 0.01, fraction < 1 else { return detail }
+  /// Returns the detail, preceded by the estimated time left once there's enough data for an estimate.
+  func details(after elapsed: Duration) -> [String] {
+    guard elapsed > .seconds(1), fraction > 0.01, fraction < 1 else { return [detail] }
     let microsecondsLeft = Double(elapsed.inMicroseconds) * (1 - fraction) / fraction
-    return "\(detail), about \(secondsText(.microseconds(Int64(microsecondsLeft)))) left"
+    return ["about \(secondsText(.microseconds(Int64(microsecondsLeft)))) left", detail]
   }
 }
 

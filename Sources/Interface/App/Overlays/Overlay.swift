@@ -118,10 +118,9 @@ indirect enum Overlay: Sendable {
     case .openingCard(let card):
       card.draw(on: &canvas, in: play.workspace.layout(for: canvas.size, in: play.context), theme: theme)
     case .task(let task, let elapsed):
-      dimBackground()
       let progress = task.progress(in: play)
-      ProgressPane(
-        progress.title, fraction: progress.fraction, detail: progress.detail(after: elapsed), theme: theme
+      ProgressNotice(
+        progress.title, fraction: progress.fraction, details: progress.details(after: elapsed), theme: theme
       )
       .draw(on: &canvas, in: screen)
     case .moveMenu, .partitionEditor: break

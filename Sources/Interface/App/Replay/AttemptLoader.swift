@@ -61,9 +61,9 @@ struct AttemptLoader: Sendable {
     return run
   }
 
-  func progressPane(title: String, theme: Theme) -> ProgressPane {
+  func progressNotice(theme: Theme) -> ProgressNotice {
     var fraction = job.progress.current.fraction
     if let wait, let ready { fraction = (ready - .zero) / (wait.time - .zero) }
-    return ProgressPane(title, fraction: fraction, detail: "Preparing the replay.", theme: theme)
+    return ProgressNotice("Preparing the replay", fraction: fraction, theme: theme)
   }
 }

@@ -479,12 +479,11 @@ package struct ReplayScreen: CommandScreen {
     let area = area(on: canvas.size)
     view(theme: theme, cache: cache).draw(on: &canvas, in: area)
     if let loader, autoplay == nil || loader.wait != nil {
-      loader.progressPane(title: recording.title, theme: theme).draw(on: &canvas, in: area)
+      loader.progressNotice(theme: theme).draw(on: &canvas, in: area)
     }
     if let search {
-      ProgressPane(
-        recording.title, fraction: search.job.progress.current.fraction, detail: "Searching.", theme: theme
-      ).draw(on: &canvas, in: area)
+      ProgressNotice("Searching", fraction: search.job.progress.current.fraction, theme: theme)
+        .draw(on: &canvas, in: area)
     }
     if let failure { ReplayFailurePane(failure: failure, theme: theme).draw(on: &canvas, in: area) }
     if hasDialog { canvas.dim(in: area, theme.palette.dimmed) }

@@ -1,8 +1,8 @@
 import Stage
 import TUI
 
-/// Draws the open screens, and the progress of any job over them. Keeping it alive while a run is mutated
-/// forces a copy-on-write.
+/// Draws the open screens, and the progress of any job in the header. Keeping it alive while a run is
+/// mutated forces a copy-on-write.
 struct AppView {
   let screens: ScreenStack
   let jobs: JobRunner
@@ -29,7 +29,7 @@ struct AppView {
     }
     // A long task shows its own progress.
     if (screens.top as? any BackgroundScreen)?.hasLongTask != true, screens.question == nil {
-      jobs.progressPane(theme: theme)?.draw(on: &canvas, in: Rect(canvas.size))
+      jobs.progressNotice(theme: theme)?.draw(on: &canvas, in: Rect(canvas.size))
     }
   }
 

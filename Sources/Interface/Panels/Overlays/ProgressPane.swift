@@ -2,7 +2,7 @@ import Engine
 import Stage
 import TUI
 
-/// The progress dialog for slow work: a bar, a line of detail, and the key that stops it.
+/// The progress dialog for a screen that has nothing else to show yet. Any other gets a `ProgressNotice`.
 package struct ProgressPane: Pane {
   package var title: String
   /// The completed fraction, from 0 to 1; nil if it's unknown.

@@ -67,10 +67,22 @@ import Testing
     watch.block()
     defer { watch.unblock() }
     var terminal = GatedTerminal(terminal: MemoryTerminal(Size(80, 24), input: Key.list(". esc :"))) {
-      $0 != 1 || $1.contains("Please wait")
+      $0 != 1 || $1.contains("Esc stops")
     }
     _ = EventLoop.run(&app, on: &terminal, maxWait: .zero)
     #expect(app.play?.world.digest == originalDigest && app.play?.overlay != nil)
+  }
+
+  @Test func `slow work changes only the header, which acknowledges a key that has to wait`() throws {
+    var app = try app()
+    let before = app.frame(Size(80, 24)).rows
+    app.jobs.start({ _ in }, then: { _, _ in .proceed })
+    _ = app.jobs.addElapsed(.seconds(1))
+    let during = app.frame(Size(80, 24)).rows
+    #expect(during[0] != before[0] && during.dropFirst() == before.dropFirst())
+
+    _ = app.update(.character("c"))
+    #expect(app.frame(Size(80, 24)).rows[0] != during[0])
   }
 
   @Test func `a q that's typed into the palette doesn't cancel slow work`() throws {
