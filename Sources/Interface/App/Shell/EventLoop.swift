@@ -46,6 +46,7 @@ package struct EventLoop {
   private var needsFrame = true
   private var glide = Glide()
   private var doublePresses = DoublePressFilter()
+  private var typeAhead = TypeAheadFilter()
 
   /// Opens something before the loop has started. If that takes long, it goes on in the background, so that
   /// the loop can show its progress.
@@ -123,6 +124,7 @@ package struct EventLoop {
       glide.apply(to: &frame, drawnWith: app.frameCache.diagram, isAllowed: mayGlide)
       needsFrame = !terminal.show(frame) || glide.isMoving
       doublePresses.observe(app.screen, at: clock())
+      if app.jobs.queuedKeys.isEmpty { typeAhead.observe(app.screens) }
       frameTime = (frameTime * 3 + min(clock() - lastIteration, Self.maxTick)) / 4
     }
     let timeLeft = idleLimit.map { max(.zero, $0 - (clock() - lastInput)) }
@@ -157,7 +159,7 @@ package struct EventLoop {
     }
     // Keys go first, or else one slow slice after another would keep them waiting.
     if app.hasPendingWork, app.isBusy || app.jobs.queuedKeys.isEmpty {
-      // Work for at most one frame interval, so that the progress bar moves and Esc is noticed.
+      // Work for at most one frame interval, so that the progress shows and Esc is noticed.
       repeat { app.doPendingWork() } while app.hasPendingWork && clock() - now < frameInterval
       app.updateScreen { $0.record(workTime: clock() - now) }
       needsFrame = true
@@ -198,8 +200,15 @@ package struct EventLoop {
   private mutating func handleKeys(
     startingWith first: Key?, in app: inout App, on terminal: inout some Terminal
   ) -> Exit? {
-    while !app.isBusy, !app.jobs.queuedKeys.isEmpty {
-      let key = app.jobs.queuedKeys.removeFirst()
+    while !app.isBusy, let key = app.jobs.queuedKeys.first {
+      guard typeAhead.allows(key, in: app.screens) else {
+        // The keys after it counted on it.
+        let notice = app.jobs.cancelWithQueuedKeys() ?? ""
+        app.report("\(app.screen.status) \(notice)".trimmed)
+        redrawEverything(&app)
+        break
+      }
+      app.jobs.queuedKeys.removeFirst()
       if case .alt(let word) = key, !app.screens.hasTypedText {
         app.jobs.queuedKeys.insert(contentsOf: [.escape, word.key], at: 0)
       } else if let exit = apply(press(key, in: &app), to: &terminal) {

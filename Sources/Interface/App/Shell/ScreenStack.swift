@@ -44,6 +44,7 @@ struct ScreenStack {
   /// The number of screens above the menu.
   var depth: Int { screens.count - 1 }
   var hasDialog: Bool { dialog != nil || question != nil }
+  var isConfirming: Bool { if case .confirmation = dialog { true } else { question != nil } }
   var isAnimating: Bool { question == nil && top.isAnimating && (!hasDialog || top.isLive) }
   var hasPendingWork: Bool { top.hasPendingWork || isAwaitingPassages }
   var isEditingText: Bool { hasDialog || top.isEditingText }

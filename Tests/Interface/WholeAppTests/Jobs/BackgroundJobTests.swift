@@ -176,4 +176,20 @@ import Testing
         "\(panel): \(shortRunReads[panel] ?? 0), then \(count)")
     }
   }
+
+  @Test(arguments: [true, false])
+  func `a key that waited answers only a question that was on the screen`(wasShown: Bool) throws {
+    var app = try app()
+    var play = try PlayScreen.reaching("check", of: .sample(.greeting))
+    if !wasShown { _ = play.update(.backspace) }
+    app.updateScreen { $0 = play }
+    var terminal = MemoryTerminal(Size(80, 24), input: [.resize(Size(80, 24))])
+    var loop = EventLoop(frameInterval: .zero)
+    _ = loop.iterate(&app, on: &terminal)
+
+    app.jobs.queuedKeys = Key.list(wasShown ? "1" : "G 1")
+    _ = loop.iterate(&app, on: &terminal)
+    #expect(app.play?.lesson?.step.id == "check" && app.play?.lesson?.isQuestionOpen == !wasShown)
+    #expect(app.jobs.queuedKeys.isEmpty)
+  }
 }
