@@ -9,6 +9,7 @@ struct PassageReader {
   private let label: String
   /// What Enter does, if the passage's lesson can be opened from here.
   private let tryOut: Request?
+  private var advice: String?
 
   init(_ passage: Passage, in list: PassageList, opensLesson: Bool, on size: Size, theme: Theme) {
     let (text, line) = list.card(around: passage)
@@ -19,24 +20,30 @@ struct PassageReader {
     card.scroll(toLine: line, on: size, theme: theme)
   }
 
+  private var footer: [KeyHint] {
+    var keys: [KeyHint] = [("up down", "scroll"), ("q", "back")]
+    if tryOut != nil { keys.insert(("enter", "try it in the lesson"), at: 1) }
+    return keys
+  }
+
   /// Handles a key. Returns what to do after closing, or nil if the reader stays open.
   mutating func handle(_ key: Key, on size: Size) -> [Request]? {
     if [.escape, .backspace, .character("q")].contains(key) { return [] }
     if key == .enter, let tryOut { return [tryOut] }
+    if key.isMouseRelease { return nil }
     card.resize(to: size, theme: Theme())
-    _ = card.scroll(with: key)
+    let hints = footer
+    advice = card.scroll(with: key, offering: hints)
     return nil
   }
 
   func draw(on canvas: inout Canvas, theme: Theme) {
     let screen = Rect(canvas.size)
-    var pane = CardPane(card.card, offset: card.offset, status: "", theme: theme)
+    var pane = CardPane(card.card, offset: card.offset, status: advice ?? "", theme: theme)
     pane.label = label
     canvas.removeButtons(in: screen)
     pane.draw(on: &canvas, in: screen)
-    var keys: [KeyHint] = [("up down", "scroll"), ("q", "back")]
-    if tryOut != nil { keys.insert(("enter", "try it in the lesson"), at: 1) }
-    FooterBar(items: keys, theme: theme).draw(on: &canvas, in: screen.split(bottom: 1).1)
+    FooterBar(items: footer, theme: theme).draw(on: &canvas, in: screen.split(bottom: 1).1)
   }
 }
 

@@ -55,12 +55,11 @@ enum Refusal: Equatable, Sendable {
 
   /// Returns what to say about a key that has no binding.
   static func message(forUnbound key: Key, in keymap: Keymap<some Sendable>) -> String {
-    if case .paste = key { return "You can't paste here." }
-    let name = key.description.count > 1 ? key.description.capitalizedFirst : key.description
+    if case .paste = key { return KeyAdvice.dismissal(of: key) }
     let advice =
       capsLockAdvice(for: key, in: keymap) ?? undoAdvice(for: key, in: keymap)
       ?? "Press ? to see what you can do."
-    return "\(name) does nothing here. \(advice)"
+    return "\(KeyAdvice.dismissal(of: key)) \(advice)"
   }
 
   /// Returns the response to a key, or to a choice that has none.

@@ -46,7 +46,7 @@ struct ExportDialog: Sendable {
   private(set) var isUnedited = false
   private(set) var focus = Field.format
   private(set) var fileName = TextField()
-  /// Why the last try didn't work. The choices stay as they were.
+  /// Why the last try or the last key didn't work. The choices stay as they were.
   private(set) var problem = ""
 
   init(_ subject: ExportSubject, camera: Camera, files: UserFiles) {
@@ -135,9 +135,12 @@ struct ExportDialog: Sendable {
     case .enter: return job().map(Decision.export)
     case .up, .down, .tab, .backTab: focus = fields.neighbor(of: focus, by: step)
     case _ where focus == .file: fileName.handle(key)
-    case .left, .right: change(by: step)
+    case .left, .right:
+      let before = (part, format, isUnedited, markIndices)
+      change(by: step)
+      if before == (part, format, isUnedited, markIndices) { problem = KeyAdvice.atEdge }
     case .character("q"): return .cancel
-    default: break
+    default: if !key.isMouse { problem = KeyAdvice.text(for: key, offering: Self.footer) }
     }
     return nil
   }

@@ -182,6 +182,7 @@ package struct Menu: Screen {
 
   package mutating func perform(_ action: MenuAction, on size: Size) -> [Request] {
     switch action {
+    case .select(selectedIndex): status = KeyAdvice.atEdge
     case .select(let index): select(index)
     case .switchTab(let step): open(tabs.cycle(from: tab, by: step) ?? tab)
     case .switchPage(let step): return choosePage(pageTitles.cycle(from: page.title, by: step))
@@ -211,11 +212,14 @@ package struct Menu: Screen {
   }
 
   package mutating func handle(_ input: Key, on size: Size) -> [Request]? {
+    if input.isMouseRelease { return [] }
     if card != nil {
-      if card?.scroll(with: input) == false { status = Self.cardInstructions }
+      let hints = keymap.footerBar(theme: Theme()).items
+      status = card?.scroll(with: input, offering: hints) ?? Self.cardInstructions
     } else if lab != nil {
-      _ = lab?.card.scroll(with: input)
-      if !input.isMouse { status = lab?.instructions ?? "" }
+      let hints = keymap.footerBar(theme: Theme()).items
+      let advice = lab?.card.scroll(with: input, offering: hints)
+      if !input.isMouse { status = advice ?? lab?.instructions ?? "" }
     } else if case .mouse(let mouse) = input, !isRenaming {
       return handle(mouse, on: size)
     } else if let query {

@@ -17,14 +17,15 @@ struct OpenCard: Sendable {
     self.id = id
   }
 
-  /// Scrolls the card. Returns false if `key` isn't a scrolling key.
-  mutating func scroll(with key: Key) -> Bool {
+  /// Scrolls the card. Returns what to say if the key doesn't, and otherwise nil.
+  mutating func scroll(with key: Key, offering hints: [KeyHint]) -> String? {
     let pagingKeys: [Key: Key] = [.left: .pageUp, .right: .pageDown]
     guard let rows = (pagingKeys[key] ?? key.resolvingVimKeys).scrollDistance(pageHeight: 12) else {
-      return false
+      return key.isMouse ? nil : KeyAdvice.text(for: key, offering: hints)
     }
+    let previous = offset
     offset = (offset + rows).clamped(toLast: maxOffset)
-    return true
+    return offset == previous ? KeyAdvice.atEdge : nil
   }
 
   /// Scrolls one of the card's lines to near the top of the screen, leaving some of what precedes it in view.

@@ -12,6 +12,8 @@ struct OpeningCard: Sendable {
   private let paragraphs: [(text: String?, role: Role?)]
   private let offersCaptions: Bool
   private var offset = 0
+  /// The answer to the last key, if that did nothing. It takes the place of the heading.
+  private var advice = ""
 
   init(of scenario: OpenScenario, in controller: RunController) {
     let file = scenario.file
@@ -38,8 +40,10 @@ struct OpeningCard: Sendable {
     case .escape, .enter, .character("q"): return [.close]
     default:
       let area = Self.area(in: play.layout)
+      let previous = offset
       offset += key.resolvingVimKeys.scrollDistance(pageHeight: area.height - 1) ?? 0
       offset = max(0, min(offset, maxOffset(in: area)))
+      advice = offset == previous ? KeyAdvice.text(forScrolling: key, offering: footer(in: play)) : ""
       return []
     }
   }
@@ -52,7 +56,7 @@ struct OpeningCard: Sendable {
     let (heading, body) = area.split(top: 1)
     let hiddenCount = maxOffset(in: area) - offset
     canvas.drawHeading(
-      [Span("About this scenario", Style(attributes: .bold))],
+      [Span(advice.isEmpty ? "About this scenario" : advice, Style(attributes: .bold))],
       note: hiddenCount > 0 ? " ▼ \(hiddenCount) more" : "", in: heading, theme: theme)
     text(in: area, theme: theme).draw(on: &canvas, in: body, offset: min(offset, maxOffset(in: area)))
     theme.applyASCIIFallback(&canvas, in: area)

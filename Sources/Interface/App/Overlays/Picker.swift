@@ -4,7 +4,7 @@ import Stage
 import TUI
 
 /// A short list of commands to choose from.
-struct Picker: Sendable {
+struct Picker: NumberedList, Sendable {
   struct Row: Sendable {
     let title: String
     var detail: String
@@ -20,20 +20,14 @@ struct Picker: Sendable {
   var selectedIndex = 0
   /// What Enter does, for the status line.
   var hint = ""
+  var advice = ""
 
   var statusText: String { rows[ifPresent: selectedIndex]?.summary?.capitalizedFirst ?? hint }
 
   mutating func handle(_ key: Key) -> [OverlayIntent] {
-    switch key.resolvingVimKeys {
-    case .escape, .character("q"): return [.close]
-    case .enter: return chooseRow(at: selectedIndex)
-    case .up: moveSelection(by: -1)
-    case .down: moveSelection(by: 1)
-    case .pageUp, .home: selectedIndex = 0
-    case .pageDown, .end: moveSelection(by: rows.count)
-    default: if let digit = key.digit { return chooseRow(at: digit - 1) }
-    }
-    return []
+    if key == .escape || key == .character("q") { return [.close] }
+    guard let index = choice(for: key, among: rows.count) else { return [] }
+    return chooseRow(at: index)
   }
 
   /// Returns the intents that close the picker and run a row; none if the index is out of range.
@@ -42,12 +36,9 @@ struct Picker: Sendable {
     return [.close, .run(row.command)]
   }
 
-  private mutating func moveSelection(by step: Int) {
-    selectedIndex = (selectedIndex + step).clamped(toLast: rows.count - 1)
-  }
-
   func pane(theme: Theme) -> PickerPane {
     PickerPane(
-      title, rows.map { PickerPane.Row($0.title, $0.detail) }, selectedIndex: selectedIndex, theme: theme)
+      title, rows.map { PickerPane.Row($0.title, $0.detail) }, selectedIndex: selectedIndex, advice: advice,
+      theme: theme)
   }
 }

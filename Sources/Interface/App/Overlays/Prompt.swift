@@ -83,6 +83,23 @@ struct Prompt: Sendable {
   }
 
   mutating func handle(_ key: Key, in context: some PromptContext) -> [OverlayIntent] {
+    if key.isMouseRelease { return [] }
+    let before = (palette.field, palette.selectedIndex, palette.note)
+    let intents = respond(to: key, in: context)
+    // Enter points out any mistake, and a colon is already on the screen.
+    let isAnswered = key == .enter || key == .character(":") || key == .character("/")
+    if isAnswered || before != (palette.field, palette.selectedIndex, palette.note) {
+      palette.advice = ""
+    } else if key == .tab {
+      palette.advice = "There's nothing to complete."
+    } else {
+      let isSideways = key == .left || key == .right
+      palette.advice = isSideways ? KeyAdvice.atEdge : KeyAdvice.text(forScrolling: key, offering: footer)
+    }
+    return intents
+  }
+
+  private mutating func respond(to key: Key, in context: some PromptContext) -> [OverlayIntent] {
     switch key {
     case .tab: complete(in: context)
     case .up where historyIndex != nil || text.isEmpty && palette.selectedIndex == nil:

@@ -100,6 +100,7 @@ struct RecordingsList: Sendable {
   /// Types or scrolls, and returns the new status line. Returns nil if the key means nothing here.
   mutating func handle(_ key: Key) -> String? {
     if newTitle != nil { return edit(with: key) }
+    let previous = selectedIndex
     switch key {
     case .pageUp: select(selectedIndex - Self.pageStep)
     case .pageDown: select(selectedIndex + Self.pageStep)
@@ -109,7 +110,7 @@ struct RecordingsList: Sendable {
       select(entries.count - 1)
     default: return nil
     }
-    return ""
+    return selectedIndex == previous ? KeyAdvice.atEdge : ""
   }
 
   private mutating func edit(with key: Key) -> String {

@@ -6,10 +6,11 @@ import Stage
 import TUI
 
 /// Asks for a setting, and then for its new value.
-struct SettingPicker: Sendable {
+struct SettingPicker: NumberedList, Sendable {
   private let settings: [(name: String, moves: [Move])]
   private var chosen: (name: String, moves: [Move])?
-  private var selectedIndex = 0
+  var selectedIndex = 0
+  var advice = ""
 
   init(_ settings: [(name: String, moves: [Move])]) { self.settings = settings }
 
@@ -33,14 +34,13 @@ struct SettingPicker: Sendable {
 
   /// Returns the change, once both have been chosen.
   mutating func handle(_ key: Key, in rect: Rect) -> Command? {
+    if key.isMouseRelease { return nil }
+    advice = ""
+    // These are for `goBack()`.
+    if key == .escape || key == .character("q") { return nil }
     let pane = pane(theme: Theme())
-    if key == .up || key == .down {
-      selectedIndex = (selectedIndex + (key == .up ? -1 : 1)).clamped(toLast: pane.rows.count - 1)
-    }
     let clicked = key.click.flatMap { pane.row(at: $0, in: rect) }
-    guard let index = key == .enter ? selectedIndex : clicked ?? key.digit.map({ $0 - 1 }),
-      pane.rows.indices.contains(index)
-    else { return nil }
+    guard let index = clicked ?? choice(for: key, among: pane.rows.count) else { return nil }
     if let chosen { return chosen.moves[index].command }
     chosen = settings[index]
     selectedIndex = 0
@@ -59,6 +59,6 @@ struct SettingPicker: Sendable {
     return PickerPane(
       chosen.map { "Instead of \"\($0.name)\"" } ?? "Change which setting?",
       titles.map { PickerPane.Row($0) },
-      selectedIndex: selectedIndex, theme: theme)
+      selectedIndex: selectedIndex, advice: advice, theme: theme)
   }
 }

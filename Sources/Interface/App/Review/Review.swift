@@ -164,6 +164,7 @@ package struct Review: Screen {
   }
 
   package mutating func handle(_ input: Key, on size: Size) -> [Request]? {
+    let before = (sheet, selectedOption)
     switch input {
     case .up: moveSelection(by: -1)
     case .down: moveSelection(by: 1)
@@ -176,7 +177,7 @@ package struct Review: Screen {
       guard let step = input.scrollDistance(pageHeight: 1) else { return nil }
       scroll(by: step)
     }
-    status = instructions
+    status = before == (sheet, selectedOption) && !input.isMouse ? KeyAdvice.atEdge : instructions
     return []
   }
 

@@ -18,6 +18,11 @@ struct AppQuestion: Sendable {
   let paragraphs: [String]
   let choices: [Choice]
 
+  /// Returns the answer to a key that isn't one of the choices.
+  func advice(for key: Key) -> String {
+    KeyAdvice.text(for: key, offering: choices.map { ($0.keys[0].description, $0.label) })
+  }
+
   /// The question in plain mode.
   var lines: [ProseLine] {
     [.heading(title)] + paragraphs.map(ProseLine.text) + [.text("Type one of these:")]

@@ -94,7 +94,10 @@ extension Screen {
     case .request(let request): return [request]
     case .input, nil:
       let requests = handle(binding?.key ?? key, on: size)
-      if requests == nil, !key.isMouse { status = Refusal.message(forUnbound: pressed, in: keymap) }
+      if requests == nil, !key.isMouse {
+        let isAtEdge = binding != nil && (key == .up || key == .down)
+        status = isAtEdge ? KeyAdvice.atEdge : Refusal.message(forUnbound: pressed, in: keymap)
+      }
       return requests ?? []
     }
   }

@@ -20,6 +20,8 @@ struct ScreenStack {
   private var coveredDialog: Dialog?
   /// It covers any dialog, which is still there afterward.
   private(set) var question: AppQuestion?
+  /// The last key, if it was no answer to the question or the confirmation.
+  private var strayKey: Key?
   private var promptHistory = PromptHistory()
   private var glossary: TermLookup
 
@@ -169,6 +171,7 @@ struct ScreenStack {
   /// Handles the keys that work even during a job: the terminal's own, and the answers to a question.
   /// Returns nil for any other.
   mutating func preempt(_ key: Key, asksBeforeQuitting: Bool, jobs: inout JobRunner) -> [Request]? {
+    strayKey = nil
     var request = Request(terminalKey: key)
     if request == .quit, asksBeforeQuitting {
       // Keys that were typed ahead aren't answers.
@@ -178,7 +181,10 @@ struct ScreenStack {
     }
     if request == nil {
       guard let question else { return nil }
-      guard let choice = question.choices.first(where: { $0.keys.contains(key) }) else { return [] }
+      guard let choice = question.choices.first(where: { $0.keys.contains(key) }) else {
+        strayKey = key
+        return []
+      }
       self.question = nil
       request = choice.request
     }
@@ -234,7 +240,7 @@ struct ScreenStack {
     switch open {
     case .palette(let prompt): return update(prompt, with: key, in: commands(on: size))
     case .confirmation(let binding):
-      if [.enter, .escape, .character("q")].contains(key) { dialog = nil }
+      if [.enter, .escape, .character("q")].contains(key) { dialog = nil } else { strayKey = key }
       return key == .enter ? current(binding)?.key.map(ScreenInput.key) : nil
     case .passage(var reader):
       let requests = reader.handle(key, on: size)
@@ -326,17 +332,22 @@ struct ScreenStack {
     let (area, footer) = Rect(canvas.size).split(bottom: 1)
     canvas.dim(in: area, theme.palette.dimmed)
     canvas.fill(footer)
+    func draw(_ question: AppQuestion) {
+      ConfirmationPane(question: question, theme: theme).draw(on: &canvas, in: area)
+      if let strayKey {
+        StatusBar(text: question.advice(for: strayKey), theme: theme).draw(on: &canvas, in: footer)
+      }
+    }
     if let question {
       canvas.removeButtons(in: Rect(canvas.size))
-      return ConfirmationPane(question: question, theme: theme).draw(on: &canvas, in: area)
+      return draw(question)
     }
     switch dialog {
     case nil: break
     case .palette(let prompt):
       prompt.palette.draw(on: &canvas, in: area, theme: theme)
       FooterBar(items: prompt.footer, theme: theme).draw(on: &canvas, in: footer)
-    case .confirmation(let binding):
-      ConfirmationPane(question: AppQuestion(confirming: binding), theme: theme).draw(on: &canvas, in: area)
+    case .confirmation(let binding): draw(AppQuestion(confirming: binding))
     case .passage(let reader): reader.draw(on: &canvas, theme: theme)
     case .export(let export):
       canvas.removeButtons(in: Rect(canvas.size))

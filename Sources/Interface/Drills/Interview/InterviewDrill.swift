@@ -17,6 +17,8 @@ struct InterviewDrill: Drill {
   /// Whether it has to be finished before the candidate can start over.
   var isAssigned = false
   private(set) var interview: Interview
+  /// Whether a key was pressed during the test that's running.
+  private var wasHurried = false
   private var focus = InterviewScreen.Focus()
   /// The record that it was opened with.
   private let opened: DrillRecord
@@ -66,7 +68,10 @@ struct InterviewDrill: Drill {
 
   private var title: String { "Design interview: \(interview.brief.title)" }
 
-  mutating func doPendingWork() { interview.doPendingWork() }
+  mutating func doPendingWork() {
+    interview.doPendingWork()
+    if !hasPendingWork { wasHurried = false }
+  }
 
   private mutating func make(_ move: Interview.Move) {
     let (previous, design) = (interview.stage, interview.design)
@@ -136,13 +141,14 @@ struct InterviewDrill: Drill {
   }
 
   mutating func handle(_ input: Key, on size: Size) -> [Request]? {
+    wasHurried = hasPendingWork && (wasHurried || !input.isMouse)
     guard !hasPendingWork else { return [] }
     let screen = InterviewScreen(interview, focus: focus, size: size, theme: Theme())
     let key = input.click.flatMap(screen.arrow) ?? input
     if !key.isMouse { status = "" }
     if navigate(key, on: screen) || edit(key) { return [] }
-    guard key == .left || key == .right else { return nil }
-    if screen.isChoosing, let move = moves.step(by: key == .left ? -1 : 1) { make(move) }
+    guard key == .left || key == .right, screen.isChoosing, moves.choice != nil else { return nil }
+    if let move = moves.step(by: key == .left ? -1 : 1) { make(move) } else { status = KeyAdvice.atEdge }
     return []
   }
 
@@ -197,6 +203,7 @@ struct InterviewDrill: Drill {
       select(number - 1)
       status = "Press w to watch failure \(number)."
     } else if let distance = key.scrollDistance(pageHeight: options.count / 2) {
+      let before = (focus.selection, focus.answer, focus.scroll)
       // A report goes on below its last failure.
       let isPastEnd = interview.stage == .test && key == .down && selection == options.last
       if !options.isEmpty, !isPastEnd, key == .up || key == .down || screen.text == nil {
@@ -204,6 +211,7 @@ struct InterviewDrill: Drill {
       } else {
         focus.scroll = screen.text?.offset(after: key) ?? 0
       }
+      if !key.isMouse, before == (focus.selection, focus.answer, focus.scroll) { status = KeyAdvice.atEdge }
     } else {
       return key.isMouse
     }
@@ -243,8 +251,9 @@ struct InterviewDrill: Drill {
 
   func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
     if hasPendingWork {
-      let detail = "Testing your design under peak traffic and failures."
-      return ProgressPane(title, fraction: interview.progress, detail: detail, theme: theme)
+      let detail =
+        wasHurried ? KeyAdvice.whileWaiting : "Testing your design under peak traffic and failures."
+      return ProgressPane(title, fraction: interview.progress, detail: detail, canStop: false, theme: theme)
         .draw(on: &canvas, in: Rect(canvas.size))
     }
     InterviewScreen(interview, focus: focus, size: canvas.size, theme: theme)

@@ -14,6 +14,8 @@ struct Duty: Sendable {
   private static let repeatNotice = "You've seen this seed before, so your result will be marked as a repeat."
 
   var status = "You've been paged. Time is stopped, so look around. Or press l to go live."
+  /// Whether the last key came while it was catching up.
+  private var wasHurried = false
   private(set) var shift: Shift
   @Boxed private var situation: Situation
   var console: Console
@@ -288,6 +290,7 @@ struct Duty: Sendable {
 
   /// Looks around. Returns false if the input has no use at the console.
   mutating func handle(_ input: Key, on size: Size) -> Bool {
+    wasHurried = isCatchingUp && (wasHurried || !input.isMouse)
     if isCatchingUp { return true }
     guard console.navigate(input, situation, on: size) else { return false }
     if !input.isMouse { status = "" }
@@ -299,8 +302,11 @@ struct Duty: Sendable {
       // How long the alert takes to fire depends on the cause, so the bar only approaches the end.
       let seconds = Double(shift.now.microseconds) / 1_000_000
       let detail = hasMissedPage ? status : "It's \(shift.now.timeOfDay), and you have the pager."
-      return ProgressPane("On call", fraction: seconds / (seconds + 30), detail: detail, theme: theme)
-        .draw(on: &canvas, in: Rect(canvas.size))
+      return ProgressPane(
+        "On call", fraction: seconds / (seconds + 30),
+        detail: wasHurried && !hasMissedPage ? KeyAdvice.whileWaiting : detail, canStop: false, theme: theme
+      )
+      .draw(on: &canvas, in: Rect(canvas.size))
     }
     var screen = ConsoleScreen(console: console, situation: situation, size: canvas.size, theme: theme)
     if isAnimating { screen.clockState = (isLive ? "► Live " : "► ") + "\(Self.speeds[speedIndex])×" }

@@ -12,4 +12,12 @@ extension Canvas {
       [Span(" " + rule, theme.style(Role.faint)), Span(note, theme.style(Role.muted))],
       at: Point(end, rect.y), width: rect.maxX - end)
   }
+
+  /// Draws the answer to a key that did nothing, in the blank row above a dialog's bottom edge.
+  package mutating func drawAdvice(_ text: String, inDialog box: Rect, theme: Theme) {
+    guard !text.isEmpty else { return }
+    let row = box.inset(left: 3, bottom: 1, right: 1).split(bottom: 1).1
+    fill(row)
+    write([Span(text, theme.style(Role.accent))], at: row.origin, width: row.width)
+  }
 }

@@ -46,6 +46,9 @@ package struct DashboardBrowser: Sendable {
   }
 
   package var service: Dashboard.Service { dashboard.services[selectedIndex] }
+  /// Changes whenever the selection moves or the page scrolls.
+  package var position: (service: Int, row: Int) { (selectedIndex, scrollDistance) }
+
   package var pages: [Page] { Page.standard.filter { $0 != .deadLetters || dashboard.deadLetters != nil } }
 
   package mutating func update(_ dashboard: Dashboard) {

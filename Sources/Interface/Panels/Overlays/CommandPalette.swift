@@ -53,6 +53,8 @@ package struct CommandPalette<Action: Sendable>: Sendable {
   package var error: Diagnostic?
   /// A remark under the text, until the next edit.
   package var note: String?
+  /// The answer to the last key, if that did nothing. It goes on the bottom edge.
+  package var advice = ""
   /// The words to highlight in a definition or a passage, until the next edit.
   package var soughtWords = SoughtWords()
   /// Whether it keeps room for a whole passage, so that it doesn't change size with every letter.
@@ -180,7 +182,8 @@ package struct CommandPalette<Action: Sendable>: Sendable {
   package func draw(on canvas: inout Canvas, in area: Rect, theme: Theme) {
     let layout = layout(in: area)
     let hasMore = !layout.list.isEmpty && layout.firstIndex + layout.list.height < rows.count
-    let frame = theme.dialogFrame(title ?? "What you can do", rightNote: hasMore ? "▼ more" : "")
+    let frame = theme.dialogFrame(
+      title ?? "What you can do", note: advice, rightNote: hasMore ? "▼ more" : "")
     let inside = frame.draw(on: &canvas, in: layout.box, glyphs: theme.glyphs)
     canvas.withClip(to: inside) { canvas in
       drawField(on: &canvas, in: layout.field, theme: theme)

@@ -11,12 +11,14 @@ package struct NoticePane: Pane {
   let showsTimes: Bool
   /// The index of the first visible row.
   let offset: Int
+  let advice: String
   let theme: Theme
 
-  package init(_ notices: [Notice], showsTimes: Bool, offset: Int, theme: Theme) {
+  package init(_ notices: [Notice], showsTimes: Bool, offset: Int, advice: String = "", theme: Theme) {
     self.notices = notices
     self.showsTimes = showsTimes
     self.offset = offset
+    self.advice = advice
     self.theme = theme
   }
 
@@ -34,6 +36,7 @@ package struct NoticePane: Pane {
       canvas.addButtons(forNote: frame.note, in: box)
       let content = Rect(x: inside.x + 2, y: inside.y + 1, width: text.width, height: inside.height - 2)
       if !content.isEmpty { text.draw(on: &canvas, in: content, offset: min(offset, maxOffset)) }
+      canvas.drawAdvice(advice, inDialog: box, theme: theme)
       theme.applyASCIIFallback(&canvas, in: box)
     }
   }

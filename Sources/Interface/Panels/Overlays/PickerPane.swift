@@ -38,12 +38,14 @@ package struct PickerPane: Pane {
   package var title: String
   package var rows: [Row]
   package var selectedIndex: Int
+  private let advice: String
   package var theme: Theme
 
-  package init(_ title: String, _ rows: [Row], selectedIndex: Int = 0, theme: Theme) {
+  package init(_ title: String, _ rows: [Row], selectedIndex: Int = 0, advice: String = "", theme: Theme) {
     self.title = title
     self.rows = rows
     self.selectedIndex = selectedIndex
+    self.advice = advice
     self.theme = theme
   }
 
@@ -56,6 +58,7 @@ package struct PickerPane: Pane {
       canvas.addButtons(forNote: frame.note, in: box)
       let list = listRect(in: box)
       canvas.withClip(to: list) { canvas in drawList(from: top, on: &canvas, in: list) }
+      canvas.drawAdvice(advice, inDialog: box, theme: theme)
       theme.applyASCIIFallback(&canvas, in: box)
     }
   }

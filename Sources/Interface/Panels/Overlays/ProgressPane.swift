@@ -8,12 +8,14 @@ package struct ProgressPane: Pane {
   /// The completed fraction, from 0 to 1; nil if it's unknown.
   package var fraction: Double?
   package var detail: String
+  private let canStop: Bool
   package var theme: Theme
 
-  package init(_ title: String, fraction: Double?, detail: String, theme: Theme) {
+  package init(_ title: String, fraction: Double?, detail: String, canStop: Bool = true, theme: Theme) {
     self.title = title
     self.fraction = fraction.map { min(1, max(0, $0)) }
     self.detail = detail
+    self.canStop = canStop
     self.theme = theme
   }
 
@@ -21,7 +23,8 @@ package struct ProgressPane: Pane {
     canvas.withClip(to: rect) { canvas in
       let box = rect.centered(Size(60, 6))
       let frame = theme.dialogFrame(
-        title, right: fraction.map { Percentage(fraction: $0).description } ?? "", note: "Esc stops")
+        title, right: fraction.map { Percentage(fraction: $0).description } ?? "",
+        note: canStop ? "Esc stops" : "")
       let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
       canvas.addButtons(forNote: frame.note, in: box)
       let content = Rect(x: inside.x + 2, y: inside.y, width: inside.width - 4, height: inside.height)

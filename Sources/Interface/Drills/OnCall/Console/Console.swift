@@ -100,6 +100,7 @@ struct Console: Sendable {
   mutating func navigate(_ key: Key, _ situation: Situation, on size: Size) -> Bool {
     let screen = ConsoleScreen(console: self, situation: situation, size: size, theme: Theme())
     let tabs = tabs(in: situation)
+    let position = browser.position
     if let index = screen.tabBar.index(after: key, in: screen.tabRow) {
       show(tabs[index])
     } else if tab == .diagnosis {
@@ -108,7 +109,9 @@ struct Console: Sendable {
       show(openGroup == nil && searchField == nil && browser.query.isEmpty ? tabs[0] : tab)
     } else if searchField != nil || key == .character("/") {
       editSearch(key)
-    } else if browser.navigate(key, screen.pane, in: screen.pageArea) {
+    } else if browser.navigate(key, screen.pane, in: screen.pageArea),
+      key.isMouse || browser.position != position
+    {
       openGroup = nil
     } else {
       return key.isMouse

@@ -71,7 +71,9 @@ struct DiagnosisForm: Sendable {
       guard page.area.contains(point) else { return true }
       cursor = optionRows.firstIndex { $0.contains(page.offset + point.y - page.area.y) } ?? cursor
     } else if let distance = key.scrollDistance(pageHeight: size.height) {
+      let previous = cursor
       cursor = ((cursor ?? -1) + distance).clamped(toLast: options.count - 1)
+      return cursor != previous
     } else {
       return key.isMouse
     }
