@@ -128,6 +128,7 @@ struct KeyPromise {
     case "Change it", "change": return after.world.parameters != before.world.parameters || saysWhy
     case "Close", "Done": return after.workspace.focus != .settings
     case "close", "cancel": return after.overlay == nil && !after.controller.mode.isComparing
+    case "check": return after.overlay?.partitionEditor?.sides != before.overlay?.partitionEditor?.sides
     case "choose", "confirm", "partition": return after.overlay == nil || after.overlay?.isDialog == false
     case "faster", "slower": return isSpeedChanged(label, before, after)
     case "show every node's wall, Lamport or vector clock":

@@ -2,22 +2,22 @@ import Engine
 import Lessons
 import Panels
 import Sessions
+import Stage
 import TUI
 
 /// Lets the learner sort nodes and clients into two sides, and then partitions the network between them.
 struct PartitionEditor: Sendable {
-  static let footer: [KeyHint] = [("enter", "partition"), ("esc", "cancel")]
+  static let footer = Checklist.footer(verb: "partition")
+  private static let howToCheck = "Move with the arrows, and press Space to check a node."
 
   /// The side of each node, and of each client that has been picked. The other clients follow their servers.
   private var pinnedSides: [NodeID: Int] = [:]
-  /// The index of the first node that the action bar lists.
-  private(set) var firstVisible = 0
+  /// The index of the choice that Space checks. It starts on the selection, but checking that in
+  /// advance would make the same digits mean different partitions.
+  private(set) var cursor = 0
   private let roster: Roster
   /// The nodes and clients that can be picked.
   private let choices: [NodeID]
-  /// The node that Enter cuts off if none has been picked. Picking it in advance would make the same keys
-  /// mean different partitions, depending on the selection.
-  private let selected: NodeID?
   /// Whether a key on a lesson's page opened it. That may have been the last letter of "help", so Enter alone
   /// does nothing, and canceling returns to the page.
   private let isFromPage: Bool
@@ -29,8 +29,7 @@ struct PartitionEditor: Sendable {
     roster = play.roster
     choices = play.visibleNodes
     let across = play.visibleWorld.partitionSides.dropLast().joined()
-    let usesSelection = !isFromPage && !play.selectionState.isDefault
-    selected = usesSelection ? choices.first { play.selection == .node($0) } : nil
+    cursor = play.selectionState.lastNode.flatMap(choices.firstIndex) ?? 0
     for id in roster.ids where roster.nearestNode(to: id).map(across.contains) != across.contains(id) {
       pinnedSides[id] = across.contains(id) ? 1 : 0
     }
@@ -49,21 +48,21 @@ struct PartitionEditor: Sendable {
     return sides
   }
 
+  /// The node or client under the cursor, which the picture marks too.
+  var current: NodeID? { choices[ifPresent: cursor] }
+
   private var picked: [NodeID] { choices.filter { [sides] in sides[$0] == 1 } }
   private var hasTwoSides: Bool { !picked.isEmpty && picked != choices }
 
   /// What Enter would do, or what it still needs.
   var summary: String {
-    if isFromPage, !hasPicked { return "Pick the nodes to cut off, or press Esc to go back to the page." }
-    let picked = picked
-    if picked.isEmpty, let selected {
-      var editor = self
-      editor.pinnedSides[selected] = 1
-      return "Pick the nodes to cut off. If you pick none, Enter cuts off \(roster.list(editor.picked))."
+    if isFromPage, !hasPicked {
+      return "Press Space to check a node to cut off, or Esc to go back to the page."
     }
+    let picked = picked
     guard hasTwoSides else {
       return picked.isEmpty
-        ? "Pick the nodes to cut off from the rest, and then press Enter."
+        ? "Press Space to check each node that you want to cut off, and then press Enter."
         : "Leave at least one node on the other side."
     }
     let effect = "Enter cuts off \(roster.list(picked))"
@@ -73,52 +72,57 @@ struct PartitionEditor: Sendable {
     if let client = clients.last(where: { pinnedSides[$0] != nil }) {
       return "\(effect). To leave \(roster.name(client)) behind, pick it again."
     }
-    return clients.first.map { "\(effect). To leave \(roster.name($0)) behind, pick it twice." }
+    return clients.first.map { "\(effect). To leave \(roster.name($0)) behind, uncheck it." }
       ?? "\(effect) from the rest."
   }
 
-  func pages(in play: PlayScreen) -> BarPages {
+  func checklist(in play: PlayScreen) -> Checklist {
     let (numbers, sides) = (play.nodeNumbers, sides)
-    let buttons = choices.map { id in
-      (numbers[id].flatMap { Key("\($0)") }, "\(sides[id] == 1 ? "■" : "□") \(roster.name(id))")
+    let items = choices.map {
+      Checklist.Item(number: numbers[$0], name: roster.name($0), isChecked: sides[$0] == 1)
     }
-    return BarPages("Cut off", buttons, in: play)
+    return Checklist("Cut off", items, in: play)
   }
 
   mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {
-    switch key {
-    case .escape, .character("q"), .character("p"):
+    let list = checklist(in: play)
+    // The key that opened the editor closes it, too.
+    switch list.handle(key == Key(MoveKey.partition) ? .escape : key, cursor: &cursor) {
+    case .canceled:
       return [
         .close, isFromPage ? .run(LeaveCommand(closesLayer: false)) : .show(.message("Partition canceled.")),
       ]
-    case .enter where isFromPage && !hasPicked: return [.show(.message(summary))]
-    case .enter:
-      if picked.isEmpty, let selected { _ = switchSide(of: selected) }
-      return confirm(replacing: play.visibleWorld.partitionSides)
-    case BarPages.more.key, .right, .down:
-      firstVisible = pages(in: play).startOfPage(after: firstVisible)
-      return []
-    default:
-      let listed = pages(in: play).index(of: key, near: firstVisible).map { choices[$0] }
-      let node = listed ?? play.nodeNumbers.first { $0.value == key.digit }?.key
-      return node.map { switchSide(of: $0) } ?? [.show(.message(summary))]
+    case .confirmed: return confirm(replacing: play.visibleWorld.partitionSides)
+    case .toggled: return current.map { put($0, onSide: 1 - sides[$0, default: 0]) } ?? []
+    case .picked: return current.map { switchSide(of: $0) } ?? []
+    case .moved: return [.show(.message(summary))]
+    case .unused(let advice): return [.show(.message(advice))]
     }
   }
 
   /// Moves a node or client to the other side. A client's first pick always cuts it off, even if it has
   /// already followed its server there, so that picking both means the same in either order.
   mutating func switchSide(of node: NodeID) -> [OverlayIntent] {
+    put(node, onSide: 1 - pinnedSides[node, default: 0])
+  }
+
+  private mutating func put(_ node: NodeID, onSide side: Int) -> [OverlayIntent] {
     hasPicked = true
-    pinnedSides[node] = 1 - pinnedSides[node, default: 0]
+    cursor = choices.firstIndex(of: node) ?? cursor
+    pinnedSides[node] = side
     return [.show(.message(summary))]
   }
 
   private func confirm(replacing partition: [[NodeID]]) -> [OverlayIntent] {
+    if picked.isEmpty { return [.show(.message("Nothing is checked. \(Self.howToCheck)"))] }
+    if isFromPage, !hasPicked { return [.show(.message("Nothing has changed. \(Self.howToCheck)"))] }
     let groups = [1, 0].map { [sides] side in roster.ids.filter { sides[$0] == side } }
     if Set(groups.map { Set($0) }) == Set(partition.map { Set($0) }) {
       return [.close, .show(.message("The partition is unchanged."))]
     }
-    guard hasTwoSides else { return [.show(.message(summary))] }
+    guard hasTwoSides else {
+      return [.show(.message("Everything is checked. Press Space to uncheck a node."))]
+    }
     return [.close, .run(SubmitCommand(.fault(.partition(groups))))]
   }
 }

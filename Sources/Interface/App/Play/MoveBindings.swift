@@ -290,9 +290,9 @@ extension PlayScreen {
   /// Returns the choices of an overlay that has taken over the action bar, if there is one.
   func menuBar(theme: Theme) -> ActionBar? {
     switch overlay {
-    case .moveMenu(let menu): menu.pages(in: self).bar(showing: menu.cursor, hasCursor: true, theme: theme)
+    case .moveMenu(let menu): menu.pages(in: self).bar(cursor: menu.cursor, theme: theme)
     case .partitionEditor(let editor):
-      editor.pages(in: self).bar(showing: editor.firstVisible, hasCursor: false, theme: theme)
+      editor.checklist(in: self).pages.bar(cursor: editor.cursor, theme: theme)
     default: nil
     }
   }

@@ -166,7 +166,7 @@ package struct PlayScreen: Sendable {
   var context: ViewContext {
     var context = ViewContext(
       run: controller.visibleRun, lesson: lesson, workspace: workspace, size: size, progress: progress)
-    context.selection = selection
+    context.selection = overlay?.partitionEditor?.current.map(Selection.node) ?? selection
     context.isSelectionDefault = selectionState.isDefault
     if numbersNodes { context.nodeNumbers = nodeNumbers }
     context.hasActionBar = takesMoves

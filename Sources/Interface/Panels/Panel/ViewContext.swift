@@ -161,7 +161,7 @@ package struct ViewContext {
 
   var stageOptions: StageOptions {
     var options = StageOptions()
-    options.selection = showsSelection && partitionSides == nil ? selection : nil
+    options.selection = showsSelection || partitionSides != nil ? selection : nil
     options.isSelectionDefault = isSelectionDefault
     if showsSelection || isReplay, actsOnNodes || selectedNode != nil { options.numbers = nodeNumbers }
     // Another system's numbers would be in terms that this lesson hasn't taught.

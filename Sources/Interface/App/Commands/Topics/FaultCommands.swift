@@ -1,3 +1,4 @@
+import Lessons
 import Engine
 import Sessions
 
@@ -133,6 +134,7 @@ struct OpenMoveMenuCommand: UserCommand {
     // Before the first event, a change to a link would count as the scenario's, and nothing would heal it.
     if !linkChanges.isEmpty, play.world.eventCount == 0 { _ = play.controller.session.advance(by: .zero) }
     var menu = MoveMenu(title: self.menu.title, moves: self.menu.moves + linkChanges)
+    menu.fixLetters(by: MenuPlaces(in: play.world))
     if let move = play.controller.legalMoves.suggestion(among: menu.moves) {
       menu.cursor = menu.choices.firstIndex { $0.moves.contains(move) } ?? 0
     }

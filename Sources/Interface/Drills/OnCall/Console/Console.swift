@@ -88,10 +88,12 @@ struct Console: Sendable {
   {
     // A doubled key press mustn't choose anything.
     var letters = Mnemonics(excluding: "gl" + key)
-    let offers = group.actions.filter(situation.canStart).map { action -> Offer in
+    let offers = group.actions.compactMap { action -> Offer? in
       let choice = action.choice ?? action.title
-      return Offer(
-        letters.take(for: choice), choice.capitalizedFirst, .perform(action.id), command: action.id)
+      // Even the current value takes its letter, so that the others keep theirs.
+      let letter = letters.take(for: choice)
+      guard situation.canStart(action) else { return nil }
+      return Offer(letter, choice.capitalizedFirst, .perform(action.id), command: action.id)
     }
     return ("\(group.name) (\(group.facts))", offers)
   }
