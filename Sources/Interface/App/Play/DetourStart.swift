@@ -97,22 +97,10 @@ struct DetourStart {
   func selectServer(in play: inout PlayScreen) {
     guard page.selectionState.isDefault else { return }
     let pointedAt = page.lesson?.page.scene?.callout?.target.nodes.compactMap(play.roster.id(named:)) ?? []
-    let crowd = Self.loadSources(in: play)
-    let servers = (pointedAt + play.visibleNodes).filter {
-      !play.roster.isClient($0) && !crowd.contains($0) && play.world.condition(of: $0) == .up
-    }
+    let servers = Servers(in: play).running(among: pointedAt + play.visibleNodes)
     let survivors = servers.filter { page.world.condition(of: $0) == .up }
     if let node = (survivors + servers).first(where: play.isInPicture) ?? servers.first {
       play.selection = .node(node)
     }
-  }
-
-  /// Returns the nodes that stand for a system's users: requests flow out of them, and none flow in.
-  private static func loadSources(in play: PlayScreen) -> [NodeID] {
-    let figures = [play.controller.picture, nil].flatMap {
-      play.world.declaredDiagram(picture: $0)?.figures ?? []
-    }
-    let flows = figures.compactMap { $0 as? Flow }.filter { $0.tiers.count > 1 }
-    return flows.flatMap { $0.tiers[0].stations }.filter { $0.inflow == nil }.map(\.node)
   }
 }

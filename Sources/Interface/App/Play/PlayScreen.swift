@@ -68,6 +68,7 @@ package struct PlayScreen: Sendable {
     selectionState = SelectionState(in: controller.session.world.roster)
     status = "Press Space to play, or make a move."
     updateSelection(isNewPage: true)
+    if lesson == nil { selectionState.selection = Servers(in: self).openingSelection }
     refreshPanels()
   }
 
