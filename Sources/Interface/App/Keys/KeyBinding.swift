@@ -29,7 +29,7 @@ package struct KeyBinding<Action: Sendable>: Sendable {
   var refusal: Refusal?
   /// Whether it stays in view when its bar runs out of room.
   var isPinned = false
-  /// Whether the action bar leaves it to "More…", even if there's room.
+  /// Whether the action bar leaves it to the palette, even if there's room.
   var isRare = false
 
   package var key: Key? { keys.first }

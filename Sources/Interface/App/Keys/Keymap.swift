@@ -92,12 +92,12 @@ package struct Keymap<Action: Sendable>: Sendable {
   var keylessBindings: [Binding] { others.filter(\.keys.isEmpty) }
 
   func actionBar(theme: Theme) -> ActionBar {
-    let barGroups = groups.map { group in
+    let shown = groups.filter { $0.bindings.isEmpty || !$0.bindings.allSatisfy(\.isRare) }
+    let barGroups = shown.map { group in
       let buttons = Self.sharingCaps(group.bindings.filter { !$0.isRare }).map {
         ActionBar.Button(keys: Self.names(of: $0), $0[0].label, isPinned: $0[0].isPinned)
       }
-      let more = group.bindings.contains(where: \.isRare) ? [ActionBar.more] : []
-      return ActionBar.Group(group.subject, buttons + more, isSelected: group.isSelected)
+      return ActionBar.Group(group.subject, buttons, isSelected: group.isSelected)
     }
     return ActionBar(barGroups, theme: theme)
   }

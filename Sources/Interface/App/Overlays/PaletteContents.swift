@@ -2,15 +2,18 @@ import Engine
 import Lessons
 import Panels
 import Sessions
+import Stage
 import TUI
 
 /// Lists what can be done in a run right now. The palette opens on the action bar's moves and the most useful
-/// commands, and a search finds the rest.
+/// commands, and a search finds the rest. In free play, it leads with the keys that aren't on the screen.
 struct PaletteContents {
   private typealias Entry = Prompt.Entry
 
   /// The keys of the commands that follow the moves, in order.
   private static let suggestedKeys = Key.list("m v space z 0 H D J E T ! y / X . , + - backspace q")
+  /// The keys that lead free play's list, in order. Any other move that the bar leaves out comes next.
+  private static let leadingKeys = Key.list("x m k s C v V M T 0 + - , .")
   /// How many entries the palette shows at 80x24.
   private static let firstScreenCount = 8
 
@@ -18,12 +21,30 @@ struct PaletteContents {
 
   var entries: [Prompt.Entry] {
     var entries = offeredMoves + otherMoves + commands
+    if play.lesson == nil { return (entries + nextNode).map(ranked) }
     // A puzzle's footer has no room for this key, so it mustn't take scrolling to find it here.
     let rest = entries.indices.filter { entries[$0].isSuggested }.dropFirst(Self.firstScreenCount - 1)
     if let lastRow = rest.first, let index = rest.last(where: { entries[$0].key == ContentsCommand.key }) {
       entries.insert(entries.remove(at: index), at: lastRow)
     }
     return entries
+  }
+
+  private func ranked(_ original: Entry) -> Entry {
+    var entry = original
+    entry.rank = Key(entry.key).flatMap(Self.leadingKeys.firstIndex) ?? entry.rank
+    return entry
+  }
+
+  /// The arrows, which free play's footer leaves out.
+  private var nextNode: [Entry] {
+    guard play.takesMoves, play.workspace.focus == .diagram,
+      let next = play.selectableNodes.cycle(from: play.selection?.node, by: 1)
+    else { return [] }
+    let command = SelectTargetCommand(target: .node(next))
+    var entry = Entry(key: "left up down right", "Select another node", action: .run(command))
+    entry.rank = 1
+    return [entry]
   }
 
   /// Returns why the mode or the puzzle rules out a command, or nil if neither does.
@@ -48,9 +69,13 @@ struct PaletteContents {
         let subject = moves.allSatisfy { $0.subject == .network } ? "" : "\(group.subject): "
         // A list or an explanation may have taken the move's key.
         let key = binding.keys.first { keymap[$0]?.action?.moves != nil && keymap[$0]?.refusal == nil }
-        return Entry(
-          key: key?.description ?? "", subject + binding.label,
+        let isLinks = play.lesson == nil && binding.key == Key(MoveKey.links)
+        var entry = Entry(
+          key: key?.description ?? "",
+          subject + (isLinks ? "Cut links, or make them slow or lossy…" : binding.label),
           detail: command.line(in: play).map { ":" + $0 } ?? "", action: .run(command))
+        if binding.isRare { entry.rank = Self.leadingKeys.count }
+        return entry
       }
     }
   }
@@ -96,8 +121,10 @@ struct PaletteContents {
         return nil
       }
       let line = (command as? OpenPromptCommand).map { $0.text + "…" } ?? command.line(in: play)
+      let isMessages = play.lesson == nil && (command as? SelectCommand) == .nextMessage
       return Entry(
-        key: binding.keys.first?.description ?? "", binding.label.capitalizedFirst,
+        key: binding.keys.first?.description ?? "",
+        isMessages ? "Select a message to drop, hold or duplicate" : binding.label.capitalizedFirst,
         detail: line.map { ":" + $0 } ?? "", isSuggested: rank(of: binding) != nil, action: .run(command))
     }
   }
@@ -105,6 +132,8 @@ struct PaletteContents {
   /// Returns a binding's place in the opening list, or nil if it takes a search to find it.
   private func rank(of binding: RunBinding) -> Int? {
     if binding.panel != nil { return -1 }
+    if binding.key == Key(ViewTabs.pictureKey), !play.controller.otherPictures.isEmpty { return 0 }
+    if binding.key == Key(ViewTabs.modelKey), play.lesson == nil { return Self.suggestedKeys.count }
     if binding.action?.isSuggested == true { return Self.suggestedKeys.count }
     return binding.keys.first.flatMap(Self.suggestedKeys.firstIndex)
   }

@@ -42,10 +42,7 @@ extension PlayScreen {
   init(playground scenario: Scenario) {
     self.init(Session(scenario))
     controller.playback.play()
-    if !controller.otherPictures.isEmpty {
-      // In a small window, the button for the pictures takes the place of the one for the omissions.
-      status = "Press E for experiments. Press M to see what the model leaves out."
-    } else if let first = world.playground.experiments.first {
+    if let first = world.playground.experiments.first {
       status = "Press E for experiments, such as \"\(first.title)\"."
     }
     refreshPanels()

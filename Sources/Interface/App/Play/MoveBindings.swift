@@ -32,12 +32,21 @@ struct MoveBindings {
     guard play.lesson == nil else { return lessonGroups(startingWith: first) }
     let isSettings = { (binding: RunBinding) in binding.key == Key(MoveKey.settings) }
     first.bindings = answers + byImportance(own + others.filter { !isSettings($0) }, hasRow: answers.isEmpty)
-    return freePlayGroups(startingWith: first, settings: others.filter(isSettings).map { $0.pinned() })
+    let settings = others.filter(isSettings).map { $0.pinned() }
+    return KeyBudget(play: play).trimmed(freePlayGroups(startingWith: first, settings: settings))
   }
 
   /// One row is for the selection, and the other is for the system as a whole.
   private func freePlayGroups(startingWith selection: Group, settings: [RunBinding]) -> [Group] {
-    let senders = repairGroups + requestGroups
+    var requests = requestGroups
+    if case .message = play.selection {
+      // A message has so many moves of its own that the requests make way.
+      requests = requests.map { group in
+        Group(subject: group.subject, bindings: group.bindings.map { $0.modified { $0.isRare = true } })
+      }
+      requests.append(Group(subject: "", bindings: []))
+    }
+    let senders = repairGroups + requests
     let experiments = keys.bindings(for: ("E", "Experiments")).map { $0.pinned() }
     func lastRow(endingWith bindings: [RunBinding]) -> Keymap<RunAction> {
       var row = Keymap<RunAction>(footer: [])
@@ -74,40 +83,24 @@ struct MoveBindings {
   ///
   /// - Parameter hasRow: Whether the moves have their row to themselves, without a panel's buttons.
   private func byImportance(_ bindings: [RunBinding], hasRow: Bool) -> [RunBinding] {
-    let playground = play.world.playground
-    let basics: [MoveKey] = [.crash, .partition, .freeze, .heal]
-    let kinds = basics.map { $0.kinds[0] } + playground.featuredMoves + [.fire, .cut, .drop]
-    let order = kinds.flatMap { kind -> [Character] in
-      if kind == .fire { return playground.timers.map(\.key) }
-      if kind.actsOnMessages { return [ReservedKey.messages.rawValue] }
-      return MoveKey.faults.filter { $0 != .wipe && $0.kinds.contains(kind) }.map(\.rawValue)
-    }.map(Key.init(letter:))
+    let budget = KeyBudget(play: play)
+    let order = budget.featuredKeys
     func rank(_ binding: RunBinding) -> Int { binding.key.flatMap(order.firstIndex) ?? .max }
     // A message's own moves come first, whatever the system.
     let keepsOrder = play.selection != nil && play.selection?.node == nil
     let sorted = keepsOrder ? bindings : bindings.sorted { rank($0) < rank($1) }
     // The settings' own keys fill the row, and the one that closes them mustn't be pushed out.
-    guard play.workspace.focus != .settings else { return sorted }
-    let pinnedKeys = hasRow && !keepsOrder && play.size.width >= 80 ? basics.map { Key($0) } : []
-    let rareKeys = rareMoves.map { Key($0) }
+    let mayPin = play.workspace.focus != .settings
+    let pinnedKeys = hasRow && !keepsOrder && play.size.width >= 80 ? KeyBudget.basics.map { Key($0) } : []
+    let rareKeys = budget.rareKeys
     return sorted.map { binding in
       let isRepair = binding.action?.moves?.contains(where: \.command.kind.isRepair) == true
       return binding.modified {
-        $0.isPinned = isRepair || $0.keys.contains(where: pinnedKeys.contains)
-        $0.isRare = $0.keys.contains(where: rareKeys.contains)
+        $0.isPinned = mayPin && (isRepair || $0.keys.contains(where: pinnedKeys.contains))
+        $0.isRare = !isRepair && $0.keys.contains(where: rareKeys.contains)
         if $0.key == Key(MoveKey.heal) { $0.label = "Heal" }
       }
     }
-  }
-
-  /// The unusual faults, apart from those that the system is about or that the selected node already has.
-  private var rareMoves: [MoveKey] {
-    guard let node = play.selection?.node.map(play.world.node) else { return [] }
-    let featured = play.world.playground.featuredMoves
-    var moves = [MoveKey.wipe]
-    if !featured.contains(.slow), node.slowdown == 1 { moves.append(.slow) }
-    if !featured.contains(.clock), !node.hasWrongClock { moves.append(.clock) }
-    return moves
   }
 
   /// A pause may move the selection to a message, but that mustn't take away the key that ends a fault.

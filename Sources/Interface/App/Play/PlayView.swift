@@ -35,7 +35,8 @@ struct PlayView {
       draw(panel, on: &canvas, in: rect, isBesideStory: layout[.latestLines] != nil)
     }
     if let rect = layout[.tabs], comparison == nil {
-      layout.tabs.draw(on: &canvas, in: rect, theme: theme, offersModel: play.lesson == nil)
+      layout.tabs.draw(
+        on: &canvas, in: rect, theme: theme, offersKeys: play.controller.isReplay && play.lesson == nil)
     }
     if let rect = layout.headlines, comparison == nil { draw(.diagram, on: &canvas, in: rect) }
     // An overlay takes every key, so the ones behind it would no longer do what they say.
@@ -50,6 +51,7 @@ struct PlayView {
   private func drawKeys(_ keymap: Keymap<Void>, on canvas: inout Canvas, in layout: ScreenLayout) {
     if let rect = layout[.actions] {
       var bar = play.menuBar(theme: theme) ?? keymap.actionBar(theme: theme)
+      bar.offersMore = play.lesson != nil
       bar.fillsKeys = play.lesson != nil && !play.isExplaining
       bar.draw(on: &canvas, in: rect)
     }

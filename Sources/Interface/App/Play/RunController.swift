@@ -98,6 +98,8 @@ struct RunController: Sendable {
   mutating func play() -> CommandOutcome {
     hasPlayedOnPage = true
     playback.play()
+    // The title says that it's playing, and the footer how to pause.
+    if case .free = mode { return .message("") }
     let speed = constantSpeed.map { " at x\($0.text)" } ?? ""
     return .message("Playing\(speed). Press Space to pause, or + and - to change the speed.")
   }

@@ -38,7 +38,8 @@ struct RunKeys {
       keymap.offersHelp = false
       return keymap
     }
-    var keymap = Keymap(footer: footer.flatMap(bindings))
+    let groups = groups
+    var keymap = Keymap(footer: footer(under: groups).flatMap(bindings))
     keymap.groups = groups
     if play.workspace.focus == .story, play.lesson == nil || play.isExplaining, play.takesMoves {
       // The selection's moves make way. Their keys still work in the story, which shows what they do.
@@ -89,8 +90,8 @@ struct RunKeys {
     return play.isDetour ? "lesson" : "leave"
   }
 
-  /// The core keys, most important first.
-  private var footer: [KeyHint] {
+  /// Returns the core keys, most important first.
+  private func footer(under groups: [Keymap<RunAction>.Group]) -> [KeyHint] {
     // Both labels have the same width, so that the keys after them hold still.
     let run = ("space", play.controller.isPlaying ? "pause" : "run  ")
     let step = (", .", "step")
@@ -102,10 +103,10 @@ struct RunKeys {
     if play.isExplaining {
       return [("up down", "select"), run, ("z", "undo"), ("X", "export"), leave]
     }
-    if let offer = RetimeCommand.Offer(in: play) {
-      return [run, offer.hint] + retry + [step, select, leave]
+    guard let lesson = play.lesson else {
+      let items: [KeyHint?] = [run, RetimeCommand.Offer(in: play)?.hint, ("z", "undo")]
+      return items.compactMap { $0 } + KeyBudget(play: play).stepping(beside: groups) + [leave]
     }
-    guard let lesson = play.lesson else { return [run, step] + retry + [select, leave] }
     let pageItems = play.workspace.pageKeys(in: play.context)
     let define: [KeyHint] = play.course.glossary.isWithheld ? [] : [(DefineCommand.key, "define")]
     let canJump = play.hasScreen && !play.controller.isReplay && ContentsCommand.refusal(in: play) == nil

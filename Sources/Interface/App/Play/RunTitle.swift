@@ -25,12 +25,15 @@ struct RunTitle {
       && lesson?.isShowingSolution(in: controller.session) == false
     bar.notices = notices
     bar.details = details
-    bar.key = about ?? traffic ?? skip ?? scene
+    bar.key = key
     // A scene's key already says whether it's playing, and the title needs the room.
     bar.showsPlayState = scene == nil
     bar.speed = speed
     return bar
   }
+
+  /// The one key that the title has room for.
+  var key: KeyHint? { about ?? traffic ?? skip ?? scene }
 
   private var notices: [String] {
     if let comparison = controller.mode.comparison { return [comparison.title] }
@@ -70,19 +73,18 @@ struct RunTitle {
   }
 
   private var traffic: KeyHint? {
-    guard case .free = controller.mode, controller.session.scenario.hasWorkload,
+    guard case .free = controller.mode, controller.session.scenario.hasWorkload, !world.isWorkloadOn,
       let key = WorkloadKey.bindings[0].key
     else { return nil }
     // A system that only repeats its one job has no traffic to speak of.
     let workload = controller.session.scenario.workload
     let name = workload.requests.isEmpty && workload.timers.isEmpty ? "repeat" : "traffic"
-    return (key.description, name + (world.isWorkloadOn ? " on " : " off"))
+    return (key.description, "\(name) off")
   }
 
   private var details: [String] {
     guard controller.mode.lesson == nil else { return [] }
-    return [controller.scenarioFile == nil ? "Free play" : "Scenario"]
-      + TitleBar.details(forSeed: world.setup.seed)
+    return (controller.scenarioFile == nil ? [] : ["Scenario"]) + TitleBar.details(forSeed: world.setup.seed)
   }
 
   /// The speed, if the run is playing at a constant one that isn't simply real time.

@@ -63,7 +63,7 @@ package struct ActionBar: Pane {
   private static let gap = 2
   private static let buttonPadding = Button(keys: more.keys, "").width + gap
   /// Opens the palette.
-  package static let more = Button(keys: "?", "More…", isPinned: true)
+  private static let more = Button(keys: "?", "More…", isPinned: true)
   package static let partitionLabel = "Partition…"
   package static let settingsLabel = "Settings"
   package static let messagesLabel = "Messages"
@@ -77,6 +77,8 @@ package struct ActionBar: Pane {
   package var cursor: Key?
   /// Whether the keys stand out as caps, as a puzzle's moves do.
   package var fillsKeys = false
+  /// Whether "More…" stands in for the buttons that don't fit. Free play leaves that key to the footer.
+  package var offersMore = true
 
   package init(_ groups: [Group], theme: Theme) {
     self.groups = groups
@@ -97,19 +99,16 @@ package struct ActionBar: Pane {
   /// Gives each group its own row if that fits. Otherwise it runs them together, or leaves out some buttons.
   private func pieces(in rect: Rect) -> [Piece] {
     let hasPins = groups.last?.buttons.contains(where: \.isPinned) == true
-    var wrappings = hasPins ? [.afterEachGroup, .betweenGroups] : Wrapping.allCases
-    // With "More…" on offer anyway, leaving out a move is better than spilling into the next group's row.
-    if groups.first?.buttons.contains(Self.more) == true { wrappings = [.afterEachGroup] }
+    let wrappings = hasPins ? [.afterEachGroup, .betweenGroups] : Wrapping.allCases
     if let pieces = fitting(groups, in: rect, wrappings) { return pieces }
-    var groups = groups
-    for index in groups.indices { groups[index].buttons.removeAll { $0 == Self.more } }
     if hasPins, let pieces = keepingPinnedButtons(of: groups, in: rect) { return pieces }
-    let width = Self.more.width
+    let width = offersMore ? Self.more.width : 0
     let moreRect = Rect(x: rect.maxX - 1 - width, y: rect.maxY - 1, width: width, height: 1)
     var shown = flow(groups, in: rect, wrapping: .anywhere).prefix {
       ($0.rect.y, $0.rect.maxX) < (moreRect.y, moreRect.x)
     }
     while shown.last?.isButton == false { shown.removeLast() }
+    guard offersMore else { return Array(shown) }
     return shown + [Piece(rect: moreRect, spans: spans(of: Self.more), isButton: true)]
   }
 
@@ -126,14 +125,15 @@ package struct ActionBar: Pane {
       }
       rest.removeAll { $0.buttons.isEmpty }
     }
-    first.buttons.append(Self.more)
+    let ending = offersMore ? [Self.more] : []
+    first.buttons += ending
     // Without a sender to name, the last row has room for more of the selection's moves.
     let sharesRow = rest.allSatisfy(\.subject.isEmpty)
     while fitting([first] + (sharesRow ? rest : []), in: sharesRow ? rect : upper, [.betweenGroups]) == nil {
       if first.dropButton() { continue }
-      // Even the pinned buttons are too many, so the one before "More…" goes.
-      guard first.buttons.count > 2 else { return nil }
-      first.buttons.remove(at: first.buttons.count - 2)
+      // Even the pinned buttons are too many, so the last move goes.
+      guard first.buttons.count > 1 + ending.count else { return nil }
+      first.buttons.remove(at: first.buttons.count - 1 - ending.count)
     }
     return fitting([first] + rest, in: rect, Wrapping.allCases)
   }

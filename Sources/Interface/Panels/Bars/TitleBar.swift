@@ -21,7 +21,7 @@ package struct TitleBar: Pane {
   /// Other facts, such as `seed 42`, most important first. They're dropped from the end when space is tight.
   package var details: [String] = []
 
-  /// A key that stays in view, such as the one that switches the traffic on and off.
+  /// A key that stays in view, such as the one that turns the traffic back on.
   package var key: KeyHint?
 
   package var isPlaying: Bool

@@ -25,9 +25,10 @@ package struct ViewTabs: Equatable, Sendable {
     bar(Theme()).index(atColumn: column, in: rect.inset(left: 1)).map { panels[$0] }
   }
 
-  /// - Parameter offersModel: Whether to show the key for the model's omissions, if there's room.
-  package func draw(on canvas: inout Canvas, in rect: Rect, theme: Theme, offersModel: Bool) {
+  /// - Parameter offersKeys: Whether to show the keys for the pictures and the omissions, if there's room.
+  package func draw(on canvas: inout Canvas, in rect: Rect, theme: Theme, offersKeys: Bool) {
     bar(theme).draw(on: &canvas, in: rect.inset(left: 1))
+    guard offersKeys else { return }
     var room = rect.inset(left: width, right: 1)
     func drawButton(_ key: String, labels: [String]) {
       let buttons = labels.map { KeyCaps.spans(of: (key, $0), theme: theme) }
@@ -41,7 +42,7 @@ package struct ViewTabs: Equatable, Sendable {
       let labels = otherPictures.count == 1 ? [title, "Picture"] : ["More pictures…", "Pictures…"]
       drawButton(Self.pictureKey, labels: labels)
     }
-    if offersModel { drawButton(Self.modelKey, labels: ["What's left out", "Left out"]) }
+    drawButton(Self.modelKey, labels: ["What's left out", "Left out"])
   }
 
   private func bar(_ theme: Theme) -> TabBar {

@@ -17,6 +17,8 @@ package struct CommandPalette<Action: Sendable>: Sendable {
     package var definition: [String] = []
     /// Whether the entry is listed before anything has been typed.
     package let isSuggested: Bool
+    /// Lower ranks go first in that list. A search ignores this.
+    package var rank = Int.max
 
     package init(
       key: String = "", _ title: String, detail: String = "", isSuggested: Bool = true, action: Action?
@@ -41,6 +43,7 @@ package struct CommandPalette<Action: Sendable>: Sendable {
   }
 
   private let entries: [Entry]
+  private let suggestions: [Entry]
   private let terms: @Sendable (String) -> [Entry]
   /// The title of a list that the owner has supplied, until the next edit.
   private var title: String?
@@ -80,7 +83,8 @@ package struct CommandPalette<Action: Sendable>: Sendable {
     self.entries = entries
     self.terms = terms
     self.placeholder = placeholder
-    rows = entries.filter(\.isSuggested)
+    suggestions = entries.filter(\.isSuggested).sorted { $0.rank < $1.rank }
+    rows = suggestions
   }
 
   /// The row that Enter acts on.
@@ -96,7 +100,7 @@ package struct CommandPalette<Action: Sendable>: Sendable {
   /// Returns the entries in which each word of the query starts a word, and then the glossary's terms. Any
   /// that the query names exactly come first.
   private func matches(for query: String) -> [Entry] {
-    guard !query.isEmpty else { return entries.filter(\.isSuggested) }
+    guard !query.isEmpty else { return suggestions }
     let prefixes = query.lowercased().split(separator: " ")
     let found = entries.filter { entry in
       let text = "\(entry.key) \(entry.title) \(entry.detail)".lowercased()

@@ -44,7 +44,7 @@ struct ExperimentCommand: NamedCommand {
       let rows = experiments.enumerated().map { index, experiment in
         Picker.Row(title: experiment.title, detail: "", command: ExperimentCommand(number: index + 1))
       }
-      let hint = "Press a number to run one. Afterward, z undoes it."
+      let hint = "Press Enter or a number to run one. Afterward, z undoes it."
       let exampleRows = play.course.examples.map { example in
         Picker.Row(
           title: example.title, detail: "example", command: OpenExampleCommand(example: example),

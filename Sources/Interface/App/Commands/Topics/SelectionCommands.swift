@@ -162,7 +162,9 @@ enum SelectCommand: NamedCommand {
   static let bindings = [
     RunBinding("m", "next message in flight", SelectCommand.nextMessage)
       .adding(.hiddenInNodeView)
-      .refused { $0.world.hasInFlightMessages ? nil : .needsMessageInFlight }
+      .refused {
+        $0.world.hasInFlightMessages || CycleMessagesCommand.mayRunAhead(in: $0) ? nil : .needsMessageInFlight
+      }
   ]
 
   var traits: CommandTraits { self == .nextMessage ? [.hiddenInNodeView, .onlyLooks] : .onlyLooks }
@@ -196,10 +198,33 @@ enum SelectCommand: NamedCommand {
 
 /// Selects the message that's `step` positions away among those in flight.
 struct CycleMessagesCommand: UserCommand {
+  private static let maxEventsAhead = 500
+
   let step: Int
   var traits: CommandTraits { .onlyLooks }
 
+  /// Returns whether the clock may run until there's a message. Catching one would otherwise take reflexes.
+  static func mayRunAhead(in play: PlayScreen) -> Bool {
+    play.lesson == nil && play.takesMoves && play.hasScreen && !play.world.hasPrograms
+      && play.session.nextTime != nil
+  }
+
+  /// Returns how long it takes until a message is in flight, or nil if none is sent soon.
+  private static func timeUntilMessage(in session: Session) -> Duration? {
+    var ahead = session
+    for _ in 0..<maxEventsAhead {
+      guard ahead.step() else { break }
+      if ahead.world.hasInFlightMessages { return ahead.now - session.now + .microseconds(1) }
+    }
+    return nil
+  }
+
   func run(in play: inout PlayScreen) -> CommandOutcome? {
+    if !play.world.hasInFlightMessages, Self.mayRunAhead(in: play),
+      let wait = Self.timeUntilMessage(in: play.session)
+    {
+      play.advance(by: wait)
+    }
     let all = play.world.inFlightMessages.map { Selection.message($0.name) }
     let actionable = play.actionableMessages
     let messages = actionable.isEmpty ? all : actionable
