@@ -58,7 +58,7 @@ package struct LatestLines: Pane {
     return sentences.indices.map {
       StoryItem(
         label: harms.isEmpty ? "Now" : "So far", text: sentences[...$0].joined(separator: " "),
-        state: harms.isEmpty ? .normal : .waiting)
+        state: !harms.isEmpty && context.episodes.last?.isStillHarmful == true ? .waiting : .normal)
     }
   }
 

@@ -46,7 +46,9 @@ struct StoryListing {
     let harms = episode.hasMoves || episodes.count == 1 ? episode.impact.harms : []
     let remarks = episode.hasMoves && !episode.hasJustBegun ? episode.impact.remarks : []
     var items = [
-      StoryItem(text: harms.joined(separator: " "), state: .waiting, isBold: true, part: .header),
+      StoryItem(
+        text: harms.joined(separator: " "), state: episode.isStillHarmful ? .waiting : .normal, isBold: true,
+        part: .header),
       StoryItem(text: remarks.joined(separator: " "), isBold: harms.isEmpty, part: .header),
     ]
     .filter { !$0.text.isEmpty }

@@ -33,6 +33,13 @@ extension Story {
       return "A guarantee \(breach.worst.time == start ? "broke" : "first broke") at \(storyTimeText(start))."
     }
 
+    /// Whether its harm is still being done at the playhead.
+    package var isStillHarmful: Bool {
+      guard !isOver else { return false }
+      return impact.isOngoing
+        || problems.contains { $0.end == nil && !$0.isBreach && $0.concern.severity != .notable }
+    }
+
     package var hasMoves: Bool { lines.contains { $0.entry.intervention != nil } }
 
     /// Whether there's anything to say if the reader asks why.

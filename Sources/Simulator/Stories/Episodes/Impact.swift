@@ -79,6 +79,9 @@ package struct Impact: Equatable, Sendable {
       + [silence, sentences.count > 1 ? nil : waiting].compactMap(\.self)
   }
 
+  /// Whether any of the `harms` was still going on at the end of the span.
+  var isOngoing: Bool { waiting != nil || harmfulIndicators.contains { costs[$0].isOngoing } }
+
   /// The indicators among the `harms`, most important first, or else those that were bad all along.
   var harmfulIndicators: [Int] {
     let told = sentences.keys.sorted()
