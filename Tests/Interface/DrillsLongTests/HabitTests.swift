@@ -16,7 +16,8 @@ import Testing
 @Suite(.long) struct HabitTests {
   /// What the command line opens.
   enum Opening: Sendable {
-    case menu, recapCard, firstLesson, freePlay, player, review, test, onCall, interview
+    case menu, recapCard, firstLesson, freePlay, example, player, review, test, onCall, interview
+    case lab, passage
     /// A step of the lesson on split brain.
     case step(String)
   }
@@ -31,6 +32,10 @@ import Testing
     case turns
     /// `q` asks before it leaves.
     case confirms
+    /// It's a picker, a menu or a dialog, in which every key has to act or answer.
+    case picks
+    /// Enter writes a file.
+    case writes
   }
 
   struct Place: Sendable, CustomTestStringConvertible {
@@ -51,14 +56,14 @@ import Testing
   }
 
   static let places: [Place] = [
-    Place("the menu", .menu, is: .scrolls),
-    Place("a recap in the menu", .recapCard, layer: "", is: .scrolls),
+    Place("the menu", .menu, is: .scrolls, .picks),
+    Place("a recap in the menu", .recapCard, layer: "", is: .scrolls, .picks),
     Place("the very first page", .firstLesson, is: .reading, .scrolls, .turns),
     Place("a page with a node selected", .step("carts"), "2", is: .reading),
     Place("the story of a page", .step("carts"), layer: "W", is: .scrolls),
-    Place("a partition from a page", .step("carts"), layer: "p"),
-    Place("the table of contents", .step("carts"), layer: "J", is: .scrolls),
-    Place("a question", .step("see"), is: .reading, .scrolls),
+    Place("a partition from a page", .step("carts"), layer: "p", is: .picks, .scrolls),
+    Place("the table of contents", .step("carts"), layer: "J", is: .scrolls, .picks),
+    Place("a question", .step("see"), is: .reading, .scrolls, .picks),
     Place("a question with an option selected", .step("see"), "down"),
     Place("a puzzle", .step("hook")),
     Place("a puzzle under way", .step("hook"), "c"),
@@ -69,28 +74,48 @@ import Testing
     Place("the story", .freePlay, "c", layer: "tab", is: .scrolls),
     Place("an explanation", .freePlay, "c", layer: "W", is: .reading, .scrolls),
     Place("a node's view", .freePlay, layer: "v"),
-    Place("the settings", .freePlay, layer: "a"),
-    Place("the experiments", .freePlay, layer: "E", is: .scrolls),
-    Place("a partition", .freePlay, "2", layer: "p"),
-    Place("a menu of moves", .freePlay, layer: "k", is: .scrolls),
-    Place("a submenu", .freePlay, "x right", layer: "enter", is: .scrolls),
-    Place("the export dialog", .freePlay, layer: "X"),
+    Place("the settings", .freePlay, layer: "a", is: .picks),
+    Place("the experiments", .freePlay, layer: "E", is: .scrolls, .picks),
+    Place("a partition", .freePlay, "2", layer: "p", is: .picks, .scrolls),
+    Place("a menu of moves", .freePlay, layer: "k", is: .scrolls, .picks),
+    Place("a submenu", .freePlay, "x right", layer: "enter", is: .scrolls, .picks),
+    Place("a link's directions", .freePlay, "x enter", layer: "enter", is: .scrolls, .picks),
+    Place("a request's values", .freePlay, layer: "w", is: .scrolls, .picks),
+    Place("a partition in a puzzle", .step("break"), layer: "p", is: .scrolls, .picks),
+    Place("what the model leaves out", .freePlay, layer: "M", is: .scrolls, .picks),
+    Place("the export dialog", .freePlay, layer: "X", is: .picks, .writes),
     Place("the player", .player),
     Place("the player's story", .player, "right", layer: "tab", is: .scrolls),
-    Place("the player's picker", .player, "right R", layer: "enter", is: .scrolls),
-    Place("a review", .review, is: .reading, .scrolls, .confirms),
+    Place("the player's picker", .player, "right R", layer: "enter", is: .scrolls, .picks),
+    Place("the player's settings", .player, "right", layer: "R", is: .scrolls, .picks),
+    Place("a review", .review, is: .reading, .scrolls, .confirms, .picks),
     Place("a review's feedback", .review, "1", is: .reading, .scrolls, .confirms),
-    Place("a test", .test, "enter", is: .reading, .scrolls, .confirms),
-    Place("on call", .onCall, is: .scrolls),
-    Place("a submenu on call", .onCall, layer: "a"),
-    Place("a confirmation", .onCall, layer: "g"),
-    Place("a diagnosis", .onCall, "g enter", is: .scrolls),
+    Place("a test", .test, "enter", is: .reading, .scrolls, .confirms, .picks),
+    Place("on call", .onCall, is: .scrolls, .picks),
+    Place("a submenu on call", .onCall, layer: "a", is: .picks),
+    Place("a confirmation", .onCall, layer: "g", is: .picks),
+    Place("a diagnosis", .onCall, "g enter", is: .scrolls, .picks),
     Place("a postmortem", .onCall, "g enter 1 1 1 enter", is: .scrolls),
-    Place("an interview's questions", .interview, is: .scrolls),
+    Place("an interview's questions", .interview, is: .scrolls, .picks),
     Place("an interview's estimate", .interview, "n enter"),
-    Place("an interview's design", .interview, "n enter s enter enter", is: .scrolls),
+    Place("an interview's design", .interview, "n enter s enter enter", is: .scrolls, .picks),
   ]
 
+  /// The pickers in which only silence is checked, because they take text, or close like one above.
+  static let otherPickers: [Place] = [
+    Place("the palette", .freePlay, "?"), Place("a page's terms", .step("carts"), "D"),
+    Place("the menu's palette", .menu, "?"), Place("the menu's search", .menu, "/ paste-raft"),
+    Place("the systems", .menu, "tab tab"), Place("the recordings", .menu, "shift-tab"),
+    Place("the end of a picker", .freePlay, "E end"), Place("the end of a checklist", .freePlay, "p end"),
+    Place("a checklist with everything checked", .freePlay, "p 1 2 3 4 5"),
+    Place("a scenario's notes", .example), Place("the pictures", .example, "esc V"),
+    Place("a lab", .lab), Place("a passage", .passage),
+    Place("the player's search results", .player, "/ paste-n1 enter"),
+    Place("a question from the app", .test, "enter : q enter"),
+  ]
+
+  private static let whilePicking =
+    "left right up down tab shift-tab space enter pgup pgdn home end backspace 9 y"
   private static let quitting = [": q enter", ": paste-exit enter"]
   private static let asking = ["f1", "?", ": paste-help enter"]
   private static let everywhere = ["pgup", "pgdn", "pgdn pgdn pgdn pgdn", "esc", "q"] + quitting + asking
@@ -125,6 +150,7 @@ import Testing
         #expect(try after(keys).layers == underneath.layers, "\(keys)")
       }
     }
+    if place.traits.contains(.picks) { #expect(try silentKeys(in: place, from: start) == []) }
     if place.traits.contains(.scrolls) {
       for (letters, arrows) in [("j", "down"), ("j j k", "down down up")] {
         let isSame = try after(letters).frame == after(arrows).frame
@@ -134,6 +160,31 @@ import Testing
     for (forward, back) in [("right", "left"), ("pgdn", "pgup")] where place.traits.contains(.turns) {
       #expect(try after(forward).page != start.page && after("\(forward) \(back)").page == start.page)
     }
+  }
+
+  @Test(arguments: otherPickers) func `no key is silent`(_ place: Place) throws {
+    var start = try Outcome(of: place.keys, in: try open(place.opening))
+    start.app.autosaver.recorder = Recorder(files: home.files, storageProblem: nil)
+    #expect(try silentKeys(in: place, from: start) == [])
+  }
+
+  /// Returns the keys that change nothing on the screen, or only erase the status.
+  private func silentKeys(in place: Place, from start: Outcome) throws -> [String] {
+    var erased = start
+    erased.app.report("")
+    let unchanged = [start.frame, erased.frame]
+    return try Self.whilePicking.split(separator: " ").map(String.init).filter { key in
+      if key == "enter", place.traits.contains(.writes) { return false }
+      let result = try Outcome(of: key, in: start.app, waits: false)
+      return !result.didQuit && unchanged.contains(result.frame)
+    }
+  }
+
+  @Test func `a drill that's getting ready says that keys have to wait`() throws {
+    var app = try open(.menu)
+    try app.open(.new(DrillRecord(.onCall, subject: "errors", seed: 1)))
+    try #require(app.hasPendingWork)
+    #expect(try silentKeys(in: Place("the wait", .onCall), from: Outcome(of: "", in: app)) == [])
   }
 
   @Test func `once the menu has been seen, leaving returns to it`() throws {
@@ -153,6 +204,13 @@ import Testing
     case .freePlay:
       try app.open(system: "heartbeat-failover")
       for line in ["pause", "seek 1s"] { _ = app.updatePlay { $0.run(line: line) } }
+    case .example: _ = app.perform([.openExample(try #require(library.example("raft-figure-8")))])
+    case .lab:
+      _ = app.perform([.openLab("echo", withHint: false)])
+      try #require(app.menu.lab != nil)
+    case .passage:
+      try app.press("/ paste-mosh enter")
+      try #require(app.screens.hasDialog)
     case .player: try app.press("shift-tab enter")
     case .review:
       _ = app.openReview(.final)
@@ -176,13 +234,13 @@ private struct Outcome {
   var app: App
   private(set) var didQuit = false
 
-  init(of keys: String, in original: App) throws {
+  init(of keys: String, in original: App, waits: Bool = true) throws {
     app = original
     for name in keys.split(separator: " ") where !didQuit {
       app.resize(to: Size(80, 24))
       didQuit = app.update(try #require(Key(String(name)))) == .quit
       // In the palette, the pending work is indexing the whole course.
-      if !app.screens.isEditingText { app.catchUp() }
+      if waits, !app.screens.isEditingText { app.catchUp() }
     }
   }
 

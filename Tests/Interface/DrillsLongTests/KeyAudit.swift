@@ -80,7 +80,8 @@ struct KeyAudit {
     if result.didQuit { return binding?.label == "quit" ? nil : "quits" }
     var new = result.app
     if new.screen.status == Refusal.message(forUnbound: key, in: app.screen.keys) { return "isn't bound" }
-    guard result.frame != frame else {
+    let isAtEdge = result.frame.rows.contains { $0.contains(KeyAdvice.atEdge) }
+    guard result.frame != frame, !isAtEdge else {
       // The reason may be on the screen already, from the key that led here.
       if binding?.refusal != nil, explains(result) { return nil }
       // A key that has reached the end of a list has to work one step back from there.

@@ -378,7 +378,11 @@ package struct Menu: Screen {
 
   private mutating func edit(_ query: String, with key: Key) {
     if key == .backspace, query.isEmpty { return endSearch() }
+    let previous = searchField
     searchField?.handle(key)
+    if searchField == previous {
+      status = KeyAdvice.text(for: key, offering: keymap.footerBar(theme: Theme()).items)
+    }
     if let text = searchField?.text, text != query { find(text) }
   }
 
