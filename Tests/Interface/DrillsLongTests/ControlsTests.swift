@@ -122,6 +122,16 @@ import Testing
     #expect((app.drill as? OnCallDrill)?.duty.shift.moves.count == 1)
   }
 
+  @Test func `an alternative keeps its letter when the current one changes`() throws {
+    var app = try openIncident()
+    try app.press("a")
+    let before = app.screen.keys.moves
+    try app.press("\(before[0].keys[0]) . . . . a")
+    let after = app.screen.keys.moves
+    try #require(after.count == before.count && after.map(\.label) != before.map(\.label))
+    for old in before { #expect(after.allSatisfy { ($0.label == old.label) == ($0.key == old.key) }) }
+  }
+
   @Test func `undo takes back one change to a design at a time`() throws {
     var app = try openInterview()
     try app.press("n enter s enter enter i")

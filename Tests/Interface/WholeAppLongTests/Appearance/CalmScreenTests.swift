@@ -29,8 +29,8 @@ import Testing
     let bar = try #require(play.layout[.actions])
     #expect(bar.height == 2 && screen.cropped(to: bar).cells.allSatisfy { $0.style.background < 0 })
     let keys = bar.cells.filter { screen[$0].style == Theme().palette.barKey }.map { screen.key(at: $0) }
-    #expect(!keys.contains(nil) && Key.list("c p f h ?").allSatisfy { keys.contains($0) })
-    for key in Key.list("C s k") {
+    #expect(!keys.contains(nil) && Key.list("c p f h").allSatisfy { keys.contains($0) })
+    for key in Key.list("C s k x m v") {
       #expect(!keys.contains(key) && play.keymap.paletteBindings.contains { $0.key == key })
     }
   }

@@ -22,12 +22,20 @@ import Testing
     return try #require(prompt).palette
   }
 
-  @Test func `it opens on the selection's moves, and leaves the top of the screen alone`() throws {
+  @Test func `it opens on the moves that the bar leaves out, and leaves the top of the screen alone`() throws
+  {
     var play = try PlayScreen.free("heartbeat-failover")
     _ = play.run(line: "select n2")
     #expect(typing("?", in: play).renderScreen().rows.prefix(8) == play.renderScreen().rows.prefix(8))
-    for key in Key.list("? down enter") { _ = play.update(key) }
-    #expect(play.world.condition(of: NodeID(1)) == .down)
+    for key in Key.list("? down enter a e a") { _ = play.update(key) }
+    #expect(play.world.link(from: NodeID(1), to: NodeID(0)).lossPPM > 0)
+  }
+
+  @Test func `it leads to a message to drop, even while none is in flight`() throws {
+    var play = try PlayScreen.free("raft")
+    try #require(!play.world.hasInFlightMessages)
+    for key in Key.list("? down down enter d") { _ = play.update(key) }
+    #expect(play.session.movesSoFar.map(\.content.kind) == [.drop])
   }
 
   @Test(.long) func `nothing that it lists is refused`() throws {

@@ -15,6 +15,42 @@ import Testing
     for key in Key.list(keys) { _ = play.update(key) }
   }
 
+  /// Leaves out any key that the answer to the last one mentions.
+  private func keysAroundPicture(in play: PlayScreen) -> [Key] {
+    let layout = play.layout
+    let skipped = [layout[.diagram], layout[.status]].compactMap { $0 }
+    return play.renderScreen().buttons.filter { button in
+      !skipped.contains { $0.contains(button.rect.origin) }
+    }.map(\.key)
+  }
+
+  @Test func `the picture follows the checklist's cursor, and Enter needs a check`() throws {
+    var play = try PlayScreen.free("raft")
+    press("2 p enter right", &play)
+    #expect(play.context.stageOptions.selection == .node(NodeID(2)) && play.session.movesSoFar.isEmpty)
+    press("space tab space space enter", &play)
+    #expect(play.world.partitionSides.first == [NodeID(2)] && play.selection == .node(NodeID(1)))
+  }
+
+  @Test(arguments: [
+    ("raft", "x a", "b a"), ("raft", "x a", "a b"), ("consistent-hashing", "l", "b"),
+  ])
+  func `a choice keeps its letter once another has been made`(_ name: String, menu: String, choice: String)
+    throws
+  {
+    var play = try PlayScreen.free(name, Size(160, 40))
+    func buttons() throws -> [ActionBar.Button] {
+      press(menu, &play)
+      return try #require(play.menuBar(theme: Theme())).groups[0].buttons
+    }
+    let before = try buttons()
+    press(choice, &play)
+    play.advance(by: .milliseconds(200))
+    let after = try buttons()
+    let kept = after.filter { before.map(\.label).contains($0.label) }
+    #expect(after != before && !kept.isEmpty && kept.allSatisfy(before.contains))
+  }
+
   @Test func `free play offers the selected client's requests`() throws {
     var play = try PlayScreen.free("heartbeat-failover")
     for name in ["east", "west"] {
@@ -26,12 +62,23 @@ import Testing
   }
 
   @Test(.long, arguments: Catalog.netsplit.names)
-  func `free play's bar has two rows, and always offers the experiments and the repairs`(_ name: String)
+  func `free play's few keys always include the basic faults, the repairs and the experiments`(_ name: String)
     throws
   {
     var play = PlayScreen(playground: try Catalog.netsplit.entry(named: name), seed: 1)
-    for (keys, expected) in [("", "c p f E"), ("f", "c p f E"), ("p 1 enter", "c p f h E")] {
+    let selected = try #require(play.selection?.node)
+    #expect(!["users", "clients", "viewers"].contains(play.roster.name(selected)))
+    let steps = [
+      ("", "c p f E"), ("f", "c p f E"), ("p space enter", "c p f h E"), ("T space", "c p f h E"), ("m", "E"),
+    ]
+    for (keys, expected) in steps {
       press(keys, &play)
+      for size in [Size(160, 30), Size(80, 24)] {
+        play.size = size
+        let shown = keysAroundPicture(in: play)
+        #expect(
+          Set(shown).count <= 18 && shown.contains(.character("?")), play.report("\(name), up to \(keys)"))
+      }
       let bar = try #require(play.layout[.actions])
       let drawn = play.renderScreen().buttons.filter { bar.contains($0.rect.origin) }.map(\.key)
       #expect(

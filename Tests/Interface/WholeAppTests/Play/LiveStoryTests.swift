@@ -43,6 +43,16 @@ import Testing
     try #require(play.controller.storyTracker?.story.firstBreaches.first?.first)
   }
 
+  @Test(arguments: [(["crash n1"], false), (["crash n1", "crash n2", "crash n3"], true)])
+  func `a cost is amber only while it grows`(_ faults: [String], isAmber: Bool) throws {
+    var play = try PlayScreen.free("raft")
+    run(["seek 50ms", "fire n1 election", "seek 500ms"] + faults + ["seek 1200ms"], &play)
+    finishWork(&play)
+    let screen = play.renderScreen()
+    let row = try #require(screen.rows.firstIndex { $0.contains("So far") })
+    #expect((screen[Point(12, row)].style == Theme().style(Stage.Role.waiting)) == isAmber)
+  }
+
   /// Returns how often the screen shows a sentence, however it's wrapped.
   private func count(of text: String, in play: PlayScreen) -> Int {
     let letters = play.renderScreen().rows.joined().filter(\.isLetter)

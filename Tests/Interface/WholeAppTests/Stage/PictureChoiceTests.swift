@@ -17,7 +17,7 @@ import Testing
     var play = try PlayScreen.free("truetime")
     let key = try #require(Key(ViewTabs.pictureKey))
     for showsRuler in [false, true] {
-      #expect(play.renderScreen().buttons.contains { $0.key == key })
+      #expect(Prompt(in: play).palette.rows.contains { $0.key == key.description })
       _ = play.update(key)
       let figure = play.world.declaredDiagram(picture: play.context.picture)?.figures.first
       #expect((figure is TimeRuler) == showsRuler)
