@@ -64,7 +64,30 @@ struct StillnessInspection {
   }
 
   /// The steps in which a lesson's boxes may move. Each one fails the test once nothing moves there.
-  private static let exemptions: [String: [Cause: Set<String>]] = [:]
+  private static let exemptions: [String: [Cause: Set<String>]] = [
+    // With keys, the server's card has another line.
+    "idempotency": [.settings: ["keys"]],
+    "race-conditions": [
+      // The history shows more events.
+      .rows: ["together"],
+      // The servers get other roles, whose names set the cards' widths.
+      .settings: ["replicas"],
+    ],
+    // Encryption adds a row to the packet, and tokens add lines to the cards.
+    "secure-channels": [.settings: ["cipher", "whose"]],
+    // The first tiers get cards instead of names. After the run in "path", "index" takes the rows back.
+    "tail-latency": [.rows: ["path", "index", "hundred"]],
+    // Every stored photo gets a mark of its own.
+    "eleven-nines": [.rows: ["hours", "fire"]],
+    "hash-ring": [
+      // Servers join or leave the ring.
+      .members: ["grow", "leave"],
+      // The settings decide where the servers are on the ring.
+      .settings: ["places", "many"],
+    ],
+    // The fallback's link takes two rows, and only some settings have it.
+    "chaos-engineering": [.settings: ["third"]],
+  ]
 
   let lessonID: String
   let walk: LessonWalk
