@@ -56,7 +56,7 @@ indirect enum Overlay: Sendable {
     case _ where key.opensPalette && !play.hasLongTask:
       var underneath = play
       underneath.overlay = nil
-      var prompt = Prompt(in: underneath)
+      var prompt = Prompt(openedBy: key, in: underneath)
       prompt.covered = self
       self = .prompt(prompt)
       return []

@@ -30,6 +30,8 @@ struct Prompt: Sendable {
   private(set) var isAwaitingPassages = false
   /// The menu or the dialog that it was opened over, which comes back if it's canceled.
   var covered: Overlay?
+  /// Whether a lone letter means the key that's listed. After a colon, it's a command, as in vim's `:x`.
+  private var isHelp = false
 
   private static let questionWords: Set<Substring> = [
     "are", "can", "do", "does", "how", "is", "should", "what", "what's", "when", "where", "which", "who",
@@ -50,6 +52,11 @@ struct Prompt: Sendable {
       context.paletteEntries, terms: { query in terms.entries(matching: query).map { terms.row(for: $0) } },
       placeholder: placeholder)
     replaceField(with: TextField(text), in: context)
+  }
+
+  init(openedBy key: Key, in context: some PromptContext) {
+    self.init(in: context)
+    isHelp = key == .character("?") || key == .f(1)
   }
 
   /// Opens on a list of terms, with the first one's definition. Typing searches as usual.
@@ -84,6 +91,7 @@ struct Prompt: Sendable {
 
   mutating func handle(_ key: Key, in context: some PromptContext) -> [OverlayIntent] {
     if key.isMouseRelease { return [] }
+    if key == .character(":") { isHelp = false }
     let before = (palette.field, palette.selectedIndex, palette.note)
     let intents = respond(to: key, in: context)
     // Enter points out any mistake, and a colon is already on the screen.
@@ -172,6 +180,11 @@ struct Prompt: Sendable {
   private mutating func textDidChange(in context: some PromptContext) {
     historyIndex = nil
     isAwaitingPassages = false
+    if isHelp, text.count == 1, palette.rows.contains(where: { $0.key == text }) {
+      let rows = palette.rows
+      palette.rows = rows.filter { $0.key == text } + rows.filter { $0.key != text }
+      return
+    }
     if context.terms.withholdsPassages {
       if !isAsking(in: context) { listCommand(in: context) }
       if palette.rows.isEmpty { palette.note = PassageLookup.withheldNotice }

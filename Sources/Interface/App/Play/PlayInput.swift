@@ -62,6 +62,8 @@ extension PlayScreen {
       show(.unavailable(refusal, key: binding.key))
       return []
     }
+    // The colon shares the help's binding, but what follows it is a command, and never a key.
+    if key == .character(":") { return perform(OpenPromptCommand(text: "")) }
     return binding.action.map { perform($0, on: size) } ?? []
   }
 

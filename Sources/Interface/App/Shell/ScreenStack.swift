@@ -208,7 +208,8 @@ struct ScreenStack {
     if let binding = keymap[key] { return activate(binding) == nil ? nil : .key(key) }
     let opensPalette = key.opensPalette || key == .character("/") && !top.isEditingText
     guard key == .f(1) || coveredDialog != nil || keymap.offersHelp && opensPalette else { return .key(key) }
-    openPalette("", on: size)
+    let commands = commands(on: size)
+    dialog = .palette(Prompt(openedBy: key, in: commands))
     return nil
   }
 

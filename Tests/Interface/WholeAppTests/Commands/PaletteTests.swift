@@ -38,6 +38,14 @@ import Testing
     #expect(play.session.movesSoFar.map(\.content.kind) == [.drop])
   }
 
+  @Test(arguments: ["x", "m", "c", "C"]) func `in the help, a listed key chooses its own row`(_ key: String)
+    throws
+  {
+    let play = try PlayScreen.free("raft")
+    #expect(try palette(of: typing("?" + key, in: play)).selectedRow?.key == key)
+    #expect(try palette(of: typing(":x", in: play)).selectedRow?.title == ":quit")
+  }
+
   @Test(.long) func `nothing that it lists is refused`() throws {
     let free = try PlayScreen.free("heartbeat-failover")
     let plays = [

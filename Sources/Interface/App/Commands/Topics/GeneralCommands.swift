@@ -27,7 +27,9 @@ struct HelpCommand: SimpleCommand {
   ]
   var traits: CommandTraits { [.worksWhileComparing, .onlyLooks] }
 
-  func run(in play: inout PlayScreen) -> CommandOutcome? { .present(.prompt(Prompt(in: play))) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    .present(.prompt(Prompt(openedBy: .character("?"), in: play)))
+  }
 }
 
 extension Key {
