@@ -44,7 +44,7 @@ struct ReplayKeys {
     ]
     footer += readOnly?.bindings(ClockStrip.key, label: "clocks").filter { $0.refusal == nil } ?? []
     footer += (readOnly?.bindings("v", label: "node's view") ?? []) + [leave]
-    let ends = [Binding("home", "start over", .startOver), Binding("end", "go to the end", .seek(.end))]
+    let ends = [Binding("home g", "start over", .startOver), Binding("end G", "go to the end", .seek(.end))]
     let close = Binding("esc", player.isPlaying ? "Continue" : "Close", .closeCard)
     let buttons = player.autoplay?.card == nil ? readOnly?.buttons ?? [] : [close]
     let taken = buttons.flatMap(\.keys) + (readOnly?.claimedKeys ?? [])
