@@ -22,7 +22,7 @@ struct KeyStormTests {
   }
 
   private static let systems = Catalog.netsplit.all.map(\.schema.description.name)
-  /// A full run tries every system in every state. Otherwise each system gets one of the states.
+  /// A full run tries every system in every state. Otherwise every other system gets one of the states.
   private static let cases = systems.enumerated().flatMap { index, system in
     Sample.depth([State.allCases[index % State.allCases.count]], full: State.allCases).map { (system, $0) }
   }
