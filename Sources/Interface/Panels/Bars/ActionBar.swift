@@ -77,7 +77,7 @@ package struct ActionBar: Pane {
   package var cursor: Key?
   /// Whether the keys stand out as caps, as a puzzle's moves do.
   package var fillsKeys = false
-  /// Whether "More…" stands in for the buttons that don't fit. Free play leaves that key to the footer.
+  /// Whether "More…" replaces the buttons that don't fit. Free play leaves that key to the footer.
   package var offersMore = true
 
   package init(_ groups: [Group], theme: Theme) {
