@@ -71,7 +71,7 @@ import Testing
   /// A full queue takes 0.8 s to drain on average. In a few percent of runs it takes longer than the clients'
   /// 1 s timeout, and that one bad second restarts the five-second count.
   @Test(.long) func `a queue limit of 80 always recovers, within a second in nine runs out of ten`() throws {
-    let seconds = try (UInt64(1)...Sample.count(3, full: 40)).map { seed in
+    let seconds = try (UInt64(1)...Sample.depth(3, full: 40)).map { seed in
       try #require(
         Self.recoverySeconds(Self.stalled("queue_cap 80", seed: seed, until: "25s")), "seed \(seed)")
     }
