@@ -19,6 +19,12 @@ public struct Transit: Sendable {
   /// When the message was received or lost, or when it's due. Nil while it's held up.
   public var end: Instant? { ending?.time ?? inFlight?.due }
 
+  /// The trace index of the send, or 0 if it wasn't read.
+  public var sendIndex: Int { send?.index ?? 0 }
+
+  /// The trace index of the receive or the loss, or `Int.max` if there hasn't been one.
+  public var endIndex: Int { ending?.index ?? .max }
+
   public var outcome: Outcome {
     guard let ending else { return .inFlight }
     return ending.kind == .lost ? .lost : .received

@@ -73,6 +73,7 @@ import Testing
     Place("free play", .freePlay),
     Place("the story", .freePlay, "c", layer: "tab", is: .scrolls),
     Place("an explanation", .freePlay, "c", layer: "W", is: .reading, .scrolls),
+    Place("a request", .freePlay, "c tab tab", layer: "F"),
     Place("a node's view", .freePlay, layer: "v"),
     Place("the settings", .freePlay, layer: "a", is: .picks),
     Place("the experiments", .freePlay, layer: "E", is: .scrolls, .picks),

@@ -56,6 +56,9 @@ struct StoryReport {
     let ending = play.controller.visibleRun.storyEnding
     if !ending.isEmpty { output.append("Now: " + ending.joined(separator: " ")) }
     output += explanation.breach.map(Self.verdicts) ?? Self.offer(ofDetails: episode.outline.detailCount)
+    if play.context.mayFollowRequests, let failure = RequestFinder(play.world).firstFailure(in: episode) {
+      output.append("To see where a failed request ended, type \(FollowCommand.request(failure).text).")
+    }
     return output
       + Self.section("What if", (explanation.whatIfs?.sentences ?? []) + explanation.comments)
   }

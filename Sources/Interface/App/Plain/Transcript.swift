@@ -262,6 +262,11 @@ struct Transcript: Sendable {
     let requests = play.run(line: waits ? line : String(line.dropLast(2)), isTyped: waits)
     if !waits { play.controller.playback.pause() }
     if case .picker(let picker) = play.overlay { list(picker) }
+    if words[0] == FollowCommand.name, play.lastOutcome?.isFailure != true {
+      output += play.workspace.describe([.spaceTime], in: play.context)
+      // Only the choice stays, for `follow next`.
+      play.workspace.show(.cluster, in: play.context)
+    }
     return requests
   }
 

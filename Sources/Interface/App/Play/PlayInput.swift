@@ -222,7 +222,11 @@ extension PlayScreen {
     case .pause: controller.playback.pause()
     case .seek(let time): perform(SeekCommand(target: .time(min(time, session.end) - .zero)))
     case .jump(let index): perform(JumpCommand(index: index))
-    case .selectStoryLine(let entry): workspace.storyCursor = entry
+    case .selectStoryLine(let entry):
+      workspace.storyCursor = entry
+      workspace.chosenRequest = nil
+    case .chooseRequest(let request): workspace.chosenRequest = request
+    case .follow(let request): perform(request.map(FollowCommand.request) ?? .suggested)
     case .jumpInStory(let line): perform(JumpInStoryCommand(line: line))
     case .searchStory: _ = FindCommand.searchStory(in: &self, isNewSearch: true)
     case .closeExplanation:

@@ -182,6 +182,7 @@ package struct PlayScreen: Sendable {
     context.clocks = ClockAccess(self).shown
     context.searchText = search.text
     context.storyTab = storyController.state
+    context.mayFollowRequests = FollowCommand.refusal(in: self) == nil
     context.status = overlay?.isDialog == true ? nil : visibleStatusLine.prefixed(with: statusWarning)
     context.partitionSides = overlay?.partitionEditor?.sides
     context.solutionCaption = demonstration?.caption

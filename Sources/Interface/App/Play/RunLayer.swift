@@ -6,6 +6,8 @@ import Sessions
 /// any of these, and handles those keys itself.
 enum RunLayer {
   case comparison, explanation
+  /// One request, in Space-time.
+  case request
   /// A panel beside the picture, such as the settings.
   case detail
   /// A tab other than the one that the run opened with.
@@ -23,6 +25,8 @@ enum RunLayer {
       self = .explanation
     } else if Self.hasDetail(besides: ownPanels, in: play) {
       self = .detail
+    } else if play.followedRequest != nil {
+      self = .request
     } else if !ownPanels.contains(play.workspace.stage) {
       self = .view
     } else if play.controller.audience != .everyone {
@@ -53,6 +57,7 @@ enum RunLayer {
       play.controller.audience = .everyone
       return .message("Showing everything again.")
     case .explanation: play.apply(.closeExplanation)
+    case .request: play.workspace.stopFollowing()
     case .detail:
       play.workspace.detail = nil
       Self.returnFocus(in: &play)

@@ -1,5 +1,6 @@
 import Lessons
 import Panels
+import Stories
 
 /// Whether a screen may tell its run's story, and whether anything on it does.
 struct StoryAccess {
@@ -42,6 +43,9 @@ extension PlayScreen {
 
   /// Whether the story may say what a move cost and why it mattered, which would be hints for an open task.
   var mayTellEpisodes: Bool { controller.audience == .everyone && (lesson?.taskState != .open || mayExplain) }
+
+  /// The request that the learner has chosen, if Space-time is showing it.
+  var followedRequest: RequestChoice? { workspace.stage == .spaceTime ? context.followedRequest : nil }
 
   /// Whether anything on the screen shows episodes.
   var showsEpisodes: Bool {

@@ -14,7 +14,7 @@ struct StoryController: Sendable {
   /// The breaches that have already paused the run.
   var announcedBreaches: [StoryEntry] = []
   /// What was on the screen when the explanation opened.
-  var coveredView: (stage: PanelID, detail: PanelID?, focus: PanelID)?
+  var coveredView: Workspace.OpenPanels?
 
   /// The reruns.
   private var job: Job<Explanation>?
@@ -35,6 +35,7 @@ struct StoryController: Sendable {
     if hasChanged || controller.isPlaying && state.bookmark == nil && state.explanation == nil {
       play.workspace.storyCursor = nil
     }
+    if hasChanged { play.workspace.chosenRequest = nil }
     if hadExplanation, state.explanation == nil { uncoverView(in: &play) }
     if let tracker = controller.storyTracker, play.showsEpisodes {
       play.storyController.state.cache.update(
@@ -53,9 +54,7 @@ struct StoryController: Sendable {
   /// Brings back the view and the controls that an explanation covered.
   static func uncoverView(in play: inout PlayScreen) {
     guard let view = play.storyController.coveredView.take(), play.workspace.stage == .story else { return }
-    play.workspace.stage = view.stage
-    play.workspace.focus = view.focus
-    play.workspace.detail = view.detail
+    play.workspace.openPanels = view
   }
 
   /// Gives a moment to the most urgent of what the story is waiting for, so that keys still get their turn.
@@ -90,8 +89,9 @@ struct StoryController: Sendable {
   mutating func addBookmark(_ run: VisibleRun, at world: any World) { state.addBookmark(run, at: world) }
 
   /// Opens the part of an explanation that takes no reruns, and so names no safeguard.
-  mutating func open(_ explanation: Explanation, askedAt time: Instant) {
+  mutating func open(_ explanation: Explanation, askedAt time: Instant, offering request: RequestChoice?) {
     state.explanation = explanation
+    state.failedRequest = request
     state.progress = .withheld
     askedAt = time
   }

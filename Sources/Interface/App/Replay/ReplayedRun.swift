@@ -291,7 +291,8 @@ struct ReplayedRun: ReplayedAttempt {
     let name =
       view.name == OpenedView.explanationName && view.time != now ? PanelID.story.rawValue : view.name
     let picture = view.picture(among: play.world.pictures) ?? play.lesson?.layout.picture
-    let wanted = OpenedView(name, node: view.node, picture: picture?.words ?? [], at: now)
+    var wanted = OpenedView(name, node: view.node, picture: picture?.words ?? [], at: now)
+    wanted.request = view.request
     guard !wanted.looksLike(OpenedView(in: play)) else { return }
     play.storyController.closeExplanation()
     play.controller.audience = view.node.flatMap(play.roster.id(named:)).map { .node($0) } ?? .everyone
@@ -304,6 +305,8 @@ struct ReplayedRun: ReplayedAttempt {
     }
     play.clearOutcome()
     play.refresh()
+    play.workspace.chosenRequest = view.request.flatMap(RequestChoice.init)
+    play.refreshPanels()
   }
 
   /// Returns how the learner's stage was arranged, unless the window or the viewer's choices rule that out.

@@ -127,6 +127,7 @@ extension OpenedView {
       picture: play.controller.picture?.words ?? [],
       at: play.session.now)
     clocks = play.workspace.clocks.kind?.rawValue
+    request = play.followedRequest?.text
   }
 
   /// Creates the view that a run opens with, in the picture that it has now.

@@ -74,6 +74,7 @@ package struct StatusLine: Sendable {
 /// The key hints that can follow a status message.
 package enum StatusHint {
   package static let jumpToCause = "Enter jumps there."
+  static let follow = "Enter follows it."
   package static let labelAgain = "Try again: 1, 2 or 3."
   package static let playFromHere = "Space plays from here."
   package static let findEarlier = "/ then Enter finds another."

@@ -2,6 +2,7 @@ import Checkers
 import Engine
 import Lessons
 import Stage
+import Stories
 import TUI
 
 extension PanelID { package static let history = PanelID("history") }
@@ -12,7 +13,7 @@ struct HistoryPanel: Panel {
     id: .history, title: "The client history",
     traits: .showsInNodeView, view: ViewInfo(name: "history", help: "the clients' requests and responses"),
     keys: [
-      PanelKey(key: .enter, help: "jump to the end of the selected operation"),
+      PanelKey(key: .enter, help: "follow the selected request"),
       PanelKey(
         key: .character("O"), help: "put the operations in order", example: "order b a c"),
       PanelKey(
@@ -108,7 +109,9 @@ struct HistoryPanel: Panel {
       let letter = order?.byOperation[operation.number].map { "\($0.letter): " } ?? ""
       let label = context.run.requestLabels(in: context.lesson)[operation.words]
       let request = letter + (label ?? operation.words.map(\.text).joined(separator: " "))
-      let prefix = "\(roster.name(operation.client)) sent at \(timestampText(operation.invoked))s: \(request)"
+      let number = context.mayFollowRequests && order == nil ? "Request \(operation.number + 1): " : ""
+      let prefix =
+        "\(number)\(roster.name(operation.client)) sent at \(timestampText(operation.invoked))s: \(request)"
       guard let returned = operation.returned else { return "\(prefix); no answer yet." }
       let value = operation.output.map { $0 == .none ? "" : " \(abbreviated($0))" } ?? ""
       return "\(prefix); \(operation.status.text)\(value) after \(abbreviated(returned - operation.invoked))."
@@ -136,11 +139,11 @@ struct HistoryPanel: Panel {
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
     switch event {
     case .key(.enter) where exercise.isActive(in: context): return toggleNumber(in: context)
-    case .move(let move): return [.pause, moveCursor(by: move.step, in: context)]
+    case .move(let move): return [.pause, moveCursor(by: move.step, in: context)] + choice(in: context)
     case .click(let click):
       let pane = pane(in: context, context.scene, Theme(), isFocused: false)
       guard let number = context.rect.flatMap({ pane.operation(at: click.point, in: $0) }) else { return [] }
-      return [.status(select(number, in: context))]
+      return [.status(select(number, in: context))] + choice(in: context)
     case .key(.enter): return handleEnter(in: context)
     case .key(.character("O")): return [.run(.order(.order([])))]
     case .key(.character("!")):
@@ -177,7 +180,16 @@ struct HistoryPanel: Panel {
     return [.run(.order(.order(toggled)))]
   }
 
+  /// Has Space-time draw the operation under the cursor, whenever it's opened.
+  private func choice(in context: ViewContext) -> [Intent] {
+    guard context.mayFollowRequests, let cursor else { return [] }
+    return [.chooseRequest(.operation(cursor))]
+  }
+
   private func handleEnter(in context: ViewContext) -> [Intent] {
+    if context.mayFollowRequests, let operation = operationUnderCursor(in: context) {
+      return [.follow(.operation(operation.number))]
+    }
     guard let index = operationUnderCursor(in: context).flatMap({ lastEvent(of: $0, in: context) }) else {
       return [.showMessage("Select an operation with up and down first.")]
     }
@@ -223,9 +235,9 @@ struct HistoryPanel: Panel {
     cursor = number
     let operation = context.world.interpreted(context.world.operation(number))
     if let violation = violationMessage(for: operation, in: context) { return StatusLine(text: violation) }
+    let hint = context.mayFollowRequests ? StatusHint.follow : StatusHint.jumpToCause
     return StatusLine(
-      text: summary(operation, in: context),
-      hint: exercise.isActive(in: context) ? nil : StatusHint.jumpToCause)
+      text: summary(operation, in: context), hint: exercise.isActive(in: context) ? nil : hint)
   }
 
   // MARK: Explaining

@@ -38,6 +38,12 @@ package enum Intent: Sendable {
   /// Continues a search in the story, if that has a match.
   case searchStory
 
+  // Requests
+  /// Chooses the request that Space-time will draw once it's opened.
+  case chooseRequest(RequestChoice)
+  /// Opens Space-time on a request or, if that's nil, on the one that's likeliest to be of interest.
+  case follow(RequestChoice?)
+
   // The run
   /// Changes one of the system's settings.
   case set(parameter: String, to: Value)

@@ -39,6 +39,8 @@ package enum PanelEvent: Sendable {
   case hintRevealed
   /// Moves the cursor to the setting with this name.
   case selectSetting(String)
+  /// The learner chose a request for the space-time diagram to follow.
+  case requestChosen
   /// The learner chose a different kind of timestamp for the space-time diagram.
   case timestampKindChanged(TimestampKind)
 
@@ -47,7 +49,7 @@ package enum PanelEvent: Sendable {
     switch self {
     case .move, .key, .digit, .undo, .click, .scroll, .find, .filter: true
     case .close, .command, .show, .pageChanged, .audienceChanged, .advance, .hintRevealed, .selectSetting,
-      .timestampKindChanged:
+      .requestChosen, .timestampKindChanged:
       false
     }
   }

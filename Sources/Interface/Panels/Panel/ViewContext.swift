@@ -24,6 +24,16 @@ package struct ViewContext {
   /// The entry that starts the selected line of the story, if any.
   let storyCursor: StoryEntry?
 
+  /// Whether the learner may ask where a request went.
+  package var mayFollowRequests = false
+  private let chosenRequest: RequestChoice?
+
+  /// The request that the learner has chosen for Space-time, unless it's ahead of the playhead or withheld.
+  package var followedRequest: RequestChoice? {
+    guard mayFollowRequests, let chosenRequest, let world = run.session?.world else { return nil }
+    return chosenRequest.exists(in: world) ? chosenRequest : nil
+  }
+
   /// The messages that explain why a test failed, if the audience may see them.
   let testEvidence: TestEvidence?
 
@@ -114,6 +124,7 @@ package struct ViewContext {
     focus = workspace.focus
     stage = workspace.stage
     storyCursor = workspace.storyCursor
+    chosenRequest = workspace.chosenRequest
     testEvidence = run.world.audience == .everyone ? workspace.testEvidence : nil
     let panels = (lesson?.layout.panels ?? []).compactMap(PanelID.init(named:)).filter { $0 != .diagram }
     lessonPanels = ((lesson?.page.activity?.isAboutSettings == true ? [.settings] : []) + panels).uniqued()

@@ -25,6 +25,7 @@ struct SpaceTimePanel: Panel {
         key: .character("S"), help: "put the snapshot line after this event",
         example: "snapshot n1 3 n2 5 n3 4"),
       PanelKey(key: .character("A"), help: "show every message, or only the story's"),
+      PanelKey(key: RequestBrowser.key, help: "follow a request, or the next that failed", example: "follow"),
       PanelKey(key: .character("I"), help: "zoom in"),
       PanelKey(key: .character("O"), help: "zoom out"),
       PanelKey(key: .character("L"), help: "show Lamport clocks, vector clocks or neither"),
@@ -94,7 +95,9 @@ struct SpaceTimePanel: Panel {
 
   /// A lesson that opens the diagram is about its events, and a node doesn't know what became of a message.
   private func hasStory(in context: ViewContext) -> Bool {
-    context.audience == .everyone && !context.lessonPanels.contains(Self.id) && context.run.storyLines != nil
+    if context.followedRequest != nil { return true }
+    return context.audience == .everyone && !context.lessonPanels.contains(Self.id)
+      && context.run.storyLines != nil
   }
 
   func showsStory(in context: ViewContext) -> Bool { !showsEverything && hasStory(in: context) }
@@ -121,10 +124,22 @@ struct SpaceTimePanel: Panel {
 
   private func keys(in context: ViewContext) -> [KeyHint] {
     guard isFocused(in: context), hasStory(in: context), !awaitsAnswer(in: context) else { return [] }
-    let own: [KeyHint] =
-      showsEverything
-      ? [("left right", "event"), ("A", "story only")] : [("up down", "story"), ("A", "show all")]
-    return own + [("I", "zoom in"), ("O", "zoom out"), ("L", "clocks")]
+    let display: [KeyHint] = [("I", "zoom in"), ("O", "zoom out"), ("L", "clocks")]
+    if showsEverything { return [("left right", "event"), ("A", "story only")] + display }
+    if let requests = story.requests(in: context) {
+      return requests.keys + [("A", "show all"), ("L", "clocks")]
+    }
+    let follow: [KeyHint] =
+      context.mayFollowRequests ? [(RequestBrowser.key.description, "follow a request")] : []
+    return [("up down", "story")] + follow + [("A", "show all")] + display
+  }
+
+  /// Plain mode asks for this when it's following a request.
+  func describe(in context: ViewContext) -> [String] {
+    guard context.showsSpaceTime, let choice = context.followedRequest,
+      let diagram = story.diagram(clocks(in: context), in: context)
+    else { return [] }
+    return ["Request \(choice.text), \(diagram.title):"] + diagram.sentences(in: context.roster)
   }
 
   func pane(in context: ViewContext, _ theme: Theme, isFocused: Bool = false) -> SpaceTimePane {
@@ -169,6 +184,9 @@ struct SpaceTimePanel: Panel {
 
   func status(in context: ViewContext) -> PanelStatus {
     if showsStory(in: context) {
+      if context.followedRequest != nil {
+        return PanelStatus(buttons: [.init(.enter, "Go to its end")], handlesEnter: true)
+      }
       guard StoryBrowser.selectedLine(in: context) != nil else { return PanelStatus() }
       return PanelStatus(buttons: [.init(.enter, "Go to this moment")], handlesEnter: true)
     }
@@ -193,25 +211,25 @@ struct SpaceTimePanel: Panel {
     if CausalityExercise.isQuiz(in: context), let intents = handleInQuiz(event, in: context) {
       return intents
     }
+    // The screen closes a request, since it knows which view to go back to.
+    if case .close = event, context.followedRequest != nil { return nil }
     if showsStory(in: context), let intents = story.handle(event, clocks(in: context), in: context) {
       return intents
     }
     switch event {
     case .key(.character("A")): return [toggleEverything(in: context)]
+    case .key(RequestBrowser.key): return [.follow(nil)]
+    case .requestChosen:
+      showsEverything = false
+      return []
     case .key(.character("I")): return [zoom(by: 1, in: context)]
     case .key(.character("O")): return [zoom(by: -1, in: context)]
     case .key(.character("L")): return [showNextClocks(in: context)]
     case .move where showsStory(in: context), .digit where showsStory(in: context): return nil
     case .show(let argument):
       isTurned = argument == "turned"
-      if isTurned {
-        showsEverything = true
-        return [.showMessage("Space-time, with time running the other way.")]
-      }
-      if showsStory(in: context) {
-        return [.showMessage("Space-time: the story, and the messages behind it.")]
-      }
-      return [.showMessage("Space-time: select an event with the arrows to see its causal past and future.")]
+      if isTurned { showsEverything = true }
+      return [.showMessage(introduction(in: context))]
     case .move(let direction): return move(direction, in: context)
     case .click(let click):
       let target = context.rect.flatMap { pane(in: context, Theme()).event(at: click.point, in: $0) }
@@ -242,6 +260,15 @@ struct SpaceTimePanel: Panel {
       return []
     default: return nil
     }
+  }
+
+  /// Returns what the status line says when the view opens. A request needs nothing, since it has a title.
+  private func introduction(in context: ViewContext) -> String {
+    if isTurned { return "Space-time, with time running the other way." }
+    guard showsStory(in: context) else {
+      return "Space-time: select an event with the arrows to see its causal past and future."
+    }
+    return story.requests(in: context) == nil ? "Space-time: the story, and the messages behind it." : ""
   }
 
   /// While the lesson picks the events, the keys that would select one bring up its next question instead.

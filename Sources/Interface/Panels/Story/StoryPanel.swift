@@ -13,7 +13,7 @@ struct StoryPanel: Panel {
     view: ViewInfo(name: "story", help: "the story of this run"),
     keys: [
       PanelKey(key: .enter, help: "go to this moment"),
-      PanelKey(key: detailsKey, help: "show or hide the story's details"),
+      PanelKey(key: detailsKey, help: "show or hide details, or follow a failed request"),
       PanelKey(key: eventsKey, help: "list all the events", example: "view events"),
       PanelKey(key: .pageUp, help: "previous page of the story"),
       PanelKey(key: .pageDown, help: "next page of the story"),
@@ -138,17 +138,22 @@ struct StoryPanel: Panel {
   func status(in context: ViewContext) -> PanelStatus {
     if showsSummary(in: context) {
       var status = PanelStatus(handlesEnter: true)
-      status.buttons = [ActionBar.Button(.enter, "Step by step")]
+      status.buttons = [ActionBar.Button(.enter, "Step by step")] + followButton(in: context)
       return status
     }
     let state = context.storyTab
     let target =
       context.storyCursor == nil && state.bookmark == nil && !isExplaining ? nil : selection(in: context)
     var status = PanelStatus(handlesEnter: target?.entry != nil || state.bookmark != nil)
-    if status.handlesEnter {
+    if let target, case .line(let line) = target, failure(on: line, in: context) != nil {
+      status.buttons = [ActionBar.Button(.enter, line.count > 1 ? "Follow the first" : "Follow it")]
+    } else if status.handlesEnter {
       status.buttons = [ActionBar.Button(.enter, target?.entry == nil ? "Go back" : "Go to this moment")]
     }
-    guard !isExplaining else { return status }
+    guard !isExplaining else {
+      status.buttons += followButton(in: context)
+      return status
+    }
     let listing = listing(in: context)
     if context.lesson == nil, listing.needsExplaining {
       status.buttons.append(ActionBar.Button(keys: LatestLines.whyKey, "Why?"))
@@ -160,6 +165,11 @@ struct StoryPanel: Panel {
     return status
   }
 
+  /// An explanation has no details to show, so their key is free.
+  private func followButton(in context: ViewContext) -> [ActionBar.Button] {
+    context.storyTab.failedRequest == nil ? [] : [ActionBar.Button(Self.detailsKey, "Follow a request")]
+  }
+
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
     switch event {
     case .move(let move) where move.isVertical: moveCursor(by: move.step, in: context)
@@ -169,6 +179,8 @@ struct StoryPanel: Panel {
     case .key(.end): moveCursor(by: Int(Int32.max), in: context)
     case .key(.enter) where showsSummary(in: context): openSteps()
     case .key(.enter): selection(in: context).map { jump(to: $0, in: context) }
+    case .key(Self.detailsKey) where isExplaining && context.storyTab.failedRequest != nil:
+      [.follow(context.storyTab.failedRequest)]
     case .key(Self.detailsKey): toggleDetails(in: context)
     case .key(Self.eventsKey): [.open(.events)]
     case .click(let click): jump(at: click.point, in: context)
@@ -227,11 +239,24 @@ struct StoryPanel: Panel {
   private mutating func jump(to target: StoryItem.Target, in context: ViewContext) -> [Intent] {
     overscroll = 0
     hasOpenedSteps = isExplaining
-    if case .line(let line) = target { return [.selectStoryLine(line.entry), .jumpInStory(to: line)] }
+    if case .line(let line) = target {
+      return [
+        .selectStoryLine(line.entry),
+        failure(on: line, in: context).map { .follow($0) } ?? .jumpInStory(to: line),
+      ]
+    }
     guard context.storyTab.bookmark != nil else {
       return [.showMessage("Select a line with the arrows.")]
     }
     return [.selectStoryLine(nil), .jumpInStory(to: nil)]
+  }
+
+  /// Returns the request to follow from a line that says that some failed. A move's line goes to the move.
+  private func failure(on line: Story.Line, in context: ViewContext) -> RequestChoice? {
+    guard context.mayFollowRequests, line.last.command == nil, let world = context.run.session?.world else {
+      return nil
+    }
+    return RequestFinder(world).failure(on: line)
   }
 
   private mutating func jump(at point: Point, in context: ViewContext) -> [Intent] {

@@ -36,6 +36,8 @@ package struct StoryTabState: Sendable {
   package var bookmark: Bookmark?
   @Boxed package var explanation: Explanation? = nil
   package var progress = Progress.finished
+  /// The first request that failed in the explanation's episode.
+  package var failedRequest: RequestChoice?
 
   package init() {}
 

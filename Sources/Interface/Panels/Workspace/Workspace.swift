@@ -28,6 +28,12 @@ package struct Workspace: Sendable {
   /// The entry that starts the selected line of the story, if any.
   package var storyCursor: StoryEntry?
 
+  /// The request for Space-time to draw, instead of the story.
+  package var chosenRequest: RequestChoice?
+
+  /// What was on the screen before Space-time opened on that request.
+  private var viewUnderRequest: OpenPanels?
+
   /// The panel in which the mouse button is being held down.
   package var draggedPanel: PanelID?
 
@@ -50,6 +56,17 @@ package struct Workspace: Sendable {
 
   /// Who was looking at the last refresh.
   private var audience = Audience.everyone
+
+  package typealias OpenPanels = (stage: PanelID, detail: PanelID?, focus: PanelID)
+
+  package var openPanels: OpenPanels {
+    get { (stage, detail, focus) }
+    set {
+      stage = newValue.stage
+      focus = newValue.focus
+      detail = newValue.detail
+    }
+  }
 
   /// The panels that have a place of their own in the layout.
   private static let permanentPanels: [PanelID] = [.diagram, .lesson, .timeline]
@@ -337,7 +354,22 @@ package struct Workspace: Sendable {
   package mutating func show(_ view: StagedView, in context: ViewContext) {
     stage = view.panel
     detail = nil
+    viewUnderRequest = nil
     if focus != .lesson || context.lesson?.isQuestionOpen != true { focus = stage }
+  }
+
+  /// Opens Space-time on a request.
+  package mutating func follow(_ request: RequestChoice, in context: ViewContext) {
+    if stage != .spaceTime { viewUnderRequest = openPanels }
+    openPanels = (.spaceTime, nil, .spaceTime)
+    chosenRequest = request
+    _ = send(.requestChosen, to: .spaceTime, in: context)
+  }
+
+  /// Goes back to the view in which the request was chosen, or else to the story's diagram.
+  package mutating func stopFollowing() {
+    chosenRequest = nil
+    if let view = viewUnderRequest.take() { openPanels = view }
   }
 
   /// Returns the view that the lesson opens, even if it has to replace the diagram.

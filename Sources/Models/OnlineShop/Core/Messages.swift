@@ -12,8 +12,11 @@ extension Shop {
 
     /// Only a request that's being traced can be followed from one service to the next.
     var callTag: CallTag? {
-      let isAnswer = if case .response = body { true } else { false }
-      return header.traceID.map { CallTag(header.callID, isAnswer: isAnswer, traceID: $0) }
+      guard let traceID = header.traceID else { return nil }
+      guard case .response(let answer) = body else {
+        return CallTag(header.callID, isAnswer: false, traceID: traceID, timeout: header.timeout)
+      }
+      return CallTag(header.callID, isAnswer: true, traceID: traceID, failure: answer.failure?.rawValue)
     }
   }
 

@@ -455,3 +455,11 @@ extension Bigtable.Server {
       to: owner.server)
   }
 }
+
+extension Bigtable.Server.Message: RequestCarrying {
+  var forwardedCall: CallID? { if case .forward(_, let call) = self { call } else { nil } }
+
+  func isWork(for operation: Int) -> Bool {
+    if case .log(_, _, _, let call) = self { call == operation } else { false }
+  }
+}

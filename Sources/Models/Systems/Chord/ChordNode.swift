@@ -373,3 +373,9 @@ struct ChordNode: Node {
     }
   }
 }
+
+extension ChordNode.Message: RequestCarrying {
+  func isWork(for operation: Int) -> Bool {
+    if case .find(let lookup, _) = self { lookup.call?.number == operation } else { false }
+  }
+}

@@ -421,3 +421,13 @@ extension Dynamo {
     }
   }
 }
+
+extension Dynamo.Server.Message: RequestCarrying {
+  func isWork(for operation: Int) -> Bool {
+    switch self {
+    case .get(_, let number): number == operation
+    case .put(_, let versions, _): versions.contains { $0.callNumber == operation }
+    case .getReply, .stored: false
+    }
+  }
+}

@@ -442,3 +442,13 @@ extension GFS.Server {
     return shortlist.min { loads[$0.index] < loads[$1.index] }
   }
 }
+
+extension GFS.Server.Message: RequestCarrying {
+  func isWork(for operation: Int) -> Bool {
+    switch self {
+    case .find(_, let call, _), .fetch(_, _, let call): call == operation
+    case .add(let record, _): record.callNumber == operation
+    default: false
+    }
+  }
+}

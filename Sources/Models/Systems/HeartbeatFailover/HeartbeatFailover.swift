@@ -460,3 +460,9 @@ struct HeartbeatFailover: System {
     }
   }
 }
+
+extension HeartbeatFailover.Server.Message: RequestCarrying {
+  func isWork(for operation: Int) -> Bool {
+    if case .replicate(_, _, let entry) = self { entry.callNumber == operation } else { false }
+  }
+}

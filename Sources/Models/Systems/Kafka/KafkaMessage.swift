@@ -24,3 +24,12 @@ extension Kafka {
     case register(incarnation: Int, isWiped: Bool)
   }
 }
+
+extension Kafka.Message: RequestCarrying {
+  var forwardedCall: CallID? { if case .forward(_, let call) = self { call } else { nil } }
+
+  func isWork(for operation: Int) -> Bool {
+    guard case .records(let records, _, _, _, _) = self else { return false }
+    return records.contains { $0.call == operation }
+  }
+}

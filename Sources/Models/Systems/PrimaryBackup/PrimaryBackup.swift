@@ -426,3 +426,10 @@ extension PrimaryBackup {
     }
   }
 }
+
+extension PrimaryBackup.Server.Message: RequestCarrying {
+  func isWork(for operation: Int) -> Bool {
+    guard case .replicate(let entries, _, _) = self else { return false }
+    return entries.contains { $0.callNumber == operation }
+  }
+}

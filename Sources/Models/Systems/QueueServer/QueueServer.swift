@@ -133,8 +133,9 @@ struct QueueServer: System {
 
       var callTag: CallTag? {
         switch self {
-        case .request(let number, _): CallTag(number, isAnswer: false)
-        case .response(let number), .reject(let number): CallTag(number, isAnswer: true)
+        case .request(let number, let timeout): CallTag(number, isAnswer: false, timeout: timeout)
+        case .response(let number): CallTag(number, isAnswer: true)
+        case .reject(let number): CallTag(number, isAnswer: true, failure: "the queue is full")
         }
       }
     }

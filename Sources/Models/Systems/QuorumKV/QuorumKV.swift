@@ -146,10 +146,14 @@ struct QuorumKV: System {
       var value: StampedValue
       /// The nodes that have stored the write or responded to the read.
       var responders: [NodeID] = []
+      /// The message in which each of the other `responders` answered.
+      private(set) var receipts: [NodeID: Receipt] = [:]
 
-      mutating func addResponder(_ node: NodeID) {
+      mutating func addResponder(_ node: NodeID, receipt: Receipt? = nil) {
         // Resending produces duplicate responses, which mustn't let one replica pass for a quorum.
-        if !responders.contains(node) { responders.append(node) }
+        guard !responders.contains(node) else { return }
+        responders.append(node)
+        receipts[node] = receipt
       }
     }
 
@@ -254,7 +258,8 @@ struct QuorumKV: System {
       switch message {
       case .query(let key, let callNumber):
         io.send(.response(disk.value(of: key), op: callNumber), to: sender)
-      case .response(let value, let callNumber): recordRead(value, for: callNumber, from: sender)
+      case .response(let value, let callNumber):
+        recordRead(value, for: callNumber, from: sender, receipt: io.receipt)
       case .store(let value):
         storeLocally(value, &io)
         io.send(.stored(value), to: sender)
@@ -262,7 +267,9 @@ struct QuorumKV: System {
         unacknowledgedValues[sender.index].remove(confirmed: value)
         for index in pending.indices
         where pending[index].effect == .write && pending[index].value.key == value.key {
-          if pending[index].value.stamp <= value.stamp { pending[index].addResponder(sender) }
+          if pending[index].value.stamp <= value.stamp {
+            pending[index].addResponder(sender, receipt: io.receipt)
+          }
         }
       }
       replyToCompletedRequests(&io)
@@ -305,7 +312,8 @@ struct QuorumKV: System {
       if completed.isEmpty { return }
       pending.removeAll { request in completed.contains { $0.call == request.call } }
       for request in completed {
-        completedQuorums.record(progress(of: request, isComplete: true))
+        let quorum = progress(of: request, isComplete: true)
+        completedQuorums.record(quorum)
         if request.effect == .write {
           acknowledgedWrites.removeAll { $0.value.key == request.value.key }
           acknowledgedWrites.append(request)
@@ -313,16 +321,19 @@ struct QuorumKV: System {
           io.report(QuorumKVDecision.answer(request.call, from: request.responders, at: id))
         }
         let output = request.effect == .read ? request.value.value.map(Value.text) : nil
-        io.reply(output ?? .none, to: request.call)
+        io.reply(
+          output ?? .none, to: request.call, counting: quorum.members.compactMap { request.receipts[$0] })
       }
     }
 
-    private mutating func recordRead(_ value: StampedValue, for callNumber: Int, from node: NodeID) {
+    private mutating func recordRead(
+      _ value: StampedValue, for callNumber: Int, from node: NodeID, receipt: Receipt? = nil
+    ) {
       for index in pending.indices
       where pending[index].call.number == callNumber && pending[index].effect == .read {
         // The quorums may share just one replica, so the newest value wins even if it's outnumbered.
         if pending[index].value.stamp < value.stamp { pending[index].value = value }
-        pending[index].addResponder(node)
+        pending[index].addResponder(node, receipt: receipt)
       }
     }
 

@@ -59,6 +59,8 @@ struct RaftObservations: Sendable {
   /// The term that this server was in when it applied the last entry of `appliedPrefix`.
   var appliedTerm = 0
   var installedSnapshotCount = 0
+  /// The reply in which each follower acknowledged its latest heartbeat round.
+  var roundReceipts: [NodeID: Receipt] = [:]
 }
 
 extension RaftStore {

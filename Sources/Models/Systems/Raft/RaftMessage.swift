@@ -27,6 +27,15 @@ enum RaftMessage<Command: CustomStringConvertible & Sendable>: NamedKinds {
   }
 }
 
+extension RaftMessage: RequestCarrying {
+  var forwardedCall: CallID? { if case .forward(_, let call) = self { call } else { nil } }
+
+  func isWork(for operation: Int) -> Bool {
+    guard case .appendEntries(let batch) = self else { return false }
+    return batch.entries.contains { $0.serial == operation }
+  }
+}
+
 /// The arguments of the AppendEntries RPC (Figure 2). A heartbeat has no entries.
 struct AppendEntries<Command: CustomStringConvertible & Sendable>: Inspectable, Sendable {
   let term: Int

@@ -48,7 +48,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
   /// The servers that get the log: the other members, and those whose removal isn't committed yet.
   private(set) var peers: [NodeID] = []
   private(set) var lease = LeaderLease()
-  private var progress = ReplicationProgress()
+  private(set) var progress = ReplicationProgress()
   /// The number of the latest heartbeat round.
   private var round = 0
   /// The latest heartbeat round that each follower has acknowledged.
@@ -146,6 +146,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
       // A reply from an earlier term may vouch for entries that have since been overwritten.
       guard role == .leader, term == disk.currentTerm else { return }
       lastReplyTimes[sender] = io.monotonic
+      if round > ackedRounds[sender, default: 0] { observations.roundReceipts[sender] = io.receipt }
       ackedRounds[sender] = max(ackedRounds[sender, default: 0], round)
       if config.readMode == .lease { lease.confirm(round: confirmedRound) }
       // The follower's log can be longer than the leader's if the leader's disk was wiped.
@@ -337,7 +338,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
     of peer: NodeID, index: Int, isMatch: Bool, _ io: inout Effects<Host>
   ) {
     if isMatch {
-      progress.recordMatch(of: peer, through: index)
+      progress.recordMatch(of: peer, through: index, receipt: io.receipt)
       advanceCommitIndex(&io)
       if progress.hasUnsentEntries(for: peer, in: disk.log) { replicate(to: peer, &io) }
     } else if progress.backUp(peer, toFollow: index) {

@@ -217,7 +217,7 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
     }
     applyCommittedEntries(&io)
     for read in pendingReads where raft.isReady(read.readIndex) {
-      replyWithValue(of: read.key, to: read.call.id, &io)
+      replyWithValue(of: read.key, to: read.call.id, counting: receipts(confirming: read.readIndex), &io)
     }
     pendingReads = pendingReads.filter { !raft.isReady($0.readIndex) }
     if Request.changesMembership, raft.role == .leader { advanceMembership(&io) }
@@ -228,7 +228,9 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
     if let snapshot = raft.takeSnapshotToLoad() { state = snapshot }
     while let (index, entry) = raft.takeNextCommitted() {
       state.apply(entry, usesSessions: raft.config.usesSessions)
-      if let call = pendingWrites.removeValue(forKey: index) { io.reply(.none, to: call.id) }
+      guard let call = pendingWrites.removeValue(forKey: index) else { continue }
+      let acks = raft.progress.receipts(confirming: index, among: raft.membership.allVoters)
+      io.reply(.none, to: call.id, counting: acks)
     }
   }
 
@@ -266,7 +268,7 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
   private mutating func handle(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
     guard let key = request.key else { return startChange(request, call: call, &io) }
     if request.effect == .read {
-      if raft.config.readMode == .local { return replyWithValue(of: key, to: call, &io) }
+      if raft.config.readMode == .local { return replyWithValue(of: key, to: call, counting: [], &io) }
       pendingReads.append((key, (request, call), raft.beginRead(&io)))
     } else if raft.config.usesSessions, state.applyCounts[call.number] != nil {
       io.reply(.none, to: call)  // §8
@@ -290,7 +292,16 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
     return leavesNone ? .text("no voters would be left") : nil
   }
 
-  private func replyWithValue(of key: String, to call: CallID, _ io: inout Effects<Self>) {
-    io.reply(state.values[key].map(Value.text) ?? .none, to: call)
+  private func replyWithValue(
+    of key: String, to call: CallID, counting acks: [Receipt], _ io: inout Effects<Self>
+  ) {
+    io.reply(state.values[key].map(Value.text) ?? .none, to: call, counting: acks)
+  }
+
+  /// Returns the replies that confirmed this server's leadership for a read. Under a lease, there are none.
+  private func receipts(confirming read: ReadIndex) -> [Receipt] {
+    guard read.round > 0 else { return [] }
+    let confirmers = raft.membership.allVoters.filter { raft.ackedRounds[$0, default: 0] >= read.round }
+    return confirmers.compactMap { raft.observations.roundReceipts[$0] }
   }
 }

@@ -9,6 +9,13 @@ struct ReplicationProgress: Sendable {
   /// The last entry that each follower has confirmed. Only this counts toward a commit, since an entry that
   /// has merely been sent may never arrive.
   private(set) var matchIndex: [NodeID: Int] = [:]
+  /// The reply that set each `matchIndex`. The protocol never reads it.
+  private var matchReceipts: [NodeID: Receipt] = [:]
+
+  /// Returns the replies in which some followers confirmed that they have the entry at `index`.
+  func receipts(confirming index: Int, among peers: [NodeID]) -> [Receipt] {
+    peers.filter { matchIndex[$0, default: 0] >= index }.compactMap { matchReceipts[$0] }
+  }
 
   mutating func add(_ peer: NodeID, after lastIndex: Int) { nextIndex[peer] = lastIndex + 1 }
 
@@ -33,7 +40,8 @@ struct ReplicationProgress: Sendable {
   }
 
   /// Replies can arrive out of order, so a success never moves either index backward.
-  mutating func recordMatch(of peer: NodeID, through index: Int) {
+  mutating func recordMatch(of peer: NodeID, through index: Int, receipt: Receipt) {
+    if index > matchIndex[peer, default: 0] { matchReceipts[peer] = receipt }
     nextIndex[peer] = max(nextIndex[peer, default: 1], index + 1)
     matchIndex[peer] = max(matchIndex[peer, default: 0], index)
   }

@@ -347,3 +347,11 @@ struct ReplicatedKV: System {
     }
   }
 }
+
+extension ReplicatedKV.Server.Message: RequestCarrying {
+  var forwardedCall: CallID? { if case .forward(_, let call) = self { call } else { nil } }
+
+  func isWork(for operation: Int) -> Bool {
+    if case .replicate(_, let entry) = self { entry.callNumber == operation } else { false }
+  }
+}

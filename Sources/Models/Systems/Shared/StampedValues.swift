@@ -85,3 +85,13 @@ enum ReplicaMessage: Hashable, NamedKinds {
   /// Confirms that the sender holds this value or a newer one.
   case stored(StampedValue)
 }
+
+extension ReplicaMessage: RequestCarrying {
+  func isWork(for operation: Int) -> Bool {
+    switch self {
+    case .query(_, let number): number == operation
+    case .store(let value): value.callNumber == operation
+    case .response, .stored: false
+    }
+  }
+}

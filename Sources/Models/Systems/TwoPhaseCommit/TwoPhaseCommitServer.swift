@@ -349,3 +349,9 @@ extension TwoPhaseCommit {
     }
   }
 }
+
+extension TwoPhaseCommit.Server.Message: RequestCarrying {
+  func isWork(for operation: Int) -> Bool {
+    transfer.number == operation
+  }
+}

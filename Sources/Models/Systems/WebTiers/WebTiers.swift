@@ -175,7 +175,8 @@ extension WebTiers {
       var callTag: CallTag? {
         switch self {
         case .request(let number): CallTag(number, isAnswer: false)
-        case .response(let number), .reject(let number): CallTag(number, isAnswer: true)
+        case .response(let number): CallTag(number, isAnswer: true)
+        case .reject(let number): CallTag(number, isAnswer: true, failure: "no server could take it")
         case .check, .healthy: nil
         }
       }

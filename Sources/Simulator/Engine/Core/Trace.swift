@@ -147,6 +147,8 @@ struct Trace: Sendable {
   var epochs = ChunkedArray<EpochChange>()
   /// Each change to a physical clock.
   var clockChanges = ChunkedArray<ClockChange>()
+  /// The quorums behind the replies that name theirs. Like notes, they're no part of any digest.
+  var countedAnswers = ChunkedArray<CountedAnswers>()
 
   /// The size in bytes of the arrays that grow with every message or timer.
   var bytes: Int { records.bytes + lamportTimestamps.bytes + messages.bytes + clientMessages.bytes }

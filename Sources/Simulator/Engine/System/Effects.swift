@@ -22,6 +22,9 @@ public struct Effects<N: Node>: Sendable {
   /// so use this to stretch any work that a timer stands for.
   public internal(set) var slowdown = 1
 
+  /// In `receive`, identifies the message, for a later reply that counts it toward a quorum.
+  public internal(set) var receipt = Receipt(record: 0)
+
   var waitedMicroseconds: Int64 = 0
   /// Whether anyone is telling the story of the run.
   var collectsTurningPoints = false
@@ -89,9 +92,12 @@ public struct Effects<N: Node>: Sendable {
   ///   - status: The outcome. Use `.refused` only if this attempt definitely had no effect, and no duplicate
   ///     of it ever will. Use `.unknown` if it might have one.
   ///   - context: Data for the client to attach to its later requests.
+  ///   - answers: The other nodes' answers that made up its quorum, so that the request is drawn with them.
   public mutating func reply(
-    _ value: Value, to call: CallID, _ status: Operation.Status = .ok, context: ClientContext? = nil
+    _ value: Value, to call: CallID, _ status: Operation.Status = .ok, context: ClientContext? = nil,
+    counting answers: [Receipt]? = nil
   ) {
+    if let answers { enqueue(.count(answers, call)) }
     enqueue(.reply(Reply(value: value, status: status, context: context), call))
   }
 
@@ -192,6 +198,8 @@ enum Effect<N: Node>: Sendable {
 /// A less common effect, stored separately because its size would bloat every `Effect`.
 enum RareEffect: Sendable {
   case reply(Reply, CallID)
+  /// The quorum of the reply that comes next.
+  case count([Receipt], CallID)
   case note(Note, milestone: (any Sendable)?)
   indirect case tell(TurningPoint)
   case crash(NodeID, for: Duration)

@@ -7,10 +7,20 @@ public struct CallTag: Equatable, Sendable {
   /// What all the calls that serve one request have in common, if the system keeps track of that.
   public let traceID: Int?
 
-  public init(_ id: Int, isAnswer: Bool, traceID: Int? = nil) {
+  /// For a call, how long its caller will wait, if the message says.
+  public let timeout: Duration?
+
+  /// For an answer that turns its call down or reports an error, the reason, such as `the queue is full`.
+  public let failure: String?
+
+  public init(
+    _ id: Int, isAnswer: Bool, traceID: Int? = nil, timeout: Duration? = nil, failure: String? = nil
+  ) {
     self.id = id
     self.isAnswer = isAnswer
     self.traceID = traceID
+    self.timeout = timeout
+    self.failure = failure
   }
 }
 
@@ -34,6 +44,36 @@ package protocol MessageSource {
   /// Returns the records in which an operation's requests and replies were sent, received or lost while its
   /// client was waiting. There's a list for each attempt.
   func recordsByAttempt(of operation: Operation) -> [[Int]]
+
+  // MARK: Following messages
+
+  /// Returns the delivery, timer, request or start that a node was handling when it wrote a record.
+  func handler(ofRecord index: Int) -> Int?
+
+  /// Returns the records in which a node sent something while it was handling the one at `index`.
+  func sends(ofHandler index: Int) -> [Int]
+
+  /// Returns the record that sent the message which a record is about. A duplicate has its original's.
+  func send(ofRecord index: Int) -> Int?
+
+  /// Returns the records in which a message, or any duplicate of it, was received or lost.
+  func endings(ofSend index: Int) -> [Int]
+
+  /// Returns the part that a record's message plays in a client's request, if it's the request or a reply.
+  func role(ofRecord index: Int) -> RequestRole?
+
+  /// Returns those of some records that send an operation's request or a reply to it, or that hand it to the
+  /// node where it was issued.
+  func clientRecords(of operation: Int, in range: Range<Int>) -> [Int]
+
+  /// Returns those of some records that send a `RequestCarrying` message for an operation.
+  func sends(carrying operation: Int, in range: Range<Int>) -> [Int]
+
+  /// Returns the records in which a node received the answers that it counted toward a reply, or nil if it
+  /// didn't say.
+  ///
+  /// - Parameter index: The record that sends the reply, or that ends an operation which has no client.
+  func answersCounted(for operation: Int, atRecord index: Int) -> [Int]?
 }
 
 extension Simulation: MessageSource {
@@ -71,5 +111,40 @@ extension Simulation: MessageSource {
       }
     }
     return attempts
+  }
+
+  package func handler(ofRecord index: Int) -> Int? { core.handler(ofRecord: index) }
+  package func sends(ofHandler index: Int) -> [Int] { core.sends(ofHandler: index) }
+  package func send(ofRecord index: Int) -> Int? { core.send(ofRecord: index) }
+  package func endings(ofSend index: Int) -> [Int] { core.endings(ofSend: index) }
+
+  package func role(ofRecord index: Int) -> RequestRole? {
+    let record = core.trace.records[index]
+    guard record.kind == .send || record.kind == .receive || record.kind == .lost else { return nil }
+    switch messageStore.receivedContent(Int(record.content)) {
+    case .request(_, let call): return .attempt(call)
+    case .reply(let reply, let call):
+      return .reply(call, reply.status, reply.value.resolvingNames(in: roster))
+    case .message(let message): return (message as? any RequestCarrying)?.forwardedCall.map { .forward($0) }
+    }
+  }
+
+  package func clientRecords(of operation: Int, in range: Range<Int>) -> [Int] {
+    core.clientRecords(of: operation, in: range)
+  }
+
+  package func sends(carrying operation: Int, in range: Range<Int>) -> [Int] {
+    guard N.Message.self is any RequestCarrying.Type else { return [] }
+    let store = messageStore
+    return core.records(matching: EventPattern(.send, from: nil), in: range).filter { index in
+      guard case .message(let message) = store.receivedContent(Int(core.trace.records[index].content)),
+        let message = message as? any RequestCarrying
+      else { return false }
+      return message.forwardedCall?.number == operation || message.isWork(for: operation)
+    }
+  }
+
+  package func answersCounted(for operation: Int, atRecord index: Int) -> [Int]? {
+    core.answersCounted(for: operation, atRecord: index)
   }
 }

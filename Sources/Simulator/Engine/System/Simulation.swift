@@ -174,6 +174,7 @@ public struct Simulation<S: System>: Sendable {
     io.monotonic = reading.monotonic
     io.random = core.nodes[node].random
     io.slowdown = core.nodes[node].slowdown
+    io.receipt = Receipt(record: core.trace.records.count &- 1)
     core.activeNode = Int32(truncatingIfNeeded: node)
     if S.isExternal {
       io.calls = CallDirectory(operations: core.operations, numbers: core.operationNumbers)
@@ -470,6 +471,9 @@ extension Core {
   mutating func perform(_ effect: RareEffect, by node: Int) {
     switch effect {
     case .reply(let reply, let call): send(reply, to: call, from: node)
+    case .count(let receipts, let call):
+      trace.countedAnswers.append(
+        CountedAnswers(record: trace.records.count, operation: call.number, receipts: receipts))
     case .note(let note, let milestone): record(note, marking: milestone, by: node)
     case .tell(var turningPoint):
       turningPoint.time = now

@@ -60,6 +60,8 @@ public struct Indicator<S: System>: Sendable {
   var values: @Sendable (Run) -> [Int] = { _ in [] }
   var subjects: @Sendable (Run) -> [String] = { _ in [] }
   var counts: @Sendable (Operation, Run) -> Bool = { _, _ in false }
+  /// Returns how many of some failed requests are known to have taken effect anyway.
+  private(set) var countTakingEffect: @Sendable ([Operation], Run) -> Int = { _, _ in 0 }
 
   /// Returns the indicator with a sentence for a span in which it came to nothing, such as "No job was lost."
   public func otherwise(_ reassurance: String) -> Indicator {
@@ -84,17 +86,21 @@ public struct Indicator<S: System>: Sendable {
   public static func failedRequests(
     _ noun: String = "request", tookEffect: @escaping @Sendable ([Operation], Run) -> Int = { _, _ in 0 }
   ) -> Indicator {
-    requests("failed") { request, run in
+    let countTakingEffect = { @Sendable (failed: [Operation], run: Run) in
+      tookEffect(failed.filter { $0.effect != .read && $0.status != .refused }, run)
+    }
+    var indicator = requests("failed") { request, run in
       RequestFailure(request, in: run.schema) != nil
     } sentence: { cost, run in
       let failed = cost.requests.map(run.operation)
       let failures = failed.compactMap { RequestFailure($0, in: run.schema) }
       let tally = "\(counted(cost.count, noun)) \(RequestFailure.predicate(for: failures))"
-      let count = tookEffect(failed.filter { $0.effect != .read && $0.status != .refused }, run)
+      let count = countTakingEffect(failed, run)
       guard count > 0 else { return tally + "." }
       return tally + (count == cost.count ? ", but" : ", but \(count) of them") + " took effect anyway."
     }
-    .otherwise("No \(noun) failed.")
+    indicator.countTakingEffect = countTakingEffect
+    return indicator.otherwise("No \(noun) failed.")
   }
 
   /// Counts the reads that missed a write which was acknowledged before they began.

@@ -111,6 +111,9 @@ public protocol NarratedWorld {
   func recovery(fromConcern index: Int, after length: Duration) -> String?
   func phrase(for request: Operation) -> String?
   func response(to request: Operation) -> String?
+
+  /// Returns whether a request that failed is known to have taken effect anyway.
+  func tookEffect(_ request: Operation) -> Bool
 }
 
 extension Simulation: NarratedWorld where S: Narrated {
@@ -145,6 +148,10 @@ extension Simulation: NarratedWorld where S: Narrated {
 
   public func phrase(for request: Operation) -> String? { S.phrase(for: request) }
   public func response(to request: Operation) -> String? { S.response(to: request, in: self) }
+
+  public func tookEffect(_ request: Operation) -> Bool {
+    S.indicators.contains { $0.countTakingEffect([request], self) > 0 }
+  }
 }
 
 extension World {

@@ -20,6 +20,8 @@ package struct OpenedView: Equatable, Sendable {
   package var inspectedNode: String?
   /// The interface's name for the clocks under the picture, if the learner had chosen any or turned them off.
   package var clocks: String?
+  /// The interface's name for the request that was being followed, if one was.
+  package var request: String?
   /// Nil if there was no screen, or the recording is from before release 1.4.
   package var arrangement: Arrangement?
 
@@ -40,6 +42,7 @@ package struct OpenedView: Equatable, Sendable {
     pictureNumber = try fields.positiveNumber("picture")
     inspectedNode = fields["inspects"]
     clocks = fields["clocks"]
+    request = fields["follows"]
     arrangement = fields["layout"].flatMap(Arrangement.init)
   }
 
@@ -47,7 +50,7 @@ package struct OpenedView: Equatable, Sendable {
     let fields = [
       node.map { " node=\($0)" }, picture.isEmpty ? nil : " shows=" + picture.joined(separator: "+"),
       inspectedNode.map { " inspects=\($0)" }, clocks.map { " clocks=\($0)" },
-      arrangement.map { " layout=\($0.text)" },
+      request.map { " follows=\($0)" }, arrangement.map { " layout=\($0.text)" },
     ]
     return "\(Self.keyword) \(name) \(Position(time).text)" + fields.compactMap(\.self).joined()
   }
@@ -55,7 +58,7 @@ package struct OpenedView: Equatable, Sendable {
   /// Returns whether both show the same thing, whenever they were opened and however they were arranged.
   package func looksLike(_ other: OpenedView) -> Bool {
     name == other.name && node == other.node && picture == other.picture
-      && pictureNumber == other.pictureNumber
+      && pictureNumber == other.pictureNumber && request == other.request
   }
 }
 

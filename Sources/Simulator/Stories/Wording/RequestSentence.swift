@@ -116,12 +116,17 @@ struct RequestSentence {
       + "which had been acknowledged at \(storyTimeText(time))."
   }
 
-  private var answer: String? {
-    switch request.output {
+  private var answer: String? { request.quotedOutput(request.output) }
+}
+
+extension Operation {
+  /// Returns the value in a reply to this request, in quotes, or nil if it has none.
+  func quotedOutput(_ output: Value?) -> String? {
+    switch output {
     case nil, .none?, .list([])?: nil
-    case .list(let values)? where request.effect == .read && values.count > 3:
+    case .list(let values)? where effect == .read && values.count > 3:
       "\(values.count) values, ending with \"\(abbreviated(values[values.count - 1]))\""
-    case .list(let values)? where request.effect == .read: listed(values.map { "\"\(abbreviated($0))\"" })
+    case .list(let values)? where effect == .read: listed(values.map { "\"\(abbreviated($0))\"" })
     case let value?: "\"\(abbreviated(value))\""
     }
   }

@@ -1,6 +1,7 @@
 import Engine
 import Sampling
 import Sessions
+import Stories
 import Systems
 import TUI
 import Testing
@@ -69,16 +70,13 @@ import Testing
     #expect(play.selection == selection, "the cluster's selection is unchanged")
   }
 
-  @Test func `the cursor describes an operation, and Enter jumps to its end`() throws {
+  @Test func `the cursor describes an operation, and Enter follows it`() throws {
     var play = try Self.staleReadRun(Size(100, 30))
     for key in [Key.down, .down] { _ = play.update(key) }
     #expect(play.status.hasPrefix("west: write cart 1, sent at 1.000 s, ok from n1 at 1.002 s."))
     _ = play.update(.enter)
-    #expect(play.world.now == Instant(microseconds: 1_002_000), "\(play.world.now)")
-    play = try Self.staleReadRun(Size(100, 30))
-    for key in [Key.down, .enter] { _ = play.update(key) }
-    let read = try #require(play.world.history.last)
-    #expect(read.requestSummary() == "read cart=1" && read.returned == play.world.now)
+    #expect(play.workspace.stage == .spaceTime)
+    #expect(play.context.followedRequest == .operation(play.world.operationCount - 2))
   }
 
   @Test func `a client's overlapping operations get separate rows`() {

@@ -138,7 +138,7 @@ import Testing
   func `under load, one request is followed there and back`(_ system: String) throws {
     let play = try Self.play(system, ["seek 3s"])
     let links = try Self.arrows(play).flatMap(\.links)
-    #expect(try Self.diagram(play).requestSummary != nil)
+    #expect(try Self.diagram(play).request != nil)
     #expect(links.count >= (system == "queue-server" ? 2 : 4) && links.count <= 16)
     #expect(links.first?.from == links.last?.to)
     #expect(zip(links, links.dropFirst()).allSatisfy { $0.to == $1.from }, "\(links)")

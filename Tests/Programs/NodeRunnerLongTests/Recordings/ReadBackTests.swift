@@ -76,6 +76,16 @@ struct ReadBackTests {
     #expect(try recorded.quit().first?.view?.clocks == "vector")
   }
 
+  @Test func `the request that was followed, and the clocks' offsets`() throws {
+    var recorded = try RecordedApp()
+    try recorded.app.open(system: "raft")
+    recorded.type("seek 3s", "follow 2")
+    let offset = try recorded.play.world.node(NodeID(0)).clockError
+    let recording = try #require(try recorded.quit().first)
+    #expect(recording.view?.request == "2")
+    #expect(offset != .zero && recording.runs.first?.scenario.maxClockOffset == .milliseconds(15))
+  }
+
   @Test func `the moves that are undone together`() throws {
     var recorded = try RecordedApp()
     try recorded.app.open(system: "raft")

@@ -43,6 +43,10 @@ struct SubmitCommand: UserCommand {
     var batches = play.batches
     let outcome = batches.submit(commands, to: &play.controller)
     play.batches = batches
+    // Space-time goes back to the last move, unless that's a fault for the request that it's showing.
+    if !outcome.isFailure, command.kind == .request || play.workspace.stage != .spaceTime {
+      play.workspace.chosenRequest = nil
+    }
     // Without its traffic, free play often comes to rest. Nobody paused it, so it carries on once it can.
     if wasIdle, play.lesson == nil, play.hasScreen, play.session.scenario.hasWorkload,
       play.session.nextTime != nil

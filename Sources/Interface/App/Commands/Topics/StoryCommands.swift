@@ -5,8 +5,8 @@ import Sessions
 import Stories
 
 extension CommandTopic {
-  /// Asking what a move cost, and why.
-  static let story = CommandTopic([WhyCommand.self])
+  /// Asking what a move cost, why, and where a request ended.
+  static let story = CommandTopic([WhyCommand.self, FollowCommand.self])
 }
 
 /// Explains an episode, or follows up on its explanation.
@@ -56,8 +56,10 @@ enum WhyCommand: NamedCommand {
     }
     if let title = explanation.lesson.flatMap(play.course.lessonTitle) {
       // The buttons share one row, so a long title has to go.
-      let fits = title.count + (bindings.isEmpty ? 42 : 66) <= play.size.width
-      bindings.append(RunBinding("L", fits ? "Lesson: \(title)" : "Open the lesson", WhyCommand.openLesson))
+      let offersRequest = play.storyController.state.failedRequest != nil
+      let fits = title.count + (bindings.isEmpty ? 42 : 66) + (offersRequest ? 21 : 0) <= play.size.width
+      let shortLabel = offersRequest ? "Lesson" : "Open the lesson"
+      bindings.append(RunBinding("L", fits ? "Lesson: \(title)" : shortLabel, WhyCommand.openLesson))
     }
     return bindings.map { $0.resolved(in: play) }
   }
@@ -107,8 +109,10 @@ enum WhyCommand: NamedCommand {
         let advice = play.controller.isReplay ? "Ask again after a move has been made." : "Make a move first."
         return play.isFreePlay ? .message("There's nothing to explain yet. \(advice)") : showStory
       }
-      play.storyController.open(explanation, askedAt: time)
-      play.storyController.coveredView = (play.workspace.stage, play.workspace.detail, play.workspace.focus)
+      let failure =
+        play.context.mayFollowRequests ? RequestFinder(play.world).firstFailure(in: explanation.episode) : nil
+      play.storyController.open(explanation, askedAt: time, offering: failure)
+      play.storyController.coveredView = play.workspace.openPanels
       if play.isFreePlay { play.storyController.startReruns() }
       play.workspace.storyCursor = explanation.breach?.problem.worst ?? explanation.steps.first?.entry
     }

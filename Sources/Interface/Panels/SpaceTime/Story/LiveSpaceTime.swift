@@ -27,7 +27,7 @@ package struct LiveSpaceTime: Pane {
     }
     let framing = StoryFraming(latestOf: context.run.storyLines ?? [], upTo: end(of: world))
     let diagram = StoryDiagram(
-      framing, anchor: nil, in: world,
+      framing, request: nil, in: world,
       captions: context.run.declaredDiagram(picture: context.picture)?.messages ?? MessageCaptions(),
       stamps: nil)
     StoryDiagramPane(diagram: diagram, roster: context.roster, theme: theme).draw(on: &canvas, in: rect)

@@ -72,7 +72,7 @@ package struct MermaidDiagram: Sendable {
       story.count > lines.count
         ? "The story has \(counted(story.count - lines.count, "earlier line"))." : nil,
       isComplete ? nil : "To keep this short, some lines are shown without their messages.",
-      diagram.requestSummary.map { "The arrows follow one request: \($0)" },
+      diagram.conclusion?.text,
       diagram.rows.isEmpty ? "Nothing happened in this part of the run." : nil,
     ]
     rows += remarks.compactMap(\.self).map { note($0) }
@@ -81,6 +81,7 @@ package struct MermaidDiagram: Sendable {
       case .line(let line):
         rows.append(note("\(storyTimeText(row.time)): \(line.text)", over: line.markedNodes))
       case .arrow(let arrow): rows += Self.rows(of: arrow, between: identifiers)
+      case .timeout(let client): rows.append(note("\(storyTimeText(row.time)): gave up", over: [client]))
       }
     }
     hasArrows = hasArrows || diagram.rows.contains { $0.arrow != nil }
@@ -91,14 +92,14 @@ package struct MermaidDiagram: Sendable {
     -> (diagram: StoryDiagram, isComplete: Bool)
   {
     let captions = world.declaredDiagram(picture: picture)?.messages ?? MessageCaptions()
-    let isUnderLoad = (world as? any MessageSource)?.tagsCalls == true
+    let isUnderLoad = RequestFinder(world).isUnderLoad
     let climax = lines.firstIndex { if case .problem = $0.kind { true } else { false } } ?? lines.count - 1
     var explained =
       Array(lines.indices.filter { $0 <= climax }.reversed()) + lines.indices.filter { $0 > climax }
     while true {
       let framing = StoryFraming(lines, explaining: explained.sorted())
       let diagram = StoryDiagram(
-        framing, anchor: isUnderLoad ? FollowedRequest.Anchor(framing, in: world) : nil, in: world,
+        framing, request: isUnderLoad ? SampleAnchor(framing, in: world).path(in: world) : nil, in: world,
         captions: captions, stamps: nil)
       if diagram.rows.compactMap(\.arrow).flatMap(\.links).count <= maxArrows || explained.isEmpty
         || isUnderLoad

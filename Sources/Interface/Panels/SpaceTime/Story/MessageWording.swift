@@ -2,6 +2,7 @@ import Engine
 import Figures
 import Sessions
 import Stage
+import Stories
 import TextLayout
 
 /// Puts a run's past messages into the words that its picture uses for the ones in flight.
@@ -11,11 +12,13 @@ struct MessageWording {
   private let world: any World
   private let source: (any MessageSource)?
   private let captions: MessageCaptions
+  private let faults: FaultHistory
 
   init(_ world: any World, captions: MessageCaptions) {
     self.world = world
     source = world as? any MessageSource
     self.captions = captions
+    faults = FaultHistory(world)
   }
 
   /// Returns whether the system says that a message isn't worth a look, like a heartbeat. If it says that
@@ -30,7 +33,12 @@ struct MessageWording {
     // The engine sees only one kind of message between programs, so the type is in the payload.
     if world.hasPrograms { return Caption(message.payload.name) }
     let declared = captions.areAllRoutine ? nil : captions.caption(message)
-    if let declared, !declared.text.isEmpty { return declared }
+    if let declared, !declared.text.isEmpty {
+      // A dot may have to say where it's going, but an arrow shows that.
+      let destination = " to \(world.name(transit.name.to))"
+      guard declared.text.hasSuffix(destination) else { return declared }
+      return Caption(declared.wordings.first { !$0.hasSuffix(destination) } ?? kind, state: declared.state)
+    }
     let tag = source?.callTag(ofRecord: transit.sendIndex)
     let parts = message.labeledPayload.parts.prefix { $0.label == nil && $0.value != tag.map { .int($0.id) } }
     let values = parts.map(\.roundedText).joined(separator: " ")
@@ -40,27 +48,15 @@ struct MessageWording {
     return Caption("\(kind) \(values)", or: tag?.isAnswer == true ? values : kind, state: state)
   }
 
-  /// Returns what became of a message, or nil if it was delivered.
+  /// Returns what became of a message, or nil if it was simply delivered.
   func fate(of transit: Transit) -> Caption? {
-    if let ending = transit.ending {
-      return world.traceView(ending.index).lossReason.map { Caption(Self.text(of: $0), state: .bad) }
-    }
-    guard let message = transit.inFlight, !message.isAwaitingDelivery else {
-      return Caption("waiting to be handled", state: .waiting)
-    }
-    if message.due != nil { return Caption("on its way", state: .muted) }
-    return Caption(message.isClogged ? "stuck on a clogged link" : "held", state: .waiting)
-  }
-
-  private static func text(of reason: LossReason) -> String {
-    switch reason {
-    case .random: "lost by the network"
-    case .cut, .messageKindCut: "lost on a cut link"
-    case .partition: "lost in the partition"
-    case .receiverDown: "lost: the receiver was down"
-    case .receiverCrashed: "lost when the receiver crashed"
-    case .dropped: "dropped"
-    case .corrupted: "discarded as corrupt"
-    }
+    let fate = faults.fate(of: transit)
+    let state: State =
+      switch fate.kind {
+      case .lost, .altered: .bad
+      case .waiting, .delayed: .waiting
+      case .inTransit, .duplicated, .delivered: .muted
+      }
+    return fate.label.map { Caption($0, state: state) }
   }
 }

@@ -22,7 +22,8 @@ struct StoryBrowser: Sendable {
   /// Everything that a diagram depends on, apart from how far the trace has come.
   private struct Inputs: Equatable, Sendable {
     let framing: StoryFraming
-    let anchor: FollowedRequest.Anchor?
+    let anchor: SampleAnchor?
+    let request: RequestChoice?
     let timestampKind: TimestampKind
     let generation: Int
     let landmarkCount: Int
@@ -37,7 +38,7 @@ struct StoryBrowser: Sendable {
   mutating func refresh(_ clocks: Clocks, in context: ViewContext) {
     let inputs = inputs(clocks, in: context)
     guard cached(for: inputs, in: context) == nil, let diagram = diagram(clocks, in: context) else { return }
-    if inputs.framing != cache?.inputs.framing { firstRow = nil }
+    if inputs.framing != cache?.inputs.framing || inputs.request != cache?.inputs.request { firstRow = nil }
     cache = (inputs, context.world.traceCount, diagram)
   }
 
@@ -47,8 +48,11 @@ struct StoryBrowser: Sendable {
     if let diagram = cached(for: inputs, in: context) { return diagram }
     guard let world = context.run.session?.world else { return nil }
     let captions = context.run.declaredDiagram(picture: context.picture)?.messages ?? MessageCaptions()
+    let followed = inputs.request.flatMap { RequestPath($0, in: world) }
+    let framing = followed.map { StoryFraming(following: $0, in: context.run.storyLines ?? [], world) }
     return StoryDiagram(
-      inputs.framing, anchor: inputs.anchor, in: world, captions: captions,
+      framing ?? inputs.framing, request: followed ?? inputs.anchor?.path(in: world), in: world,
+      captions: captions,
       stamps: clocks.kind == .none ? nil : { clocks.label(of: $0) })
   }
 
@@ -68,9 +72,17 @@ struct StoryBrowser: Sendable {
   private func inputs(_ clocks: Clocks, in context: ViewContext) -> Inputs {
     let world = context.world
     let framing = framing(in: context)
+    let request = requests(in: context)?.choice
+    let showsExample = context.isUnderLoad && request == nil && framing.zoom != .story
     return Inputs(
-      framing: framing, anchor: context.isUnderLoad ? FollowedRequest.Anchor(framing, in: world) : nil,
+      framing: framing, anchor: showsExample ? SampleAnchor(framing, in: world) : nil, request: request,
       timestampKind: clocks.kind, generation: context.generation, landmarkCount: world.landmarkCount)
+  }
+
+  /// Returns nil unless the diagram is of one request.
+  func requests(in context: ViewContext) -> RequestBrowser? {
+    let isFramedAsUsual = Self.selectedLine(in: context) == nil && zoom == nil && context.testEvidence == nil
+    return RequestBrowser(in: context, isShowingLastMove: isFramedAsUsual)
   }
 
   private func framing(in context: ViewContext) -> StoryFraming {
@@ -93,7 +105,12 @@ struct StoryBrowser: Sendable {
   }
 
   mutating func handle(_ event: PanelEvent, _ clocks: Clocks, in context: ViewContext) -> [Intent]? {
+    if let intents = requests(in: context)?.handle(event) { return intents }
     switch event {
+    case .key(RequestBrowser.key): return [.follow(requestInView(clocks, in: context))]
+    case .key(.enter) where context.followedRequest != nil:
+      guard let request = diagram(clocks, in: context)?.request else { return nil }
+      return [request.finish.map { .jump(toEvent: $0.record) } ?? .seek(request.start)]
     case .move(let arrow): return arrow.isVertical ? move(by: arrow.step, in: context) : nil
     case .key(StoryDiagramPane.earlierKey): return scroll(pages: -1, clocks, in: context)
     case .key(StoryDiagramPane.laterKey): return scroll(pages: 1, clocks, in: context)
@@ -110,6 +127,15 @@ struct StoryBrowser: Sendable {
       return [.selectStoryLine(nil), .showMessage(Self.followingMessage)]
     default: return nil
     }
+  }
+
+  /// Returns the request that the selected line is about, or that's shown with it under load.
+  private func requestInView(_ clocks: Clocks, in context: ViewContext) -> RequestChoice? {
+    guard let line = Self.selectedLine(in: context), let world = context.run.session?.world else {
+      return nil
+    }
+    return RequestFinder(world).request(on: line).map { .operation($0.number) }
+      ?? diagram(clocks, in: context)?.request?.choice
   }
 
   private static let followingMessage = "Following the story as it happens."
@@ -141,6 +167,9 @@ struct StoryBrowser: Sendable {
 
   /// - Parameter step: 1 to zoom in, or -1 to zoom out.
   mutating func zoom(by step: Int, in context: ViewContext) -> Intent {
+    guard context.followedRequest == nil else {
+      return .showMessage("A request is always drawn whole. Press A to show every message.")
+    }
     guard let next = StoryFraming.Zoom(rawValue: framing(in: context).zoom.rawValue + step) else {
       return .showMessage(
         step > 0

@@ -36,6 +36,8 @@ struct StoryDiagram: Sendable {
     enum Content: Sendable {
       case line(Story.Line)
       case arrow(Arrow)
+      /// The moment at which a request's client gave up.
+      case timeout(client: NodeID)
     }
 
     let time: Instant
@@ -62,35 +64,43 @@ struct StoryDiagram: Sendable {
   private var hidden: [NodeID] = []
   let outages: [FaultPeriod]
 
-  /// Which request is being followed and how it ended, if the system is under load.
-  let requestSummary: String?
+  /// The request that's being followed, if one is.
+  let request: RequestPath?
+
+  /// What goes under the rows: how that request ended, or what's missing from the story's requests.
+  let conclusion: Caption?
 
   /// The index after the last record that can change the diagram.
   let horizon: Int
 
   /// - Parameter stamps: Nil to leave out the logical clocks.
   init(
-    _ framing: StoryFraming, anchor: FollowedRequest.Anchor?, in world: any World, captions: MessageCaptions,
+    _ framing: StoryFraming, request: RequestPath?, in world: any World, captions: MessageCaptions,
     stamps: Stamps?
   ) {
+    let request = framing.zoom == .story ? nil : request
     let wording = MessageWording(world, captions: captions)
-    let messages = StoryMessages(framing, anchor: anchor, in: world, wording)
+    let messages = StoryMessages(framing, request: request, in: world, wording)
     let transits = messages.transits
     self.framing = framing
-    requestSummary = messages.request?.summary(in: world)
+    self.request = request
+    conclusion =
+      request.map { Self.conclusion(of: $0, isExample: !framing.isOneRequest, in: world) }
+      ?? messages.omissions.first.map { Caption($0, state: .muted) }
     outages = world.outages()
     let records = framing.lines.map(\.record) + framing.explained.flatMap(framing.records)
     let isOpenEnded = transits.map(\.endIndex).max() == .max || framing.followsProgram(in: world)
     let lastRecord = isOpenEnded ? nil : records.max()
-    horizon = messages.request?.horizon ?? lastRecord.map { $0 + StoryMessages.lookAhead + 1 } ?? .max
+    horizon = request?.horizon ?? lastRecord.map { $0 + StoryMessages.lookAhead + 1 } ?? .max
 
     let arrows = transits.map { transit in
       let remark =
         messages.remarks[transit.name] ?? Self.lateness(of: transit, among: framing.lines, in: world)
+      let isUnmarkedCopy = transit.name.copy != nil && transit.outcome != .received
       let arrow = Arrow(
         links: [(transit.name.from, transit.name.to)], caption: wording.caption(of: transit),
         outcome: transit.outcome, fate: wording.fate(of: transit),
-        remark: transit.name.copy == nil ? remark : "a duplicate")
+        remark: isUnmarkedCopy ? "a duplicate" : remark)
       return Row(
         time: transit.ending?.time ?? transit.start, record: transit.endIndex, content: .arrow(arrow),
         stamp: stamps?(transit) ?? "")
@@ -99,11 +109,11 @@ struct StoryDiagram: Sendable {
       Row(time: $0.count > 1 ? $0.time : $0.last.time, record: $0.record, content: .line($0))
     }
     // The sort is stable, so a message comes before the line that it led to.
-    rows = (arrows + lines).sorted { $0.record < $1.record }
-    if messages.request == nil, stamps == nil, framing.evidence == nil {
-      rows = Self.mergingFans(in: Self.foldingLosses(in: rows))
+    rows = (arrows + lines + Self.timeout(of: request)).sorted { $0.record < $1.record }
+    if stamps == nil, framing.evidence == nil {
+      rows = Self.mergingFans(in: Self.foldingLosses(in: rows, apartAt: Self.attempts(of: request)))
     }
-    lanes = Self.lanes(of: rows, inOrderOfUse: messages.request != nil)
+    lanes = Self.lanes(of: rows, following: request)
     let inUse = world.idsInUse
     if framing.liveEnd != nil, inUse.count <= Self.maxFixedLanes {
       lanes = (lanes + inUse).uniqued().sorted()
@@ -112,7 +122,9 @@ struct StoryDiagram: Sendable {
   }
 
   /// Says what's framed.
-  var title: String { requestSummary != nil && framing.lines.isEmpty ? "one request" : framing.title }
+  var title: String {
+    request != nil && !framing.isOneRequest && framing.lines.isEmpty ? "one request" : framing.title
+  }
 
   /// The row of the selected or latest line.
   var focusRow: Int? {
@@ -125,6 +137,23 @@ struct StoryDiagram: Sendable {
     guard !hidden.isEmpty else { return ["hiding \(messages)"] }
     let names = hidden.count <= 3 ? [listed(hidden.map(roster.name) + [messages])] : []
     return (names + ["\(counted(hidden.count, "node")) and \(messages)"]).map { "hiding \($0)" }
+  }
+
+  private static func conclusion(of request: RequestPath, isExample: Bool, in world: any World) -> Caption {
+    let lead =
+      "This is one request, which \(world.name(request.client)) sent at \(storyTimeText(request.start)). "
+    let text = (isExample ? lead : "") + PathWording(request, in: world).ending
+    return Caption(text, state: request.hasFailed ? .waiting : .normal)
+  }
+
+  /// Returns the records in which a request's attempts ended.
+  private static func attempts(of request: RequestPath?) -> [Int] {
+    request?.hops.compactMap { if case .attempt = $0.role { $0.transit.endIndex } else { nil } } ?? []
+  }
+
+  private static func timeout(of request: RequestPath?) -> [Row] {
+    guard let request, let finish = request.finish, finish.kind == .timeout else { return [] }
+    return [Row(time: finish.time, record: finish.record, content: .timeout(client: request.client))]
   }
 
   /// A level arrow looks instantaneous, so it has to say when it left if that changes the picture.
@@ -143,11 +172,13 @@ struct StoryDiagram: Sendable {
   }
 
   /// Counts the messages that were lost on the same link in the same way, between one line and the next.
-  private static func foldingLosses(in rows: [Row]) -> [Row] {
+  ///
+  /// - Parameter breaks: The records of other rows that start a new count.
+  private static func foldingLosses(in rows: [Row], apartAt breaks: [Int]) -> [Row] {
     var folded: [Row] = []
     var start = 0
     for row in rows {
-      if row.line != nil { start = folded.count }
+      if row.arrow == nil || breaks.contains(row.record) { start = folded.count }
       guard let loss = row.arrow, loss.outcome == .lost,
         let index = folded[start...].firstIndex(where: { earlier in
           earlier.arrow.map {
@@ -187,10 +218,13 @@ struct StoryDiagram: Sendable {
     return merged
   }
 
-  private static func lanes(of rows: [Row], inOrderOfUse: Bool) -> [NodeID] {
+  /// A request starts on the left. A sample goes through tiers, which are drawn in the order it met them.
+  private static func lanes(of rows: [Row], following request: RequestPath?) -> [NodeID] {
     let ends = rows.compactMap(\.arrow).flatMap(\.links).flatMap { [$0.from, $0.to] }
     let involved = (ends + rows.compactMap(\.line).flatMap(\.markedNodes)).uniqued()
-    return inOrderOfUse ? involved : involved.sorted()
+    guard let request else { return involved.sorted() }
+    let others = if case .sample = request.choice { involved } else { involved.sorted() }
+    return ([request.client] + others).uniqued()
   }
 }
 
@@ -203,5 +237,37 @@ extension Story.Line {
     case .move(.fault), .problem, .recovery: entry.nodes
     case .move, .response, .thaw, .traffic: Array(entry.nodes.prefix(1))
     }
+  }
+}
+
+extension StoryDiagram {
+  /// Tells the rows and the conclusion in sentences, for plain mode.
+  func sentences(in roster: Roster) -> [String] {
+    let steps = rows.map { row in
+      let time = row.record == .max ? "Now" : "At \(timestampText(row.time))s"
+      let text =
+        switch row.content {
+        case .line(let line): line.text
+        case .arrow(let arrow): arrow.sentence(in: roster)
+        case .timeout(let client): "\(roster.name(client)) gave up."
+        }
+      return "- \(time): \(text)"
+    }
+    return steps + [conclusion?.text].compactMap(\.self)
+  }
+}
+
+extension StoryDiagram.Arrow {
+  fileprivate func sentence(in roster: Roster) -> String {
+    let senders = listed(links.map(\.from).uniqued().map(roster.name))
+    let receivers = listed(links.map(\.to).uniqued().map(roster.name))
+    let remark = note.map { " (\($0.text))" } ?? ""
+    let verb =
+      switch outcome {
+      case .received: "reached"
+      case .lost: "never reached"
+      case .inFlight: "has yet to be received by"
+      }
+    return "\"\(caption.text)\" from \(senders) \(verb) \(receivers)\(remark)."
   }
 }

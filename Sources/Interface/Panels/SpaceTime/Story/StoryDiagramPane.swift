@@ -25,6 +25,9 @@ struct StoryDiagramPane: Pane {
   static let earlierKey = Key.character("<")
   static let laterKey = Key.character(">")
 
+  /// A longer line is hard to read.
+  private static let maxTextWidth = 110
+
   let diagram: StoryDiagram
   let roster: Roster
   let theme: Theme
@@ -48,14 +51,15 @@ struct StoryDiagramPane: Pane {
         for (offset, note) in notes.enumerated() {
           canvas.write(note, at: Point(area.x, area.y + offset), style: theme.style(.muted))
         }
-        guard !diagram.rows.isEmpty else { return }
+        guard !diagram.rows.isEmpty else { return drawConclusion(on: &canvas, in: area) }
         let lifelines = lifelines(in: area)
         lifelines.drawNames(on: &canvas, y: area.y + notes.count)
         if let clockName {
           canvas.write(
             clockName, at: Point(area.x + timeWidth + 2, area.y + notes.count), style: theme.style(.muted))
         }
-        drawRows(on: &canvas, in: body(in: rect), lifelines)
+        let end = drawRows(on: &canvas, in: body(in: rect), lifelines)
+        drawConclusion(on: &canvas, in: area.inset(top: end - area.y))
       }
       KeyCaps(keys, width: area.width).draw(on: &canvas, at: Point(area.x, rect.maxY - 1), theme: theme)
       theme.applyASCIIFallback(&canvas, in: rect)
@@ -82,14 +86,16 @@ struct StoryDiagramPane: Pane {
 
   /// Returns the rows of text above the diagram.
   private func notes(in rect: Rect) -> [String] {
+    // A request's title already says that it's all that's shown.
+    guard !diagram.framing.isOneRequest else { return [] }
     let omissions = headingOmissions(in: rect) == nil ? diagram.omissions(in: roster).first : nil
-    let sentences =
-      diagram.rows.isEmpty
-      ? ["There's nothing to show yet."]
-      : [diagram.requestSummary, omissions.map { $0.capitalizedFirst + "." }].compactMap(\.self)
-    guard !sentences.isEmpty else { return [] }
-    return TextFlow(sentences.joined(separator: " "), width: max(8, Self.area(in: rect).width)).lines.map(
-      \.text)
+    let note =
+      diagram.rows.isEmpty ? "There's nothing to show yet." : omissions.map { $0.capitalizedFirst + "." }
+    return lines(of: note, in: Self.area(in: rect))
+  }
+
+  private func lines(of text: String?, in area: Rect) -> [String] {
+    text.map { wrapped($0, width: max(8, min(area.width, Self.maxTextWidth)), splitsWords: true) } ?? []
   }
 
   private func lifelines(in area: Rect) -> StoryLifelines {
@@ -101,7 +107,8 @@ struct StoryDiagramPane: Pane {
 
   private func body(in rect: Rect) -> Rect {
     let area = Self.area(in: rect)
-    return area.inset(top: notes(in: rect).count + lifelines(in: area).nameRowCount)
+    let top = notes(in: rect).count + lifelines(in: area).nameRowCount
+    return area.inset(top: top, bottom: lines(of: diagram.conclusion?.text, in: area).count)
   }
 
   /// Chooses whole rows, so that no sentence is cut off.
@@ -121,7 +128,7 @@ struct StoryDiagramPane: Pane {
     }
     // What led to a line is above it, but what a move or a request led to is below.
     let focus = framing.isSelected ? diagram.focusRow ?? 0 : heights.count - 1
-    let startsWithRequest = diagram.requestSummary != nil || framing.evidence != nil
+    let startsWithRequest = diagram.request != nil || framing.evidence != nil
     let request = startsWithRequest ? diagram.rows.firstIndex { $0.arrow != nil } : nil
     let top = firstRow ?? request ?? (focus == move ? focus : nil)
     let seed = min(top ?? focus, heights.count - 1)
@@ -148,7 +155,15 @@ struct StoryDiagramPane: Pane {
 
   // MARK: Drawing
 
-  private func drawRows(on canvas: inout Canvas, in body: Rect, _ lifelines: StoryLifelines) {
+  private func drawConclusion(on canvas: inout Canvas, in area: Rect) {
+    guard let conclusion = diagram.conclusion else { return }
+    for (offset, line) in lines(of: conclusion.text, in: area).enumerated() {
+      canvas.write(line, at: Point(area.x, area.y + offset), style: theme.style(conclusion.state))
+    }
+  }
+
+  /// Returns the row at which the conclusion starts.
+  private func drawRows(on canvas: inout Canvas, in body: Rect, _ lifelines: StoryLifelines) -> Int {
     let page = page(in: body, lifelines)
     let selected = diagram.framing.isSelected ? diagram.focusRow : nil
     let timeWidth = timeWidth
@@ -174,11 +189,14 @@ struct StoryDiagramPane: Pane {
     let laterCount = diagram.rows.count - page.rows.upperBound
     if laterCount > 0 {
       drawSignpost(Self.laterKey, laterCount, "later", on: &canvas, at: Point(body.x, next.y))
-    } else {
-      for y in min(next.y, body.maxY)..<body.maxY {
-        lifelines.drawLanes(after: next.record, on: &canvas, y: y)
-      }
+      return body.maxY
     }
+    // A request's ending comes right after its last message.
+    if diagram.framing.isOneRequest { return min(next.y + 1, body.maxY) }
+    for y in min(next.y, body.maxY)..<body.maxY {
+      lifelines.drawLanes(after: next.record, on: &canvas, y: y)
+    }
+    return body.maxY
   }
 
   private func drawSignpost(

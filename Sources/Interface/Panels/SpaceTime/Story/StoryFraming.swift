@@ -44,6 +44,9 @@ struct StoryFraming: Equatable, Sendable {
   /// If set, its messages are shown instead of those behind the lines.
   private(set) var evidence: TestEvidence?
 
+  /// Whether it's about a request, as opposed to a part of the story that a request may illustrate.
+  private(set) var isOneRequest = false
+
   /// - Parameters:
   ///   - selected: An index into `story`.
   ///   - zoom: The learner's choice, or nil for the one that suits the selection.
@@ -122,6 +125,18 @@ struct StoryFraming: Equatable, Sendable {
     moveRecord = nil
     title = evidence.title
     self.evidence = evidence
+  }
+
+  /// Frames one request, with only the lines that belong with it.
+  init(following request: RequestPath, in story: [Story.Line], _ world: any World) {
+    zoom = .line
+    lines = request.lines(among: story, in: world)
+    explained = []
+    focus = nil
+    isSelected = false
+    moveRecord = nil
+    title = PathWording(request, in: world).subject
+    isOneRequest = true
   }
 
   /// Returns whether it shows the present moment of a run whose nodes are programs.

@@ -121,6 +121,7 @@ struct StoryLifelines {
     switch row.content {
     case .line(let line): drawMarkers(of: line, on: &canvas, y: y)
     case .arrow(let arrow): draw(arrow, on: &canvas, y: y)
+    case .timeout(let client): canvas[Point(position(client), y)] = Cell("◆", theme.style(Role.waiting))
     }
     for text in texts(of: row, isSelected: isSelected) {
       for (offset, line) in text.lines.enumerated() {
@@ -173,6 +174,9 @@ struct StoryLifelines {
       }
       return [text(line.text, beside: extent, style, mayWrap: true)]
     case .arrow(let arrow): return texts(of: arrow)
+    case .timeout(let client):
+      let x = position(client)
+      return [wrapped("gave up", from: x + 2, y: 0, theme.style(Role.waiting))]
     }
   }
 

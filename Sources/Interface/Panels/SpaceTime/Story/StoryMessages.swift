@@ -8,7 +8,7 @@ import Stories
 /// view, and at what zoom level. The widest level (`.story`) has no messages. Otherwise, the first case that
 /// applies decides:
 ///
-/// 1. The system is under load: the messages of one example request.
+/// 1. One request is being followed, as one always is under load: its messages.
 /// 2. A failed test's report cites messages (`evidence`): those messages.
 /// 3. The diagram is live (`liveEnd`): the latest screenful.
 /// 4. The story has no lines yet: the last few messages.
@@ -44,8 +44,10 @@ struct StoryMessages {
   /// Extra notes to show beside some messages, such as `then n2 hears nothing for 300 ms`.
   private(set) var remarks: [MessageName: String] = [:]
 
-  /// The one request that's shown as an example, if the system is under load.
-  private(set) var request: FollowedRequest?
+  /// Sentences on the messages that some of the requests needed, but that aren't shown.
+  private(set) var omissions: [String] = []
+
+  private let request: RequestPath?
 
   /// The picked messages, in the order in which they arrived or were lost.
   var transits: [Transit] {
@@ -54,17 +56,14 @@ struct StoryMessages {
     }
   }
 
-  /// - Parameter anchor: Under load, where to look for a request.
-  init(
-    _ framing: StoryFraming, anchor: FollowedRequest.Anchor?, in world: any World, _ wording: MessageWording
-  ) {
+  /// - Parameter request: The one request to show, if any.
+  init(_ framing: StoryFraming, request: RequestPath?, in world: any World, _ wording: MessageWording) {
     self.world = world
     self.wording = wording
+    self.request = request
     guard framing.zoom != .story else { return }
-    request = anchor.flatMap { FollowedRequest(near: $0, in: world) }
     if let request {
-      add(request.transits)
-      remarks = request.waits(in: world.roster)
+      add(request)
     } else if let evidence = framing.evidence {
       add(world.transits(among: evidence.events).filter { $0.send != nil })
     } else if let end = framing.liveEnd {
@@ -84,6 +83,31 @@ struct StoryMessages {
 
   private mutating func add(_ transits: some Sequence<Transit>) {
     for transit in transits { picked[transit.name] = transit }
+  }
+
+  private mutating func add(_ request: RequestPath) {
+    add(request.hops.map(\.transit))
+    for hop in request.hops {
+      remarks[hop.transit.name] = remark(on: hop, of: request) ?? remarks[hop.transit.name]
+    }
+  }
+
+  private func remark(on hop: RequestPath.Hop, of request: RequestPath) -> String? {
+    switch (hop.role, request.choice) {
+    case (.attempt(let number), _): return number > 1 ? "attempt \(number)" : nil
+    case (.counted, _): return "counted"
+    case (.other, .operation): return nil
+    default: break
+    }
+    // Say how long the request spent at a node before it moved on.
+    let message = hop.transit
+    let arrivals = request.hops.map(\.transit).filter {
+      $0.name.to == message.name.from && $0.outcome == .received && $0.endIndex < message.sendIndex
+    }
+    guard let arrival = arrivals.compactMap(\.end).max(), message.start - arrival >= .milliseconds(1) else {
+      return nil
+    }
+    return "after \(abbreviated(message.start - arrival)) at \(world.name(message.name.from))"
   }
 
   private mutating func addLatest(includingRoutine: Bool, after record: Int = 0) {
@@ -189,6 +213,7 @@ struct StoryMessages {
     switch line.kind {
     case .move(let command) where command.kind == .request:
       add(exchange(at: record, in: log).prefix(Self.maxPerExchange))
+      if let request = RequestFinder(world).request(on: line) { addOperation(request.number) }
     case .move(.fault):
       add(log.transits.filter { $0.outcome == .lost && $0.endIndex >= record && $0.endIndex < next })
     // Other moves, the end of a timed freeze and the end of a problem get no messages.
@@ -201,7 +226,12 @@ struct StoryMessages {
       // once (`timeTold`), and the record is a guarantee's violation or a request's outcome.
       let isFromPeriodicCheck =
         line.entry.timeTold > line.time || ![.violation, .outcome].contains(world.traceKind(record))
-      if !isFromPeriodicCheck { addCauses(of: record, since: move, in: log) }
+      guard !isFromPeriodicCheck else { return }
+      if let number = world.operationNumber(endingAt: record) {
+        addOperation(number)
+      } else {
+        addCauses(of: record, since: move, in: log)
+      }
     }
   }
 
@@ -214,17 +244,17 @@ struct StoryMessages {
     add(log.chain(to: record).prefix(Self.maxChainLength))
     add(endedEarlier.suffix(Self.maxPerExchange))
     add(sentByHandler.prefix(Self.maxPerExchange))
-    addStartOfOperation(endingAt: record, in: log)
     if handler.kind == .timer, let node = handler.node {
       addSilence(at: node, before: handler, since: move, in: log)
     }
   }
 
-  /// If a record ends a client's operation, adds the exchange that began the operation.
-  private mutating func addStartOfOperation(endingAt record: Int, in log: MessageLog) {
-    let start = world.operationNumber(endingAt: record).map { world.operation($0).startTraceIndex }
-    guard let start, log.records.contains(start) else { return }
-    add(exchange(at: start, in: log).filter { $0.sendIndex < record }.prefix(Self.maxPerExchange))
+  private mutating func addOperation(_ number: Int) {
+    guard let request = RequestPath(.operation(number), in: world) else { return }
+    add(request)
+    if let omission = PathWording(request, in: world).omission, !omissions.contains(omission) {
+      omissions.append(omission)
+    }
   }
 
   /// Returns the messages that stem from the same timer or command as a record, without the routine ones.

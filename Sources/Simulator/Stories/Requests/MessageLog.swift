@@ -5,11 +5,14 @@ import Figures
 ///
 /// A handler runs to completion, so every record belongs to the last message, timer or command before it.
 /// That's much narrower than happened-before, in which every heartbeat precedes everything.
-struct MessageLog {
-  let records: Range<Int>
+package struct MessageLog {
+  package let records: Range<Int>
 
   /// In the order in which they were sent, except that a duplicate comes where it first turns up.
-  let transits: [Transit]
+  package let transits: [Transit]
+
+  /// The same, with those that ended after these records, or are queued at their receivers.
+  let transitsIncludingUnended: [Transit]
 
   private let events: [TraceEvent]
   /// For each record, the index of the one that started its handler.
@@ -19,15 +22,14 @@ struct MessageLog {
   /// Each message's place in `transits`, by the index of the record that ended it.
   private var transitsByEnding: [Int: Int] = [:]
 
-  init(_ world: any WorldView, records requested: Range<Int>) {
+  package init(_ world: any WorldView, records requested: Range<Int>) {
     records = requested.clamped(to: 0..<world.traceCount)
     events = records.map(world.traceEvent)
     // A message that has neither ended nor is in flight is queued at its receiver, but that only follows if
     // nothing came after these records.
     let isComplete = records.upperBound == world.traceCount
-    transits = world.transits(among: events).filter {
-      $0.send != nil && (isComplete || $0.ending != nil || $0.inFlight != nil)
-    }
+    transitsIncludingUnended = world.transits(among: events).filter { $0.send != nil }
+    transits = transitsIncludingUnended.filter { isComplete || $0.ending != nil || $0.inFlight != nil }
     for (place, transit) in transits.enumerated() {
       if let ending = transit.ending { transitsByEnding[ending.index] = place }
     }
@@ -50,12 +52,12 @@ struct MessageLog {
   }
 
   /// Returns the event that a record is a reaction to, which is the record itself if it isn't one.
-  func handler(of record: Int) -> TraceEvent {
+  package func handler(of record: Int) -> TraceEvent {
     events[handlers[record - records.lowerBound] - records.lowerBound]
   }
 
   /// Returns the index of the timer or command that led to a record, by way of any number of messages.
-  func origin(of record: Int) -> Int { origins[record - records.lowerBound] }
+  package func origin(of record: Int) -> Int { origins[record - records.lowerBound] }
 
   /// Returns the message that a record is a reaction to, if any.
   func trigger(of record: Int) -> Transit? {
@@ -64,19 +66,11 @@ struct MessageLog {
   }
 
   /// Returns the messages that led to a record, one after another, nearest first.
-  func chain(to record: Int) -> some Sequence<Transit> {
+  package func chain(to record: Int) -> some Sequence<Transit> {
     sequence(state: record) { record in
       guard let transit = trigger(of: record) else { return nil }
       record = transit.sendIndex
       return transit
     }
   }
-}
-
-extension Transit {
-  /// The trace index of the send. Every message in a `MessageLog` has one.
-  var sendIndex: Int { send?.index ?? 0 }
-
-  /// The trace index of the receive or the loss, or `Int.max` if there hasn't been one.
-  var endIndex: Int { ending?.index ?? .max }
 }

@@ -1,0 +1,93 @@
+import Engine
+import Figures
+import Stage
+import Stories
+import TUI
+
+/// Decides which request Space-time is following, if any, and moves on to others.
+struct RequestBrowser {
+  static let key = Key.character("F")
+
+  let choice: RequestChoice
+
+  /// Whether the learner chose it. If not, it's their own last move, and up and down still select the story.
+  private let isChosen: Bool
+  private let finder: RequestFinder
+  private let context: ViewContext
+
+  /// - Parameter isShowingLastMove: Whether the diagram would otherwise show the last move and what followed.
+  init?(in context: ViewContext, isShowingLastMove: Bool) {
+    guard let world = context.run.session?.world else { return nil }
+    finder = RequestFinder(world)
+    self.context = context
+    isChosen = context.followedRequest != nil
+    if let chosen = context.followedRequest {
+      choice = chosen
+      return
+    }
+    // What follows a fault, such as an election, would push the learner's own request off the screen.
+    guard isShowingLastMove, context.mayFollowRequests,
+      let move = context.run.storyLines?.last(where: { $0.entry.command != nil }),
+      let request = finder.request(on: move), world.roster.isClient(request.client), request.status != .ok
+    else { return nil }
+    choice = .operation(request.number)
+  }
+
+  var keys: [KeyHint] {
+    let arrows: [KeyHint] = isChosen ? [("left right", "other requests")] : [("up down", "story")]
+    return arrows + [(Self.key.description, "next failure")]
+  }
+
+  func handle(_ event: PanelEvent) -> [Intent]? {
+    switch event {
+    case .move(let arrow) where isChosen: return step(by: arrow.step)
+    case .scroll(let rows) where isChosen: return step(by: rows)
+    case .key(Self.key):
+      guard let next = finder.failure(after: choice) ?? finder.suggestion.flatMap(finder.ifFailed),
+        next != choice
+      else {
+        return [.showMessage("No other request has failed\(finder.isUnderLoad ? " around then" : "").")]
+      }
+      return [.follow(next)]
+    default: return nil
+    }
+  }
+
+  private func step(by step: Int) -> [Intent] {
+    guard let next = finder.neighbor(of: choice, step: step) else {
+      return [.showMessage(step < 0 ? "That's the first request." : "That's the latest request.")]
+    }
+    return [.follow(next)]
+  }
+}
+
+extension SampleAnchor {
+  /// Anchors at the story's focused line if it's selected or recent, and otherwise near the present.
+  init(_ framing: StoryFraming, in world: any WorldView) {
+    let firstRecentRecord = world.firstTraceIndex(atOrAfter: Self.startOfPreviousSecond(at: world.now))
+    let focusedLine = framing.focus.map { framing.lines[$0] }
+    guard let line = focusedLine, framing.isSelected || line.record >= firstRecentRecord else {
+      self = .ending(after: firstRecentRecord)
+      return
+    }
+    let isMove = line.entry.command != nil
+    // A response line tells what became of a request that was a move, so go back to that move.
+    if case .response = line.kind {
+      self = .starting(after: framing.moveRecord ?? line.record)
+    } else if isMove {
+      self = .starting(after: line.record)
+    } else {
+      self = .ending(after: line.record)
+    }
+  }
+
+  /// Returns 4 s at any time from 5 s until 6 s. The anchor therefore moves only once a simulated second,
+  /// which keeps each request on screen long enough to read.
+  private static func startOfPreviousSecond(at now: Instant) -> Instant {
+    let microsecondsPerSecond: Int64 = 1_000_000
+    let previousSecond = max(0, now.microseconds / microsecondsPerSecond - 1)
+    return Instant(microseconds: previousSecond * microsecondsPerSecond)
+  }
+
+  func path(in world: any World) -> RequestPath? { request(in: world).flatMap { RequestPath($0, in: world) } }
+}

@@ -1,0 +1,205 @@
+import Engine
+import Figures
+import Sampling
+import Sessions
+import Stories
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+@testable import Stage
+
+/// Any request can be chosen, and Space-time then draws it and says how it ended.
+@Suite struct FollowingTests {
+  private static let elected = ["seek 50ms", "fire n1 election", "seek 1s"]
+  private static let strandedWrite =
+    elected + ["partition n1 n2 west | rest", "op west write cart pen", "seek 5s"]
+
+  private func play(_ system: String, _ lines: [String], keys: String = "") throws -> PlayScreen {
+    var play = try PlayScreen.free(system)
+    for line in lines {
+      _ = play.run(line: line)
+      try #require(play.lastOutcome?.isFailure != true, "\(line): \(play.status)")
+    }
+    try SpaceTimeTests.press(keys, &play)
+    return play
+  }
+
+  private func diagram(_ play: PlayScreen) -> StoryDiagram? {
+    play.workspace.stage == .spaceTime
+      ? play[SpaceTimePanel.self].storyPane(in: play.context, Theme())?.diagram : nil
+  }
+
+  private func path(_ system: String, _ lines: [String]) throws -> RequestPath {
+    try #require(RequestPath(.operation(0), in: try play(system, lines).world))
+  }
+
+  private func fault(_ hop: RequestPath.Hop) -> Command.Kind? { hop.fate.move?.command?.kind }
+
+  // MARK: Endings
+
+  @Test func `a request that's lost says to which move`() throws {
+    let path = try path(
+      "replicated-kv",
+      ["seek 1s", "crash n2", "cut user>n2", "cut user-n2", "op user read cart", "seek 1100ms"])
+    guard case .lost(let hop) = path.ending else { throw Unexpected(path) }
+    #expect(hop.fate.kind == .lost(.cut))
+    #expect(hop.fate.move?.fault == .cut(.one(from: path.client, to: hop.transit.name.to)))
+  }
+
+  @Test func `a lost reply isn't a lost request`() throws {
+    let path = try path("quorum-kv", ["seek 1s", "cut n1>west", "op west write price 5", "seek 3s"])
+    guard case .replyMissed(let answer, let reply) = path.ending else { throw Unexpected(path) }
+    #expect(answer.status == .ok && fault(reply) == .cut && path.tookEffectAnyway)
+  }
+
+  @Test func `a lost message that it didn't need isn't the ending`() throws {
+    let path = try path("raft", Self.elected + ["crash n5", "op west write cart pen", "seek 2s"])
+    guard case .answered = path.ending else { throw Unexpected(path) }
+    #expect(path.hops.contains { $0.fate.kind == .lost(.receiverDown) } && !path.hasFailed)
+  }
+
+  @Test func `a frozen node holds a request, and answers it too late`() throws {
+    let lines = ["seek 1s", "freeze n1 for 3s", "op west write price 5"]
+    let held = try path("quorum-kv", lines + ["seek 3s"])
+    guard case .held(let hop) = held.ending else { throw Unexpected(held) }
+    #expect(hop.fate.kind == .waiting(.frozenReceiver) && fault(hop) == .freeze && !held.tookEffectAnyway)
+    let late = try path("quorum-kv", lines + ["seek 5s"])
+    guard case .replyMissed(_, let reply) = late.ending else { throw Unexpected(late) }
+    #expect(reply.transit.outcome == .received && late.hops[0].fate.kind == .delayed(.frozenReceiver))
+  }
+
+  @Test func `a crash erases a request that a node was working on`() throws {
+    let path = try path("quorum-kv", ["seek 1s", "op west read price", "seek 1005ms", "crash n1", "seek 3s"])
+    guard case .stopped(let outage) = path.ending else { throw Unexpected(path) }
+    #expect(outage.kind == .down && outage.node == NodeID(0))
+  }
+
+  @Test func `a request is followed after it has waited in a queue`() throws {
+    // n1 knows of no leader when the request arrives, and forwards it only once n2 has won.
+    let path = try path(
+      "raft",
+      ["op west write cart pen", "seek 20ms", "fire n2 election", "seek 45ms", "cut n1>n2", "seek 200ms"])
+    guard case .lost(let hop) = path.ending else { throw Unexpected(path) }
+    #expect(hop.role == .forward(attempt: 1) && hop.transit.name.to == NodeID(1))
+  }
+
+  @Test func `a fault that's merely in force isn't named`() throws {
+    let lines = [
+      "seek 1s", "link n1>n3 300ms", "freeze n2 for 2ms", "isolate far", "isolate n3",
+      "op west write price 5", "seek 1500ms",
+    ]
+    let path = try path("quorum-kv", lines)
+    let world = try play("quorum-kv", lines).world
+    let partitions = world.faultPeriods.filter { $0.kind == .partitioned }.map(\.cause)
+    func moves(to name: String) -> [TraceEntry] {
+      path.hops.filter { $0.transit.name.to == world.roster.id(named: name) }.compactMap(\.fate.move)
+    }
+    #expect(moves(to: "n2").isEmpty)
+    #expect(moves(to: "far").first == partitions[0] && moves(to: "n3").first == partitions[1])
+  }
+
+  @Test(arguments: [
+    (
+      ["hold n1>n2 store#1", "seek 1100ms", "release n1>n2 store#1"], MessageFate.Kind.delayed(.hold),
+      Command.Kind.hold
+    ),
+    (["hold n1>n2 store#1"], .waiting(.hold), .hold), (["drop n1>n2 store#1"], .lost(.dropped), .drop),
+    (["duplicate n1>n2 store#1"], .duplicated, .duplicate),
+    (["clog n1>n2 for 100ms"], .delayed(.clog), .clog),
+    (["link n1>n2 90ms"], .delayed(.slowLink), .link),
+    (["link n1>n2 loss 100%"], .lost(.random), .link),
+    (["freeze n2", "seek 1100ms", "crash n2"], .lost(.receiverCrashed), .crash),
+  ])
+  func `a message says what became of it`(_ lines: [String], kind: MessageFate.Kind, move: Command.Kind)
+    throws
+  {
+    let path = try path(
+      "quorum-kv", ["seek 1s", "crash n3", "op west write price 5"] + lines + ["seek 1200ms"])
+    #expect(path.hops.contains { $0.fate.kind == kind && fault($0) == move })
+  }
+
+  // MARK: Choosing
+
+  @Test func `the story draws every ack of a write`() throws {
+    let play = try play("raft", Self.elected + ["op west read cart", "seek 2s", "view space-time"])
+    let links = try #require(diagram(play)).rows.compactMap(\.arrow).flatMap(\.links)
+    #expect(Set(links.filter { $0.to == NodeID(0) && !play.roster.isClient($0.from) }.map(\.from)).count == 4)
+  }
+
+  @Test func `your own failed request isn't folded away by the election`() throws {
+    let play = try play("raft", Self.strandedWrite + ["view space-time"])
+    #expect(diagram(play)?.request?.choice == .operation(0))
+    let rect = try #require(play.layout[.spaceTime])
+    #expect(
+      play[SpaceTimePanel.self].storyPane(in: play.context, Theme())?.page(in: rect).rows.lowerBound == 0)
+  }
+
+  @Test func `a row of History is followed, the arrows go on, and Esc goes back`() throws {
+    let writes = (1...3).flatMap { ["op user write cart v\($0)", "seek \($0)s"] }
+    var play = try play("replicated-kv", writes + ["view history"], keys: "up up enter")
+    #expect(diagram(play)?.request?.choice == .operation(1))
+    try SpaceTimeTests.press("left", &play)
+    #expect(diagram(play)?.request?.choice == .operation(0))
+    try SpaceTimeTests.press("esc", &play)
+    #expect(play.workspace.stage == .history)
+    try SpaceTimeTests.press("down shift-tab shift-tab", &play)
+    #expect(diagram(play)?.request?.choice == .operation(2))
+  }
+
+  @Test func `an explanation offers a failed request, and so does the line that counts them`() throws {
+    var play = PlayScreen(playground: try Catalog.netsplit.entry(named: "quorum-kv"), seed: 1)
+    for line in ["seek 1s", "crash n1", "seek 4s"] { _ = play.run(line: line) }
+    let first = try #require(play.world.history.first { $0.status == .timeout }).number
+    try SpaceTimeTests.press("W F", &play)
+    #expect(diagram(play)?.request?.choice == .operation(first))
+    try SpaceTimeTests.press("q", &play)
+    #expect(play.isExplaining)
+    try SpaceTimeTests.press("esc tab", &play)
+    play.workspace.storyCursor = try #require(play.context.run.storyLines?.first { $0.tally != nil }).entry
+    try SpaceTimeTests.press("enter", &play)
+    #expect(diagram(play)?.request?.choice == .operation(first))
+  }
+
+  @Test func `a node can't follow a request, and a rewind can't follow one from the future`() throws {
+    var play = try play("raft", Self.strandedWrite + ["follow 1", "seek 500ms"])
+    #expect(diagram(play)?.request == nil)
+    for line in ["seek 5s", "node-view west"] { _ = play.run(line: line) }
+    #expect(diagram(play) == nil)
+    _ = play.run(line: "follow 1")
+    #expect(play.lastOutcome?.isFailure == true)
+  }
+
+  @Test func `a recording keeps which request was followed`() throws {
+    let play = try play("raft", Self.strandedWrite + ["follow 1"])
+    #expect(OpenedView(in: play).line.hasSuffix(" follows=1"))
+  }
+
+  @Test(.long, arguments: [("queue-server", "server"), ("web-tiers", "web1"), ("shop", "web1")])
+  func `under load, a request that failed is found, and one that didn't`(_ system: String, victim: String)
+    throws
+  {
+    var play = try play(system, ["seek 2s", "crash \(victim)", "seek 5s", "follow"])
+    #expect(diagram(play)?.request?.hasFailed == true)
+    // The requests just before it may have been in progress at the crash.
+    for _ in 0..<20 where diagram(play)?.request?.hasFailed == true {
+      try SpaceTimeTests.press("left", &play)
+    }
+    #expect(diagram(play)?.request?.hasFailed == false)
+  }
+
+  @Test func `a request that dies in a partition matches its golden file`() throws {
+    try Golden.checkScene(named: "space-time-request") { size, theme in
+      var play = try play("raft", Self.strandedWrite + ["follow"])
+      play.size = size
+      return play.renderScreen(theme)
+    }
+  }
+
+  private struct Unexpected: Error {
+    let ending: RequestPath.Ending
+    init(_ path: RequestPath) { ending = path.ending }
+  }
+}
