@@ -3,11 +3,18 @@ import Figures
 import Sessions
 
 extension Scenario {
-  /// Creates the scenario in which a system opens for free play, with its background workload.
+  /// The most that a clock is off when a system opens.
+  private static let maxOffsetMilliseconds = 15
+
+  /// Creates the scenario in which a system opens for free play, with its background workload, and with every
+  /// clock a little off.
   ///
   /// If the system's playground doesn't parse, the scenario has no workload.
   package init(playground system: SystemEntry, seed: UInt64) {
     self.init(playground: system, seed: seed, roster: system.schema.roster())
+    // A system that's about wall clocks sets its own, and the learner's programs get only what they ask for.
+    let setsClocks = script.contains { $0.content.kind == .clock }
+    if !setsClocks, !system.schema.isExternal { maxClockOffset = .milliseconds(Self.maxOffsetMilliseconds) }
   }
 
   private init(playground system: SystemEntry, seed: UInt64, roster: Roster) {

@@ -7,6 +7,7 @@ struct NodeKnowledge: WorldView {
   private let truth: any World
   private let id: NodeID
   private let known: KnownRecords
+  private let initialClock: LocalClock
   private let clockChanges: [ClockChange]
   let traceCount: Int
   let operationCount: Int
@@ -16,6 +17,7 @@ struct NodeKnowledge: WorldView {
     truth = world
     self.id = id
     self.known = known
+    initialClock = LocalClock(error: world.node(id).initialClockError)
     clockChanges = world.clockChanges(of: id)
     traceCount = known.count(before: world.traceCount)
     operationCount = known.operationNumbers.partitioningIndex { $0 >= world.operationCount }
@@ -26,7 +28,7 @@ struct NodeKnowledge: WorldView {
 
   /// Returns what the node's clock showed at a true time.
   func localTime(_ instant: Instant) -> Instant {
-    let clock = clockChanges.last { $0.instant <= instant }?.clock ?? LocalClock()
+    let clock = clockChanges.last { $0.instant <= instant }?.clock ?? initialClock
     return clock.reading(at: instant)
   }
 

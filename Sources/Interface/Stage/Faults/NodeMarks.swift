@@ -75,9 +75,11 @@ extension NodeSnapshot {
       state: .waiting)
   }
 
-  /// Whether the node's clock is far enough off for a picture to say so.
+  /// Whether the node's clock is far enough off for a picture to say so. The offset that it started with
+  /// doesn't count, since every clock has one.
   package var hasWrongClock: Bool {
-    clockError.magnitude >= .milliseconds(1) && condition != .down && !isSpare
+    min(clockError.magnitude, (clockError - initialClockError).magnitude) >= .milliseconds(1)
+      && condition != .down && !isSpare
   }
 }
 

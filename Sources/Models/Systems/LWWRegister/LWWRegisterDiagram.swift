@@ -51,6 +51,7 @@ private struct LastWriteWinsPicture {
   var headlines: [Headline] {
     let errors = run.replicas.map { run.clockError(of: $0.id) }
     let skew = (errors.max() ?? .zero) - (errors.min() ?? .zero)
+    let isUnusual = skew > .zero && run.replicas.contains { run.addedClockError(of: $0.id) != .zero }
     let rule = usesClocks ? "last write wins" : "highest version wins"
     let isAtRisk = lostNumbers.isEmpty && hasQueuedWrite
     return [
@@ -58,7 +59,7 @@ private struct LastWriteWinsPicture {
         count: lostNumbers.count, "write", "acknowledged but lost",
         detail: isAtRisk ? "some are at risk" : rule,
         state: isAtRisk ? .waiting : lostNumbers.isEmpty ? .normal : .bad),
-      Headline(.duration(skew), "clock skew", state: skew > .zero && usesClocks ? .waiting : .normal),
+      Headline(.duration(skew), "clock skew", state: isUnusual && usesClocks ? .waiting : .normal),
     ]
   }
 

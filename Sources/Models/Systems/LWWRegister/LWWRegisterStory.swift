@@ -81,15 +81,15 @@ extension LWWRegister: Narrated {
   }
 
   @Sendable private static func conflict(in run: Simulation<Self>) -> Symptom? {
-    guard let (loser, winner, time) = run.witness(WriteLog.self).latestConflict,
-      run.now - time <= sampleInterval
-    else { return nil }
+    let log = run.witness(WriteLog.self)
+    guard let (loser, winner, time) = log.latestConflict, run.now - time <= sampleInterval else { return nil }
     let ids = [loser.node, winner.node]
     let rule = loser.stamp == winner.stamp ? "Their names broke a tie" : "The higher timestamp won"
     let client = run.name(run.operation(loser.callNumber).client)
+    let cause = log.wereReorderedByClocks(loser, winner) ? " \(run.comparison(of: loser, with: winner))" : ""
     return Symptom(
       fact: "\(run.names(ids.sorted())) had each accepted a write without seeing the other's. \(rule), "
-        + "so \(client)'s write was discarded.", about: ids)
+        + "so \(client)'s write was discarded.\(cause)", about: ids)
   }
 
   static func summary(of run: Simulation<Self>) -> String? {
@@ -150,7 +150,7 @@ extension Simulation<LWWRegister> {
     return nil
   }
 
-  /// Says why a write lost to one that its replica already had.
+  /// Says why a write lost to an earlier one.
   fileprivate func comparison(of loser: LWWRegister.Version, with winner: LWWRegister.Version) -> String {
     let order = "\"\(loser.value)\" came after \"\(winner.value)\", but got the lower timestamp"
     let log = witness(LWWRegister.WriteLog.self)

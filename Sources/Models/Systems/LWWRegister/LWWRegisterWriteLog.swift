@@ -38,6 +38,14 @@ extension LWWRegister {
       return write.map { Instant(microseconds: version.stamp) - $0.time }
     }
 
+    /// Returns whether the loser came later in true time, but got the lower clock reading.
+    func wereReorderedByClocks(_ loser: Version, _ winner: Version) -> Bool {
+      guard let loserError = clockError(whenStamping: loser),
+        let winnerError = clockError(whenStamping: winner), loser.stamp < winner.stamp
+      else { return false }
+      return Duration.microseconds(winner.stamp - loser.stamp) < winnerError - loserError
+    }
+
     mutating func observe(_ step: Step<Register>) {
       findConflicts(in: step)
       for write in step.process.recentWrites {

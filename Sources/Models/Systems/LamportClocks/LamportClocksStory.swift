@@ -55,7 +55,7 @@ extension LamportClocks: Narrated {
     .condition("messages are lost", .notable, report: loss).explaining("lost"),
     .condition("messages are late", .notable, report: delay).explaining("worst delay"),
     .condition("a wall clock is wrong", .notable) { run in
-      guard run.replicas.contains(where: { run.clockError(of: $0.id) != .zero }) else { return nil }
+      guard run.replicas.contains(where: { run.addedClockError(of: $0.id) != .zero }) else { return nil }
       return Symptom(fact: "A Lamport clock counts events, so the time of day plays no part in their order.")
     },
   ]

@@ -50,13 +50,14 @@ extension LamportClocks {
     -> Instant
   {
     let changes = run.clockChanges(of: node).filter { $0.instant <= moment.time }
+    let initial = LocalClock(error: run.clockError(of: node) - run.addedClockError(of: node))
     guard changes.last?.instant == moment.time else {
-      return changes.last?.clock.reading(at: moment.time) ?? moment.time
+      return (changes.last?.clock ?? initial).reading(at: moment.time)
     }
     let rest = (moment.index + 1..<run.traceCount).prefix { run.traceEvent($0).time == moment.time }
     let laterCount = rest.count { index in
       if case .clock(node, _, _)? = run.traceView(index).fault { true } else { false }
     }
-    return changes.dropLast(laterCount).last?.clock.reading(at: moment.time) ?? moment.time
+    return (changes.dropLast(laterCount).last?.clock ?? initial).reading(at: moment.time)
   }
 }

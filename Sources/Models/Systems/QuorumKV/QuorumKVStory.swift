@@ -103,7 +103,7 @@ extension QuorumKV: Narrated {
       report: noLeader
     ).explaining("failed", "delayed"),
     .condition("the clocks disagree", .notable) { run in
-      guard run.isWorkloadOn, run.replicas.contains(where: { run.clockError(of: $0.id) != .zero }) else {
+      guard run.isWorkloadOn, run.replicas.contains(where: { run.addedClockError(of: $0.id) != .zero }) else {
         return nil
       }
       return Symptom(

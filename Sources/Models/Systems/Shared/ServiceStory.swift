@@ -45,7 +45,7 @@ extension Concern {
   ) -> Concern {
     condition("a clock has jumped", .notable) { run in
       let ids = run.replicas.map(\.id).filter { id in
-        let error = run.clockError(of: id)
+        let error = run.addedClockError(of: id)
         return error != .zero && abs((error - (run.monotonicTime(at: id) - run.now)).inMicroseconds) > 1_000
       }
       return ids.isEmpty ? nil : Symptom(fact: reason, about: ids)

@@ -175,7 +175,7 @@ private struct ShardLoads {
     guard running.contains(node), let server = run.latestProcess(at: node) else { return false }
     let snapshot = run.node(node)
     if snapshot.slowdown > 1 { return true }
-    let loadAge = Duration.microseconds(snapshot.clock.microseconds - server.lastCheck)
+    let loadAge = Duration.microseconds(run.monotonicTime(at: node).microseconds - server.lastCheck)
     // A server that has just restarted or resumed hasn't had time to update its load.
     let uptime: Duration = run.now - snapshot.since
     return loadAge > Self.maxLoadAge && uptime > Self.maxLoadAge

@@ -47,7 +47,7 @@ extension VersionVectors: Narrated {
     .strandedClient.explaining("failed", "slowest"),
     .stoppedReplica { .answered("write", "merge", at: $0) },
     .condition("a wall clock is wrong", .notable) { run in
-      guard run.replicas.contains(where: { run.clockError(of: $0.id) != .zero }) else { return nil }
+      guard run.replicas.contains(where: { run.addedClockError(of: $0.id) != .zero }) else { return nil }
       return Symptom(
         fact: "Versions are ordered by counters, so the time of day has no say in which write wins.")
     },

@@ -102,7 +102,7 @@ struct Core: Sendable {
       roster.nodes.map { NodeSlot(random: Random(seed: setup.seed, stream: "node \($0)")) })
     clients = roster.clients.map { _ in ClientSlot() }
     contexts = Array(repeating: [:], count: roster.count)
-    clocks = LocalClocks(count: roster.count)
+    clocks = LocalClocks(setup)
     logicalClocks = LogicalClocks(count: roster.count)
     network = Network(setup: setup, model: networkModel, kinds: kinds)
     isExternal = schema.isExternal

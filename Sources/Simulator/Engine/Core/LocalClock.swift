@@ -8,8 +8,10 @@
 /// timer's delay is converted to true time once, when it's set: at a drift of r ppm, a 1 s timer fires after
 /// `1 / (1 + r / 1,000,000)` s. A change in drift only affects timers that are set afterward.
 public struct LocalClock: Equatable, Sendable {
-  /// The sum of all jumps and corrections except the latest slew, in microseconds. Positive means ahead.
-  private var offset: Int64 = 0
+  /// How far ahead of true time the clock was when the run began.
+  let initialError: Duration
+  /// The initial error, plus all jumps and corrections except the latest slew, in microseconds.
+  private var offset: Int64
   /// How many microseconds the oscillator had gained by `driftStart`.
   private var accumulatedDrift: Int64 = 0
   /// When the drift last changed, in microseconds.
@@ -24,8 +26,11 @@ public struct LocalClock: Equatable, Sendable {
   /// is none.
   private var slewPPM = 0
 
-  /// Creates a clock that shows true time.
-  public init() {}
+  /// Creates a clock that starts out ahead of true time by `error`.
+  public init(error: Duration = .zero) {
+    initialError = error
+    offset = error.inMicroseconds
+  }
 
   /// Returns how far the clock is ahead of true time. The result is negative if it's behind.
   public func error(at now: Instant) -> Duration { .microseconds(errorMicroseconds(at: now)) }
@@ -94,7 +99,19 @@ struct LocalClocks: Sendable {
   private let count: Int
   private var clocks: [LocalClock] = []
 
-  init(count: Int) { self.count = count }
+  /// Each offset comes from a random stream of its own, so it doesn't depend on the size of the cluster. None
+  /// is the same as the first, so even two clocks disagree.
+  init(_ setup: Setup) {
+    count = setup.roster.count
+    let maxMilliseconds = Int(setup.maxClockOffset.inMicroseconds / 1_000)
+    guard maxMilliseconds > 0 else { return }
+    for name in setup.roster.names {
+      var random = Random(seed: setup.seed, stream: "clock \(name)")
+      let size = Duration.milliseconds(random.integer(in: 1...maxMilliseconds))
+      let error = random.flipCoin() ? size : .zero - size
+      clocks.append(LocalClock(error: error == clocks.first?.initialError ? .zero - error : error))
+    }
+  }
 
   /// Whether every clock is still untouched, and therefore shows true time.
   @inline(__always) var allShowTrueTime: Bool { clocks.isEmpty }

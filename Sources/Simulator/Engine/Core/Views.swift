@@ -15,7 +15,8 @@ extension Core {
         id: id, name: name, isClient: true, condition: slot.condition,
         since: Instant(microseconds: slot.since), slowdown: 1, clock: clock.reading(at: now),
         clockError: clock.error(at: now), driftPPM: clock.driftPPM, inspection: nil, timers: [],
-        lamport: lamport, vector: vector, queueLength: slot.backlog.count)
+        lamport: lamport, vector: vector, queueLength: slot.backlog.count,
+        initialClockError: clock.initialError)
     }
     let slot = nodes[index]
     return NodeSnapshot(
@@ -27,7 +28,7 @@ extension Core {
       queueLength: slot.backlog.count,
       queuedMessageCount: slot.backlog.count { if case .message = $0 { true } else { false } },
       crash: slot.condition == .down ? slot.lastCrash : nil,
-      slewRatePPM: clock.slewRatePPM(at: now))
+      slewRatePPM: clock.slewRatePPM(at: now), initialClockError: clock.initialError)
   }
 
   // MARK: Messages in flight

@@ -227,6 +227,11 @@ extension Simulation {
 
   /// Returns how far a node's clock is ahead of true time. The result is negative if it's behind.
   public func clockError(of id: NodeID) -> Duration { core.clocks[id.index].error(at: now) }
+
+  /// Returns the part of a clock's error that comes from faults and corrections, and not from how it started.
+  public func addedClockError(of id: NodeID) -> Duration {
+    clockError(of: id) - core.clocks[id.index].initialError
+  }
 }
 
 extension Core {

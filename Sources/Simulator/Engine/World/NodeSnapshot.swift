@@ -20,6 +20,9 @@ public struct NodeSnapshot: Sendable {
   /// How far the local clock is ahead of true time. Negative if it's behind.
   public let clockError: Duration
 
+  /// The clock's error when the run began, before any fault or correction.
+  public let initialClockError: Duration
+
   /// How fast the local clock drifts, in parts per million.
   public let driftPPM: Int
 
@@ -54,7 +57,7 @@ public struct NodeSnapshot: Sendable {
     id: NodeID, name: String, isClient: Bool, condition: NodeCondition, since: Instant, slowdown: Int,
     clock: Instant, clockError: Duration, driftPPM: Int, inspection: Inspection?, timers: [TimerView],
     lamport: Int, vector: [Int], queueLength: Int, queuedMessageCount: Int = 0, crash: CrashKind? = nil,
-    slewRatePPM: Int = 0
+    slewRatePPM: Int = 0, initialClockError: Duration = .zero
   ) {
     self.id = id
     self.name = name
@@ -64,6 +67,7 @@ public struct NodeSnapshot: Sendable {
     self.slowdown = slowdown
     self.clock = clock
     self.clockError = clockError
+    self.initialClockError = initialClockError
     self.driftPPM = driftPPM
     self.inspection = inspection
     self.timers = timers

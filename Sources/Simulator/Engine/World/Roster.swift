@@ -109,6 +109,8 @@ public struct Setup: Equatable, Sendable {
   public var roster: Roster
   /// The names of the timers that generate the system's own load, which `set workload off` suspends.
   public var workloadTimers: [String] = []
+  /// If this isn't zero, every clock starts between 1 ms and this much ahead of true time, or behind it.
+  public var maxClockOffset = Duration.zero
 
   public init(seed: UInt64, roster: Roster) {
     self.seed = seed

@@ -40,7 +40,7 @@ struct RecordingReader {
   }
 
   mutating func read(_ text: String, line: Int) throws(Diagnostic) {
-    if hasHeader, text.hasPrefix("+") { return readOptionalLine(text) }
+    if hasHeader, text.hasPrefix("+") { return readOptionalLine(text, line: line) }
     if hasHeader, let outputLogReader, text.utf8.starts(with: OutputLogCursor.linePrefix.utf8) {
       try outputLogReader.read(text, line: line)
       return
@@ -87,7 +87,7 @@ struct RecordingReader {
   }
 
   /// Skips the line unless it makes sense, since a later release may have written it.
-  private mutating func readOptionalLine(_ text: String) {
+  private mutating func readOptionalLine(_ text: String, line: Int) {
     func rest(after prefix: String) -> String? {
       text.hasPrefix(prefix) ? String(text.dropFirst(prefix.count)) : nil
     }
@@ -101,6 +101,8 @@ struct RecordingReader {
       recording.origin = try? PageOrigin(&reader)
     } else if let note = rest(after: RecordingText.resumePrefix) {
       recording.resumeNote = note
+    } else if text.hasPrefix("+skew "), currentRun?.run == nil {
+      try? currentRun?.scenarioReader.read(String(text.dropFirst()), line: line)
     }
   }
 

@@ -49,7 +49,9 @@ package enum RecordingText {
   package static func lines(of run: Run) -> [String] {
     let commandText = CommandText(roster: run.scenario.roster)
     let lastLine = run.digest.map { RecordingLine.end(run.end, digest: $0) } ?? .reached(run.end)
-    return [line(.run(run.name, from: nil), in: commandText)] + ScenarioText.print(run.scenario)
+    // Releases that don't know `skew` can still open the recording if they skip it.
+    let scenario = ScenarioText.print(run.scenario).map { $0.hasPrefix("skew ") ? "+\($0)" : $0 }
+    return [line(.run(run.name, from: nil), in: commandText)] + scenario
       + run.commands.map { line(.command($0), in: commandText) } + [line(lastLine, in: commandText)]
   }
 

@@ -10,6 +10,8 @@ package struct Scenario: Equatable, Sendable {
   /// The scripted commands, sorted by position. Commands without a time execute at the start.
   package var script: [Timed<Command>]
   package var workload = BackgroundWorkload()
+  /// The most that a clock can be off at the start, which the `skew` statement sets.
+  package var maxClockOffset = Duration.zero
 
   package init(
     system: SystemEntry, version: Int? = nil, seed: UInt64 = 1, roster: Roster, script: [Timed<Command>] = []
@@ -24,6 +26,7 @@ package struct Scenario: Equatable, Sendable {
   package var setup: Setup {
     var setup = Setup(seed: seed, roster: roster)
     setup.workloadTimers = workload.timers
+    setup.maxClockOffset = maxClockOffset
     return setup
   }
 

@@ -3,8 +3,8 @@ import Engine
 /// Parses a scenario line by line, whether it comes from a lesson, a recording or its own file.
 ///
 /// A scenario starts with `system`, followed by `nodes`, then any `client`, `region` and `rack` statements,
-/// and finally the commands and `workload` statements. `seed` can appear anywhere, and so can `clients`,
-/// which gives options to every client. Commands without a time execute at the start, in order.
+/// and finally the commands and `workload` statements. `seed` and `skew` can appear anywhere, and so can
+/// `clients`, which gives options to every client. Commands without a time execute at the start, in order.
 package struct ScenarioReader {
   private let systems: Catalog
   /// Looks up the external systems, which only a recording can name.
@@ -23,6 +23,7 @@ package struct ScenarioReader {
   private var system: SystemEntry?
   private var version: Int?
   private var seed: UInt64?
+  private var maxClockOffset: Duration?
   private var nodes: [String]?
   /// Whether there was an explicit `nodes` statement, after which settings no longer resize the roster.
   private var hasNamedNodes = false
@@ -85,6 +86,7 @@ package struct ScenarioReader {
     case "client": try readClient(&reader, keyword)
     case "region": try readGroup(.region, &reader, keyword)
     case "rack": try readGroup(.rack, &reader, keyword)
+    case nil where reader.take(word: "skew"): try readSkew(&reader, keyword)
     case nil where reader.take(word: "clients"):
       if reader.take(word: "none") {
         try requireOpenRoster(reader, keyword)
@@ -131,6 +133,7 @@ package struct ScenarioReader {
       system: system, version: version, seed: seed ?? base?.seed ?? 1,
       roster: base?.roster ?? roster(of: system.schema), script: sortedByPosition(script))
     scenario.workload = workload
+    scenario.maxClockOffset = maxClockOffset ?? base?.maxClockOffset ?? .zero
     for index in scenario.roster.clients.indices {
       scenario.roster.clients[index].options.formUnion(sharedOptions)
     }
@@ -269,6 +272,15 @@ extension ScenarioReader {
     }
     try reader.expectEnd()
     seed = value
+  }
+
+  private mutating func readSkew(_ reader: inout TokenReader, _ keyword: Token) throws(Diagnostic) {
+    guard maxClockOffset == nil else { throw reader.diagnostic("skew appears twice", at: keyword) }
+    let token = reader.peek
+    let limit = try reader.time("the largest offset, such as 15ms")
+    guard limit >= .milliseconds(1) else { throw reader.diagnostic("skew must be at least 1ms", at: token) }
+    try reader.expectEnd()
+    maxClockOffset = limit
   }
 
   /// Throws if a node, client or group is declared after the first command, or before `system`.
@@ -416,6 +428,7 @@ package enum ScenarioText {
     for group in scenario.roster.groups {
       lines.append("\(group.kind.rawValue) \(group.name) " + group.members.joined(separator: " "))
     }
+    if scenario.maxClockOffset > .zero { lines.append("skew \(scenario.maxClockOffset.text)") }
     let printer = CommandText(roster: scenario.roster)
     for timed in scenario.script {
       let timePrefix = timed.position == .start ? "" : "at \(timed.position.text) "

@@ -4,7 +4,7 @@ extension Scenario {
   /// Returns a copy in which `set workload on` starts free play's traffic, unless it has its own workload.
   ///
   /// The traffic comes with free play's client options and setup, which the scenario's commands override.
-  /// Switched on at time zero, it gives the same run as free play.
+  /// Switched on at time zero, it gives the same run as free play, except that the clocks stay exact.
   ///
   /// - Parameter statements: Returns what free play adds to a scenario, given the start of its run.
   package func supplyingTraffic(from statements: (any World) -> [String]) -> Scenario {

@@ -32,9 +32,10 @@ import Testing
   private func read(_ text: String) throws -> ScenarioFile { try ScenarioFile.read(text, systems: .netsplit) }
 
   @Test(.long, arguments: Catalog.netsplit.names)
-  func `switching the workload on gives free play's run`(_ name: String) throws {
+  func `switching the workload on gives free play's run, with exact clocks`(_ name: String) throws {
     let file = try read("system \(name)\nset workload on")
-    let freePlay = Scenario(playground: file.scenario.system, seed: 1)
+    var freePlay = Scenario(playground: file.scenario.system, seed: 1)
+    freePlay.maxClockOffset = .zero
     guard freePlay.hasWorkload else { return #expect(!file.scenario.hasWorkload) }
     #expect(file.scenario == freePlay)
     #expect(file.lines == ["system \(name)", "set workload on"])

@@ -23,8 +23,11 @@ struct ModelCommand: SimpleCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if let refusal = Self.refusal(in: play) { return .refused(refusal, command: Self.name) }
     let model = play.world.schema.description
+    let offset = play.world.setup.maxClockOffset
+    let clocks = "Real clocks never quite agree, so each one here starts up to \(abbreviated(offset)) off."
     let sections = [
       ("What this model leaves out", "\(model.omissions.capitalizedFirst)."),
+      ("Clocks", offset > .zero ? clocks : ""),
       ("What it's based on", model.sources.map { "- \($0)" }.joined(separator: "\n")),
     ]
     let notices = sections.filter { !$1.isEmpty }.map { Notice($0, at: .zero, text: $1, isUrgent: false) }
