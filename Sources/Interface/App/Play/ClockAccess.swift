@@ -40,9 +40,15 @@ struct ClockAccess {
     return kind.isTracked(in: play.world) ? nil : .explained("\(kind.title) aren't tracked in this run.")
   }
 
+  /// The kind that the strip starts on. A lesson may be about wall clocks, whatever its system is.
+  var first: ClockKind {
+    let kind = play.isFreePlay ? ClockKind(mainIn: play.world.schema) : .wall
+    return refusal(of: kind) == nil ? kind : .wall
+  }
+
   /// What the strip shows, or nil if it's unavailable. It falls back to wall clocks if a kind is refused.
   var shown: ClockKind? {
-    let usual: ClockKind = play.size.height >= Self.minRowsByDefault ? .wall : .off
+    let usual: ClockKind = play.size.height >= Self.minRowsByDefault ? first : .off
     guard let wanted = play.workspace.clocks.kind ?? (play.isFreePlay ? usual : nil), refusal == nil else {
       return nil
     }
@@ -66,7 +72,8 @@ struct ClockAccess {
 
   /// The kind that the key leads to.
   var next: ClockKind {
-    let kinds = ClockKind.allCases.filter { refusal(of: $0) == nil }
-    return isVisible ? kinds.cycle(from: shown, by: 1) ?? .off : .wall
+    let allowed = ClockKind.allCases.filter { $0 != .off && refusal(of: $0) == nil }
+    let kinds = Array(allowed.drop { $0 != first }) + allowed.prefix { $0 != first } + [.off]
+    return isVisible ? kinds.cycle(from: shown, by: 1) ?? .off : first
   }
 }

@@ -8,6 +8,11 @@ package enum ClockKind: String, CaseIterable, Sendable {
   /// The field in which a node keeps its own Lamport clock, which may count differently from the engine's.
   private static let ownClockField = "counter"
 
+  /// Creates the kind that matters most in a system.
+  package init(mainIn schema: Schema) {
+    self = schema.nodeFields.contains { $0.name == Self.ownClockField } ? .lamport : .wall
+  }
+
   package var title: String { self == .off ? "Clocks" : "\(rawValue.capitalizedFirst) clocks" }
 
   /// Returns whether a run has clocks of this kind. A large one has no vectors, and if the nodes keep vectors
@@ -18,17 +23,9 @@ package enum ClockKind: String, CaseIterable, Sendable {
       && !world.schema.nodeFields.contains { $0.type == .clock }
   }
 
-  /// Returns what a node's clock reads.
-  func reading(of node: NodeSnapshot) -> String {
-    guard node.condition != .down else { return "down" }
-    return switch self {
-    // A run starts at zero, so a slow clock has no time to show at first. A node's view hides the error.
-    case .wall where node.clock < .zero && node.clockError < .zero: node.clockError.clockErrorText
-    case .wall: TitleBar.text(of: node.clock)
-    case .lamport: abbreviated(node.inspection?[Self.ownClockField] ?? Value.int(node.lamport))
-    case .vector: abbreviated(Value.clock(node.vector))
-    case .off: ""
-    }
+  /// Returns a node's Lamport clock.
+  static func lamportTime(of node: NodeSnapshot) -> Value {
+    node.inspection?[ownClockField] ?? .int(node.lamport)
   }
 }
 

@@ -26,13 +26,13 @@ import Testing
     #expect(row.contains("n1 1.000 s  n2 1.040 s  n3 down"))
   }
 
-  @Test func `a clock that hasn't reached zero says how slow it is, except to its own node`() throws {
+  @Test func `a clock that hasn't reached zero turns them all into offsets, except in its own view`() throws {
     func row(after line: String) throws -> String {
       try #require(play("replicated-kv", "clock n2 -25ms", "clocks wall", line).clockRow)
     }
-    #expect(try row(after: "seek 1ms").contains("n2 25 ms slow"))
+    #expect(try row(after: "seek 1ms").contains(/n1 exact +n2 -25 ms/))
     #expect(try row(after: "seek 100ms").contains("n2 0.075 s"))
-    #expect(try !row(after: "node-view n2").contains("slow"))
+    #expect(try !row(after: "node-view n2").contains(/ms|Offsets/))
   }
 
   @Test(.long) func `the key goes through the kinds that are tracked`() throws {
@@ -55,10 +55,53 @@ import Testing
     }
   }
 
-  @Test func `clocks that don't all fit start at the selected node`() throws {
-    let row = try #require(play("raft", "clocks vector", "select n4").clockRow)
-    let names = row.matches(of: /(\w+) \[[\d ]+\]/).map(\.1)
-    #expect(names.starts(with: ["n4", "n5"]) && row.contains("+\(7 - names.count) more"))
+  @Test func `identical clocks are read out once`() throws {
+    let row = try #require(play("raft", "seek 1s", "clocks wall").clockRow)
+    #expect(row.ranges(of: "1.000 s").count == 1 && row.contains("simplification") && !row.contains("n1"))
+  }
+
+  @Test(arguments: [Size(60, 24), Size(80, 24), Size(120, 35)], ["n2", "n5", "ben"])
+  func `a changed clock is never left out, and the columns stay put`(_ size: Size, _ changed: String) throws {
+    var play = try play("raft", "seek 1s", "clock \(changed) +400ms", "clocks wall")
+    play.size = size
+    func columns() throws -> [String] {
+      let row = try #require(play.clockRow)
+      return row.matches(of: /n\d|ann|ben/).map { "\($0.output) at \(row[..<$0.range.lowerBound].count)" }
+    }
+    let first = try columns()
+    let names = first.map { String($0.prefix { $0 != " " }) }
+    #expect(names.contains(changed) && names == play.roster.names.filter(names.contains))
+    #expect(!names.contains("ann") || names.contains("n4"), "clients go first")
+    for line in ["select n3", "crash n1", "select ann", "seek 2s"] {
+      _ = play.run(line: line)
+      #expect(try columns() == first, "after \(line)")
+    }
+  }
+
+  @Test func `servers whose readings don't fit are shown as offsets`() throws {
+    var play = try play("raft", "seek 1s", "clock n2 +40ms", "clocks wall")
+    play.size = Size(70, 24)
+    #expect(play.clockRow?.contains(/n1 exact +n2 \+40 ms .* n5 exact/) == true, "\(play.clockRow ?? "")")
+  }
+
+  @Test(arguments: [40, 80, 120])
+  func `vectors that don't all fit give way to the selected node's, with names`(_ width: Int) throws {
+    var play = try play("raft", "seek 1s", "clocks vector", "select n4")
+    play.size = Size(width, 35)
+    let row = try #require(play.clockRow)
+    #expect(row.matches(of: /(\w+) \[/).map(\.1) == ["n4"] && row.contains("]"))
+    let entries = row.matches(of: /(\w+):(\d+)/)
+    #expect(entries.contains { $0.1 == "n4" } && (width < 80 || entries.count == play.roster.count))
+    for entry in entries {
+      let index = try #require(play.roster.id(named: String(entry.1))).index
+      #expect(Int(entry.2) == play.world.node(NodeID(3)).vector[index])
+    }
+  }
+
+  @Test(arguments: ["lamport-clocks", "mutual-exclusion"])
+  func `a system that keeps Lamport clocks starts on them`(_ system: String) throws {
+    let play = try PlayScreen.free(system, Size(120, 35))
+    #expect(play.context.clocks == .lamport && play.clockCycle() == [.lamport, .vector, .wall])
   }
 
   @Test(arguments: [24, 29, 30, 60])
@@ -113,7 +156,7 @@ import Testing
     #expect(try !screen(after: "right").joined().contains("Lamport"))
     let recorded = try screen(after: "end")
     let row = try #require(recorded.firstIndex { $0.contains("Lamport  n1") })
-    #expect(try screen(after: "L home right")[row].contains("n1 ["))
+    #expect(try screen(after: "L home right")[row].contains("n1 [n1:"))
     let off = try screen(after: "L end")
     #expect(off[..<row] == recorded[..<row] && !off.joined().contains("Lamport"))
 

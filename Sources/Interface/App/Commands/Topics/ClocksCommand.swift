@@ -26,7 +26,7 @@ struct ClocksCommand: NamedCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     let access = ClockAccess(play)
-    let kind = kind ?? (play.hasScreen ? access.next : .wall)
+    let kind = kind ?? (play.hasScreen ? access.next : access.first)
     if kind != .off, let refusal = access.refusal ?? access.refusal(of: kind) {
       return .refused(refusal, command: Self.name)
     }
