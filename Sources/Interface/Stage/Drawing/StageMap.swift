@@ -25,7 +25,7 @@ package struct StageMap: Sendable {
   var wiring: Wiring?
 
   /// The traffic that's shown as a rate. Like the messages, it's drawn in every frame.
-  var streams: [DotStream] = []
+  var streams: [RateStream] = []
 
   /// The cells in which each node can be marked if there's no room around it, best first.
   var badgeCells: [NodeID: [Point]] = [:]

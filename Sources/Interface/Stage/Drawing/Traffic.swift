@@ -8,7 +8,7 @@ import TUI
 /// selected it or a callout points at it. It's stalled if it has no delivery time, say because it's held.
 ///
 /// A frame picks the messages to show, and then draws arrows for those whose links aren't visible, the
-/// trails, the dots, and finally the labels.
+/// trails, the dots, the arrowheads of those that go against a wire's, and finally the labels.
 package struct Traffic {
   /// The most messages that get labels, not counting routine ones.
   private static let maxLabels = 6
@@ -47,7 +47,7 @@ package struct Traffic {
   /// Whether there are too many messages to tell them apart.
   package var isDense: Bool { messages.count > Self.maxDetailed }
 
-  /// Draws the messages, and the streams of dots that stand for traffic at a rate.
+  /// Draws the messages, and the streams that stand for traffic at a rate.
   func draw(at time: Instant, on board: inout Board) {
     for stream in board.map.streams { stream.draw(at: time, on: &board) }
     var dots = sampleDots(on: board)
@@ -69,6 +69,9 @@ package struct Traffic {
       board.draw(lit: dot.isLit) { draw(dot, on: &$0) }
     }
     for dot in dots { board.reserve(dot.cell) }
+    for dot in dots.filter({ !isDense && $0.goesAgainstArrowhead(on: board) }) {
+      board.draw(lit: dot.isLit) { drawArrowhead(of: dot, on: &$0) }
+    }
 
     // The menu's preview has no labels.
     guard !board.options.isPreview else { return }
@@ -142,6 +145,22 @@ package struct Traffic {
     var cell: Point { route[index] }
     var isRoutine: Bool { caption.state == .muted && !isSingledOut }
 
+    /// Returns whether its route has arrowheads, and they all point back at its sender.
+    func goesAgainstArrowhead(on board: Board) -> Bool {
+      let heads = route.indices.filter { board.content(at: route[$0]) == .arrowhead }
+      return !heads.isEmpty && !message.willBeBlocked
+        && heads.allSatisfy { index in
+          let (from, to) = (route[max(0, index - 2)], route[min(route.count - 1, index + 2)])
+          let heading = Heading.allCases.first {
+            board.theme.glyph($0.glyph) == board.canvas[route[index]].scalar
+          }
+          let step = heading.map(Point(0, 0).moved) ?? Point(0, 0)
+          let agreement = step.x * (to.x - from.x) + step.y * (to.y - from.y)
+          // A head that turns into a card is at right angles to the route.
+          return agreement == 0 ? index < route.count / 2 : agreement < 0
+        }
+    }
+
     /// Moves the dot off any text or marker (an arrowhead or a cut), preferably back toward its sender.
     /// Returns nil if its route has too few open cells.
     /// An open cell isn't reserved and has no text.
@@ -195,6 +214,16 @@ package struct Traffic {
     guard !isBlocked, dot.route.count(where: board.isFree) >= minCellsForArrowhead else { return }
     let receiver = board.map.anchors[dot.message.name.to]
     board.arrowhead(on: dot.route, into: receiver, style: board.theme.style(dot.caption.state))
+  }
+
+  /// Gives a dot an arrowhead of its own, as close to it as there's room, and preferably in front.
+  private func drawArrowhead(of dot: Dot, on board: inout Board) {
+    let tip = [1, -1, 2, -2].map { dot.index + $0 }.first { index in
+      (1..<dot.route.count).contains(index) && board.isOpen(dot.route[index])
+        && !board.isMarker(dot.route[index])
+    }
+    guard let tip else { return }
+    board.arrowhead(on: Array(dot.route[...tip]), style: board.theme.style(dot.caption.state))
   }
 
   private func drawTrail(of dot: Dot, on board: inout Board) {

@@ -101,6 +101,15 @@ enum Heading: UInt8, CaseIterable {
     case .down: .arrowDown
     }
   }
+
+  var thinArrow: Unicode.Scalar {
+    switch self {
+    case .left: "←"
+    case .right: "→"
+    case .up: "↑"
+    case .down: "↓"
+    }
+  }
 }
 
 extension Point {

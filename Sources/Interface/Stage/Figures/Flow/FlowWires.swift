@@ -144,13 +144,13 @@ struct FlowWires {
       && scene.links[Direction(link.from, link.to)]?.isBlocked != true
   }
 
-  /// Shows a rate as dots that move along a wire: the more requests, the closer together.
+  /// Shows a rate as arrows that move along a wire: the more requests, the closer together.
   private func addStream(
     along cells: [Point], rate: Int, offset: Int, color: State = .normal, on board: inout Board
   ) {
     guard rate > 0 else { return }
     let spacing = max(2, Int(48 / Double(rate).squareRoot()))
-    board.map.streams.append(DotStream(cells: cells, spacing: spacing, offset: offset, color: color))
+    board.map.streams.append(RateStream(cells: cells, spacing: spacing, offset: offset, color: color))
   }
 }
 

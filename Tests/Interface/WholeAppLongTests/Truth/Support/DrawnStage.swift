@@ -183,7 +183,7 @@ struct DrawnStage {
       + blamed.map { ("A working link looks cut", name($0)) }
   }
 
-  /// A stream of dots needs a sender that's running and a link that's open.
+  /// A stream needs a sender that's running and a link that's open.
   private var trafficProblems: [Problem] {
     map.streams.compactMap { stream in
       let links = map.drawnLinks.filter { map.route($0) == stream.cells }
