@@ -249,11 +249,11 @@ extension InspectorPane {
     rows.append(
       .init(.pair("sent", "\(timestampText(message.sentAt)), \(abbreviated(scene.now - message.sentAt)) ago"))
     )
-    if let due = message.due {
+    if let due = message.due, !message.needsDelivery {
       rows.append(.init(.pair("arrives", "\(timestampText(due)), in \(abbreviated(due - scene.now))")))
     } else if message.isClogged {
       rows.append(.init(.pair("arrives", "after the clog", theme.style(.waiting))))
-    } else if message.isAwaitingDelivery {
+    } else if !message.isHeld {
       rows.append(.init(.pair("arrives", "when delivered (Enter)", theme.style(.waiting))))
     } else {
       rows.append(.init(.pair("arrives", "when released (o)", theme.style(.waiting))))
@@ -288,15 +288,15 @@ extension InspectorPane {
     }
     if !messages.isEmpty { rows += InspectorRow.heading("In flight") }
     for message in messages.prefix(50) {
-      let status = message.due.map { "in \(abbreviated($0 - scene.now))" } ?? Self.waitReason(message)
-      rows.append(.init(.pair(scene.labels.applied(to: message.name).kindAndNumber, status)))
+      rows.append(.init(.pair(scene.labels.applied(to: message.name).kindAndNumber, status(of: message))))
     }
     return rows
   }
 
-  private static func waitReason(_ message: MessageSnapshot) -> String {
+  private func status(of message: MessageSnapshot) -> String {
+    if let due = message.due, !message.needsDelivery { return "in \(abbreviated(due - scene.now))" }
     if message.isClogged { return "clogged" }
-    return message.isAwaitingDelivery ? "to deliver" : "held"
+    return message.isHeld ? "held" : "to deliver"
   }
 
   private func rows(_ link: LinkSnapshot) -> [InspectorRow] {

@@ -47,6 +47,7 @@ extension Core {
     inFlight.filter(\.isInFlight).sorted { $0.messageIndex < $1.messageIndex }.map { message in
       var view = view(of: message, payloads)
       view.nodeMessages = nodeMessages
+      view.needsDelivery = isManual && !message.isClearedForDelivery
       return view
     }
   }

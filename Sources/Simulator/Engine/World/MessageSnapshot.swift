@@ -25,8 +25,11 @@ public struct MessageSnapshot: Sendable {
   var nodeMessages: NodeMessages = { _ in nil }
   public let sentAt: Instant
 
-  /// When the message will arrive, or nil while it's held, clogged or awaiting manual delivery.
+  /// When the message will reach its receiver, or nil while it's held, clogged or awaiting manual delivery.
   public let due: Instant?
+
+  /// Whether the message can't arrive without a `deliver` command, even if it's still traveling.
+  public internal(set) var needsDelivery = false
 
   /// How far the message has traveled, from 0 to 1. Use this only for drawing.
   public let progress: Double

@@ -30,6 +30,22 @@ import Testing
   private struct NoSuchMessage: Error {}
   private static func text(_ play: PlayScreen) -> String { play.renderScreen().rows.joined(separator: "\n") }
 
+  @Test func `a message that you have to deliver has no time of arrival`() throws {
+    var play = try PlayScreen.free("paxos", Size(120, 35))
+    for line in ["set scheduling manual", "op p1 propose mia", "step", "step"] { _ = play.run(line: line) }
+    let message = try #require(play.world.inFlightMessages.first { $0.due != nil })
+    let link = play.commandText.print(Direction(of: message.name).oneWay)
+    let delay = "in \(abbreviated(try #require(message.due) - play.world.now))"
+    for selection in ["message", link] {
+      var selecting = play
+      for line in ["select \(selection)", "focus inspector"] {
+        _ = selecting.run(line: line)
+        #expect(!Self.text(selecting).contains(delay), "\(Self.text(selecting))")
+      }
+      #expect(Self.text(selecting).contains(/when delivered|to deliver/), "\(Self.text(selecting))")
+    }
+  }
+
   @Test func `the sequence number follows a hash sign and is shown separately from the payload`() throws {
     var (play, message) = try Self.scene()
     let name = play.commandText.print(message.name)

@@ -302,8 +302,8 @@ struct SelectTargetCommand: UserCommand {
 extension MessageSnapshot {
   /// Returns a phrase such as `arrives in 20 ms` or `is held`.
   func deliveryState(at now: Instant) -> String {
-    if let due { return "arrives in \(abbreviated(due - now))" }
+    if let due, !needsDelivery { return "arrives in \(abbreviated(due - now))" }
     if isClogged { return "is stuck on a clogged link" }
-    return isAwaitingDelivery ? "is ready to deliver" : "is held"
+    return isHeld ? "is held" : "is ready to deliver"
   }
 }
