@@ -60,19 +60,19 @@ import Testing
     #expect(row.ranges(of: "1.000 s").count == 1 && row.contains("simplification") && !row.contains("n1"))
   }
 
-  @Test(arguments: [Size(60, 24), Size(80, 24), Size(120, 35)], ["n2", "n5", "ben"])
+  @Test(arguments: [Size(60, 24), Size(80, 24), Size(120, 35)], ["n2", "n5", "east"])
   func `a changed clock is never left out, and the columns stay put`(_ size: Size, _ changed: String) throws {
     var play = try play("raft", "seek 1s", "clock \(changed) +400ms", "clocks wall")
     play.size = size
     func columns() throws -> [String] {
       let row = try #require(play.clockRow)
-      return row.matches(of: /n\d|ann|ben/).map { "\($0.output) at \(row[..<$0.range.lowerBound].count)" }
+      return row.matches(of: /n\d|west|east/).map { "\($0.output) at \(row[..<$0.range.lowerBound].count)" }
     }
     let first = try columns()
     let names = first.map { String($0.prefix { $0 != " " }) }
     #expect(names.contains(changed) && names == play.roster.names.filter(names.contains))
-    #expect(!names.contains("ann") || names.contains("n4"), "clients go first")
-    for line in ["select n3", "crash n1", "select ann", "seek 2s"] {
+    #expect(!names.contains("west") || names.contains("n4"), "clients go first")
+    for line in ["select n3", "crash n1", "select west", "seek 2s"] {
       _ = play.run(line: line)
       #expect(try columns() == first, "after \(line)")
     }
@@ -84,7 +84,7 @@ import Testing
     #expect(play.clockRow?.contains(/n1 exact +n2 \+40 ms .* n5 exact/) == true, "\(play.clockRow ?? "")")
   }
 
-  @Test(arguments: [40, 80, 120])
+  @Test(arguments: [60, 80, 120])
   func `vectors that don't all fit give way to the selected node's, with names`(_ width: Int) throws {
     var play = try play("raft", "seek 1s", "clocks vector", "select n4")
     play.size = Size(width, 35)

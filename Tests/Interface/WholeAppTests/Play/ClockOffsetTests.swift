@@ -12,8 +12,8 @@ import Testing
 
 /// In free play, every clock starts a little off, and that's only scenery unless it decides something.
 @Suite struct ClockOffsetTests {
-  /// The systems whose pictures show readings of a wall clock.
-  private static let showingClocks = ["lww-register"]
+  /// The systems whose pictures show a wall clock's timestamps, or count down to a time of day.
+  private static let showingClocks = ["lww-register", "quorum-kv", "two-generals"]
 
   private func scenario(_ system: String, seed: UInt64 = 1) throws -> Scenario {
     Scenario(playground: try Catalog.netsplit.entry(named: system), seed: seed)
@@ -41,8 +41,10 @@ import Testing
         let reproduction: Comment = "netsplit play \(system) --seed \(seed), then \(lines)"
         let screen = play(skewed, lines)
         #expect(screen.world.violations == play(exact, lines).world.violations, reproduction)
-        #expect(Set(screen.visibleNodes.map { screen.world.node($0).clock }).count > 1, reproduction)
       }
+      // Later on, a system may have synchronized them.
+      let opening = play(skewed, ["seek 1ms"])
+      #expect(Set(opening.visibleNodes.map { opening.world.node($0).clock }).count > 1, "seed \(seed)")
       guard skewed.maxClockOffset > .zero else { continue }
       let sizes = WorldDriver(skewed).world.nodes.map(\.clockError.magnitude)
       #expect(sizes.allSatisfy { $0 >= .milliseconds(1) && $0 <= .milliseconds(15) }, "seed \(seed)")
@@ -78,7 +80,7 @@ import Testing
     #expect(try ["truetime", "clock-sync"].allSatisfy { try scenario($0).maxClockOffset == .zero })
   }
 
-  @Test(arguments: ["reset", "set servers 3", "set servers 7", "bookmark here"])
+  @Test(arguments: ["reset step", "set servers 3", "set servers 7", "bookmark here"])
   func `a node keeps its offset in a new run`(_ line: String) throws {
     let before = errors(in: WorldDriver(try scenario("raft")).world)
     let after = play(try scenario("raft"), ["seek 100ms", line])

@@ -73,7 +73,8 @@ struct Evidence {
   /// Returns how far a timestamp is ahead of what a node's clock read at a time, for each way it's been set.
   func errors(ofTimestamp stamp: Duration, on node: NodeID, at time: Duration) -> [Duration] {
     let instant = Instant.zero + time
-    let readings = [instant] + world.clockChanges(of: node).map { $0.clock.reading(at: instant) }
+    let first = instant + world.node(node).initialClockError
+    let readings = [first] + world.clockChanges(of: node).map { $0.clock.reading(at: instant) }
     return readings.map { (Instant.zero + stamp) - $0 }
   }
 
