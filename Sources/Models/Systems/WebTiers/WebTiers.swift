@@ -166,15 +166,16 @@ extension WebTiers {
     typealias Request = Never
 
     enum Message: NamedKinds, CallTagged {
-      /// `request` and `response` carry the request number that the requester assigned.
-      case request(Int), response(Int)
+      /// `request` and `response` carry the request number that the requester assigned. The trace ID
+      /// is the number that the users gave it, so it's the same in every tier.
+      case request(Int, trace: Int), response(Int)
       /// The server's queue is full, or no server is healthy.
       case reject(Int)
       case check, healthy
 
       var callTag: CallTag? {
         switch self {
-        case .request(let number): CallTag(number, isAnswer: false)
+        case .request(let number, let trace): CallTag(number, isAnswer: false, traceID: trace)
         case .response(let number): CallTag(number, isAnswer: true)
         case .reject(let number): CallTag(number, isAnswer: true, failure: "no server could take it")
         case .check, .healthy: nil
@@ -299,7 +300,7 @@ extension WebTiers {
       case .arrive:
         users?.recordArrival()
         // The request originates here, so there's no upstream request number, and 0 is a placeholder.
-        forward(0, from: id, &io)
+        forward(.init(sender: id, number: 0, trace: dispatcher.forwardedCount + 1), &io)
         scheduleNextArrival(&io)
       case .second:
         io.setTimer(.second, after: .seconds(1))
@@ -319,7 +320,7 @@ extension WebTiers {
           if dispatcher.servers.isEmpty || isCacheHit {
             io.send(.response(job.number), to: job.sender)
           } else {
-            forward(job.number, from: job.sender, &io)
+            forward(job, &io)
           }
         }
         startQueuedJobs(&io)
@@ -328,9 +329,10 @@ extension WebTiers {
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .request(let number) where tier == .balancers: forward(number, from: sender, &io)
-      case .request(let number):
-        guard station.enqueue(.init(sender: sender, number: number), capacity: settings.queueCap) else {
+      case .request(let number, let trace):
+        let job = Station.Job(sender: sender, number: number, trace: trace)
+        if tier == .balancers { return forward(job, &io) }
+        guard station.enqueue(job, capacity: settings.queueCap) else {
           lastOverflow = (io.monotonic, settings.queueCap)
           io.send(.reject(number), to: sender)
           return
@@ -370,10 +372,11 @@ extension WebTiers {
     }
 
     /// Forwards a request to a server in the next tier, or rejects it if none is healthy.
-    private mutating func forward(_ number: Int, from sender: NodeID, _ io: inout Effects<Self>) {
+    private mutating func forward(_ job: Station.Job, _ io: inout Effects<Self>) {
+      let (number, sender) = (job.number, job.sender)
       let now = io.monotonic.microseconds
       if let server = dispatcher.forward(number, from: sender, policy: settings.policy, at: now, &io.random) {
-        io.send(.request(dispatcher.forwardedCount), to: server)
+        io.send(.request(dispatcher.forwardedCount, trace: job.trace), to: server)
       } else if sender == id {
         users?.recordRejection(latency: 0)
       } else {

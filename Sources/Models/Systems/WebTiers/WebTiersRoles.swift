@@ -9,6 +9,7 @@ extension WebTiers {
     struct Job: Sendable {
       let sender: NodeID
       let number: Int
+      let trace: Int
     }
 
     private var queue = Deque<Job>()

@@ -60,7 +60,7 @@ package struct MessageLog {
   package func origin(of record: Int) -> Int { origins[record - records.lowerBound] }
 
   /// Returns the message that a record is a reaction to, if any.
-  func trigger(of record: Int) -> Transit? {
+  private func trigger(of record: Int) -> Transit? {
     let handler = handler(of: record)
     return handler.kind == .receive ? transitsByEnding[handler.index].map { transits[$0] } : nil
   }

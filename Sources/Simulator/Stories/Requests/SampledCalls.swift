@@ -88,7 +88,7 @@ struct SampledCalls {
     return nil
   }
 
-  /// Returns the first request that failed among those that were sent soon after a record.
+  /// Returns the first request that failed, or is stuck, among those that were sent soon after a record.
   static func firstFailure(after record: Int, in world: any World) -> Int? {
     let faults = FaultHistory(world)
     for length in searchLengths {
@@ -97,9 +97,12 @@ struct SampledCalls {
         return nil
       }
       let suspects = calls.requests.filter { $0.sendIndex > record && !calls.wasServed($0) }
-      if let failure = suspects.first(where: { calls.path(of: $0, faults).hasFailed }) {
-        return failure.sendIndex
+      let failure = suspects.first { request in
+        let path = calls.path(of: request, faults)
+        // A client that's waiting for a lost call may not give up for a long time.
+        return path.hasFailed || path.finish == nil && path.hops.contains { $0.transit.outcome == .lost }
       }
+      if let failure { return failure.sendIndex }
     }
     return nil
   }
@@ -227,45 +230,16 @@ struct SampledCalls {
   private func messages(of request: Transit) -> [Transit] {
     // A trace ID, as in distributed tracing, is shared by all of a request's messages. It has nothing to do
     // with the run's trace.
-    guard let traceID = tags[request.name]?.traceID else { return messages(linkedTo: request) }
-    let members = tagged.filter { tags[$0.name]?.traceID == traceID && $0.sendIndex >= request.sendIndex }
+    guard let traceID = tags[request.name]?.traceID else {
+      return [request] + [answer(to: request)].compactMap(\.self)
+    }
+    let members = tagged.filter { transit in
+      let call = key(of: transit).flatMap { calls[$0] } ?? transit
+      return tags[call.name]?.traceID == traceID && transit.sendIndex >= request.sendIndex
+    }
     // A retry has the same trace ID, but counts as a new request. Stop there, but keep a late answer.
     let retry = members.dropFirst().first { $0.name.from == request.name.from && !isAnswer($0) }
     guard let retry else { return members }
     return members.filter { $0.sendIndex < retry.sendIndex || key(of: $0) == key(of: request) }
-  }
-
-  /// For a system without trace IDs, finds a request's messages by breadth-first search.
-  private func messages(linkedTo request: Transit) -> [Transit] {
-    var members = [request]
-    var next = 0
-    while next < members.count {
-      let member = members[next]
-      next += 1
-      for other in neighbors(of: member) where !members.contains(where: { $0.name == other.name }) {
-        members.append(other)
-      }
-    }
-    return members.sorted { $0.sendIndex < $1.sendIndex }
-  }
-
-  /// Returns the messages that are directly linked to `transit`.
-  ///
-  /// A call leads to its answer, and to any calls that its receiver made on receiving it. That misses calls
-  /// made later, after a wait in a queue. To find those, an answer leads to its call, and to the downstream
-  /// answer that triggered it.
-  /// For example, web's answer to the client leads to the database's answer to web, which leads to web's
-  /// delayed call to the database.
-  private func neighbors(of transit: Transit) -> [Transit] {
-    guard let key = key(of: transit) else { return [] }
-    var neighbors = [calls[key], answers[key]].compactMap(\.self)
-    if isAnswer(transit) {
-      if let trigger = log.trigger(of: transit.sendIndex), isAnswer(trigger) { neighbors.append(trigger) }
-    } else {
-      // A send's `handler` is the event that the node was reacting to.
-      let receiveRecord = transit.endIndex
-      neighbors += tagged.filter { !isAnswer($0) && log.handler(of: $0.sendIndex).index == receiveRecord }
-    }
-    return neighbors
   }
 }

@@ -22,18 +22,21 @@ package struct PathWording {
   package var ending: String {
     var sentences: [String?]
     switch path.ending {
-    case .answered(let answer): sentences = [sentence(for: answer), answer.status == .ok ? nil : otherLosses]
+    case .answered(let answer) where answer.status == .unknown && wasLastAttemptRefused:
+      sentences = attempts + ["\(client) couldn't tell whether an earlier attempt had worked.", otherLosses]
+    case .answered(let answer):
+      sentences = earlierAttempts + [sentence(for: answer), answer.status == .ok ? nil : otherLosses]
     case .replyMissed(let answer, let reply) where reply.transit.sendIndex > path.finish?.record ?? .max:
       let lateness =
         "\(world.name(answer.node)) \(verb(for: answer)) at \(storyTimeText(reply.transit.start)), too late."
-      sentences = attempts + [otherLosses, wait, lateness]
+      sentences = attempts + [wait, otherLosses, lateness]
     case .replyMissed(let answer, let reply):
       sentences = [
         "\(world.name(answer.node)) \(verb(for: answer)), but the reply \(predicate(of: reply)).", wait,
       ]
-    case .lost, .held, .stopped, .unanswered: sentences = attempts + [otherLosses, wait]
+    case .lost, .held, .stopped, .unanswered: sentences = attempts + [wait, otherLosses]
     }
-    if path.tookEffectAnyway { sentences.append("It took effect anyway.") }
+    if path.tookEffectAnyway { sentences.append("The request took effect anyway.") }
     return (sentences + [omission]).compactMap(\.self).joined(separator: " ")
   }
 
@@ -56,9 +59,25 @@ package struct PathWording {
   private var attempts: [String] {
     guard wasSent else { return [unsentRequest] }
     guard path.attempts.count > 1 else { return ["It \(predicate(of: path.attempts[0], count: 1))."] }
+    return sentences(onAttempts: Array(path.attempts.indices))
+  }
+
+  /// For a request that was answered on a retry, says what had become of the attempts before that.
+  private var earlierAttempts: [String] {
+    let reply = path.hops.last { $0.transit.endIndex <= path.finish?.record ?? 0 && $0.role.isReply }
+    guard case .reply(_, let attempt)? = reply?.role else { return [] }
+    return sentences(onAttempts: Array(path.attempts.indices.prefix(max(0, attempt - 1))))
+  }
+
+  private var wasLastAttemptRefused: Bool {
+    guard path.attempts.count > 1, case .answered(let answer)? = path.attempts.last else { return false }
+    return answer.status == .refused
+  }
+
+  private func sentences(onAttempts told: [Int]) -> [String] {
     let predicates = path.attempts.map { predicate(of: $0, count: 1) }
-    return predicates.uniqued().map { shared in
-      let indices = predicates.indices.filter { predicates[$0] == shared }
+    return told.map { predicates[$0] }.uniqued().map { shared in
+      let indices = told.filter { predicates[$0] == shared }
       let numbers = listed(indices.map { "\($0 + 1)" })
       let subject =
         indices.count == predicates.count
@@ -80,9 +99,13 @@ package struct PathWording {
   /// Returns what became of some attempts, in words that follow their name.
   private func predicate(of attempt: RequestPath.Ending, count: Int) -> String {
     switch attempt {
-    case .answered(let answer), .replyMissed(let answer, _):
+    case .answered(let answer):
       let verb = inflected("was", plural: "were", for: count)
-      return "\(verb) \(answer.status == .refused ? "refused" : "answered") by \(world.name(answer.node))"
+      guard answer.status == .refused else { return "\(verb) answered by \(world.name(answer.node))" }
+      return "\(verb) refused by \(world.name(answer.node))\(answer.detail.map { ": \($0)" } ?? "")"
+    case .replyMissed(let answer, let reply):
+      let replies = inflected("reply", plural: "replies", for: count)
+      return "reached \(world.name(answer.node)), whose \(replies) \(predicate(of: reply, count: count))"
     case .lost(let hop), .held(let hop):
       let (from, to) = (world.name(hop.transit.name.from), world.name(hop.transit.name.to))
       guard case .attempt = hop.role else {
@@ -116,12 +139,13 @@ package struct PathWording {
     let detail = answer.detail.map { ": \($0)" } ?? ""
     let quorum = path.hops.filter { $0.role == .counted }.map(\.transit.name.from).uniqued().sorted()
     let basis = quorum.isEmpty ? "" : " \(node) had waited to hear from \(world.names(quorum))."
+    let subject = earlierAttempts.isEmpty ? "It" : "The request"
     return switch answer.status {
-    case .ok, .pending: "It was answered by \(node)\(wait)\(detail).\(basis)"
-    case .refused: "It was refused by \(node)\(wait)\(detail)."
+    case .ok, .pending: "\(subject) was answered by \(node)\(wait)\(detail).\(basis)"
+    case .refused: "\(subject) was refused by \(node)\(wait)\(detail)."
     case .timeout: "\(node) reported a timeout\(wait)\(detail)."
-    case .unknown: "It ended with no clear result from \(node)\(wait)\(detail)."
-    case .other(let word): "It ended with \"\(word)\" from \(node)\(wait)\(detail)."
+    case .unknown: "\(subject) ended with no clear result from \(node)\(wait)\(detail)."
+    case .other(let word): "\(subject) ended with \"\(word)\" from \(node)\(wait)\(detail)."
     }
   }
 
@@ -155,7 +179,7 @@ package struct PathWording {
 
   private var isLearner: Bool { client == "you" }
 
-  /// For a request that didn't succeed, the commonest way in which the messages that it set off were stopped.
+  /// For a request that didn't succeed, the main ways in which its other messages were stopped meanwhile.
   private var otherLosses: String? {
     let deadline = path.finish?.record ?? .max
     let stopped = path.hops.filter { hop in
@@ -164,10 +188,21 @@ package struct PathWording {
     }
     let causes = stopped.compactMap { $0.fate.explanation(to: world.name($0.transit.name.to)) }
     let tallies = causes.uniqued().map { cause in (cause: cause, count: causes.count { $0 == cause }) }
-    guard let main = tallies.max(by: { $0.count < $1.count }) else { return nil }
-    let verb = inflected("was", plural: "were", for: main.count)
-    return "\(counted(main.count, "message")) that it set off \(verb) \(main.cause)."
+    let main = tallies.sorted { $0.count > $1.count }.prefix(2)
+    guard !main.isEmpty else { return nil }
+    var clauses = main.enumerated().map { index, tally in
+      let subject =
+        index == 0 ? "\(counted(tally.count, "message")) that the request set off" : "\(tally.count)"
+      return "\(subject) \(inflected("was", plural: "were", for: tally.count)) \(tally.cause)"
+    }
+    let rest = causes.count - main.map(\.count).reduce(0, +)
+    if rest > 0 { clauses.append("\(counted(rest, "other was", plural: "others were")) stopped too") }
+    return "\(isOver ? "In that time, " : "")\(clauses.joined(separator: ", and "))."
   }
+}
+
+extension RequestPath.Hop.Role {
+  fileprivate var isReply: Bool { if case .reply = self { true } else { false } }
 }
 
 extension MessageFate {

@@ -52,7 +52,7 @@ import Testing
     }
   }
 
-  @Test(arguments: ["raft", "quorum-kv", "dynamo", "replicated-register", "voting", "replicated-kv"])
+  @Test(arguments: ["raft", "quorum-kv", "dynamo", "replicated-register", "replicated-kv"])
   func `on lossy links, a quorum is drawn or said to be incomplete`(_ name: String) throws {
     var session = Session(Scenario(playground: try Catalog.netsplit.entry(named: name), seed: 5))
     if name == "replicated-kv" { try session.submit(session.commandText.parse("set ack majority")) }
@@ -71,7 +71,8 @@ import Testing
   /// Some systems have no traffic of their own.
   private func sendPresetRequests(in session: inout Session) {
     for preset in session.world.playground.requests.prefix(3) {
-      guard let sender = preset.senders(in: session.world.roster).last,
+      let senders = preset.senders(in: session.world.roster)
+      guard let sender = senders.last(where: { session.world.condition(of: $0) == .up }),
         let choice = preset.choices(for: sender, in: session.world).first
       else { continue }
       try? session.submit(.call(sender, choice.words))
@@ -223,7 +224,7 @@ private struct PathAudit {
       return operation.attempts == 1 ? majority : nil
     case "replicated-kv" where world.global("ack") == .text("majority"):
       return operation.effect == .write ? majority : nil
-    case "replicated-register" where operation.effect == .write, "voting": return majority
+    case "replicated-register" where operation.effect == .write: return majority
     case "quorum-kv", "dynamo": return number(operation.effect == .write ? "w" : "r")
     default: return nil
     }

@@ -190,6 +190,18 @@ import Testing
     #expect(diagram(play)?.request?.hasFailed == false)
   }
 
+  @Test(.long) func `under load, a request is followed through a queue to where it's lost`() throws {
+    let play = try play("web-tiers", ["seek 1s", "crash db1", "seek 1500ms", "follow"])
+    let last = try #require(diagram(play)?.request?.hops.last)
+    #expect(last.fate.kind == .lost(.receiverDown) && last.transit.name.to == play.roster.id(named: "db1"))
+  }
+
+  @Test func `an ending names both of the crashes that cost it a quorum`() throws {
+    let play = try play("quorum-kv", ["seek 1s", "crash n2", "crash n3", "op west write price 5", "seek 4s"])
+    let ending = PathWording(try #require(RequestPath(.operation(0), in: play.world)), in: play.world).ending
+    #expect(ending.contains("n2") && ending.contains("n3"), "\(ending)")
+  }
+
   @Test func `a request that dies in a partition matches its golden file`() throws {
     try Golden.checkScene(named: "space-time-request") { size, theme in
       var play = try play("raft", Self.strandedWrite + ["follow"])

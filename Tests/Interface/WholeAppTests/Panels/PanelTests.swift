@@ -76,7 +76,7 @@ import Testing
     #expect(play.status.hasPrefix("west: write cart 1, sent at 1.000 s, ok from n1 at 1.002 s."))
     _ = play.update(.enter)
     #expect(play.workspace.stage == .spaceTime)
-    #expect(play.context.followedRequest == .operation(play.world.operationCount - 2))
+    #expect(play.context.followedRequest == .operation(0))
   }
 
   @Test func `a client's overlapping operations get separate rows`() {

@@ -44,6 +44,10 @@ enum FollowCommand: NamedCommand {
     guard RequestFinder(play.world).hasRequests else {
       return .explained("This system has no requests to follow.")
     }
+    guard RequestFinder(play.world).isUnderLoad ? play.world.now > .zero : play.world.operationCount > 0
+    else {
+      return .explained("No request has been sent yet.")
+    }
     guard play.controller.audience == .everyone else {
       return .explained("No node can know where a request went.")
     }
