@@ -59,15 +59,45 @@ struct RaftObservations: Sendable {
   /// The term that this server was in when it applied the last entry of `appliedPrefix`.
   var appliedTerm = 0
   var installedSnapshotCount = 0
+  /// The last vote that this server had cast when it crashed, whether or not it still knows that.
+  var voteBeforeCrash: (candidate: NodeID, term: Int)?
   /// The reply in which each follower acknowledged its latest heartbeat round.
   var roundReceipts: [NodeID: Receipt] = [:]
 }
 
+extension RaftDisk {
+  var vote: (candidate: NodeID, term: Int)? { votedFor.map { ($0, currentTerm) } }
+}
+
+/// All that Raft's invariants read from a server.
+struct RaftSafetyState: Equatable, Sendable {
+  let isLeader: Bool
+  let term: Int
+  let log: LogPrefix
+  let compactedCount: Int
+  let lastApplied: Int
+  let maxApplyCount: Int
+  let lastTermWon: Int?
+  let leaderPrefix: LogPrefix
+  let appliedPrefix: LogPrefix
+  let appliedTerm: Int
+}
+
 extension RaftStore {
+  var safetyState: RaftSafetyState? {
+    RaftSafetyState(
+      isLeader: raft.role == .leader, term: raft.disk.currentTerm,
+      log: raft.disk.log.prefix(through: raft.disk.log.count), compactedCount: raft.disk.log.compactedCount,
+      lastApplied: raft.lastApplied, maxApplyCount: state.maxApplyCount,
+      lastTermWon: raft.observations.lastTermWon,
+      leaderPrefix: raft.observations.leaderPrefix, appliedPrefix: raft.observations.appliedPrefix,
+      appliedTerm: raft.observations.appliedTerm)
+  }
+
   /// The five safety properties of Figure 3, in the paper's order.
   ///
-  /// They run after every event, and in a debug build, a generic key path takes longer than the whole check.
-  /// They aren't in `RaftHost`, because reading `raft` through a protocol would copy the server each time.
+  /// They run whenever a `safetyState` changes. In a debug build, a generic key path takes longer than the
+  /// whole check. They aren't in `RaftHost`, because reading `raft` through a protocol would copy the server.
   static var safetyInvariants: [Invariant<Self>] {
     [
       Invariant("at most one leader is elected in each term") { nodes in

@@ -46,6 +46,7 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
   typealias Message = RaftMessage<Request>
   typealias Timer = RaftTimer
   typealias Disk = RaftDisk<Request>
+  typealias SafetyState = RaftSafetyState
   typealias Call = (request: Request, id: CallID)
 
   var raft: RaftServer<Self>

@@ -6,6 +6,30 @@ extension Narrated where Self: RaftSystem {
   static var sampleInterval: Duration { .milliseconds(20) }
   static var settlingTime: Duration { .seconds(1) }
 
+  /// Every server is running, and follows the same leader, with every entry that it has committed.
+  static func isCalm(_ run: Simulation<Self>) -> Bool {
+    let config = run.system.config
+    guard run.hasDefaultLinks, run.roster.ids.allSatisfy({ run.condition(of: $0) == .up }),
+      run.slowedNodes.isEmpty,
+      config.heartbeatInterval <= config.electionTimeout,
+      max(run.system.timePerEvent, config.sendTime) < RaftThreshold.longHandlingTime
+    else { return false }
+    var leader: NodeID?
+    var term: Int?
+    var shortestLog = Int.max
+    var commitIndex = 0
+    for store in run.runningProcesses {
+      guard let followed = store.raft.leader, followed == leader ?? followed,
+        store.raft.disk.currentTerm == term ?? store.raft.disk.currentTerm
+      else { return false }
+      leader = followed
+      term = store.raft.disk.currentTerm
+      shortestLog = min(shortestLog, store.raft.disk.log.count)
+      commitIndex = max(commitIndex, store.raft.commitIndex)
+    }
+    return shortestLog >= commitIndex
+  }
+
   static func role(of node: NodeID, in run: Simulation<Self>) -> String? {
     guard let server = run.servers.first(where: { $0.id == node }) else { return nil }
     if let leader = run.workingLeader, leader.id != node {

@@ -21,6 +21,7 @@ public struct Simulation<S: System>: Sendable {
   /// The `io` argument for all handlers. Reusing it avoids allocating for each event.
   private var io: Effects<N>
   private var invariants: [Invariant<N>]
+  private var safetyStates: SafetyStates<N>
   private(set) var witness = S.witness
   private let hasMonitors: Bool
   private var latestEpoch = Int.min
@@ -49,6 +50,7 @@ public struct Simulation<S: System>: Sendable {
     self.system = system
     core = Core(setup: setup, schema: system.runSchema, networkModel: system.networkModel)
     invariants = S.invariants
+    safetyStates = SafetyStates(nodeCount: nodes.count, for: invariants)
     hasMonitors = S.witness != nil || invariants.contains { $0.monitor != nil }
     io = Effects(random: Random(seed: setup.seed, stream: ""), nodeNames: setup.roster.nodes)
     self.eventLoop = eventLoop
@@ -80,8 +82,10 @@ public struct Simulation<S: System>: Sendable {
       let handlerCall = core.advance(until: end.microseconds, maxEvents: maxEvents)
       if handlerCall.event == .end { break }
       run(handlerCall)
+      guard hasInvariants else { continue }
+      safetyStates.update(after: handlerCall, in: processes)
       // One event can run several handlers, so wait for the last of them before checking invariants.
-      if hasInvariants, core.pendingWork.isEmpty { checkInvariants() }
+      if core.pendingWork.isEmpty, safetyStates.takeChange() { checkInvariants() }
     }
   }
 

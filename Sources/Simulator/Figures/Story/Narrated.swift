@@ -65,6 +65,11 @@ public protocol Narrated: System {
   /// condition that comes and goes between two samples can be missed.
   static var sampleInterval: Duration { get }
 
+  /// Returns true only if no condition has anything to report, and no indicator of time is counting.
+  ///
+  /// It spares a quiet run from asking each of them at every sample. The default is false.
+  static func isCalm(_ run: Simulation<Self>) -> Bool
+
   /// Returns one or two sentences, in the present tense, on how things stand. They end the story, after the
   /// reports on whatever is still wrong, so they shouldn't repeat those.
   static func summary(of run: Simulation<Self>) -> String?
@@ -86,6 +91,7 @@ extension Narrated {
   public static func role(of node: NodeID, in run: Simulation<Self>) -> String? { nil }
   public static func sideEffect(ofSetting name: String, from earlier: Self, to later: Self) -> String? { nil }
   public static var sampleInterval: Duration { .milliseconds(100) }
+  public static func isCalm(_ run: Simulation<Self>) -> Bool { false }
   public static func phrase(for request: Operation) -> String? { nil }
   public static func response(to request: Operation, in run: Simulation<Self>) -> String? { nil }
 }
@@ -94,6 +100,7 @@ extension Narrated {
 public protocol NarratedWorld {
   var concerns: [ConcernSchema] { get }
   var sampleInterval: Duration { get }
+  var isCalm: Bool { get }
   var summary: String? { get }
   var indicators: [IndicatorSchema] { get }
   var safeguards: [Safeguard] { get }
@@ -119,6 +126,7 @@ public protocol NarratedWorld {
 extension Simulation: NarratedWorld where S: Narrated {
   public var concerns: [ConcernSchema] { S.concerns.map(\.schema) }
   public var sampleInterval: Duration { S.sampleInterval }
+  public var isCalm: Bool { S.isCalm(self) }
   public var summary: String? { S.summary(of: self) }
   public var indicators: [IndicatorSchema] { S.indicators.map(\.schema) }
   public var safeguards: [Safeguard] { S.safeguards }

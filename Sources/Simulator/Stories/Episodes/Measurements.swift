@@ -35,8 +35,10 @@ struct Measurements: Sendable {
   /// Returns whether something has entered or left a state that's being timed, since the last reading.
   func hasNewState(in world: any World) -> Bool {
     guard let narrated = world.narrated else { return false }
+    let isCalm = narrated.isCalm
     return series.indices.contains {
-      series[$0].schema.kind == .time && series[$0].subjects != narrated.subjects(ofIndicator: $0)
+      series[$0].schema.kind == .time
+        && series[$0].subjects != (isCalm ? [] : narrated.subjects(ofIndicator: $0))
     }
   }
 

@@ -57,8 +57,10 @@ struct ConditionSampler: Equatable, Sendable {
     guard !indices.isEmpty, let narrated = world.narrated else { return [] }
     let number = Int(world.now.microseconds / concerns.sampleInterval.inMicroseconds)
     let checksWrites = number.isMultiple(of: Self.samplesPerRound(in: world))
+    let isCalm = narrated.isCalm
     return indices.filter { checksWrites || concerns[$0].kind == .condition }.compactMap { index in
-      guard let symptom = narrated.report(onConcern: index) else { return end(index, narrated, in: world) }
+      let symptom = isCalm && concerns[index].kind == .condition ? nil : narrated.report(onConcern: index)
+      guard let symptom else { return end(index, narrated, in: world) }
       return consider(symptom, on: index, in: world)
     }
   }
