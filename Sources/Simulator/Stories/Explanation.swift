@@ -126,7 +126,10 @@ package struct Explanation: Sendable {
     let hasPlus = whatIfs.shownRows.contains { row in
       whatIfs.columns.contains { whatIfs.indicators[$0].isStillGrowing(row.costs[$0]) }
     }
-    let notes = [whatIfs.measurementNote, hasPlus ? "+ means still growing." : nil].compactMap(\.self)
+    let start = episode.span.lowerBound
+    let hasEarlierFaults = synopsis.interventions.contains { $0.fault?.end ?? start < start }
+    let scope = hasEarlierFaults ? "This covers only what happened from \(storyTimeText(start)) on." : nil
+    let notes = [scope, whatIfs.measurementNote, hasPlus ? "+ means still growing." : nil].compactMap(\.self)
     return notes.isEmpty ? nil : notes.joined(separator: " ")
   }
 
@@ -224,8 +227,7 @@ package struct Explanation: Sendable {
     let finder = ReasonFinder(for: episode, moves: synopsis.interventions, at: world, toldBy: tracker)
     if let breach {
       blame = breach.moves.map(Blame.init) ?? Blame()
-      reason =
-        finder.cause(of: breach, blame: blame) ?? harms.first.flatMap { finder.reason(for: $0, blame: blame) }
+      reason = finder.cause(of: breach, blame: blame)
       return
     }
     let blames = harms.map { harm in whatIfs.map { Blame(for: harm, in: $0, omissions: omissions) } ?? Blame()

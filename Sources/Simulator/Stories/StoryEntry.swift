@@ -31,6 +31,15 @@ package struct StoryEntry: Equatable, Sendable {
     let subject: String
   }
 
+  /// What makes a decision one that a safeguard would have prevented.
+  struct Lapse: Equatable {
+    let setting: String
+    /// The number of the only operation that it can have harmed, if it's about one.
+    let request: Int?
+    /// Whether the story tells of it even if nothing breaks.
+    let isTold: Bool
+  }
+
   package internal(set) var kind: Kind
   package var time: Instant
 
@@ -62,6 +71,10 @@ package struct StoryEntry: Equatable, Sendable {
   var request: RequestName?
 
   var tally: FailureTally?
+  var lapse: Lapse?
+
+  /// For lost writes, the number of the one that it names.
+  var lostWrite: Int?
 
   /// Whether an episode makes sense without it.
   var isDetail = false

@@ -36,7 +36,8 @@ enum PaxosDecision: Reportable {
       let promises = promises(for: proposal.ballot, from: promisers, showing: accepted)
       return Telling(
         "\(promises), but it proposed \(quoted([proposal.value])) anyway",
-        repeated: "ignored a value that had already been accepted {} times")
+        repeated: "ignored a value that had already been accepted {} times"
+      ).skipping("adopt")
     case .propose(let proposal, let promisers, _):
       return Telling(
         "\(promises(for: proposal.ballot, from: promisers)), and proposed \(quoted([proposal.value]))",
@@ -66,7 +67,8 @@ enum PaxosDecision: Reportable {
       let loss = persistence == .nothing ? "promises or accepted values" : "promises"
       return Telling(
         "came back with no memory of any \(loss), which aren't saved to disk",
-        repeated: "came back with no memory of any \(loss) {} times")
+        repeated: "came back with no memory of any \(loss) {} times"
+      ).skipping("persists")
     }
   }
 

@@ -280,6 +280,7 @@ extension PrimaryBackup {
         if existingIndex == nil {
           disk.log.append(Entry(value: value, callNumber: call.number))
           if settings.mode == .sync { replicate(from: sentCount, &io) } else { scheduleBatch(&io) }
+          if settings.mode == .async { io.report(PrimaryBackupDecision.acknowledgeAlone(value, call)) }
         }
         pending.append(PendingRequest(call: call, isRead: false, entryCount: index + 1, round: 0))
       case .read:

@@ -1,10 +1,12 @@
 import Engine
+import Figures
 
 /// What the primary and the backup decide, as the trace and the story word it.
 enum PrimaryBackupDecision: Reportable {
   case takeOver(epoch: Int, writeCount: Int)
   case follow(NodeID, epoch: Int, lostCount: Int)
   case pair(with: NodeID)
+  case acknowledgeAlone(String, CallID)
 
   var note: Note? {
     switch self {
@@ -12,6 +14,7 @@ enum PrimaryBackupDecision: Reportable {
     case .follow(let peer, _, let lostCount):
       "becomes \(peer)'s backup\(lostCount > 0 ? " and discards \(lostCount) of its writes" : "")"
     case .pair: "pairs with the backup again: it has caught up"
+    case .acknowledgeAlone: nil
     }
   }
 
@@ -30,6 +33,12 @@ enum PrimaryBackupDecision: Reportable {
       return Telling(
         "saw that \(peer) had caught up, and made it the backup again",
         repeated: "saw its backup catch up {} times")
+    case .acknowledgeAlone(let value, let call):
+      let write = quoted([value])
+      return Telling(
+        "acknowledged \(write) before sending it to the backup, because replication was asynchronous",
+        scope: .breach(request: call.number)
+      ).skipping("mode")
     }
   }
 }

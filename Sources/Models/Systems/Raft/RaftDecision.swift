@@ -28,6 +28,13 @@ enum RaftDecision: Reportable {
   /// `writes` are the clients' commands among the `entries`.
   case discard(entries: [String], writes: [String], leader: NodeID, term: Int)
 
+  // What a server does only if one of its safeguards is off, or if it has lost its disk.
+  case voteAgain(NodeID, first: NodeID?, term: Int, savesVotes: Bool)
+  case acceptMismatch(index: Int, leader: NodeID)
+  case commitByCounting(LogPosition)
+  case readUnconfirmed(CallID, hasLease: Bool)
+  case applyAgain(String)
+
   var note: Note? {
     switch self {
     case .askForPreVotes(let term, _): "times out and asks whether it could win term \(term)"
@@ -37,6 +44,7 @@ enum RaftDecision: Reportable {
     case .denyVote(let id, let objection): "denies \(id) its vote: \(objection.reason)"
     case .denyPreVote(let id, let objection): "denies \(id) its pre-vote: \(objection.reason)"
     case .voteForOlderLog, .commitInherited: nil
+    case .voteAgain, .acceptMismatch, .commitByCounting, .readUnconfirmed, .applyAgain: nil
     case .win(let term, let voteCount, let voterCount):
       "wins the election for term \(term) with \(voteCount) of \(voterCount) votes"
     case .yieldToLaterTerm(let term, _, let ownTerm):
@@ -66,10 +74,8 @@ enum RaftDecision: Reportable {
         repeated: "refused {} times to vote for a server whose log was out of date", isDetail: true)
     // The story tells how the election went, and leaves routine refusals to the trace.
     case .denyVote, .denyPreVote: nil
-    case .voteForOlderLog(let id):
-      Telling(
-        "voted for \(id), though that server's log was out of date",
-        repeated: "voted {} times for a server whose log was out of date")
+    case .voteForOlderLog, .voteAgain, .acceptMismatch, .commitByCounting, .readUnconfirmed, .applyAgain:
+      lapse
     case .win(let term, let voteCount, let voterCount):
       Telling(
         "became the leader of term \(term), with \(voteCount) of \(voterCount) votes",
@@ -101,6 +107,50 @@ enum RaftDecision: Reportable {
   }
 }
 
+extension RaftDecision {
+  /// The wording of a decision that a safeguard would have prevented.
+  private var lapse: Telling? {
+    switch self {
+    case .voteForOlderLog(let id):
+      return Telling(
+        "voted for \(id), though that server's log was out of date",
+        repeated: "voted {} times for a server whose log was out of date"
+      ).skipping("restriction")
+    case .voteAgain(let id, let first, let term, let savesVotes):
+      let earlier: Note = first.map { "\($0)" } ?? "itself"
+      let cause =
+        savesVotes ? "lost that vote in a crash" : "restarted and forgot, because votes aren't saved"
+      return Telling(
+        "voted for \(earlier) in term \(term), but \(cause). Then it voted for \(id) in the same term"
+      )
+      .skipping("persist_votes").inHindsight
+    case .acceptMismatch(let index, let leader):
+      let claim: Note = "told \(leader) that their logs matched"
+      return Telling(
+        "\(claim), though entry \(index) differed, because the log check was off",
+        scope: .breach()
+      ).skipping("check")
+    case .commitByCounting(let entry):
+      return Telling(
+        "committed entry \(entry.index) once a majority had it, though it was from an earlier term",
+        scope: .breach()
+      ).skipping("commit")
+    case .readUnconfirmed(let call, let hasLease):
+      let basis = hasLease ? "trusting its lease instead of checking" : "without checking"
+      return Telling(
+        "answered the read from its own copy, \(basis) that it was still the leader",
+        scope: .breach(request: call.number)
+      ).skipping("reads")
+    case .applyAgain(let write):
+      return Telling(
+        "applied \(quoted([write])) again, because without sessions, a retry looks like a new write",
+        scope: .breach()
+      ).skipping("sessions")
+    default: return nil
+    }
+  }
+}
+
 extension RaftDecision.CampaignReason {
   fileprivate func telling(of action: String, repeated: String) -> Telling {
     switch self {
@@ -117,6 +167,16 @@ extension RaftDecision.CampaignReason {
 }
 
 extension RaftServer {
+  /// Returns the decision to vote twice in one term, if that's what a vote for this candidate would be.
+  func secondVote(for candidate: NodeID) -> RaftDecision? {
+    guard disk.votedFor == nil, let first = observations.voteBeforeCrash, first.term == disk.currentTerm,
+      first.candidate != candidate
+    else { return nil }
+    return .voteAgain(
+      candidate, first: first.candidate == id ? nil : first.candidate, term: first.term,
+      savesVotes: config.persistVotes)
+  }
+
   /// Returns why this server is about to ask for votes or pre-votes.
   func reasonToCampaign(at now: Instant) -> RaftDecision.CampaignReason {
     if role == .precandidate, hasWonVote { return .wonPreVote }

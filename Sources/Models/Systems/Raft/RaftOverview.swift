@@ -314,3 +314,14 @@ extension RaftMembership {
     isMember(id) ? Caption("learner", state: .waiting) : Caption("not a member", or: "spare", state: .muted)
   }
 }
+
+extension RaftServer {
+  /// On a leader: the followers that had replied recently when it last sent heartbeats.
+  var responsivePeers: [NodeID] {
+    let window = config.heartbeatInterval * 2 + config.sendTime * peers.count
+    return peers.filter { peer in
+      let hasReplied = ackedRounds[peer] != nil || votes.contains(peer)
+      return hasReplied && lastRoundTime - lastReplyTimes[peer, default: .zero] < window
+    }
+  }
+}

@@ -62,7 +62,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
   /// On a leader: when each follower last replied.
   private(set) var lastReplyTimes: [NodeID: Instant] = [:]
   /// On a leader: when it last sent a round of heartbeats.
-  private var lastRoundTime = Instant.zero
+  private(set) var lastRoundTime = Instant.zero
   private(set) var observations = RaftObservations()
 
   init(id: NodeID, membership: RaftMembership, config: RaftConfig, disk: RaftDisk<Host.Command>) {
@@ -79,15 +79,6 @@ struct RaftServer<Host: RaftHost>: Sendable {
 
   private var otherVoters: [NodeID] { membership.allVoters.filter { $0 != id } }
   var hasWonVote: Bool { membership.hasQuorum(where: votes.contains) }
-
-  /// On a leader: the followers that had replied recently when it last sent heartbeats.
-  var responsivePeers: [NodeID] {
-    let window = config.heartbeatInterval * 2 + config.sendTime * peers.count
-    return peers.filter { peer in
-      let hasReplied = ackedRounds[peer] != nil || votes.contains(peer)
-      return hasReplied && lastRoundTime - lastReplyTimes[peer, default: .zero] < window
-    }
-  }
 
   /// Returns the highest value that a majority has reached, given each peer's value and this server's own.
   private func quorumValue(of values: [NodeID: Int], including ownValue: Int) -> Int {
@@ -215,6 +206,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
       io.report(RaftDecision.denyVote(candidate, objection))
     } else {
       if lastLog < disk.log.lastPosition { io.report(RaftDecision.voteForOlderLog(candidate)) }
+      if let decision = secondVote(for: candidate) { io.report(decision) }
       disk.votedFor = candidate
       // Only a granted vote resets the timer. Otherwise, a candidate whose log is too old to win could keep
       // postponing the campaigns of the servers that can.
@@ -359,6 +351,9 @@ struct RaftServer<Host: RaftHost>: Sendable {
     if disk.log[commitIndex + 1].term < disk.currentTerm {
       io.report(disk.log.committing(commitIndex + 1...index, inheritedBy: disk.currentTerm))
     }
+    if disk.log[index].term < disk.currentTerm {
+      io.report(RaftDecision.commitByCounting(disk.log.position(at: index)))
+    }
     commitIndex = index
   }
 
@@ -447,6 +442,9 @@ struct RaftServer<Host: RaftHost>: Sendable {
       reply(ok: false, index: min(prevLog.index - 1, disk.log.count), &io)
       return
     }
+    if !config.consistencyCheck, !disk.log.contains(prevLog) {
+      io.report(RaftDecision.acceptMismatch(index: prevLog.index, leader: sender))
+    }
     for (index, entry) in zip((prevLog.index + 1)..., batch.entries) {
       if index <= disk.log.count {
         // Truncate only on a conflict, or a delayed message could erase entries that the leader has counted.
@@ -491,7 +489,10 @@ struct RaftServer<Host: RaftHost>: Sendable {
   }
 
   /// Copies `observations` from the process that ran here before a crash.
-  mutating func inheritObservations(from previous: Self) { observations = previous.observations }
+  mutating func inheritObservations(from previous: Self) {
+    observations = previous.observations
+    observations.voteBeforeCrash = previous.disk.vote ?? observations.voteBeforeCrash
+  }
 
   private func send(_ message: Message, to peer: NodeID, _ io: inout Effects<Host>) {
     io.send(Host.message(message), to: peer)

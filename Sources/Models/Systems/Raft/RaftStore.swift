@@ -228,6 +228,9 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
     raft.takeSnapshotIfDue(of: state)
     if let snapshot = raft.takeSnapshotToLoad() { state = snapshot }
     while let (index, entry) = raft.takeNextCommitted() {
+      if !raft.config.usesSessions, let serial = entry.serial, state.applyCounts[serial] != nil {
+        io.report(RaftDecision.applyAgain(entry.content ?? ""))
+      }
       state.apply(entry, usesSessions: raft.config.usesSessions)
       guard let call = pendingWrites.removeValue(forKey: index) else { continue }
       let acks = raft.progress.receipts(confirming: index, among: raft.membership.allVoters)
@@ -269,8 +272,13 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
   private mutating func handle(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
     guard let key = request.key else { return startChange(request, call: call, &io) }
     if request.effect == .read {
-      if raft.config.readMode == .local { return replyWithValue(of: key, to: call, counting: [], &io) }
-      pendingReads.append((key, (request, call), raft.beginRead(&io)))
+      guard raft.config.readMode != .local else {
+        io.report(RaftDecision.readUnconfirmed(call, hasLease: false))
+        return replyWithValue(of: key, to: call, counting: [], &io)
+      }
+      let readIndex = raft.beginRead(&io)
+      if readIndex.round == 0 { io.report(RaftDecision.readUnconfirmed(call, hasLease: true)) }
+      pendingReads.append((key, (request, call), readIndex))
     } else if raft.config.usesSessions, state.applyCounts[call.number] != nil {
       io.reply(.none, to: call)  // §8
     } else {

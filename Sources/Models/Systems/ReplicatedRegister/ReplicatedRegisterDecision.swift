@@ -20,7 +20,7 @@ enum ReplicatedRegisterDecision: Reportable {
         "found that \(version.quotedValue) was the newest value on \(Note(responders)), \(next)",
         scope: .request(call.number))
     case .readLocally(let id, let call):
-      return Telling(.answer(from: [id], at: id), scope: .request(call.number))
+      return Telling(.answer(from: [id], at: id), scope: .request(call.number)).skipping("mode")
     case .store(let version, let previous, let mode):
       guard mode == .local, previous.callNumber ?? 0 > version.callNumber ?? 0 else { return nil }
       return Telling(

@@ -43,6 +43,12 @@ public struct Telling: Equatable, Sendable {
   /// Whether an episode makes sense without it, so that it's folded away until the reader asks.
   public let isDetail: Bool
 
+  /// The name of the setting whose safeguard would have stopped the node from doing this, if there is one.
+  public private(set) var skippedSafeguard: String?
+
+  /// Whether the sentence says something that the node can't know, so that the node's own view leaves it out.
+  public private(set) var isHindsight = false
+
   public init(
     _ sentence: Note, repeated: String? = nil, scope: TurningPoint.Scope = .always, isDetail: Bool = false
   ) {
@@ -50,5 +56,22 @@ public struct Telling: Equatable, Sendable {
     self.repeated = repeated
     self.scope = scope
     self.isDetail = isDetail
+  }
+
+  /// Marks a decision that a safeguard would have prevented. If a guarantee then breaks, and that safeguard
+  /// is among its remedies, this is the reason.
+  ///
+  /// - Parameter setting: The name of the setting that turns the safeguard on.
+  public func skipping(_ setting: String) -> Telling {
+    var telling = self
+    telling.skippedSafeguard = setting
+    return telling
+  }
+
+  /// The same words, for everyone but the node itself.
+  public var inHindsight: Telling {
+    var telling = self
+    telling.isHindsight = true
+    return telling
   }
 }

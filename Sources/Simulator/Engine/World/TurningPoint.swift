@@ -10,6 +10,10 @@ public struct TurningPoint: Equatable, Sendable {
     /// Only while there's no background traffic. This is for the steps of a protocol's normal case, which
     /// are interesting once, and routine at ten times a second.
     case withoutTraffic
+
+    /// Only as the reason that a guarantee broke, because it's usually harmless. If it has a `CallID.number`,
+    /// it can explain only what went wrong with that request. See `Telling.skipping(_:)`.
+    case breach(request: Int? = nil)
   }
 
   public let node: NodeID

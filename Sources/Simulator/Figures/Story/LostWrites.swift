@@ -8,6 +8,7 @@ struct LostWrites {
   private let lostCount: Int
   /// The latest write that's gone, or else the latest that can't be read.
   private let example: String
+  private let exampleNumber: Int
   private let promise: String
   private let client: NodeID
   private let isGone: Bool
@@ -22,6 +23,7 @@ struct LostWrites {
     let name = world.name(write.client)
     lostCount = lost.count
     example = noun(write)
+    exampleNumber = write.number
     promise = "\(name == "you" ? "You were" : "\(name) was") told that \(example) was saved"
     client = write.client
     isGone = gone != nil
@@ -44,6 +46,7 @@ struct LostWrites {
       now: lostCount > 1 ? total : "\(example.capitalizedFirst) was acknowledged, but \(state).",
       about: [client], stage: stage)
     report.isFinal = isGone
+    report.lostWrite = exampleNumber
     return report
   }
 }

@@ -30,6 +30,9 @@ public struct Symptom: Sendable {
   /// Whether to tell it at once, even if its concern usually has to last for a while.
   var isFinal = false
 
+  /// For lost writes, the number of the one that it names.
+  package internal(set) var lostWrite: Int?
+
   /// States what can be read from the run as it is.
   ///
   /// - Parameters:

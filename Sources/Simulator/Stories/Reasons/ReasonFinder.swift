@@ -3,11 +3,12 @@ import Figures
 
 /// Picks the one line of a story that says why an episode went badly.
 ///
-/// 1. A broken guarantee's own cause comes first.
+/// 1. A broken guarantee is explained by the decision that broke it, or by a condition that bears on it.
 /// 2. Otherwise, the candidates are the concerns that can explain the main harm, and were there when it was.
-/// 3. Those whose fault the reruns clear are dropped, and the earliest wins. Later ones tend to be symptoms.
-/// 4. Failing that, the requests' own messages may show what went wrong.
-/// 5. The last resort is what the fault that the reruns single out did to messages.
+/// 3. Those whose faults the reruns clear are dropped, and the earliest wins. Later ones tend to be symptoms.
+/// 4. But one that follows a later move, and covers half of the harm, beats an earlier one that doesn't.
+/// 5. Failing that, the requests' own messages may show what went wrong.
+/// 6. The last resort is what the fault that the reruns single out did to messages.
 struct ReasonFinder {
   /// One report of a problem, for as long as it was the latest word on it.
   private struct Candidate {
@@ -15,6 +16,8 @@ struct ReasonFinder {
     let concern: ConcernSchema
     /// What it shares with the other reports between the problem's beginning and its end.
     let occurrence: Int
+    /// How many times its cause had changed since the problem began.
+    let causeNumber: Int
     let start: Instant
     var end: Instant
   }
@@ -33,6 +36,8 @@ struct ReasonFinder {
   /// The run's faults and changes of settings, in order.
   private let faults: [Intervention]
 
+  private let lapses: [StoryEntry]
+
   /// Earliest first, and then gravest first.
   private let reports: [Candidate]
   private var candidates: [Candidate] { reports.filter { !$0.entry.isCoping } }
@@ -43,6 +48,7 @@ struct ReasonFinder {
     measurements = tracker.measurements.known(in: world)
     sampleInterval = tracker.concerns.sampleInterval
     faults = moves.filter { $0.command.kind != .request }
+    lapses = tracker.lapses
     reports = Self.reports(upTo: world, toldBy: tracker)
       .filter { $0.end > episode.span.lowerBound }
       .sorted { ($0.start, $1.concern.severity) < ($1.start, $0.concern.severity) }
@@ -62,6 +68,7 @@ struct ReasonFinder {
         Candidate(
           entry: entry, concern: tracker.concerns[index],
           occurrence: previous.map { reports[$0].occurrence } ?? reports.count,
+          causeNumber: previous.map { reports[$0].causeNumber + (entry.isNewCause ? 1 : 0) } ?? 0,
           start: previous == nil ? conditionStart : entry.time, end: world.now))
     }
     return reports
@@ -89,25 +96,53 @@ struct ReasonFinder {
     }
     // A replica's lag may have been harmless, until it served this read.
     let lag = staleRead.flatMap { read in earliest(of: related.filter { $0.entry.nodes.first == read.node }) }
-    // A system words its own guarantees, and says how they broke. The history only shows that they did.
+    let lapse = lapse(behind: breach).map(line(for:))
     guard case .history = problem.concern.kind else {
       let decision = breach.fatalDecision.flatMap { $0.subjects.count == 1 ? $0 : nil }
+      // A system words its own guarantees, and says how they broke. The history only shows that they did.
       let violation = line(for: problem.first)
-      return lag ?? tracing(decision ?? violation, of: breach) ?? violation
+      let traced = decision.flatMap { culprits(of: breach, upTo: $0.time) == nil ? nil : $0 } ?? violation
+      return lapse ?? lag ?? tracing(traced, of: breach)
     }
     let diskLoss = breach.steps.last { step in
       step.time <= problem.first.time && step.entry.command != step.entry.command?.sparingDisks
     }
-    return earliest(of: related.filter { $0.end >= recent && !$0.entry.isCoping }) ?? lag
-      ?? breach.fatalDecision.map { tracing($0, of: breach) ?? $0 } ?? breach.firstEffect ?? diskLoss
+    return earliest(of: related.filter { $0.end >= recent && !$0.entry.isCoping }) ?? lapse ?? lag
+      ?? breach.fatalDecision.map { tracing($0, of: breach) } ?? breach.firstEffect ?? diskLoss
+      ?? culprits(of: breach)
   }
 
-  /// Follows the moment that a guarantee broke with the moves behind it, if the reruns found a few.
-  private func tracing(_ line: Story.Line, of breach: BreachExplanation) -> Story.Line? {
-    let moves = (breach.moves?.relevant ?? []).filter { $0.command.kind != .request && $0.start <= line.time }
+  /// Returns the last decision before a breach that one of its remedies would have prevented.
+  private func lapse(behind breach: BreachExplanation) -> StoryEntry? {
+    let problem = breach.problem
+    // Of several safeguards that are off, only those that the reruns show to work count.
+    let cures = breach.fixes.compactMap(\.safeguard)
+    let settings = (cures.isEmpty ? problem.concern.remedy.safeguards : cures).flatMap(\.settings)
+      .map { $0.prefix { $0 != " " } }
+    let request = problem.worst.lostWrite ?? world.operationNumber(endingAt: problem.worst.record)
+    let earlier = lapses.filter { entry in
+      entry.record <= problem.worst.record && entry.lapse.map { settings.contains($0.setting[...]) } == true
+    }
+    return earlier.last { request != nil && $0.lapse?.request == request }
+      ?? earlier.last { $0.lapse?.request == nil }
+  }
+
+  /// Follows the moment that a guarantee broke with the moves behind it.
+  private func tracing(_ line: Story.Line, of breach: BreachExplanation) -> Story.Line {
+    culprits(of: breach, upTo: line.time).map { line.adding($0.text) } ?? line
+  }
+
+  /// Says which moves are behind a breach, if the reruns found a few.
+  private func culprits(of breach: BreachExplanation, upTo time: Instant? = nil) -> Story.Line? {
+    let violation = breach.problem.first
+    let moves = (breach.moves?.relevant ?? []).filter {
+      $0.command.kind != .request && $0.start <= time ?? violation.time
+    }
     guard (1...Self.maxCulprits).contains(moves.count) else { return nil }
     let clauses = zip(moves, [nil] + moves).map { $0.clause(in: world, after: $1) }
-    return line.adding("The guarantee broke because \(clauses.joined(separator: ", and ")).")
+    return Story.Line(
+      reason: "The guarantee broke because \(clauses.joined(separator: ", and ")).", time: violation.time,
+      record: violation.record, nodes: violation.nodes)
   }
 
   /// Returns the reason for the harm that an indicator shows, if the story has one.
@@ -116,13 +151,41 @@ struct ReasonFinder {
     let relevant = candidates.filter { $0.concern.explained.contains(label) }
     let able = relevant.filter { coincides($0, with: indicator) }
     let trouble = RequestTrouble(behind: indicator, of: episode, in: world)
-    guard let condition = earliest(of: able.filter { !isCleared($0, by: blame) }) else {
+    let suspects = able.filter { !isCleared($0, by: blame) }
+    guard let condition = earliest(of: startingWithBroadest(suspects, for: indicator, blame: blame)) else {
       // Harm can be counted well after its cause is repaired, as when a request has yet to time out.
       let earlier = earliest(of: relevant.filter { isBlamed($0, by: blame) && precedes($0, indicator) })
       let delayed = earlier ?? earliest(of: able.filter { isDelayedEffect($0, given: blame) })
       return trouble.line ?? delayed.map { lookingBehind($0, for: indicator, blame: blame) }
     }
     return trouble.ownFreeze.map(condition.adding) ?? lookingBehind(condition, for: indicator, blame: blame)
+  }
+
+  /// Drops the candidates that come before the first one to cover half of a harm, if any does.
+  private func startingWithBroadest(_ candidates: [Candidate], for indicator: Int, blame: Blame)
+    -> [Candidate]
+  {
+    guard candidates.count > 1, let coverage = Coverage(of: indicator, in: episode, measurements, world)
+    else {
+      return candidates
+    }
+    // A condition that comes and goes is still one explanation.
+    let periods = candidates.map { candidate in
+      let alike = candidates.filter {
+        $0.concern == candidate.concern && $0.entry.nodes == candidate.entry.nodes
+          && $0.causeNumber == candidate.causeNumber
+      }
+      return alike.map { $0.start - sampleInterval...max($0.start, $0.end) }
+    }
+    let broadest =
+      candidates.indices.first { coverage.isHalf(during: periods[$0], at: candidates[$0].entry.nodes) }
+      ?? candidates.indices.first { coverage.isHalf(during: periods[$0], at: []) }
+    // A later condition with no new move behind it is usually a symptom of the first. And one that follows a
+    // needless move added nothing to the harm.
+    guard let broadest, let move = faults.last(where: { $0.start <= candidates[broadest].start }),
+      move.start > candidates[0].start, !blame.cleared.contains(move.entry.record)
+    else { return candidates }
+    return Array(candidates[broadest...])
   }
 
   /// A node can't see a lossy link, so a condition that doesn't mention one is only a symptom of it.
@@ -195,15 +258,14 @@ struct ReasonFinder {
     faultRecords(behind: candidate).contains(where: blame.culprits.contains)
   }
 
-  /// A report's fault is the latest one that was in force when it began. If it names the nodes of some
-  /// of them, only those count.
+  /// Returns the earlier faults that a report names or, if it names none, all of them. One that was over
+  /// before the episode doesn't count.
   private func faultRecords(behind candidate: Candidate) -> [Int] {
-    let inForce = faults.filter { move in
-      move.start <= candidate.start && move.fault?.end.map { $0 > candidate.start } != false
-    }
-    let named = inForce.filter { names(candidate, targetOf: $0) }
-    let suspects = named.isEmpty ? inForce : named
-    return suspects.filter { $0.start == suspects.last?.start }.map(\.entry.record)
+    let current = faults.filter { $0.fault?.end.map { $0 >= episode.span.lowerBound } != false }
+    // A report can name a fault that came after its condition had begun, but before it was worth telling.
+    let named = current.filter { $0.start <= candidate.entry.time && names(candidate, targetOf: $0) }
+    let suspects = named.isEmpty ? current.filter { $0.start <= candidate.start } : named
+    return suspects.map(\.entry.record)
   }
 
   /// A fault can take so long to show that a harmless one comes in between.

@@ -108,6 +108,7 @@ struct ConditionSampler: Equatable, Sendable {
       nodes: symptom.nodes, topic: "\(subject) at stage \(symptom.stage) on \(symptom.nodes)",
       isDetail: concern.isDetail, witness: report.witness, witnesses: occurrence.witnesses,
       conditionStart: occurrence.start, isCoping: symptom.isCoping)
+    entry.lostWrite = symptom.lostWrite
     guard let witness = report.witness, witness >= 0, !concern.isToldAtOnce else { return entry }
     // A witness dates its consequence, unless that would put the sentence before the state that it describes.
     let time = world.traceEvent(witness).time
@@ -172,6 +173,7 @@ struct ConditionSampler: Equatable, Sendable {
       {
         entry.text = "\(lost.count) acknowledged writes were missing, now including \(new.quotedInput)."
         entry.nodes = [new.client]
+        entry.lostWrite = new.number
       }
       occurrences[index]?.toldLoss = loss
       occurrences[index]?.toldWrites = Set(lost.map(\.number))

@@ -37,6 +37,9 @@ package struct StoryTracker: Sendable {
   /// the same thing keeps happening.
   package private(set) var landmarks: [StoryEntry] = []
 
+  /// The decisions that a safeguard would have prevented, including those that aren't among the `entries`.
+  private(set) var lapses: [StoryEntry] = []
+
   /// The entry that an expensive check has found, which the shadow run wouldn't find again.
   private var addedEntry: StoryEntry?
 
@@ -236,6 +239,7 @@ package struct StoryTracker: Sendable {
     checkpoints.removeAll { $0.time > time }
     snapshots.removeAll { $0.time ?? .zero > time }
     landmarks.removeAll { $0.timeTold > time }
+    lapses.removeAll { $0.time > time }
     measurements.forget(after: time)
     entries.removeSubrange(entries.partitioningIndex { $0.timeTold > time }...)
     if shownCount > entries.count { clearStory(for: story.audience) }
@@ -311,7 +315,9 @@ package struct StoryTracker: Sendable {
       if shadow.skipIdleTime(commands, before: time, measurements: measurements) { continue }
       let start = shadow
       let readingCount = measurements.readingCount
-      let newEntries = shadow.advance(commands)
+      var newEntries = shadow.advance(commands)
+      lapses += newEntries.filter { $0.lapse != nil }
+      newEntries.removeAll { $0.lapse?.isTold == false }
       append(newEntries)
       measure(since: start, entries: newEntries)
       if newEntries.contains(where: { $0.command != nil }) { keep(start) }
@@ -410,7 +416,7 @@ extension TraceReader.Cast {
       }
     self.init(
       scriptAuthor: name,
-      ignoresScriptedRequests: author == .chaosTest || author == .lesson && scenario.hasScriptedLoad,
+      ignoresScriptedRequests: author == .chaosTest || author != .learner && scenario.hasScriptedLoad,
       setsScene: author == .lesson || author == .scenario, setup: world.setupCommands,
       attribution: attribution)
   }

@@ -44,7 +44,10 @@ struct TraceReader: Equatable, Sendable {
     var remaining = turningPoints[...]
     for record in world.notableRecords(in: records) + [Int.max] {
       while let point = remaining.first, point.record < record {
-        if isWorthTelling(point, hasTraffic: hasTraffic) { entries.append(entry(for: point, in: world)) }
+        let isTold = isWorthTelling(point, hasTraffic: hasTraffic)
+        if isTold || point.telling.skippedSafeguard != nil {
+          entries.append(entry(for: point, isTold: isTold, in: world))
+        }
         remaining.removeFirst()
       }
       if record != .max { entries += self.entries(at: record, in: world) }
@@ -67,21 +70,31 @@ struct TraceReader: Equatable, Sendable {
     case .always: true
     case .request(let number): followed.contains(number)
     case .withoutTraffic: !hasTraffic
+    case .breach: false
     }
   }
 
-  private func entry(for point: TurningPoint, in world: any World) -> StoryEntry {
+  private func entry(for point: TurningPoint, isTold: Bool, in world: any World) -> StoryEntry {
     let name = world.name(point.node)
     let predicate = point.telling.sentence.roundedText(in: world.roster)
     let mentioned = point.telling.sentence.parts.compactMap {
       if case .value(.node(let id)) = $0 { id } else { nil }
     }
     let text = "\(name) \(predicate)."
-    return StoryEntry(
+    var entry = StoryEntry(
       kind: .turningPoint, time: point.time, record: point.record, text: text,
       nodes: ([point.node] + mentioned).uniqued(), topic: "\(name) \(point.telling.repeated ?? predicate)",
-      repeated: point.telling.repeated.map { "\(name) \($0)" }, ownText: text,
+      repeated: point.telling.repeated.map { "\(name) \($0)" },
+      ownText: point.telling.isHindsight ? nil : text,
       isDetail: point.telling.isDetail)
+    let request: Int? =
+      switch point.telling.scope {
+      case .request(let number): number
+      case .breach(let number): number
+      case .always, .withoutTraffic: nil
+      }
+    entry.lapse = point.telling.skippedSafeguard.map { .init(setting: $0, request: request, isTold: isTold) }
+    return entry
   }
 
   private func violation(at record: Int, in world: any World) -> StoryEntry? {
