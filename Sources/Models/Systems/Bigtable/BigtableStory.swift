@@ -134,7 +134,7 @@ extension Bigtable: Narrated {
   ]
 
   @Sendable private static func impairedPath(in run: Simulation<Self>) -> Symptom? {
-    let entries = run.roster.ids.filter(run.roster.isClient).map { ($0, run.server(of: $0)) }
+    let entries = run.runningClients.filter(run.hasSentLately).map { ($0, run.server(of: $0)) }
     let active = tabletServers.filter { run.canSend("renew", from: $0, to: chubby, reply: "renewed") }
     let hops = active.flatMap { id in active.map { (id, $0) } }
     let rule = "A request has to get to the one server that has its row"

@@ -3,14 +3,9 @@ import Figures
 
 extension ChandyLamport: Narrated {
   static let indicators: [Indicator<Self>] = [
-    .counter(
-      "coins lost",
-      totals: { run in
-        run.lossTotals {
-          if case .coins(let count)? = run.content(ofRecord: $0)?.message { count } else { 0 }
-        }
-      },
-      sentence: { cost, _ in "The bank lost \(coins(cost.count)) in transit." }),
+    .losses(
+      "coins lost", missing: { max(0, $0.totalCoins - coinCount(in: $0)) },
+      sentence: { cost, _ in "The bank lost \(coins(cost.count))." }),
     .requests("bad audits") { request, run in
       guard case .audit = Request(words: request.words) else { return false }
       return request.isAcknowledged && request.output != .int(run.totalCoins)

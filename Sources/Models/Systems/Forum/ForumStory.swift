@@ -177,9 +177,16 @@ extension Forum: Narrated {
       }.map(\.id)
       guard !behind.isEmpty, let cause = run.trouble(along: behind.map { [origin.id, $0] }) else { continue }
       let source = run.name(origin.id)
+      let couldRelay = servers.contains { relay in
+        relay.id != origin.id
+          && behind.contains { id in
+            relay.disk.applied[origin.id] > run.replicas[id.index].disk?.applied[origin.id] ?? 0
+              && run.canSend("batch", from: relay.id, to: id)
+          }
+      }
       return Symptom(
-        fact: "\(run.names(behind)) fell behind on the writes from \(source) while \(cause). "
-          + "Replicas don't relay each other's writes.",
+        fact: "\(run.names(behind)) fell behind on the writes from \(source) while \(cause)."
+          + (couldRelay ? " Replicas don't relay each other's writes." : ""),
         now: "Replication from \(source) to \(run.names(behind)) is interrupted.", about: behind, stage: 1)
     }
     return nil
@@ -189,8 +196,10 @@ extension Forum: Narrated {
     let replicas = run.replicas
     let behind = replicas.filter { replica in
       replicas.contains { origin in
-        let next = origin.disk?.log.dropFirst(replica.disk?.applied[origin.id] ?? 0).first
-        return next.flatMap { run.operation($0.timestamp).returned }.map { run.now - $0 > usualLag } ?? false
+        let unapplied = origin.disk?.log.dropFirst(replica.disk?.applied[origin.id] ?? 0)
+        // A write that was retried may have been logged long after another replica had acknowledged it.
+        let next = unapplied?.lazy.map { run.operation($0.timestamp) }.first { $0.attempts == 1 }
+        return next?.returned.map { run.now - $0 > usualLag } ?? false
       }
     }.map(\.id)
     guard !behind.isEmpty else { return nil }

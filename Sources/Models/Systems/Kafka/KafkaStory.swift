@@ -253,11 +253,13 @@ extension Kafka: Narrated {
       isBroken("send", from: producers, to: running) || isBroken("forward", from: running, to: running)
         || isBroken("reply", from: running, to: producers)
     else { return nil }
+    // Where sends are blocked too, only an answer that was already on its way can be lost.
+    let asked = running.filter { broker in producers.contains { run.canSend("send", from: $0, to: broker) } }
     return Symptom(
       "A broker answered a send, but its answer was lost on the way to the producer.",
-      witness: .lost("reply", from: running, to: producers)
+      witness: .lost("reply", from: asked, to: producers)
     ).otherwise(
-      "Every record goes through its partition's leader, and the network lost one on its way there.",
+      "Every record goes through its partition's leader, and the network was losing sends on the way.",
       witness: .lost("send", "forward", to: running))
   }
 

@@ -53,11 +53,14 @@ private struct LastWriteWinsPicture {
     let skew = (errors.max() ?? .zero) - (errors.min() ?? .zero)
     let isUnusual = skew > .zero && run.replicas.contains { run.addedClockError(of: $0.id) != .zero }
     let rule = usesClocks ? "last write wins" : "highest version wins"
+    // The story counts the loser of a conflict, though it was only overwritten by a write that was no older.
+    let discardCount = lostNumbers.isEmpty ? run.witness(LWWRegister.WriteLog.self).discardCount : 0
+    let detail = discardCount > 0 ? "\(discardCount) discarded in a conflict" : rule
     let isAtRisk = lostNumbers.isEmpty && hasQueuedWrite
     return [
       Headline(
         count: lostNumbers.count, "write", "acknowledged but lost",
-        detail: isAtRisk ? "some are at risk" : rule,
+        detail: isAtRisk ? "some are at risk" : detail,
         state: isAtRisk ? .waiting : lostNumbers.isEmpty ? .normal : .bad),
       Headline(.duration(skew), "clock skew", state: isUnusual && usesClocks ? .waiting : .normal),
     ]

@@ -108,6 +108,11 @@ extension Paxos: Narrated {
       let proposer = run.latestProcess(at: request.node)
     else { return nil }
     let id = proposer.id
+    guard run.condition(of: id) != .down else {
+      return Symptom(
+        "\(run.name(id))'s crash erased a request that it hadn't answered.", witness: .request(request),
+        about: [id])
+    }
     let paths = proposer.isWaiting ? proposer.acceptors.map { [id, $0] } : []
     let faults = paths.compactMap { run.fault(along: $0, sending: "accept", reply: "accepted") }
     let isMajorityAffected = run.reachesMajority(proposer) && paths.count - faults.count < proposer.majority

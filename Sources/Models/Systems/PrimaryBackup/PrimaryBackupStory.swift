@@ -95,7 +95,10 @@ extension PrimaryBackup: Narrated {
         let client = run.runningClients.first(where: { !run.canTalk($0, primary.id) }),
         let cause = run.callObstacles(from: client, to: [primary.id])
       else { return nil }
-      return Symptom(fact: "Every request needs a working primary, and \(cause).", about: [client])
+      let (from, to) = run.canSend(from: client, to: primary.id) ? (primary.id, client) : (client, primary.id)
+      return Symptom(
+        "Every request needs a working primary, and \(cause).", witness: .lost(from: [from], to: [to]),
+        about: [client])
     }.explaining("down for", "failed", "delayed"),
   ]
 

@@ -200,7 +200,7 @@ struct ReplicatedKV: System {
     /// On the leader: how many entries each replica has confirmed.
     private var confirmedCounts: [Int]
     /// On the leader: unacknowledged writes, each with the log length that a majority must reach.
-    private var pendingWrites: [(call: CallID, logLength: Int)] = []
+    private(set) var pendingWrites: [(call: CallID, logLength: Int)] = []
     /// On the leader: the log length as of the last write that it acknowledged. A restart resets this to 0.
     private(set) var acknowledgedCount = 0
     /// Whether this replica must report its log length to the leader on startup.

@@ -189,9 +189,13 @@ extension ReplicatedKV: Narrated {
       let absent = Unreachable(ids, from: run.leader, sending: "replicate", reply: "ack", in: run),
       absent.ids.count * 2 >= ids.count
     else { return nil }
+    // The leader can't have failed a write that never reached it.
+    let stuckWrite = run.latestProcess(at: run.leader)?.pendingWrites.last.map {
+      run.operation($0.call.number)
+    }
     return Symptom(
       "\(leader) couldn't acknowledge a write without a majority, and \(absent.past).", now: now,
-      witness: write, about: [run.leader])
+      witness: write.and(.request(stuckWrite)), about: [run.leader])
   }
 
   /// Finds a break in a write's route, which leads through a follower to the leader, and then straight back.
@@ -250,15 +254,7 @@ extension ReplicatedKV: Narrated {
       return "\(listed(clauses)). They lacked writes that the leader had."
     }
     let subject = inflected("it was", plural: "they were", for: followers.count)
-    // A wipe puts a follower behind even if it hasn't missed a write.
-    let includesWipe = followers.contains { id in
-      if case .crash(_, .wipe)? = run.crashes.last(where: { $0.node == id })?.cause.fault {
-        true
-      } else {
-        false
-      }
-    }
-    if includesWipe {
+    if followers.contains(where: run.fellBehindEarlier) {
       let verb = inflected("was", plural: "were", for: followers.count)
       return "\(names) \(verb) \(states[0]), and lacked writes that the leader had."
     }
@@ -334,6 +330,13 @@ extension Simulation<ReplicatedKV> {
     // No request wrote the initial entry, which is as old as the run.
     guard let number = entry.callNumber, (0..<operationCount).contains(number) else { return true }
     return now - operation(number).invoked >= .milliseconds(200)
+  }
+
+  /// Returns whether a follower lacks a write from well before it last stopped or started, as after a wipe.
+  fileprivate func fellBehindEarlier(_ follower: NodeID) -> Bool {
+    guard let entry = log(of: leader).dropFirst(log(of: follower).count).first else { return false }
+    guard let number = entry.callNumber, (0..<operationCount).contains(number) else { return true }
+    return node(follower).since - operation(number).invoked >= .milliseconds(200)
   }
 
   /// Returns the replicas that have an undamaged copy of a write.

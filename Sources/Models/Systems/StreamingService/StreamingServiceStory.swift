@@ -153,7 +153,7 @@ extension StreamingService: Narrated {
           run.recentErrorCount == 0 && run.trouble(along: callees.map { [caller, $0, caller] }) == nil
           && callees.allSatisfy { run.callOutcomes(from: caller, to: $0).last == true }
         return isOver
-          ? "Calls from \(run.name(caller)) to \(run.names(callees)) had stopped timing out." : nil
+          ? "\(run.name(caller)) was getting answers from \(run.names(callees)) without timeouts." : nil
       })
   }
 

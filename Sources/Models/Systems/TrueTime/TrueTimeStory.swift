@@ -28,7 +28,7 @@ extension TrueTime: Narrated {
       "longest wait", normal: normalWait,
       duration: { run in run.oldestRequest.map { run.now - $0.invoked } },
       sentence: { cost, _ in "Requests waited up to \(roughly(cost.duration))." }
-    ).otherwise("No request was held up for long."),
+    ),
     .requests("delayed") { request, _ in
       request.isAcknowledged && (request.returned ?? request.invoked) - request.invoked > normalWait
     } sentence: { cost, _ in

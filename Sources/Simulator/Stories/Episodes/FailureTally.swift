@@ -119,6 +119,8 @@ package struct FailureTally: Equatable, Sendable {
     if strandedCount > 0, !main.contains(where: \.involvesCut) {
       shares.append("\(strandedCount) of them while a partition was blocking the server's messages")
     }
+    // The rest may have had the same cause, without the trace showing it.
+    if shares.count == 1, explainedCount < count { shares[0] = "at least " + shares[0] }
     if shares.count > 1 { shares.append("and " + shares.removeLast()) }
     let cause = ", " + shares.joined(separator: ", ")
     return "\(counted(count, "request")) that \(listedBriefly(clients)) sent \(period) "

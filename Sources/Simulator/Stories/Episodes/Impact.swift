@@ -92,10 +92,10 @@ package struct Impact: Equatable, Sendable {
 
   /// The sentences on what was no worse than usual, and on what went well.
   package var remarks: [String] {
-    let usualHarms = usual.compactMap { sentences[$0] }
+    // As a sentence of its own, the comparison would seem to cover the harms too.
     let comparison =
-      isConfirmed ? "It would have been about the same anyway." : "It was about as bad beforehand."
-    return (usualHarms.isEmpty ? [] : usualHarms + [comparison]) + reassurances
+      isConfirmed ? "which would have been about the same anyway" : "which is about as bad as before"
+    return usual.compactMap { sentences[$0] }.map { "\($0.dropLast()), \(comparison)." } + reassurances
   }
 
   /// Replaces the guess at what's usual with what a rerun without the moves has shown.

@@ -54,6 +54,56 @@ import Testing
     #expect(try onset(explain("kafka", script)) == 2_000)
   }
 
+  @Test(.long) func `a short outage gives way to the one that did most of the harm`() throws {
+    let script = "1s crash n2; 1500ms partition n3 n4 east | rest; 6500ms heal; until 8s"
+    #expect(try onset(explain("raft", script)) >= 1_500)
+  }
+
+  @Test(.long) func `a leader can't have failed a write that never reached it`() throws {
+    let reason = try #require(explain("replicated-kv", "1s partition n1 | rest; until 4s").reason)
+    #expect(reason.entry.nodes == [NodeID(1)], "\(reason.text)")
+  }
+
+  @Test(
+    .long,
+    arguments: [
+      (
+        "raft", "persist_votes",
+        "0s set persist_votes off; 0s link all 10ms; 0s partition n1 n2 n3 | rest; 1ms fire n1 election; "
+          + "15ms crash n3; 16ms restart n3; 22ms partition n3 n4 n5 | rest; 23ms fire n5 election; until 1s"
+      ),
+      (
+        "raft", "reads",
+        "0s set reads local; 0s fire n1 election; 1s partition n1 west | rest; 3s op east write x 2; "
+          + "4s op west read x; until 5s"
+      ),
+      ("primary-backup", "mode", "0s set mode async; 100ms op user add a; 102ms op n2 promote; until 2s"),
+    ])
+  func `a breach is explained by the decision that a safeguard would have prevented`(
+    system: String, setting: String, script: String
+  ) throws {
+    let reason = try #require(told(system, script, hasTraffic: false).explanation?.reason)
+    #expect(reason.entry.lapse?.setting == setting, "\(reason.text)")
+  }
+
+  @Test(
+    .long,
+    arguments: [
+      ("primary-backup", "1s isolate n1; 1200ms cut n1>user kind reply; until 3s", "replies to user"),
+      (
+        "bigtable", "1s link east-t2 30ms; 1s link t1-gfs 400ms; 2s op west write ana 20; until 4s",
+        "t2 and east"
+      ),
+      (
+        "replicated-kv", "1s crash n3; 2s partition n1 | rest; 3s restart n3; until 4s",
+        "while it was cut off"
+      ),
+    ])
+  func `a fault isn't named just for being in force`(system: String, script: String, words: String) throws {
+    let entries = try told(system, script, hasTraffic: system != "bigtable").tracker.entries
+    #expect(!entries.contains { $0.command == nil && $0.text.contains(words) })
+  }
+
   @Test(.long) func `a broken guarantee's cause comes before the costs`() throws {
     let script = "2s crash us; 3s partition eu bob | rest; 5s freeze asia; 7s restart us; until 8s"
     let explanation = try explain("forum", script)
@@ -66,7 +116,7 @@ import Testing
     .long,
     arguments: [
       ("replicated-kv", "1s set ack at_once; until 2s", "broke because you set"),
-      ("paxos", "0s set adopt off; until 900ms", "broke because you turned off"),
+      ("paxos", "0s set adopt off; until 900ms", "anyway"),
       ("mvcc", "700ms freeze db; 1s freeze app; 1200ms thaw db; 3s thaw app; until 5s", "wait frozen"),
     ])
   func `the reason goes beyond the symptom`(system: String, script: String, words: String) throws {

@@ -77,6 +77,12 @@ import Testing
     #expect(try !stage(of: "consistent-hashing", after: lines).contains("are lost"))
   }
 
+  @Test func `the loser of a conflict is counted, though it isn't lost`() throws {
+    let lines = ["link all 2s", "op ann write k a", "wait 300ms", "op ben write k b", "wait 3s"]
+    let text = try stage(of: "lww-register", after: lines)
+    #expect(text.contains("0 writes acknowledged but lost (1 discarded in a conflict)"))
+  }
+
   @Test func `a write that lost to a fast clock still counts after a later one wins`() throws {
     let loss = ["wait 5s", "clock A +2s", "op ann write k a", "wait 300ms", "op ben write k b"]
     for lines in [loss, loss + ["wait 5s", "op ben write k c"]] {

@@ -11,6 +11,10 @@ extension LWWRegister: Audited {
         let total = evidence.world.history.count { $0.effect == .write && $0.isAcknowledged }
         return said.counts[0] >= evidence.rows("lost_acked").count && said.counts[0] <= total
       },
+      Fact("{n} discarded in a conflict") { said, evidence in
+        // One write has to have won. `DataLossTests` checks the exact count.
+        said.counts[0] < evidence.world.history.map(\.attempts).reduce(0, +)
+      },
       Fact("some are at risk") { _, evidence in
         evidence.world.history.contains {
           $0.effect == .write && !$0.isAcknowledged && evidence.condition(of: $0.node) == .frozen
