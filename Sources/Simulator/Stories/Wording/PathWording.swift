@@ -172,7 +172,10 @@ package struct PathWording {
     let subject = isLearner ? "You" : client
     switch finish.kind {
     case .reply: return nil
-    case .timeout: return "\(subject) gave up at \(storyTimeText(finish.time))."
+    case .timeout:
+      let time = storyTimeText(finish.time)
+      guard case .sample = path.choice else { return "\(subject) gave up at \(time)." }
+      return "\(subject) gave up on it at \(time). Any retry is shown as another request."
     case .crash: return wasSent ? "\(subject) crashed at \(storyTimeText(finish.time))." : nil
     }
   }
@@ -184,7 +187,8 @@ package struct PathWording {
     let deadline = path.finish?.record ?? .max
     let stopped = path.hops.filter { hop in
       guard hop.role == .other, hop.transit.sendIndex < deadline else { return false }
-      return hop.transit.outcome == .lost || hop.fate.move != nil && hop.transit.endIndex >= deadline
+      if hop.transit.outcome == .lost { return hop.transit.endIndex <= deadline }
+      return hop.fate.move != nil && hop.transit.endIndex >= deadline
     }
     let causes = stopped.compactMap { $0.fate.explanation(to: world.name($0.transit.name.to)) }
     let tallies = causes.uniqued().map { cause in (cause: cause, count: causes.count { $0 == cause }) }

@@ -202,6 +202,18 @@ import Testing
     #expect(ending.contains("n2") && ending.contains("n3"), "\(ending)")
   }
 
+  @Test func `a message that's lost after the answer isn't counted against a request`() throws {
+    var play = PlayScreen(playground: try Catalog.netsplit.entry(named: "two-phase-commit"), seed: 1)
+    for line in ["seek 1s", "crash milan", "seek 3s"] { _ = play.run(line: line) }
+    let refused = try #require(
+      play.world.history.first { $0.status == .refused && $0.invoked > .zero + .seconds(1) })
+    let path = try #require(RequestPath(.operation(refused.number), in: play.world))
+    let losses = path.hops.map(\.transit).filter { $0.outcome == .lost }
+    let timelyCount = losses.count { $0.endIndex < refused.endTraceIndex ?? 0 }
+    try #require((1..<losses.count).contains(timelyCount))
+    #expect(PathWording(path, in: play.world).ending.contains("\(timelyCount) message"))
+  }
+
   @Test func `a request that dies in a partition matches its golden file`() throws {
     try Golden.checkScene(named: "space-time-request") { size, theme in
       var play = try play("raft", Self.strandedWrite + ["follow"])

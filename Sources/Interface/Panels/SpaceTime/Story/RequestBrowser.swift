@@ -46,7 +46,7 @@ struct RequestBrowser {
       guard let next = finder.failure(after: choice) ?? finder.suggestion.flatMap(finder.ifFailed),
         next != choice
       else {
-        return [.showMessage("No other request has failed\(finder.isUnderLoad ? " around then" : "").")]
+        return [.showMessage("No later request has failed\(finder.isUnderLoad ? " around then" : "").")]
       }
       return [.follow(next)]
     default: return nil
