@@ -262,7 +262,8 @@ private struct Outcome {
     let keys = Set(frame.buttons.filter { $0.rect.y >= 22 }.map(\.key.description)).sorted()
     let choices: [String] =
       if case .moveMenu(let menu)? = app.play?.overlay { menu.choices.map(\.label) } else { [] }
-    return ["\(type(of: app.screen)) \(page ?? []) \(picker ?? 0)", view ?? ""] + keys + choices
+    let request = app.play?.context.followedRequest == nil ? [] : ["a request"]
+    return ["\(type(of: app.screen)) \(page ?? []) \(picker ?? 0)", view ?? ""] + request + keys + choices
   }
 
   /// Returns the moves, the answers and the skipped tasks since an earlier moment.

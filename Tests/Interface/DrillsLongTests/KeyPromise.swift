@@ -49,6 +49,8 @@ struct KeyPromise {
       return new.play?.shownCaption != nil && new.play?.controller.hasEarlierCaptions == false
     case "watch a replay": return new.screen is ReplayScreen
     case "pause": return !new.screen.isAnimating
+    case "Follow a request", "follow a request, or the next that failed":
+      return new.play?.workspace.stage == .spaceTime && new.play?.context.followedRequest != nil
     default: break
     }
     if let before = old.play { return new.play.map { inRun(label, before, $0) } ?? (key == .enter) }
@@ -76,7 +78,7 @@ struct KeyPromise {
         && after.renderScreen().rows != before.renderScreen().rows
     case "Go back": return after.session.now == before.storyController.state.bookmark?.time
     case "Replay with the fix", "Watch the what-if": return after.controller.mode.isComparing
-    case _ where label.hasPrefix("Lesson: ") || label == "Open the lesson": return after.lesson != nil
+    case _ where label.hasPrefix("Lesson") || label == "Open the lesson": return after.lesson != nil
     default: return nil
     }
   }

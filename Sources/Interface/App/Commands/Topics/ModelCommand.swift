@@ -24,10 +24,9 @@ struct ModelCommand: SimpleCommand {
     if let refusal = Self.refusal(in: play) { return .refused(refusal, command: Self.name) }
     let model = play.world.schema.description
     let offset = play.world.setup.maxClockOffset
-    let clocks = "Real clocks never quite agree, so each one here starts up to \(abbreviated(offset)) off."
+    let clocks = offset > .zero ? " Clocks start up to \(abbreviated(offset)) off." : ""
     let sections = [
-      ("What this model leaves out", "\(model.omissions.capitalizedFirst)."),
-      ("Clocks", offset > .zero ? clocks : ""),
+      ("What this model leaves out", "\(model.omissions.capitalizedFirst).\(clocks)"),
       ("What it's based on", model.sources.map { "- \($0)" }.joined(separator: "\n")),
     ]
     let notices = sections.filter { !$1.isEmpty }.map { Notice($0, at: .zero, text: $1, isUrgent: false) }
