@@ -18,7 +18,7 @@ struct StoryController: Sendable {
 
   /// The reruns.
   private var job: Job<Explanation>?
-  private var askedAt = Instant.zero
+  private(set) var askedAt = Instant.zero
   private var generation = 0
   private var audience = Audience.everyone
 

@@ -1,5 +1,6 @@
 import Engine
 import Panels
+import Sessions
 import Stories
 
 /// Draws one request in Space-time, and says how it ended. Plain mode tells the same path in words.
@@ -59,6 +60,13 @@ enum FollowCommand: NamedCommand {
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
+    // Stepping through an explanation can rewind to before the request that it offers.
+    if case .request(let choice) = self, play.isExplaining,
+      choice == play.storyController.state.failedRequest,
+      !choice.exists(in: play.world)
+    {
+      _ = play.run(line: "seek \(Position(play.storyController.askedAt).text)")
+    }
     if let refusal = Self.refusal(in: play) { return .refused(refusal, command: Self.name) }
     guard let choice = choice(in: play), choice.exists(in: play.world) else {
       return .invalid(problem(in: play))
