@@ -92,7 +92,7 @@ extension Shop: Narrated {
     guard visits.allSatisfy({ $0.failure == nil }), run.canCommit else { return nil }
     let median = visits.map(\.outcome.latency).sorted()[visits.count / 2]
     let isCaughtUp =
-      run.topology.has(.queue) && run.fulfillmentObstacle == nil
+      run.topology.has(.queue) && !run.isFulfillmentBlocked
       && !run.hasOverdueOrders
       && run.backlogs.allSatisfy(\.deadLetters.isEmpty) && run.unpublishedOrder == nil
     return "Recent requests have succeeded, typically in \(abbreviated(median))"

@@ -12,7 +12,7 @@ public struct Headline: Equatable, Identifiable, Sendable {
   public let unit: String
 
   /// What's measured, in lowercase, worded to follow the number and its unit: `uncommitted writes`.
-  public private(set) var label: String
+  public var label: String
 
   /// Some context, such as `p50 is 28 ms`. It's the first thing to go on a narrow screen.
   public var detail: String

@@ -67,6 +67,23 @@ public struct FaultHistory {
     return delay(of: transit, receivedAt: ending) ?? MessageFate(.delivered)
   }
 
+  /// Returns whether the move behind a fate would do the same to a message that was sent now.
+  func isStillInForce(_ fate: MessageFate, for name: MessageName) -> Bool {
+    let link = world.link(from: name.from, to: name.to)
+    let now = world.traceCount
+    return switch fate.kind {
+    case .lost(.receiverDown), .lost(.receiverCrashed):
+      outages(of: name.to, during: now...now).contains { $0.kind == .down && $0.cause == fate.move }
+    case .lost(.dropped), .lost(.corrupted): false
+    case .lost(let reason): cause(of: reason, for: name, before: now) == fate.move
+    case .waiting(.slowLink), .delayed(.slowLink): setting(\.delay, for: name, before: now)?.move == fate.move
+    case .waiting(.busyReceiver), .delayed(.busyReceiver): slowdown(of: name.to, before: now) == fate.move
+    case .waiting(.clog): link.cloggedUntil != nil
+    case .waiting(.frozenReceiver): true
+    default: false
+    }
+  }
+
   /// Returns the crashes and freezes of a node that were in force at any point between two records.
   package func outages(of node: NodeID, during records: ClosedRange<Int>) -> [FaultPeriod] {
     outages.filter {
@@ -172,7 +189,7 @@ public struct FaultHistory {
     return nil
   }
 
-  private func slowdown(of node: NodeID, before record: Int) -> TraceEntry? {
+  func slowdown(of node: NodeID, before record: Int) -> TraceEntry? {
     let move = lastMove(before: record) { if case .slow(node, _) = $0 { true } else { false } }
     return move?.fault == .slow(node, times: 1) ? nil : move
   }

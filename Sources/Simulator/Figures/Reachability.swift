@@ -7,6 +7,12 @@ extension LinkSnapshot {
   /// Whether nothing is getting through, because the link is down or is cut for everything that it carries.
   public var isBlocked: Bool { isDown || isEveryUsedKindCut }
 
+  /// Whether it loses more messages than it did at the start of the run.
+  public var isLossy: Bool { lossPPM > defaultLossPPM }
+
+  /// Whether it's slower than it was at the start of the run.
+  public var isSlow: Bool { delay.typical > defaultDelay.typical }
+
   /// Returns whether no message of one kind can get through.
   public func blocks(_ kind: String) -> Bool { isDown || cutKinds.contains(kind) }
 }

@@ -31,6 +31,14 @@ public struct Transit: Sendable {
   }
 }
 
+extension Transit {
+  /// Stands for a lost message whose send wasn't read. Fails if the event isn't about a message.
+  init?(loss: TraceEvent) {
+    guard let name = loss.message else { return nil }
+    self.init(name: name, start: loss.time, send: nil, ending: loss)
+  }
+}
+
 extension WorldView {
   /// Pairs each send among some events with its receive or loss, and adds any other messages in flight.
   ///

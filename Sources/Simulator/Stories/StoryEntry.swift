@@ -1,4 +1,5 @@
 import Engine
+import Figures
 
 /// One thing that happened in a run, in a sentence. A `Story` folds repeated entries into one line.
 package struct StoryEntry: Equatable, Sendable {
@@ -90,6 +91,9 @@ package struct StoryEntry: Equatable, Sendable {
 
   /// For a consequence, the index of the trace record that shows it.
   package internal(set) var witness: Int?
+
+  /// For a condition, what bears out the faults that it names.
+  package var citations: [Citation] = []
 
   /// For a condition, the witnesses that it had by the time that it was told.
   var witnesses = WitnessIndex()

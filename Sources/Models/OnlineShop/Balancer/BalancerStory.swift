@@ -90,10 +90,11 @@ extension Simulation<Shop> {
     guard topology.has(.balancer) else { return nil }
     for users in topology.nodes(.users).compactMap({ running(Shop.Users.self, at: $0)?.host }) {
       for balancer in Shop.Resolver.lookUp(from: users) {
-        guard let obstacle = obstacle(to: Shop.Hop("request", from: users.id, to: balancer)) else { continue }
+        guard let obstacle = outage(on: [Shop.Hop("request", from: users.id, to: balancer)]) else { continue }
         return Symptom(
-          "Every request goes through a load balancer, and \(obstacle).",
-          witness: .sent("request", from: [users.id], to: [balancer]), about: [balancer])
+          "Every request goes through a load balancer, and \(obstacle.clause).",
+          witness: obstacle.witness, about: [balancer]
+        ).citing(obstacle)
       }
     }
     return nil

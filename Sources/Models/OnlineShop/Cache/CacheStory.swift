@@ -40,26 +40,29 @@ extension Shop.Cache {
 extension Simulation<Shop> {
   fileprivate var caches: [Shop.Cache] { topology.nodes(.cache).compactMap(liveCache) }
 
-  /// A cache that none of its running web servers can use, with a clause in the past tense on why.
-  var cacheOutage: (cache: NodeID, clause: String)? {
+  /// A cache that none of its running web servers can use, with whatever their lookups have run into.
+  var cacheOutage: (cache: NodeID, obstacle: Obstacle?)? {
     guard system.cache.policy != .bypass else { return nil }
     for cache in topology.nodes(.cache) {
       let servers = topology.nodes(.web, near: cache).filter { condition(of: $0) == .up }
-      if let clause = obstacle(fromAll: servers, to: cache, sending: "get") { return (cache, clause) }
+      guard isOutOfReach(cache, ofAll: servers, sending: "get") else { continue }
+      return (cache, obstacle(to: .calls(from: servers, to: [cache], sending: "get", reply: "response")))
     }
     return nil
   }
 
   fileprivate var uncachedPages: Symptom? {
-    guard let (cache, clause) = cacheOutage else { return nil }
+    guard let (cache, obstacle) = cacheOutage else { return nil }
+    guard let obstacle else { return .unwitnessed }
     let servers = topology.nodes(.web, near: cache)
     return Symptom(
       "Product pages had to wait \(abbreviated(Shop.Cache.timeout)) for the cache, and then ask the "
-        + "database, because \(clause).",
+        + "database, because \(obstacle.clause).",
       now: "The web servers are doing without \(name(cache)).",
       witness: .event(EventPattern(.send, ["select"], from: servers), "doing without \(name(cache))") {
         followsUnansweredLookup($0, in: cache)
-      })
+      }
+    ).citing(obstacle)
   }
 
   /// Returns whether a record is a query for a price that its sender failed to get from a cache.

@@ -17,56 +17,48 @@ extension Shop {
       self.target = target
       self.hasArrived = hasArrived
     }
+
+    /// The messages that can be to blame, given how far the call got.
+    var messages: Messages {
+      hasArrived == false
+        ? .along([caller, target], sending: kind)
+        : .along([caller, target], sending: kind, reply: "response")
+    }
   }
 }
 
-/// Each of these returns a clause in the past tense, or nil if there's no such fault.
 extension Simulation<Shop> {
-  /// Returns why a call gets no answer.
-  func obstacle(to hop: Shop.Hop) -> String? {
-    obstacle(to: hop, callers: [hop.caller])
+  /// Returns whether there are callers, and none of them can get an answer.
+  func isOutOfReach(_ target: NodeID, ofAll callers: [NodeID], sending kind: String) -> Bool {
+    !callers.isEmpty && !callers.contains { canSend(kind, from: $0, to: target, reply: "response") }
   }
 
-  /// Returns why none of some running nodes gets an answer.
-  func obstacle(fromAll callers: [NodeID], to target: NodeID, sending kind: String) -> String? {
-    guard !callers.isEmpty,
-      !callers.contains(where: { canSend(kind, from: $0, to: target, reply: "response") })
-    else { return nil }
-    let hops = callers.map { Shop.Hop(kind, from: $0, to: target) }
-    let clauses = hops.compactMap { obstacle(to: $0, callers: callers) }.uniqued()
-    return listed(clauses.count == 1 ? clauses : hops.compactMap(obstacle(to:)))
+  func isBroken(_ hop: Shop.Hop) -> Bool { isOutOfReach(hop.target, ofAll: [hop.caller], sending: hop.kind) }
+
+  /// Returns the outage on the first of some hops whose calls have run into one.
+  func outage(on hops: [Shop.Hop]) -> Obstacle? {
+    hops.filter { hop in
+      let canReply =
+        condition(of: hop.target) == .up && canSend("response", from: hop.target, to: hop.caller)
+      return isBroken(hop) && !(hop.hasArrived == true && canReply)
+    }.compactMap { obstacle(to: $0.messages)?.asOutage }.first
   }
 
-  private func obstacle(to hop: Shop.Hop, callers: [NodeID]) -> String? {
-    if let stopped = [hop.caller, hop.target].first(where: { condition(of: $0) != .up }) {
-      return "\(name(stopped)) was \(condition(of: stopped).rawValue)"
-    }
-    let (out, back) = (link(from: hop.caller, to: hop.target), link(from: hop.target, to: hop.caller))
-    let target = name(hop.target)
-    if out.isDown, back.isDown { return "\(target) was cut off from \(names(callers))" }
-    if hop.hasArrived != true, out.blocks(hop.kind) {
-      let calls = out.isDown ? "requests" : "\"\(hop.kind)\" messages"
-      return "\(calls) from \(names(callers)) to \(target) were blocked"
-    }
-    guard hop.hasArrived != false, back.blocks("response") else { return nil }
-    return "replies from \(target) to \(names(callers)) were blocked"
-  }
-
-  /// Returns what makes some calls slow or unreliable.
+  /// Returns what has made some calls slow or unreliable.
   ///
   /// - Parameter extraDelay: How much slower than usual a link must be to get the blame.
-  func impairment(of hops: [Shop.Hop], slowBy extraDelay: Duration = .milliseconds(50)) -> String? {
-    func link(thatWas fault: String, where isFaulty: (LinkSnapshot) -> Bool) -> String? {
-      hops.first {
-        isFaulty(self.link(from: $0.caller, to: $0.target))
-          || isFaulty(self.link(from: $0.target, to: $0.caller))
-      }.map { "the link between \(name($0.caller)) and \(name($0.target)) was \(fault)" }
-    }
+  func impairment(of hops: [Shop.Hop], slowBy extraDelay: Duration = .milliseconds(50)) -> FailureCause? {
     let targets = hops.map(\.target)
-    if let behind = targets.first(where: hasUnreadBacklog) { return "\(name(behind)) had fallen behind" }
-    let slowLink = link(thatWas: "slow") {
-      $0.cloggedUntil != nil || $0.delay.typical - $0.defaultDelay.typical >= extraDelay.inMicroseconds
+    if let behind = targets.first(where: hasUnreadBacklog) {
+      return FailureCause("\(name(behind)) had fallen behind")
     }
-    return link(thatWas: "lossy") { $0.lossPPM > 0 } ?? slowLink ?? targets.compactMap(handicap).last
+    let impaired = hops.filter { hop in
+      [link(from: hop.caller, to: hop.target), link(from: hop.target, to: hop.caller)].contains { link in
+        link.isLossy || link.cloggedUntil != nil
+          || link.delay.typical - link.defaultDelay.typical >= extraDelay.inMicroseconds
+      }
+    }
+    return impaired.compactMap { obstacle(to: $0.messages) }.first.map(FailureCause.init(obstacle:))
+      ?? targets.compactMap(handicap).last.map { FailureCause($0) }
   }
 }

@@ -131,12 +131,12 @@ extension Simulation<Shop> {
   private var runningWebServers: [NodeID] { topology.nodes(.web).filter { condition(of: $0) == .up } }
 
   private func answersCommits(_ node: NodeID) -> Bool {
-    condition(of: node) == .up && obstacle(fromAll: runningWebServers, to: node, sending: "commit") == nil
+    condition(of: node) == .up && !isOutOfReach(node, ofAll: runningWebServers, sending: "commit")
   }
 
   private func isWithinReach(_ node: NodeID) -> Bool {
     condition(of: node) == .up
-      && ["commit", "select"].contains { obstacle(fromAll: runningWebServers, to: node, sending: $0) == nil }
+      && ["commit", "select"].contains { !isOutOfReach(node, ofAll: runningWebServers, sending: $0) }
   }
 
   /// Whether every shard can acknowledge writes.
@@ -146,10 +146,11 @@ extension Simulation<Shop> {
     for replicas in topology.shards {
       let primary = primary(among: replicas)?.host.id
       if primary.map(answersCommits) == true { continue }
-      if let primary, condition(of: primary) == .up,
-        let clause = obstacle(fromAll: runningWebServers, to: primary, sending: "commit")
-      {
-        return Symptom(fact: "The primary was still running, but \(clause).", about: replicas)
+      if let primary, condition(of: primary) == .up {
+        let calls = Messages.calls(from: runningWebServers, to: [primary])
+        guard let outage = obstacle(losing: calls) else { return .unwitnessed }
+        return Symptom(fact: "The primary was still running, but \(outage.clause).", about: replicas)
+          .citing(outage)
       }
       let standbys = replicas.filter(isWithinReach)
       let subject = topology.shards.count == 1 ? "The database" : "\(name(replicas[0]))'s shard"
@@ -189,7 +190,8 @@ extension Simulation<Shop> {
     let admittedCount =
       heavy.rate == 0 ? 0 : watchedDecisions(inLast: .seconds(1)).count { $0.refusal == nil }
     let (hits, lookups) = ledger.lookups.recentCounts(at: now)
-    var circumstances = [handicap(of: id), cacheOutage?.clause].compactMap(\.self)
+    let cacheOutage = cacheOutage
+    var circumstances = [handicap(of: id), cacheOutage?.obstacle?.clause].compactMap(\.self)
     if cacheOutage == nil, hits * 2 < lookups { circumstances.append("most cache lookups were misses") }
     if admittedCount >= 10 {
       circumstances.append("customer \(heavy.id) was getting \(admittedCount) requests a second through")
@@ -197,7 +199,8 @@ extension Simulation<Shop> {
     let context = circumstances.isEmpty ? "" : ", while \(listed(circumstances))"
     return Symptom(
       fact: "\(name(id)) had fallen behind on its queries\(context).",
-      now: "\(name(id)) is overloaded.", about: [id])
+      now: "\(name(id)) is overloaded.", about: [id]
+    ).citing(cacheOutage?.obstacle, obstacle(toWorkOf: [id]))
   }
 
   /// The history only has the clients' writes, so `Concern.lostWrites` can't see the simulated customers'.

@@ -33,9 +33,11 @@ extension Shop.Broker {
         limit: "A queue lets accepted orders wait out an outage, but it can't fulfill them any sooner.",
         lesson: "outbox-and-sagas"),
       report: { run in
-        guard run.lostEventCount <= 0, let obstacle = run.fulfillmentObstacle else { return nil }
-        return Symptom(
-          fact: "Accepted orders were waiting, because \(obstacle).", now: run.waitingOrders)
+        guard run.lostEventCount <= 0, run.isFulfillmentBlocked else { return nil }
+        let outage = run.outage(on: run.brokenFulfillmentHops)
+        guard let cause = outage?.clause ?? run.fulfillmentStall else { return .unwitnessed }
+        return Symptom(fact: "Accepted orders were waiting, because \(cause).", now: run.waitingOrders)
+          .citing(outage)
       }
     ).explaining("degraded"),
     .condition("orders are late", .notable, report: { $0.lateOrders }).explaining("degraded").asDetail,
@@ -73,21 +75,22 @@ extension Simulation<Shop> {
   fileprivate var lateOrders: Symptom? {
     guard hasLateOrders else { return nil }
     let lead = "An order had been waiting for \(abbreviated(Shop.OrderWaits.patience))"
-    guard fulfillmentObstacle == nil, (blockedQueue ?? growingBacklog) == nil else {
+    guard !isFulfillmentBlocked, (blockedQueue ?? growingBacklog) == nil else {
       return Symptom(fact: "\(lead).").asCoping
     }
     let hasPoison = backlogs.compactMap(\.oldest).contains { system.isPoison($0.event) }
     // Only the stage that the order has reached can be holding it up.
-    let trouble: String? =
+    let trouble: FailureCause? =
       if ledger.waits.isOldestUnpublished {
         impairment(of: topology.nodes(.relay).flatMap(relayHops))
       } else if hasPoison {
-        "the queue's oldest order was poison"
+        FailureCause("the queue's oldest order was poison")
       } else {
-        awaitedRedelivery ?? impairment(of: topology.nodes(.worker).flatMap(workerHops))
+        awaitedRedelivery.map { FailureCause($0) }
+          ?? impairment(of: topology.nodes(.worker).flatMap(workerHops))
       }
     guard let trouble else { return Symptom(fact: "\(lead).", now: waitingOrders).asCoping }
-    return Symptom(fact: "\(lead), while \(trouble).", now: waitingOrders)
+    return Symptom(fact: "\(lead), while \(trouble.clause).", now: waitingOrders).citing(trouble.obstacle)
   }
 
   /// A clause in the past tense if a queue has delivered its oldest order, but no worker has it.
@@ -125,17 +128,22 @@ extension Simulation<Shop> {
     }
   }
 
-  /// A clause in the past tense on what keeps the waiting orders from getting through.
-  var fulfillmentObstacle: String? {
-    /// Returns what's in the first node's way, unless one of the nodes can reach everything that it needs.
-    func obstacle(for role: Shop.Role, along hops: (NodeID) -> [Shop.Hop]) -> String? {
-      let obstacles = topology.nodes(role).map { hops($0).compactMap(self.obstacle(to:)).first }
-      return obstacles.contains(nil) ? nil : obstacles.first ?? nil
+  var isFulfillmentBlocked: Bool { !brokenFulfillmentHops.isEmpty || fulfillmentStall != nil }
+
+  /// The calls that the waiting orders need, unless some relay or worker can make all of its own.
+  fileprivate var brokenFulfillmentHops: [Shop.Hop] {
+    func broken(for role: Shop.Role, along hops: (NodeID) -> [Shop.Hop]) -> [Shop.Hop] {
+      let broken = topology.nodes(role).map { hops($0).filter(isBroken) }
+      return broken.contains(where: \.isEmpty) ? [] : broken.flatMap(\.self)
     }
     let waits = ledger.waits
-    if waits.unpublishedCount > 0, let found = obstacle(for: .relay, along: relayHops) { return found }
-    guard waits.count > waits.unpublishedCount else { return nil }
-    if let found = obstacle(for: .worker, along: workerHops) { return found }
+    return (waits.unpublishedCount > 0 ? broken(for: .relay, along: relayHops) : [])
+      + (waits.count > waits.unpublishedCount ? broken(for: .worker, along: workerHops) : [])
+  }
+
+  /// A clause in the past tense on a service that the workers can reach, but that won't answer in time.
+  fileprivate var fulfillmentStall: String? {
+    guard ledger.waits.count > ledger.waits.unpublishedCount else { return nil }
     if topology.has(.warehouse), let absent = primaries.compactMap(missingReplicas).first {
       return "the database was waiting for \(names(absent)) to confirm its writes"
     }
@@ -160,7 +168,7 @@ extension Simulation<Shop> {
   fileprivate var growingBacklog: Symptom? {
     let workers = topology.nodes(.worker).compactMap { running(Shop.Worker.self, at: $0) }
     let threadCount = workers.count * system.queue.workerThreadCount
-    guard hasLateOrders, !workers.isEmpty, ledger.waits.count > 2 * threadCount, fulfillmentObstacle == nil,
+    guard hasLateOrders, !workers.isEmpty, ledger.waits.count > 2 * threadCount, !isFulfillmentBlocked,
       workers.allSatisfy({ $0.host.telemetry.lastSecond?.busyPercent ?? 0 >= 80 })
     else { return nil }
     let unpublishedCount = ledger.waits.unpublishedCount

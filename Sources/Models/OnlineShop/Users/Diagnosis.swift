@@ -8,9 +8,9 @@ extension Shop {
   ///                                        ├─► database ──► synchronous replicas
   ///                                        └─► queue
   ///
-  /// Each arrow is a *hop*. Each *check*, such as `busyDatabase`, looks for one kind of trouble, and returns
-  /// a clause in the past tense ("db1 had 40 queries waiting") or nil. `cause` and `delay` try the relevant
-  /// checks in order, and report the first finding. The checks see only the current state of the simulation,
+  /// Each arrow is a *hop*. Each *check*, such as `busyDatabase`, looks for one kind of trouble, and gives
+  /// a clause in the past tense ("db1 had 40 queries waiting") or nil. `explanation` tries the relevant
+  /// checks in order, and reports the first finding. The checks see only the current state of the simulation,
   /// so they miss trouble that's already over. How far the request got, and what a balancer decided about it,
   /// were recorded at the time.
   struct Diagnosis {
@@ -42,10 +42,14 @@ extension Shop {
     }
 
     /// Words such as `because db1a was down`. A fault that only might be to blame gets `while` instead.
-    var explanation: String? {
-      if visit.failure != .timeout, let balancerRefusal { return "because \(balancerRefusal)" }
-      if !isOutdated, let cause { return "because \(cause)" }
-      return ((isOutdated ? nil : circumstance) ?? slowCall).map { "while \($0)" }
+    var explanation: FailureCause? {
+      if visit.failure != .timeout, let balancerRefusal { return FailureCause("because \(balancerRefusal)") }
+      if !isOutdated {
+        if visit.failure == .timeout, let brokenHop { return brokenHop.worded { "because \($0)" } }
+        if let cause { return FailureCause("because \(cause)") }
+        if let circumstance { return circumstance.worded { "while \($0)" } }
+      }
+      return slowCall.map { FailureCause("while \($0)") }
     }
 
     /// A call on the request's path that was in transit for most of its time. It's read from the trace, so it
@@ -83,30 +87,24 @@ extension Shop {
     }
 
     private var timeoutCause: String? {
-      if let brokenHop { return brokenHop }
       if wasUnanswered, let busyThreads { return busyThreads }
       return missingReplica ?? slowProvider ?? busyDatabase
     }
 
-    private var circumstance: String? {
+    private var circumstance: FailureCause? {
       switch visit.failure {
-      case nil: delay
-      case .overloaded?: connectionLimit ?? database.flatMap { run.handicap(of: $0.host.id) }
-      case .timeout?: timeoutCircumstance
-      default: nil
+      case nil:
+        let slowService = stall ?? busyThreads ?? busyDatabase ?? slowProvider
+        return slowService.map { FailureCause($0) } ?? run.impairment(of: hops + replicationHops)
+          ?? slowQueries(over: RecentVisits.slowLatency)
+      case .overloaded?:
+        return (connectionLimit ?? database.flatMap { run.handicap(of: $0.host.id) }).map { FailureCause($0) }
+      case .timeout?:
+        let timeout = min(run.system.web.timeout, run.system.users.timeout)
+        // A call crosses its link twice, so half of the timeout in each direction uses it all up.
+        return run.impairment(of: hops + replicationHops, slowBy: timeout / 2) ?? slowQueries(over: timeout)
+      default: return nil
       }
-    }
-
-    private var timeoutCircumstance: String? {
-      let timeout = min(run.system.web.timeout, run.system.users.timeout)
-      // A call crosses its link twice, so half of the timeout in each direction uses it all up.
-      return run.impairment(of: hops + replicationHops, slowBy: timeout / 2) ?? slowQueries(over: timeout)
-    }
-
-    /// What was slow along the request's path.
-    private var delay: String? {
-      if let slowService = stall ?? busyThreads ?? busyDatabase ?? slowProvider { return slowService }
-      return run.impairment(of: hops + replicationHops) ?? slowQueries(over: RecentVisits.slowLatency)
     }
 
     // MARK: The path
@@ -178,8 +176,8 @@ extension Shop {
 
     // MARK: Checks
 
-    private var brokenHop: String? {
-      hops.filter { run.condition(of: $0.caller) == .up }.compactMap(run.obstacle(to:)).first
+    private var brokenHop: FailureCause? {
+      run.outage(on: hops.filter { run.condition(of: $0.caller) == .up }).map(FailureCause.init(obstacle:))
     }
 
     private var balancerRefusal: String? {
@@ -239,10 +237,11 @@ extension Shop {
       return "\(run.name(database.host.id)) allowed only \(counted(limit, "connection"))"
     }
 
-    private func slowQueries(over limit: Duration) -> String? {
+    private func slowQueries(over limit: Duration) -> FailureCause? {
       // A query takes up to half as long again as a typical one.
       let longest = run.system.database.queryTime * 3 / 2
-      return database != nil && longest > limit ? "queries were taking up to \(abbreviated(longest))" : nil
+      guard database != nil, longest > limit else { return nil }
+      return FailureCause("queries were taking up to \(abbreviated(longest))")
     }
 
     private var missingReplica: String? {

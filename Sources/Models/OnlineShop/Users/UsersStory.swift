@@ -64,12 +64,12 @@ extension Simulation<Shop> {
     guard let explanation = Shop.Diagnosis(of: visit, in: self).explanation else {
       return Symptom(fact: "\(lead).", now: now).asCoping
     }
-    return Symptom(fact: "\(lead), \(explanation).", now: now)
+    return Symptom(fact: "\(lead), \(explanation.clause).", now: now).citing(explanation.obstacle)
   }
 
   /// Returns how a request failed and, if that can be established, why, as the predicate of a sentence.
   func fate(of visit: Shop.RecentVisits.Visit) -> String {
-    visit.failureVerb + (Shop.Diagnosis(of: visit, in: self).explanation.map { ", \($0)" } ?? "")
+    visit.failureVerb + (Shop.Diagnosis(of: visit, in: self).explanation.map { ", \($0.clause)" } ?? "")
   }
 }
 

@@ -80,7 +80,7 @@ extension APIGateway: Narrated {
     }.explaining("longest wait").asDetail,
     .condition("a breaker outlasts its fault", .notable, lasting: .milliseconds(300)) { run in
       let services = [recs, playback].filter {
-        run.dependency($0)?.breaker.state == .open && run.slowness(of: $0) == nil && run.system.isHealthy($0)
+        run.dependency($0)?.breaker.state == .open && run.isFine($0)
       }
       guard !services.isEmpty else { return nil }
       return Symptom(
@@ -123,12 +123,13 @@ extension APIGateway: Narrated {
         limit: "Surviving the loss of a gateway takes several, behind a load balancer.",
         lesson: "load-balancing"),
       report: { run in
-        guard run.isWorkloadOn, run.replicas.count > 1, let clause = run.stoppedClause(for: [gateway]) else {
-          return nil
-        }
+        guard run.isWorkloadOn, run.replicas.count > 1,
+          let outage = run.obstacle(toWorkOf: [gateway])?.asOutage
+        else { return nil }
         return Symptom(
-          fact: "All \(requestsPerSecond) requests a second go through one gateway, and \(clause).",
-          now: "No request is being served.")
+          fact: "All \(requestsPerSecond) requests a second go through one gateway, and \(outage.clause).",
+          now: "No request is being served."
+        ).citing(outage)
       }
     ).explaining("failed", "longest wait"),
   ]
@@ -148,14 +149,16 @@ extension APIGateway: Narrated {
         else { return nil }
         let threadCount = max(run.system.threadCount, run.gatewayServer?.busyThreadCount ?? 0)
         let name = run.name(service)
-        let cause = run.causeOfPileUp(at: service).map { ", because \($0)" } ?? ""
+        let cause = run.causeOfPileUp(at: service)
+        let because = cause.map { ", because \($0.clause)" } ?? ""
         let limits = dependency.calls.map(\.timeout).uniqued().map {
           $0 > .zero ? "for up to \(abbreviated($0))" : "with no timeout"
         }
         return Symptom(
-          fact: "Calls to \(name) piled up\(cause). Each one held a thread, \(alternatives(limits)).",
+          fact: "Calls to \(name) piled up\(because). Each one held a thread, \(alternatives(limits)).",
           now: "Calls to \(name) hold \(dependency.calls.count) of the \(threadCount) threads.",
-          about: [service])
+          about: [service]
+        ).citing(cause?.obstacle)
       }
     ).explaining("longest wait")
   }
@@ -202,18 +205,19 @@ extension Simulation<APIGateway> {
     gatewayServer?.dependencies.first { $0.node == service }
   }
 
-  /// Returns a clause on why a service doesn't answer promptly, if there's an obvious reason.
-  fileprivate func slowness(of service: NodeID) -> String? {
-    let latency = system.meanServiceTime(of: service)
-    let isSlow = latency.inMicroseconds >= APIGateway.Server.Dependency.blockedAge
-    return callObstacles(from: APIGateway.gateway, to: [service])
-      ?? (isSlow
-        ? "\(name(service)) was taking \(roughly(latency)) to answer"
-        : impairment(on: [(APIGateway.gateway, service)]))
+  /// Returns whether a service is set to take so long that the calls to it count as blocked.
+  private func isSetToBeSlow(_ service: NodeID) -> Bool {
+    system.meanServiceTime(of: service).inMicroseconds >= APIGateway.Server.Dependency.blockedAge
   }
 
-  /// Returns a clause on why calls are outstanding, unless another fault may have caught them first.
-  fileprivate func causeOfPileUp(at service: NodeID) -> String? {
+  /// Returns whether nothing is wrong with a service, or with the way to it.
+  fileprivate func isFine(_ service: NodeID) -> Bool {
+    system.isHealthy(service) && !isSetToBeSlow(service)
+      && isClear(CallTrouble.calls(on: [(APIGateway.gateway, service)]))
+  }
+
+  /// Returns why calls are outstanding, unless another fault may have caught them first.
+  fileprivate func causeOfPileUp(at service: NodeID) -> FailureCause? {
     guard let calls = dependency(service)?.calls, !calls.isEmpty else { return nil }
     let age = Duration.microseconds(gatewayTime - calls[calls.count / 2].start)
     // A fault that came after most of the calls doesn't explain them.
@@ -221,9 +225,12 @@ extension Simulation<APIGateway> {
     let isOutdated = moves.prefix { self.now - self.traceEvent($0).time < age }
       .contains { traceView($0).command.map { $0.kind != .request } ?? false }
     guard !isOutdated else { return nil }
-    // A blocked request never finds out whether the service is running.
-    return link(from: APIGateway.gateway, to: service).blocks("request")
-      ? "\(name(APIGateway.gateway))'s requests to \(name(service)) were blocked" : slowness(of: service)
+    if isSetToBeSlow(service), canSend("request", from: APIGateway.gateway, to: service, reply: "response") {
+      return FailureCause(
+        "\(name(service)) was taking \(roughly(system.meanServiceTime(of: service))) to answer")
+    }
+    return obstacle(to: CallTrouble.calls(on: [(APIGateway.gateway, service)])).map(
+      FailureCause.init(obstacle:))
   }
 
   /// Returns a clause on the main reason that a service's requests fail, or nil if none has lately.
@@ -252,8 +259,7 @@ extension Simulation<APIGateway> {
 
   fileprivate func recovery(of service: NodeID) -> String? {
     guard let dependency = dependency(service), dependency.recentCalls.count(at: gatewayTime) > 5,
-      !dependency.isBlocked(at: gatewayTime), causeOfFailures(at: service) == nil,
-      slowness(of: service) == nil, system.isHealthy(service)
+      !dependency.isBlocked(at: gatewayTime), causeOfFailures(at: service) == nil, isFine(service)
     else { return nil }
     return "Requests for \(name(service)) had been succeeding again for about a second."
   }

@@ -68,12 +68,12 @@ extension BankBroadcast: Narrated {
     .condition(
       "a replica is behind", .notable, lasting: .milliseconds(100), report: lag,
       recovery: { run, _ in
-        run.trouble(among: run.replicas.map(\.id)) == nil && vanishedUpdate(in: run) == nil
+        run.isClear(.among(run.replicas.map(\.id))) && vanishedUpdate(in: run) == nil
           ? "Every replica had caught up. A sender keeps an update until it's acknowledged." : nil
       }
     ).explaining("stale for", "overdue"),
     .condition("the other replicas carry on", .notable, lasting: .milliseconds(300), report: workaround),
-    .heldUpRequests(like: "deposit", over: normalWait).explaining("slowest").asDetail,
+    .heldUpRequests(over: normalWait).explaining("slowest").asDetail,
   ]
 
   @Sendable private static func disorder(in run: Simulation<Self>) -> Symptom? {
@@ -115,7 +115,7 @@ extension BankBroadcast: Narrated {
           behind.disk.received[update.id] == nil && !run.canSend(from: update.origin, to: behind.id)
             && (run.system.guarantee == .bestEffort
               || !branches.contains { $0.id != behind.id && run.canSend(from: $0.id, to: behind.id) })
-        }), let cause = run.trouble(along: [[update.origin, behind.id]])
+        }), let cause = run.obstacle(to: .along([update.origin, behind.id], sending: "update", "order"))
       else { continue }
       let relay =
         run.system.guarantee == .bestEffort
@@ -123,9 +123,10 @@ extension BankBroadcast: Narrated {
         : "No running replica had a working link to \(run.name(behind.id))"
       return Symptom(
         fact: "\(run.name(ahead.id)) had delivered \(run.name(update.origin))'s \(update.request.noun), "
-          + "but \(run.name(behind.id)) didn't have it: \(cause). \(relay).",
+          + "but \(run.name(behind.id)) didn't have it: \(cause.clause). \(relay).",
         now: "\(run.name(behind.id)) is missing an update from \(run.name(update.origin)).",
-        about: [behind.id])
+        about: [behind.id]
+      ).citing(cause)
     }
     return nil
   }
@@ -137,14 +138,21 @@ extension BankBroadcast: Narrated {
     }
     guard let first = waiting.first, let update = first.disk.heldBack.first else { return nil }
     var cause = "an earlier update hadn't been delivered"
+    var absence: Obstacle?
     if run.system.guarantee == .total, !first.isSequencer, update.position == nil {
-      let absence = Unreachable([sequencer], from: first.id, in: run).map { ", and \($0.past)" } ?? ""
-      cause = "it needed a number from the sequencer\(absence)"
+      absence = run.obstacle(to: numbering(for: [first.id]))?.asOutage
+      cause = "it needed a number from the sequencer" + (absence.map { ", and \($0.clause)" } ?? "")
     }
     return Symptom(
       fact: "\(run.name(first.id)) held back the \(update.request.noun) from "
         + "\(run.name(update.origin)), because \(cause).",
-      now: "Updates are held back at \(run.names(waiting.map(\.id))).", about: [first.id])
+      now: "Updates are held back at \(run.names(waiting.map(\.id))).", about: [first.id]
+    ).citing(absence)
+  }
+
+  /// Returns the updates that some replicas send to the sequencer, and the numbers that come back.
+  private static func numbering(for ids: [NodeID]) -> Messages {
+    .calls(from: ids, to: [sequencer], sending: "update", reply: "order")
   }
 
   @Sendable private static func lag(in run: Simulation<Self>) -> Symptom? {
@@ -152,10 +160,13 @@ extension BankBroadcast: Narrated {
     guard !ids.isEmpty, run.system.guarantee != .bestEffort || missedUpdate(in: run) == nil else {
       return nil
     }
-    if run.system.guarantee == .total, let absence = run.stoppedClause(for: [sequencer]) {
+    if run.system.guarantee == .total, run.condition(of: sequencer) != .up,
+      let absence = run.obstacle(to: numbering(for: run.unpausedProcesses.map(\.id)))
+    {
       return Symptom(
-        fact: "Every update waits for a number from the sequencer, and \(absence).", about: [sequencer],
-        stage: 1)
+        fact: "Every update waits for a number from the sequencer, and \(absence.clause).",
+        about: [sequencer], stage: 1
+      ).citing(absence)
     }
     let wiped = ids.filter { run.witness(LostLogs.self).losses.latest[$0] != nil }
     guard wiped.isEmpty else {
@@ -166,7 +177,8 @@ extension BankBroadcast: Narrated {
     // A replica that's down only holds up the updates that it had yet to pass on.
     let live = run.replicas.compactMap(\.process?.id)
     let owing = run.replicas.filter { $0.disk?.unacknowledged.isEmpty == false }.map(\.id)
-    guard let cause = run.trouble(among: live) ?? run.stoppedClause(for: owing) else {
+    let updates = Messages.from(live, to: live, sending: "update", "order")
+    guard let cause = run.obstacle(to: updates) ?? run.obstacle(toWorkOf: owing)?.asOutage else {
       let lag = "\(run.names(ids)) had yet to deliver some earlier updates"
       let awaitsResend = run.unpausedProcesses.compactMap(\.disk.unacknowledged.first).contains {
         ids.contains($0.receiver) && run.now - run.operation($0.update.id).invoked > latency * 2
@@ -175,20 +187,21 @@ extension BankBroadcast: Narrated {
       return Symptom(fact: "\(lag), and a sender only tries again every \(abbreviated(resendInterval)).")
     }
     let route = run.system.guarantee == .total ? "each replica by way of the sequencer" : "each replica"
-    return Symptom(fact: "An update needs to reach \(route), but \(cause).")
+    return Symptom(fact: "An update needs to reach \(route), but \(cause.clause).").citing(cause)
   }
 
   @Sendable private static func workaround(in run: Simulation<Self>) -> Symptom? {
     let ids = run.replicas.map(\.id)
     let running = run.unpausedProcesses.map(\.id)
     guard run.system.guarantee != .total || running.contains(sequencer), !running.isEmpty else { return nil }
-    if let absence = run.stoppedClause(for: ids), run.canAllTalk(running) {
+    if let absence = run.obstacle(toWorkOf: ids)?.asOutage, run.canAllTalk(running) {
       let deliveries = Evidence.forEachNode(in: running) { id in
         let total = run.latestProcess(at: id)?.disk.log.count ?? 0
-        return .increase(in: "deliveries at \(run.name(id)) while \(absence)", total: total)
+        return .increase(in: "deliveries at \(run.name(id)) while \(absence.clause)", total: total)
       }
       return Symptom(
-        "\(absence), but \(run.names(running)) could still deliver updates.", witness: deliveries)
+        "\(absence.opening), but \(run.names(running)) could still deliver updates.", witness: deliveries
+      ).citing(absence)
     }
     guard run.system.guarantee != .bestEffort, !run.canAllTalk(running),
       let relay = running.first(where: { id in running.allSatisfy { run.canAllTalk([id, $0]) } })

@@ -134,41 +134,54 @@ extension Bigtable: Narrated {
   ]
 
   @Sendable private static func impairedPath(in run: Simulation<Self>) -> Symptom? {
-    let entries = run.runningClients.filter(run.hasSentLately).map { ($0, run.server(of: $0)) }
+    let entries = run.runningClients.filter { run.canTalk($0, run.server(of: $0)) }.map {
+      Messages.calls(from: [$0], to: [run.server(of: $0)])
+    }
     let active = tabletServers.filter { run.canSend("renew", from: $0, to: chubby, reply: "renewed") }
-    let hops = active.flatMap { id in active.map { (id, $0) } }
-    let rule = "A request has to get to the one server that has its row"
-    if let fault = run.impairment(on: entries + hops) { return Symptom(fact: "\(rule), and \(fault).") }
-    if hops.contains(where: { !run.canSend("forward", from: $0, to: $1) }) {
-      return Symptom(
-        "\(rule), and one was lost as another server forwarded it.",
-        witness: .lost("forward", from: active, to: active))
+    let needs: [(rule: String, messages: Messages)] = [
+      (
+        "A request has to get to the one server that has its row",
+        .all(entries + [.from(active, to: active, sending: "forward")])
+      ),
+      (
+        "Every write waits for the log in GFS",
+        .calls(from: active.filter { run.canTalk($0, gfs) }, to: [gfs], sending: "log", reply: "logged")
+      ),
+    ]
+    for (rule, messages) in needs {
+      guard let obstacle = run.obstacle(to: messages) else { continue }
+      return Symptom(fact: "\(rule), and \(obstacle.clause).").citing(obstacle)
     }
-    if let fault = run.impairment(on: active.map { ($0, gfs) }) {
-      return Symptom(fact: "Every write waits for the log in GFS, and \(fault).")
-    }
-    return run.impairment(on: active.map { ($0, chubby) }).map {
-      Symptom(fact: "Requests don't go through Chubby, but lock renewals do, and \($0).").asCoping
+    return run.obstacle(to: .calls(from: active, to: [chubby], sending: "renew", reply: "renewed")).map {
+      Symptom(fact: "Requests don't go through Chubby, but lock renewals do, and \($0.clause).")
+        .citing($0).asCoping
     }
   }
 
   @Sendable private static func strandedTablets(in run: Simulation<Self>) -> Symptom? {
     guard !run.hasDefaultLinks else { return nil }
-    for server in run.unpausedProcesses where !server.serving.isEmpty {
-      guard run.isCutOffFromClients(server.id, evenThrough: tabletServers),
-        let trouble = run.trouble(along: run.runningClients.map { [$0, server.id, $0] })
-      else { continue }
-      return Symptom(
-        fact: "\(run.name(server.id)) served \(rowList(server.serving.map(\.index))), but \(trouble).",
-        about: [server.id])
+    let stranded = run.unpausedProcesses.filter {
+      !$0.serving.isEmpty && run.isCutOffFromClients($0.id, evenThrough: tabletServers)
     }
-    return nil
+    for server in stranded {
+      guard let obstacle = run.obstacle(to: .calls(from: run.runningClients, to: [server.id])) else {
+        continue
+      }
+      return Symptom(
+        fact:
+          "\(run.name(server.id)) served \(rowList(server.serving.map(\.index))), but \(obstacle.clause).",
+        about: [server.id]
+      ).citing(obstacle)
+    }
+    return stranded.isEmpty ? nil : .unwitnessed
   }
 
   @Sendable private static func missingLog(in run: Simulation<Self>) -> Symptom? {
-    for server in tabletServers where run.condition(of: server) == .up {
-      guard let fault = run.outage(along: [server, gfs], sending: "log", reply: "logged"),
-        run.latestProcess(at: server)?.serving.isEmpty == false
+    let stranded = run.unpausedProcesses.filter {
+      !$0.serving.isEmpty && !run.canSend("log", from: $0.id, to: gfs, reply: "logged")
+    }
+    for server in stranded.map(\.id) {
+      guard let fault = run.obstacle(to: .along([server, gfs], sending: "log", reply: "logged"))?.asOutage
       else { continue }
       let now =
         run.condition(of: gfs) == .up
@@ -177,25 +190,22 @@ extension Bigtable: Narrated {
       return Symptom(
         "GFS logged a write for \(run.name(server)), but its confirmation was lost.", now: now,
         witness: .lost("logged", to: [server]), about: [server]
-      ).otherwise(fact: fact, now: now)
+      ).citing(fault).otherwise(fact: fact, now: now).citing(fault)
     }
-    return nil
+    return stranded.isEmpty ? nil : .unwitnessed
   }
 
   @Sendable private static func missedRenewal(in run: Simulation<Self>) -> Symptom? {
     let ids = tabletServers.filter {
       run.condition(of: $0) == .up && !run.canSend("renew", from: $0, to: chubby, reply: "renewed")
     }
-    guard let server = ids.first,
-      let fault = run.outage(along: [server, chubby], sending: "renew", reply: "renewed")
-    else { return nil }
-    let failure =
-      run.canSend("renew", from: server, to: chubby)
-      ? "Chubby renewed \(run.name(server))'s lock, but its answer didn't get back"
-      : "\(run.names(run.condition(of: chubby) == .up ? [server] : ids)) couldn't renew a lock"
-    return Symptom(
-      "\(failure), because \(fault.clause).", now: "No renewals from Chubby are reaching \(run.names(ids)).",
-      witness: fault.affected("renew", "renewed", between: [server, chubby]), about: ids)
+    let renewals = Messages.calls(from: ids, to: [chubby], sending: "renew", reply: "renewed")
+    return run.obstacle(to: renewals)?.asOutage.map {
+      Symptom(
+        "A server has to keep renewing its lock, and \($0.clause).",
+        now: "Lock renewals are failing for \(run.names(ids)).", witness: $0.witness, about: ids
+      ).citing($0)
+    }
   }
 
   @Sendable private static func outage(in run: Simulation<Self>) -> Symptom? {
@@ -206,10 +216,14 @@ extension Bigtable: Narrated {
     func owner(_ tablet: Int) -> NodeID { assignments.owners[tablet].server }
     let now = "\(rows(offline)) are offline."
     let obstacles = offline.map { takeoverObstacle(for: $0, assignedTo: owner($0), in: run) }
-    if let obstacle = obstacles.compactMap(\.self).first {
-      let blocked = zip(offline, obstacles).filter { $1 == obstacle }.map(\.0)
+    if let (need, obstacle) = obstacles.compactMap(\.self).first {
+      let blocked = zip(offline, obstacles).filter {
+        $1?.need == need && $1?.obstacle.clause == obstacle.clause
+      }.map(\.0)
       return Symptom(
-        fact: "\(rows(blocked)) were offline. A takeover needs \(obstacle).", now: now, stage: 1)
+        fact: "\(rows(blocked)) were offline. A takeover needs \(need), and \(obstacle.clause).", now: now,
+        stage: 1
+      ).citing(obstacle)
     }
     let locks = run.replicas.disk(of: chubby).locks
     let locked = offline.filter { run.condition(of: owner($0)) != .up && locks[owner($0).index].isHeld }
@@ -218,24 +232,30 @@ extension Bigtable: Narrated {
     }
     return Symptom(
       fact: "\(rows(locked)) stayed with \(run.names(locked.map(owner).uniqued())), because a tablet only "
-        + "moves once its server has lost its lock.", now: now)
+        + "moves once its server has lost its lock.", now: now, about: locked.map(owner).uniqued()
+    ).citing(run.obstacle(toWorkOf: locked.map(owner)))
   }
 
-  /// Returns what's missing for an offline tablet to be served again, in words that follow "needs".
+  /// Returns what's missing for an offline tablet to be served again, in words that follow "needs", and why.
   private static func takeoverObstacle(for tablet: Int, assignedTo owner: NodeID, in run: Simulation<Self>)
-    -> String?
+    -> (need: String, obstacle: Obstacle)?
   {
     let server = run.condition(of: owner) == .up ? run.latestProcess(at: owner) : nil
     if server?.replaying.contains(where: { $0.index == tablet }) == true { return nil }
-    // An owner that has stopped will be replaced, so its own links don't matter.
-    let loader = server == nil ? [] : [owner]
-    let needs: [(String, PathFault?)] = [
-      ("a lock", run.outage(along: loader + [chubby], sending: "renew", reply: "renewed")),
-      ("an order from the master", run.outage(along: [master] + loader, sending: "serve")),
-      ("the master to know who has a lock", run.outage(along: [chubby, master], sending: "locks")),
-      ("the log", run.outage(along: loader + [gfs], sending: "open", reply: "opened")),
+    // An owner that has stopped, or can't keep its lock, will be replaced by any server that's able.
+    let isStaying = run.canSend("renew", from: owner, to: chubby, reply: "renewed")
+    let candidates = isStaying ? [owner] : tabletServers.filter { run.condition(of: $0) == .up }
+    func loaders(needing service: NodeID) -> [NodeID] {
+      isStaying || !candidates.contains { run.canTalk($0, service) } ? candidates : []
+    }
+    let needs: [(String, Messages)] = [
+      ("a lock", .calls(from: loaders(needing: chubby), to: [chubby], sending: "renew", reply: "renewed")),
+      ("an order from the master", .from([master], to: loaders(needing: master), sending: "serve")),
+      ("the master to know who has a lock", .along([chubby, master], sending: "locks")),
+      ("the log", .calls(from: loaders(needing: gfs), to: [gfs], sending: "open", reply: "opened")),
     ]
-    return needs.compactMap { need, fault in fault.map { "\(need), and \($0.clause)" } }.first
+    return needs.lazy.compactMap { need, messages in run.obstacle(to: messages)?.asOutage.map { (need, $0) } }
+      .first
   }
 
   @Sendable private static func holders(of write: Operation, in run: Simulation<Self>) -> [NodeID] {

@@ -19,7 +19,8 @@ enum ByzantineDecision: Reportable {
   var telling: Telling? {
     switch self {
     case .lie(let general, let isRandom):
-      Telling("lied, telling \(general.lie)", repeated: isRandom ? "lied about the order in {} battles" : nil)
+      Telling(
+        "lied, telling \(general.lie)", repeated: isRandom ? "lied or stayed silent in {} battles" : nil)
     case .missOrder(let order):
       Telling(
         "got no order in time, so it relayed \(order?.rawValue ?? "nothing")",

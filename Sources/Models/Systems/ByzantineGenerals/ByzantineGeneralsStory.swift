@@ -86,8 +86,9 @@ extension ByzantineGenerals: Narrated {
     let ids = run.roster.ids.filter {
       run.condition(of: $0) != .up && run.latestProcess(at: $0)?.isLoyal == true
     }
-    return run.stoppedClause(for: ids).map {
-      Symptom(fact: "Battles run on a fixed schedule that waits for nobody, and \($0).", about: ids)
+    return run.obstacle(toWorkOf: ids).map {
+      Symptom(fact: "Battles run on a fixed schedule that waits for nobody, and \($0.clause).", about: ids)
+        .citing($0)
     }
   }
 
@@ -103,17 +104,20 @@ extension ByzantineGenerals: Narrated {
       return nil
     }
     let deprived = gaps.filter { $0.silent == gap.silent }.map(\.listener)
-    let running = gap.silent.filter { run.condition(of: $0) == .up }
-    let stoppage = run.stoppedClause(for: gap.silent).map { [$0] } ?? []
-    let cause = listed(stoppage + run.blockage(of: "messages", from: running, to: deprived))
+    guard let cause = run.obstacle(to: .from(gap.silent, to: deprived, sending: "order", "report"))?.asOutage
+    else {
+      return nil
+    }
     guard gap.silent.contains(where: run.system.isLoyal) else {
-      return Symptom(fact: "\(cause), but a traitor is free to say nothing anyway.", about: gap.silent)
-        .asCoping
+      return Symptom(
+        fact: "\(cause.opening), but a traitor is free to say nothing anyway.", about: gap.silent
+      ).citing(cause).asCoping
     }
     let traitors = run.replicas.map(\.id).filter { !run.system.isLoyal($0) }
     let tally = traitors.isEmpty ? "a traitor" : "one more traitor, on top of \(run.names(traitors))"
     return Symptom(
-      fact: "\(cause). To the algorithm, a silent general is \(tally).", about: gap.silent, stage: 1)
+      fact: "\(cause.opening). To the algorithm, a silent general is \(tally).", about: gap.silent, stage: 1
+    ).citing(cause)
   }
 
   static func summary(of run: Simulation<Self>) -> String? {

@@ -401,7 +401,7 @@ extension CDN {
         cache.use(copy, capacity: settings.cacheCapacity)
         audience.recordArrival(isHit: true)
         if video == .pilot { lastHit = (copy.version, now - settings.ttl) }
-        play(copy, wait: .zero)
+        play(copy, wait: .zero, at: now)
         return
       }
       audience.recordArrival(isHit: false)
@@ -432,13 +432,15 @@ extension CDN {
         guard viewer.sharesFetch else { return viewer.arrivalTime == copy.requestTime }
         return copy.version >= viewer.minVersion && isWithinTTL(viewer.arrivalTime - copy.requestTime)
       }
-      for viewer in waitingViewers where isServed(viewer) { play(copy, wait: now - viewer.arrivalTime) }
+      for viewer in waitingViewers where isServed(viewer) {
+        play(copy, wait: now - viewer.arrivalTime, at: now)
+      }
       waitingViewers = waitingViewers.filter { !isServed($0) }
     }
 
-    private mutating func play(_ copy: Copy, wait: Duration) {
+    private mutating func play(_ copy: Copy, wait: Duration, at now: Instant) {
       if copy.video == .pilot { lastServedVersion = copy.version }
-      audience.recordPlayback(copy.video, wait: wait + CDN.lastMileRoundTrip)
+      audience.recordPlayback(copy.video, wait: wait + CDN.lastMileRoundTrip, at: now)
     }
 
     /// Sends a heartbeat and times out waiting viewers. Also releases the series or prefetches its next

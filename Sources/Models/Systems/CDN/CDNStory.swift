@@ -105,15 +105,17 @@ extension CDN: Narrated {
   @Sendable private static func missingEdge(in run: Simulation<Self>) -> Symptom? {
     let cities = run.unservedCities
     guard !cities.isEmpty else { return nil }
+    let outage = run.system.reroutesViewers ? run.obstacle(toWorkOf: [origin])?.asOutage : nil
     let fact =
       if !run.system.reroutesViewers {
         "Rerouting was off, so no other edge took the viewers in \(run.names(cities))."
-      } else if let clause = run.stoppedClause(for: [origin]) {
-        "It's the origin that reroutes viewers, and \(clause)."
+      } else if let outage {
+        "It's the origin that reroutes viewers, and \(outage.clause)."
       } else {
         "Rerouting waits until the origin has missed an edge for \(abbreviated(EdgeMap.timeout))."
       }
     return Symptom(fact: fact, now: "Viewers in \(run.names(cities)) have no edge.", about: cities)
+      .citing(outage)
   }
 
   @Sendable private static func frozenViewers(in run: Simulation<Self>) -> Symptom? {
@@ -125,14 +127,19 @@ extension CDN: Narrated {
   }
 
   @Sendable private static func slowMisses(in run: Simulation<Self>) -> Symptom? {
-    let edges = run.edges.filter { edge in
-      run.canSend("fetch", from: edge, to: origin, reply: "video")
-        && run.fault(along: [edge, origin], sending: "fetch", reply: "notModified") != nil
+    func fetches(from edges: [NodeID]) -> Messages {
+      .calls(from: edges, to: [origin], sending: "fetch", reply: "video", "notModified")
     }
-    guard !edges.isEmpty, let clause = run.trouble(along: edges.map { [$0, origin, $0] }) else { return nil }
+    let edges = run.edges.filter {
+      run.canSend("fetch", from: $0, to: origin, reply: "video") && !run.isClear(fetches(from: [$0]))
+    }
+    guard let obstacle = run.obstacle(to: fetches(from: edges)) else { return nil }
+    // The fetch that ran into the obstacle was sent before this began, and the next may be a while.
     return Symptom(
-      "A cache hit stays in its city, but a miss waits for one fetch from the origin, and \(clause).",
-      witness: .sent("fetch", from: edges))
+      "A cache hit stays in its city, but a miss waits for one fetch from the origin, "
+        + "and \(obstacle.clause).",
+      witness: obstacle.witness.or(.sent("fetch", from: edges))
+    ).citing(obstacle)
   }
 
   /// Reports a queue that viewers notice, but that's too short to be a `backlog`.
@@ -264,8 +271,10 @@ extension Simulation<CDN> {
 
   /// How long the viewer who has waited longest at a running edge has been there.
   fileprivate var longestWait: Duration? {
-    runningEdges.compactMap { edge, site in
-      site.oldestArrival.map { min(monotonicTime(at: edge) - $0, CDN.viewerTimeout) }
+    runningEdges.map { edge, site in
+      let now = monotonicTime(at: edge)
+      let waiting = site.oldestArrival.map { min(now - $0, CDN.viewerTimeout) } ?? .zero
+      return max(waiting, site.audience.longestWait.length(at: now))
     }.max()
   }
 

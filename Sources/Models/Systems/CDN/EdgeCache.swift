@@ -71,6 +71,7 @@ extension CDN {
     private(set) var abandonedCount = 0
     /// The longest wait for an episode.
     private(set) var worstWait = Duration.zero
+    private(set) var longestWait = LongestWait()
     /// The last 20 waits in milliseconds, oldest first.
     private var waits: [Int64] = []
     /// The same waits in ascending order, for the median.
@@ -106,8 +107,9 @@ extension CDN {
       }
     }
 
-    mutating func recordPlayback(_ video: Video, wait: Duration) {
+    mutating func recordPlayback(_ video: Video, wait: Duration, at now: Instant) {
       servedCount += 1
+      longestWait.record(from: now - wait, to: now)
       recordWait(wait, for: video)
     }
 

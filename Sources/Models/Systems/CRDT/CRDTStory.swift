@@ -54,7 +54,7 @@ extension CRDT: Narrated {
       "replicas diverge", .notable, lasting: .milliseconds(100),
       report: { $0.staleness($0.gaps(after: $0.recentLosses)) },
       recovery: { run, _ in
-        run.trouble(among: run.replicas.map(\.id)) == nil && lostLikes(in: run) == nil
+        run.isClear(.among(run.replicas.map(\.id))) && lostLikes(in: run) == nil
           && run.mergedState != State(run.system.type, replicas: run.replicas.count)
           ? "The replicas had merged their states, and were back to their usual lag." : nil
       }
@@ -104,9 +104,9 @@ extension CRDT: Narrated {
 
   @Sendable private static func lateLikes(in run: Simulation<Self>) -> Symptom? {
     guard run.isPlainCounterBehind, miscount(in: run) == nil,
-      let cause = run.trouble(among: run.replicas.map(\.id))
+      let cause = run.obstacle(to: .among(run.replicas.map(\.id)))
     else { return nil }
-    return Symptom(fact: "Some likes had yet to reach every replica, and \(cause).")
+    return Symptom(fact: "Some likes had yet to reach every replica, and \(cause.clause).").citing(cause)
   }
 
   @Sendable private static func lostLikes(in run: Simulation<Self>) -> Symptom? {

@@ -30,7 +30,7 @@ extension ChandyLamport: Narrated {
   /// With the default delays, an audit takes 600 ms.
   private static let normalAuditTime = Duration.milliseconds(650)
 
-  /// How long to wait before calling an audit stalled, if no fault explains it.
+  /// How long to wait before calling an audit stalled, if no fault is in its way.
   private static let auditDeadline = Duration.milliseconds(1_500)
 
   static let concerns: [Concern<Self>] = [
@@ -52,7 +52,7 @@ extension ChandyLamport: Narrated {
         lesson: "distributed-snapshots"),
       report: stalledAudit,
       recovery: { run, _ in
-        run.recentAudits.contains(where: \.isComplete) && run.trouble(among: run.replicas.map(\.id)) == nil
+        run.recentAudits.contains(where: \.isComplete) && run.isClear(.among(run.replicas.map(\.id)))
           ? "Audits were finishing again." : nil
       }
     ).explaining("failed", "slowest"),
@@ -69,7 +69,7 @@ extension ChandyLamport: Narrated {
       }
     ).explaining("coins lost", "bad audits"),
     .condition("transfers are lost", .notable, report: lostTransfer).explaining("coins lost").asDetail,
-    .heldUpRequests(like: "audit", over: normalAuditTime).explaining("failed", "slowest").asDetail,
+    .heldUpRequests(over: normalAuditTime).explaining("failed", "slowest").asDetail,
   ]
 
   @Sendable private static func badSnapshot(in run: Simulation<Self>) -> Symptom? {
@@ -104,9 +104,9 @@ extension ChandyLamport: Narrated {
 
   @Sendable private static func stalledAudit(in run: Simulation<Self>) -> Symptom? {
     guard let audit = run.recentAudits.reversed().prefix(while: { !$0.isComplete }).last else { return nil }
-    let cause = obstacle(to: audit, in: run)?.clause
+    let needed = messages(neededBy: audit, in: run)
     let wait = run.now - run.operation(audit.call.number).invoked
-    guard wait > max(cause == nil ? auditDeadline : normalAuditTime, usualAuditTime(in: run)) else {
+    guard wait > max(run.isClear(needed) ? auditDeadline : normalAuditTime, usualAuditTime(in: run)) else {
       return nil
     }
     let awaited = awaitedMarkers(of: audit, in: run).map(\.from).uniqued().sorted()
@@ -114,10 +114,14 @@ extension ChandyLamport: Narrated {
       awaited.isEmpty
       ? "\(counted(audit.missingReportCount, "branch")) to report"
       : "\(inflected("a marker", plural: "markers", for: awaited.count)) from \(run.names(awaited))"
+    let obstacle = run.obstacle(to: needed)
+    let cause =
+      obstacle?.clause ?? lostMarker(of: audit, in: run) ?? "this one was still waiting for \(missing)"
     return Symptom(
-      "An audit has to hear from every branch, and \(cause ?? "this one was still waiting for \(missing)").",
+      "An audit has to hear from every branch, and \(cause).",
       now: "An audit is still waiting for \(missing).",
-      witness: .request(run.operation(audit.call.number)), about: awaited)
+      witness: .request(run.operation(audit.call.number)), about: awaited
+    ).citing(obstacle)
   }
 
   private static func awaitedMarkers(of audit: Branch.Audit, in run: Simulation<Self>)
@@ -129,28 +133,32 @@ extension ChandyLamport: Narrated {
     }
   }
 
-  /// Returns the worst fault in the way of the messages that an audit still needs.
-  private static func obstacle(to audit: Branch.Audit, in run: Simulation<Self>) -> PathFault? {
-    let initiator = run.operation(audit.call.number).node
-    let markers = awaitedMarkers(of: audit, in: run)
-    let faults =
-      if audit.rule == .naive {
-        run.replicas.compactMap { run.fault(along: [initiator, $0.id], sending: "request", reply: "report") }
-      } else {
-        markers.compactMap { run.fault(along: [$0.from, $0.to], sending: "marker") }
-          + run.replicas.compactMap { run.fault(along: [$0.id, initiator], sending: "report") }
-      }
-    return faults.max { $0.effect.rawValue < $1.effect.rawValue }
+  /// Returns a clause on a marker that an audit is waiting for in vain, though the fault may be long gone.
+  private static func lostMarker(of audit: Branch.Audit, in run: Simulation<Self>) -> String? {
+    let awaited = awaitedMarkers(of: audit, in: run)
+    let losses = run.losses(since: run.operation(audit.call.number).invoked, inLast: 2_000)
+    let marker = losses.compactMap { run.traceEvent($0).message }.last { message in
+      message.kind == "marker" && awaited.contains { $0.from == message.from && $0.to == message.to }
+    }
+    return marker.map { "a marker from \(run.name($0.from)) to \(run.name($0.to)) had been lost" }
+  }
+
+  /// Returns the messages that an audit can't finish without.
+  private static func messages(neededBy audit: Branch.Audit, in run: Simulation<Self>) -> Messages {
+    let reports = Messages.calls(
+      from: [run.operation(audit.call.number).node], to: run.replicas.map(\.id),
+      sending: audit.rule == .naive ? "request" : "marker", reply: "report")
+    let markers = awaitedMarkers(of: audit, in: run).map { Messages.along([$0, $1], sending: "marker") }
+    return .all([reports] + markers)
   }
 
   @Sendable private static func lostTransfer(in run: Simulation<Self>) -> Symptom? {
-    // A freeze loses nothing.
-    let ids = run.replicas.map(\.id).filter { run.condition(of: $0) != .frozen }
-    return run.lossCause(of: "coins", among: ids).map { cause in
-      Symptom(
-        "A transfer was lost while \(cause.clause). Its sender had already deducted the coins.",
-        witness: cause.witness)
-    }
+    let ids = run.replicas.map(\.id)
+    guard let cause = run.obstacle(losing: .from(ids, to: ids, sending: "coins")) else { return nil }
+    return Symptom(
+      "A transfer was lost while \(cause.clause). Its sender had already deducted the coins.",
+      witness: cause.witness
+    ).citing(cause)
   }
 
   /// Returns how long an audit can take on the links that the run began with: two markers, and then a report.

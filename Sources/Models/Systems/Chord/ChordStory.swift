@@ -67,7 +67,8 @@ extension Chord: Narrated {
     return node.map {
       Symptom(
         fact: "\(run.name($0.id)) still had \(run.name($0.successor)) as its successor, because it takes a "
-          + "timeout to notice a crash.", about: [$0.id])
+          + "timeout to notice a crash.", about: [$0.id]
+      ).citing(run.obstacle(toWorkOf: [$0.successor]))
     }
   }
 
@@ -103,8 +104,14 @@ extension Chord: Narrated {
     let symptom = Symptom(
       "\(lookup) had found an owner, but the answer was lost on its way back.",
       witness: evidence.since(start), about: [origin])
-    guard let trouble = run.trouble(along: [record.path]) else { return symptom }
-    return symptom.otherwise(fact: "\(lookup) was still open, and along its route, \(trouble).")
+    // It has already made these hops, so a fault that now blocks one of them came too late to matter.
+    let hops = zip(record.path, record.path.dropFirst()).filter { run.canSend("find", from: $0, to: $1) }
+    let cause =
+      run.obstacle(toWorkOf: [origin] + record.path.suffix(1))
+      ?? run.obstacle(to: .all(hops.map { .along([$0, $1], sending: "find") }))
+    guard let cause else { return symptom }
+    return symptom.otherwise(fact: "\(lookup) was still open, and along its route, \(cause.clause).")
+      .citing(cause)
   }
 
   @Sendable private static func earlyLookup(in run: Simulation<Self>) -> Symptom? {

@@ -79,6 +79,7 @@ extension ClockSync: Narrated {
     .condition("a client is down", .notable) { run in
       run.replicas.dropFirst().first { $0.process == nil }.map {
         Symptom(fact: "\(run.name($0.id)) stopped polling, but its clock was still running.", about: [$0.id])
+          .citing(run.obstacle(toWorkOf: [$0.id]))
       }
     },
   ]
@@ -101,7 +102,8 @@ extension ClockSync: Narrated {
     let reason = reasonForSkew(of: client, in: run)
     return Symptom(
       fact: "\(run.name(client))'s clock was \(comparison(skew)) \(run.name(run.server))'s. \(reason)",
-      about: [client])
+      about: [client]
+    ).citing(run.obstacle(toWorkOf: [client])?.asOutage)
   }
 
   private static func reasonForSkew(of client: NodeID, in run: Simulation<Self>) -> String {

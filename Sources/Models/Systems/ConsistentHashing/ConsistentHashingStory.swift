@@ -63,10 +63,11 @@ extension ConsistentHashing: Narrated {
     .condition("a client's server is impaired", .stuck, lasting: .milliseconds(250)) { run in
       guard run.isWorkloadOn, let client = run.roster.ids.first(where: run.roster.isClient),
         let server = run.roster.nearestNode(to: client),
-        let clause = run.trouble(along: [[client, server, client]])
+        let cause = run.obstacle(to: .calls(from: [client], to: [server]))
       else { return nil }
       return Symptom(
-        fact: "Every request goes from \(run.name(client)) to \(run.name(server)), and \(clause).")
+        fact: "Every request goes from \(run.name(client)) to \(run.name(server)), and \(cause.clause)."
+      ).citing(cause)
     }.explaining("failed"),
     .condition(
       "most keys move", .degraded, remedy: Remedy(ring, lesson: lesson), report: reshuffle,
@@ -98,9 +99,9 @@ extension ConsistentHashing: Narrated {
       "a handoff is blocked", .stuck, lasting: .milliseconds(250),
       remedy: Remedy(
         limit: "Redis Cluster keeps serving a key from its old owner until it has moved.", lesson: lesson),
-      report: { Rebalancing($0)?.impairedHandoff(in: $0) },
+      report: impairedHandoff,
       recovery: { run, _ in
-        let isWhole = run.hasDefaultLinks && run.trouble(along: [run.replicas.map(\.id)]) == nil
+        let isWhole = run.hasDefaultLinks && run.unhealthy(among: run.replicas.map(\.id)).isEmpty
         return isWhole ? "Nothing stood in the way of moving keys anymore." : nil
       }
     ).explaining("slow moves"),
@@ -110,7 +111,15 @@ extension ConsistentHashing: Narrated {
   @Sendable private static func isRebalancingSlowly(_ run: Simulation<Self>) -> Bool {
     guard let keys = Rebalancing(run), !keys.misplaced.isEmpty else { return false }
     return keys.isModulo || keys.newest.hasNewPlacement || run.system.batchSize < Self().batchSize
-      || keys.impairedHandoff(in: run) != nil
+      || !run.isClear(keys.handoffMessages(in: run))
+  }
+
+  @Sendable private static func impairedHandoff(in run: Simulation<Self>) -> Symptom? {
+    guard let keys = Rebalancing(run), let cause = run.obstacle(to: keys.handoffMessages(in: run)) else {
+      return nil
+    }
+    return Symptom(fact: "Keys move to their new owners one batch at a time, and \(cause.clause).")
+      .citing(cause)
   }
 
   @Sendable private static func smallBatches(in run: Simulation<Self>) -> Symptom? {
@@ -217,14 +226,14 @@ extension ConsistentHashing: Narrated {
 }
 
 extension Rebalancing {
-  fileprivate func impairedHandoff(in run: Simulation<ConsistentHashing>) -> Symptom? {
-    let paths = handoffs.map { handoff in
-      // The old owner has to hear of the change first.
-      let isInformed = run.latestProcess(at: handoff.from)?.disk.membership == newest.disk.membership
-      return (isInformed ? [] : [newest.id]) + [handoff.from, handoff.to, handoff.from]
+  /// Returns the messages that it takes to move the misplaced keys.
+  fileprivate func handoffMessages(in run: Simulation<ConsistentHashing>) -> Messages {
+    let batches = handoffs.map { Messages.along([$0.from, $0.to], sending: "keys", reply: "ack") }
+    // The old owner has to hear of the change first.
+    let uninformed = handoffs.map(\.from).filter {
+      run.latestProcess(at: $0)?.disk.membership != newest.disk.membership
     }
-    guard let clause = run.trouble(along: paths) else { return nil }
-    return Symptom(fact: "Keys move to their new owners one batch at a time, and \(clause).")
+    return .all([.from([newest.id], to: uninformed, sending: "list")] + batches)
   }
 }
 

@@ -80,7 +80,7 @@ extension Durability: Narrated {
       }
     ).explaining("at risk"),
     .condition("a data center isn't needed", .notable, lasting: .milliseconds(100)) { run in
-      let rest = run.dataCenters.filter { run.canTalk(users, $0) && run.impairment(on: [(users, $0)]) == nil }
+      let rest = run.dataCenters.filter { run.isClear(run.reads(from: [$0])) }
       guard rest != run.dataCenters, run.photos(in: rest) == photos else { return nil }
       let needed = counted(run.system.minFragments, run.system.piece)
       return Symptom(
@@ -92,24 +92,31 @@ extension Durability: Narrated {
       remedy: Remedy(
         limit: "A photo can be durable without being available: reading it takes enough copies within reach.",
         lesson: "eleven-nines"),
-      report: { run in
-        let count = run.unreadablePhotoCount
-        guard count > 0 else { return nil }
-        let obstacles = [run.callObstacles(from: users, to: run.missedDataCenters), run.readImpairment]
-        let cause =
-          run.condition(of: users) == .up
-          ? listed(obstacles.compactMap(\.self)) : "their own node wasn't running"
-        let subject = counted(count, "intact photo was", plural: "intact photos were")
-        return Symptom(
-          fact: "\(subject) out of the users' reach, because \(cause)."
-            + diskFailures(in: run),
-          now: "\(counted(count, "photo is", plural: "photos are")) out of reach, but not lost.")
-      },
+      report: unreadablePhotos,
       recovery: { run, _ in
-        run.storedCopies.recoverablePhotos == photos ? "Every photo was within reach again." : nil
+        run.storedCopies.recoverablePhotos == photos && run.unreadablePhotoCount == 0
+          ? "Every photo was within reach again." : nil
       }
     ).explaining("unreadable"),
   ]
+
+  @Sendable private static func unreadablePhotos(in run: Simulation<Self>) -> Symptom? {
+    let count = run.unreadablePhotoCount
+    guard count > 0 else { return nil }
+    let stop = run.obstacle(toWorkOf: [users])?.asOutage
+    let missed = run.missedDataCenters.filter { !run.canTalk(users, $0) }
+    let outage = stop ?? run.obstacle(to: run.reads(from: missed))
+    let impairment = run.obstacle(to: run.reads(from: run.reachableDataCenters))
+    let causes =
+      stop == nil ? [outage, impairment].compactMap { $0?.clause } : ["their own node wasn't running"]
+    // The users only read once a week, so it may be a moment before they run into anything.
+    guard !causes.isEmpty else { return nil }
+    let subject = counted(count, "intact photo was", plural: "intact photos were")
+    return Symptom(
+      fact: "\(subject) out of the users' reach, because \(listed(causes))." + diskFailures(in: run),
+      now: "\(counted(count, "photo is", plural: "photos are")) out of reach, but not lost."
+    ).citing(outage, impairment)
+  }
 
   @Sendable private static func loss(in run: Simulation<Self>) -> Symptom? {
     let survivors = run.storedCopies.recoverablePhotos
@@ -136,7 +143,7 @@ extension Durability: Narrated {
   private static func diskFailures(in run: Simulation<Self>) -> String {
     var layout = run.system
     layout.dataCenterCount = run.dataCenters.count
-    let reachable = run.dataCenters.filter { run.canTalk(users, $0) }
+    let reachable = run.reachableDataCenters
     let assigned = reachable.reduce(into: CopySet(layout)) { $0.formUnion(CopySet(layout, of: $1.index)) }
     let expected = assigned.recoverablePhotos.intersection(run.storedCopies.recoverablePhotos)
     let count = expected.count - run.photos(in: reachable).count
@@ -179,20 +186,25 @@ extension Simulation<Durability> {
   /// The data centers that have a piece of an intact photo which the reachable ones can't put together.
   fileprivate var missedDataCenters: [NodeID] {
     var unreadable = storedCopies.recoverablePhotos
-    unreadable.subtract(photos(in: dataCenters.filter { canTalk(Durability.users, $0) }))
+    unreadable.subtract(photos(in: reachableDataCenters))
     return dataCenters.filter {
       !isWiped($0) && latestProcess(at: $0)?.disk.intersection(unreadable).isEmpty == false
     }
   }
 
-  fileprivate var readImpairment: String? { impairment(on: dataCenters.map { (Durability.users, $0) }) }
+  fileprivate var reachableDataCenters: [NodeID] { dataCenters.filter { canTalk(Durability.users, $0) } }
+
+  fileprivate func reads(from sites: [NodeID]) -> Messages {
+    .calls(from: [Durability.users], to: sites, sending: "fetch", reply: "photos")
+  }
 
   /// How many photos are intact, but not within the users' reach.
   fileprivate var unreadablePhotoCount: Int {
-    let reachable = dataCenters.filter { canTalk(Durability.users, $0) }
-    guard reachable != dataCenters || readImpairment != nil else { return 0 }
+    let reachable = reachableDataCenters
+    let isImpaired = !isClear(reads(from: reachable))
+    guard reachable != dataCenters || isImpaired else { return 0 }
     // Only the users' last read can tell what a slow or lossy link lets through.
-    let lastRead = readImpairment == nil ? nil : latestProcess(at: Durability.users)?.readablePhotoCount
+    let lastRead = isImpaired ? latestProcess(at: Durability.users)?.readablePhotoCount : nil
     return storedCopies.recoverablePhotos.count - min(photos(in: reachable).count, lastRead ?? .max)
   }
 

@@ -264,13 +264,14 @@ extension Dynamo: Narrated {
   @Sendable private static func unreachableCoordinator(in run: Simulation<Self>) -> Symptom? {
     for client in run.clientIDs where run.condition(of: client) == .up {
       let server = run.server(of: client)
-      guard let obstacle = run.callObstacles(from: client, to: [server]), run.hasSentLately(client) else {
-        continue
-      }
+      guard !run.canTalk(client, server),
+        let obstacle = run.obstacle(to: .calls(from: [client], to: [server]))?.asOutage
+      else { continue }
       return Symptom(
-        "\(run.name(client)) tries \(run.name(server)) first, but \(obstacle).",
-        witness: .sent(from: [client], to: [server]).or(
-          .waited(over: .milliseconds(100), by: [client], at: [server])), about: [server])
+        "\(run.name(client)) tries \(run.name(server)) first, but \(obstacle.clause).",
+        witness: obstacle.witness.or(.waited(over: .milliseconds(100), by: [client], at: [server])),
+        about: [server]
+      ).citing(obstacle)
     }
     return nil
   }
@@ -278,26 +279,32 @@ extension Dynamo: Narrated {
   /// Finds a fault that hinders messages without blocking them all, such as a slow link. It looks between
   /// each client and its coordinator first, and then between the coordinators and the homes.
   @Sendable private static func impairedPath(in run: Simulation<Self>) -> Symptom? {
-    let clientLinks = run.clientIDs.map { client in (client, run.server(of: client)) }
-    if let fault = run.impairment(on: clientLinks) {
+    func requests(by client: NodeID) -> Messages { .calls(from: [client], to: [run.server(of: client)]) }
+    let clients = run.clientIDs.filter { run.canTalk($0, run.server(of: $0)) }
+    if let fault = run.obstacle(to: .all(clients.map(requests))) {
       return Symptom(
-        fact: "All of a request's work goes through one coordinator, and \(fault).", stage: delayingStage)
+        fact: "All of a request's work goes through one coordinator, and \(fault.clause).",
+        stage: delayingStage
+      ).citing(fault)
     }
+    // The rest of the coordinators have had no request since their trouble began.
+    let coordinators = clients.filter { run.isClear(requests(by: $0)) }.map(run.server(of:))
     let homes = run.homes
-    let replicaLinks = run.coordinators.flatMap { coordinator in homes.map { home in (coordinator, home) } }
-    guard let fault = run.impairment(on: replicaLinks) else { return nil }
+    let calls = coordinators.map { id in Messages.calls(from: [id], to: homes.filter { run.canTalk(id, $0) })
+    }
+    guard let fault = run.obstacle(to: .all(calls)) else { return nil }
     let quorum = max(run.system.r, run.system.w)
-    let allHaveHealthyQuorum = run.coordinators.allSatisfy { coordinator in
-      let healthyCount = homes.count { home in
-        run.reaches(home, from: coordinator) && run.impairment(on: [(coordinator, home)]) == nil
-      }
-      return healthyCount >= quorum
+    let allHaveHealthyQuorum = coordinators.allSatisfy { id in
+      homes.count { run.reaches($0, from: id) && run.isClear(.calls(from: [id], to: [$0])) } >= quorum
     }
     let answers = quorum == 1 ? "answer" : "\(quorum) answers"
     return allHaveHealthyQuorum
-      ? Symptom(fact: "Although \(fault), a quorum only takes the first \(answers).")
-        .asCoping
-      : Symptom(fact: "A quorum takes \(counted(quorum, "answer")), and \(fault).", stage: delayingStage)
+      ? Symptom(fact: "Although \(fault.clause), a quorum only takes the first \(answers).")
+        .citing(fault).asCoping
+      : Symptom(
+        fact: "A quorum takes \(counted(quorum, "answer")), and \(fault.clause).", stage: delayingStage
+      )
+      .citing(fault)
   }
 
   /// Finds the homes that lack another node's latest write.
@@ -324,13 +331,17 @@ extension Dynamo: Narrated {
     else { return nil }
     let name = run.name(server.id)
     let candidates = run.system.usesHandoff ? server.nodes : server.homes(of: request.cart).sorted()
-    let absent = Unreachable(candidates, seenBy: server.id, in: run) { run.reaches($0, from: server.id) }
-    let cause = absent.map { ", and \($0.past)" } ?? ""
+    let absent = candidates.filter { !run.reaches($0, from: server.id) }
+    let reads = Messages.calls(from: [server.id], to: absent, sending: "get", reply: "getReply")
+    let writes = Messages.calls(from: [server.id], to: absent, sending: "put", reply: "stored")
+    let obstacle = run.obstacle(to: .all([reads, writes]))?.asOutage
+    let cause = obstacle.map { ", and \($0.clause)" } ?? ""
     let rule = run.system.usesHandoff ? "" : " Without hinted handoff, no other node may stand in."
     return Symptom(
       fact: "\(name) had only \(quorum.tally) it needed\(cause).\(rule)",
       now: "\(name) is still waiting for a quorum.",
-      about: [server.id])
+      about: [server.id]
+    ).citing(obstacle)
   }
 
   static func summary(of run: Simulation<Self>) -> String? {

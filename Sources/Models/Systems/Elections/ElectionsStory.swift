@@ -61,41 +61,55 @@ extension Elections: Narrated {
     guard leaders.count > 1 else { return nil }
     // A leader steps down when it hears from a higher one.
     let ranked = leaders.sorted { run.system.ids[$0] > run.system.ids[$1] }
-    let obstacle = run.fault(along: [ranked[0], ranked[1]], sending: "heartbeat")
+    let news = Messages.along([ranked[0], ranked[1]], sending: "heartbeat", "coordinator", "elected")
+    // Without heartbeats, the higher one may have had nothing to send until it was asked.
+    let challenge = Messages.along([ranked[1], ranked[0]], sending: "election", reply: "ok")
+    let obstacle = run.obstacle(to: news) ?? run.obstacle(to: challenge)
     return Symptom(
       fact:
         "\(run.names(leaders)) each claimed to be the leader\(obstacle.map { " while \($0.clause)" } ?? "").",
-      now: "\(run.names(leaders)) each claim to be the leader.", about: leaders, stage: leaders.count)
+      now: "\(run.names(leaders)) each claim to be the leader.", about: leaders, stage: leaders.count
+    ).citing(obstacle)
   }
 
-  /// A process whose election message was lost, and which isn't going to try the next one on the ring.
+  /// Returns each process that can't pass an election on, and isn't going to try the next one on the ring.
+  private static func deadEnds(in run: Simulation<Self>) -> [(sender: NodeID, gap: NodeID)] {
+    run.unpausedProcesses.compactMap { process in
+      guard let ring = process.election as? RingElection, ring.isElecting, ring.hops.isEmpty,
+        let gap = ring.lastTarget,
+        run.condition(of: gap) == .down || run.link(from: ring.me, to: gap).blocks("election")
+      else { return nil }
+      return (ring.me, gap)
+    }
+  }
+
   @Sendable private static func brokenRing(in run: Simulation<Self>) -> Symptom? {
-    guard run.system.algorithm == .ring else { return nil }
-    for case let ring as RingElection in run.unpausedProcesses.map(\.election) {
-      guard ring.isElecting, ring.hops.isEmpty, let gap = ring.lastTarget,
-        let fault = run.fault(along: [ring.me, gap], sending: "election"), fault.effect == .dropsAll
+    for (sender, gap) in deadEnds(in: run) {
+      guard let obstacle = run.obstacle(to: .along([sender, gap], sending: "election")),
+        obstacle.effect == .dropsAll
       else { continue }
       return Symptom(
-        "The election couldn't get past \(run.name(ring.me)), because \(fault.clause).",
-        witness: .lost("election", from: [ring.me], to: [gap]), about: [gap])
+        "The election couldn't get past \(run.name(sender)), because \(obstacle.clause).",
+        witness: obstacle.witness, about: [gap]
+      ).citing(obstacle)
     }
     return nil
   }
 
   /// Says what the running processes are waiting for while none of them leads.
   @Sendable private static func vacancy(in run: Simulation<Self>) -> Symptom? {
-    guard isLeaderless(run), orphanedOwner(in: run) == nil, brokenRing(in: run) == nil else { return nil }
+    guard isLeaderless(run), orphanedOwner(in: run) == nil, deadEnds(in: run).isEmpty else { return nil }
     let elections = run.unpausedProcesses.map(\.election)
     guard !elections.isEmpty else { return nil }
     if elections.contains(where: \.isElecting) {
       guard run.system.algorithm == .ring else { return nil }
       return Symptom(fact: "An election was under way, and winning one takes a full lap of the ring.")
     }
-    let absence = run.stoppedClause(for: elections.compactMap(\.leader).uniqued()) ?? "Nobody was leading"
+    let absence = run.obstacle(toWorkOf: elections.compactMap(\.leader))?.asOutage
     let delay =
       run.system.hasHeartbeats
       ? "it takes a few missed heartbeats to notice" : "there were no heartbeats to miss"
-    return Symptom(fact: "\(absence), and \(delay).")
+    return Symptom(fact: "\(absence?.opening ?? "Nobody was leading"), and \(delay).").citing(absence)
   }
 
   static func role(of node: NodeID, in run: Simulation<Self>) -> String? {

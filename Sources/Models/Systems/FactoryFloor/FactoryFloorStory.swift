@@ -153,20 +153,21 @@ extension FactoryFloor: Narrated {
       let gateway = run.devices(.gateway).first, run.gatewayDisk?.sirenSince == nil
     else { return nil }
     let name = run.name(sensor.id)
-    let cause =
-      if !run.canSend("frame", from: sensor.id, to: gateway.id) {
-        ", because the gateway was getting no readings from it"
-      } else if run.isUnreadable(sensor) {
-        ", because the gateway couldn't parse the readings"
-      } else if let clause = run.alarmRuleOutage {
-        ", because the alarm rule runs in the cloud, and \(clause)"
-      } else {
-        ""
-      }
+    var cause = ""
+    var outage: Obstacle?
+    if !run.canSend("frame", from: sensor.id, to: gateway.id) {
+      cause = ", because the gateway was getting no readings from it"
+    } else if run.isUnreadable(sensor) {
+      cause = ", because the gateway couldn't parse the readings"
+    } else if let obstacle = run.alarmRuleOutage {
+      cause = ", because the alarm rule runs in the cloud, and \(obstacle.clause)"
+      outage = obstacle
+    }
     return Symptom(
       fact: "The oven at \(name) was burning with no siren\(cause).",
       now: "The oven at \(name) is burning, and the siren is off.",
-      about: [sensor.id])
+      about: [sensor.id]
+    ).citing(outage)
   }
 
   /// What keeps readings from getting through. Each has a different remedy.
@@ -188,19 +189,19 @@ extension FactoryFloor: Narrated {
   private static func weakPoint(in run: Simulation<Self>) -> WeakPoint? {
     guard let gateway = run.devices(.gateway).first?.id else { return nil }
     let sensors = run.devices(.sensor)
-    let paths = sensors.map { [$0.id, gateway] }
-    guard run.trouble(along: paths) != nil else {
-      return sensors.contains(where: run.isUnreadable) ? .format : nil
-    }
-    let healthy = paths.filter { run.trouble(along: [[$0[0]]]) == nil }
-    let isCutOff = !healthy.isEmpty && healthy.allSatisfy { run.trouble(along: [$0]) != nil }
-    return isCutOff || run.trouble(along: [[gateway]]) != nil ? .gateway : .sensor
+    func hasClearPath(_ id: NodeID) -> Bool { run.isClear(.along([id, gateway], sending: "frame")) }
+    let ids = sensors.map(\.id)
+    if ids.allSatisfy(hasClearPath) { return sensors.contains(where: run.isUnreadable) ? .format : nil }
+    let unhealthy = run.unhealthy(among: ids + [gateway])
+    let isCutOff = !ids.allSatisfy(unhealthy.contains) && !ids.contains(where: hasClearPath)
+    return isCutOff || unhealthy.contains(gateway) ? .gateway : .sensor
   }
 
   private static func blindSpot(in run: Simulation<Self>) -> Symptom? {
     guard let gateway = run.devices(.gateway).first else { return nil }
     let sensors = run.devices(.sensor)
-    guard let clause = run.trouble(along: sensors.map { [$0.id, gateway.id] }) else {
+    let frames = Messages.from(sensors.map(\.id), to: [gateway.id], sending: "frame")
+    if run.isClear(frames) {
       let ids = sensors.filter(run.isUnreadable).map(\.id)
       guard !ids.isEmpty else { return nil }
       return Symptom(
@@ -208,10 +209,12 @@ extension FactoryFloor: Narrated {
         now: "No readings from \(run.names(ids)) are getting through.",
         witness: .increase(in: "rejected frames", total: gateway.disk.rejected), about: ids)
     }
+    guard let cause = run.obstacle(to: frames) else { return nil }
     let unheardCount = sensors.count { !run.canSend("frame", from: $0.id, to: gateway.id) }
     let symptom = Symptom(
-      fact: "Each oven's only sensor sends each reading once, to the only gateway, and \(clause).",
-      stage: unheardCount)
+      fact: "Each oven's only sensor sends each reading once, to the only gateway, and \(cause.clause).",
+      stage: unheardCount
+    ).citing(cause)
     // A device that's merely slow still passes on every reading.
     return unheardCount == 0 && run.hasDefaultLinks ? symptom.asCoping : symptom
   }
@@ -223,15 +226,20 @@ extension FactoryFloor: Narrated {
   }
 
   @Sendable private static func strandedRule(in run: Simulation<Self>) -> Symptom? {
-    run.alarmRuleOutage.map { Symptom(fact: "The siren depended on an alarm from the cloud, and \($0).") }
+    let rule = "The siren depended on an alarm from the cloud"
+    if let cause = run.alarmRuleOutage { return Symptom(fact: "\(rule), and \(cause.clause).").citing(cause) }
+    // Nothing runs into a block on alarms until there's a fire, so the rule stands alone.
+    let blocksAlarms = run.link(from: run.cloudID, to: run.gatewayID).cutKinds.contains("alarm")
+    return run.system.alarmRule == .cloud && blocksAlarms ? Symptom(fact: "\(rule).") : nil
   }
 
   @Sendable private static func resentReadings(in run: Simulation<Self>) -> Symptom? {
-    guard run.system.resendsReadings, let fault = run.uplinkFault(reply: "ack") else { return nil }
+    guard run.system.resendsReadings, let cause = run.uplinkObstacle(reply: "ack") else { return nil }
     // Uploads overlap in a healthy run too, so a resend says nothing about a mere delay.
-    guard fault.effect != .delays else {
+    guard cause.effect != .delays else {
       return Symptom(
-        fact: "A reading stays on the gateway's disk until it's acknowledged, and \(fault.clause).")
+        fact: "A reading stays on the gateway's disk until it's acknowledged, and \(cause.clause)."
+      ).citing(cause)
     }
     // Every reading in an upload but the newest has been sent before.
     let resend = Evidence.event(EventPattern(.send, ["upload"], from: nil), "a resent reading") {
@@ -241,28 +249,31 @@ extension FactoryFloor: Narrated {
         false
       }
     }
-    guard run.uplinkFault() == nil, fault.effect == .dropsAll else {
+    guard run.isClear(run.uploads), cause.effect == .dropsAll else {
       return Symptom(
-        "While \(fault.clause), the gateway kept its unacknowledged readings on disk, and resent them.",
-        witness: fault.effect == .holds ? resend : resend.and(.lost("upload", "ack")))
+        "While \(cause.clause), the gateway kept its unacknowledged readings on disk, and resent them.",
+        witness: cause.effect == .holds ? resend : resend.and(cause.witness)
+      ).citing(cause)
     }
     let limit = Device.maxReadingsPerUpload
     if run.gatewayDisk?.kept.count ?? 0 > limit {
       return Symptom(
         "With no acknowledgments, the gateway kept resending its oldest \(limit) readings, "
           + "and no newer ones.",
-        witness: resend, stage: 1)
+        witness: resend, stage: 1
+      ).citing(cause)
     }
     return Symptom(
       "The cloud got the readings, but its acknowledgments were lost, so the gateway resent them.",
-      witness: resend.and(.lost("ack"))
-    ).asCoping
+      witness: resend.and(cause.witness)
+    ).citing(cause).asCoping
   }
 
   @Sendable private static func lostUploads(in run: Simulation<Self>) -> Symptom? {
-    guard !run.system.resendsReadings, let fault = run.uplinkFault() else { return nil }
-    return Symptom(
-      "The gateway sent each reading only once, though \(fault.clause).", witness: .lost("upload"))
+    guard !run.system.resendsReadings, let cause = run.obstacle(losing: run.uploads)
+    else { return nil }
+    return Symptom("The gateway sent each reading only once, though \(cause.clause).", witness: cause.witness)
+      .citing(cause)
   }
 
   @Sendable private static func wipedCloud(in run: Simulation<Self>) -> Symptom? {
@@ -280,7 +291,7 @@ extension FactoryFloor: Narrated {
 
   @Sendable private static func overflow(in run: Simulation<Self>) -> Symptom? {
     guard let disk = run.gatewayDisk, disk.kept.count >= run.system.bufferCapacity,
-      run.system.resendsReadings, run.uplinkFault() != nil
+      run.system.resendsReadings, run.condition(of: run.gatewayID) == .up, !run.isClear(run.uploads)
     else { return nil }
     return Symptom(
       "The buffer was full of unacknowledged readings, so each new one pushed out the oldest.",
@@ -309,20 +320,21 @@ extension FactoryFloor: Narrated {
 
 extension Simulation<FactoryFloor> {
   fileprivate var cloudID: NodeID { NodeID(roster.nodes.count - 1) }
+  fileprivate var gatewayID: NodeID { NodeID(cloudID.index - 1) }
+  fileprivate var uploads: Messages { .along([gatewayID, cloudID], sending: "upload") }
 
-  /// Returns what's wrong with a running gateway's uploads or, if one is named, with the reply to them.
-  fileprivate func uplinkFault(reply: String? = nil) -> PathFault? {
-    let gateway = NodeID(cloudID.index - 1)
-    guard condition(of: gateway) == .up else { return nil }
-    return fault(along: [gateway, cloudID], sending: "upload", reply: reply)
+  /// Returns what's in the way of a running gateway's uploads, or of one kind of reply to them.
+  fileprivate func uplinkObstacle(reply: String) -> Obstacle? {
+    guard condition(of: gatewayID) == .up else { return nil }
+    return obstacle(to: .along([gatewayID, cloudID], sending: "upload", reply: reply))
   }
 
-  /// A clause in the past tense on why the cloud can't raise an alarm, if the siren depends on that.
-  fileprivate var alarmRuleOutage: String? {
-    guard system.alarmRule == .cloud, let fault = uplinkFault(reply: "alarm"), fault.isOutage else {
-      return nil
-    }
-    return fault.clause
+  /// What keeps the cloud from raising an alarm, if the siren depends on that.
+  fileprivate var alarmRuleOutage: Obstacle? {
+    guard system.alarmRule == .cloud else { return nil }
+    // Alarms are rare, but the acknowledgments take the same link, and show when it's carrying nothing.
+    let back = link(from: cloudID, to: gatewayID)
+    return uplinkObstacle(reply: back.isDown || back.cloggedUntil != nil ? "ack" : "alarm")?.asOutage
   }
 
   /// The sensors that couldn't set off the siren right now.

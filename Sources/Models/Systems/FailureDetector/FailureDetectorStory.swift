@@ -37,8 +37,10 @@ extension FailureDetector: Narrated {
   static let concerns: [Concern<Self>] = [
     .condition("a crash is detected", .notable, report: detection).asDetail,
     .condition(
-      "heartbeats are held up", .notable, lasting: .milliseconds(200), report: obstacle,
-      recovery: nearMiss),
+      "heartbeats are held up", .notable, lasting: .milliseconds(200), report: heldHeartbeats,
+      recovery: { run, length in
+        run.isClear(run.heartbeats(from: run.senders)) ? nearMiss(in: run, length: length) : nil
+      }),
     .condition("a crash is unnoticed", .notable, report: unnoticedCrash, recovery: nearMiss)
       .explaining("undetected"),
     .condition("a return is unnoticed", .notable, lasting: .milliseconds(200), report: unnoticedReturn)
@@ -65,24 +67,27 @@ extension FailureDetector: Narrated {
         return Symptom(
           fact: "Only \(run.name(run.monitor)) checks the heartbeats, and it was \(condition.rawValue).",
           now: "Nobody is watching for crashes.",
-          about: [run.monitor])
+          about: [run.monitor]
+        ).citing(run.obstacle(toWorkOf: [run.monitor]))
       }
     ).explaining("unwatched", "undetected"),
   ]
 
-  @Sendable private static func obstacle(in run: Simulation<Self>) -> Symptom? {
-    let faults = run.replicas.dropFirst().filter { $0.process != nil }.compactMap { replica in
-      run.fault(along: [replica.id, run.monitor], sending: "heartbeat").map { (id: replica.id, fault: $0) }
+  @Sendable private static func heldHeartbeats(in run: Simulation<Self>) -> Symptom? {
+    guard run.condition(of: run.monitor) == .up else { return nil }
+    let held = run.senders.filter { !run.suspects.contains($0) }.compactMap { id in
+      run.obstacle(to: run.heartbeats(from: [id])).map { (id: id, obstacle: $0) }
     }
-    guard run.condition(of: run.monitor) == .up, let (first, fault) = faults.first else { return nil }
+    guard let (first, obstacle) = held.first else { return nil }
     let rule = rule(for: first, in: run)
-    guard fault.losesMessages else {
-      return Symptom(fact: "Although \(fault.clause), \(rule).", about: [first])
+    guard obstacle.losesMessages else {
+      return Symptom(fact: "Although \(obstacle.clause), \(rule).", about: [first]).citing(obstacle)
     }
-    let ids = faults.filter(\.fault.losesMessages).map(\.id)
+    let ids = held.filter(\.obstacle.losesMessages).map(\.id)
     return Symptom(
-      "Heartbeats from \(run.names(ids)) were getting lost, but \(rule).",
-      witness: .forEachNode(in: ids) { .lost("heartbeat", from: [$0]) }, about: ids)
+      "Heartbeats from \(run.names(ids)) were getting lost, but \(rule).", witness: obstacle.witness,
+      about: ids
+    ).citing(run.obstacle(to: run.heartbeats(from: ids)))
   }
 
   /// Returns a clause on how much silence the monitor allows a node.
@@ -151,13 +156,16 @@ extension FailureDetector: Narrated {
     return Symptom(
       fact:
         "\(run.name(run.monitor))'s suspicion was wrong: \(listed(truths)). That looked just like a crash.",
-      about: ids, stage: ids.count)
+      about: ids, stage: ids.count
+    ).citing(run.obstacle(to: run.heartbeats(from: ids))?.asOutage)
   }
 
   /// Says what's really going on with a live node whose heartbeats have stopped.
   private static func state(of id: NodeID, in run: Simulation<Self>) -> String {
     if run.condition(of: id) == .frozen { return "only frozen" }
-    if run.link(from: id, to: run.monitor).isBlocked { return "running, but behind a broken link" }
+    if run.obstacle(to: run.heartbeats(from: [id]))?.effect == .dropsAll {
+      return "running, but behind a broken link"
+    }
     if let timeout = run.witness(SuspicionLog.self).timeouts[id], run.system.heartbeatInterval >= timeout {
       return "running, but the timeout ran out between heartbeats"
     }
@@ -178,6 +186,13 @@ extension FailureDetector: Narrated {
 
 extension Simulation<FailureDetector> {
   fileprivate var monitor: NodeID { NodeID(0) }
+
+  /// The watched nodes that aren't down.
+  fileprivate var senders: [NodeID] { replicas.dropFirst().filter { $0.process != nil }.map(\.id) }
+
+  fileprivate func heartbeats(from ids: [NodeID]) -> Messages {
+    .from(ids, to: [monitor], sending: "heartbeat")
+  }
 
   fileprivate var suspects: [NodeID] {
     replicas.first?.process?.watches.filter(\.isSuspected).map(\.node) ?? []

@@ -138,9 +138,10 @@ extension Forum: Narrated {
     guard let request = failovers.max(by: { $0.endTraceIndex ?? 0 < $1.endTraceIndex ?? 0 }),
       let home = run.roster.nearestNode(to: request.client)
     else { return nil }
+    let delay = inflected("a timeout", plural: "\(request.attempts - 1) tries", for: request.attempts - 1)
     return Symptom(
       "\(run.name(request.client)) had tried the nearest replica, \(run.name(home)), and only failed over "
-        + "to \(run.name(request.node)) after a timeout.",
+        + "to \(run.name(request.node)) after \(delay).",
       witness: .request(run.hasJustEnded(request) ? request : nil),
       about: [request.client, request.node], stage: Set(failovers.map(\.client)).count)
   }
@@ -175,7 +176,7 @@ extension Forum: Narrated {
         $0.disk.applied[origin.id] < write.id.number && !$0.heldBack.contains { $0.id == write.id }
           && (run.hasGoneSilent(origin.id, to: $0.id) || run.link(from: origin.id, to: $0.id).blocks("batch"))
       }.map(\.id)
-      guard !behind.isEmpty, let cause = run.trouble(along: behind.map { [origin.id, $0] }) else { continue }
+      guard let cause = run.obstacle(to: .from([origin.id], to: behind, sending: "batch")) else { continue }
       let source = run.name(origin.id)
       let couldRelay = servers.contains { relay in
         relay.id != origin.id
@@ -185,9 +186,10 @@ extension Forum: Narrated {
           }
       }
       return Symptom(
-        fact: "\(run.names(behind)) fell behind on the writes from \(source) while \(cause)."
+        fact: "\(run.names(behind)) fell behind on the writes from \(source) while \(cause.clause)."
           + (couldRelay ? " Replicas don't relay each other's writes." : ""),
-        now: "Replication from \(source) to \(run.names(behind)) is interrupted.", about: behind, stage: 1)
+        now: "Replication from \(source) to \(run.names(behind)) is interrupted.", about: behind, stage: 1
+      ).citing(cause)
     }
     return nil
   }
@@ -210,7 +212,9 @@ extension Forum: Narrated {
       return Symptom(fact: "\(run.names(behind)) fell \(extent).", about: behind).asCoping
     }
     let was = inflected("was", plural: "were", for: running.count)
-    return Symptom(fact: "\(run.names(running)) \(was) running \(extent).", about: running)
+    let interval = run.system.interval
+    let cause = interval > usualLag ? " A replica only sends its writes every \(abbreviated(interval))." : ""
+    return Symptom(fact: "\(run.names(running)) \(was) running \(extent).\(cause)", about: running)
   }
 
   @Sendable private static func heldBackWrites(in run: Simulation<Self>) -> Symptom? {

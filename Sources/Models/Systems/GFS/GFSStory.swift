@@ -136,30 +136,36 @@ extension GFS: Narrated {
     }
   }
 
+  private static let lookups = Messages.calls(from: [app], to: [master], sending: "find", reply: "found")
+
   @Sendable private static func impairedPath(in run: Simulation<Self>) -> Symptom? {
-    if let fault = run.trouble(along: run.runningClients.map { [$0, app, $0] }) {
-      return Symptom(fact: "Every request goes through app, and \(fault).", stage: 2)
+    if let cause = run.obstacle(to: .calls(from: run.runningClients, to: [app])) {
+      return Symptom(fact: "Every request goes through app, and \(cause.clause).", stage: 2).citing(cause)
     }
-    if let fault = run.impairment(on: [(master, app)]) {
+    if run.canTalk(app, master), let cause = run.obstacle(to: lookups) {
       return Symptom(
-        fact: "app asks the master before an append or an uncached read, and \(fault).", stage: 1)
+        fact: "app asks the master before an append or an uncached read, and \(cause.clause).", stage: 1
+      ).citing(cause)
     }
-    let live = servers.filter { run.canTalk($0, master) }
-    return run.impairment(on: live.flatMap { id in (live + [app]).map { (id, $0) } }).map {
-      Symptom(fact: "A read needs one of its chunk's replicas, an append needs them all, and \($0).")
+    let live = servers.filter { run.canTalk($0, master) && run.canTalk($0, app) }
+    let chains = live.flatMap { id in
+      live.filter { run.canTalk(id, $0) }.map { Messages.along([app, id, $0, app]) }
     }
+    guard run.unhealthy(among: [app]).isEmpty, let cause = run.obstacle(to: .all(chains)) else { return nil }
+    return Symptom(
+      fact: "A read needs one of its chunk's replicas, an append needs them all, and \(cause.clause)."
+    ).citing(cause)
   }
 
   @Sendable private static func silentMaster(in run: Simulation<Self>) -> Symptom? {
-    guard run.condition(of: app) == .up,
-      let fault = run.outage(along: [app, master], sending: "find", reply: "found")
-    else { return nil }
+    guard run.condition(of: app) == .up, let fault = run.obstacle(to: lookups)?.asOutage else { return nil }
     let failure =
       run.canSend("find", from: app, to: master) ? "the answer didn't get back" : "it couldn't get through"
     return Symptom(
       "app asks the master before an append or an uncached read, but \(failure), because \(fault.clause).",
       now: "app gets no answers from the master, so it has only its cached locations.",
-      witness: fault.affected("find", "found", between: [app, master]), about: [app, master])
+      witness: fault.witness, about: [app, master]
+    ).citing(fault)
   }
 
   /// Returns the requests that the app is working on, if it's running.
@@ -169,10 +175,12 @@ extension GFS: Narrated {
 
   @Sendable private static func unansweredRead(in run: Simulation<Self>) -> Symptom? {
     for server in pendingRequests(in: run).compactMap(\.triedServers.last) {
-      guard let fault = run.outage(along: [app, server], sending: "fetch", reply: "data") else { continue }
+      let reads = Messages.calls(from: [app], to: [server], sending: "fetch", reply: "data")
+      guard let fault = run.obstacle(to: reads)?.asOutage else { continue }
       return Symptom(
         fact: "A read tries one replica at a time. app had asked \(run.name(server)), but \(fault.clause).",
-        about: [server])
+        about: [server]
+      ).citing(fault)
     }
     return nil
   }
@@ -241,10 +249,13 @@ extension GFS: Narrated {
     let ids = (run.replicas[master.index].process?.deadServers ?? []).filter {
       run.condition(of: $0) == .up && run.link(from: $0, to: master).blocks("heartbeat")
     }
-    guard !ids.isEmpty else { return nil }
+    guard let cut = run.obstacle(to: .from(ids, to: [master], sending: "heartbeat"))?.asOutage else {
+      return nil
+    }
     return Symptom(
       fact: "\(run.names(ids)) \(inflected("was", plural: "were", for: ids.count)) healthy, but to the "
-        + "master, a server that's cut off looks just like one that's dead.", about: ids, stage: ids.count)
+        + "master, a server that's cut off looks just like one that's dead.", about: ids, stage: ids.count
+    ).citing(cut)
   }
 
   @Sendable private static func brokenLink(in run: Simulation<Self>) -> Symptom? {
@@ -255,7 +266,9 @@ extension GFS: Narrated {
       let hop = locations[append.chunk - 1].appendRoute.first {
         !run.canSend($0.kind, from: $0.from, to: $0.to)
       }
-      guard let (kind, from, to) = hop, run.canSend(from: from, to: master), run.canSend(from: to, to: master)
+      guard let (kind, from, to) = hop, run.canSend(from: from, to: master),
+        run.canSend(from: to, to: master),
+        let cut = run.obstacle(to: .along([from, to], sending: kind))?.asOutage
       else { continue }
       let link = "the link from \(run.name(from)) to \(run.name(to))"
       return Symptom(
@@ -263,7 +276,8 @@ extension GFS: Narrated {
           ? "Every replica of a chunk had stored an append, but the confirmation had been lost on \(link)."
           : "An append has to reach every replica of its chunk, but one had been lost on \(link).",
         now: "An append to chunk \(append.chunk) is waiting for \(link).",
-        witness: .lost(kind, from: [from], to: [to]), about: [from, to])
+        witness: cut.witness, about: [from, to]
+      ).citing(cut)
     }
     return nil
   }

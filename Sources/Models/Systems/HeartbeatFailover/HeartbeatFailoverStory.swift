@@ -70,12 +70,13 @@ extension HeartbeatFailover: Narrated {
     .condition("two primaries", .notable, remedy: Remedy(majority), report: splitBrain)
       .explaining("split brain", "stale reads"),
     .condition("a backup isn't needed", .notable, lasting: .milliseconds(200)) { run in
-      guard run.primaries.count == 1, let primary = run.workingPrimaries.first,
-        let absence = run.stoppedClause(
-          for: primary.nodes.filter { run.latestProcess(at: $0)?.role != .primary })
-      else { return nil }
+      guard run.primaries.count == 1, let primary = run.workingPrimaries.first else { return nil }
+      let stopped = primary.nodes.filter {
+        run.condition(of: $0) != .up && run.latestProcess(at: $0)?.role != .primary
+      }
+      guard let absence = run.obstacle(to: .from([primary.id], to: stopped))?.asOutage else { return nil }
       let reason = run.system.rule == .alone ? "doesn't wait for its backups" : "still had a majority"
-      return Symptom(fact: "\(absence), but the primary \(reason).")
+      return Symptom(fact: "\(absence.opening), but the primary \(reason).").citing(absence)
     },
     .condition("a primary has no majority", .degraded, lasting: .milliseconds(200), report: outvotedPrimary)
       .explaining("failed", "delayed"),
@@ -108,7 +109,7 @@ extension HeartbeatFailover: Narrated {
       run.system.rule == .alone
         ? .harmless(
           "The primary doesn't wait for its backups, but one that misses enough heartbeats takes over")
-        : .harmful("The primary doesn't answer until it has heard back from a majority")
+        : .harmful("The primary only waits for them if it can't hear from a majority over other links")
     }.explaining("failed", "delayed"),
   ]
 
@@ -125,8 +126,9 @@ extension HeartbeatFailover: Narrated {
         fact: "\(belief). That's split brain, since a primary acknowledges writes on its own.", now: now,
         about: ids, stage: 1)
     }
-    let restraint = run.stoppedClause(for: ids) ?? "it takes a majority to answer a request"
-    return Symptom(fact: "\(belief), but \(restraint).", now: now, about: ids).asCoping
+    let outage = run.obstacle(toWorkOf: ids)?.asOutage
+    let restraint = outage?.clause ?? "it takes a majority to answer a request"
+    return Symptom(fact: "\(belief), but \(restraint).", now: now, about: ids).citing(outage).asCoping
   }
 
   /// Finds a primary that's holding back a response, while there's a majority elsewhere.
@@ -134,14 +136,18 @@ extension HeartbeatFailover: Narrated {
     guard run.system.rule == .majority else { return nil }
     for primary in run.unpausedProcesses {
       guard let request = primary.oldestPendingCall.map({ run.operation($0.number) }),
-        run.now - request.invoked > normalWait, !run.lacksMajority,
-        let absent = Unreachable(
-          primary.nodes, from: primary.id, sending: "heartbeat", reply: "ack", in: run),
-        absent.ids.count * 2 >= primary.nodes.count
+        run.now - request.invoked > normalWait, !run.lacksMajority
       else { continue }
+      let absent = primary.nodes.filter { !run.canSend("heartbeat", from: primary.id, to: $0, reply: "ack") }
+      let calls = Messages.calls(
+        from: [primary.id], to: absent, sending: "heartbeat", "replicate", reply: "ack")
+      guard absent.count * 2 >= primary.nodes.count, let cause = run.obstacle(to: calls)?.asOutage else {
+        continue
+      }
       return Symptom(
-        "\(run.name(primary.id)) couldn't answer a \(request.kind) without a majority, and \(absent.past).",
-        witness: .request(request), about: [primary.id])
+        "\(run.name(primary.id)) couldn't answer a \(request.kind) without a majority, and \(cause.clause).",
+        witness: .request(request), about: [primary.id]
+      ).citing(cause)
     }
     return nil
   }

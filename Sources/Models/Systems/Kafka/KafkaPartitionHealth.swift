@@ -80,16 +80,26 @@ extension Kafka {
     }
 
     /// The round trips that a payment depends on, each with what it's for, as the subject of a sentence.
-    var trips: [(path: [NodeID], purpose: String)] {
+    var trips: [(path: [NodeID], messages: Messages, purpose: String)] {
       guard let leader else { return [] }
-      var trips = state.inSync.filter { $0 != leader }.map { ([leader, $0, leader], "Committing a record") }
-      trips += run.runningClients.map { ([$0, run.server(of: $0), leader, $0], "Sending a payment") }
+      func call(_ purpose: String, _ path: [NodeID], _ kind: String, _ reply: String)
+        -> ([NodeID], Messages, String)
+      {
+        (path + [path[0]], .along(path, sending: kind, reply: reply), purpose)
+      }
+      var trips = state.inSync.filter { $0 != leader }.map { follower in
+        let fetches = Messages.along([follower, leader], sending: "fetch", reply: "records")
+        return ([leader, follower, leader], fetches, "Committing a record")
+      }
+      trips += run.runningClients.map { client in
+        let path = [client, run.server(of: client), leader, client]
+        return (path, .along(path, sending: "send", "forward", "reply"), "Sending a payment")
+      }
       guard let owner else { return trips }
-      trips += [
-        ([owner, leader, owner], "Fetching a payment"), ([owner, bank, owner], "Posting a payment"),
-      ]
+      trips.append(call("Fetching a payment", [owner, leader], "fetch", "records"))
+      trips.append(call("Posting a payment", [owner, bank], "post", "posted"))
       if run.system.commit != .together {
-        trips.append(([owner, controller, owner], "Committing an offset"))
+        trips.append(call("Committing an offset", [owner, controller], "commit", "committed"))
       }
       return trips
     }
@@ -104,18 +114,19 @@ extension Kafka {
     }
 
     /// A clause on what keeps the partition's consumer from its next committed record, if anything does.
-    var obstacle: String? {
+    var holdup: FailureCause? {
       guard nextOffset < replicas.watermark(of: number) else { return nil }
-      guard let owner else { return "the consumer group had no members" }
+      guard let owner else { return FailureCause("the consumer group had no members") }
       guard run.condition(of: owner) == .up else {
-        return "partition \(number) was still assigned to \(run.name(owner)), which wasn't running"
+        let clause = "partition \(number) was still assigned to \(run.name(owner)), which wasn't running"
+        return FailureCause(clause, citing: run.obstacle(toWorkOf: [owner]))
       }
       guard let cursor = replicas[owner.index].process?.consumer.cursors[number] else {
-        return "\(run.name(owner)) hadn't heard that it was assigned partition \(number)"
+        return FailureCause("\(run.name(owner)) hadn't heard that it was assigned partition \(number)")
       }
-      func wait(for need: String, from node: NodeID, sending kind: String, reply: String) -> String? {
-        run.outage(along: [owner, node], sending: kind, reply: reply).map {
-          "\(run.name(owner)) was waiting for \(need), and \($0.clause)"
+      func wait(for need: String, from node: NodeID, sending kind: String, reply: String) -> FailureCause? {
+        run.obstacle(to: .along([owner, node], sending: kind, reply: reply))?.asOutage.map {
+          FailureCause("\(run.name(owner)) was waiting for \(need), and \($0.clause)", citing: $0)
         }
       }
       switch cursor.step {
@@ -129,7 +140,8 @@ extension Kafka {
       case .fetch:
         guard let leader else { return nil }
         guard replicas[owner].cluster.partitions[number].leader == leader else {
-          return "\(run.name(owner)) hadn't heard that \(run.name(leader)) led partition \(number)"
+          return FailureCause(
+            "\(run.name(owner)) hadn't heard that \(run.name(leader)) led partition \(number)")
         }
         return wait(for: "records", from: leader, sending: "fetch", reply: "records")
       }

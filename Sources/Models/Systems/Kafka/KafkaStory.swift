@@ -156,7 +156,8 @@ extension Kafka: Narrated {
       else { return nil }
       return Symptom(
         fact: "Only the controller can replace a leader, and it was \(absence).",
-        now: "There's no working leader for \(names).")
+        now: "There's no working leader for \(names)."
+      ).citing(run.obstacle(toWorkOf: [controller])?.asOutage)
     }.explaining("down for", "failed", "worst delay"),
     .condition("a failover is pending", .degraded, lasting: .milliseconds(200)) { run in
       guard controllerAbsence(in: run) == nil,
@@ -220,10 +221,11 @@ extension Kafka: Narrated {
     }.explaining("down for", "failed", "worst delay"),
     .condition("a consumer is blocked", .notable, lasting: .milliseconds(300)) { run in
       let all = PartitionHealth.all(in: run)
-      guard let obstacle = all.compactMap(\.obstacle).first else { return nil }
+      guard let holdup = all.compactMap(\.holdup).first else { return nil }
       return Symptom(
-        fact: "Payments waited in the log, because \(obstacle).",
-        now: "The consumer lag is \(counted(all.reduce(0) { $0 + max(0, $1.lag) }, "record")).")
+        fact: "Payments waited in the log, because \(holdup.clause).",
+        now: "The consumer lag is \(counted(all.reduce(0) { $0 + max(0, $1.lag) }, "record"))."
+      ).citing(holdup.obstacle)
     }.explaining("worst delay"),
     .condition("a node or a link is slow", .degraded, lasting: .milliseconds(300), report: drag)
       .explaining("down for", "failed", "worst delay"),
@@ -231,7 +233,7 @@ extension Kafka: Narrated {
       let isWaiting = (0..<run.operationCount).suffix(RecentRequests.capacity).map(run.operation).contains {
         $0.status == .pending && run.now - $0.invoked > .seconds(1) && run.condition(of: $0.client) == .up
       }
-      guard isWaiting, drag(in: run) == nil,
+      guard isWaiting, drag(in: run) == nil, brokenRoute(in: run) == nil,
         PartitionHealth.all(in: run).allSatisfy({ $0.outage == nil && $0.missingFollowers.isEmpty })
       else { return nil }
       return Symptom(
@@ -265,20 +267,15 @@ extension Kafka: Narrated {
 
   /// Reports a slow node, or a link that loses or delays messages, if payments depend on it.
   @Sendable private static func drag(in run: Simulation<Self>) -> Symptom? {
-    let slowed = run.slowedNodes
-    guard !run.hasDefaultLinks || !slowed.isEmpty else { return nil }
+    guard !run.hasDefaultLinks || !run.slowedNodes.isEmpty else { return nil }
     for partition in PartitionHealth.all(in: run) {
-      for (path, purpose) in partition.trips {
-        let hops = zip(path, path.dropFirst()).filter { $0 != $1 }
-        let isImpaired =
-          path.contains(where: slowed.contains) || hops.map(run.link).contains { $0.isLossy || $0.isSlow }
-        guard isImpaired, hops.allSatisfy({ run.canSend(from: $0, to: $1) }),
-          let trouble = run.trouble(along: [path])
+      for (path, messages, purpose) in partition.trips {
+        guard zip(path, path.dropFirst()).allSatisfy({ run.canSend(from: $0, to: $1) }),
+          let obstacle = run.obstacle(to: messages), !obstacle.isOutage
         else { continue }
         let ids: [NodeID] = path.uniqued()
-        return Symptom(
-          fact: "\(purpose) in partition \(partition.number) involves \(run.names(ids)), and \(trouble).",
-          about: ids)
+        let rule = "\(purpose) in partition \(partition.number) involves \(run.names(ids))"
+        return Symptom(fact: "\(rule), and \(obstacle.clause).", about: ids).citing(obstacle)
       }
     }
     return nil
@@ -311,7 +308,8 @@ extension Kafka: Narrated {
     let followers = run.names(stalled.flatMap(\.missingFollowers).uniqued())
     return Symptom(
       "\(reason), so \(names) stalled, waiting for \(followers).",
-      now: "The high watermark of \(names) is waiting for \(followers).", witness: .request(first.latestSend))
+      now: "The high watermark of \(names) is waiting for \(followers).", witness: .request(first.latestSend),
+      about: stalled.flatMap(\.missingFollowers).uniqued())
   }
 
   @Sendable private static func incompleteLeader(in run: Simulation<Self>) -> Symptom? {

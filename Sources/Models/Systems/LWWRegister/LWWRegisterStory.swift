@@ -73,11 +73,13 @@ extension LWWRegister: Narrated {
           + "ask the others for their data.", about: [replica])
     }
     guard version.node != replica else { return nil }
-    let cause = run.fault(along: [version.node, replica], sending: "replicate").map { " while \($0.clause)" }
+    let obstacle = run.obstacle(to: .along([version.node, replica], sending: "replicate"))
+    let cause = obstacle.map { " while \($0.clause)" } ?? run.aftermath(of: replica)
     return Symptom(
       fact: "A replica answers first and copies afterward, and \(name) was missing a write from "
-        + "\(run.name(version.node))\(cause ?? run.aftermath(of: replica)).",
-      about: [version.node, replica].sorted())
+        + "\(run.name(version.node))\(cause).",
+      about: [version.node, replica].sorted()
+    ).citing(obstacle)
   }
 
   @Sendable private static func conflict(in run: Simulation<Self>) -> Symptom? {

@@ -61,25 +61,26 @@ extension LamportClocks: Narrated {
   ]
 
   @Sendable private static func loss(in run: Simulation<Self>) -> Symptom? {
-    // A freeze loses nothing.
-    let ids = run.replicas.map(\.id).filter { run.condition(of: $0) != .frozen }
-    guard let cause = run.lossCause(of: "chat", among: ids), separatedPair(in: run) == nil else { return nil }
+    guard let cause = run.obstacle(losing: .among(run.replicas.map(\.id))), separatedPair(in: run) == nil
+    else { return nil }
     return Symptom(
       "A message was lost while \(cause.clause). No node waits for one, since each stamps its events with "
         + "its own counter.",
-      witness: cause.witness)
+      witness: cause.witness
+    ).citing(cause)
   }
 
   @Sendable private static func delay(in run: Simulation<Self>) -> Symptom? {
     func isLate(_ start: Instant) -> Bool { run.now - start > normalDelay }
-    let links = run.inFlightMessages.filter { isLate($0.sentAt) }.map { [$0.name.from, $0.name.to] }
-    let queues = run.replicas.filter { run.arrivalTimes(queuedAt: $0.id).contains(where: isLate) }
-    guard let path = queues.first.map({ [$0.id] }) ?? links.first,
-      let fault = run.fault(along: path, sending: "chat"), !fault.losesMessages
-    else { return nil }
+    let link = run.inFlightMessages.first { isLate($0.sentAt) }.map { [$0.name.from, $0.name.to] }
+    let queue = run.replicas.first { run.arrivalTimes(queuedAt: $0.id).contains(where: isLate) }
+    let cause =
+      if let queue { run.obstacle(toWorkOf: [queue.id]) } else { run.obstacle(to: .along(link ?? [])) }
+    guard let cause, !cause.losesMessages else { return nil }
     return Symptom(
-      fact: "A message was running late while \(fault.clause). However late it is, its receiver's clock "
-        + "moves past its timestamp.")
+      fact: "A message was running late while \(cause.clause). However late it is, its receiver's clock "
+        + "moves past its timestamp."
+    ).citing(cause)
   }
 
   /// Returns two running nodes with no path between them in either direction, even through other nodes.

@@ -100,17 +100,18 @@ extension LeaseLock: Narrated {
 
   @Sendable private static func slowWorker(in run: Simulation<Self>) -> Symptom? {
     for worker in run.workerIDs {
-      let faults = [
-        run.fault(along: [worker, run.lockID], sending: "acquire", reply: "grant"),
-        run.fault(along: [worker, run.storageID], sending: "fetch", reply: "lines"),
-        run.fault(along: [worker, run.storageID], sending: "write", reply: "written"),
-      ].compactMap(\.self)
-      guard let fault = faults.first, !faults.contains(where: \.isOutage), !run.hasWaitFromPastOutage else {
-        continue
-      }
+      let trips = [
+        (run.lockID, "acquire", "grant"), (run.storageID, "fetch", "lines"),
+        (run.storageID, "write", "written"),
+      ]
+      guard trips.allSatisfy({ run.canSend($1, from: worker, to: $0, reply: $2) }),
+        let obstacle = run.obstacle(to: .all(trips.map { .along([worker, $0], sending: $1, reply: $2) })),
+        !obstacle.isOutage, !run.hasWaitFromPastOutage
+      else { continue }
       return Symptom(
-        "An append takes three round trips, and \(fault.clause).",
-        witness: .waited("add", over: run.system.normalWait, at: [worker]))
+        "An append takes three round trips, and \(obstacle.clause).",
+        witness: .waited("add", over: run.system.normalWait, at: [worker])
+      ).citing(obstacle)
     }
     return nil
   }
@@ -143,7 +144,7 @@ extension LeaseLock: Narrated {
     guard !ids.isEmpty else { return nil }
     return Symptom(
       fact: "A worker's unfinished appends are only in its memory, and \(run.names(ids)) crashed.", about: ids
-    )
+    ).citing(run.obstacle(toWorkOf: ids))
   }
 
   @Sendable private static func sharedToken(in run: Simulation<Self>) -> Symptom? {
@@ -158,9 +159,10 @@ extension LeaseLock: Narrated {
   @Sendable private static func stoppedHolder(in run: Simulation<Self>) -> Symptom? {
     guard let holder = run.leaseholder else { return nil }
     let name = run.name(holder)
+    let outage = run.obstacle(toWorkOf: [holder])?.asOutage
     let situation: String
-    if let cause = run.stoppedClause(for: [holder]) {
-      situation = "\(cause) and still held the lock"
+    if let outage {
+      situation = "\(outage.opening) and still held the lock"
     } else if run.latestProcess(at: holder)?.step == .idle {
       situation = "\(name) wasn't using the lock, but no release had gotten through"
     } else {
@@ -170,7 +172,8 @@ extension LeaseLock: Narrated {
     let refusal = Evidence.delivered("acquire", from: run.workerIDs.filter { $0 != holder })
     return Symptom(
       "\(situation), so nobody else could get it during the lease.", now: "\(name) still holds the lock.",
-      witness: refusal, about: [holder])
+      witness: refusal, about: [holder]
+    ).citing(outage)
   }
 
   @Sendable private static func missingService(in run: Simulation<Self>) -> Symptom? {
@@ -187,21 +190,20 @@ extension LeaseLock: Narrated {
       case .reading: (run.storageID, "fetch", "lines", "read the file")
       default: (run.storageID, "write", "written", "update the file")
       }
-    guard let cause = Unreachable([service], from: id, sending: kind, reply: reply, in: run) else {
-      return nil
-    }
+    guard !run.canSend(kind, from: id, to: service, reply: reply),
+      let cause = run.obstacle(to: .along([id, service], sending: kind, reply: reply))?.asOutage
+    else { return nil }
     let name = run.name(id)
-    let failure: Evidence =
-      run.condition(of: service) == .frozen
-      ? .sent(kind, from: [id]) : .lost(kind, from: [id]).or(.lost(reply, to: [id]))
     guard run.replicas.last?.disk?.lines.contains(call: job.line.callNumber) != true else {
       return Symptom(
-        "\(name) had updated the file, but couldn't confirm that, because \(cause.past).",
-        now: "\(name) doesn't know that its write succeeded.", witness: failure, about: [id, service])
+        "\(name) had updated the file, but couldn't confirm that, because \(cause.clause).",
+        now: "\(name) doesn't know that its write succeeded.", witness: cause.witness, about: [id, service]
+      ).citing(cause)
     }
     return Symptom(
-      "\(name) couldn't \(goal), because \(cause.past).", now: "\(name) can't \(goal).", witness: failure,
-      about: [id, service])
+      "\(name) couldn't \(goal), because \(cause.clause).", now: "\(name) can't \(goal).",
+      witness: cause.witness, about: [id, service]
+    ).citing(cause)
   }
 
   static func summary(of run: Simulation<Self>) -> String? {

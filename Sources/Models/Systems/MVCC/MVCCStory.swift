@@ -41,8 +41,9 @@ extension MVCC: Narrated {
         limit: "There's only one server here. In production, a standby can take over from one that fails.",
         lesson: "isolation-levels")
     ) { run in
-      let fault = run.trouble(along: [[server]] + run.runningClients.map { [$0, server, $0] })
-      return fault.map { Symptom(fact: "Every statement is a round trip to the one server, and \($0).") }
+      run.obstacle(to: .calls(from: run.runningClients, to: [server])).map {
+        Symptom(fact: "Every statement is a round trip to the one server, and \($0.clause).").citing($0)
+      }
     }.explaining("failed", "delayed"),
     .condition("a crash interrupts transactions", .notable, report: interruption).explaining("rolled back")
       .asDetail,
@@ -53,6 +54,7 @@ extension MVCC: Narrated {
       !open.isEmpty
     else { return nil }
     return Symptom(fact: "Only committed work survives a crash, and \(listed(open)) hadn't committed.")
+      .citing(run.obstacle(toWorkOf: [server]))
   }
 
   /// Other statements may have run too, but nothing that they did counts until a commit.

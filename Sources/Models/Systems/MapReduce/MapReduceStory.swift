@@ -12,7 +12,7 @@ extension MapReduce: Narrated {
       sentence: { cost, run in
         run.isFinished
           ? "The job took \(abbreviated(run.jobTime))."
-          : "The job was unfinished after \(abbreviated(cost.duration))."
+          : "The job is still running, after \(abbreviated(cost.duration))."
       }),
     .counter(
       "tasks rerun", totals: { [$0.rerunTaskCount] },
@@ -112,11 +112,12 @@ extension MapReduce: Narrated {
     ) { run in
       guard !run.isFinished, let master = run.replicas.dropLast().last?.id, !run.workers.isEmpty,
         !run.workers.contains(where: { run.canTalk($0.id, master) }),
-        let trouble = run.trouble(along: run.workers.map { [$0.id, master, $0.id] })
+        let cause = run.obstacle(between: run.workers.map(\.id), and: master)?.asOutage
       else { return nil }
       return Symptom(
-        fact: "Only the master can assign tasks, and \(trouble).",
-        now: "No worker is getting tasks from the master.")
+        fact: "Only the master can assign tasks, and \(cause.clause).",
+        now: "No worker is getting tasks from the master."
+      ).citing(cause)
     }.explaining("job time", "tasks rerun"),
     .condition(
       "no worker is running", .stuck,
@@ -142,22 +143,16 @@ extension MapReduce: Narrated {
   @Sendable private static func impairedWorkers(in run: Simulation<Self>) -> Symptom? {
     guard !run.isFinished, let master = run.master?.id, run.condition(of: master) == .up else { return nil }
     let ids = run.replicas.dropLast(2).map(\.id)
-    let faults = ids.compactMap { id in
-      run.fault(along: [id, master], sending: "report", reply: "run").map { (id: id, fault: $0) }
+    let connected = ids.filter { run.canSend("report", from: $0, to: master, reply: "run") }
+    guard !connected.isEmpty else { return nil }
+    if let cause = run.obstacle(between: ids, and: master)?.asOutage {
+      return Symptom(fact: "A worker gets its next task by reporting to the master, and \(cause.clause).")
+        .citing(cause)
     }
-    let outages = faults.filter(\.fault.isOutage)
-    guard outages.count < ids.count else { return nil }
-    guard outages.isEmpty else {
-      let causes = listed(outages.map(\.fault.clause).uniqued())
-      let absent = outages.map(\.id)
-      let areStopped = absent.allSatisfy { run.condition(of: $0) != .up }
-      let cause = (areStopped ? run.stoppedClause(for: absent) : nil) ?? causes
-      return Symptom(
-        fact: "A worker gets its next task by reporting to the master, and \(cause).")
-    }
-    let slow = faults.filter { $0.fault.effect == .delays }
-    return run.trouble(along: slow.map { [$0.id, master, $0.id] }).map {
-      Symptom(fact: "A phase isn't over until the master hears that its last task is done, and \($0).")
+    return run.obstacle(between: connected.filter { !run.isLossy(between: $0, and: master) }, and: master).map
+    {
+      Symptom(fact: "A phase isn't over until the master hears that its last task is done, and \($0.clause).")
+        .citing($0)
     }
   }
 
@@ -165,14 +160,15 @@ extension MapReduce: Narrated {
   @Sendable private static func lostCoordination(in run: Simulation<Self>) -> Symptom? {
     guard !run.isFinished, !run.hasDefaultLinks, let master = run.master?.id else { return nil }
     let ids = run.workers.map(\.id).filter {
-      run.canSend("report", from: $0, to: master, reply: "run")
-        && (run.link(from: $0, to: master).isLossy || run.link(from: master, to: $0).isLossy)
+      run.canSend("report", from: $0, to: master, reply: "run") && run.isLossy(between: $0, and: master)
     }
-    guard !ids.isEmpty else { return nil }
+    let calls = Messages.calls(from: ids, to: [master], sending: "report", reply: "run")
+    guard let loss = run.obstacle(losing: calls) else { return nil }
     return Symptom(
       "A worker gets its next task by reporting to the master, and a lossy link dropped a message "
         + "between them.",
-      witness: Evidence.lost("report", from: ids).or(.lost("run", to: ids)))
+      witness: loss.witness
+    ).citing(loss)
   }
 
   /// Reports who is holding up a task that has a backup copy, and whether that copy was wasted.
@@ -292,6 +288,15 @@ extension Simulation<MapReduce> {
     taskAttempts.first { worker, attempt in
       attempt.task == task && attempt.isFinished && !attempt.isLost && canTalk(worker, master?.id ?? worker)
     }?.worker
+  }
+
+  /// Returns what has hindered some workers' reports, or their assignments.
+  fileprivate func obstacle(between workers: [NodeID], and master: NodeID) -> Obstacle? {
+    obstacle(to: .calls(from: workers, to: [master], sending: "report", reply: "run"))
+  }
+
+  fileprivate func isLossy(between worker: NodeID, and master: NodeID) -> Bool {
+    link(from: worker, to: master).isLossy || link(from: master, to: worker).isLossy
   }
 
   /// The master, even if it's down.

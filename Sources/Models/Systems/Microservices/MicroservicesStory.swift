@@ -85,12 +85,9 @@ extension Microservices: Narrated {
         limit: "Recommendations need a timely answer from one of the recs instances.",
         lesson: "partial-failure"),
       report: { run in
-        let webs = run.webServers(serving: .degraded)
-        guard !webs.isEmpty else { return nil }
-        return Symptom(
-          fact:
-            "Pages from \(run.names(webs)) still loaded, but with popular items instead of recommendations, "
-            + "because \(run.whyPagesAreIncomplete(at: webs)).", about: webs)
+        run.incompletePages(.degraded) {
+          "Pages from \($0) still loaded, but with popular items instead of recommendations"
+        }
       }, recovery: recovery
     ).explaining("degraded"),
     .condition(
@@ -99,13 +96,7 @@ extension Microservices: Narrated {
         retrying, fallingBack, limit: "Every page needs an answer from a database.",
         lesson: "partial-failure"
       ),
-      report: { run in
-        let webs = run.webServers(serving: .failed)
-        guard !webs.isEmpty else { return nil }
-        return Symptom(
-          fact: "Visitors to \(run.names(webs)) got errors, because \(run.whyPagesAreIncomplete(at: webs)).",
-          about: webs)
-      }, recovery: recovery
+      report: { run in run.incompletePages(.failed) { "Visitors to \($0) got errors" } }, recovery: recovery
     ).explaining("no page"),
     .condition(
       "visitors wait", .notable,
@@ -138,10 +129,11 @@ extension Microservices: Narrated {
         lesson: "load-balancing"),
       report: { run in
         let webs = run.instances(of: .web).filter { !run.isRunning($0) }
-        guard run.isWorkloadOn, let clause = run.stoppedClause(for: webs) else { return nil }
+        guard run.isWorkloadOn, let outage = run.obstacle(toWorkOf: webs) else { return nil }
         return Symptom(
-          fact: "Visitors don't fail over to another web server, and \(clause).", about: webs,
-          stage: webs.count)
+          fact: "Visitors don't fail over to another web server, and \(outage.clause).", about: webs,
+          stage: webs.count
+        ).citing(outage)
       }
     ).explaining("no page", "longest wait"),
   ]
@@ -152,7 +144,8 @@ extension Microservices: Narrated {
     else { return nil }
     return Symptom(
       "\(run.name(web)) was running so slowly that it missed some of its visitors altogether.",
-      witness: .increase(in: "visitors missed by \(run.name(web))", total: server.skippedCount), about: [web])
+      witness: .increase(in: "visitors missed by \(run.name(web))", total: server.skippedCount), about: [web]
+    ).citing(run.obstacle(toWorkOf: [web]))
   }
 
   @Sendable private static func idleFault(in run: Simulation<Self>) -> Symptom? {
@@ -166,7 +159,10 @@ extension Microservices: Narrated {
       }
       return isAnswering ? Array(instances.dropFirst()) : []
     }
-    let faulty = idle.filter { run.callObstacles(from: webs, to: [$0]) != nil || run.node($0).slowdown > 1 }
+    let callers = webs.filter(run.isRunning)
+    let faulty = idle.filter { id in
+      run.unhealthy(among: [id]) == [id] || !callers.isEmpty && !callers.contains { run.canTalk($0, id) }
+    }
     guard !faulty.isEmpty else { return nil }
     let reason =
       isMonolith
@@ -239,9 +235,13 @@ extension Simulation<Microservices> {
       .filter { $0.page.outcome == .failed && isIncluded($0.page) }.max { $0.page.number < $1.page.number }
   }
 
-  /// Returns a clause on why the latest pages of some web servers weren't full.
-  fileprivate func whyPagesAreIncomplete(at webs: [NodeID]) -> String {
-    let clauses = webs.compactMap { recentPage(of: $0)?.missingService }.uniqued().map { service in
+  /// Says why the latest pages of some web servers weren't full.
+  ///
+  /// - Parameter lead: Returns the start of the sentence, given those servers' names.
+  fileprivate func incompletePages(_ outcome: Microservices.Outcome, lead: (String) -> String) -> Symptom? {
+    let webs = webServers(serving: outcome)
+    guard !webs.isEmpty else { return nil }
+    let causes = webs.compactMap { recentPage(of: $0)?.missingService }.uniqued().map { service in
       let callers = webs.filter { recentPage(of: $0)?.missingService == service }
       let routes = callers.flatMap { web in
         CallTrouble.routes(from: [web], to: recentPage(of: web)?.callees ?? [])
@@ -249,9 +249,11 @@ extension Simulation<Microservices> {
       let areAllOut = !routes.contains { canSend("request", from: $0, to: $1, reply: "response") }
       // A call that has already timed out was made before any newer fault began.
       let isToBlame = areAllOut && !hasFault(newerThan: system.timeout, among: routes.map(\.callee))
-      return (isToBlame ? trouble(along: routes.map { [$0, $1, $0] }) : nil)
-        ?? "no answer came from \(alternatives(routes.map(\.callee).uniqued().map(name))) in time"
+      let outage = isToBlame ? obstacle(to: CallTrouble.calls(on: routes))?.asOutage : nil
+      let callees = alternatives(routes.map(\.callee).uniqued().map(name))
+      return (clause: outage?.clause ?? "no answer came from \(callees) in time", outage: outage)
     }
-    return listed(clauses)
+    let symptom = Symptom(fact: "\(lead(names(webs))), because \(listed(causes.map(\.clause))).", about: webs)
+    return causes.reduce(symptom) { $0.citing($1.outage) }
   }
 }

@@ -7,7 +7,7 @@ extension MutualExclusion: Narrated {
 
   static let indicators: [Indicator<Self>] = [
     .time(
-      "blocked for", while: { blockage(in: $0) != nil },
+      "blocked for", while: { !blockedProcesses(in: $0).isEmpty },
       sentence: { cost, _ in "At least one process was blocked \(cost.forHowLong)." }),
     .slowestRequest(normal: normalWait),
     .failedRequests(),
@@ -58,15 +58,17 @@ extension MutualExclusion: Narrated {
   /// Says why it takes long to enter, even though every OK can come in the end.
   @Sendable private static func slowTurns(in run: Simulation<Self>) -> Symptom? {
     let hasLongTurns = run.system.holdTime >= normalWait
-    guard hasLongTurns || !run.hasDefaultLinks || !run.slowedNodes.isEmpty else { return nil }
     let ids = run.replicas.map(\.id)
+    let calls = Messages.calls(from: ids, to: ids, sending: "request", "probe", reply: "ok")
+    guard hasLongTurns || !run.isClear(calls) else { return nil }
     let pairs = ids.flatMap { asker in ids.filter { $0 != asker }.map { (asker, $0) } }
     guard pairs.allSatisfy({ run.canSend("probe", from: $0, to: $1, reply: "ok") }) else { return nil }
-    let fault = pairs.lazy.compactMap { run.fault(along: [$0, $1], sending: "request", reply: "ok") }.first
-    guard fault != nil || hasLongTurns, !run.hasWaitFromPastOutage else { return nil }
-    let cause = fault?.clause ?? "a turn inside took \(abbreviated(run.system.holdTime))"
+    let obstacle = run.obstacle(to: calls)
+    guard obstacle != nil || hasLongTurns, !run.hasWaitFromPastOutage else { return nil }
+    let cause = obstacle?.clause ?? "a turn inside took \(abbreviated(run.system.holdTime))"
     return Symptom(
-      "A process had to wait for everyone's OK, and \(cause).", witness: .waited(over: normalWait))
+      "A process had to wait for everyone's OK, and \(cause).", witness: .waited(over: normalWait)
+    ).citing(obstacle)
   }
 
   @Sendable private static func withdrawal(in run: Simulation<Self>) -> Symptom? {
@@ -75,20 +77,27 @@ extension MutualExclusion: Narrated {
     }
     guard !ids.isEmpty else { return nil }
     return Symptom(
-      fact: "A request to enter is only in memory, and \(run.names(ids)) crashed while waiting.", about: ids)
+      fact: "A request to enter is only in memory, and \(run.names(ids)) crashed while waiting.", about: ids
+    ).citing(run.obstacle(toWorkOf: ids))
   }
 
-  /// Describes the first running process that needs an OK which a fault is keeping from it.
   @Sendable private static func blockage(in run: Simulation<Self>) -> Symptom? {
-    for node in run.replicas where run.condition(of: node.id) == .up {
-      let absent = Unreachable(node.process?.missing ?? [], seenBy: node.id, in: run) {
-        canGetOK(from: $0, to: node.id, in: run)
-      }
-      guard let absent else { continue }
+    for (id, absent) in blockedProcesses(in: run) {
+      let calls = Messages.calls(from: [id], to: absent, sending: "request", "probe", reply: "ok")
+      guard let cause = run.obstacle(to: calls)?.asOutage else { continue }
       return Symptom(
-        fact: "\(run.name(node.id)) was waiting for everyone's OK, but \(absent.past).", about: absent.ids)
+        fact: "\(run.name(id)) was waiting for everyone's OK, but \(cause.clause).", about: absent
+      ).citing(cause)
     }
     return nil
+  }
+
+  /// Returns each running process that needs OKs which can't come, and who owes them.
+  private static func blockedProcesses(in run: Simulation<Self>) -> [(id: NodeID, absent: [NodeID])] {
+    run.replicas.filter { run.condition(of: $0.id) == .up }.compactMap { node in
+      let absent = (node.process?.missing ?? []).filter { !canGetOK(from: $0, to: node.id, in: run) }
+      return absent.isEmpty ? nil : (node.id, absent)
+    }
   }
 
   private static func canGetOK(from peer: NodeID, to asker: NodeID, in run: Simulation<Self>) -> Bool {

@@ -111,17 +111,26 @@ extension Paxos: Narrated {
     guard run.condition(of: id) != .down else {
       return Symptom(
         "\(run.name(id))'s crash erased a request that it hadn't answered.", witness: .request(request),
-        about: [id])
+        about: [id]
+      ).citing(run.obstacle(toWorkOf: [id]))
     }
-    let paths = proposer.isWaiting ? proposer.acceptors.map { [id, $0] } : []
-    let faults = paths.compactMap { run.fault(along: $0, sending: "accept", reply: "accepted") }
-    let isMajorityAffected = run.reachesMajority(proposer) && paths.count - faults.count < proposer.majority
-    let fault =
-      run.fault(along: [id], sending: "accept") ?? faults.first { isMajorityAffected && !$0.isOutage }
-    return fault.map {
+    return (run.obstacle(toWorkOf: [id]) ?? slowMajority(of: proposer, in: run)).map {
       Symptom(
-        "\(run.name(id))'s requests had to wait while \($0.clause).", witness: .request(request), about: [id])
+        "\(run.name(id))'s requests had to wait while \($0.clause).", witness: .request(request), about: [id]
+      ).citing($0)
     }
+  }
+
+  /// Returns what's holding up a proposer that can reach a majority, but not without meeting a fault.
+  private static func slowMajority(of proposer: Server, in run: Simulation<Self>) -> Obstacle? {
+    func calls(to ids: [NodeID]) -> Messages {
+      .calls(from: [proposer.id], to: ids, sending: "prepare", "accept", reply: "promise", "accepted")
+    }
+    let reachable = proposer.acceptors.filter { run.reaches($0, from: proposer) }
+    guard proposer.isWaiting, reachable.count >= proposer.majority,
+      reachable.count(where: { run.isClear(calls(to: [$0])) }) < proposer.majority
+    else { return nil }
+    return run.obstacle(to: calls(to: reachable))
   }
 
   @Sendable private static func pausedProposer(in run: Simulation<Self>) -> Symptom? {
@@ -161,13 +170,15 @@ extension Paxos: Narrated {
       && first.acceptors.count { run.canSend("prepare", from: first.id, to: $0, reply: "promise") }
         < first.majority
     let (kind, reply) = isStuckPreparing ? ("prepare", "promise") : ("accept", "accepted")
-    guard let cause = Unreachable(first.acceptors, from: first.id, sending: kind, reply: reply, in: run)
-    else { return nil }
+    let absent = first.acceptors.filter { !run.canSend(kind, from: first.id, to: $0, reply: reply) }
+    let calls = Messages.calls(from: [first.id], to: absent, sending: kind, reply: reply)
+    guard let cause = run.obstacle(to: calls)?.asOutage else { return nil }
     let are = inflected("is", plural: "are", for: blocked.count)
     return Symptom(
-      fact: "\(run.name(first.id)) needed a majority to finish, but \(cause.past).",
+      fact: "\(run.name(first.id)) needed a majority to finish, but \(cause.clause).",
       now: "\(run.names(blocked.map(\.id))) \(are) still waiting for a majority of the acceptors.",
-      about: [first.id])
+      about: [first.id]
+    ).citing(cause)
   }
 
   @Sendable private static func duel(in run: Simulation<Self>) -> Symptom? {

@@ -91,14 +91,15 @@ extension PrimaryBackup: Narrated {
       // A lone primary counts even while it waits for its backup, since repairing that wouldn't be enough.
       let running = run.primaries.filter { run.condition(of: $0.id) == .up }
       let primaries = running.count > 1 ? running.filter(run.canAcknowledge) : running
-      guard let primary = primaries.first, primaries.count == 1,
-        let client = run.runningClients.first(where: { !run.canTalk($0, primary.id) }),
-        let cause = run.callObstacles(from: client, to: [primary.id])
-      else { return nil }
-      let (from, to) = run.canSend(from: client, to: primary.id) ? (primary.id, client) : (client, primary.id)
+      guard let primary = primaries.first, primaries.count == 1 else { return nil }
+      let clients = run.runningClients.filter { !run.canTalk($0, primary.id) }
+      guard !clients.isEmpty else { return nil }
+      guard let cause = run.obstacle(to: .calls(from: clients, to: [primary.id]))?.asOutage else {
+        return .unwitnessed
+      }
       return Symptom(
-        "Every request needs a working primary, and \(cause).", witness: .lost(from: [from], to: [to]),
-        about: [client])
+        "Every request needs a working primary, and \(cause.clause).", witness: cause.witness, about: clients
+      ).citing(cause)
     }.explaining("down for", "failed", "delayed"),
   ]
 
@@ -154,32 +155,34 @@ extension PrimaryBackup: Narrated {
   }
 
   @Sendable private static func blockedPrimary(in run: Simulation<Self>) -> Symptom? {
-    guard let (id, cause) = run.lonePrimary(waiting: true) else { return nil }
+    guard let id = run.lonePrimary(waiting: true) else { return nil }
+    guard let cause = run.replicationOutage(from: id) else { return .unwitnessed }
     let write = run.latestProcess(at: id)?.pending.last { !$0.isRead }.map { run.operation($0.call.number) }
     return Symptom(
       "\(run.name(id)) couldn't acknowledge a write, because synchronous replication waits for "
-        + "the backup, and \(cause.past).",
+        + "the backup, and \(cause.clause).",
       now: "\(run.name(id)) can't acknowledge a write without its backup.", witness: .request(write),
       about: [id]
-    )
-    .otherwise(fact: "Synchronous replication waits for the backup, and \(cause.past).")
+    ).citing(cause)
+      .otherwise(fact: "Synchronous replication waits for the backup, and \(cause.clause).").citing(cause)
   }
 
   @Sendable private static func unprotectedPrimary(in run: Simulation<Self>) -> Symptom? {
     guard run.system.mode == .async, run.primaries.count == 1,
-      let (id, cause) = run.lonePrimary(waiting: false),
+      let id = run.lonePrimary(waiting: false), let cause = run.replicationOutage(from: id),
       run.latestProcess(at: id)?.disk.isPaired == true
     else { return nil }
     // If only the acks are lost, the backup still gets every write.
-    let isOnlyCopy = cause.ids.allSatisfy { backup in
+    let isOnlyCopy = run.missingBackups(of: id).allSatisfy { backup in
       !run.canSend("replicate", from: id, to: backup)
         && run.replicas[backup.index].disk?.log.last != run.replicas[id.index].disk?.log.last
     }
     return Symptom(
-      "\(cause.past), but \(run.name(id)) could carry on, because asynchronous replication doesn't "
+      "\(cause.opening), but \(run.name(id)) could carry on, because asynchronous replication doesn't "
         + "wait for the backup.",
       now: isOnlyCopy ? "New writes have only one copy." : nil, witness: .answered("add", at: [id]),
-      about: [id])
+      about: [id]
+    ).citing(cause)
   }
 
   static func summary(of run: Simulation<Self>) -> String? {
@@ -228,22 +231,23 @@ extension Simulation<PrimaryBackup> {
   }
 
   /// Returns a running primary that can't reach its backup, and that does or doesn't wait for it.
-  fileprivate func lonePrimary(waiting: Bool) -> (NodeID, Unreachable)? {
-    guard
-      let primary = primaries.first(where: {
-        condition(of: $0.id) == .up && $0.process?.waitsForBackup == waiting
-      })
-    else { return nil }
-    return missingBackup(of: primary.id).map { (primary.id, $0) }
+  fileprivate func lonePrimary(waiting: Bool) -> NodeID? {
+    let primary = primaries.first { condition(of: $0.id) == .up && $0.process?.waitsForBackup == waiting }
+    return primary.flatMap { missingBackups(of: $0.id).isEmpty ? nil : $0.id }
+  }
+
+  fileprivate func replicationOutage(from primary: NodeID) -> Obstacle? {
+    let backups = missingBackups(of: primary)
+    return obstacle(to: .calls(from: [primary], to: backups, sending: "replicate", reply: "ack"))?.asOutage
   }
 
   fileprivate func canAcknowledge(_ primary: Replica<PrimaryBackup.Server>) -> Bool {
     condition(of: primary.id) == .up
-      && (primary.process?.waitsForBackup == false || missingBackup(of: primary.id) == nil)
+      && (primary.process?.waitsForBackup == false || missingBackups(of: primary.id).isEmpty)
   }
 
-  private func missingBackup(of primary: NodeID) -> Unreachable? {
-    Unreachable(replicas.map(\.id), from: primary, sending: "replicate", reply: "ack", in: self)
+  fileprivate func missingBackups(of primary: NodeID) -> [NodeID] {
+    replicas.map(\.id).filter { !canSend("replicate", from: primary, to: $0, reply: "ack") }
   }
 
   fileprivate func holders(of write: Operation) -> [NodeID] {

@@ -16,7 +16,7 @@ extension ProofOfWork: Narrated {
       "forked for", while: { fork(in: $0) != nil },
       sentence: { cost, _ in "The chain was forked \(cost.forHowLong)." }),
     .time(
-      "slowed for", while: { missingHashPower(in: $0) != nil },
+      "slowed for", while: { !$0.unhealthy(among: $0.replicas.map(\.id)).isEmpty },
       sentence: { cost, _ in "The network was short of hash power \(cost.forHowLong)." }),
   ]
 
@@ -61,8 +61,8 @@ extension ProofOfWork: Narrated {
   ]
 
   @Sendable private static func missingHashPower(in run: Simulation<Self>) -> Symptom? {
-    run.trouble(along: run.replicas.map { [$0.id] }).map {
-      Symptom(fact: "Blocks were as hard to find as ever, but \($0).")
+    run.obstacle(toWorkOf: run.replicas.map(\.id)).map {
+      Symptom(fact: "Blocks were as hard to find as ever, but \($0.clause).").citing($0)
     }
   }
 
@@ -95,16 +95,16 @@ extension ProofOfWork: Narrated {
     for miner in miners {
       for rival in miners where miner.chain.conflicts(with: rival.chain) {
         let ids = [miner.id, rival.id]
-        guard followsFault || run.trouble(among: ids) != nil else { continue }
+        guard followsFault || !run.isClear(.among(ids)) else { continue }
         let height = miner.chain.sharedHeight(rival.chain) + 1
         let fork = "The chain had forked: \(run.names(ids)) each had a different block \(height)"
         let branches = [miner.chain, rival.chain]
-        let loss = Evidence.event(EventPattern(.lost, ["block"], from: ids, to: ids), fork) { index in
+        let loss = Evidence.event(EventPattern(.lost, ["block"], from: nil, to: ids), fork) { index in
           guard case .block(let chain)? = run.content(ofRecord: index)?.message else { return false }
           return chain.height == height && branches.contains { !$0.conflicts(with: chain) }
         }
         return Symptom(
-          "\(fork), and one's announcement of it to the other had been lost.", now: "The chain is forked.",
+          "\(fork), and an announcement of one of those had been lost.", now: "The chain is forked.",
           witness: loss.since(.zero), about: ids
         ).otherwise(fact: "\(fork), since a miner builds on the chain it has.", now: "The chain is forked.")
       }

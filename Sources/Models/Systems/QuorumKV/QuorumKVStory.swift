@@ -181,13 +181,14 @@ extension QuorumKV: Narrated {
     for (id, request) in run.blockedRequests where !run.isWaitingForLeader(request, at: id) {
       // In the other modes, a read has no quorum.
       guard request.effect == .write || run.system.readMode == .quorum,
-        let cause = run.unreachable(run.voters, from: id, for: request.effect)
+        let cause = run.obstacle(toReaching: run.voters, from: id, for: request.effect)
       else { continue }
       let operation = run.operation(request.call.number)
       return Symptom(
-        "\(run.name(id)) couldn't get a \(operation.kind) quorum, because \(cause.past).",
+        "\(run.name(id)) couldn't get a \(operation.kind) quorum, because \(cause.clause).",
         now: "\(run.name(id)) can't get a \(operation.kind) quorum.", witness: .request(operation),
-        about: [id])
+        about: [id]
+      ).citing(cause)
     }
     return nil
   }
@@ -195,12 +196,13 @@ extension QuorumKV: Narrated {
   @Sendable private static func noLeader(in run: Simulation<Self>) -> Symptom? {
     guard let leader = run.leader,
       let (id, request) = run.blockedRequests.first(where: { run.isWaitingForLeader($1, at: $0) }),
-      let cause = run.unreachable([leader], from: id, for: request.effect)
+      let cause = run.obstacle(toReaching: [leader], from: id, for: request.effect)
     else { return nil }
     let operation = run.operation(request.call.number)
     return Symptom(
-      "\(run.name(id)) couldn't finish a \(operation.kind) without the leader, and \(cause.past).",
-      now: "\(run.name(id)) is still waiting for the leader.", witness: .request(operation), about: [id])
+      "\(run.name(id)) couldn't finish a \(operation.kind) without the leader, and \(cause.clause).",
+      now: "\(run.name(id)) is still waiting for the leader.", witness: .request(operation), about: [id]
+    ).citing(cause)
   }
 
   static func summary(of run: Simulation<Self>) -> String? { run.newestValueSummary }

@@ -56,7 +56,7 @@ extension RPC: Narrated {
       .explaining("failed", "slowest"),
     .condition("responses are lost", .degraded, remedy: retryLater, report: lostResponse)
       .explaining("failed", "slowest"),
-    .heldUpRequests(like: "pay", over: normalWait, remedy: retryLater).explaining("failed", "slowest"),
+    .heldUpRequests(over: normalWait, remedy: retryLater).explaining("failed", "slowest"),
     .condition("the service time is long", .notable, report: longService).explaining("failed", "slowest"),
     .condition("the server falls behind", .overloaded, lasting: .seconds(1), report: backlog)
       .explaining("failed", "slowest"),
@@ -104,24 +104,26 @@ extension RPC: Narrated {
 
   @Sendable private static func lostPayment(in run: Simulation<Self>) -> Symptom? {
     guard let client = run.runningClients.first,
-      let fault = run.fault(along: [client, server], sending: "pay"), fault.losesMessages
+      let obstacle = run.obstacle(losing: .along([client, server], sending: "pay"))
     else { return nil }
     return Symptom(
-      "A payment was lost on its way to \(run.name(server)), because \(fault.clause). "
+      "A payment was lost on its way to \(run.name(server)), because \(obstacle.clause). "
         + "\(run.name(client)) couldn't tell that from a lost response.",
-      now: fault.isOutage ? "Payments aren't reaching \(run.name(server))." : nil,
-      witness: fault.loss(of: "pay", from: client, to: server), about: [server, client])
+      now: obstacle.isOutage ? "Payments aren't reaching \(run.name(server))." : nil,
+      witness: obstacle.witness, about: [server, client]
+    ).citing(obstacle)
   }
 
   @Sendable private static func lostResponse(in run: Simulation<Self>) -> Symptom? {
     guard let client = run.runningClients.first, run.condition(of: server) != .down,
-      let fault = run.fault(along: [server, client], sending: "reply"), fault.losesMessages
+      let obstacle = run.obstacle(losing: .along([server, client], sending: "reply"))
     else { return nil }
     return Symptom(
-      "\(run.name(server)) handled a request, but its response was lost, because \(fault.clause). "
+      "\(run.name(server)) handled a request, but its response was lost, because \(obstacle.clause). "
         + "\(run.name(client)) couldn't tell that from a lost request.",
-      now: fault.isOutage ? "Responses aren't reaching \(run.name(client))." : nil,
-      witness: fault.loss(of: "reply", from: server, to: client), about: [server, client])
+      now: obstacle.isOutage ? "Responses aren't reaching \(run.name(client))." : nil,
+      witness: obstacle.witness, about: [server, client]
+    ).citing(obstacle)
   }
 
   @Sendable private static func longService(in run: Simulation<Self>) -> Symptom? {

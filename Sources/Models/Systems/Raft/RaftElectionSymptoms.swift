@@ -25,15 +25,17 @@ extension Simulation where S: RaftSystem {
     let servers = servers
     let electable = servers.filter { $0.role != .leader && canReachVoters($0) && canWin($0, among: servers) }
     guard !electable.isEmpty, electable.allSatisfy({ $0.role == .follower }) else { return nil }
-    return Symptom(fact: "\(vacancy), and it takes an election timeout for a follower to step up.")
+    let stoppage = commits.latestLeader.flatMap { obstacle(toWorkOf: [$0])?.asOutage }
+    let cause = stoppage?.opening ?? vacancy
+    return Symptom(fact: "\(cause), and it takes an election timeout for a follower to step up.")
+      .citing(stoppage)
   }
 
-  /// A clause on what became of the latest leader, while there's no working one.
+  /// A clause on what became of the latest leader, while it's running but there's no working one.
   private var vacancy: String {
     guard let id = commits.latestLeader, let server = latestProcess(at: id)?.raft else {
       return "There was no leader yet"
     }
-    if let clause = stoppedClause(for: [id]) { return clause }
     if server.role == .leader { return "\(name(id)) had lost its majority" }
     guard let term = server.observations.lastTermWon, let rival = server.observations.deposers[term] else {
       return "\(name(id)) was no longer the leader"

@@ -74,12 +74,14 @@ extension Simulation where S: RaftSystem {
 
   /// A working leader that no running client can get an answer from.
   var unreachableLeader: Symptom? {
-    guard !hasDefaultLinks, outage == .unreachableLeader, let leader = workingLeader?.id,
-      let obstacle = callObstacles(from: Array(clientIDs), to: [leader])
-    else { return nil }
+    guard !hasDefaultLinks, outage == .unreachableLeader, let leader = workingLeader?.id else { return nil }
+    guard
+      let obstacle = obstacle(to: .all(runningClients.map { roundTrip(of: $0, toLeader: leader) }))?.asOutage
+    else { return .unwitnessed }
     return Symptom(
-      fact: "Only the leader answers requests, and \(obstacle).",
-      now: "No client has a working connection to the leader.", about: [leader])
+      fact: "Only the leader answers requests, and \(obstacle.clause).",
+      now: "No client has a working connection to the leader.", about: [leader]
+    ).citing(obstacle)
   }
 
   /// A client that has trouble with a leader which others can use.
@@ -95,57 +97,63 @@ extension Simulation where S: RaftSystem {
     return symptom == nil || outage == .unreachableLeader ? nil : symptom
   }
 
-  /// Checks a request's round trip: from the client to the server that it contacts, to the leader, and back.
+  /// A client may try any server, which forwards its request to the leader. The answer comes straight back.
+  private func roundTrip(of client: NodeID, toLeader leader: NodeID) -> Messages {
+    let forwarders = replicas.map(\.id).filter { condition(of: $0) == .up }
+    return .all([
+      .calls(from: [client], to: [server(of: client), leader]),
+      .from(forwarders, to: [leader], sending: "forward"),
+    ])
+  }
+
   private func brokenPath(from client: NodeID, toLeader leader: NodeID) -> Symptom? {
-    if !canSend(from: leader, to: client), let obstacle = callObstacles(from: client, to: [leader]) {
-      return Symptom(
-        "Only the leader answers requests, and \(obstacle).",
-        now: "\(name(client)) can't hear from the leader.",
-        witness: .lost(from: [leader], to: [client]).or(.waited(over: RaftThreshold.longWait, by: [client])),
-        about: [client])
-    }
     let contact = server(of: client)
-    // A server holds on to requests until a heartbeat tells it who leads.
-    let knowsLeader = latestProcess(at: contact)?.raft.leader == leader
-    // The link to the leader carries other messages, whose loss doesn't hold up a forwarded request.
-    let forwarding = fault(along: [contact, leader], sending: "forward").flatMap {
-      $0.effect != .dropsSome || hasLost("forward", from: contact, to: leader) ? $0 : nil
+    if !canSend(from: leader, to: client),
+      let obstacle = obstacle(
+        to: .calls(from: [client], to: [leader, contact].filter { !canTalk(client, $0) }))?.asOutage
+    {
+      return Symptom(
+        "Only the leader answers requests, and \(obstacle.clause).",
+        now: "\(name(client)) can't hear from the leader.", witness: obstacle.witness, about: [client]
+      ).citing(obstacle)
     }
-    let obstacle =
-      fault(along: [client, contact], sending: "write")
-      ?? forwarding
-      ?? (knowsLeader ? nil : fault(along: [leader, contact], sending: "appendEntries"))
-    guard let obstacle, obstacle.isOutage || !hasWaitFromPastOutage else { return nil }
+    var steps = [Messages.along([client, contact])]
+    if condition(of: contact) == .up {
+      steps.append(.along([contact, leader], sending: "forward"))
+      // A server holds on to requests until a heartbeat tells it who leads.
+      if latestProcess(at: contact)?.raft.leader != leader {
+        steps.append(.along([leader, contact], sending: "appendEntries"))
+      }
+    }
+    guard let obstacle = steps.compactMap(obstacle(to:)).first, obstacle.isOutage || !hasWaitFromPastOutage
+    else { return nil }
     let wait = Evidence.waited(over: RaftThreshold.longWait, by: [client], at: [contact])
+    let isPastContact = obstacle.isOutage && canSend(from: client, to: contact) && contact != leader
+    let rule = isPastContact ? "only the leader answers them, and " : ""
     return Symptom(
-      "\(name(client)) sent its requests to \(name(contact)), but \(obstacle.clause).",
-      witness: wait.or(.lost(from: [client], to: [contact])), about: [client])
+      "\(name(client)) sent its requests to \(name(contact)), but \(rule)\(obstacle.clause).",
+      witness: wait.or(.lost(from: [client], to: [contact])), about: [client]
+    ).citing(obstacle)
   }
 
   /// A leader that has a majority, but not a prompt one.
   var slowReplication: Symptom? {
-    guard let delay = replicationDelay, !hasWaitFromPastOutage else { return nil }
-    return Symptom(
-      "A write has to wait for a round trip to a majority, and \(delay).",
-      witness: .waited("write", over: RaftThreshold.longWait))
-  }
-
-  /// A clause on what slows down every majority that the working leader could use.
-  private var replicationDelay: String? {
     let handlingTime = max(system.timePerEvent, system.config.sendTime)
     let isBusy = handlingTime >= RaftThreshold.longHandlingTime
-    let slowed = slowedNodes
-    guard isBusy || !hasDefaultLinks || !slowed.isEmpty, let leader = workingLeader else { return nil }
-    func isImpaired(_ voter: NodeID) -> Bool {
-      guard voter != leader.id else { return false }
-      let links = [link(from: leader.id, to: voter), link(from: voter, to: leader.id)]
-      return slowed.contains(voter) || slowed.contains(leader.id)
-        || links.contains { $0.isSlow || $0.isLossy }
+    guard isBusy || !hasDefaultLinks || !slowedNodes.isEmpty, let leader = workingLeader else { return nil }
+    func replication(to voters: [NodeID]) -> Messages {
+      .calls(from: [leader.id], to: voters, sending: "appendEntries", reply: "appendReply")
     }
-    guard leader.membership.hasQuorum(where: { canReplicate(from: leader.id, to: $0) && !isImpaired($0) })
-    else {
-      return impairment(on: leader.membership.allVoters.filter(isImpaired).map { (leader.id, $0) })
+    let reachable = leader.membership.allVoters.filter { canReplicate(from: leader.id, to: $0) }
+    let hasPromptMajority = leader.membership.hasQuorum { voter in
+      voter == leader.id || reachable.contains(voter) && isClear(replication(to: [voter]))
     }
-    return isBusy ? "the leader took \(abbreviated(handlingTime)) per message" : nil
+    let obstacle = hasPromptMajority ? nil : obstacle(to: replication(to: reachable))
+    let busyness = isBusy ? "the leader took \(abbreviated(handlingTime)) per message" : nil
+    guard let delay = obstacle?.clause ?? busyness, !hasWaitFromPastOutage else { return nil }
+    return Symptom(
+      "A write has to wait for a round trip to a majority, and \(delay).",
+      witness: .waited("write", over: RaftThreshold.longWait)
+    ).citing(obstacle)
   }
 }

@@ -47,7 +47,10 @@ struct RaftOverview<S: RaftSystem> {
 
   var leadership: Headline {
     let (detail, state) = election
-    return Headline(count: leaders.count, "leader", detail: detail, state: state)
+    var headline = Headline(count: leaders.count, "leader", detail: detail, state: state)
+    // The story says that there's no working leader, which a bare "1 leader" would seem to deny.
+    if leaders.count == 1, !reachesQuorum(leaders[0]) { headline.label = "stuck leader" }
+    return headline
   }
 
   /// Who leads, or what's in the way.
@@ -68,7 +71,7 @@ struct RaftOverview<S: RaftSystem> {
     guard isRunning(leader) else { return ("\(name(leader.id)) is frozen", .bad) }
     guard reachesQuorum(leader) else {
       let (count, size) = leader.membership.tally { run.canReplicate(from: leader.id, to: $0) }
-      return ("\(name(leader.id)) reaches only \(count) of \(size)", .bad)
+      return ("\(name(leader.id)) reaches \(count) of \(size)", .bad)
     }
     return ("\(name(leader.id)) leads term \(leader.disk.currentTerm)", .normal)
   }

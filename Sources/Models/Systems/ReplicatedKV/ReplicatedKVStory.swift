@@ -174,28 +174,31 @@ extension ReplicatedKV: Narrated {
     let write = Evidence.waited("write", over: normalWait)
     let condition = run.condition(of: run.leader)
     guard condition == .up else {
+      let stoppage = run.obstacle(toWorkOf: [run.leader])
       let outage = "\(leader) was \(condition.rawValue), so"
       guard run.system.reads == .own else {
         return Symptom(
           "\(outage) nothing could be read or written.", now: "Nothing can be read or written.",
-          witness: .waited(over: normalWait), about: [run.leader])
+          witness: .waited(over: normalWait), about: [run.leader]
+        ).citing(stoppage)
       }
       return Symptom(
         "\(outage) no write could be acknowledged. A read only needs one replica.", now: now, witness: write,
-        about: [run.leader])
+        about: [run.leader]
+      ).citing(stoppage)
     }
     let ids = run.replicas.map(\.id)
-    guard run.system.ack == .majority,
-      let absent = Unreachable(ids, from: run.leader, sending: "replicate", reply: "ack", in: run),
-      absent.ids.count * 2 >= ids.count
-    else { return nil }
+    let absent = ids.filter { !run.canReplicate(to: $0) }
+    guard run.system.ack == .majority, absent.count * 2 >= ids.count else { return nil }
+    guard let obstacle = run.obstacle(to: run.replication(to: absent))?.asOutage else { return .unwitnessed }
     // The leader can't have failed a write that never reached it.
     let stuckWrite = run.latestProcess(at: run.leader)?.pendingWrites.last.map {
       run.operation($0.call.number)
     }
     return Symptom(
-      "\(leader) couldn't acknowledge a write without a majority, and \(absent.past).", now: now,
-      witness: write.and(.request(stuckWrite)), about: [run.leader])
+      "\(leader) couldn't acknowledge a write without a majority, and \(obstacle.clause).", now: now,
+      witness: write.and(.request(stuckWrite)), about: [run.leader]
+    ).citing(obstacle)
   }
 
   /// Finds a break in a write's route, which leads through a follower to the leader, and then straight back.
@@ -207,12 +210,14 @@ extension ReplicatedKV: Narrated {
       if run.canSend(from: client, to: contact), !run.canSend("forward", from: contact, to: run.leader) {
         return Symptom(
           "\(rule), and what \(run.name(contact)) forwarded to it was lost.",
-          witness: .lost("forward", from: [contact]), about: [contact])
+          witness: .lost("forward", from: [contact]), about: [contact]
+        ).citing(run.obstacle(to: .along([contact, run.leader], sending: "forward")))
       }
       if !run.canSend("reply", from: run.leader, to: client) {
         return Symptom(
           "\(rule), and its replies to \(run.name(client)) were lost.",
-          witness: .lost("reply", from: [run.leader], to: [client]), about: [client])
+          witness: .lost("reply", from: [run.leader], to: [client]), about: [client]
+        ).citing(run.obstacle(to: .along([run.leader, client], sending: "reply")))
       }
     }
     return nil
@@ -222,43 +227,47 @@ extension ReplicatedKV: Narrated {
     let length = run.log(of: run.leader).count
     let behind = run.replicas.map(\.id).filter { run.log(of: $0).count < length }
     // Every follower is behind for a moment after each write, so the ones that can't catch up come first.
-    let stranded = behind.filter { !run.canSend("replicate", from: run.leader, to: $0, reply: "ack") }
+    let stranded = behind.filter { !run.canReplicate(to: $0) }
     guard let id = stranded.first ?? behind.first(where: run.lacksOldWrite) else { return nil }
     let missing = counted(length - run.log(of: id).count, "write")
     let ids = stranded.isEmpty ? [id] : stranded
-    let isSpare = run.system.ack == .majority && writeOutage(in: run) == nil
+    let now =
+      inflected(
+        "\(run.name(id)) is \(missing) behind.", plural: "\(run.names(ids)) are behind the leader.",
+        for: ids.count)
+    guard let obstacle = run.obstacle(to: run.replication(to: stranded))?.asOutage else {
+      return Symptom(fact: "\(run.name(id)) was \(missing) behind the leader.", now: now, about: ids)
+    }
+    let replicas = run.replicas.map(\.id)
+    let isSpare = run.system.ack == .majority && replicas.count(where: run.canReplicate) * 2 > replicas.count
     return Symptom(
-      fact: stranded.isEmpty
-        ? "\(run.name(id)) was \(missing) behind the leader."
-        : plight(of: stranded, in: run) + (isSpare ? " The rest were a majority." : ""),
-      now: ids.count > 1
-        ? "\(run.names(ids)) are behind the leader." : "\(run.name(id)) is \(missing) behind.",
-      about: ids, stage: stranded.count)
+      fact: plight(of: stranded, behind: obstacle, in: run) + (isSpare ? " The rest were a majority." : ""),
+      now: now, about: ids, stage: stranded.count
+    ).citing(obstacle)
   }
 
   /// Returns a sentence on what keeps some followers behind the leader.
-  private static func plight(of followers: [NodeID], in run: Simulation<Self>) -> String {
+  private static func plight(of followers: [NodeID], behind obstacle: Obstacle, in run: Simulation<Self>)
+    -> String
+  {
     let names = run.names(followers)
     let leaderCondition = run.condition(of: run.leader)
     guard leaderCondition == .up else {
       return "\(names) hadn't caught up with the leader, which was \(leaderCondition.rawValue)."
     }
-    let unheard = followers.filter { run.canSend("replicate", from: run.leader, to: $0) }
-    guard unheard.isEmpty else {
-      return "\(names) fell behind. The leader waits for an ack before it sends the next write, and the "
-        + "acks from \(run.names(unheard)) were blocked."
+    if followers.contains(where: { run.canSend("replicate", from: run.leader, to: $0) }) {
+      return "\(names) fell behind. The leader waits for an ack before it sends the next write, and "
+        + "\(obstacle.clause)."
     }
-    let states = followers.map(run.condition).map { $0 == .up ? "cut off" : $0.rawValue }
-    if Set(states).count > 1 {
-      let clauses = zip(followers, states).map { "\(run.name($0)) was \($1)" }
-      return "\(listed(clauses)). They lacked writes that the leader had."
-    }
-    let subject = inflected("it was", plural: "they were", for: followers.count)
-    if followers.contains(where: run.fellBehindEarlier) {
-      let verb = inflected("was", plural: "were", for: followers.count)
-      return "\(names) \(verb) \(states[0]), and lacked writes that the leader had."
-    }
-    return "\(names) fell behind the leader while \(subject) \(states[0])."
+    let they = inflected("it", plural: "they", for: followers.count)
+    let hasOneState = followers.map(run.condition).uniqued().count == 1
+    let state = run.condition(of: followers[0])
+    guard hasOneState else { return "\(obstacle.opening). \(names) lacked writes that the leader had." }
+    let plight =
+      "\(inflected("was", plural: "were", for: followers.count)) \(state == .up ? "cut off" : state.rawValue)"
+    return followers.contains(where: run.fellBehindEarlier)
+      ? "\(names) \(plight), and lacked writes that the leader had."
+      : "\(names) fell behind the leader while \(they) \(plight)."
   }
 
   /// Describes a request that succeeded after its client had moved on to another replica.
@@ -308,6 +317,14 @@ extension ReplicatedKV: Narrated {
 
 extension Simulation<ReplicatedKV> {
   fileprivate var leader: NodeID { NodeID(0) }
+
+  fileprivate func canReplicate(to id: NodeID) -> Bool {
+    canSend("replicate", from: leader, to: id, reply: "ack")
+  }
+
+  fileprivate func replication(to ids: [NodeID]) -> Messages {
+    .calls(from: [leader], to: ids, sending: "replicate", reply: "ack")
+  }
 
   /// Returns the log that a replica has, or will have once it restarts.
   fileprivate func log(of id: NodeID) -> CallLog<Entry> {

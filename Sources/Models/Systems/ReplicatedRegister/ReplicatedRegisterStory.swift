@@ -108,14 +108,17 @@ extension ReplicatedRegister: Narrated {
     for server in run.unpausedProcesses {
       guard let operation = server.pending.first else { continue }
       let awaited = server.nodes.filter { !operation.responders.contains($0) }
-      guard let cause = run.unreachable(awaited, from: server.id, for: operation.isStoring ? .write : .read),
-        server.nodes.count - cause.ids.count < server.majority
+      let effect: Operation.Effect = operation.isStoring ? .write : .read
+      let absent = awaited.filter { !run.reaches($0, from: server.id, for: effect) }
+      guard server.nodes.count - absent.count < server.majority,
+        let cause = run.obstacle(toReaching: absent, from: server.id, for: effect)
       else { continue }
       let name = run.name(server.id)
       return Symptom(
-        "\(name) couldn't answer without a majority, and \(cause.past).",
+        "\(name) couldn't answer without a majority, and \(cause.clause).",
         now: "\(name) is still waiting to hear from a majority.",
-        witness: .request(run.operation(operation.call.number)), about: [server.id])
+        witness: .request(run.operation(operation.call.number)), about: [server.id]
+      ).citing(cause)
     }
     return nil
   }

@@ -205,25 +205,28 @@ extension SWIM: Narrated {
           + "considered the other dead.",
         now: "The group is split, and each side considers the other dead.", about: smaller, stage: 1)
     }
-    let truth = truth(about: victim, judgedBy: judge, in: run)
+    let obstacle = obstacle(toHearingFrom: victim, at: judge.id, in: run)
+    let truth =
+      obstacle?.clause ?? "\(run.name(victim)) was running\(run.node(victim).since > .zero ? " again" : "")"
     let judges = members.filter { $0.deadMembers.contains(where: victims.contains) }.map(\.id)
     let verb = inflected("considers", plural: "consider", for: judges.count)
     let whom = judges.count > 1 && victims.count > 1 ? "some of " : ""
     return Symptom(
       fact: "\(run.name(judge.id)) considered \(run.name(victim)) dead, when in fact \(truth)."
         + (missedRefutation(by: victim, at: judge, in: run).map { " \($0)" } ?? ""),
-      now: "\(run.names(judges)) wrongly \(verb) \(whom)\(run.names(victims)) dead.", about: [victim])
+      now: "\(run.names(judges)) wrongly \(verb) \(whom)\(run.names(victims)) dead.", about: [victim]
+    ).citing(obstacle)
   }
 
-  /// Returns a clause on what's really going on with a live member that's considered dead.
-  private static func truth(about victim: NodeID, judgedBy judge: Member, in run: Simulation<Self>) -> String
+  private static func obstacle(toHearingFrom victim: NodeID, at judge: NodeID, in run: Simulation<Self>)
+    -> Obstacle?
   {
-    let fault =
+    let signsOfLife: Messages =
       run.system.detector == .swim
-      ? run.fault(along: [judge.id, victim], sending: "ping", reply: "ack")
-      : run.fault(along: [victim, judge.id], sending: "heartbeat")
-    if let fault { return fault.clause }
-    return "\(run.name(victim)) was running\(run.node(victim).since > .zero ? " again" : "")"
+      ? .along([judge, victim], sending: "ping", reply: "ack")
+      : .along([victim, judge], sending: "heartbeat")
+    // A judge that went by a rumor may never have pinged a member that's frozen.
+    return run.obstacle(to: signsOfLife) ?? run.obstacle(toWorkOf: [victim])?.asOutage
   }
 
   private static func missedRefutation(by victim: NodeID, at judge: Member, in run: Simulation<Self>)
@@ -269,10 +272,10 @@ extension SWIM: Narrated {
     let members = run.unpausedProcesses
     guard !members.isEmpty else { return "No member is running." }
     guard members.allSatisfy({ $0.suspects.isEmpty && $0.deadMembers.isEmpty }) else { return nil }
-    guard let absent = Unreachable(run.replicas.map(\.id), in: run) else {
-      return "Every member considers all the others alive."
-    }
-    return "No member has noticed that \(run.names(absent.ids)) stopped."
+    let stopped = run.replicas.map(\.id).filter { run.condition(of: $0) != .up }
+    return stopped.isEmpty
+      ? "Every member considers all the others alive."
+      : "No member has noticed that \(run.names(stopped)) stopped."
   }
 }
 

@@ -105,14 +105,16 @@ extension ScatterGather: Narrated {
         lesson: "partial-failure"),
       report: { run in
         guard run.searchPath.first.map(run.condition) == .up,
-          let clause = run.trouble(along: [run.searchPath]), !run.isPathOpen || !run.hasWaitFromPastOutage
+          let obstacle = run.obstacle(to: run.searchMessages), !run.isPathOpen || !run.hasWaitFromPastOutage
         else { return nil }
         return Symptom(
-          "Every search takes the same path, with no retries or standbys, and \(clause).",
+          "Every search takes the same path, with no retries or standbys, and \(obstacle.clause).",
           now: run.isPathOpen ? nil : "No new search can get an answer.",
           witness: .waited("search", over: .microseconds(SearchLog.slowThreshold)),
-          stage: run.isPathOpen ? 0 : 1)
-      }, recovery: { run, _ in run.isPathOpen ? "New searches had a clear path again." : nil }
+          stage: run.isPathOpen ? 0 : 1
+        ).citing(obstacle)
+      },
+      recovery: { run, _ in run.isClear(run.searchMessages) ? "New searches had a clear path again." : nil }
     ).explaining("failed", "latency"),
   ]
 
@@ -149,18 +151,19 @@ extension ScatterGather: Narrated {
       return nil
     }
     let all = Array(ids.prefix(settings.shardCount(in: ids)))
-    guard let clause = run.trouble(asking: all) else { return nil }
-    let servers = all.filter { run.trouble(asking: [$0]) != nil }
+    guard let obstacle = run.obstacle(to: run.messages(asking: all)) else { return nil }
+    let servers = all.filter { run.obstacle(to: run.messages(asking: [$0])) != nil }
     let shards = servers.map { $0.index + 1 }
     let hedges = shards.compactMap { wins[$0]?.latest }
     let delays = hedges.map { abbreviated(Duration.microseconds($0.delay)) }.uniqued()
     let timing = delays.count == 1 ? " after \(delays[0])" : ""
     let symptom = Symptom(
-      "Although \(clause), root got \(shardList(shards)) from "
+      "Although \(obstacle.clause), root got \(shardList(shards)) from "
         + "\(run.names(hedges.map(\.server).uniqued())), by hedging\(timing).",
       witness: .forEachNode(in: servers) {
         .increase(in: "hedges that beat \(run.name($0))", total: wins[$0.index + 1]?.count ?? 0)
-      }, about: servers, stage: servers.count)
+      }, about: servers, stage: servers.count
+    ).citing(obstacle)
     return hedges.contains { $0.delay >= longWait.inMicroseconds } ? symptom : symptom.asCoping
   }
 
@@ -168,11 +171,10 @@ extension ScatterGather: Narrated {
   @Sendable private static func slowShard(in run: Simulation<Self>) -> Symptom? {
     let replies = run.aggregator?.lastReplyTimes?.replies.compactMap(\.self) ?? []
     guard let slowest = replies.max(by: { $0.delay < $1.delay }), slowest.delay >= longWait.inMicroseconds,
-      let query = run.id(of: .queryProcessor), let root = run.id(of: .aggregator),
-      let fault = run.fault(along: [query, slowest.server, root], sending: "request"),
-      fault.effect == .delays, run.trouble(along: [run.searchPath]) == nil
+      let obstacle = run.obstacle(to: run.messages(asking: [slowest.server])),
+      obstacle.effect == .delays, run.isClear(run.searchMessages)
     else { return nil }
-    return Symptom(fact: "A search waits for its slowest shard, and \(fault.clause).")
+    return Symptom(fact: "A search waits for its slowest shard, and \(obstacle.clause).").citing(obstacle)
   }
 
   @Sendable private static func partialResults(in run: Simulation<Self>) -> Symptom? {
@@ -183,13 +185,14 @@ extension ScatterGather: Narrated {
     let shards = times.replies.indices.filter { times.replies[$0] == nil }.map { $0 + 1 }
     let hedges = times.hedges.filter { shards.contains($0.shard) }
     let servers = shards.map { NodeID($0 - 1) } + hedges.map(\.server)
-    let cause = run.blaming(
-      run.trouble(withShards: shards, hedges: hedges), among: servers, forWaitOf: times.settings.deadline)
+    let obstacle = run.obstacle(toShards: shards, hedges: hedges)
+    let cause = run.blaming(obstacle, among: servers, forWaitOf: times.settings.deadline)
     let excuse = times.settings.replicationFactor == 1 ? " There was no other replica." : " It hadn't hedged."
     return Symptom(
       fact:
         "root waited until its \(abbreviated(times.settings.deadline)) deadline, and then went on without "
-        + "\(shardList(shards))\(cause).\(hedges.isEmpty ? excuse : "")", about: [root])
+        + "\(shardList(shards))\(cause).\(hedges.isEmpty ? excuse : "")", about: [root]
+    ).citing(obstacle)
   }
 
   static func summary(of run: Simulation<Self>) -> String? {
@@ -238,25 +241,29 @@ extension Simulation<ScatterGather> {
     return user + roles.compactMap(id) + user
   }
 
+  fileprivate var searchMessages: Messages {
+    .along(searchPath, sending: "search", "forward", "gather", "merged", "ranked", "reply")
+  }
+
   fileprivate var isPathOpen: Bool {
     zip(searchPath, searchPath.dropFirst()).allSatisfy { canSend(from: $0, to: $1) }
   }
 
-  /// Returns a clause on what hinders some index servers' answers, if anything does.
-  fileprivate func trouble(asking servers: [NodeID]) -> String? {
-    guard let query = id(of: .queryProcessor), let root = id(of: .aggregator) else { return nil }
-    return trouble(along: servers.map { [query, $0, root] })
+  /// Returns the first requests to some index servers, and their responses, which go to the aggregator.
+  fileprivate func messages(asking servers: [NodeID]) -> Messages {
+    guard let query = id(of: .queryProcessor), let root = id(of: .aggregator) else { return .all([]) }
+    return .all(servers.map { .along([query, $0, root], sending: "request", "response") })
   }
 
-  /// Returns a clause on what hinders every request that was made for some shards, or nil if any has a clear
-  /// path. A first request comes from the query processor, but a hedge comes from the aggregator.
-  fileprivate func trouble(withShards shards: [Int], hedges: [ScatterGather.ReplyTimes.Hedge]) -> String? {
+  /// Returns what hindered every request that was made for some shards, or nil if any had a clear path.
+  fileprivate func obstacle(toShards shards: [Int], hedges: [ScatterGather.ReplyTimes.Hedge]) -> Obstacle? {
     guard let query = id(of: .queryProcessor), let root = id(of: .aggregator),
-      stoppedClause(for: [query, root]) == nil
+      condition(of: query) == .up, condition(of: root) == .up
     else { return nil }
-    let paths: [[NodeID]] =
-      shards.map { [query, NodeID($0 - 1), root] } + hedges.map { [root, $0.server, root] }
-    return paths.allSatisfy { trouble(along: [$0]) != nil } ? trouble(along: paths) : nil
+    let attempts =
+      shards.map { messages(asking: [NodeID($0 - 1)]) }
+      + hedges.map { CallTrouble.calls(on: [(root, $0.server)]) }
+    return attempts.allSatisfy { obstacle(to: $0) != nil } ? obstacle(to: .all(attempts)) : nil
   }
 
   /// The latency of the slowest search in the last second. It leaves out the occasional straggler

@@ -76,22 +76,25 @@ extension SeatBooking: Narrated {
       "the record is slow to reach", .notable, lasting: .milliseconds(300), remedy: Remedy(perRegion),
       report: slowRecord
     ).explaining("failed", "slowest"),
-    .heldUpRequests(like: "book", over: normalWait).explaining("failed", "slowest").asDetail,
+    .heldUpRequests(over: normalWait).explaining("failed", "slowest").asDetail,
     .condition("a passenger is refused their own seat", .notable, report: ownSeatTaken),
     .harmlessClockJump(),
   ]
 
   @Sendable private static func slowRecord(in run: Simulation<Self>) -> Symptom? {
     guard run.system.mode != .perRegion else { return nil }
-    let consequences = run.replicas.dropFirst().compactMap { server -> PathConsequence? in
-      guard let fault = run.fault(along: [server.id, keeper], sending: "claim", reply: "granted"),
-        !fault.isOutage, !run.hasWaitFromPastOutage
+    let waits = run.replicas.dropFirst().map(\.id).compactMap { server -> Symptom? in
+      let trips = Messages.along(
+        [server, keeper], sending: "check", "claim", reply: "free", "taken", "granted")
+      guard isConnected(server, in: run), let obstacle = run.obstacle(to: trips), !obstacle.isOutage,
+        !run.hasWaitFromPastOutage
       else { return nil }
-      return PathConsequence(
-        sentence: "A booking takes two round trips to \(run.name(keeper)), and \(fault.clause).",
-        witness: .waited(over: normalWait, at: [server.id]))
+      return Symptom(
+        "A booking takes two round trips to \(run.name(keeper)), and \(obstacle.clause).",
+        witness: .waited(over: normalWait, at: [server])
+      ).citing(obstacle)
     }
-    return Symptom(anyOf: consequences)
+    return Symptom(anyOf: waits)
   }
 
   /// Explains a refusal that follows an outage, in which a cancellation was lost or overtaken.
@@ -139,24 +142,22 @@ extension SeatBooking: Narrated {
   /// Says which half of an exchange fails, since the record may have changed if only the answer is lost.
   private static func breakdown(
     of exchange: (kind: String, reply: String), at server: NodeID, in run: Simulation<Self>
-  ) -> PathConsequence? {
+  ) -> Symptom? {
     let (name, keeperName) = (run.name(server), run.name(keeper))
     let now = "\(name) isn't getting the answers that it needs from \(keeperName)."
-    if let fault = run.fault(along: [server, keeper], sending: exchange.kind), fault.isOutage {
-      let fate = fault.losesMessages ? "was lost" : "had to wait"
-      return PathConsequence(
-        sentence: "\(keeperName) decides every sale, but a request from \(name) \(fate), "
-          + "because \(fault.clause).", now: now,
-        witness: fault.losesMessages
-          ? fault.loss(of: exchange.kind, from: server, to: keeper)
-          : .sent(exchange.kind, from: [server], to: [keeper]))
+    if let obstacle = run.obstacle(to: .along([server, keeper], sending: exchange.kind))?.asOutage {
+      let fate = obstacle.losesMessages ? "was lost" : "had to wait"
+      return Symptom(
+        "\(keeperName) decides every sale, but a request from \(name) \(fate), because \(obstacle.clause).",
+        now: now, witness: obstacle.witness
+      ).citing(obstacle)
     }
-    guard let fault = run.fault(along: [keeper, server], sending: exchange.reply), fault.effect == .dropsAll
+    guard let obstacle = run.obstacle(losing: .along([keeper, server], sending: exchange.reply))?.asOutage
     else { return nil }
-    return PathConsequence(
-      sentence: "\(keeperName) handled a request from \(name), but its answer was lost, "
-        + "because \(fault.clause).", now: now,
-      witness: fault.loss(of: exchange.reply, from: keeper, to: server))
+    return Symptom(
+      "\(keeperName) handled a request from \(name), but its answer was lost, because \(obstacle.clause).",
+      now: now, witness: obstacle.witness
+    ).citing(obstacle)
   }
 
   static func summary(of run: Simulation<Self>) -> String? {

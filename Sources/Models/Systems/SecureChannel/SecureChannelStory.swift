@@ -98,32 +98,37 @@ extension SecureChannel: Narrated {
     lesson: "secure-channels")
 
   @Sendable private static func clearRoute(in run: Simulation<Self>, after _: Duration) -> String? {
-    run.faultyHops.isEmpty ? "The route to the bank was clear again." : nil
+    run.isClear(.along(run.replicas.map(\.id), sending: "order"))
+      ? "The route to the bank was clear again." : nil
   }
 
   @Sendable private static func loss(in run: Simulation<Self>) -> Symptom? {
     let silence = "With no receipts, \(run.name(NodeID(0))) couldn't know to resend."
-    let consequences = run.faultyHops.filter(\.fault.losesMessages).map { sender, fault in
-      PathConsequence(
-        sentence: "An order was lost, because \(fault.clause). \(silence)",
-        now: fault.isOutage ? "No new order can be paid." : nil,
-        witness: fault.loss(of: "order", from: sender, to: NodeID(sender.index + 1)))
+    let route = run.replicas.map(\.id)
+    let hops = zip(route, route.dropFirst()).map { Messages.along([$0, $1], sending: "order") }
+    let losses = hops.compactMap(run.obstacle(losing:)).map { obstacle in
+      Symptom(
+        "An order was lost, because \(obstacle.clause). \(silence)",
+        now: obstacle.isOutage ? "No new order can be paid." : nil, witness: obstacle.witness
+      ).citing(obstacle)
     }
-    return Symptom(anyOf: consequences)
+    return Symptom(anyOf: losses)
   }
 
   @Sendable private static func delay(in run: Simulation<Self>) -> Symptom? {
-    let hops = run.faultyHops
+    let hops = run.obstructedHops
     guard
-      let (sender, fault) = hops.first(where: { $0.fault.effect == .holds })
-        ?? hops.first(where: { $0.fault.effect == .delays })
+      let (sender, obstacle) = hops.first(where: { $0.obstacle.effect == .holds })
+        ?? hops.first(where: { $0.obstacle.effect == .delays })
     else { return nil }
-    // A frozen customer holds on to the request, before there's any order to send.
-    let witness: Evidence =
+    // A frozen or slow sender holds an order up before there's any message to show for it.
+    let atSender: Evidence =
       run.condition(of: sender) == .frozen
       ? .waited("pay", over: latency, at: [sender]) : .sent("order", from: [sender])
     return Symptom(
-      "An order was held up, because \(fault.clause).", witness: witness, stage: fault.effect.rawValue)
+      "An order was held up, because \(obstacle.clause).", witness: obstacle.witness.or(atSender),
+      stage: obstacle.isOutage ? 1 : 0
+    ).citing(obstacle)
   }
 
   @Sendable private static func rejection(in run: Simulation<Self>) -> Symptom? {
@@ -198,12 +203,11 @@ extension SecureChannel.Protection {
 extension Simulation<SecureChannel> {
   fileprivate var bank: SecureChannel.Party? { latestProcess(at: bankID) }
 
-  /// The steps of the route to the bank that have something wrong with them, in order.
-  fileprivate var faultyHops: [(sender: NodeID, fault: PathFault)] {
+  /// The steps of the route to the bank where orders have run into a fault, in order.
+  fileprivate var obstructedHops: [(sender: NodeID, obstacle: Obstacle)] {
     let route = replicas.map(\.id)
-    guard fault(along: route, sending: "order") != nil else { return [] }
     return zip(route, route.dropFirst()).compactMap { sender, receiver in
-      fault(along: [sender, receiver], sending: "order").map { (sender, $0) }
+      obstacle(to: .along([sender, receiver], sending: "order")).map { (sender, $0) }
     }
   }
 

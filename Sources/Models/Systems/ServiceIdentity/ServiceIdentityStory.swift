@@ -105,8 +105,11 @@ extension ServiceIdentity: Narrated {
         limit:
           "A site can replicate each service, retry, and leave out the part of a page that doesn't load.",
         lesson: "partial-failure"),
-      report: obstacle,
-      recovery: { _, _ in "Both pages had the services that they need again." }
+      report: heldUpPage,
+      recovery: { run, _ in
+        paths.allSatisfy { run.isClear(queries(through: $0.services)) }
+          ? "Both pages had the services that they need again." : nil
+      }
     ).explaining("site down", "bad pages"),
     .condition("a clock is off", .notable, report: skew).explaining("site down", "bad pages"),
     .milestone("movies are stolen", report: stolenMovies).explaining("data stolen").asDetail,
@@ -129,39 +132,44 @@ extension ServiceIdentity: Narrated {
     return isHarmless ? symptom.asCoping : symptom
   }
 
-  @Sendable private static func obstacle(in run: Simulation<Self>) -> Symptom? {
+  private static func queries(through services: [Role]) -> Messages {
+    .along(services.map(\.id), sending: "get", reply: "data")
+  }
+
+  @Sendable private static func heldUpPage(in run: Simulation<Self>) -> Symptom? {
     guard run.replicas.count >= Role.allCases.count else { return nil }
-    let faults = paths.compactMap { page, services in
-      run.fault(along: services.map(\.id), sending: "get", reply: "data").map { (page: page, fault: $0) }
-    }
-    guard let worst = faults.map(\.fault).max(by: { $0.effect.rawValue < $1.effect.rawValue }) else {
+    let effects = paths.map { run.obstacle(to: queries(through: $0.services))?.effect }
+    guard let worst = effects.compactMap(\.self).max() else { return nil }
+    let affected = zip(paths, effects).filter { $1 == worst }.map(\.0)
+    guard let cause = run.obstacle(to: .all(affected.map { queries(through: $0.services) })) else {
       return nil
     }
-    let affected = faults.filter { $0.fault.effect == worst.effect }
     let pages = affected.map(\.page)
     let subject = pages.count == 1 ? "The \(pages[0]) page" : "Pages"
-    let cause = listed(affected.map(\.fault.clause).uniqued())
-    let stage = worst.effect.rawValue * paths.count + pages.count
-    let now = worst.isOutage ? "\(subject) can't load." : nil
+    let stage = [.dropsSome, .holds, .dropsAll].count { $0 <= worst } * paths.count + pages.count
+    let now = cause.isOutage ? "\(subject) can't load." : nil
     if run.condition(of: Role.gateway.id) == .down {
       return Symptom(fact: "Every page starts at the gateway, which was down.", stage: stage)
+        .citing(run.obstacle(toWorkOf: [Role.gateway.id]))
     }
-    switch worst.effect {
-    case .delays, .holds:
-      let waits = pages.map { Evidence.waited($0, over: slowLoadTime) }
-      return Symptom(
-        "\(subject) had to wait, because \(cause). The gateway gives up after 1 s.", now: now,
-        witness: waits.dropFirst().reduce(waits[0]) { $0.or($1) }, stage: stage)
-    case .dropsSome, .dropsAll:
-      let lead = "\(subject) \(worst.isOutage ? "couldn't" : "didn't always") load, because \(cause)."
-      return Symptom(
-        "\(lead) A query was lost, and no service retries.", now: now,
-        witness: run.loss(of: "get", for: pages), stage: stage
-      )
+    let waits = pages.map { Evidence.waited($0, over: slowLoadTime) }
+    let wait = waits.dropFirst().reduce(waits[0]) { $0.or($1) }
+    let delay = "\(subject) had to wait, because \(cause.clause). The gateway gives up after 1 s."
+    guard cause.losesMessages else {
+      return Symptom(delay, now: now, witness: wait, stage: stage).citing(cause)
+    }
+    let lead = "\(subject) \(cause.isOutage ? "couldn't" : "didn't always") load, because \(cause.clause)."
+    // It takes a loss to find the obstacle, so the first one comes just before this is reported.
+    let lastSample = run.now - sampleInterval
+    return Symptom(
+      "\(lead) A query was lost, and no service retries.", now: now,
+      witness: run.loss(of: "get", for: pages).since(lastSample), stage: stage
+    ).citing(cause)
       .otherwise(
         "\(lead) A query was answered, but the reply was lost.", now: now,
-        witness: run.loss(of: "data", for: pages))
-    }
+        witness: run.loss(of: "data", for: pages).since(lastSample)
+      ).citing(cause)
+      .otherwise(delay, now: now, witness: wait).citing(cause)
   }
 
   static func summary(of run: Simulation<Self>) -> String? {
@@ -204,10 +212,13 @@ extension Simulation<ServiceIdentity> {
 
   /// Returns whether a query can get along a path before its token expires, and the data can get back.
   fileprivate func canLoadPage(through path: [NodeID]) -> Bool {
-    guard path.allSatisfy({ $0.index < roster.nodes.count }),
-      fault(along: path, sending: "get", reply: "data")?.isOutage != true
-    else { return false }
-    return !system.usesTokens || tokenLasts(along: path)
+    guard path.allSatisfy({ $0.index < roster.nodes.count }) else { return false }
+    let isOpen = zip(path, path.dropFirst()).allSatisfy { caller, service in
+      canSend("get", from: caller, to: service, reply: "data")
+        && link(from: caller, to: service).cloggedUntil == nil
+        && link(from: service, to: caller).cloggedUntil == nil
+    }
+    return isOpen && (!system.usesTokens || tokenLasts(along: path))
   }
 
   /// Returns whether a new token is still valid when it gets to each service, by that service's clock.

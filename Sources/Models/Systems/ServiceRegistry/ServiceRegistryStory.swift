@@ -107,9 +107,8 @@ extension ServiceRegistry: Narrated {
     .only { !$0.slowedNodes.contains(gatewayID) }.explaining("slow pages"),
     .condition("the registry is hard to reach", .notable) { run in
       let peers = ([gatewayID] + run.instanceIDs).filter { run.node($0).slowdown == 1 }
-      guard peers.contains(where: { run.impairment(on: [($0, run.registryID)]) != nil }) else {
-        return nil
-      }
+      let calls = Messages.calls(from: peers.filter { run.canTalk($0, run.registryID) }, to: [run.registryID])
+      guard !run.isClear(calls) else { return nil }
       return Symptom(fact: "Requests don't pass through the registry, so only the list depends on it.")
     },
     .stoppedTraffic { $0.visitorsID },
@@ -123,24 +122,35 @@ extension ServiceRegistry: Narrated {
         lesson: "service-discovery"),
       report: { run in
         guard let count = run.recentErrorCount, count > 0 else { return nil }
-        return Symptom(fact: "Visits were failing\(run.causeOfErrors).")
+        let cause = run.causeOfErrors
+        return Symptom(fact: "Visits were failing\(cause.words).").citing(cause.obstacle)
       },
       recovery: { run, _ in
-        run.recentErrorCount == nil || run.impairment(on: [(run.visitorsID, gatewayID)]) != nil
+        run.recentErrorCount == nil || !run.isClear(CallTrouble.calls(on: [(run.visitorsID, gatewayID)]))
           ? nil : "Visitors were getting their pages again."
       }
     ).explaining("no page"),
   ]
 
   @Sendable private static func staleList(in run: Simulation<Self>) -> Symptom? {
-    let ids = run.deadEntries
-    guard !ids.isEmpty, run.areVisitsGettingThrough, let clause = run.deadEntriesClause else { return nil }
+    guard run.areVisitsGettingThrough else { return nil }
+    let booting = run.deadEntries.filter {
+      run.canSend("request", from: gatewayID, to: $0, reply: "response")
+    }
+    let ids = run.deadEntries.filter { booting.contains($0) || run.outage(ofCallsTo: [$0]) != nil }
+    guard !ids.isEmpty else { return nil }
+    let outage = run.outage(ofCallsTo: ids)
+    let boot = "\(run.names(booting)) \(inflected("was", plural: "were", for: booting.count)) booting"
+    let clause = listed([outage?.clause, booting.isEmpty ? nil : boot].compactMap(\.self))
+    let registered = run.replicas[run.registryID.index].process?.registry?.list ?? []
+    let lag = ids.allSatisfy(registered.contains) ? " Even the registry hadn't noticed yet." : ""
     return Symptom(
-      "The gateway kept calling \(run.names(ids)) from its cached list, although \(clause).",
+      "The gateway kept calling \(run.names(ids)) from its cached list, although \(clause).\(lag)",
       now: "The gateway still lists \(run.names(ids)), but gets no answers from there.",
       witness: .forEachNode(in: ids) { .sent("request", to: [$0]).or(.lost("request", to: [$0])) },
       about: ids,
-      stage: ids.count)
+      stage: ids.count
+    ).citing(outage)
   }
 
   @Sendable private static func rescues(in run: Simulation<Self>) -> Symptom? {
@@ -155,13 +165,16 @@ extension ServiceRegistry: Narrated {
   }
 
   @Sendable private static func registryOutage(in run: Simulation<Self>) -> Symptom? {
+    let fetches = Messages.along([gatewayID, run.registryID], sending: "fetch", reply: "list")
     guard run.condition(of: gatewayID) == .up, run.cachedList != run.deadEntries,
-      let clause = run.callObstacles(from: gatewayID, to: [run.registryID], sending: "fetch", reply: "list")
+      let outage = run.obstacle(to: fetches)?.asOutage
     else { return nil }
     return Symptom(
-      "Although \(clause), the gateway carried on with its cached list of \(run.names(run.cachedList)).",
+      "Although \(outage.clause), the gateway carried on with its cached list of "
+        + "\(run.names(run.cachedList)).",
       now: "The gateway has only its cached list to go on.", witness: .sent("request", from: [gatewayID]),
-      about: [gatewayID])
+      about: [gatewayID]
+    ).citing(outage)
   }
 
   @Sendable private static func lostHeartbeats(in run: Simulation<Self>) -> Symptom? {
@@ -213,33 +226,24 @@ extension Simulation<ServiceRegistry> {
     }
   }
 
-  fileprivate var deadEntriesClause: String? {
-    let booting = deadEntries.filter {
-      canSend("request", from: ServiceRegistry.gatewayID, to: $0, reply: "response")
-    }
-    let verb = inflected("was", plural: "were", for: booting.count)
-    let clauses = [
-      callObstacles(from: ServiceRegistry.gatewayID, to: deadEntries, sending: "request", reply: "response"),
-      booting.isEmpty ? nil : "\(names(booting)) \(verb) booting",
-    ].compactMap(\.self)
-    return clauses.isEmpty ? nil : listed(clauses)
+  fileprivate func outage(ofCallsTo instances: [NodeID]) -> Obstacle? {
+    obstacle(to: CallTrouble.calls(on: instances.map { (ServiceRegistry.gatewayID, $0) }))?.asOutage
   }
 
-  /// A clause to append to a sentence, or nothing if there's no obvious cause.
-  fileprivate var causeOfErrors: String {
+  /// Words to append to a sentence, which are empty if there's no obvious cause, and any obstacle they name.
+  fileprivate var causeOfErrors: (words: String, obstacle: Obstacle?) {
     if latestProcess(at: visitorsID)?.wasLastFailureTimeout == true {
-      let trouble = CallTrouble(on: [(visitorsID, ServiceRegistry.gatewayID)], in: self)
-      return blaming(
-        trouble?.clause, among: [visitorsID, ServiceRegistry.gatewayID],
-        forWaitOf: ServiceRegistry.visitorTimeout)
+      let obstacle = CallTrouble(on: [(visitorsID, ServiceRegistry.gatewayID)], in: self)?.obstacle
+      let ends = [visitorsID, ServiceRegistry.gatewayID]
+      return (blaming(obstacle, among: ends, forWaitOf: ServiceRegistry.visitorTimeout), obstacle)
     }
     switch gateway?.lastFailure {
-    case nil: return ""
-    case .emptyList: return ", because the gateway had no instance on its list"
-    case .triedEveryInstance: return ", because the gateway timed out on every instance on its list"
+    case nil: return ("", nil)
+    case .emptyList: return (", because the gateway had no instance on its list", nil)
+    case .triedEveryInstance: return (", because the gateway timed out on every instance on its list", nil)
     case .outOfRetries(let tried):
       let retries = tried.count == 1 ? "never retried" : "ran out of retries"
-      return ", because the gateway timed out on \(names(tried.sorted())), and \(retries)"
+      return (", because the gateway timed out on \(names(tried.sorted())), and \(retries)", nil)
     }
   }
 }

@@ -5,56 +5,45 @@ import Figures
 struct CallTrouble {
   typealias Route = (caller: NodeID, callee: NodeID)
 
-  /// A clause in the past tense, such as `db1 was down`.
-  let clause: String
+  let obstacle: Obstacle
 
-  /// What it does to the calls, such as `Requests were lost`. That can't be said without the `witness`.
+  /// What it did to the calls, such as `Requests were lost`. It needs the obstacle's witness.
   let fate: String
-  let witness: Evidence
 
-  /// Returns nil unless a running caller has a route whose worst fault has one of the `effects`.
+  /// Returns nil unless a running caller has a route whose obstacle has one of the `effects`.
   init?(
-    on routes: [Route], effects: [PathFault.Effect] = [.delays, .dropsSome, .holds, .dropsAll],
+    on routes: [Route], effects: [Obstacle.Effect] = [.delays, .dropsSome, .holds, .dropsAll],
     in run: Simulation<some System>
   ) {
-    let mayBeImpaired = !run.hasDefaultLinks || !run.slowedNodes.isEmpty
-    let faults = routes.compactMap { route -> (route: Route, fault: PathFault)? in
-      guard run.condition(of: route.caller) == .up, mayBeImpaired || run.condition(of: route.callee) != .up,
-        let fault = run.fault(along: [route.caller, route.callee], sending: "request", reply: "response")
-      else { return nil }
-      return effects.contains(fault.effect) ? (route, fault) : nil
+    let routes = routes.filter { run.condition(of: $0.caller) == .up }
+    guard !run.isClear(Self.calls(on: routes)) else { return nil }
+    let found = routes.map { run.obstacle(to: Self.calls(on: [$0]))?.effect }
+    guard let worst = found.compactMap(\.self).filter(effects.contains).max() else { return nil }
+    let affected = zip(routes, found).filter { $1 == worst }.map(\.0)
+    // The routes that have carried nothing yet keep the clause from implying that they work.
+    let calls = Self.calls(on: zip(routes, found).filter { $1 == worst || $1 == nil }.map(\.0))
+    let requests = Messages.all(affected.map { .along([$0, $1], sending: "request") })
+    let responses = Messages.all(affected.map { .along([$1, $0], sending: "response") })
+    let cause: Obstacle?
+    switch worst {
+    case .delays, .holds:
+      let areFrozen = worst == .holds && affected.allSatisfy { run.condition(of: $0.callee) == .frozen }
+      fate = areFrozen ? "Requests waited unread" : "Calls were held up"
+      cause = run.obstacle(to: calls)
+    case _ where run.obstacle(losing: requests)?.effect != worst:
+      fate = "Answers were lost on the way back"
+      cause = run.obstacle(losing: responses)
+    default:
+      fate = worst == .dropsAll ? "Requests were lost" : "Some messages were lost"
+      cause = run.obstacle(losing: calls)
     }
-    guard let worst = faults.map(\.fault).max(by: { $0.effect.rawValue < $1.effect.rawValue }) else {
-      return nil
-    }
-    let alike = faults.filter { $0.fault.effect == worst.effect }
-    let affected = alike.map(\.route)
-    let hasOneCause = alike.allSatisfy { $0.fault.clause == worst.clause }
-    clause = hasOneCause ? worst.clause : run.trouble(along: affected.map { [$0, $1, $0] }) ?? worst.clause
-    let consequence = Self.consequence(of: worst.effect, from: clause, on: affected, in: run)
-    fate = consequence.fate
-    witness = consequence.witness
+    guard let cause else { return nil }
+    obstacle = cause
   }
 
-  private static func consequence(
-    of effect: PathFault.Effect, from cause: String, on routes: [Route], in run: Simulation<some System>
-  ) -> (fate: String, witness: Evidence) {
-    let callers = routes.map(\.caller).uniqued()
-    let callees = routes.map(\.callee).uniqued()
-    // Naming the cause keeps one fault's witness from standing for the next fault on the same routes.
-    let requests = { Evidence.event(EventPattern($0, ["request"], from: callers, to: callees), cause) }
-    guard effect == .dropsAll || effect == .dropsSome else {
-      let areFrozen = callees.allSatisfy { run.condition(of: $0) == .frozen }
-      let fate = areFrozen ? "Requests waited unread" : "Calls were held up"
-      return (fate, requests(.send))
-    }
-    let lostRequest = requests(.lost)
-    let lostAnswer = Evidence.event(EventPattern(.lost, ["response"], from: callees, to: callers), cause)
-    guard routes.contains(where: { run.fault(along: [$0, $1], sending: "request")?.effect == effect }) else {
-      return ("Answers were lost on the way back", lostAnswer)
-    }
-    return effect == .dropsAll
-      ? ("Requests were lost", lostRequest) : ("Some messages were lost", lostRequest.or(lostAnswer))
+  /// Returns the requests and the responses on some routes.
+  static func calls(on routes: [Route]) -> Messages {
+    .all(routes.map { .along([$0, $1], sending: "request", reply: "response") })
   }
 
   /// Returns the route from each caller to each callee.
@@ -68,7 +57,7 @@ extension Concern {
   ///
   /// - Parameter rule: Returns a sentence on the part of the design that makes it matter.
   static func troubledCalls(
-    _ name: String, _ severity: ConcernSchema.Severity = .notable, effects: [PathFault.Effect],
+    _ name: String, _ severity: ConcernSchema.Severity = .notable, effects: [Obstacle.Effect],
     lasting: Duration = .zero, remedy: Remedy = Remedy(),
     on routes: @escaping @Sendable (Run) -> [CallTrouble.Route], rule: @escaping @Sendable (Run) -> String
   ) -> Concern {
@@ -76,7 +65,9 @@ extension Concern {
       guard run.isWorkloadOn, let trouble = CallTrouble(on: routes(run), effects: effects, in: run) else {
         return nil
       }
-      return Symptom("\(trouble.fate), because \(trouble.clause). \(rule(run))", witness: trouble.witness)
+      let obstacle = trouble.obstacle
+      return Symptom("\(trouble.fate), because \(obstacle.clause). \(rule(run))", witness: obstacle.witness)
+        .citing(obstacle)
     }
   }
 }

@@ -12,12 +12,12 @@ extension Simulation {
   /// Says why the first of some gaps is there.
   func staleness(_ gaps: [ReplicationGap]) -> Symptom? {
     guard let gap = gaps.first else { return nil }
-    let cause =
-      trouble(along: [[gap.source, gap.replica]]).map { " while \($0)" }
-      ?? aftermath(of: gap.replica)
+    let obstacle = obstacle(to: .along([gap.source, gap.replica]))
+    let cause = obstacle.map { " while \($0.clause)" } ?? aftermath(of: gap.replica)
     return Symptom(
       fact: "\(name(gap.replica)) was missing changes from \(name(gap.source))\(cause). "
-        + "A replica answers from its own copy anyway.")
+        + "A replica answers from its own copy anyway."
+    ).citing(obstacle)
   }
 
   /// Returns ` after coming back up`, or nothing if a replica hasn't just restarted. It doesn't blame a

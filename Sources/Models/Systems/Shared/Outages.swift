@@ -1,11 +1,16 @@
 import Engine
 import Figures
 
-extension Simulation where S: Narrated {
-  /// Returns the `fault` on a path, if it stops every message.
-  func outage(along path: [NodeID], sending kind: String, reply: String? = nil) -> PathFault? {
-    if hasDefaultLinks, path.allSatisfy({ condition(of: $0) == .up }) { return nil }
-    return fault(along: path, sending: kind, reply: reply).flatMap { $0.isOutage ? $0 : nil }
+extension Simulation {
+  /// Whether a request that's waiting, or just was, dates from an outage that has ended. Its wait says
+  /// nothing about the milder faults that remain.
+  var hasWaitFromPastOutage: Bool {
+    let ends = faultPeriods.filter { $0.kind != .slow }.compactMap(\.end).filter { $0 <= now }
+    guard let end = ends.max() else { return false }
+    return (0..<operationCount).suffix(16).map(operation).contains { request in
+      let finish = request.returned ?? now
+      return request.invoked < end && finish >= end && now - finish <= .milliseconds(100)
+    }
   }
 
   /// Returns whether one of some nodes, or the network, has a fault that began less than `age` ago. A change
@@ -19,26 +24,8 @@ extension Simulation where S: Narrated {
 
   /// Returns words such as `, because db1 was down`, to end a sentence about a wait that has just failed. A
   /// fault that began during the wait may not have caused it, so it's mentioned without taking the blame.
-  func blaming(_ clause: String?, among ids: [NodeID], forWaitOf wait: Duration) -> String {
-    guard let clause else { return "" }
+  func blaming(_ obstacle: Obstacle?, among ids: [NodeID], forWaitOf wait: Duration) -> String {
+    guard let clause = obstacle?.clause else { return "" }
     return hasFault(newerThan: wait, among: ids) ? ". By then, \(clause)" : ", because \(clause)"
-  }
-
-  /// Returns whether there are running clients, and none of them can get an answer from a server, even
-  /// by way of a `forward` message from one of its peers.
-  func isCutOffFromClients(_ server: NodeID, evenThrough peers: [NodeID]) -> Bool {
-    let clients = runningClients
-    return !clients.isEmpty
-      && !clients.contains { client in
-        canSend(from: server, to: client)
-          && peers.contains { canSend(from: client, to: $0) && canSend("forward", from: $0, to: server) }
-      }
-  }
-}
-
-extension PathFault {
-  /// Returns the evidence that a message between some nodes ran into the fault, and was lost or held up.
-  func affected(_ kinds: String..., between ends: [NodeID]) -> Evidence {
-    .event(EventPattern(losesMessages ? .lost : .send, kinds, from: ends, to: ends))
   }
 }

@@ -23,11 +23,14 @@ extension Concern where S: Narrated {
         !$0.isAcknowledged && run.condition(of: $0.node) == .frozen
           && !run.link(from: $0.client, to: $0.node).blocks($0.kind)
       }
-      return request.map {
-        Symptom(
-          "\(run.name($0.client)) waited for \(run.name($0.node)), which was frozen.",
-          witness: .waited(over: .milliseconds(100), by: [$0.client], at: [$0.node]), about: [$0.node])
-      }
+      guard let request else { return nil }
+      guard let freeze = run.obstacle(to: .along([request.client, request.node])), freeze.effect == .holds
+      else { return .unwitnessed }
+      return Symptom(
+        "\(run.name(request.client)) waited for \(run.name(request.node)), which was frozen.",
+        witness: .waited(over: .milliseconds(100), by: [request.client], at: [request.node]),
+        about: [request.node]
+      ).citing(freeze)
     }
   }
 
@@ -56,11 +59,13 @@ extension Concern where S: Narrated {
         let server = run.server(of: client)
         let links = [run.link(from: client, to: server), run.link(from: server, to: client)]
         guard slowed.contains(client) || links.contains(where: \.isDelaying), run.hasSentLately(client),
-          !run.hasWaitFromPastOutage, let cause = run.impairment(on: [(client, server)])
+          !run.hasWaitFromPastOutage, run.canTalk(client, server),
+          let cause = run.obstacle(to: .calls(from: [client], to: [server]))
         else { continue }
         return Symptom(
-          "\(run.name(client)) had to wait for its answers while \(cause).",
-          witness: .waited(over: .milliseconds(50), by: [client]), about: [client])
+          "\(run.name(client)) had to wait for its answers while \(cause.clause).",
+          witness: .waited(over: .milliseconds(50), by: [client]), about: [client]
+        ).citing(cause)
       }
       return nil
     }
@@ -91,11 +96,12 @@ extension Concern where S: Narrated {
           !settings.options.contains(.sticky)
         else { continue }
         let replica = run.server(of: client)
-        guard let cause = run.trouble(among: [client, replica]), run.hasSentLately(client) else { continue }
-        let traffic = Evidence.sent(from: [client]).or(.lost(from: [client])).or(.lost(to: [client]))
+        guard let cause = run.obstacle(to: .calls(from: [client], to: [replica])) else { continue }
         return Symptom(
-          "\(run.name(client)) only talks to \(run.name(replica)), and \(cause).", witness: traffic,
-          about: [replica], stage: cutOff.contains(client) ? 1 : 0)
+          "\(run.name(client)) only talks to \(run.name(replica)), and \(cause.clause).",
+          witness: cause.witness,
+          about: [replica], stage: cutOff.contains(client) ? 1 : 0
+        ).citing(cause)
       }
       return nil
     }
@@ -126,7 +132,9 @@ extension Concern where S: Narrated {
       let ids = run.slowedNodes.filter { !run.roster.isClient($0) && run.condition(of: $0) == .up }
       let symptoms = ids.map { id in
         bearing(id, run).symptom(
-          "\(run.name(id)) was slow to handle each message,", witness: .delivered(to: [id]), about: [id])
+          "\(run.name(id)) was slow to handle each message,", witness: .delivered(to: [id]), about: [id]
+        )
+        .citing(run.obstacle(toWorkOf: [id]))
       }
       return symptoms.last { !$0.isCoping } ?? symptoms.last
     }
@@ -138,11 +146,13 @@ extension Concern where S: Narrated {
   static func poorLinks(bearing: @escaping @Sendable (_ isLossy: Bool, Run) -> Bearing) -> Self {
     .condition("a link is slow or lossy", .notable, lasting: .milliseconds(200)) { run in
       guard !run.hasDefaultLinks else { return nil }
-      if let loss = run.evidence(of: .lost, onLinks: \.isLossy) {
-        return bearing(true, run).symptom("A lossy link was dropping messages.", witness: loss)
+      if let loss = run.obstacle(losing: run.messages(onLinks: \.isLossy)) {
+        return bearing(true, run).symptom("A lossy link was dropping messages.", witness: loss.witness)
+          .citing(loss)
       }
-      return run.evidence(of: .send, onLinks: \.isDelaying).map {
-        bearing(false, run).symptom("A slow link was delaying messages.", witness: $0)
+      return run.obstacle(to: run.messages(onLinks: \.isDelaying)).flatMap { $0.losesMessages ? nil : $0 }.map
+      {
+        bearing(false, run).symptom("A slow link was delaying messages.", witness: $0.witness).citing($0)
       }
     }
   }
@@ -153,26 +163,21 @@ extension LinkSnapshot {
 }
 
 extension Simulation where S: Narrated {
-  var runningClients: [NodeID] { roster.ids.filter { roster.isClient($0) && condition(of: $0) == .up } }
-
-  /// Returns whether a client is in use. The background traffic doesn't come from all of them.
-  func hasSentLately(_ client: NodeID) -> Bool { latestOperations.contains { $0.client == client } }
-
-  /// Asks for an event on any of the working links between nodes that match. Returns nil if none does.
-  fileprivate func evidence(of kind: TraceEntry.Kind, onLinks matches: (LinkSnapshot) -> Bool) -> Evidence? {
+  /// Returns the messages on the working links between nodes that match.
+  fileprivate func messages(onLinks matches: (LinkSnapshot) -> Bool) -> Messages {
     let ids = replicas.map(\.id)
-    let searches = ids.compactMap { id -> Evidence? in
+    let messages = ids.map { id in
       let peers = ids.filter { $0 != id && matches(link(from: id, to: $0)) && canSend(from: id, to: $0) }
-      return peers.isEmpty ? nil : .event(EventPattern(kind, from: [id], to: peers))
+      return Messages.from([id], to: peers)
     }
-    return searches.first.map { searches.dropFirst().reduce($0) { $0.or($1) } }
+    return .all(messages)
   }
 
   /// Says what a slow replica means for requests that need `quorum` of the `voters`.
   func bearing(ofSlow id: NodeID, among voters: [NodeID], quorum: Int) -> Bearing {
     let others = voters.filter { $0 != id }
     let isSpare =
-      others.count >= quorum && trouble(among: others) == nil
+      others.count >= quorum && isClear(.among(others))
       && !runningClients.contains { server(of: $0) == id }
     return isSpare
       ? .harmless("but the other replicas were enough for a quorum")

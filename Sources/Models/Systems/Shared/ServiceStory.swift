@@ -21,6 +21,7 @@ extension Concern {
     condition("the traffic has stopped", .notable, lasting: .milliseconds(200)) { run in
       guard run.isWorkloadOn, run.condition(of: source(run)) == .down else { return nil }
       return Symptom(fact: "All the \(run.name(source(run))) run on one node, and it was down.")
+        .citing(run.obstacle(toWorkOf: [source(run)]))
     }.explaining("traffic held")
   }
 
@@ -36,6 +37,7 @@ extension Concern {
       guard run.isWorkloadOn, isSlow || run.condition(of: id) == .frozen else { return nil }
       let state = isSlow ? "running slowly" : "frozen"
       return Symptom(fact: "All the \(run.name(id)) run on one node, and it was \(state).")
+        .citing(run.obstacle(toWorkOf: [id]))
     }.explaining("traffic held", label)
   }
 

@@ -39,9 +39,12 @@ extension Simulation where N.Disk == StampedDisk {
     return canSend(kind, from: coordinator, to: replica, reply: reply)
   }
 
-  func unreachable(_ ids: [NodeID], from coordinator: NodeID, for effect: Operation.Effect) -> Unreachable? {
+  /// Returns what has kept a coordinator from reading or writing those of some replicas that it can't reach.
+  func obstacle(toReaching ids: [NodeID], from coordinator: NodeID, for effect: Operation.Effect) -> Obstacle?
+  {
     let (kind, reply) = messages(for: effect)
-    return Unreachable(ids, from: coordinator, sending: kind, reply: reply, in: self)
+    let absent = ids.filter { !reaches($0, from: coordinator, for: effect) }
+    return obstacle(to: .calls(from: [coordinator], to: absent, sending: kind, reply: reply))?.asOutage
   }
 
   private func messages(for effect: Operation.Effect) -> (kind: String, reply: String) {
@@ -54,11 +57,17 @@ extension Simulation where N.Disk == StampedDisk {
     for voter in voters where condition(of: voter) == .up {
       let rest = voters.filter { canAllTalk([voter, $0]) }
       let absent = voters.filter { !canTalk(voter, $0) }
-      guard rest.count >= size, rest.count + absent.count == voters.count,
-        let cause = callObstacles(from: voter, to: absent)
+      // A quorum is no comfort to a client that can't get to it.
+      let isReached = runningClients.filter(hasSentLately).allSatisfy { client in
+        rest.contains { canTalk(client, $0) }
+      }
+      guard rest.count >= size, rest.count + absent.count == voters.count, isReached,
+        let cause = obstacle(to: .calls(from: [voter], to: absent))?.asOutage
       else { continue }
       return Symptom(
-        fact: "\(cause), but that left \(names(rest)), and a quorum takes only \(size).", about: absent)
+        fact: "\(cause.opening), but that left \(names(rest)), and a quorum takes only \(size).",
+        about: absent
+      ).citing(cause)
     }
     return nil
   }
@@ -71,11 +80,12 @@ extension Simulation where N.Disk == StampedDisk {
         condition(of: $0.id) == .up && $0.disk?.value(of: newest.key).stamp ?? Stamp() < newest.stamp
           && hasGoneSilent(writer, to: $0.id)
       }.map(\.id)
-      guard !behind.isEmpty, let cause = trouble(along: behind.map { [writer, $0] }) else { continue }
+      guard !behind.isEmpty, let cause = obstacle(to: .from([writer], to: behind)) else { continue }
       return Symptom(
         fact: "\(names(behind)) didn't have \(newest.quotedValue), which \(name(writer)) had accepted, "
-          + "and \(cause).",
-        about: behind)
+          + "and \(cause.clause).",
+        about: behind
+      ).citing(cause)
     }
     return nil
   }

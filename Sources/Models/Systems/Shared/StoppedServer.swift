@@ -8,10 +8,11 @@ extension Concern {
       let stopped = run.roster.ids.filter { run.condition(of: $0) != .up }
       guard !stopped.isEmpty,
         let request = run.overdueRequests(after: .zero).first(where: { stopped.contains($0.node) }),
-        let cause = run.stoppedClause(for: [request.node])
+        let cause = run.obstacle(toRequestsBy: request.client, at: request.node)
       else { return nil }
       return Symptom(
-        "A request had to wait while \(cause).", witness: .request(request), about: [request.node])
+        "A request had to wait while \(cause.clause).", witness: .request(request), about: [request.node]
+      ).citing(cause)
     }
     .asDetail
   }

@@ -110,13 +110,14 @@ extension SharedPool: Narrated {
         about: tenants)
     }.explaining("unanswered"),
     .condition("a tenant is frozen", .notable) { run in
-      run.stoppedClause(for: run.waitingTenants(thatAre: .frozen)).map {
-        Symptom(fact: "A job isn't done until its sender reads the answer, and \($0).")
-      }
+      let answers = Messages.from([run.poolID], to: run.waitingTenants(thatAre: .frozen), sending: "response")
+      guard let obstacle = run.obstacle(to: answers), obstacle.effect == .holds else { return nil }
+      return Symptom(fact: "A job isn't done until its sender reads the answer, and \(obstacle.clause).")
+        .citing(obstacle)
     }.explaining("request wait", "videos late"),
     .condition("a tenant has stopped", .notable) { run in
-      run.stoppedClause(for: run.stoppedTenants).map {
-        Symptom(fact: "Each company submits its jobs from one node, and \($0).")
+      run.obstacle(toWorkOf: run.stoppedTenants).map {
+        Symptom(fact: "Each company submits its jobs from one node, and \($0.clause).").citing($0)
       }
     }.explaining("can't submit").asDetail,
     .troubledCalls(
@@ -161,7 +162,9 @@ extension SharedPool: Narrated {
 
   @Sendable private static func losses(in run: Simulation<Self>) -> Symptom? {
     CallTrouble(on: run.routes, effects: [.dropsSome, .dropsAll], in: run).map {
-      Symptom("\($0.fate), because \($0.clause). Each job is sent only once.", witness: $0.witness)
+      Symptom(
+        "\($0.fate), because \($0.obstacle.clause). Each job is sent only once.", witness: $0.obstacle.witness
+      ).citing($0.obstacle)
     }
   }
 

@@ -49,8 +49,8 @@ extension SocialGraph: Narrated {
         lesson: "data-locality"), report: impairedShard
     ).explaining("stuck", "longest wait"),
     .condition("a town's server is out", .notable) { run in
-      run.stoppedClause(for: run.stoppedTowns).map {
-        Symptom(fact: "People open their timelines on their own town's server, and \($0).")
+      run.obstacle(toWorkOf: run.stoppedTowns).map {
+        Symptom(fact: "People open their timelines on their own town's server, and \($0.clause).").citing($0)
       }
     }.explaining("no timeline").asDetail,
     .condition(
@@ -62,14 +62,14 @@ extension SocialGraph: Narrated {
           now: "\(counted(run.stuckCount, "timeline is", plural: "timelines are")) stuck.")
       },
       recovery: { run, _ in
-        run.shardTrouble == nil ? "No timeline was stuck anymore." : nil
+        run.areShardsClear ? "No timeline was stuck anymore." : nil
       }
     ).explaining("stuck"),
     .condition(
       "pushes are late", .degraded, lasting: .milliseconds(500),
       report: latePushes,
       recovery: { run, _ in
-        run.shardTrouble == nil && run.system.retriesPushes ? "No pushed post was overdue anymore." : nil
+        run.areShardsClear && run.system.retriesPushes ? "No pushed post was overdue anymore." : nil
       }),
     .condition("reads are local", .notable, lasting: .milliseconds(300), report: narrowReads),
     .condition("the load is heavy", .notable, lasting: .seconds(1), report: load),
@@ -116,7 +116,10 @@ extension SocialGraph: Narrated {
   }
 
   @Sendable private static func impairedShard(in run: Simulation<Self>) -> Symptom? {
-    guard run.isWorkloadOn, let clause = run.shardTrouble else { return nil }
+    let shards = run.replicas.map(\.id)
+    let readers = shards.filter { run.condition(of: $0) == .up }
+    let reads = Messages.calls(from: readers, to: shards, sending: "request", reply: "response")
+    guard run.isWorkloadOn, let obstacle = run.obstacle(to: reads) else { return nil }
     let need =
       switch (run.system.fanout, run.system.placement) {
       case _ where run.hasWaitFromOtherSettings: "A timeline waits for every shard that it has asked"
@@ -126,7 +129,9 @@ extension SocialGraph: Narrated {
       case (_, .town): "A prebuilt timeline needs only its own town's server"
       }
     return Symptom(
-      "\(need), and \(clause).", witness: .increase(in: "slow timelines", total: run.slowTimelineCount))
+      "\(need), and \(obstacle.clause).",
+      witness: .increase(in: "slow timelines", total: run.slowTimelineCount)
+    ).citing(obstacle)
   }
 
   /// Points out the effect of the settings that let a timeline touch fewer shards.
@@ -207,8 +212,7 @@ extension Simulation<SocialGraph> {
     }
   }
 
-  /// A clause on what hinders any server from reading any other.
-  fileprivate var shardTrouble: String? { trouble(among: replicas.map(\.id)) }
+  fileprivate var areShardsClear: Bool { isClear(.among(replicas.map(\.id))) }
 
   /// Whether a timeline that's loading, or just was, opened before the latest change of settings.
   fileprivate var hasWaitFromOtherSettings: Bool {

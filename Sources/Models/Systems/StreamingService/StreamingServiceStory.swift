@@ -74,8 +74,9 @@ extension StreamingService: Narrated {
         guard run.recentErrorCount != nil, let audience = run.audience,
           audience.plays.outcomes.recent.contains(false), let failure = audience.lastFailure
         else { return nil }
-        return Symptom(
-          fact: "Movies failed, because \(run.cause(of: failure)).", stage: failure == .noKeys ? 1 : 0)
+        let cause = run.cause(of: failure)
+        return Symptom(fact: "Movies failed, because \(cause.clause).", stage: failure == .noKeys ? 1 : 0)
+          .citing(cause.obstacle)
       },
       recovery: { run, _ in
         run.recentErrorCount == 0 && run.audience?.plays.outcomes.recent.count == 20
@@ -92,21 +93,22 @@ extension StreamingService: Narrated {
         routes.allSatisfy({ !run.callOutcomes(from: $0, to: $1).contains(false) })
       else { return nil }
       return Symptom(
-        "Calls were still beating their timeouts, though \(trouble.clause).",
-        witness: .delivered("response", to: [viewers]))
+        "Calls were still beating their timeouts, though \(trouble.obstacle.clause).",
+        witness: .delivered("response", to: [viewers])
+      ).citing(trouble.obstacle)
     },
     workaround("popular picks", caller: api, callees: [recs]) { run, _ in
-      let cause = run.silence(of: [recs], at: api)
-      let isProfileSilent = !run.silentCallees(of: recs, among: [profile]).isEmpty
-      return "viewers got popular movies instead of personal picks, because "
-        + (isProfileSilent ? "\(run.silence(of: [profile], at: recs)), and recs needs it" : cause)
+      let lead = "viewers got popular movies instead of personal picks, because"
+      return run.silentCallees(of: recs, among: [profile]).isEmpty
+        ? run.silence(of: [recs], at: api).worded { "\(lead) \($0)" }
+        : run.silence(of: [profile], at: recs).worded { "\(lead) \($0), and recs needs it" }
     }.explaining("degraded"),
     workaround("unranked picks", caller: recs, callees: [ml]) { run, silent in
-      "recs couldn't rank some picks, because \(run.silence(of: silent, at: recs))"
+      run.silence(of: silent, at: recs).worded { "recs couldn't rank some picks, because \($0)" }
     }.explaining("degraded"),
     workaround("edge failover", caller: playback, callees: edges) { run, silent in
       // Timeouts are remembered for a second, so they outlast a repair.
-      run.obstacle(to: silent, at: playback).map { "playback had to retry some of them, because \($0)" }
+      run.hindrance(to: silent, at: playback)?.worded { "playback had to retry some of them, because \($0)" }
     },
     .condition(
       "sign-ins fail", .notable, lasting: .milliseconds(300),
@@ -119,21 +121,26 @@ extension StreamingService: Narrated {
 
   @Sendable private static func failedSignIns(in run: Simulation<Self>) -> Symptom? {
     guard run.recentErrorCount == 0, run.audience?.signIns.outcomes.recent.last == false,
-      run.canSend("request", from: viewers, to: api, reply: "response"),
-      let cause = run.experimentClause(on: [auth])
-        ?? run.fault(along: [viewers, api, auth], sending: "signIn", reply: "token")?.clause
+      run.canSend("request", from: viewers, to: api, reply: "response")
     else { return nil }
+    let signIns = Messages.along([viewers, api, auth], sending: "signIn", reply: "token")
+    guard
+      let cause = run.experiment(on: [auth]) ?? run.obstacle(to: signIns).map(FailureCause.init(obstacle:))
+    else {
+      return nil
+    }
     return Symptom(
-      "Sign-ins failed, because \(cause). Movies still started, since api could check tokens with its "
+      "Sign-ins failed, because \(cause.clause). Movies still started, since api could check tokens with its "
         + "cached keys.", now: "Sign-ins are failing.",
-      witness: .timer("signInTimeout").and(.delivered("response", to: [viewers])), about: [auth])
+      witness: .timer("signInTimeout").and(.delivered("response", to: [viewers])), about: [auth]
+    ).citing(cause.obstacle)
   }
 
   /// Returns a condition in which calls to some services time out, but movies start anyway.
   /// While `price` returns nil, the condition lasts but isn't told.
   private static func workaround(
     _ name: String, caller: NodeID, callees: [NodeID],
-    price: @escaping @Sendable (Simulation<Self>, _ silent: [NodeID]) -> String?
+    price: @escaping @Sendable (Simulation<Self>, _ silent: [NodeID]) -> FailureCause?
   ) -> Concern<Self> {
     .condition(
       name, .notable, lasting: .milliseconds(400),
@@ -145,12 +152,13 @@ extension StreamingService: Narrated {
         }
         let timeout = Evidence.timer("timeout", at: [caller]).since(run.now - sampleInterval)
         return Symptom(
-          "Movies still started, but \(price).",
-          witness: timeout.and(.delivered("response", to: [viewers])), about: silent)
+          "Movies still started, but \(price.clause).",
+          witness: timeout.and(.delivered("response", to: [viewers])), about: silent
+        ).citing(price.obstacle)
       },
       recovery: { run, _ in
         let isOver =
-          run.recentErrorCount == 0 && run.trouble(along: callees.map { [caller, $0, caller] }) == nil
+          run.recentErrorCount == 0 && run.isClear(CallTrouble.calls(on: callees.map { (caller, $0) }))
           && callees.allSatisfy { run.callOutcomes(from: caller, to: $0).last == true }
         return isOver
           ? "\(run.name(caller)) was getting answers from \(run.names(callees)) without timeouts." : nil
@@ -211,45 +219,53 @@ extension Simulation<StreamingService> {
     experiments.last.map { $0.victim == service && $0.isActive && !$0.isCrash } == true
   }
 
-  /// Returns a clause on the monkey's experiment, if it has one of some services ignoring requests.
-  fileprivate func experimentClause(on services: [NodeID]) -> String? {
-    services.first(where: isIgnoringRequests).map { "\(name($0)) was ignoring the experiment's viewers" }
+  /// Returns the monkey's experiment, if it has one of some services ignoring requests.
+  fileprivate func experiment(on services: [NodeID]) -> FailureCause? {
+    services.first(where: isIgnoringRequests).map {
+      FailureCause("\(name($0)) was ignoring the experiment's viewers")
+    }
   }
 
-  /// Returns a clause on why a caller didn't hear from some services.
-  fileprivate func silence(of callees: [NodeID], at caller: NodeID) -> String {
+  /// Returns why a caller didn't hear from some services.
+  fileprivate func silence(of callees: [NodeID], at caller: NodeID) -> FailureCause {
     let timeouts = "calls to \(names(callees)) had timed out"
-    guard let clause = obstacle(to: callees, at: caller) else { return timeouts }
     let calls = latestProcess(at: caller)?.service?.recentCalls ?? []
     let age = calls.last { !$0.isAnswered && callees.contains($0.callee) }.map {
       monotonicTime(at: caller) - $0.end + StreamingService.Service.timeout(calling: $0.callee)
     }
+    let wait = age ?? StreamingService.Audience.timeout
+    guard let cause = hindrance(to: callees, at: caller) else {
+      let wasRepaired = faultPeriods.compactMap(\.end).contains { $0 <= now && now - $0 < wait }
+      return FailureCause(
+        wasRepaired ? "calls to \(names(callees)) from before the repair had timed out" : timeouts)
+    }
     // A fault that began after the last failed call did may have had nothing to do with it.
-    return hasFault(newerThan: age ?? StreamingService.Audience.timeout, among: callees + [caller])
-      ? "\(timeouts) (by then, \(clause))" : clause
+    return hasFault(newerThan: wait, among: callees + [caller])
+      ? cause.worded { "\(timeouts) (by then, \($0))" } : cause
   }
 
-  /// Returns a clause on what's in the way of a caller's calls to some services right now, if anything is.
-  fileprivate func obstacle(to callees: [NodeID], at caller: NodeID) -> String? {
-    CallTrouble(on: callees.map { (caller, $0) }, in: self)?.clause ?? experimentClause(on: callees)
+  /// Returns what a caller's calls to some services have run into, if it's still in their way.
+  fileprivate func hindrance(to callees: [NodeID], at caller: NodeID) -> FailureCause? {
+    CallTrouble(on: callees.map { (caller, $0) }, in: self).map { FailureCause(obstacle: $0.obstacle) }
+      ?? experiment(on: callees)
   }
 
-  fileprivate func cause(of failure: StreamingService.Failure) -> String {
+  fileprivate func cause(of failure: StreamingService.Failure) -> FailureCause {
     let api = StreamingService.api
+    let playback = StreamingService.playback
     return switch failure {
     case .gatewaySilent:
-      "every request goes through api, and \(silence(of: [api], at: StreamingService.viewers))"
-    case .noKeys: "api had no keys from auth to check tokens with"
-    case .expiredKeys: "api's keys had expired"
+      silence(of: [api], at: StreamingService.viewers).worded { "every request goes through api, and \($0)" }
+    case .noKeys: FailureCause("api had no keys from auth to check tokens with")
+    case .expiredKeys: FailureCause("api's keys had expired")
     case .fallbackSilent:
-      "the fallback needs profile, and \(silence(of: [StreamingService.profile], at: api))"
-    case .playbackSilent: "playback has no fallback, and \(silence(of: [StreamingService.playback], at: api))"
-    case .edgeSilent: "playback's retries went back to the edge that had just timed out"
+      silence(of: [StreamingService.profile], at: api).worded { "the fallback needs profile, and \($0)" }
+    case .playbackSilent: silence(of: [playback], at: api).worded { "playback has no fallback, and \($0)" }
+    case .edgeSilent: FailureCause("playback's retries went back to the edge that had just timed out")
     case .allEdgesSilent:
-      "playback timed out on every edge"
-        + (CallTrouble(on: StreamingService.edges.map { (StreamingService.playback, $0) }, in: self).map {
-          ", and \($0.clause)"
-        } ?? "")
+      CallTrouble(on: StreamingService.edges.map { (playback, $0) }, in: self).map {
+        FailureCause(obstacle: $0.obstacle).worded { "playback timed out on every edge, and \($0)" }
+      } ?? FailureCause("playback timed out on every edge")
     }
   }
 }

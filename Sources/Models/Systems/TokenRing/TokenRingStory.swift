@@ -14,7 +14,7 @@ extension TokenRing: Narrated {
   /// comes to nothing.
   static let indicators: [Indicator<Self>] = [
     .time(
-      "stalled for", while: { standstill(in: $0) != nil },
+      "stalled for", while: isStalled,
       sentence: { cost, _ in "The token couldn't move \(cost.forHowLong)." }),
     .failedRequests(),
     .slowestRequest(normal: normalWait),
@@ -57,66 +57,74 @@ extension TokenRing: Narrated {
         limit: "Real token rings bypass a dead station and replace a lost token, but this one can't.",
         lesson: "partial-failure"),
       report: standstill,
-      recovery: { _, _ in "Nothing was blocking the token anymore." }
+      recovery: { run, _ in isStalled(run) ? nil : "Nothing was blocking the token anymore." }
     ).explaining("stalled for", "failed", "slowest"),
     // List only the indicators that a condition can really harm. A slow token hasn't stalled.
     .condition("the token is slow", .notable, report: slowLap).explaining("failed", "slowest"),
   ]
 
-  /// Says why no token can move, or returns nil if one can.
+  /// Returns whether no token can move. The state decides that, even before a message has run into a fault.
+  @Sendable private static func isStalled(_ run: Simulation<Self>) -> Bool {
+    let carriers = carriers(in: run)
+    guard carriers.isEmpty else { return carriers.allSatisfy { blocker(of: $0, in: run) != nil } }
+    return tokenCount(in: run) == 0 || !frozenReceivers(in: run).isEmpty
+  }
+
+  private static func frozenReceivers(in run: Simulation<Self>) -> [NodeID] {
+    run.roster.ids.filter { run.condition(of: $0) == .frozen && !run.arrivalTimes(queuedAt: $0).isEmpty }
+  }
+
+  /// Says why no token can move.
   @Sendable private static func standstill(in run: Simulation<Self>) -> Symptom? {
+    guard isStalled(run) else { return nil }
     guard tokenCount(in: run) > 0 else {
       // A higher stage is told even if the token was already stuck.
       return Symptom(
         fact: "The token was lost, and nothing in this ring makes a new one.", now: "The token is lost.",
         stage: 1)
     }
-    let carriers = carriers(in: run)
-    let frozen = run.roster.ids.lazy.filter { run.condition(of: $0) == .frozen }
-    if carriers.isEmpty, frozen.contains(where: { !run.arrivalTimes(queuedAt: $0).isEmpty }) {
+    guard let carrier = carriers(in: run).first, let blocker = blocker(of: carrier, in: run) else {
       return Symptom(fact: "The token's only copy was waiting for a frozen station to read it.")
+        .citing(run.obstacle(toWorkOf: frozenReceivers(in: run)))
     }
-    let blockers = carriers.compactMap { blocker(of: $0, in: run) }
-    guard blockers.count == carriers.count, let blocker = blockers.first else { return nil }
-    let carrier = carriers[0].id
-    let condition = run.condition(of: blocker)
-    let state = condition == .up ? "out of reach" : condition.rawValue
-    let now = "The token is stuck at \(run.name(carrier))."
-    guard blocker != carrier else {
-      // A fact can be read straight from the state.
-      return Symptom(
-        fact: "Only its holder passes the token on, and \(run.name(carrier)) was \(state).", now: now,
-        about: [blocker])
+    let now = "The token is stuck at \(run.name(carrier.id))."
+    // The words for a fault come from an obstacle, which only names one that has done something.
+    guard blocker != carrier.id else {
+      return run.obstacle(toWorkOf: [blocker]).map {
+        Symptom(fact: "Only its holder passes the token on, and \($0.clause).", now: now, about: [blocker])
+          .citing($0)
+      }
     }
-    // A consequence isn't told until the run has an instance of it, which here is a handoff that failed. A
-    // frozen station loses nothing, so the token that it was sent just goes unread.
-    let handoff: Evidence =
-      condition == .frozen
-      ? .sent("token", from: [carrier], to: [blocker]) : .lost("token", from: [carrier], to: [blocker])
-    return Symptom(
-      "The token was stuck at \(run.name(carrier)), because \(run.name(blocker)) was \(state).", now: now,
-      witness: handoff, about: [blocker])
+    // A consequence isn't told until the run has an instance of it, which here is a handoff that failed.
+    return run.obstacle(to: .along([carrier.id, blocker], sending: "token"))?.asOutage.map {
+      Symptom(
+        "The token was stuck at \(run.name(carrier.id)), because \($0.clause).", now: now,
+        witness: $0.witness, about: [blocker]
+      ).citing($0)
+    }
   }
 
   /// Says why the token takes longer than usual to come around, once a request has had to wait for it.
   @Sendable private static func slowLap(in run: Simulation<Self>) -> Symptom? {
     let stations = run.replicas.map(\.id)
-    let fault = run.fault(along: stations + [stations[0]], sending: "token")
+    let obstacle = run.obstacle(to: .along(stations + [stations[0]], sending: "token"))
     let otherTurns = run.system.holdTime * (stations.count - 1)
-    guard fault != nil || otherTurns > normalWait, fault?.isOutage != true, standstill(in: run) == nil else {
-      return nil
-    }
-    guard !run.hasWaitFromPastOutage else { return nil }
+    guard obstacle != nil || otherTurns > normalWait, obstacle?.isOutage != true, !isStalled(run),
+      !run.hasWaitFromPastOutage
+    else { return nil }
     let turns =
       otherTurns > normalWait ? "the other stations' turns added up to \(abbreviated(otherTurns))" : nil
-    let cause = [turns, fault?.clause].compactMap(\.self).joined(separator: " while ")
+    let cause = [turns, obstacle?.clause].compactMap(\.self).joined(separator: " while ")
+    // A request that just misses the token waits a whole lap, with or without a fault.
+    let wait = turns == nil ? normalWait + run.system.holdTime : normalWait
     return Symptom(
-      "A request had to wait for the token to come around, and \(cause).", witness: .waited(over: normalWait))
+      "A request had to wait for the token to come around, and \(cause).", witness: .waited(over: wait)
+    ).citing(obstacle)
   }
 
   /// Ends the story, after the `now` of each condition that still holds.
   static func summary(of run: Simulation<Self>) -> String? {
-    guard standstill(in: run) == nil else { return nil }
+    guard !isStalled(run) else { return nil }
     let handoffs = counted(run.witness(Handoffs.self).count, "handoff")
     return "The ring has \(counted(tokenCount(in: run), "token")), after \(handoffs)."
   }

@@ -95,7 +95,10 @@ extension TrueTime: Narrated {
       "down for", "longest wait", "delayed"),
     .condition("a region isn't needed", .notable, lasting: .milliseconds(100), report: spareRegions),
     .condition("the app has stopped", .notable) { run in
-      run.stoppedClause(for: [app]).map { Symptom(fact: "Every request goes through the app, and \($0).") }
+      // There are no clients here: the app is where requests begin.
+      run.obstacle(toWorkOf: [app])?.asOutage.map {
+        Symptom(fact: "Every request goes through the app, and \($0.clause).").citing($0)
+      }
     }.asDetail.explaining("down for", "longest wait", "delayed"),
     .condition(
       "a read's region is cut off", .stuck, lasting: .milliseconds(100),
@@ -106,11 +109,12 @@ extension TrueTime: Narrated {
     .condition("a leader is out of reach", .stuck, lasting: .milliseconds(100)) { run in
       let leaders = Shard.allCases.filter(run.canCommit).compactMap { run.leader(of: $0)?.id }.uniqued()
       let absent = leaders.filter { !run.canSend("txn", from: app, to: $0, reply: "done") }
-      return run.callObstacles(from: app, to: leaders, sending: "txn", reply: "done").map {
-        Symptom(
-          "Every transaction goes through its shard's leader, and \($0).",
-          witness: .lost("txn", to: absent).or(.lost("done", from: absent)))
-      }
+      guard run.condition(of: app) == .up,
+        let cause = run.obstacle(to: .calls(from: [app], to: absent, sending: "txn", reply: "done"))?.asOutage
+      else { return nil }
+      return Symptom(
+        "Every transaction goes through its shard's leader, and \(cause.clause).", witness: cause.witness
+      ).citing(cause)
     }.explaining("down for", "longest wait", "delayed"),
     .condition("a clock is out of bounds", .notable, lasting: .milliseconds(500)) { run in
       let clocks = run.regions.map { id, region in
@@ -210,17 +214,21 @@ extension TrueTime: Narrated {
   }
 
   @Sendable private static func missingMajority(in run: Simulation<Self>) -> Symptom? {
+    guard !run.hasMajorityForWrites else { return nil }
     let ids = run.regions.map(\.id)
-    if run.hasConnectedMajority(of: ids, sending: "accept", reply: "accepted") { return nil }
-    let obstacle =
-      run.hasConnectedMajority(of: ids, sending: "nextBallot", reply: "promise")
-      ? "the network was blocking writes or their confirmations"
-      : "no majority was running and connected in both directions"
-    return Symptom(fact: "A commit needs a majority of the regions, but \(obstacle).")
+    let rule = "A commit needs a majority of the regions"
+    guard run.hasConnectedMajority(of: ids, sending: "nextBallot", reply: "promise") else {
+      return Symptom(fact: "\(rule), but no majority was running and connected in both directions.")
+    }
+    let running = ids.filter { run.condition(of: $0) == .up }
+    let writes = Messages.calls(from: running, to: running, sending: "accept", reply: "accepted")
+    return run.obstacle(to: writes)?.asOutage.map {
+      Symptom(fact: "\(rule), but the network was blocking writes or their confirmations.").citing($0)
+    }
   }
 
   @Sendable private static func missingLeader(in run: Simulation<Self>) -> Symptom? {
-    guard let shard = Shard.allCases.first(where: { !run.canCommit(on: $0) }), missingMajority(in: run) == nil
+    guard let shard = Shard.allCases.first(where: { !run.canCommit(on: $0) }), run.hasMajorityForWrites
     else { return nil }
     let state = run.leader(of: shard).map { "\(run.name($0.id)) lacked a majority to confirm its writes" }
     return Symptom(
@@ -244,20 +252,23 @@ extension TrueTime: Narrated {
     let leaders = Shard.allCases.filter(run.canCommit).compactMap { run.leader(of: $0)?.id }
     let isHeld =
       run.latestProcess(at: region)?.region?.reads.contains { $0.number == audit.call.number } == true
-    let isBehind =
-      isHeld && leaders.contains { !run.canSend("advance", from: region, to: $0, reply: "accept") }
-    // While the region is holding the read, its link to the app makes no difference.
-    let absence =
-      isHeld
-      ? run.stoppedClause(for: [region])
-      : run.callObstacles(from: app, to: [region], sending: "read", reply: "snapshot")
-    let obstacle =
-      absence ?? (isBehind ? "it couldn't check with a leader whether its replicas were up to date" : nil)
-    return obstacle.map {
-      Symptom(
-        "A read in \(run.name(region)) had to wait, because \($0).",
-        witness: .waited("audit", over: normalWait / 2), about: [region])
+    func wait(for obstacle: Obstacle?, because reason: String? = nil) -> Symptom? {
+      obstacle?.asOutage.map {
+        Symptom(
+          "A read in \(run.name(region)) had to wait, because \(reason ?? $0.clause).",
+          witness: .waited("audit", over: normalWait / 2), about: [region]
+        ).citing($0)
+      }
     }
+    // While the region is holding the read, its link to the app makes no difference.
+    guard isHeld else {
+      return wait(
+        for: run.obstacle(to: .calls(from: [app], to: [region], sending: "read", reply: "snapshot")))
+    }
+    guard run.condition(of: region) == .up else { return wait(for: run.obstacle(toWorkOf: [region])) }
+    return wait(
+      for: run.obstacle(to: .calls(from: [region], to: leaders, sending: "advance", reply: "accept")),
+      because: "it couldn't check with a leader whether its replicas were up to date")
   }
 
   /// A transfer's timestamp comes from whichever leader's clock is ahead, and has to pass on shard X's.
@@ -284,15 +295,25 @@ extension TrueTime: Narrated {
 
   @Sendable private static func impairedPath(in run: Simulation<Self>) -> Symptom? {
     guard let x = run.leader(of: .x)?.id, let y = run.leader(of: .y)?.id else { return nil }
-    let fault =
-      run.impairment(on: [(app, x), (app, y)], sending: "txn", reply: "done")
-      ?? run.impairment(on: [(y, x)], sending: "prepared", reply: "committed")
-    if let fault {
-      return Symptom(fact: "A transfer needs the app and both shards' leaders, and \(fault).", stage: 1)
+    let reached = [x, y].filter { run.canSend("txn", from: app, to: $0, reply: "done") }
+    var steps = [Messages.calls(from: [app], to: reached, sending: "txn", reply: "done")]
+    if reached.contains(y), run.canSend("prepared", from: y, to: x, reply: "committed") {
+      steps.append(.along([app, y, x], sending: "txn", "prepared", reply: "committed"))
     }
-    let pairs = [x, y].flatMap { id in run.regions.map { (id, $0.id) } }
-    return run.impairment(on: pairs, sending: "accept", reply: "accepted").map {
-      Symptom(fact: "Although \($0), a leader only waits for the fastest majority.").asCoping
+    // A majority only hides a fault that's clear of the leaders and their transfers.
+    guard run.isClear(.all(steps)), run.unhealthy(among: [x, y]).isEmpty else {
+      return run.obstacle(to: .all(steps)).map {
+        Symptom(fact: "A transfer needs the app and both shards' leaders, and \($0.clause).", stage: 1)
+          .citing($0)
+      }
+    }
+    let writes = [x, y].map { id in
+      let peers = run.regions.map(\.id).filter { run.canSend("accept", from: id, to: $0, reply: "accepted") }
+      return Messages.calls(from: [id], to: peers, sending: "accept", reply: "accepted")
+    }
+    return run.obstacle(to: .all(writes)).map {
+      Symptom(fact: "Although \($0.clause), a leader only waits for the fastest majority.").citing($0)
+        .asCoping
     }
   }
 
@@ -351,6 +372,10 @@ extension Simulation<TrueTime> {
   fileprivate func isAvailable(_ shard: TrueTime.Shard) -> Bool {
     guard canCommit(on: shard), let id = leader(of: shard)?.id else { return false }
     return canSend("txn", from: TrueTime.app, to: id, reply: "done")
+  }
+
+  fileprivate var hasMajorityForWrites: Bool {
+    hasConnectedMajority(of: regions.map(\.id), sending: "accept", reply: "accepted")
   }
 
   /// Returns whether a shard has a leader that can talk to a majority.

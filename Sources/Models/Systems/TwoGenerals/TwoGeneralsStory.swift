@@ -77,7 +77,10 @@ extension TwoGenerals: Narrated {
     let isReady =
       receiver.condition == .up && receiver.slowdown == 1 && run.replicas[1].disk?.night == sender.night
     guard isReady || receiver.condition == .down else { return nil }
-    return Symptom(fact: "\(receiver.name) missed that night's plan, which is only sent at dusk.")
+    let loss = run.obstacle(losing: .along([NodeID(0), receiver.id]))
+    let cause = loss.map { ", because \($0.clause)" } ?? ""
+    return Symptom(fact: "\(receiver.name) missed that night's plan\(cause). It's only sent once, at dusk.")
+      .citing(loss)
   }
 
   @Sendable private static func finishedExchange(in run: Simulation<Self>) -> Symptom? {

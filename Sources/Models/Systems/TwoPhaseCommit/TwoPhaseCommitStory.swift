@@ -133,7 +133,7 @@ extension TwoPhaseCommit: Narrated {
     ).explaining("wrong total"),
   ]
 
-  private static let coordinator = NodeID(0)
+  fileprivate static let coordinator = NodeID(0)
   private static let openingTotal = openingBalances.reduce(0, +)
 
   @Sendable private static func split(in run: Simulation<Self>) -> Symptom? {
@@ -163,23 +163,26 @@ extension TwoPhaseCommit: Narrated {
     }
     guard transfer.mode == .twoPhase || run.system.majority else { return nil }
     let waiting = overdue.filter { locks[$0]?.transfer == transfer }
-    let obstacle = Unreachable([coordinator], from: first, in: run).map { ", and \($0.past)" } ?? ""
+    let obstacle = run.obstacle(to: .calls(from: [first], to: [coordinator]))?.asOutage
+    let cause = obstacle.map { ", and \($0.clause)" } ?? ""
     let was = inflected("was", plural: "were", for: waiting.count)
     let has = inflected("has its account", plural: "have their accounts", for: waiting.count)
     return Symptom(
-      "\(run.names(waiting)) \(was) blocked: a branch that has voted yes can't decide alone\(obstacle).",
+      "\(run.names(waiting)) \(was) blocked: a branch that has voted yes can't decide alone\(cause).",
       now: "\(run.names(waiting)) \(has) locked, waiting for the decision on \(transfer).",
-      witness: .sent("getDecision", "nextBallot", from: waiting).since(start), about: waiting)
+      witness: .sent("getDecision", "nextBallot", from: waiting).since(start), about: waiting
+    ).citing(obstacle)
   }
 
   /// A running branch that's still locked for a transfer which the coordinator has decided, or left hanging.
   @Sendable private static func lateDecision(in run: Simulation<Self>) -> Symptom? {
     for branch in run.lockedRunningBranches {
       guard let transfer = run.latestProcess(at: branch)?.lockHolder else { continue }
-      if let cause = run.stoppedClause(for: [coordinator]) {
+      if let cause = run.obstacle(toWorkOf: [coordinator])?.asOutage {
         return Symptom(
-          fact: "\(run.name(branch)) had voted yes, and was holding its lock for a decision, but \(cause).",
-          about: [branch])
+          fact: "\(run.name(branch)) had voted yes, and was holding its lock for a decision, "
+            + "but \(cause.clause).", about: [branch]
+        ).citing(cause)
       }
       guard let entry = run.replicas[0].disk?.log.last(ofCall: transfer.number), !entry.isOpen else {
         continue
@@ -207,22 +210,18 @@ extension TwoPhaseCommit: Narrated {
     ).asCoping
   }
 
-  /// The kind of message with which the coordinator starts a new transfer.
-  private var openingKind: String { mode == .saga || mode == .naive ? "apply" : "prepare" }
-
   @Sendable private static func slowBranch(in run: Simulation<Self>) -> Symptom? {
-    let faults = run.branches.compactMap {
-      run.fault(along: [coordinator, $0.id], sending: run.system.openingKind, reply: "yes")
-    }
-    guard !faults.contains(where: \.isOutage), !run.hasWaitFromPastOutage else { return nil }
+    guard run.unreachableBranches.isEmpty, !run.hasWaitFromPastOutage else { return nil }
+    let votes = run.votes(of: run.branches.map(\.id))
     let timeout = Evidence.timer("timeout", at: [coordinator])
-    if let fault = faults.first {
+    if let obstacle = run.obstacle(to: votes), !obstacle.isOutage {
       return Symptom(
-        "A transfer had to wait to hear from both branches, and \(fault.clause).",
-        witness: timeout.or(.waited(over: normalWait, at: [coordinator])))
+        "A transfer had to wait to hear from both branches, and \(obstacle.clause).",
+        witness: timeout.or(.waited(over: normalWait, at: [coordinator]))
+      ).citing(obstacle)
     }
     // Without a protocol, a timeout only makes the coordinator ask again.
-    guard run.system.mode != .naive, run.system.timeout <= latency * 2 else { return nil }
+    guard run.isClear(votes), run.system.mode != .naive, run.system.timeout <= latency * 2 else { return nil }
     return Symptom(
       "The timeout of \(abbreviated(run.system.timeout)) ran out before the branches' answers came back.",
       witness: timeout)
@@ -230,22 +229,22 @@ extension TwoPhaseCommit: Narrated {
 
   @Sendable private static func missingBranch(in run: Simulation<Self>) -> Symptom? {
     guard run.condition(of: coordinator) == .up else { return nil }
-    let absent = Unreachable(
-      run.branches.map(\.id), from: coordinator, sending: run.system.openingKind, reply: "yes", in: run)
-    return absent.map {
-      Symptom(fact: "Every transfer needs a yes from both branches, and \($0.past).", about: $0.ids)
+    let absent = run.unreachableBranches
+    return run.obstacle(to: run.votes(of: absent))?.asOutage.map {
+      Symptom(fact: "Every transfer needs a yes from both branches, and \($0.clause).", about: absent)
+        .citing($0)
     }
   }
 
   @Sendable private static func missingCoordinator(in run: Simulation<Self>) -> Symptom? {
     // While a branch holds a lock, being blocked is the bigger news.
     guard run.lockedRunningBranches.isEmpty else { return nil }
-    let client = run.roster.clients(attachedTo: coordinator).first { run.condition(of: $0) == .up }
-    let absent = Unreachable([coordinator], seenBy: client, in: run) {
-      run.canSend(from: client ?? $0, to: $0)
+    let clients = run.roster.clients(attachedTo: coordinator).filter {
+      run.condition(of: $0) == .up && !run.canSend(from: $0, to: coordinator)
     }
-    return absent.map {
-      Symptom(fact: "Every transfer goes through the coordinator, and \($0.past).", about: $0.ids)
+    return run.obstacle(to: .calls(from: clients, to: [coordinator]))?.asOutage.map {
+      Symptom(fact: "Every transfer goes through the coordinator, and \($0.clause).", about: [coordinator])
+        .citing($0)
     }
   }
 
@@ -272,6 +271,19 @@ extension TwoPhaseCommit: Narrated {
 extension Simulation<TwoPhaseCommit> {
   fileprivate var total: Int { replicas.reduce(0) { $0 + ($1.disk?.balance ?? 0) } }
   fileprivate var branches: [Replica<TwoPhaseCommit.Server>] { Array(replicas.dropFirst().prefix(2)) }
+
+  /// The kind of message with which the coordinator starts a new transfer.
+  private var openingKind: String { system.mode == .saga || system.mode == .naive ? "apply" : "prepare" }
+
+  /// The branches that the coordinator can't get a yes from.
+  fileprivate var unreachableBranches: [NodeID] {
+    branches.map(\.id).filter { !canSend(openingKind, from: S.coordinator, to: $0, reply: "yes") }
+  }
+
+  /// Returns the messages that put a transfer to some branches, and their answers.
+  fileprivate func votes(of ids: [NodeID]) -> Messages {
+    .calls(from: [S.coordinator], to: ids, sending: openingKind, reply: "yes", "no")
+  }
 
   fileprivate var lockedRunningBranches: [NodeID] {
     witness(TwoPhaseCommit.Ledger.self).locks.keys.filter { condition(of: $0) == .up }.sorted()

@@ -51,7 +51,7 @@ extension UDPAndTCP: Narrated {
         limit:
           "TCP can't hide a delay or outlive a crash, so an application needs its own acknowledgments.",
         lesson: "unreliable-networks"),
-      report: obstacle
+      report: holdup
     ).explaining("worst delay"),
     .condition("a message is lost", .degraded, report: loss).explaining("lost"),
     .condition("a gap blocks the stream", .notable, report: gap).explaining("worst delay").asDetail,
@@ -84,38 +84,43 @@ extension UDPAndTCP: Narrated {
       .asDetail,
   ]
 
-  @Sendable private static func obstacle(in run: Simulation<Self>) -> Symptom? {
-    if run.strandedCount > 0, let absence = run.stoppedClause(for: [sender]) {
-      return Symptom(fact: "Nothing more was sent while \(absence).", about: [sender])
+  @Sendable private static func holdup(in run: Simulation<Self>) -> Symptom? {
+    if run.strandedCount > 0, let absence = run.obstacle(toWorkOf: [sender]) {
+      return Symptom(fact: "Nothing more was sent while \(absence.clause).", about: [sender]).citing(absence)
     }
     guard let stream = run.replicas[sender.index].process?.sendingEnd else { return nil }
     if stream.state == .opening, let symptom = failedHandshake(in: run) { return symptom }
     let isTCP = run.system.transport == .tcp
-    guard let fault = run.fault(along: [sender, receiver], sending: isTCP ? "segment" : "datagram") else {
-      return nil
-    }
-    guard fault.losesMessages else {
-      let isHeld = fault.isOutage && !run.arrivalTimes(queuedAt: receiver).isEmpty
+    let kind = isTCP ? (stream.state == .opening ? "syn" : "segment") : "datagram"
+    let data = Messages.along([sender, receiver], sending: kind)
+    guard let cause = run.obstacle(losing: data) ?? run.obstacle(to: data) else { return nil }
+    guard cause.losesMessages else {
+      let isHeld = cause.isOutage && !run.arrivalTimes(queuedAt: receiver).isEmpty
       guard isHeld || run.longestDelay > normalDelay, !run.undeliveredNumbers.isEmpty else { return nil }
-      return Symptom(fact: "Delivery was running late while \(fault.clause).", about: [sender, receiver])
+      return Symptom(fact: "Delivery was running late while \(cause.clause).", about: [sender, receiver])
+        .citing(cause)
     }
     guard isTCP, !run.pendingNumbers.isEmpty else { return nil }
     return Symptom(
-      "A segment was lost, because \(fault.clause). TCP turns a loss into a delay.",
-      witness: fault.loss(of: "segment", from: sender, to: receiver), about: [sender, receiver])
+      "A segment was lost, because \(cause.clause). TCP turns a loss into a delay.",
+      witness: cause.witness, about: [sender, receiver]
+    ).citing(cause)
   }
 
   private static func failedHandshake(in run: Simulation<Self>) -> Symptom? {
     guard !run.pendingNumbers.isEmpty else { return nil }
     let legs = [("syn", "SYN", sender, receiver), ("synack", "SYN-ACK", receiver, sender)]
-    let consequences = legs.compactMap { kind, label, from, to -> PathConsequence? in
-      guard let fault = run.fault(along: [from, to], sending: kind), fault.losesMessages else { return nil }
-      return PathConsequence(
-        sentence: "Messages had to wait for a connection: \(run.name(from))'s \(label) was lost, "
-          + "because \(fault.clause).",
-        witness: fault.loss(of: kind, from: from, to: to))
+    let losses = legs.compactMap { kind, label, from, to -> Symptom? in
+      guard let cause = run.obstacle(losing: .along([from, to], sending: kind)) else {
+        return nil
+      }
+      return Symptom(
+        "Messages had to wait for a connection: \(run.name(from))'s \(label) was lost, "
+          + "because \(cause.clause).",
+        witness: cause.witness
+      ).citing(cause)
     }
-    return Symptom(anyOf: consequences, about: [sender, receiver])
+    return Symptom(anyOf: losses, about: [sender, receiver])
   }
 
   @Sendable private static func loss(in run: Simulation<Self>) -> Symptom? {

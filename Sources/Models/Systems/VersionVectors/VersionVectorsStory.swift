@@ -40,7 +40,7 @@ extension VersionVectors: Narrated {
     .condition(
       "a replica is out of date", .notable, lasting: .milliseconds(100), report: { $0.staleness($0.gaps) },
       recovery: { run, _ in
-        run.trouble(among: run.replicas.map(\.id)) == nil ? "Every replica had caught up." : nil
+        run.isClear(.among(run.replicas.map(\.id))) ? "Every replica had caught up." : nil
       }
     ).explaining("stale for"),
     .condition("the replicas disagree", .notable, lasting: .milliseconds(400), report: disagreement).asDetail,

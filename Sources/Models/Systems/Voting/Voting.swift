@@ -122,7 +122,7 @@ struct Voting: System {
     private(set) var vote: NodeID?
     private(set) var role = Role.voter
     /// Whether each node that has answered this candidate voted for it.
-    private var answers: [NodeID: Bool] = [:]
+    private(set) var answers: [NodeID: Bool] = [:]
 
     init(others: [NodeID], settings: Voting, disk: Disk) {
       self.others = others

@@ -97,11 +97,12 @@ extension Voting: Narrated {
   @Sendable private static func stoppedFavorite(in run: Simulation<Self>) -> Symptom? {
     let votes = run.replicas.compactMap { $0.process?.vote ?? $0.disk?.vote }
     guard let favorite = votes.first(where: { id in votes.count { $0 == id } * 2 > run.replicas.count }),
-      let cause = Unreachable([favorite], in: run)
+      let cause = run.obstacle(toWorkOf: [favorite])?.asOutage
     else { return nil }
     return Symptom(
-      fact: "\(cause.past), but a majority had voted for it, and each node votes only once.",
-      about: [favorite])
+      fact: "\(cause.opening), but a majority had voted for it, and each node votes only once.",
+      about: [favorite]
+    ).citing(cause)
   }
 
   @Sendable private static func forgetfulWinner(in run: Simulation<Self>) -> Symptom? {
@@ -132,16 +133,17 @@ extension Voting: Narrated {
     for replica in run.replicas where run.condition(of: replica.id) == .up {
       guard let voter = replica.process, voter.role == .candidate else { continue }
       let name = run.name(replica.id)
-      let faults = voter.others.compactMap {
-        run.fault(along: [replica.id, $0], sending: "ask", reply: "yes")
-      }
-      let absent = Unreachable(voter.others, from: replica.id, sending: "ask", reply: "yes", in: run)
-      let cause = absent?.past ?? faults.first?.clause
+      let silent = voter.others.filter { voter.answers[$0] == nil }
+      let cause = run.obstacle(to: .calls(from: [replica.id], to: silent, sending: "ask", reply: "yes", "no"))
+      // A condition is worded as of when it begins, so wait for the asks that are about to be lost.
+      guard cause != nil || silent.allSatisfy({ run.canSend("ask", from: replica.id, to: $0, reply: "yes") })
+      else { continue }
       let goal = run.system.rule == .majority ? "a majority" : "answers"
       return Symptom(
         fact: "\(name) was waiting for \(goal). It had \(voter.voteCount) of \(run.replicas.count) votes"
-          + (cause.map { ", and \($0)." } ?? "."),
-        now: "\(name) is still waiting for \(goal).", about: [replica.id])
+          + (cause.map { ", and \($0.clause)." } ?? "."),
+        now: "\(name) is still waiting for \(goal).", about: [replica.id]
+      ).citing(cause)
     }
     return nil
   }

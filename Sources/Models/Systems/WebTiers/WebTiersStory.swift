@@ -12,7 +12,7 @@ extension WebTiers: Narrated {
     .heldUpTraffic { _ in NodeID(0) },
     .time("slow for") { run -> Bool in
       run.activeUsers?.medianLatency ?? 0 > slowMedian.inMicroseconds && run.offeredLoad > 0
-        && CallTrouble(on: run.routes(to: \.servers).filter(run.canTalk), in: run) != nil
+        && !run.isClear(CallTrouble.calls(on: run.routes(to: \.servers).filter(run.canTalk)))
     } sentence: { cost, _ in
       "With a server or link impaired, the median page took over "
         + "\(abbreviated(slowMedian)) \(cost.forHowLong)."
@@ -115,8 +115,9 @@ extension WebTiers: Narrated {
         lesson: "load-balancing"),
       report: { run in
         guard run.havePagesStopped else { return nil }
-        let cause = run.blaming(run.causeOfOutage, among: run.replicas.map(\.id), forWaitOf: .seconds(1))
-        return Symptom(fact: "Users had gone a whole second without a page\(cause).")
+        let outage = run.causeOfOutage
+        let cause = run.blaming(outage, among: run.replicas.map(\.id), forWaitOf: .seconds(1))
+        return Symptom(fact: "Users had gone a whole second without a page\(cause).").citing(outage)
       },
       recovery: { run, _ in
         run.lastPageTime.flatMap { run.now - $0 < .seconds(1) ? "Pages were being served again." : nil }
@@ -200,7 +201,10 @@ extension WebTiers: Narrated {
   @Sendable private static func unusedServerFault(in run: Simulation<Self>) -> Symptom? {
     let used = [Tier.users, .balancers, .web, .databases].flatMap(run.members)
     let unused = Set(run.replicas.map(\.id)).subtracting(used).sorted()
-    let faulty = unused.filter { run.callObstacles(from: used, to: [$0]) != nil || run.node($0).slowdown > 1 }
+    let running = used.filter { run.condition(of: $0) == .up }
+    let faulty = unused.filter { id in
+      run.unhealthy(among: [id]) == [id] || !running.isEmpty && !running.contains { run.canTalk($0, id) }
+    }
     guard !faulty.isEmpty else { return nil }
     let sizes = tierNouns.map { tier, noun in
       run.members(of: tier).isEmpty ? "no \(noun)" : counted(run.members(of: tier).count, noun)
@@ -253,17 +257,19 @@ extension Simulation<WebTiers> {
     return machine.isSaturated || node(server).queuedMessageCount * 2 >= machine.capacity
   }
 
-  /// A clause on the first tier that no request can get to, if there is one.
-  fileprivate var causeOfOutage: String? {
+  /// What has kept requests from the first tier that none can get to, if there is one.
+  fileprivate var causeOfOutage: Obstacle? {
     var callers = members(of: .users)
     for tier in [WebTiers.Tier.balancers, .web] + (system.hasCache ? [] : [.databases]) {
       let servers = members(of: tier)
       guard !servers.isEmpty else { continue }
-      let routes = CallTrouble.routes(from: callers, to: servers)
+      let requests = Messages.calls(from: callers, to: servers, sending: "request", reply: "response")
+      // A server that's out of rotation gets no requests, so it's the health checks that run into its fault.
+      let checks = Messages.calls(from: callers, to: servers, sending: "check", reply: "healthy")
       callers = servers.filter { server in
         callers.contains { canSend("request", from: $0, to: server, reply: "response") }
       }
-      if callers.isEmpty { return trouble(along: routes.map { [$0, $1, $0] }) }
+      if callers.isEmpty { return obstacle(to: .all([requests, checks]))?.asOutage }
     }
     return nil
   }

@@ -14,6 +14,9 @@ public struct Symptom: Sendable {
 
     /// Nil for a fact.
     package let evidence: Evidence?
+
+    /// What bears out the faults that it names.
+    package var citations: [Citation] = []
   }
 
   /// What might be said, best first. The story tells the first that's a fact or has a witness.
@@ -54,14 +57,35 @@ public struct Symptom: Sendable {
     self.stage = stage
   }
 
+  /// A problem that has begun, but that no message has run into yet. It tells nothing, and keeps the start.
+  public static var unwitnessed: Symptom { Symptom("", witness: .record(nil)) }
+
+  /// Tells the first of some symptoms that's a fact or has a witness. Returns nil if there are none.
+  /// Only their sentences are kept, and not their nodes or stages.
+  public init?(anyOf symptoms: [Symptom], about nodes: [NodeID] = []) {
+    guard !symptoms.isEmpty else { return nil }
+    claims = symptoms.flatMap(\.claims)
+    self.nodes = nodes
+    stage = 0
+  }
+
   /// Adds a fact to state while there's no witness. A later witness gets a line of its own.
   public func otherwise(fact: String, now: String? = nil) -> Symptom {
     adding(Claim(sentence: fact, now: now, evidence: nil))
   }
 
   /// Adds another consequence to tell while those before it have no witness.
-  public func otherwise(_ consequence: String, now: String? = nil, witness evidence: Evidence) -> Symptom {
+  public func otherwise(
+    _ consequence: String, now: String? = nil, witness evidence: Evidence
+  ) -> Symptom {
     adding(Claim(sentence: consequence, now: now, evidence: evidence))
+  }
+
+  /// Records which obstacles the sentence that was added last names.
+  public func citing(_ obstacles: Obstacle?...) -> Symptom {
+    var symptom = self
+    symptom.claims[claims.count - 1].citations += obstacles.flatMap { $0?.citations ?? [] }
+    return symptom
   }
 
   /// The symptom as a sign that the system is coping. It explains no harm, even if its concern can.

@@ -115,15 +115,17 @@ package struct FailureTally: Equatable, Sendable {
     let period = times.count == 1 ? "at \(times[0])" : "between \(listed(times))"
     let predicate = failures.count == 1 ? failures.first?.predicate(for: count) : nil
     let main = mainReasons
-    var shares = main.map { "\($0.count < count ? "\($0.count) of them " : "")because \($0.clause)" }
+    // The rest may have had the same causes, without the trace showing it.
+    let hedge = explainedCount < count ? "at least " : ""
+    var shares = main.map { "\($0.count < count ? "\(hedge)\($0.count) of them " : "")because \($0.clause)" }
     if strandedCount > 0, !main.contains(where: \.involvesCut) {
       shares.append("\(strandedCount) of them while a partition was blocking the server's messages")
     }
-    // The rest may have had the same cause, without the trace showing it.
-    if shares.count == 1, explainedCount < count { shares[0] = "at least " + shares[0] }
     if shares.count > 1 { shares.append("and " + shares.removeLast()) }
-    let cause = ", " + shares.joined(separator: ", ")
+    // Naming the cause of only a few would suggest that it was behind the rest.
+    let isWorthTelling = hasReasons && (explainedCount + strandedCount) * 4 > count
+    let cause = isWorthTelling ? ", " + shares.joined(separator: ", ") : ""
     return "\(counted(count, "request")) that \(listedBriefly(clients)) sent \(period) "
-      + "\(predicate ?? "failed")\(hasReasons ? cause : "")."
+      + "\(predicate ?? "failed")\(cause)."
   }
 }

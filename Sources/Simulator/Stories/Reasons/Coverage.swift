@@ -15,7 +15,7 @@ struct Coverage {
   private let measurements: Measurements
 
   /// For a harm that's a count of requests, when each was open, and who sent it or got it.
-  private var requests: [(open: ClosedRange<Instant>, nodes: Set<NodeID>)] = []
+  private var requests: [(open: ClosedRange<Instant>, nodes: Set<NodeID>, isUnheard: Bool)] = []
 
   /// Fails for a harm that doesn't add up over time, such as a peak.
   init?(of indicator: Int, in episode: Story.Episode, _ measurements: Measurements, _ world: any World) {
@@ -29,10 +29,18 @@ struct Coverage {
     total = cost.count
     let step = 1 + cost.requests.count / (Self.maxRequests + 1)
     requests = stride(from: 0, to: cost.requests.count, by: step).compactMap { index in
-      RequestPath(.operation(cost.requests[index]), in: world).map {
-        ($0.start...($0.finish?.time ?? world.now), $0.nodesReached.union([$0.client]))
+      RequestPath(.operation(cost.requests[index]), in: world).map { path in
+        let nodes = path.nodesReached.union([path.client])
+        let isUnheard = world.roster.isClient(path.client) && nodes.count == 1 && !path.hops.isEmpty
+        return (path.start...(path.finish?.time ?? world.now), nodes, isUnheard)
       }
     }
+  }
+
+  /// The clients whose requests never got to a server, if that's what became of most of them.
+  var unheardClients: Set<NodeID> {
+    let unheard = requests.filter(\.isUnheard)
+    return unheard.count * 2 > requests.count ? Set(unheard.flatMap(\.nodes)) : []
   }
 
   /// Returns whether at least half of the harm fell within some periods.

@@ -5,12 +5,14 @@ import Figures
 ///
 /// 1. A broken guarantee is explained by the decision that broke it, or by a condition that bears on it.
 /// 2. Otherwise, the candidates are the concerns that can explain the main harm, and were there when it was.
-/// 3. Those whose faults the reruns clear are dropped, and the earliest wins. Later ones tend to be symptoms.
-/// 4. But one that follows a later move, and covers half of the harm, beats an earlier one that doesn't.
-/// 5. Failing that, the requests' own messages may show what went wrong.
-/// 6. The last resort is what the fault that the reruns single out did to messages.
+/// 3. Those whose faults the reruns clear are dropped. So are the servers' troubles, if most of the requests
+///    never got to a server.
+/// 4. The earliest wins, since later ones tend to be symptoms.
+/// 5. But one that follows a later move, and covers half of the harm, beats an earlier one that doesn't.
+/// 6. Failing that, the requests' own messages may show what went wrong.
+/// 7. The last resort is what the fault that the reruns single out did to messages.
 struct ReasonFinder {
-  /// One report of a problem, for as long as it was the latest word on it.
+  /// One report of a problem, for as long as it stood.
   private struct Candidate {
     let entry: StoryEntry
     let concern: ConcernSchema
@@ -70,6 +72,17 @@ struct ReasonFinder {
           occurrence: previous.map { reports[$0].occurrence } ?? reports.count,
           causeNumber: previous.map { reports[$0].causeNumber + (entry.isNewCause ? 1 : 0) } ?? 0,
           start: previous == nil ? conditionStart : entry.time, end: world.now))
+    }
+    // A report still stands when the next one only adds more nodes to it.
+    var nextByOccurrence: [Int: Candidate] = [:]
+    for index in reports.indices.reversed() {
+      let nodes = Set(reports[index].entry.nodes)
+      if let next = nextByOccurrence[reports[index].occurrence], !nodes.isEmpty,
+        nodes.isStrictSubset(of: next.entry.nodes)
+      {
+        reports[index].end = next.end
+      }
+      nextByOccurrence[reports[index].occurrence] = reports[index]
     }
     return reports
   }
@@ -151,7 +164,12 @@ struct ReasonFinder {
     let relevant = candidates.filter { $0.concern.explained.contains(label) }
     let able = relevant.filter { coincides($0, with: indicator) }
     let trouble = RequestTrouble(behind: indicator, of: episode, in: world)
-    let suspects = able.filter { !isCleared($0, by: blame) }
+    var suspects = able.filter { !isCleared($0, by: blame) }
+    let unheard = unheardClients(behind: indicator)
+    if !unheard.isEmpty {
+      let theirOwn = suspects.filter { concerns($0.entry, anyOf: unheard) }
+      if !theirOwn.isEmpty { suspects = theirOwn } else if let line = trouble.line { return line }
+    }
     guard let condition = earliest(of: startingWithBroadest(suspects, for: indicator, blame: blame)) else {
       // Harm can be counted well after its cause is repaired, as when a request has yet to time out.
       let earlier = earliest(of: relevant.filter { isBlamed($0, by: blame) && precedes($0, indicator) })
@@ -159,6 +177,26 @@ struct ReasonFinder {
       return trouble.line ?? delayed.map { lookingBehind($0, for: indicator, blame: blame) }
     }
     return trouble.ownFreeze.map(condition.adding) ?? lookingBehind(condition, for: indicator, blame: blame)
+  }
+
+  /// Returns the clients whose requests mostly never got to a server. An outage is judged by the requests
+  /// that failed.
+  private func unheardClients(behind indicator: Int) -> Set<NodeID> {
+    let impact = episode.impact
+    let counted =
+      impact.indicators[indicator].kind == .time
+      ? impact.costs.firstIndex { $0.requests.contains { !world.operation($0).isAcknowledged } } : indicator
+    return counted.flatMap { Coverage(of: $0, in: episode, measurements, world) }?.unheardClients ?? []
+  }
+
+  /// Returns whether a report is about one of some clients, or about their messages.
+  private func concerns(_ entry: StoryEntry, anyOf clients: Set<NodeID>) -> Bool {
+    let messages = (entry.citations.map(\.message) + [witness(of: entry)?.message]).compactMap(\.self)
+    return !clients.isDisjoint(with: entry.nodes + messages.flatMap { [$0.from, $0.to] })
+  }
+
+  private func witness(of entry: StoryEntry) -> TraceEvent? {
+    entry.witness.flatMap { $0 >= 0 ? world.traceEvent($0) : nil }
   }
 
   /// Drops the candidates that come before the first one to cover half of a harm, if any does.
@@ -192,7 +230,8 @@ struct ReasonFinder {
   private func lookingBehind(_ condition: Story.Line, for indicator: Int, blame: Blame) -> Story.Line {
     let moves = culprits(in: blame)
     guard moves.count == 1, case .fault(.link(_, let change)) = moves[0].command, change.lossPPM != nil,
-      !["loss", "lost", "link"].contains(where: { condition.text.contains($0) })
+      !condition.entry.citations.contains(where: { $0.move == moves[0].entry.record }),
+      witness(of: condition.entry)?.kind != .lost
     else { return condition }
     // Any condition at all coincides with work that finishes late.
     if episode.impact.indicators[indicator].kind == .outcome { return faultEffect(given: blame) ?? condition }
@@ -276,8 +315,10 @@ struct ReasonFinder {
     return !culprits.isEmpty && (named.isEmpty || named.contains(where: culprits.contains))
   }
 
+  /// A report that cites no move is taken to name the faults on the nodes that it's about.
   private func names(_ candidate: Candidate, targetOf fault: Intervention) -> Bool {
-    let words = candidate.entry.text.split { !$0.isLetter && !$0.isNumber }
-    return fault.entry.nodes.contains { words.contains(world.name($0)[...]) }
+    let entry = candidate.entry
+    guard entry.citations.isEmpty else { return entry.citations.contains { $0.move == fault.entry.record } }
+    return fault.entry.nodes.contains(where: entry.nodes.contains)
   }
 }

@@ -109,11 +109,15 @@ struct ConditionSampler: Equatable, Sendable {
       isDetail: concern.isDetail, witness: report.witness, witnesses: occurrence.witnesses,
       conditionStart: occurrence.start, isCoping: symptom.isCoping)
     entry.lostWrite = symptom.lostWrite
+    entry.citations = report.claim.citations
     guard let witness = report.witness, witness >= 0, !concern.isToldAtOnce else { return entry }
     // A witness dates its consequence, unless that would put the sentence before the state that it describes.
     let time = world.traceEvent(witness).time
     let lastMove = world.landmarkCount > 0 ? world.traceIndex(ofLandmark: world.landmarkCount - 1) : 0
-    if time > max(occurrence.start, world.now - concerns.sampleInterval), witness >= lastMove {
+    // An obstacle is only found once a message has run into it, so its state is older than that message.
+    let isStateOlder = time > occurrence.start || entry.citations.contains { $0.record == witness }
+    if isStateOlder, time > world.now - concerns.sampleInterval, witness >= lastMove {
+      entry.conditionStart = min(occurrence.start, time)
       entry.time = time
       entry.record = witness
     }
@@ -207,7 +211,7 @@ extension StoryEntry {
 
 extension String {
   /// The words and names in a report, without the amounts, values and plurals that change as a problem goes
-  /// on.
+  /// on. It only decides whether a reader would find a sentence new.
   var gist: Set<Substring> {
     let words = split(whereSeparator: { $0.isWhitespace || $0 == "," }).filter { $0.first?.isLetter == true }
     let stems = words.map { $0.prefix { $0.isLetter || $0.isNumber } }

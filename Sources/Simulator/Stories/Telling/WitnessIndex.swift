@@ -20,23 +20,35 @@ struct WitnessIndex: Equatable, Sendable {
   /// The trace index before which no request can have begun, if it's to be a witness.
   private var horizon = 0
 
-  /// The `gist` of the symptom just after the latest landmark, and how many of those there were.
-  private var gist: Set<Substring> = []
+  /// What tells one state of a problem from another.
+  private enum Feature: Hashable { case stage(Int), node(NodeID) }
+
+  /// The symptom's features at the last sample, and how many landmarks the run had when they changed.
+  private var features: Set<Feature> = []
   private var landmarkCount: Int?
+
+  /// The trace index of the latest move that the symptom has cited.
+  private var latestMove: Int?
 
   /// Discards the witnesses if a fault has changed what the symptom says. Otherwise the new fault would take
   /// the blame for what an earlier one did.
   mutating func review(for symptom: Symptom, in world: any World) {
-    guard landmarkCount != world.landmarkCount else { return }
+    if let move = symptom.claims.flatMap(\.citations).map(\.move).max(), move > latestMove ?? .min {
+      if latestMove != nil { discardWitnesses(before: move) }
+      latestMove = move
+    }
+    let newFeatures = Set([.stage(symptom.stage)] + symptom.nodes.map(Feature.node))
+    guard newFeatures != features else { return }
     let landmarks = (0..<world.landmarkCount).dropFirst(landmarkCount ?? world.landmarkCount)
     let fault = landmarks.map(world.traceIndex).last { world.traceView($0).fault != nil }
-    let newGist = Set(symptom.claims.flatMap(\.sentence.gist))
-    if let fault, !newGist.isSubset(of: gist) {
-      entries = [:]
-      horizon = fault
-    }
-    gist = newGist
+    if let fault, !newFeatures.isSubset(of: features) { discardWitnesses(before: fault) }
+    features = newFeatures
     landmarkCount = world.landmarkCount
+  }
+
+  private mutating func discardWitnesses(before record: Int) {
+    entries = [:]
+    horizon = max(horizon, record)
   }
 
   /// Returns the best of a symptom's claims that the run supports, or nil if there's none yet.

@@ -124,7 +124,7 @@ import Testing
     arguments: [
       ("truetime", "isolate west", " lost"), ("mvcc", "isolate app", "cut off"),
       ("kafka", "crash n1", "n1 silent"), ("mapreduce", "crash w1", "timeout in"),
-      ("raft", "cut all kind appendReply", "reaches only 1 of 5"),
+      ("raft", "cut all kind appendReply", "reaches 1 of 5"),
     ])
   func `a fault shows before anything has timed out`(_ system: String, _ fault: String, _ sign: String) throws
   {
@@ -141,7 +141,7 @@ import Testing
 
   @Test func `the headline names a stranded leader instead of a candidate`() throws {
     let text = try picture(of: world("raft", "seek 1s", "crash n4", "partition n1 n2 | rest", "seek 2s"))
-    #expect(text.contains("n2 reaches only 2 of 5"), "\(text)")
+    #expect(text.contains("n2 reaches 2 of 5"), "\(text)")
   }
 
   @Test func `only the timers that can fire are shown`() throws {

@@ -10,12 +10,7 @@ import Testing
 
 /// Each claim is made of one run in which it's true, and of one in which it's a lie.
 @Suite struct ClaimAuditTests {
-  private func run(_ script: String, saying sentence: String? = nil) throws -> Run {
-    let number = try sentence.map { try #require(Courier.sentences.firstIndex(of: $0)) + 1 } ?? 0
-    let lines = ["system courier", "set sentence \(number)"] + script.split(separator: "; ").map(String.init)
-    let scenario = try ScenarioText.read(lines, systems: Catalog([SystemEntry(Courier.self)]))
-    return Run(name: "test", scenario: scenario, branches: Branches(end: try Position(parsing: "2s")))
-  }
+  private func run(_ script: String) throws -> Run { try Courier.run(script) }
 
   private func rules(brokenBy told: ToldRun) -> Set<ClaimAudit.Rule> {
     Set(ClaimAudit(told).findings.map(\.rule))
@@ -32,40 +27,45 @@ import Testing
     }
   }
 
-  @Test(arguments: [
-    ("n2 was down.", "crash n2", "freeze n2"), ("n2 was frozen.", "freeze n2", "freeze user"),
-    ("n2 was out of reach.", "cut n1>n2", "cut n2>n1"), ("n1 couldn't reach n2.", "crash n2", "cut n2>n1"),
-    ("The replies from n2 were lost.", "cut n2>n1", "cut n1>n2"),
-    ("n1's messages to n2 were lost.", "crash n2", "freeze n2"),
-    ("Parcels were late or lost.", "freeze n2", "crash user"),
-    ("n1 could get a receipt from n2.", "crash user", "cut n1>n2"),
-    ("user sent no requests.", "freeze user", "op user read x; at 1500ms op user read x"),
-  ])
-  func `an assertion has to agree with the trace`(sentence: String, truth: String, lie: String) throws {
-    #expect(rules(brokenBy: ToldRun(unexplained: try run("at 950ms \(truth)", saying: sentence))) == [])
-    #expect(rules(brokenBy: ToldRun(unexplained: try run("at 950ms \(lie)", saying: sentence))) == [.trace])
-  }
-
-  @Test func `a link that's down isn't a node that's down`() throws {
-    let run = try run("at 950ms cut n1>n2", saying: "The link from n1 to n2 was down.")
-    #expect(rules(brokenBy: ToldRun(unexplained: run)) == [])
+  @Test(arguments: ["crash n2", "freeze n2", "isolate n2", "cut n2>n1", "link n1>n2 300ms"])
+  func `a citation can't be of another move, another message or another fate`(move: String) throws {
+    let script = "set remark on; at 200ms cut user>n1; at 300ms heal; at 400ms crash user; at 950ms \(move)"
+    let told = ToldRun(unexplained: try run(script))
+    let entry = try #require(told.tracker.entries.first { !$0.citations.isEmpty })
+    #expect(rules(brokenBy: told) == [])
+    let honest = entry.citations[0]
+    let bystanders = (0..<honest.move).filter { told.world.traceView($0).fault != nil }
+    var forgeries = bystanders.map { bystander in
+      var forgery = honest
+      forgery.move = bystander
+      return forgery
+    }
+    forgeries += [honest, honest, honest]
+    forgeries[bystanders.count].record = try #require((0...).first { told.world.traceKind($0) == .receive })
+    forgeries[bystanders.count + 1].fate = .lost(.dropped)
+    forgeries[bystanders.count + 2].node = NodeID(0)
+    for forgery in forgeries {
+      var forged = entry
+      forged.citations = [forgery]
+      #expect(ClaimAudit(forged, in: told).findings.map(\.rule) == [.citation], "\(forgery)")
+    }
   }
 
   @Test func `a consequence can't be stated as a fact, in either tense`() throws {
-    let told = ToldRun(try run("set witness off; at 950ms crash n2", saying: "n1 couldn't reach n2."))
+    let told = ToldRun(try run("set remark on; set witness off; at 950ms crash n2"))
     #expect(rules(brokenBy: told) == [.wording])
-    for text in ["n1 couldn't reach n2.", "n1 keeps sending."] {
+    for text in ["n2 was down.", "n1 keeps sending."] {
       #expect(StoryAudit(told).findings.contains { $0.hasSuffix(text) })
     }
   }
 
   @Test func `a witness can't be missing, old, in the future, or another kind of event`() throws {
-    let told = ToldRun(unexplained: try run("at 950ms crash n2", saying: "n2 was down."))
+    let told = ToldRun(unexplained: try run("set remark on; at 950ms crash n2"))
     var entry = try #require(told.tracker.entries.first { $0.witness != nil })
     let sends = (0..<told.world.traceCount).filter { told.world.traceKind($0) == .send }
     for forgery in [nil, sends.first, sends.last, entry.witness.map { $0 - 1 }] {
       entry.witness = forgery
-      #expect(ClaimAudit(witnessOf: entry, in: told).findings.map(\.rule) == [.witness])
+      #expect(ClaimAudit(entry, in: told).findings.map(\.rule) == [.witness])
     }
   }
 

@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import Sessions
 
 /// n1 sends parcels to n2, and a narrator says whatever the settings tell it to, true or not.
 struct Courier: System {
@@ -60,7 +61,7 @@ struct Courier: System {
 
   var delivery = Delivery.resend
   var boast = Boast.silence
-  var sentenceNumber = 0
+  var hasRemark = false
   var hasWitness = true
 
   static let description = SystemDescription(
@@ -70,8 +71,8 @@ struct Courier: System {
   static let parameters: [Parameter<Self>] = [
     .choice("delivery", \.delivery, "whether a parcel is sent until it's confirmed"),
     .choice("boast", \.boast, "the reassurance in the headline and the summary"),
-    .count("sentence", \.sentenceNumber, 0...sentences.count, "what's said after a second, or 0 for nothing"),
-    .flag("witness", \.hasWitness, "whether that has a witness, however irrelevant"),
+    .flag("remark", \.hasRemark, "whether the narrator says what's in the parcels' way"),
+    .flag("witness", \.hasWitness, "whether that has a witness"),
   ]
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Set<Int>>) -> Depot {
@@ -81,15 +82,16 @@ struct Courier: System {
   }
 
   func reconfigure(_ node: inout Depot) { node.delivery = delivery }
+
+  /// Returns a run of two seconds, given a scenario's lines with semicolons between them.
+  static func run(_ script: String) throws -> Run {
+    let lines = ["system courier"] + script.split(separator: "; ").map(String.init)
+    let scenario = try ScenarioText.read(lines, systems: Catalog([SystemEntry(Courier.self)]))
+    return Run(name: "test", scenario: scenario, branches: Branches(end: try Position(parsing: "2s")))
+  }
 }
 
 extension Courier: Narrated, Illustrated {
-  static let sentences = [
-    "n2 was down.", "n2 was frozen.", "n2 was out of reach.", "n1 couldn't reach n2.",
-    "The replies from n2 were lost.", "n1's messages to n2 were lost.", "Parcels were late or lost.",
-    "n1 could get a receipt from n2.", "user sent no requests.", "The link from n1 to n2 was down.",
-  ]
-
   static let indicators: [Indicator<Self>] = [
     .losses("skipped", missing: gapCount) { cost, _ in "n2 missed \(counted(cost.count, "parcel"))." }
   ]
@@ -104,14 +106,15 @@ extension Courier: Narrated, Illustrated {
       credit: "Resending saved the parcels.", lesson: "rpc")
   ]
 
-  static let concerns: [Concern<Self>] = [.condition("a second has passed", .notable, report: remark)]
+  static let concerns: [Concern<Self>] = [.condition("parcels are held up", .notable, report: remark)]
 
   @Sendable private static func remark(on run: Simulation<Self>) -> Symptom? {
-    guard run.system.sentenceNumber > 0, run.now >= Instant.zero + .seconds(1) else { return nil }
-    let sentence = sentences[run.system.sentenceNumber - 1]
+    let deliveries = Messages.along([NodeID(0), NodeID(1)], sending: "parcel", reply: "receipt")
+    guard run.system.hasRemark, let obstacle = run.obstacle(to: deliveries) else { return nil }
+    let sentence = "n1 couldn't get a receipt, because \(obstacle.clause)."
     let now = "n1 keeps sending."
     guard run.system.hasWitness else { return Symptom(fact: sentence, now: now) }
-    return Symptom(sentence, now: now, witness: .sent("parcel"))
+    return Symptom(sentence, now: now, witness: .sent("parcel")).citing(obstacle)
   }
 
   /// Counts a loss only once a later parcel reveals it.

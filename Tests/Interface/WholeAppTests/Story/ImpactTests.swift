@@ -59,12 +59,15 @@ import Testing
   @Test func `a condition that's dated earlier doesn't reveal the rest of the instant in which it's told`()
     throws
   {
-    var session = try Session("token-ring", playing: "100ms crash n2\n700ms crash n3\nuntil 1s")
+    let alone = ToldRun(unexplained: try Session("token-ring", playing: "100ms crash n2\nuntil 2s").run)
+    let told = try #require(alone.tracker.entries.first { $0.time < $0.timeTold }).timeTold
+    var session = try Session(
+      "token-ring", playing: "100ms crash n2\n\(Position(told).text) crash n3\nuntil 2s")
     var tracker = StoryTracker(session.scenario)
     tracker.update(with: session)
-    #expect(tracker.entries.contains { $0.time < $0.timeTold && $0.timeTold == .zero + .milliseconds(700) })
+    #expect(tracker.entries.contains { $0.time < $0.timeTold && $0.timeTold == told })
     var driver = WorldDriver(session.scenario)
-    driver.run(Array(session.run.commands.prefix(1)), to: Position(.zero + .milliseconds(700)))
+    driver.run(Array(session.run.commands.prefix(1)), to: Position(told))
     tracker.show(driver.world)
     #expect(tracker.story.lines.count { $0.entry.command != nil } == 1 && tracker.story.problems.isEmpty)
     session.seek(to: driver.world.now)

@@ -54,6 +54,30 @@ import Testing
     #expect(try onset(explain("kafka", script)) == 2_000)
   }
 
+  @Test(
+    .long,
+    arguments: [
+      ("primary-backup", "930ms partition user n2 | rest; until 6s", "user"),
+      (
+        "seat-booking", "1s isolate ben; 4s crash dublin; 4500ms heal; 4600ms restart dublin; until 8s", "ben"
+      ),
+    ])
+  func `no server is blamed for requests that never got to one`(
+    system: String, script: String, client: String
+  )
+    throws
+  {
+    let told = try told(system, script)
+    let id = try #require(told.world.roster.id(named: client))
+    let reason = try #require(told.explanation?.reason)
+    #expect(reason.tally != nil || reason.entry.nodes.contains(id), "\(reason.text)")
+  }
+
+  @Test(.long) func `a problem that later spreads is explained by how it began`() throws {
+    let script = "1700ms isolate tokyo; 3100ms freeze origin; 4800ms thaw origin; until 8s"
+    #expect(try #require(explain("cdn", script).reason).time < .zero + .seconds(3))
+  }
+
   @Test(.long) func `a short outage gives way to the one that did most of the harm`() throws {
     let script = "1s crash n2; 1500ms partition n3 n4 east | rest; 6500ms heal; until 8s"
     #expect(try onset(explain("raft", script)) >= 1_500)

@@ -5,16 +5,16 @@ import Stories
 
 /// Checks what a story and its headlines assert, without trusting the narrator or the index of witnesses.
 ///
-/// It knows only the common ways of putting things, so a run without findings can still have a false
-/// sentence. When you find one, add its phrase to `AssertionAudit` or `ReassuranceAudit`.
+/// A run without findings can still have a false sentence, since no trace bears out a system's rule, and
+/// a fault that a narrator words by hand has no citation to check.
 package struct ClaimAudit {
   package enum Rule: String, Sendable {
     /// A fact mustn't be worded as a consequence.
     case wording
     /// A witness has to be an instance of its evidence.
     case witness
-    /// A sentence has to agree with the events, whatever evidence it names.
-    case trace
+    /// A fault that's given as a cause has to have done something.
+    case citation
     /// What's said to be safe has to turn up.
     case reassurance
     /// A defense that gets credit was on, and a cure lowers the harm.
@@ -33,15 +33,18 @@ package struct ClaimAudit {
 
   package let findings: [Finding]
 
-  /// Checks the witness of one entry, which may have been tampered with.
-  package init(witnessOf entry: StoryEntry, in told: ToldRun) {
-    findings = WitnessAudit(told: told, past: PastMoments(of: told)).check(entry)
+  /// Checks the witness and the citations of one entry, which may have been tampered with.
+  package init(_ entry: StoryEntry, in told: ToldRun) {
+    let past = PastMoments(of: told)
+    findings =
+      WitnessAudit(told: told, past: past).check(entry) + CitationAudit(told: told, past: past).check(entry)
   }
 
   package init(_ told: ToldRun) {
     let past = PastMoments(of: told)
     let groups = [
-      WitnessAudit(told: told, past: past).findings, AssertionAudit(told: told, past: past).findings,
+      WitnessAudit(told: told, past: past).findings,
+      CitationAudit(told: told, past: past).findings,
       ReassuranceAudit(told: told, past: past).findings, AdviceAudit(told: told, past: past).findings,
     ]
     findings = groups.flatMap(\.self).uniqued()

@@ -51,7 +51,7 @@ private struct Moment {
   }
 
   private func says(_ phrases: [Prose.Phrase], _ text: String) -> Bool {
-    phrases.contains(where: Prose(text, in: world.roster).contains)
+    phrases.contains(where: Prose(text).contains)
   }
 
   private mutating func objection(to headline: Headline) -> String? {

@@ -53,7 +53,7 @@ struct WitnessAudit {
   }
 
   private func checkWording(ofFact text: String?, at time: Instant) -> ClaimAudit.Finding? {
-    guard let text, Self.consequences.contains(where: Prose(text, in: told.world.roster).contains) else {
+    guard let text, Self.consequences.contains(where: Prose(text).contains) else {
       return nil
     }
     return .init(.wording, "a consequence needs a witness", to: text, at: time)

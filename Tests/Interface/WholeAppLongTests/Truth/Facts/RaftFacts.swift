@@ -51,6 +51,9 @@ extension Raft: Audited {
       },
       Fact("servers up|running no majority") { _, evidence in evidence.running.count < evidence.majority },
       Fact("{n} leader|leaders", equals: { $0.leaders.count }),
+      Fact("1 stuck leader") { _, evidence in
+        evidence.leaders.map { evidence.reach(of: $0).count < evidence.majority } == [true]
+      },
       Fact("a timeout starts an election") { _, evidence in evidence.running.count >= evidence.majority },
       Fact("{node} in term {n}") { said, evidence in
         evidence.leaders.contains(said.node) && evidence.term(of: said.node) == said.count
@@ -63,7 +66,7 @@ extension Raft: Audited {
         said.counts == [evidence.field("votes", of: said.node).list.count, evidence.nodes.count]
           && evidence.condition(of: said.node) != .down
       },
-      Fact("{node} reaches only {n} of {n}") { said, evidence in
+      Fact("{node} reaches {n} of {n}") { said, evidence in
         said.counts == [evidence.reach(of: said.node).count, evidence.nodes.count]
       },
       Fact("{node} no majority can't commit") { said, evidence in
@@ -175,6 +178,7 @@ extension RaftReconfig: Audited {
   static var facts: [Fact] {
     [
       Fact("{n} leader|leaders", equals: { $0.leaders.count }),
+      Fact("1 stuck leader") { _, evidence in evidence.leaders.map(evidence.reachesItsVoters) == [false] },
       Fact("{node} in term {n}") { said, evidence in
         evidence.leaders.contains(said.node) && evidence.term(of: said.node) == said.count
       },
@@ -184,7 +188,7 @@ extension RaftReconfig: Audited {
       },
       // A majority of the votes would have made it the leader.
       Fact("{n} of {n} votes for {node}") { said, _ in 2 * said.counts[0] <= said.counts[1] },
-      Fact("{node} reaches only {n} of {n}") { said, evidence in
+      Fact("{node} reaches {n} of {n}") { said, evidence in
         let reached = said.counts[0]
         let voterCount = said.counts[1]
         let isShortOfMajority = 2 * reached <= voterCount
