@@ -26,8 +26,9 @@ struct LabCommand: ParsableCommand {
       To see what your nodes log, add --stage and --log-stderr. To grade a class, see `netsplit help \
       teaching`.
 
-      You can write your own lab as a Markdown file. A `test` fence holds options for `netsplit test`, and \
-      there can be any number of stages and hints:
+      You can write your own lab as a Markdown file. A `test` fence holds options for `netsplit test`, but \
+      a stage doesn't get that command's default delay of 5 ms, so add --latency if requests should overlap. \
+      There can be any number of stages and hints:
 
         ---
         id: gossip

@@ -16,8 +16,10 @@ struct LabTest {
   ///
   /// - Parameter configure: Changes the default settings.
   func run(_ stage: Lab.Stage, configure: (inout TestSettings) -> Void) throws -> (TestOutcome, TestPlan) {
-    let arguments = try TestArguments.parse(stage.options + ["--"] + command)
+    var arguments = try TestArguments.parse(stage.options + ["--"] + command)
     var plan = try arguments.plan(for: try find(workload: lab.workload))
+    // A stage doesn't get the default delay of `netsplit test`, so the command that reruns it has to say so.
+    if plan.cluster.latency == .zero { arguments.cluster.latency = 0 }
     var settings = TestSettings(optionWords: arguments.words)
     if let log {
       plan.keepsTrace = log.logsEvents

@@ -13,8 +13,14 @@ struct ClusterArguments: ParsableArguments {
   @Option(help: "How many clients there are: 10 in all, or 2n for two per node. Default: 1n; 2n for lin-kv.")
   var concurrency: String?
   @Option(help: "The neighbors that broadcast suggests to each node. Default: grid.") var topology: Topology?
-  @Option(help: "The mean delay between nodes, in milliseconds. Default: 0 in a test.") var latency: Double?
-  @Option(help: "How the delay varies. Default: constant.") var latencyDist: LatencyDistribution?
+  @Option(
+    help: """
+      The mean delay between nodes, in milliseconds. Default in a test: 5, so that requests can overlap, or \
+      10 with --schedule or message-type faults.
+      """)
+  var latency: Double?
+  @Option(help: "How the delay varies. Default: constant, but uniform with a test's default delay of 5 ms.")
+  var latencyDist: LatencyDistribution?
   @Flag(help: "Run the nodes on the real clock, which is slower and not repeatable.") var realTime = false
   @Option(help: "The node's executable, if it isn't the first word after --.", completion: .file())
   var bin: String?

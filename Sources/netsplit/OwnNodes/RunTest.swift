@@ -54,7 +54,7 @@ func runTest(
   if settings.printsJSON {
     try printJSON(TestJSON(outcome, of: plan))
   } else if !settings.isQuiet, !settings.isObsolete() {
-    printLine(sanitizedForTerminal(TestReport(outcome).lines.joined(separator: "\n")))
+    printLine(sanitizedForTerminal(TestReport(outcome, of: plan).lines.joined(separator: "\n")))
   }
   signal.exitIfReceived()
   return outcome

@@ -45,6 +45,15 @@ struct TestArguments: ParsableArguments {
     }
     return plan
   }
+
+  /// Gives messages a small random delay, unless the options already call for a delay or rule one out.
+  ///
+  /// Computing takes no simulated time, so without a delay, each request would be over before the next began.
+  mutating func addDefaultDelay(for workload: Workload) throws {
+    guard cluster.latency == nil, try plan(for: workload).cluster.latency == .zero else { return }
+    cluster.latency = 5
+    cluster.latencyDist = cluster.latencyDist ?? .uniform
+  }
 }
 
 /// The options that shape the clients' requests.

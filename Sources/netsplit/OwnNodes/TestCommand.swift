@@ -14,6 +14,9 @@ struct TestCommand: ParsableCommand {
 
       A Maelstrom command line works too: netsplit test -w echo --bin ./node --node-count 1
 
+      Either way, messages between nodes take a few milliseconds, so that requests can overlap and races can \
+      show up. Maelstrom's default is no delay, which you can get with --latency 0.
+
       The test stops at the first seed that fails, explains what went wrong, removes the faults that aren't \
       needed, and saves the run so that you can watch it. It exits with status 1 if a seed failed, or 2 if \
       a check was inconclusive. `netsplit help nodes` describes the protocol and the workloads.
@@ -56,6 +59,7 @@ struct TestCommand: ParsableCommand {
     var arguments = arguments
     var notes = try maelstrom.translate(into: &arguments)
     if workload == nil { notes += arguments.followMaelstrom(for: chosen) }
+    try arguments.addDefaultDelay(for: chosen)
     var plan = try arguments.plan(for: chosen)
     plan.keepsTrace = maelstrom.log.logsEvents
     return (plan, arguments, notes)

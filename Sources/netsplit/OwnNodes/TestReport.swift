@@ -6,6 +6,7 @@ import TextLayout
 struct TestReport {
   private(set) var lines: [String] = []
   private let outcome: TestOutcome
+  private let plan: TestPlan
 
   /// Returns the line that says what's about to be tested.
   static func header(_ plan: TestPlan, seeds: Range<UInt64>) -> String {
@@ -22,8 +23,9 @@ struct TestReport {
     return "\(plan.workload.rawValue): " + parts.joined(separator: ", ")
   }
 
-  init(_ outcome: TestOutcome) {
+  init(_ outcome: TestOutcome, of plan: TestPlan) {
     self.outcome = outcome
+    self.plan = plan
     // If a node broke the protocol, the run ended too soon for its numbers to mean anything.
     if outcome.runCount > 0, outcome.firstFailure?.failure?.kind.isNodeProblem != true { addMeasurements() }
     for warning in outcome.warnings { addParagraph("Warning: " + warning) }
@@ -53,6 +55,7 @@ struct TestReport {
     }
     let perOperation = statistics.messagesPerOperation.map { "\(roundedText($0)) per operation" }
     addRow("Messages", (perOperation ?? "\(statistics.serverMessageCount)") + " between nodes")
+    if statistics.serverMessageCount > 0 { addRow("Message delay", delay) }
     addRow("Latency", percentiles(of: statistics.latencies))
     if let stableLatencies = percentiles(of: statistics.stableLatencies) {
       addRow("Stable latency", stableLatencies)
@@ -75,6 +78,14 @@ struct TestReport {
   /// Stays in milliseconds, as Maelstrom and the limits do, so that 1,040 ms can't pass for one second.
   private func latencyText(_ latency: Duration) -> String {
     latency < .seconds(1) ? abbreviated(latency) : millisecondsText(latency.inMicroseconds) + " ms"
+  }
+
+  private var delay: String {
+    let cluster = plan.cluster
+    guard cluster.latency > .zero else { return "none" }
+    let mean = latencyText(cluster.latency)
+    guard cluster.latencyDistribution != .constant else { return mean }
+    return "\(mean) on average (\(cluster.latencyDistribution.rawValue))"
   }
 
   private var repeatability: String? {

@@ -70,7 +70,7 @@ struct GossipTests {
 
     let command: Comment = """
       netsplit test broadcast --node-count 25 --topology \(flood.topology.rawValue) --rate 100 \
-      --time-limit 20 --nemesis none --seeds 0 -- \(LearnerShell.python("flood.py"))
+      --time-limit 20 --latency 0 --nemesis none --seeds 0 -- \(LearnerShell.python("flood.py"))
       """
     #expect(result.failure == nil, command)
     #expect(result.statistics.serverMessageCount.isMultiple(of: flood.messagesPerBroadcast), command)

@@ -143,7 +143,9 @@ import Testing
   ]
 
   private func options(of stage: Lab.Stage, in lab: Lab) -> String {
-    ([lab.workload] + stage.options).joined(separator: " ")
+    // Unlike `netsplit test`, a stage has no delay unless it asks for one.
+    let delay = stage.options.contains("--latency") ? [] : ["--latency", "0"]
+    return ([lab.workload] + stage.options + delay).joined(separator: " ")
   }
 
   private func expectPass(_ id: String, by node: String, in shell: LearnerShell) throws {

@@ -37,6 +37,31 @@ import Testing
     #expect(logged.errors.contains("awake") && logged.errors.contains("hello-1"), "\(logged.errors)")
   }
 
+  @Test(.needsVirtualTime, arguments: ["txn-list-append --nemesis none --seeds 0", "-w txn-list-append"])
+  func `a race is caught by default, but not without a delay`(workload: String) throws {
+    let shell = try LearnerShell()
+    let command = "netsplit test \(workload) --node-count 2 --rate 100 --time-limit 2 --no-shrink"
+    let racy = LearnerShell.mistake("CommitsBlindly")
+    let caught = try shell.run("\(command) -- \(racy)")
+    #expect(caught.status == .exited(1), "\(caught.output)")
+    #expect(caught.output.contains("--latency 5 --latency-dist uniform"), "\(caught.output)")
+    try shell.require("\(command) --latency 0 -- \(racy)")
+    try shell.require("\(command) -- \(LearnerShell.python("transactions.py"))")
+  }
+
+  @Test(.needsVirtualTime)
+  func `the command that reruns a lab's stage keeps its delay`() throws {
+    let shell = try LearnerShell()
+    let output = try shell.run("netsplit lab echo -- \(LearnerShell.mistake("EchoesTheExample"))").output
+    let commands = output.matches(of: #/it:  (netsplit .*)/#).map { String($0.1) }
+    try #require(commands.count == 2, "\(output)")
+    let path = try #require(commands[0].split(separator: " ").last)
+    let recording = try shell.require("cat \(path)")
+    #expect(recording.contains("latency 0s constant"))
+    #expect(try shell.run("rm \(path); \(commands[1])").status == .exited(1))
+    #expect(try shell.require("cat \(path)") == recording)
+  }
+
   @Test func `a node that breaks the protocol is reported once`() throws {
     let node = #"sh -c 'echo >>$HOME/starts; printf "hello\033[2J\n"; exec cat >/dev/null'"#
     let shell = try LearnerShell()
