@@ -55,6 +55,7 @@ struct TestJSON: Encodable {
   let unknownSeeds: [UInt64]
   let unknownReason: String?
   let operationCount: Int
+  let overlapCount: Int
   let availability: Double?
   let serverMessageCount: Int
   let messagesPerOperation: Double?
@@ -73,6 +74,7 @@ struct TestJSON: Encodable {
     unknownSeeds = outcome.unknownSeeds
     unknownReason = outcome.firstUnknownReason
     operationCount = outcome.statistics.operationCount
+    overlapCount = outcome.statistics.overlapCount
     availability = outcome.statistics.availability
     serverMessageCount = outcome.statistics.serverMessageCount
     messagesPerOperation = outcome.statistics.messagesPerOperation

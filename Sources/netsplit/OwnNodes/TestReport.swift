@@ -37,7 +37,8 @@ struct TestReport {
       addParagraph("That was only one seed, which can easily miss a bug.")
       lines.append("Try more:  \(command)")
     }
-    addParagraph(conclusion)
+    let caveat = outcome.verdict == .passed ? plan.overlapCaveat(outcome.statistics) : nil
+    addParagraph(conclusion + (caveat.map { "\n" + $0 } ?? ""))
   }
 
   // MARK: Measurements

@@ -12,6 +12,35 @@ extension TestPlan {
     ].compactMap { $0 }
   }
 
+  /// Returns a caveat for a test that passed, if races between requests matter to it, but none overlapped.
+  ///
+  /// They matter if the workload's requests have to take effect in some order, or the nodes share a service.
+  package func overlapCaveat(_ statistics: TestStatistics) -> String? {
+    let ordered: [Workload] = [.linKV, .txnListAppend, .txnRWRegister, .kafka]
+    guard ordered.contains(workload) || statistics.usesServices, schedules.isEmpty,
+      statistics.servedCount > 0, statistics.overlapCount == 0
+    else { return nil }
+    var exceptions: [String] = []
+    if workload.hasFinalPhase { exceptions.append("the final reads") }
+    if statistics.timeoutCount > 0 { exceptions.append("those that timed out") }
+    let scope = exceptions.isEmpty ? "" : ", apart from \(listed(exceptions))"
+    return "However, no two requests overlapped\(scope), so this says little about races between them. "
+      + reasonForNoOverlap(statistics)
+  }
+
+  private func reasonForNoOverlap(_ statistics: TestStatistics) -> String {
+    if cluster.nodeCount * cluster.clientsPerNode == 1 {
+      return "There was only one client, and it sends one request at a time."
+    }
+    if cluster.latency == .zero, statistics.serverMessageCount > 0 {
+      return "Messages took no time, because --latency was 0."
+    }
+    if statistics.latencies.percentile(100) == .zero {
+      return "Each request that was served got its answer the instant it arrived."
+    }
+    return "A higher --rate or --latency makes overlap more likely."
+  }
+
   private func availabilityFailure(_ statistics: TestStatistics, in world: any World) -> TestFailure? {
     guard let requiredAvailability, let availability = statistics.availability,
       availability < requiredAvailability, let first = world.history.first(where: { !workload.wasServed($0) })

@@ -7,6 +7,10 @@ package struct TestStatistics: Equatable, Sendable {
   /// How many operations were served; see `Workload.wasServed`.
   package private(set) var servedCount = 0
   package private(set) var timeoutCount = 0
+  /// How many requests were sent while another was in progress, leaving out timeouts and the final reads.
+  package private(set) var overlapCount = 0
+  /// Whether any node sent a message to a service.
+  package private(set) var usesServices = false
   /// The messages that had no client at either end.
   package private(set) var serverMessageCount = 0
   /// How long clients waited for the operations that were served.
@@ -16,7 +20,7 @@ package struct TestStatistics: Equatable, Sendable {
 
   package init() {}
 
-  init(of world: any World, workload: Workload, stableLatencies: [Duration]) {
+  init(of world: any World, workload: Workload, stableLatencies: [Duration], finalPhaseStart: Instant?) {
     let history = world.history
     let served = history.filter(workload.wasServed)
     operationCount = history.count
@@ -25,12 +29,21 @@ package struct TestStatistics: Equatable, Sendable {
     serverMessageCount = world.messageCounts.betweenServers
     latencies = LatencyHistogram(served.map { ($0.returned ?? $0.invoked) - $0.invoked })
     self.stableLatencies = LatencyHistogram(stableLatencies)
+    usesServices = world.programNodes.contains { $0.isService && $0.record.receivedCount > 0 }
+    var busyUntil = Instant.zero
+    for operation in history where operation.status != .timeout {
+      if let finalPhaseStart, operation.invoked >= finalPhaseStart { break }
+      if operation.invoked < busyUntil { overlapCount += 1 }
+      busyUntil = max(busyUntil, operation.returned ?? .zero)
+    }
   }
 
   package mutating func merge(_ other: TestStatistics) {
     operationCount += other.operationCount
     servedCount += other.servedCount
     timeoutCount += other.timeoutCount
+    overlapCount += other.overlapCount
+    usesServices = usesServices || other.usesServices
     serverMessageCount += other.serverMessageCount
     latencies.merge(other.latencies)
     stableLatencies.merge(other.stableLatencies)

@@ -50,7 +50,8 @@ package struct TrialResult: Sendable {
     self.trial.disruptions = disruptions.map { $0.delayed(by: .zero - driver.startupTime) }
     eventCount = world.eventCount
     statistics = TestStatistics(
-      of: world, workload: plan.workload, stableLatencies: verdict?.stableLatencies ?? [])
+      of: world, workload: plan.workload, stableLatencies: verdict?.stableLatencies ?? [],
+      finalPhaseStart: driver.finalPhaseStart)
     let advice = world.nodeProblems.filter(\.kind.isWarning).map { ($0.kind, $0.message) }
     warnings = Dictionary(advice) { first, _ in first }
     let trail = verdict?.failures.first?.missing.flatMap { ValueTrail(of: $0, in: world, encoding: encoding) }

@@ -45,8 +45,10 @@ import Testing
     let caught = try shell.run("\(command) -- \(racy)")
     #expect(caught.status == .exited(1), "\(caught.output)")
     #expect(caught.output.contains("--latency 5 --latency-dist uniform"), "\(caught.output)")
-    try shell.require("\(command) --latency 0 -- \(racy)")
-    try shell.require("\(command) -- \(LearnerShell.python("transactions.py"))")
+    let missed = try shell.require("\(command) --latency 0 -- \(racy)")
+    #expect(missed.contains("no two requests overlapped"), "\(missed)")
+    let correct = try shell.require("\(command) -- \(LearnerShell.python("transactions.py"))")
+    #expect(!correct.contains("overlapped"), "\(correct)")
   }
 
   @Test(.needsVirtualTime)

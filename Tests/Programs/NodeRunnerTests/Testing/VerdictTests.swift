@@ -76,6 +76,33 @@ import Testing
     #expect(try judge(script, .gSet)?.kind.name == "stopped-answering")
   }
 
+  @Test(.needsPython, .needsVirtualTime, arguments: [(true, 0, true), (true, 20, false), (false, 0, false)])
+  func `a pass has a caveat if races matter and nothing overlapped`(
+    usesService: Bool, latency: Int, hasCaveat: Bool
+  ) throws {
+    let script = """
+      waiting = []
+      def handle(m, body):
+          if m["src"] == "lin-tso":
+              reply(waiting.pop(0), id=body["ts"])
+          elif \(usesService ? "True" : "False"):
+              waiting.append(m)
+              send("lin-tso", type="ts", msg_id=1)
+          else:
+              reply(m, id=[m["src"], body["msg_id"]])
+      serve(handle)
+      """
+    var plan = TestPlan(cluster: ClusterOptions(workload: .uniqueIDs, nodeCount: 2))
+    plan.cluster.latency = .milliseconds(latency)
+    plan.nemeses = []
+    plan.rate = 50
+    plan.timeLimit = .seconds(1)
+    let result = try #require(
+      ProgramTest(plan, ScriptedCluster.program(script)).run(Trial(seed: 0, of: plan)))
+    #expect(result.failure == nil)
+    #expect((plan.overlapCaveat(result.statistics) != nil) == hasCaveat)
+  }
+
   @Test(.needsPython, .needsVirtualTime) func `a wrong total is traced to a stale read`() throws {
     // Each node writes its own sum to its own key, so nothing is ever lost.
     let script = """
