@@ -11,9 +11,8 @@ enum CrashLog {
   /// JavaScript, Go and Java start with it.
   static func excerpt(of log: [String]) -> [String] {
     let log = foldingLibraryFrames(in: log)
-    let headline = #/[\w.]*(Error|Exception)\b|panic: |(.*: )?[Ff]atal error: /#
     let tailStart = max(0, log.count - tailLength)
-    if let error = log.lastIndex(where: { $0.starts(with: headline) }), error < tailStart,
+    if let error = lastError(in: log), error < tailStart,
       !log[error...].contains(where: isPythonFrame)
     {
       let lines = log[max(0, error - linesBeforeError)...]
@@ -22,6 +21,12 @@ enum CrashLog {
     }
     let traceback = log.lastIndex { $0.hasPrefix("Traceback ") } ?? tailStart
     return Array(log[min(traceback, tailStart)...].suffix(traceLength))
+  }
+
+  /// Returns the index of the last line that names an error, as a stack trace does.
+  static func lastError(in log: [String]) -> Int? {
+    let headline = #/[\w.]*(Error|Exception)\b|panic: |(.*: )?[Ff]atal error: /#
+    return log.lastIndex { $0.starts(with: headline) }
   }
 
   private static func isPythonFrame(_ line: String) -> Bool { line.hasPrefix("  File \"") }

@@ -154,10 +154,12 @@ struct HostedProgram: Sendable {
   private mutating func checkStartup(_ io: inout IO) {
     io.cancel(.startup)
     guard boot != nil, !hasBrokenReply else { return }
-    if !isInitialized {
-      report(hasWritten ? .noInitOK : .noOutput, line: setupLine(initRequest, id: Self.initID), &io)
-    } else if isAwaitingTopologyReply {
-      report(.noTopologyOK, line: setupLine(topologyRequest, id: Self.topologyID), &io)
+    guard !isReady else { return }
+    let log = recentLog.isEmpty ? [] : ["From its standard error:"] + CrashLog.excerpt(of: recentLog)
+    if isInitialized {
+      report(.noTopologyOK, line: setupLine(topologyRequest, id: Self.topologyID), log: log, &io)
+    } else {
+      report(hasWritten ? .noInitOK : .noOutput, line: setupLine(initRequest, id: Self.initID), log: log, &io)
     }
   }
 

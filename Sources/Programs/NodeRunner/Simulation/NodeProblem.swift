@@ -73,7 +73,7 @@ package struct NodeProblem: Equatable, Sendable {
   package let line: String?
   /// What to do about it, in full sentences.
   package let fix: String
-  /// The lines of standard error that say why, if the program has ended.
+  /// The lines of standard error that may say why, if the program has ended or never got ready.
   package let log: [String]
 
   init(

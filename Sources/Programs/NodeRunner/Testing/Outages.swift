@@ -39,7 +39,7 @@ struct Outages {
       "\(roster.name(first.node)) stopped answering \(first.kind) requests for good.\n"
         + "\(first.outcome(in: roster)) The same goes for the next "
         + "\(counted(silence.count - 1, "request")) of that type, up to "
-        + "\(preciseText(last.invoked - .zero)).\n\(Self.recovery) Look for a lock that's never "
+        + "\(preciseText(last.invoked - .zero)). \(Self.recovery)\nLook for a lock that's never "
         + "released, a handler that blocks the thread that reads input, or a wait for a message that was "
         + "lost. A node that can't serve a request should answer with error 11 (temporarily-unavailable).")
   }
@@ -50,7 +50,7 @@ struct Outages {
     return TestFailure(
       .anomaly("stopped-serving"), at: first.invoked,
       "The nodes stopped serving requests for good: none of the last \(unserved.count) succeeded.\n"
-        + "\(first.outcome(in: roster))\n\(last.outcome(in: roster))\n\(Self.recovery) Look for a lock, "
+        + "\(first.outcome(in: roster))\n\(last.outcome(in: roster))\n\(Self.recovery)\nLook for a lock, "
         + "a flag or a missing leader that nothing ever resets.")
   }
 

@@ -56,12 +56,13 @@ package struct TrialResult: Sendable {
     warnings = Dictionary(advice) { first, _ in first }
     let trail = verdict?.failures.first?.missing.flatMap { ValueTrail(of: $0, in: world, encoding: encoding) }
     self.encoding = trail?.encoding
-    failure = Self.failure(of: driver, verdict)?.adding(trail?.paragraphs ?? [])
+    failure = Self.failure(of: driver, verdict)?.showingStandardError(in: world).adding(
+      trail?.paragraphs ?? [])
     if !world.stateReports.isEmpty || plan.checksRaft {
       failure = Self.explain(failure, asRaftIn: world, plan)
     }
     if let verdict, failure == nil {
-      failure = plan.unmetRequirements(statistics, of: world).first
+      failure = plan.unmetRequirements(statistics, of: world).first?.showingStandardError(in: world)
       if failure == nil { unknownReason = verdict.unknownReason }
     } else if driver.interruption == .stopped, failure == nil {
       unknownReason = world.stopReason?.message(in: world.roster)

@@ -44,6 +44,36 @@ import Testing
     #expect(failure?.kind.name == kind, "\(failure?.explanation ?? "it passed")")
   }
 
+  /// The thread keeps the process alive, and if it's chatty, buries the error under hundreds of lines.
+  @Test(.needsPython, .needsVirtualTime, arguments: [0, 1, 3], ["pass", "log('tick')"])
+  func `a silent node's error comes before any guess`(fatalRequest: Int, chatter: String) throws {
+    let script = """
+      import threading
+      def tick():
+          while True:
+              time.sleep(0.1)
+              \(chatter)
+      threading.Thread(target=tick).start()
+      def count(number):
+          return 1 / (number - \(fatalRequest))
+      def handle(m, body):
+          count(body["msg_id"])
+          reply(m, echo=body["echo"])
+      count(0)
+      serve(handle)
+      """
+    let lines = try #require(try judge(script, .echo)).explanation.split(separator: "\n")
+    #expect(lines.dropLast().contains { $0.hasPrefix("  ZeroDivisionError") }, "\(lines)")
+  }
+
+  @Test(.needsPython, .needsVirtualTime, arguments: [true, false])
+  func `a silent node that had no error isn't said to have one`(logs: Bool) throws {
+    let statement = logs ? "return log('busy')" : "return"
+    let explanation = try #require(try judge(echo(then: statement), .echo)).explanation
+    #expect(explanation.contains("The end of n0's standard error:\n  busy") == logs, "\(explanation)")
+    #expect(!explanation.contains("that error") && explanation.contains("Look for a lock"), "\(explanation)")
+  }
+
   @Test(.long, .needsVirtualTime) func `a slow start delays the requests and faults, and skips none`() throws
   {
     var plan = TestPlan(cluster: ClusterOptions(workload: .echo, nodeCount: 2))
