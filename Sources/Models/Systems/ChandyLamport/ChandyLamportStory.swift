@@ -137,8 +137,11 @@ extension ChandyLamport: Narrated {
   private static func lostMarker(of audit: Branch.Audit, in run: Simulation<Self>) -> String? {
     let awaited = awaitedMarkers(of: audit, in: run)
     let losses = run.losses(since: run.operation(audit.call.number).invoked, inLast: 2_000)
-    let marker = losses.compactMap { run.traceEvent($0).message }.last { message in
-      message.kind == "marker" && awaited.contains { $0.from == message.from && $0.to == message.to }
+    let markers = losses.filter {
+      if case .marker(audit.call.number, _)? = run.content(ofRecord: $0)?.message { true } else { false }
+    }
+    let marker = markers.compactMap { run.traceEvent($0).message }.last { message in
+      awaited.contains { $0.from == message.from && $0.to == message.to }
     }
     return marker.map { "a marker from \(run.name($0.from)) to \(run.name($0.to)) had been lost" }
   }
