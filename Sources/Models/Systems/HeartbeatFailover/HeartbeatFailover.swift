@@ -30,7 +30,7 @@ struct HeartbeatFailover: System {
   init() {}
 
   static let description = SystemDescription(
-    name: "heartbeat-failover", version: 4, title: "Heartbeat failover",
+    name: "heartbeat-failover", version: 5, title: "Heartbeat failover",
     summary: "n1 is the primary and sends heartbeats. If they stop for long enough, a backup takes over.",
     sources: [
       "Oki & Liskov, Viewstamped Replication, PODC 1988",
@@ -88,7 +88,7 @@ struct HeartbeatFailover: System {
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     switch power {
     case .first:
-      let disk = Server.Disk(epoch: 1, logEpoch: 1, votedFor: nodes.first, log: [])
+      let disk = Server.Disk(epoch: 1, logEpoch: 1, logSource: nodes.first, votedFor: nodes.first, log: [])
       return Server(id: id, nodes: nodes, settings: self, disk: disk, primary: nodes.first)
     case .restart(let disk) where persist:
       return Server(id: id, nodes: nodes, settings: self, disk: disk, primary: nil)
@@ -147,9 +147,13 @@ struct HeartbeatFailover: System {
       var epoch = 0
       /// The epoch of the primary that this log came from.
       var logEpoch = 0
+      /// That primary. With `rule alone`, an epoch can have several, each with a log of its own.
+      var logSource: NodeID?
       var votedFor: NodeID?
       var log: CallLog<Entry> = []
       var refusals = RefusalLog()
+
+      func hasLog(of primary: NodeID, in epoch: Int) -> Bool { logEpoch == epoch && logSource == primary }
     }
 
     /// A response that's held back until a majority has acknowledged `logLength` entries and heartbeat
@@ -281,16 +285,16 @@ struct HeartbeatFailover: System {
       switch message {
       case .heartbeat(let epoch, let count, let round):
         guard follow(sender, epoch: epoch, &io) else { return }
-        let storedCount = disk.logEpoch == epoch ? disk.log.count : Self.missingLog
+        let storedCount = disk.hasLog(of: sender, in: epoch) ? disk.log.count : Self.missingLog
         io.send(.ack(epoch: epoch, count: min(storedCount, count), round: round), to: sender)
       case .replicate(let epoch, let index, let entry):
         guard follow(sender, epoch: epoch, &io) else { return }
-        if disk.logEpoch == epoch, index == disk.log.count { disk.log.append(entry) }
-        let storedCount = disk.logEpoch == epoch ? disk.log.count : Self.missingLog
+        if disk.hasLog(of: sender, in: epoch), index == disk.log.count { disk.log.append(entry) }
+        let storedCount = disk.hasLog(of: sender, in: epoch) ? disk.log.count : Self.missingLog
         io.send(.ack(epoch: epoch, count: storedCount, round: 0), to: sender)
       case .syncLog(let epoch, let entries):
         guard follow(sender, epoch: epoch, &io) else { return }
-        adoptLog(entries, epoch: epoch, &io)
+        adoptLog(entries, from: sender, epoch: epoch, &io)
         io.send(.ack(epoch: epoch, count: disk.log.count, round: 0), to: sender)
       case .ack(let epoch, let count, let round):
         if epoch > disk.epoch {
@@ -360,6 +364,7 @@ struct HeartbeatFailover: System {
       role = .primary
       primary = id
       disk.logEpoch = disk.epoch
+      disk.logSource = id
       ackedCounts = nodes.map { _ in Self.missingLog }
       ackedRounds = nodes.map { _ in 0 }
       io.cancel(.promote)
@@ -451,12 +456,16 @@ struct HeartbeatFailover: System {
     }
 
     /// Replaces the local log with the primary's, discarding any entries that the primary doesn't have.
-    private mutating func adoptLog(_ entries: CallLog<Entry>, epoch: Int, _ io: inout Effects<Self>) {
-      if disk.logEpoch == epoch, entries.count < disk.log.count { return }  // a delayed, outdated copy
+    private mutating func adoptLog(
+      _ entries: CallLog<Entry>, from sender: NodeID, epoch: Int, _ io: inout Effects<Self>
+    ) {
+      // Ignore a delayed, outdated copy.
+      if disk.hasLog(of: sender, in: epoch), entries.count < disk.log.count { return }
       let discardedEntries = disk.log.records(missingFrom: entries)
       if !discardedEntries.isEmpty { io.report(HeartbeatFailoverDecision.discard(discardedEntries)) }
       disk.log = entries
       disk.logEpoch = epoch
+      disk.logSource = sender
     }
   }
 }
