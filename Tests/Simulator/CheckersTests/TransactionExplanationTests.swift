@@ -15,6 +15,11 @@ private let expectedExplanations:
         + "before the other."
     ),
     (
+      .listAppend, "G0", "a: ax1 ay1; b: ax2 ay2; c: rx12 ry2",
+      "T2 appended 2 to x after T1's 1; y was read with T2's 2, but without T1's 1 before it, so 1 came "
+        + "later or was lost; so each must come before the other."
+    ),
+    (
       .listAppend, "G1c", "a: ax1 ry1; b: ay1 rx1",
       "T2 read x as [1], with T1's 1; T1 read y as [1], with T2's 1; so each must come before "
         + "the other."

@@ -86,6 +86,11 @@ struct AnomalyExplainer {
     let appendedElement = lists.firstAppend(
       by: hop.to, to: label.key, after: hop.kind == .ww ? label.element : nil, read: readElements)
     let laterValue = appendedElement.map(history.describeElement) ?? ""
+    if hop.kind == .ww, let appendedElement, !lists.hasKnownPosition(appendedElement) {
+      return
+        "\(key) was read with \(from)'s \(earlierValue), but without \(to)'s \(laterValue) before it, so "
+        + "\(laterValue) came later or was lost"
+    }
     if hop.kind == .ww { return "\(to) appended \(laterValue) to \(key) after \(from)'s \(earlierValue)" }
     if readElements.isEmpty { return "\(from) read \(key) as [], before \(to) appended \(laterValue)" }
     return

@@ -35,6 +35,8 @@ struct ListVersions {
     }
   }
 
+  func hasKnownPosition(_ element: Int) -> Bool { positions[element] >= 0 }
+
   private func elements(of read: Read) -> [Int] {
     history.transactions[read.transaction].steps[read.step].elements
   }
