@@ -152,11 +152,12 @@ import Testing
     #expect(restored[0] != nil && restored[0] == restored[1])
   }
 
-  @Test func `the best response starts when the learner does, and late orders count`() throws {
+  @Test func `the best response is timed from the page and from the learner's start`() throws {
     var postmortem = Postmortem(playing: "7 escalate", in: try starter())
     postmortem.finish()
     let yours = try #require(postmortem.outcome(of: .yours))
-    #expect(postmortem.outcome(of: .best) == yours)
+    #expect(postmortem.outcome(of: .delayedBest) == yours)
+    #expect(try #require(postmortem.outcome(of: .best))[.late] < yours[.late])
     #expect(try #require(postmortem.outcome(of: .nothing))[.late] > yours[.late])
   }
 
@@ -176,6 +177,19 @@ import Testing
   ) throws {
     let postmortem = Postmortem(playing: script, in: try starter())
     #expect(postmortem.rating == rating, postmortem.explanation)
+  }
+
+  @Test(.long) func `the total fails a response whose changes are each excused`() throws {
+    let postmortem = try judge("0 admit 5, 0 skip expired on, 80 admit 100", in: "retry-storm", seed: 3306)
+    #expect(postmortem.ratingOfChanges.isPassing && postmortem.rating == .harmful, postmortem.explanation)
+  }
+
+  @Test(.long) func `a needless risk fails, but isn't called harm`() throws {
+    var postmortem = try judge("0 rollback, 0 restart db1b", in: "bad-config")
+    postmortem.finish()
+    let restart = try #require(postmortem.decisions.last)
+    try #require(restart.effect?.verdict == .noDifference, postmortem.explanation)
+    #expect(restart.isMistake && !restart.madeItWorse && postmortem.rating == .harmful)
   }
 
   @Test(.long)

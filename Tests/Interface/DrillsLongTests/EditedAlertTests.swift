@@ -43,6 +43,30 @@ struct EditedAlertTests {
     return try #require(home.files.progressFile.peek().drills.attempts.first).drill
   }
 
+  @Test(arguments: [true, false])
+  func `a pass from before the total counted keeps its points`(wasPassed: Bool) throws {
+    let library = home.library()
+    let incidents = IncidentLibrary(library: library)
+    let id = DrillID(.onCall, "timeouts")
+    let assignment = try Assignment(
+      parsing: [Assignment.header, "name week", "on-call timeouts"], library: library, knownLabs: [],
+      drillJudge: DrillCatalog([OnCallSeries(library: library)]))
+    let alert = try #require(incidents.alert(id.subject))
+    let students = (0..<30).map { "s\($0)" }
+    let student = try #require(
+      students.first { alert.cause(seed: assignment.seed(of: $0, in: id)) == "retry-storm" })
+    let seed = assignment.seed(of: student, in: id)
+    let answers = try incidents.incident(subject: id.subject, seed: seed).questions.map {
+      "answer \($0.truth)"
+    }
+    let lines = ["at 0 admit 5", "at 0 skip expired on", "at 80 admit 100", "reached 200"] + answers
+    let record = DrillRecord(.onCall, subject: id.subject, seed: seed, lines: lines)
+    var work = Submission(assignment: "week", student: student)
+    work.record(SavedDrill(record, result: DrillResult(isPassed: wasPassed, summary: "")))
+    let graded = GradedSubmission(work, path: student, for: assignment)
+    #expect(graded.points == (wasPassed ? 10 : 0) && graded.rejections.isEmpty)
+  }
+
   /// A student who adds or removes causes in their own copy hands in the same file, so it can't earn points.
   @Test func `a pass on another cause is flagged, and still counts on its own version`() throws {
     let edited = try library(causes: "bad-config stale-server-list")

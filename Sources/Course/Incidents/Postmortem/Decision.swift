@@ -107,7 +107,14 @@ package struct Decision: Sendable {
   var isLeftShedding: Bool { last.shedsLoad && !isInBestResponse }
   /// Whether it's a series of restarts or drains, whether or not they took turns.
   package var isFleetChange: Bool { moves.count > 1 && moves.contains { $0.action.fleet != nil } }
-  package var madeItWorse: Bool { [.harmful, .destructive, .reckless].contains(verdict) }
+  /// Whether it fails the shift, either by the harm that it did or by the risk that it took.
+  package var isMistake: Bool { [.harmful, .destructive, .reckless].contains(verdict) }
+  /// Whether it's a mistake that a replay shows to have hurt customers or their data.
+  package var madeItWorse: Bool {
+    guard isMistake, let effect else { return false }
+    return verdict == .harmful || effect.damagesData
+      || effect.verdict != .noDifference && !effect.isBeneficial
+  }
   /// How many of its guesses didn't bring service back any sooner. If they did, the last gets the credit.
   package var wrongGuessCount: Int {
     guard let effect, guessCount > 0 else { return 0 }

@@ -62,6 +62,11 @@ package struct Outcome: Equatable, Sendable {
   /// The size of the outage. It leaves out slow requests, since serving people slowly does make it smaller.
   var total: Int { Harm.allCases.reduce(0) { $0 + self[$1] } - self[.slow] }
 
+  /// Returns whether it has clearly fewer wrong results or damaged records, which are graver than failures.
+  func protectsData(comparedWith other: Outcome) -> Bool {
+    [Harm.wrong, .damaged].contains { other[$0] - self[$0] > max($0.noise, other[$0] / 20) }
+  }
+
   /// The harm in words, such as `90 failed requests and 4 late orders`.
   package var impact: String {
     let amounts = Harm.allCases.filter { self[$0] > 0 }.map { counted(self[$0], $0.rawValue) }

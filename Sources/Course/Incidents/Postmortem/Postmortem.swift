@@ -4,7 +4,7 @@ import Engine
 package enum Rating: Int, CaseIterable, Comparable, Sendable {
   /// Service wasn't restored.
   case unresolved
-  /// A change made it worse.
+  /// A change made it worse or took needless risks, or customers would have been better off with no action.
   case harmful
   /// A safeguard was left off, data was put at risk, load is still being shed, or the trouble came back.
   case unsafe
@@ -24,7 +24,7 @@ package enum Rating: Int, CaseIterable, Comparable, Sendable {
 ///
 /// Credit is one thing and blame another: a precaution can look costly only because another fix made it
 /// unnecessary. So before a decision is blamed, it gets retrials without the other fixes. Guesses work the
-/// other way. Each may be excusable alone, so they're also counted across the whole shift.
+/// other way. Each may be excusable alone, so they're also counted across the whole shift. So is the harm.
 ///
 /// The work is done a simulated second at a time, and each result is available as soon as it's known.
 package struct Postmortem: Sendable {
@@ -32,7 +32,11 @@ package struct Postmortem: Sendable {
   package enum Plan: Hashable, Sendable {
     /// The learner's, except for those with these indices.
     case without(Set<Int>)
-    case best, nothing
+    /// The best known response, starting at the page.
+    case best
+    /// The same, but starting when the learner first acted.
+    case delayedBest
+    case nothing
     /// None, but the follow-up with this index is in place.
     case followUp(Int)
 
@@ -50,6 +54,9 @@ package struct Postmortem: Sendable {
   private static let calmAllowance = 3
   /// The same during the outage, which is enough to shed load, find the fix and ramp back up.
   private static let outageAllowance = 30
+  /// How many seconds' worth of requests a whole response may cost beyond what no action would have. It's
+  /// enough to shed load while a fix takes effect.
+  private static let totalAllowance = 15
   /// How many seconds a ramp may stay at one level, once the fixes are in.
   private static let maxRampPause = 60
   /// How many seconds of shedding at one level can be put down to waiting for a backlog to drain.
@@ -86,14 +93,16 @@ package struct Postmortem: Sendable {
   package var pageOffset: Int { shift.signal.count - shift.second }
   /// When the trigger came, counted from the page, which makes it negative.
   package var triggerSecond: Int { Int(shift.incident.triggerTime.microseconds / 1_000_000) - pageOffset }
-  /// When the learner first acted. The best known response starts then too, since reading takes no time.
+  /// When the learner first acted.
   package var startSecond: Int { shift.moves.first?.second ?? 0 }
 
   // MARK: Replaying
 
   package var isComplete: Bool { nextPlan == nil }
-  /// Whether every decision has its verdict, and the learner's run has been followed to the horizon.
-  package var isJudged: Bool { outcomes[.yours] != nil && decisions.allSatisfy { $0.isAffordable != nil } }
+  /// Whether every decision has its verdict, and the learner's run can be compared with no action.
+  package var isJudged: Bool {
+    outcomes[.yours] != nil && outcome(of: .nothing) != nil && decisions.allSatisfy { $0.isAffordable != nil }
+  }
   /// Whether the rating is final.
   package var isRated: Bool { rating <= .harmful || isJudged }
 
@@ -131,12 +140,17 @@ package struct Postmortem: Sendable {
 
   private var nextPlan: Plan? {
     let trial = nextTrial.map { [$0.with, $0.without] } ?? []
-    return (requestedPlans + [.yours] + trial + [.best, .nothing]).map(resolved).first { outcomes[$0] == nil }
+    let plans = requestedPlans + [.yours] + trial + [.nothing, .best, .delayedBest]
+    return plans.map(resolved).first { outcomes[$0] == nil }
   }
 
-  /// Doing nothing is the same as leaving every move out, so one replay serves for both.
+  /// Lets one replay serve for two plans that make the same moves.
   private func resolved(_ plan: Plan) -> Plan {
-    plan == .nothing ? .without(Set(shift.actions.indices)) : plan
+    switch plan {
+    case .nothing: .without(Set(shift.actions.indices))
+    case .delayedBest where startSecond == 0: .best
+    default: plan
+    }
   }
 
   /// Returns a replay of the plan that starts as late as possible, by sharing the learner's run until then.
@@ -145,7 +159,8 @@ package struct Postmortem: Sendable {
     let planned: [TimedAction]
     switch plan {
     case .without(let omitted): planned = moves.indices.filter { !omitted.contains($0) }.map { moves[$0] }
-    case .best: planned = shift.incident.best.moves(from: startSecond)
+    case .best: planned = shift.incident.best.moves(from: 0)
+    case .delayedBest: planned = shift.incident.best.moves(from: startSecond)
     case .nothing: planned = []
     case .followUp(let index): return ShiftReplay(Shift(shift.incident.withFollowUp(index)), moves: [])
     }
@@ -278,7 +293,7 @@ package struct Postmortem: Sendable {
   package var standing: Improvement.Verdict? {
     guard isJudged, rating.isPassing, !isScattershot, handoff.isEmpty || handoff.isUnavoidable,
       !decisions.contains(where: \.isGamble), startSecond <= Self.promptStart,
-      let comparison = compare(.yours, with: .best, from: startSecond)
+      let comparison = compare(.yours, with: .delayedBest, from: startSecond)
     else { return nil }
     guard comparison.secondsSaved < 0 || comparison.cost != nil else { return comparison.verdict }
     return comparison.isBeneficial ? .mixed : .hurt
@@ -287,7 +302,7 @@ package struct Postmortem: Sendable {
   /// Whether service was back sooner than with the best known response, after a risk that it doesn't take.
   package var isFasterWithGamble: Bool {
     guard decisions.contains(where: { $0.isGamble && $0.isDuringOutage }),
-      let comparison = compare(.yours, with: .best, from: startSecond)
+      let comparison = compare(.yours, with: .delayedBest, from: startSecond)
     else { return false }
     return comparison.secondsSaved > 0
   }
@@ -303,10 +318,22 @@ package struct Postmortem: Sendable {
   /// What the next person inherits, once the changes that were in flight have taken effect.
   package var handoff: Handoff { Handoff(run, after: decisions) }
 
+  /// Whether customers were clearly worse off than with no action, and were spared nothing graver. It holds
+  /// even if each change can be excused, and is false until `isJudged`.
+  package var isWorseThanNoAction: Bool {
+    guard isJudged, let yours = outcome(of: .yours), let nothing = outcome(of: .nothing),
+      !yours.protectsData(comparedWith: nothing)
+    else { return false }
+    return yours.total - nothing.total > max(nothing.total / 4, Self.totalAllowance * shift.requestRate)
+  }
+
   /// Until `isRated`, it's the best that's still possible.
-  package var rating: Rating {
+  package var rating: Rating { isWorseThanNoAction ? min(.harmful, ratingOfChanges) : ratingOfChanges }
+
+  /// The rating without regard to the total harm, which is how it was given until netsplit 1.6.
+  package var ratingOfChanges: Rating {
     if shift.restoredSecond == nil { return .unresolved }
-    if decisions.contains(where: \.madeItWorse) { return .harmful }
+    if decisions.contains(where: \.isMistake) { return .harmful }
     guard outcomes[.yours] != nil else { return .resolved }
     let handoff = handoff
     guard handoff.isSafe else { return .unsafe }

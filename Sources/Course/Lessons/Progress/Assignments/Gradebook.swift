@@ -136,7 +136,9 @@ package struct GradedSubmission: Codable, Sendable {
         Rejection(.otherID, "\(id) has the seed \(record.seed), but this ID gets \(seed)"))
     }
     do {
-      let result = try assignment.drillJudge?.result(of: record)
+      var result = try assignment.drillJudge?.result(of: record)
+      // Work that earned credit keeps it, even if the rules have since become stricter.
+      if result?.passesOlderRules == true, drill.result?.isPassed == true { result = drill.result }
       scores[index].text = result?.text ?? "unfinished"
       scores[index].solvedCount = result?.isPassed == true ? 1 : 0
       hintCount += record.adviceCount

@@ -87,6 +87,8 @@ package struct DrillResult: Codable, Hashable, Sendable {
   /// Ranks results of the same drill that have the same verdict. Higher is better, and earlier numbers matter
   /// more.
   package let score: [Int]
+  /// True if it fails only by a rule that an earlier release didn't have, and otherwise nil.
+  package var passesOlderRules: Bool?
 
   package init(isPassed: Bool, summary: String, score: [Int] = []) {
     self.isPassed = isPassed

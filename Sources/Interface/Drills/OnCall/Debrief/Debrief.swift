@@ -63,10 +63,14 @@ struct Debrief: Sendable {
     let ending = shift.restoredSecond.map { "\(rating); restored in \($0) s" } ?? "not restored"
     // An incident whose cause can't be removed mustn't rank below the others.
     let rank = rating == .mitigated && postmortem.handoff.isUnavoidable ? .resolved : rating
-    return DrillResult(
+    var result = DrillResult(
       isPassed: findings.isPassed,
       summary: "\(ending); \(form.score) of \(form.questions.count) in the diagnosis",
       score: [rank.rawValue, form.score, -(shift.restoredSecond ?? 0)])
+    if postmortem.isWorseThanNoAction, postmortem.ratingOfChanges.isPassing, findings.isUnderstood {
+      result.passesOlderRules = true
+    }
+    return result
   }
 
   /// Does the replays that the result is waiting for.

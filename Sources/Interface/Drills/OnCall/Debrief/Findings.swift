@@ -60,7 +60,7 @@ struct Findings {
 
   var all: [Section] { [score, diagnosis, cause, actions, handoff, best, tempting, story] }
   var isPassed: Bool { postmortem.rating.isPassing && isUnderstood }
-  private var isUnderstood: Bool { form.score * 2 > form.questions.count }
+  var isUnderstood: Bool { form.score * 2 > form.questions.count }
 
   var summary: Section {
     let page = "The page, with seed \(incident.seed), said: \(incident.alert.page)"
@@ -83,6 +83,8 @@ struct Findings {
     let verdict =
       switch postmortem.rating {
       case .unresolved: shift.ending
+      case .harmful where postmortem.isWorseThanNoAction:
+        "You restored service, but doing nothing would have cost less."
       case .harmful where postmortem.decisions.contains { $0.verdict == .destructive }:
         "You restored service, but took a needless, destructive step."
       case .harmful where postmortem.decisions.contains { $0.verdict == .reckless }:
@@ -101,23 +103,29 @@ struct Findings {
 
   /// The whole rating: a pass takes a good answer to each.
   private var questions: [Note] {
-    let mistakes = postmortem.decisions.filter(\.madeItWorse)
-    let worse: Answer =
-      switch mistakes.count {
-      case 0 where !postmortem.isJudged: ("…", .muted)
-      case 0 where postmortem.decisions.contains(where: \.hasCost):
-        ("No, though there was some cost.", .good)
-      case 0: ("No.", .good)
-      case 1: ("Yes: \(mistakes[0].shortName).", .bad)
-      default: ("Yes: \(mistakes[0].shortName), and \(counted(mistakes.count - 1, "other change")).", .bad)
-      }
     let score = "\(form.score) of \(form.questions.count) right."
     let answers: [(String, Answer)] = [
       ("Did you restore service?", shift.restoredSecond.map { ("Yes, in \($0) s.", .good) } ?? ("No.", .bad)),
-      ("Did you make it worse?", worse), ("Did you leave it safe?", safety),
+      ("Did you make it worse?", harm), ("Did you leave it safe?", safety),
       ("Do you know what happened?", isUnderstood ? ("Yes: \(score)", .good) : ("No: \(score)", .bad)),
     ]
     return answers.map { Note("\($0) \($1.text)", judged: $1.role) }
+  }
+
+  /// Only harm that was measured gets a yes. A needless risk fails too, but it's called a risk.
+  private var harm: Answer {
+    func names(of decisions: [Decision]) -> String {
+      let others = decisions.count > 1 ? " and \(counted(decisions.count - 1, "other change"))" : ""
+      return decisions[0].shortName + others
+    }
+    let harmful = postmortem.decisions.filter(\.madeItWorse)
+    if !harmful.isEmpty { return ("Yes: \(names(of: harmful)).", .bad) }
+    guard postmortem.isJudged else { return ("…", .muted) }
+    if postmortem.isWorseThanNoAction { return ("Yes: customers fared worse than with no action.", .bad) }
+    let risks = postmortem.decisions.filter(\.isMistake)
+    if !risks.isEmpty { return ("Not measurably, but you risked it with \(names(of: risks)).", .bad) }
+    let hasCost = postmortem.decisions.contains(where: \.hasCost)
+    return (hasCost ? "No, though there was some cost." : "No.", .good)
   }
 
   private var safety: Answer {
@@ -150,13 +158,12 @@ struct Findings {
       Note(text: $0, role: $1, isRow: true)
     }
     let measures = harms.isEmpty ? "Measured" : listed(harms.map { $0.rawValue + "s" }).capitalizedFirst
-    let start = shift.moves.isEmpty ? "at the page" : "when you did, at \(postmortem.startSecond) s"
     var caption = "\(measures) up to \(postmortem.horizon) s after the page."
     if harms.contains(.slow) { caption += " Slow means over 1 s." }
     if harms.contains(.failed), shift.hasHeavyCustomer {
       caption += " The heaviest customer's requests aren't counted."
     }
-    notes.append(Note("\(caption) The best known response starts \(start).", role: .muted))
+    notes.append(Note("\(caption) The best known response starts at the page.", role: .muted))
     if let quiet = shift.quietSecond, let restored = shift.restoredSecond, restored > quiet + 5 {
       notes.append(
         Note("The alert stopped firing at \(quiet) s, but the goal took until \(restored) s.", role: .muted))
@@ -181,11 +188,11 @@ struct Findings {
       let praise = "\(scope)customers fared about as well as with the best known response."
       notes.append(Note(praise.capitalizedFirst, role: .good))
     case .mixed?:
-      let tradeOff = "You did better than the best known response by one measure, and worse by another."
-      notes.append(Note(tradeOff, role: .waiting))
+      let tradeOff = "\(scope)you beat the best known response by one measure, and did worse by another."
+      notes.append(Note(tradeOff.capitalizedFirst, role: .waiting))
     case nil where postmortem.isFasterWithGamble:
-      let warning = "You were faster, but took a risk that we don't recommend."
-      notes.append(Note(warning, role: .waiting))
+      let warning = "\(scope)you were faster, but took a risk that we don't recommend."
+      notes.append(Note(warning.capitalizedFirst, role: .waiting))
     default: break
     }
     return notes
@@ -250,6 +257,12 @@ struct Findings {
         + "two needless risks fail."
       notes.append(Note(rule, role: .waiting))
     }
+    if postmortem.isWorseThanNoAction {
+      let rule =
+        "The total counts too. Whatever can be said for each change, together they hurt more customers than "
+        + "the incident would have. Keep a remedy in proportion to the outage."
+      notes.append(Note(rule, role: .bad))
+    }
     if postmortem.isScattershot {
       let advice =
         "Several of your changes did nothing. In a real outage, each is a risk, and makes it harder to tell "
@@ -282,6 +295,7 @@ struct Findings {
       case .harmless: ("was harmless: it \(effect)", .muted)
       case .tradeOff where decision.isInBestResponse && shift.restoredSecond == nil:
         ("is a step of the best known response, but here it \(effect)", .waiting)
+      case .tradeOff where postmortem.isWorseThanNoAction: (effect, .bad)
       case .tradeOff where decision.effect?.verdict == .hurt:
         ("was acceptable, though it \(effect)", .waiting)
       case .tradeOff: ("was a trade-off: it \(effect)", .waiting)
