@@ -254,6 +254,22 @@ import Testing
     #expect(try open(incident, record.lines).result == result)
   }
 
+  @Test(.long, arguments: ["retry-storm", "poison-orders"])
+  func `a key that disrupts one service is harmless on no other`(id: String) throws {
+    let situation = try #require(Situation(open(incident(id)).duty.shift, adviceCount: 0))
+    var console = Console(situation)
+    var isDisruptive: [String: Set<Bool>] = [:]
+    for service in situation.dashboard.services {
+      let actions = situation.actionGroups(for: service.name).flatMap(\.actions)
+      for offer in console.moves(in: situation).offers where offer.key != .character("c") {
+        let action = actions.first { $0.id == offer.command }
+        isDisruptive["\(offer.keys)", default: []].insert(action?.risk == .disruptive)
+      }
+      _ = console.navigate(.down, situation, on: Size(80, 24))
+    }
+    #expect(isDisruptive.values.contains([true]) && isDisruptive.values.allSatisfy { $0.count == 1 })
+  }
+
   @Test(.long) func `the console says what damage is left once the cause is fixed`() throws {
     var drill = try open(incident("double-charges"), ["at 0 idempotency keys on"])
     try press(".", &drill)

@@ -30,6 +30,8 @@ struct Console: Sendable {
   typealias Offer = KeyBinding<Order>
 
   static let stepSeconds = 5
+  /// The key for a failover, a flush or the like. It's harmless nowhere, so nobody presses it out of habit.
+  private static let drasticKey = "x"
 
   var browser: DashboardBrowser
   /// The search that's being typed.
@@ -56,11 +58,14 @@ struct Console: Sendable {
   /// Returns the actions that can be started on the selected service, or the alternatives in the open group.
   func moves(in situation: Situation) -> (subject: String, offers: [Offer]) {
     let service = browser.service.name
-    var letters = Mnemonics(excluding: "gl")
+    var letters = Mnemonics(excluding: "gl" + Self.drasticKey)
+    let groups = situation.actionGroups(for: service)
+    let restart = groups.first { $0.actions[0].id == "restart \(service)" }
+    let drastic = groups.first { $0 != restart && $0.actions.count == 1 && $0.actions[0].risk == .disruptive }
     var offers: [Offer] = []
-    for group in situation.actionGroups(for: service) {
+    for group in groups {
       // Even a group that isn't on offer takes its letter, so that the others keep theirs.
-      let key = group.actions[0].id == "restart \(service)" ? "c" : letters.take(for: group.name)
+      let key = group == restart ? "c" : group == drastic ? Self.drasticKey : letters.take(for: group.name)
       guard let action = group.actions.first(where: situation.canStart) else { continue }
       if group.name == openGroup { return alternatives(in: group, openedWith: key, situation) }
       if group.actions.count == 1 {
