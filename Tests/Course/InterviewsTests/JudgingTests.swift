@@ -22,6 +22,20 @@ extension DesignReport {
 }
 
 @Suite struct JudgingTests {
+  @Test(arguments: [(1, "day", 0), (2, "code", 0), (2, "day", 2), (7, "owner", 2)])
+  func `a shard key's flaws are named`(shards: Int, key: String, count: Int) throws {
+    let shortener = try brief("url-shortener")
+    let design = try shortener.design(changing: "shards: \(shards)", "key links: \(key)", "web us-east: 7")
+    #expect(Blueprint(design, for: shortener.round).shardingFlaws.count == count)
+  }
+
+  @Test(arguments: ["url-shortener", "news-feed", "ticket-sales", "payments-ledger"])
+  func `no model design is said to have a bad shard key`(id: String) throws {
+    let brief = try brief(id)
+    #expect(Blueprint(brief.references[0].design, for: brief.round).shardingFlaws == [])
+    #expect(Blueprint(brief.curveball.solution.design, for: brief.curveball.round).shardingFlaws == [])
+  }
+
   /// Starts a test of the ticket site with one shard, whose primary dies.
   private func ticketRun(replicas: Int, ttl: String) throws -> TestRun {
     let tickets = try brief("ticket-sales")

@@ -215,6 +215,26 @@ package struct Blueprint: Sendable {
     return warnings
   }
 
+  /// What's wrong with the shard keys, as sentences. A design can have enough capacity to pass anyway.
+  package var shardingFlaws: [String] {
+    zip(round.endpoints, routes).filter { endpoint, _ in round.datasets[endpoint.dataset].keys.count > 1 }
+      .flatMap(shardingFlaws).uniqued()
+  }
+
+  func shardingFlaws(for endpoint: Endpoint, route: Route) -> [String] {
+    guard shardCount > 1 else { return [] }
+    let key = shardKeys[endpoint.dataset]
+    var flaws: [String] = []
+    if endpoint.kind == .read, !route.hasShardKey {
+      flaws.append("The \(endpoint.name) operation doesn't look up by \(key.name), so it asks every shard.")
+    }
+    if key.skew > 0 {
+      let share = Percentage(fraction: key.skew)
+      flaws.append("Sharding by \(key.name) sends \(share) of the traffic to one shard.")
+    }
+    return flaws
+  }
+
   /// The region whose loss would hurt most, which is the one that a test destroys. It's one that the service
   /// can't work without, or else one whose web servers it can't spare, or else `home`.
   var weakestRegion: Region {

@@ -164,7 +164,7 @@ extension Round {
   private var serverChoices: [DesignChoice] {
     let web = regions.map { region in
       DesignChoice(
-        "web \(region.rawValue)", "Web servers", region.rawValue, [0, 1, 2, 3, 4, 5, 6, 8, 10, 12, 16],
+        "web \(region.rawValue)", "Web servers", region.rawValue, Array(0...16),
         initial: region == regions[0] ? "1" : "0", price: "\(dollarText(Hardware.webPrice)) each",
         "Each handles \(quantityText(Hardware.webRate)) requests a second. Users go to the nearest region.")
     }
@@ -183,7 +183,7 @@ extension Round {
 
   private var databaseChoices: [DesignChoice] {
     let shards = DesignChoice(
-      "shards", "Database", "shards", [1, 2, 3, 4, 5, 6, 8, 10, 12, 16],
+      "shards", "Database", "shards", Array(1...16),
       price: "\(dollarText(Hardware.databasePrice)) each",
       "A database server handles \(quantityText(Hardware.databaseRate)) reads or "
         + "\(quantityText(Hardware.databaseRate / Hardware.writeCost)) writes a second.")
@@ -214,7 +214,7 @@ extension Round {
 
   private var writeChoices: [DesignChoice] {
     let workers = DesignChoice(
-      "workers", "Writes", "queue workers", [0, 1, 2, 3, 4, 6, 8, 10, 12, 16],
+      "workers", "Writes", "queue workers", Array(0...16),
       price: "\(dollarText(Hardware.workerPrice)) each, plus \(dollarText(Hardware.queuePrice))",
       "Each writes up to \(quantityText(Hardware.workerRate)) copies of posts a second to the database. "
         + "A backlog has them all running flat out.")

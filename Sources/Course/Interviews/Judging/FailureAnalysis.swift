@@ -184,14 +184,7 @@ struct FailureAnalysis {
   private var costlyAccessPattern: String? {
     let pullsFeed = operation.kind == .read && operation.fan > 1 && !readsPushedFeed
     if pullsFeed { return "Pulling takes \(quantityText(operation.fan)) reads for each \(operation.name)." }
-    guard blueprint.shardCount > 1 else { return nil }
-    let key = blueprint.shardKeys[operation.dataset]
-    if operation.kind == .read, !route.hasShardKey {
-      return "This operation doesn't look up by \(key.name), so it asks every shard."
-    }
-    // The skew is the fraction of the traffic that has the key's most common value.
-    guard key.skew > 0 else { return nil }
-    return "Sharding by \(key.name) sends \(Percentage(fraction: key.skew)) of the traffic to one shard."
+    return blueprint.shardingFlaws(for: operation, route: route).first
   }
 
   /// Applies if the queue's workers flooded the primaries with writes.

@@ -222,6 +222,11 @@ struct InterviewNotes {
     let count = report.failures.count
     let outcome = count == 0 ? "passed" : "missed \(counted(count, "requirement"))"
     var notes: [InterviewNote] = [.heading("Test \(attempts.number) \(outcome)")]
+    let flaws = report.blueprint.shardingFlaws
+    if report.passes, !flaws.isEmpty {
+      let remark = "An interviewer would question your shard key, though. " + flaws.joined(separator: " ")
+      notes.append(.item(remark, mark: "!", .waiting))
+    }
     for finding in report.failures + report.findings.filter(\.passes) {
       let isSurprise = !finding.passes && interview.overlooked.contains { $0.text == finding.text }
       let text = "\(finding.text) (**\(finding.measured)**)"
