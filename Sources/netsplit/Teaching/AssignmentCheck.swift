@@ -41,6 +41,7 @@ struct AssignmentCheck {
     _ = try Assignment(reading: path, library: library)
     guard let name, let metadata = FilePath(path).metadata else { return }
     let others = files.lazy.filter { !metadata.isSameFile(as: FilePath($0)) }.map(Self.init)
+    for other in others where other.isAssignment { warnOfSolutions(shownBy: other) }
     // Blame the copy if we can tell which it is. Renaming the original would orphan the work done on it.
     let twin = others.first {
       $0.isAssignment && $0.name?.word == name.word && (!isOriginal || $0.isOriginal)
@@ -69,6 +70,20 @@ struct AssignmentCheck {
     }
   }
 
+  private func warnOfSolutions(shownBy other: Self) {
+    guard withholdsSolutions, !other.withholdsSolutions else { return }
+    let kinds = ["lesson", "challenge", "lab"] + DrillRecord.Kind.allCases.map(\.rawValue)
+    for kind in kinds {
+      for (line, id) in values(of: kind) where other.values(of: kind).contains(where: { $0.word == id }) {
+        let message =
+          "warning: \(printablePath(other.path)) also assigns \(id), and shows its solution; add \"withhold "
+          + "solutions\" there, or take \(id) out of one of them"
+        printError(locatedMessage(path, Diagnostic(line: line, column: 1, message)))
+      }
+    }
+  }
+
+  private var withholdsSolutions: Bool { lines.contains(["withhold", "solutions"]) }
   private var isOriginal: Bool { FilePath(path).stem == name?.word }
 
   /// Returns the second word of each line that starts with a keyword.

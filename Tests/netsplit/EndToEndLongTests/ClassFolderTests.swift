@@ -66,6 +66,15 @@ import Testing
     #expect(result.outputLines.count { $0.contains("?open=") } == 2)
   }
 
+  @Test func `check warns if one assignment shows what another withholds`() throws {
+    let exam = "netsplit assignment 1\nname exam\nwithhold solutions\non-call timeouts\n"
+    _ = try home.write("class/assignments/exam.txt", exam)
+    let errors = try run("netsplit check class").errors
+    #expect(errors.contains("exam.txt:4:") && errors.contains("week.txt"))
+    #expect(
+      try run("echo withhold solutions >> class/assignments/week.txt; netsplit check class").errors == "")
+  }
+
   @Test func `labs and a teacher's own lessons are fine until they're hosted`() throws {
     try SampleChallenge.install(in: home.folder + "/lessons")
     for item in ["lab echo", "challenge two-down"] {

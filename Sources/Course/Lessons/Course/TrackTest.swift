@@ -21,6 +21,8 @@ package struct TrackTest: Sendable {
   package let progressKey: String
   package let sections: [[Item<Question>]]
   package let challenges: [Item<Challenge>]
+  /// Picks among the questions that have been asked least, and orders their options.
+  package var seed: UInt64 = 0
 
   /// Problems that `netsplit check` reports, but that don't stop the test from running.
   package var warnings: [Diagnostic] { sections.joined().compactMap(\.content.guessabilityWarning) }
@@ -49,8 +51,10 @@ package struct TrackTest: Sendable {
   private func nextQuestion(from section: [Item<Question>], after progress: CourseProgress) -> Item<Question>?
   {
     let counts = section.map { progress.answers(to: $0.content, in: progressKey).count }
-    guard let (item, round) = zip(section, counts).min(by: { $0.1 < $1.1 }) else { return nil }
-    return Item(content: item.content.variant(round: round, in: progressKey), lesson: item.lesson)
+    guard let round = counts.min() else { return nil }
+    var random = Random(seed: seed, stream: "\(progressKey) \(section[0].content.id)")
+    let item = random.element(of: zip(section, counts).filter { $1 == round }.map(\.0))
+    return Item(content: item.content.variant(round: round, in: progressKey, seed: seed), lesson: item.lesson)
   }
 }
 

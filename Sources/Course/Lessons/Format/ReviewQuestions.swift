@@ -12,11 +12,12 @@ package struct ReviewQuestion: Equatable, Sendable {
   /// Whether the page's still picture is shown too. It isn't if there are variants, which wouldn't match it.
   package let hasScene: Bool
 
-  /// Returns the question as it's asked next, which differs from one answer to the next.
-  package func varied(after progress: CourseProgress) -> ReviewQuestion {
+  /// Returns the question as it's asked next, which differs from one answer, and one seed, to the next.
+  package func varied(after progress: CourseProgress, seed: UInt64 = 0) -> ReviewQuestion {
     var varied = self
     let id = lesson.header.id
-    varied.question = varied.question.variant(round: progress.answers(to: question, in: id).count, in: id)
+    let round = progress.answers(to: question, in: id).count
+    varied.question = question.variant(round: round, in: id, seed: seed)
     return varied
   }
 

@@ -10,9 +10,9 @@ extension Question {
   /// Returns the question as a review asks it, with its options shuffled and, if it has variants, other
   /// numbers. That makes the learner think instead of recognizing the answer.
   ///
-  /// - Parameter round: How often the question has been asked. The same round always gives the same result.
-  func variant(round: Int, in lesson: String) -> Question {
-    var random = Random(seed: UInt64(round), stream: "review \(lesson) \(id)")
+  /// - Parameter round: How often it has been asked. The same round and seed always give the same result.
+  func variant(round: Int, in lesson: String, seed: UInt64 = 0) -> Question {
+    var random = Random(seed: seed &+ UInt64(round), stream: "review \(lesson) \(id)")
     let substitutions = variants.isEmpty ? [] : random.element(of: variants)
     var variant = self
     variant.prompt = prompt.applying(substitutions)

@@ -18,7 +18,7 @@ struct FreePlayNarration: Sendable {
 
   static func introduction(to play: PlayScreen) -> [String] {
     let system = play.world.schema.description
-    let experiment = play.world.playground.experiments.first.map {
+    let experiment = play.experiments.first.map {
       "Type experiments for things to try, such as \"\($0.title)\"."
     }
     let instructions =

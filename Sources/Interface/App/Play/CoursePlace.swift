@@ -9,6 +9,8 @@ struct CoursePlace: Sendable {
   /// The challenges that go with this lesson, or in free play, with this system.
   var challenges: [ChallengeStanding] = []
   var examples: [ExampleScenario] = []
+  /// Whether the system's experiments are off, because one could play a solution that's withheld.
+  var withholdsExperiments = false
   /// Words that parse, but that the palette shouldn't suggest.
   var unavailableWords: [String] = []
   /// Returns the title of the lesson with an ID, if the course has one.

@@ -49,10 +49,15 @@ extension PlayScreen {
   init(playground scenario: Scenario) {
     self.init(Session(scenario))
     controller.playback.play()
-    if let first = world.playground.experiments.first {
-      status = "Press E for experiments, such as \"\(first.title)\"."
-    }
+    status = experimentTip ?? status
     refreshPanels()
+  }
+
+  /// The system's experiments, unless they're withheld.
+  var experiments: [Experiment] { course.withholdsExperiments ? [] : world.playground.experiments }
+
+  var experimentTip: String? {
+    experiments.first.map { "Press E for experiments, such as \"\($0.title)\"." }
   }
 }
 

@@ -48,6 +48,7 @@ struct MoveBindings {
     }
     let senders = repairGroups + requests
     let experiments = keys.bindings(for: ("E", "Experiments")).map { $0.pinned() }
+      .filter { _ in !play.course.withholdsExperiments }
     func lastRow(endingWith bindings: [RunBinding]) -> Keymap<RunAction> {
       var row = Keymap<RunAction>(footer: [])
       row.groups = senders.isEmpty ? [Group(subject: "", bindings: [])] : senders

@@ -23,6 +23,8 @@ struct ReviewSchedule {
   let library: LessonLibrary
   /// The number of days since January 1, 1970, in the learner's time zone.
   let today: Int
+  /// Makes each learner's tests different, so that nobody can pass with a friend's answer key.
+  var testSeed: UInt64 = 0
 
   var dueCards: [ReviewDeck.Card] { deck.dueCards(on: today) }
 
@@ -116,7 +118,8 @@ struct ReviewSchedule {
     let next = library.outline.tracks.drop { $0 != track }.dropFirst().first ?? track
     let purpose = Review.Purpose.trackTest(track, next: next)
     do {
-      if let test = try library.test(of: track) {
+      if var test = try library.test(of: track) {
+        test.seed = testSeed
         return Opening(review: resume(test, for: purpose, isPassed: progress.hasPassed(track: track.name)))
       }
     } catch {
@@ -186,8 +189,9 @@ struct ReviewSchedule {
   private func item(_ question: ReviewQuestion, _ kind: CourseProgress.Occasion.Kind) -> Review.Item {
     let lesson = question.lesson.header
     let finishedCount = progress.finishedCount(excluding: lesson.id)
+    let varied = question.varied(after: progress, seed: kind == .test ? testSeed : 0)
     return Review.Item(
-      question: question.varied(after: progress).question, lesson: lesson, progressKey: lesson.id,
+      question: varied.question, lesson: lesson, progressKey: lesson.id,
       occasion: CourseProgress.Occasion(kind, day: today, lessonsFinished: finishedCount), source: question)
   }
 

@@ -84,7 +84,7 @@ struct Launcher {
   let settings: Settings
 
   var reviewSchedule: ReviewSchedule {
-    ReviewSchedule(progress: progress, library: library, today: files.today)
+    ReviewSchedule(progress: progress, library: library, today: files.today, testSeed: files.personalSeed)
   }
 
   var replays: ReplayLoader { ReplayLoader(files: files, library: library, drills: drills) }
@@ -135,12 +135,22 @@ struct Launcher {
     return play
   }
 
+  private func withholdsGoal(in system: SystemEntry) -> Bool {
+    if library.withholdsSolutions { return true }
+    let lessons = (files.loadClasswork?().withheldItems ?? []).compactMap { try? library.lesson($0) }
+    return lessons.flatMap(\.scenarios).contains { $0.system.name == system.name }
+  }
+
   /// Returns a run that knows its challenges, and what follows its lesson.
   func placeInCourse(_ original: PlayScreen, on track: CourseOutline.Track) -> PlayScreen {
     var play = original
     play.course = CoursePlace(in: library, files: files)
     play.course.challenges = ChallengeStanding.all(for: play, in: library, progress: progress)
     play.course.examples = library.examples(ofSystem: play.session.scenario.system.name)
+    if withholdsGoal(in: play.session.scenario.system) {
+      if play.status == play.experimentTip { play.status = "" }
+      play.course.withholdsExperiments = true
+    }
     let deeperIDs = play.lesson?.lesson.header.deeperLessons ?? []
     play.course.deeperLessons = deeperIDs.compactMap { id in library.title(of: id).map { (id, $0) } }
     // A preview doesn't lead on to another lesson.

@@ -74,6 +74,13 @@ package struct UserFiles: Sendable {
 
   var outsideAssignment: UserFiles { UserFiles(environment: environment, workingFolder: workingFolder) }
 
+  /// A number that differs from one learner to the next, and lasts as long as their state folder does.
+  var personalSeed: UInt64 {
+    // On two machines, the folder may well have the same path, but not the same inode.
+    let inode = try? FileManager.default.attributesOfItem(atPath: stateFolder)[.systemFileNumber]
+    return Digest(lines: [stateFolder, inode.map { "\($0)" } ?? ""]).value
+  }
+
   /// Whether the environment names a folder for saved state.
   package var hasStateFolder: Bool { !stateFolder.hasPrefix(UserFiles.unusablePath) }
 

@@ -42,24 +42,39 @@ import Testing
 
   @Test func `a lost challenge keeps the answers, and winning it later passes`() throws {
     var app = try openTest()
-    #expect(try app.answerQuestions() == [["a", "a1"], ["c", "c1"]])
+    let asked = try app.answerQuestions()
+    #expect(asked.map(\.first) == ["a", "c"])
     try play(["lessons"], in: &app)
     #expect(app.review?.score.lessonsToRevisit.map(\.id) == ["b"] && !hasPassed)
     app = try openTest()
     #expect(try app.answerQuestions().isEmpty)
     try play(["hint", "crash n2", "seek 1s", "lessons"], in: &app)
     #expect(app.review?.stage == .results && hasPassed)
-    #expect(try openTest().review?.items.map(\.question.id) == ["a2", "c2"])
+    let retake = try #require(try openTest().review).items.map(\.question.id)
+    #expect(Set(retake + asked.map { $0[1] }).count == 4)
   }
 
   @Test func `failed questions keep the win, and a retake asks others`() throws {
     var app = try openTest()
-    try app.answerQuestions(wrongCount: 1)
+    let asked = try app.answerQuestions(wrongCount: 1)
     try play(["crash n2", "seek 1s", "lessons"], in: &app)
     #expect(app.review?.score.lessonsToRevisit.map(\.id) == ["a"] && !hasPassed)
     app = try openTest()
-    #expect(try app.answerQuestions() == [["a", "a2"], ["c", "c2"]])
+    #expect(Set(try app.answerQuestions() + asked).count == 4)
     #expect(app.review?.stage == .results && hasPassed)
+  }
+
+  @Test func `learners get different questions and keys, which reopening doesn't change`() throws {
+    func questions(for course: QuizCourse) throws -> [Question] {
+      var app = course.app()
+      _ = app.openReview(.trackTest(app.library.outline.defaultTrack))
+      return try #require(app.review).items.map(\.question)
+    }
+    #expect(try questions(for: course) == questions(for: course))
+    // All 20 would agree by chance about once in 10^11 runs.
+    let tests = try (0..<20).map { _ in try questions(for: Self().course) }
+    #expect(Set(tests.map { $0.map(\.id) }).count > 1)
+    #expect(Set(tests.map { $0.map { $0.options.firstIndex(where: \.isCorrect) } }).count > 1)
   }
 
   @Test func `quitting right after the last win doesn't cost the pass`() throws {
@@ -79,7 +94,7 @@ import Testing
     try app.press(keys: "\(wrong + 1) q")
     #expect(app.isInMenu && app.openReview(.chapterTest(lesson: "a")) == nil)
     app = try openTest()
-    #expect(try app.answerQuestions() == [["c", "c1"]])
+    #expect(try app.answerQuestions().map(\.first) == ["c"])
     #expect(app.review?.score.correctCount == 1 && app.review?.score.hasEnoughAnswers == false)
     try course.waitUntilTomorrow()
     #expect(course.app().menu.dueCount == 0 && course.progress.lessonIDs.isEmpty)

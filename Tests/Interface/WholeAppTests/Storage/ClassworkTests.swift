@@ -66,6 +66,19 @@ import Testing
     }
   }
 
+  @Test(arguments: [
+    ("heartbeat-failover", true, false), ("heartbeat-failover", false, true), ("raft", true, true),
+  ])
+  func `a system has no experiments while one of its goals is withheld`(
+    system: String, withholds: Bool, hasExperiments: Bool
+  ) throws {
+    var app = try seat(adding: withholds ? ["withhold solutions"] : [])
+    try app.open(system: system)
+    #expect(app.screenText.lowercased().contains("experiments") == hasExperiments)
+    _ = app.updatePlay { $0.run(line: "experiment 1") }
+    #expect((try #require(app.play).controller.experiment != nil) == hasExperiments)
+  }
+
   @Test func `a search leads to credit, and doesn't find what's withheld`() throws {
     let course = try QuizCourse()
     defer { withExtendedLifetime(course) {} }

@@ -12,7 +12,7 @@ struct ExperimentCommand: NamedCommand {
       "E", "try an experiment or a challenge", example: "experiment 1",
       ExperimentCommand(number: nil)
     )
-    .refused { $0.lesson == nil || offersChallenges(afterLessonIn: $0) ? nil : .needsFreePlay }
+    .refused { refusal(in: $0) }
   ]
 
   /// The experiment's number, starting at 1; nil to let the learner pick one.
@@ -22,6 +22,12 @@ struct ExperimentCommand: NamedCommand {
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
     Self(number: reader.isAtEnd ? nil : try reader.integer("the number of an experiment", in: 1...9))
+  }
+
+  private static func refusal(in play: PlayScreen) -> Refusal? {
+    guard play.lesson == nil else { return offersChallenges(afterLessonIn: play) ? nil : .needsFreePlay }
+    guard play.course.withholdsExperiments else { return nil }
+    return .explained("Your assignment withholds solutions, and an experiment could give one away.")
   }
 
   private static func offersChallenges(afterLessonIn play: PlayScreen) -> Bool {
@@ -39,7 +45,8 @@ struct ExperimentCommand: NamedCommand {
       return .present(.picker(Picker(title: "Try a challenge", rows: challengeRows)))
     }
     guard play.lesson == nil else { return .refused(.needsFreePlay, command: Self.name) }
-    let experiments = play.world.playground.experiments
+    if let refusal = Self.refusal(in: play) { return .refused(refusal, command: Self.name) }
+    let experiments = play.experiments
     guard let number else {
       let rows = experiments.enumerated().map { index, experiment in
         Picker.Row(title: experiment.title, detail: "", command: ExperimentCommand(number: index + 1))
