@@ -72,7 +72,7 @@ import Testing
     #expect(assignment.withholdsSolutions)
   }
 
-  @Test(arguments: ["1.1", "1.2", "1.3", "1.4", "1.5"])
+  @Test(arguments: ["1.1", "1.2", "1.3", "1.4", "1.5", "1.6"])
   func `a recording, a progress file and a submission keep their wins`(release: String) throws {
     let files = "../Version\(release)"
     let replay = try LoadedRecording(
