@@ -82,10 +82,10 @@ import Testing
   }
 
   @Test(.long, arguments: [(50, true), (110, false)])
-  func `a ramp passes unless it's forgotten`(second: Int, passes: Bool) throws {
+  func `a ramp is excused unless it's forgotten`(second: Int, passes: Bool) throws {
     let incident = try starter([("0s escalate\n```", "0s escalate\n```\n```reasonable\nadmit 5\n```")])
     let postmortem = Postmortem(playing: "0 admit 5, 0 escalate, \(second) admit 100", in: incident)
-    #expect(postmortem.rating.isPassing == passes, postmortem.explanation)
+    #expect(postmortem.ratingOfChanges.isPassing == passes, postmortem.explanation)
   }
 
   @Test(.long, arguments: [(0, true), (80, false)])
@@ -255,7 +255,7 @@ import Testing
     arguments: Sample.of(
       [
         ("deep-health-check", "0 rollback, 30 fail open on"),
-        ("retry-storm", "0 admit 25, 30 skip expired on, 45 admit 100"),
+        ("retry-storm", "0 admit 50, 30 skip expired on, 45 admit 100"),
         (
           "cold-cache",
           "0 tries 1, 0 admit 5, 5 coalesce on, 65 admit 25, 95 admit 50, 115 admit 75, 135 admit 100"
