@@ -225,6 +225,8 @@ private struct PathAudit {
     case "replicated-kv" where world.global("ack") == .text("majority"):
       return operation.effect == .write ? majority : nil
     case "replicated-register" where operation.effect == .write: return majority
+    // Only a quorum read waits for R replicas.
+    case "quorum-kv" where operation.effect != .write && world.global("reads") != .text("quorum"): return nil
     case "quorum-kv", "dynamo": return number(operation.effect == .write ? "w" : "r")
     default: return nil
     }

@@ -52,7 +52,7 @@ extension Raft: Audited {
       Fact("servers up|running no majority") { _, evidence in evidence.running.count < evidence.majority },
       Fact("{n} leader|leaders", equals: { $0.leaders.count }),
       Fact("1 stuck leader") { _, evidence in
-        evidence.leaders.map { evidence.reach(of: $0).count < evidence.majority } == [true]
+        evidence.hasOneStuckLeader { evidence.reach(of: $0).count >= evidence.majority }
       },
       Fact("a timeout starts an election") { _, evidence in evidence.running.count >= evidence.majority },
       Fact("{node} in term {n}") { said, evidence in
@@ -178,7 +178,7 @@ extension RaftReconfig: Audited {
   static var facts: [Fact] {
     [
       Fact("{n} leader|leaders", equals: { $0.leaders.count }),
-      Fact("1 stuck leader") { _, evidence in evidence.leaders.map(evidence.reachesItsVoters) == [false] },
+      Fact("1 stuck leader") { _, evidence in evidence.hasOneStuckLeader(evidence.reachesItsVoters) },
       Fact("{node} in term {n}") { said, evidence in
         evidence.leaders.contains(said.node) && evidence.term(of: said.node) == said.count
       },
@@ -233,6 +233,11 @@ extension Evidence {
     return ["voters", "old_voters"].map { field($0, of: node).list }.allSatisfy { voters in
       voters.isEmpty || 2 * voters.count(where: reached.contains) > voters.count
     }
+  }
+
+  /// Returns whether there's one leader, which is frozen or out of its quorum's reach.
+  fileprivate func hasOneStuckLeader(_ reachesQuorum: (NodeID) -> Bool) -> Bool {
+    leaders.map { running.contains($0) && reachesQuorum($0) } == [false]
   }
 
   fileprivate var leaders: [NodeID] { nodes(withRole: "leader") }
