@@ -6,6 +6,15 @@ import Figures
 /// Overlap isn't cause, so this only chooses among conditions that could each explain the harm. It's never
 /// shown.
 struct Coverage {
+  private struct Request {
+    let client: NodeID
+    let open: ClosedRange<Instant>
+    /// Who sent it or got it.
+    let nodes: Set<NodeID>
+    /// The servers that its client sent it to, but that it never got to.
+    let missed: Set<NodeID>
+  }
+
   /// Finding a request's path takes a while, so a long outage is judged by a sample.
   private static let maxRequests = 16
 
@@ -14,8 +23,8 @@ struct Coverage {
   private let total: Int
   private let measurements: Measurements
 
-  /// For a harm that's a count of requests, when each was open, and who sent it or got it.
-  private var requests: [(open: ClosedRange<Instant>, nodes: Set<NodeID>, isUnheard: Bool)] = []
+  /// Empty unless the harm is a count of requests.
+  private var requests: [Request] = []
 
   /// Fails for a harm that doesn't add up over time, such as a peak.
   init?(of indicator: Int, in episode: Story.Episode, _ measurements: Measurements, _ world: any World) {
@@ -31,16 +40,26 @@ struct Coverage {
     requests = stride(from: 0, to: cost.requests.count, by: step).compactMap { index in
       RequestPath(.operation(cost.requests[index]), in: world).map { path in
         let nodes = path.nodesReached.union([path.client])
-        let isUnheard = world.roster.isClient(path.client) && nodes.count == 1 && !path.hops.isEmpty
-        return (path.start...(path.finish?.time ?? world.now), nodes, isUnheard)
+        let sent = path.hops.map(\.transit.name).filter { $0.from == path.client }
+        return Request(
+          client: path.client, open: path.start...(path.finish?.time ?? world.now), nodes: nodes,
+          missed: world.roster.isClient(path.client) ? Set(sent.map(\.to)).subtracting(nodes) : [])
       }
     }
   }
 
   /// The clients whose requests never got to a server, if that's what became of most of them.
-  var unheardClients: Set<NodeID> {
-    let unheard = requests.filter(\.isUnheard)
-    return unheard.count * 2 > requests.count ? Set(unheard.flatMap(\.nodes)) : []
+  var unheardClients: Set<NodeID> { clients { $0.nodes.count == 1 && !$0.missed.isEmpty } }
+
+  /// Returns the clients whose requests were sent to some servers and got to none of them, if that's what
+  /// became of most requests.
+  func clients(unheardBy servers: [NodeID]) -> Set<NodeID> {
+    clients { !$0.missed.isDisjoint(with: servers) && $0.nodes.isDisjoint(with: servers) }
+  }
+
+  private func clients(ifMost isIncluded: (Request) -> Bool) -> Set<NodeID> {
+    let included = requests.filter(isIncluded)
+    return included.count * 2 > requests.count ? Set(included.map(\.client)) : []
   }
 
   /// Returns whether at least half of the harm fell within some periods.

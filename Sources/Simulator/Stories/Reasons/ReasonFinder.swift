@@ -165,10 +165,16 @@ struct ReasonFinder {
     let able = relevant.filter { coincides($0, with: indicator) }
     let trouble = RequestTrouble(behind: indicator, of: episode, in: world)
     var suspects = able.filter { !isCleared($0, by: blame) }
-    let unheard = unheardClients(behind: indicator)
-    if !unheard.isEmpty {
+    if let requests = requests(behind: indicator) {
+      // A request that one server merely redirected is still unheard by the server that's under suspicion.
+      let unheard = requests.unheardClients.union(
+        requests.clients(unheardBy: suspects.first?.entry.nodes ?? []))
       let theirOwn = suspects.filter { concerns($0.entry, anyOf: unheard) }
-      if !theirOwn.isEmpty { suspects = theirOwn } else if let line = trouble.line { return line }
+      if !theirOwn.isEmpty {
+        suspects = theirOwn
+      } else if !requests.unheardClients.isEmpty, let line = trouble.line {
+        return line
+      }
     }
     guard let condition = earliest(of: startingWithBroadest(suspects, for: indicator, blame: blame)) else {
       // Harm can be counted well after its cause is repaired, as when a request has yet to time out.
@@ -179,19 +185,20 @@ struct ReasonFinder {
     return trouble.ownFreeze.map(condition.adding) ?? lookingBehind(condition, for: indicator, blame: blame)
   }
 
-  /// Returns the clients whose requests mostly never got to a server. An outage is judged by the requests
-  /// that failed.
-  private func unheardClients(behind indicator: Int) -> Set<NodeID> {
+  /// Returns the requests behind a harm. An outage is judged by the requests that failed.
+  private func requests(behind indicator: Int) -> Coverage? {
     let impact = episode.impact
     let counted =
       impact.indicators[indicator].kind == .time
       ? impact.costs.firstIndex { $0.requests.contains { !world.operation($0).isAcknowledged } } : indicator
-    return counted.flatMap { Coverage(of: $0, in: episode, measurements, world) }?.unheardClients ?? []
+    return counted.flatMap { Coverage(of: $0, in: episode, measurements, world) }
   }
 
   /// Returns whether a report is about one of some clients, or about their messages.
   private func concerns(_ entry: StoryEntry, anyOf clients: Set<NodeID>) -> Bool {
-    let messages = (entry.citations.map(\.message) + [witness(of: entry)?.message]).compactMap(\.self)
+    // A witness that got through is one of the few requests that a server did hear.
+    let loss = witness(of: entry).flatMap { $0.kind == .lost ? $0.message : nil }
+    let messages = (entry.citations.map(\.message) + [loss]).compactMap(\.self)
     return !clients.isDisjoint(with: entry.nodes + messages.flatMap { [$0.from, $0.to] })
   }
 

@@ -41,6 +41,14 @@ struct TimeoutCause {
       else { continue }
       add(last, of: request, in: world)
     }
+    // A frozen server receives what has been waiting for it at the instant that it thaws.
+    let lastAttempt = (source.recordsByAttempt(of: request).last ?? []).map(world.traceEvent)
+    if let receipt = lastAttempt.first(where: { $0.kind == .receive && $0.node != request.client }) {
+      let freeze = world.outages(since: request.invoked).first {
+        $0.kind == .frozen && $0.node == receipt.node && $0.end == receipt.time
+      }
+      if let server = freeze?.node { servers[.frozen, default: []].insert(server) }
+    }
     if servers.isEmpty { return nil }
   }
 

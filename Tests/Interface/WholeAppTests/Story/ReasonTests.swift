@@ -40,7 +40,8 @@ import Testing
 
   @Test(.long) func `when either of two faults is enough, neither is cleared`() throws {
     let explanation = try explain("two-phase-commit", "2s crash lyon; 2s crash milan; until 5s")
-    #expect(try onset(explanation) == 2_000 && culprits(explanation) == [])
+    let nodes = try #require(explanation.reason).entry.citations.compactMap(\.node)
+    #expect(Set(nodes).count == 2 && culprits(explanation) == [])
   }
 
   @Test(.long) func `a late symptom isn't the reason`() throws {
@@ -70,7 +71,8 @@ import Testing
     let told = try told(system, script)
     let id = try #require(told.world.roster.id(named: client))
     let reason = try #require(told.explanation?.reason)
-    #expect(reason.tally != nil || reason.entry.nodes.contains(id), "\(reason.text)")
+    let nodes = reason.entry.nodes + reason.entry.citations.compactMap(\.message?.from)
+    #expect(reason.tally != nil || nodes.contains(id), "\(reason.text)")
   }
 
   @Test(.long) func `a problem that later spreads is explained by how it began`() throws {
@@ -141,7 +143,7 @@ import Testing
     arguments: [
       ("replicated-kv", "1s set ack at_once; until 2s", "broke because you set"),
       ("paxos", "0s set adopt off; until 900ms", "anyway"),
-      ("mvcc", "700ms freeze db; 1s freeze app; 1200ms thaw db; 3s thaw app; until 5s", "wait frozen"),
+      ("mvcc", "700ms freeze db; 1s freeze app; 1200ms thaw db; 3s thaw app; until 5s", "db was frozen"),
     ])
   func `the reason goes beyond the symptom`(system: String, script: String, words: String) throws {
     let reason = try #require(explain(system, script).reason)
