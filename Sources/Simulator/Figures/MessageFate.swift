@@ -55,7 +55,7 @@ public struct FaultHistory {
   public func fate(of transit: Transit) -> MessageFate {
     guard let ending = transit.ending else { return fate(ofUndelivered: transit) }
     let name = transit.name
-    if let reason = world.traceView(ending.index).lossReason {
+    if ending.kind == .lost, let reason = world.traceView(ending.index).lossReason {
       return MessageFate(.lost(reason), by: cause(of: reason, for: name, before: ending.index))
     }
     if let move = lastMove(before: ending.index, where: { $0 == .corrupt(name) }) {

@@ -109,6 +109,7 @@ extension ToyWorld {
 
   func node(_ id: NodeID) -> NodeSnapshot { preconditionFailure("a toy has only tables") }
   func condition(of id: NodeID) -> NodeCondition { .up }
+  func slowdown(of id: NodeID) -> Int { 1 }
   func disk(of id: NodeID) -> [Field] { [] }
 
   var inFlightMessages: [MessageSnapshot] { [] }

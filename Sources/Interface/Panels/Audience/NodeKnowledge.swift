@@ -65,6 +65,7 @@ struct NodeKnowledge: WorldView {
     node == id && truth.condition(of: id) == .down ? .down : .up
   }
 
+  func slowdown(of node: NodeID) -> Int { 1 }
   func disk(of node: NodeID) -> [Field] { node == id ? truth.disk(of: id) : [] }
 
   // MARK: Network

@@ -50,6 +50,7 @@ extension Simulation: World {
   }
 
   public func condition(of id: NodeID) -> NodeCondition { core.condition(of: id.index) }
+  public func slowdown(of id: NodeID) -> Int { id.index < core.nodeCount ? core.nodes[id.index].slowdown : 1 }
   public func lamport(of id: NodeID) -> Int { Int(core.logicalClocks.lamport[id.index]) }
 
   public func timers(of id: NodeID) -> [TimerView] {

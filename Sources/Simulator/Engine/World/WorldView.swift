@@ -36,6 +36,9 @@ public protocol NodeSource: ConfigurationSource {
   /// Returns one property of `node(_:)`, cheaply enough to call after every event.
   func condition(of id: NodeID) -> NodeCondition
 
+  /// Returns how many times slower than usual a node is, just as cheaply.
+  func slowdown(of id: NodeID) -> Int
+
   /// Returns the fields stored on a node's disk.
   func disk(of id: NodeID) -> [Field]
 }

@@ -109,6 +109,7 @@ struct ProbedWorld<Extras: Sendable>: World {
   }
   func node(_ id: NodeID) -> NodeSnapshot { inner.node(id) }
   func condition(of id: NodeID) -> NodeCondition { inner.condition(of: id) }
+  func slowdown(of id: NodeID) -> Int { inner.slowdown(of: id) }
   func lamport(of id: NodeID) -> Int { inner.lamport(of: id) }
   func timers(of id: NodeID) -> [TimerView] { inner.timers(of: id) }
   func memory(of id: NodeID) -> NodeMemory? { inner.memory(of: id) }

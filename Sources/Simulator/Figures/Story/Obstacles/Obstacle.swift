@@ -101,13 +101,13 @@ extension World {
 
   /// The nodes that are slowed down, in the order that they were.
   public var slowedNodes: [NodeID] {
-    faultPeriods.filter { $0.kind == .slow && $0.end == nil }.compactMap(\.node)
+    guard roster.ids.contains(where: { slowdown(of: $0) > 1 }) else { return [] }
+    return faultPeriods.filter { $0.kind == .slow && $0.end == nil }.compactMap(\.node)
   }
 
   /// Returns those of some nodes that are down, frozen or slowed.
   public func unhealthy(among ids: [NodeID]) -> [NodeID] {
-    let slowed = slowedNodes
-    return ids.filter { condition(of: $0) != .up || slowed.contains($0) }.uniqued()
+    ids.filter { condition(of: $0) != .up || slowdown(of: $0) > 1 }.uniqued()
   }
 
   func isLinkClear(for leg: Messages.Leg) -> Bool {

@@ -67,9 +67,15 @@ struct ObstacleSearch {
     let troubled = routes.flatMap(\.self).uniqued().filter {
       unhealthy.contains($0.receiver) || !world.isLinkClear(for: $0)
     }
-    let transits = latestTransits(on: troubled)
+    let transitsBySender = Dictionary(grouping: latestTransits(on: troubled), by: \.name.from)
     let findings = troubled.map { leg in
-      let all = transits.filter { leg.carries($0.name) }.compactMap { finding(for: $0, on: leg) }
+      // A message that got through can only show that its link or its receiver is slow.
+      let isSlow =
+        world.link(from: leg.sender, to: leg.receiver).isSlow || world.slowdown(of: leg.receiver) > 1
+      let transits = transitsBySender[leg.sender, default: []].filter {
+        leg.carries($0.name) && (isSlow || $0.outcome != .received)
+      }
+      let all = transits.compactMap { finding(for: $0, on: leg) }
         .sorted { $0.citation.record < $1.citation.record }
       return all.map(\.effect).uniqued().compactMap { effect in all.last { $0.effect == effect } }
     }
@@ -150,32 +156,64 @@ struct ObstacleSearch {
 
   private func latestTransits(on legs: [Leg]) -> [Transit] {
     guard !legs.isEmpty else { return [] }
+    // A link that only loses some messages has probably delivered the last few.
+    let losses = latestLosses(on: legs.filter { !world.isLinkClear(for: $0) })
     let inFlight = world.inFlightMessages.map(\.name)
-    let records = legs.flatMap { leg -> [Int] in
+    let records = legs.filter { !isOnlyLossy($0) }.flatMap { leg -> [Int] in
       let sends = latest(Self.sampleSize + inFlight.count(where: leg.carries), .send, on: leg)
       let span = (sends.first ?? world.traceCount)..<world.traceCount
       return sends + [.receive, .lost].flatMap { world.records(matching: leg.pattern($0), in: span) }
     }
-    // A link that only loses some messages has probably delivered the last few.
-    let lossy = legs.filter { !world.isLinkClear(for: $0) }
-    let losses = lossy.flatMap { latest(1, .lost, on: $0) }.map { Transit(loss: world.traceEvent($0)) }
     let events = Set(records).sorted().map(world.traceEvent)
-    return losses.compactMap(\.self) + world.transits(among: events).filter { $0.send != nil }
+    return losses + world.transits(among: events).filter { $0.send != nil }
+  }
+
+  /// Returns whether random loss is all that's wrong with a leg, so that its latest loss says everything.
+  private func isOnlyLossy(_ leg: Leg) -> Bool {
+    let link = world.link(from: leg.sender, to: leg.receiver)
+    return !unhealthy.contains(leg.receiver) && !link.isDown && link.cutKinds.isEmpty && !link.isSlow
+      && link.cloggedUntil == nil
+  }
+
+  /// Returns each leg's latest loss. Losses can be rare, so the legs share one pass over the trace.
+  private func latestLosses(on legs: [Leg]) -> [Transit] {
+    var remaining = legs
+    var found: [Transit] = []
+    for span in recentSpans where !remaining.isEmpty {
+      let pattern = EventPattern(
+        .lost, from: remaining.map(\.sender).uniqued(), to: remaining.map(\.receiver).uniqued())
+      for index in world.records(matching: pattern, in: span).reversed() {
+        guard let loss = Transit(loss: world.traceEvent(index)),
+          remaining.contains(where: { $0.carries(loss.name) })
+        else { continue }
+        found.append(loss)
+        remaining.removeAll { $0.carries(loss.name) }
+        if remaining.isEmpty { break }
+      }
+    }
+    return found
   }
 
   /// Returns the indices of a leg's latest records of one kind, oldest first.
   private func latest(_ count: Int, _ kind: TraceEntry.Kind, on leg: Leg) -> [Int] {
-    let oldest = max(0, world.traceCount - Self.maxAge)
     var found: [Int] = []
-    var end = world.traceCount
-    var length = 128
-    while found.count < count, end > oldest {
-      let start = max(oldest, end - length)
-      found = world.records(matching: leg.pattern(kind), in: start..<end) + found
-      end = start
-      length *= 2
+    for span in recentSpans where found.count < count {
+      found = world.records(matching: leg.pattern(kind), in: span) + found
     }
     return found.suffix(count)
+  }
+
+  /// The trace's recent records, newest first, in spans that double in length.
+  private var recentSpans: [Range<Int>] {
+    let oldest = max(0, world.traceCount - Self.maxAge)
+    var spans: [Range<Int>] = []
+    var end = world.traceCount
+    while end > oldest {
+      let start = max(oldest, end - (128 << spans.count))
+      spans.append(start..<end)
+      end = start
+    }
+    return spans
   }
 }
 
