@@ -59,8 +59,10 @@ package struct DocumentSource {
     package let line: Int
     package var parts: [Part] = []
 
+    /// A hash of the title and the text. It leaves out the choice of headlines, since that changes nothing
+    /// that a recording or a submission depends on.
     package var hash: UInt64 {
-      let lines = parts.flatMap { part -> [String] in
+      let lines = parts.filter { !$0.isFence(among: ["headlines"]) }.flatMap { part -> [String] in
         switch part {
         case .paragraph(let lines, _): lines.map(\.text)
         case .fence(let fence): fence.words.map(\.text) + fence.lines.map(\.text)

@@ -28,6 +28,7 @@ package struct FenceKind: Sendable {
         "set rule majority", "at 1s crash n1", "until 3s", "from RUN at LABEL", "from RUN when CONDITION",
         "play from 1s", "point at n1 \"A few words\"",
       ]),
+    FenceKind("headlines", "headlines", ["p99 latency", "throughput"]),
     FenceKind("visible", "visible", ["in transit", "leader | leads"]),
     FenceKind("run", "run NAME", ["at 4s partition n1 | n2 n3", "until 12s"]),
     FenceKind(

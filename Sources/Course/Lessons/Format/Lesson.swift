@@ -69,6 +69,8 @@ package struct LessonStep: Equatable, Sendable {
   package var blocks: [Block]
   /// A hash of the step's source text. Moving the step within its file doesn't change it.
   var sourceHash: UInt64
+  /// The last `headlines` fence in an earlier step, if any.
+  var inheritedHeadlines: HeadlineChoice?
 }
 
 /// A paragraph or a fence, along with its line number. A fence is a fenced code block that holds instructions
@@ -84,6 +86,7 @@ package struct Block: Equatable, Sendable {
     case scenario
     case show(Layout)
     case scene(LessonScene)
+    case headlines(HeadlineChoice)
     case visible([VisiblePhrase])
     case run(ScriptedRun)
     case predict(Question)

@@ -253,7 +253,7 @@ struct LessonReader: ProblemCollector {
       steps.append(
         LessonStep(
           id: sourceStep.id, title: sourceStep.title, line: sourceStep.line, part: part, blocks: blocks,
-          sourceHash: sourceStep.hash))
+          sourceHash: sourceStep.hash, inheritedHeadlines: steps.last?.finalHeadlines))
     }
     report(steps.flatMap { $0.pageLengthDiagnostics() })
     return steps
@@ -265,6 +265,7 @@ struct LessonReader: ProblemCollector {
     case "scenario": return singleBlock(.scenario)
     case "show": return singleBlock(layout(fence).map(Block.Content.show))
     case "scene": return singleBlock(scene(fence).map(Block.Content.scene))
+    case "headlines": return singleBlock(.headlines(headlineChoice(fence)))
     case "visible": return singleBlock(.visible(visiblePhrases(fence)))
     case "run": return singleBlock(scriptedRun(fence).map(Block.Content.run))
     case "predict": return singleBlock(question(fence).map(Block.Content.predict))

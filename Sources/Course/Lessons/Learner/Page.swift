@@ -26,6 +26,8 @@ package struct Page: Equatable, Sendable {
   package var hints: [Hints] = []
   /// The picture that the page loads, or nil if it keeps the one from the page before.
   package var scene: LessonScene?
+  /// The headlines to show, or nil for all of them.
+  package var headlines: HeadlineChoice?
   /// What the picture has to show.
   package var visiblePhrases: [VisiblePhrase] = []
   /// The index of the page's scenario in `Lesson.scenarios`.
@@ -125,18 +127,19 @@ package struct Page: Equatable, Sendable {
   /// Splits a step into pages. Each task ends a page, and the result always has at least one page.
   package static func pages(of step: LessonStep) -> [Page] {
     var pages: [Page] = []
-    var page = Page(part: step.part)
+    var page = Page(headlines: step.inheritedHeadlines, part: step.part)
 
     func endPage(with task: Task) {
       page.task = task
       pages.append(page)
-      page = Page(part: step.part)
+      page = Page(headlines: page.headlines, part: step.part)
     }
     for block in step.blocks {
       switch block.content {
       case .paragraph(let paragraph): page.prose.append(paragraph)
       case .activity(let activity): page.activity = activity
       case .scene(let scene): page.scene = scene
+      case .headlines(let choice): page.headlines = choice
       case .visible(let phrases): page.visiblePhrases += phrases
       case .run(let run): endPage(with: .run(run))
       case .predict(let question): endPage(with: .question(question, isPrediction: true))
@@ -167,6 +170,11 @@ package struct Page: Equatable, Sendable {
 extension LessonStep {
   package var watches: [Watch] {
     blocks.compactMap { if case .watch(let watch) = $0.content { watch } else { nil } }
+  }
+
+  /// The choice of headlines that carries over to the next step.
+  var finalHeadlines: HeadlineChoice? {
+    blocks.reduce(inheritedHeadlines) { if case .headlines(let choice) = $1.content { choice } else { $0 } }
   }
 
   /// The step's `show` fences combined, or nil if it has none.

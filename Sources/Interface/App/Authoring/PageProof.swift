@@ -16,10 +16,26 @@ package struct PageProof {
   /// Takes the whole lesson.
   package init(_ lesson: Lesson) { stops = LessonWalk(lesson).stops }
 
-  /// Returns whether each page shows what it has to: its `visible` phrases, the target of its scene's
-  /// callout, and in a debrief, a moment of the run that won.
+  /// Returns whether each page shows what it has to: its `visible` phrases, its headlines, the target of its
+  /// scene's callout, and in a debrief, a moment of the run that won.
   package func findings() -> [ProofFinding] {
     stops.filter { $0.moment == .opening }.flatMap { Self.findings(on: $0.play) }
+      + Self.headlineFindings(at: stops)
+  }
+
+  /// Returns whether each name in a `headlines` fence is that of a headline on one of the fence's pages.
+  static func headlineFindings(at stops: [LessonWalk.Stop]) -> [ProofFinding] {
+    let choices = stops.compactMap(\.play.lesson?.page.headlines).uniqued()
+    return choices.flatMap { choice in
+      let screens = stops.map(\.play).filter { $0.lesson?.page.headlines == choice }
+      let ids = screens.flatMap(\.diagramHeadlines).map(\.id).uniqued()
+      let others = ids.isEmpty ? "none" : listed(ids.map { "\"\($0)\"" })
+      return choice.names.map { name in
+        ProofFinding(
+          line: choice.line, subject: "headline", label: name, holds: ids.contains(name),
+          message: ids.contains(name) ? "above the picture" : "not a headline; the picture has \(others)")
+      }
+    }
   }
 
   /// Returns the rows of every page, pause and win, each below a line that says which it is.

@@ -176,7 +176,8 @@ package struct ViewContext {
     options.isSelectionDefault = isSelectionDefault
     if showsSelection || isReplay, actsOnNodes || selectedNode != nil { options.numbers = nodeNumbers }
     // Another system's numbers would be in terms that this lesson hasn't taught.
-    options.showsHeadlines = !isPredictionOpen && lesson?.page.scene?.scenario == nil
+    let hidesHeadlines = isPredictionOpen || lesson?.page.scene?.scenario != nil
+    options.headlineIDs = hidesHeadlines ? [] : lesson?.page.headlines?.names
     options.audience = audience
     options.partitionSides = partitionSides
     options.hasGoal = lesson?.goal != nil

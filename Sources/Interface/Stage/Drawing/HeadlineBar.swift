@@ -41,7 +41,7 @@ struct HeadlineBar {
   }
 
   func draw(on board: inout Board, in rect: Rect) {
-    guard !rect.isEmpty, board.options.showsHeadlines else { return }
+    guard !rect.isEmpty else { return }
     let shown = headlines.prefix(2)
     guard rect.height >= 3 else {
       drawRow(Array(shown), on: &board, in: rect)
@@ -49,7 +49,7 @@ struct HeadlineBar {
     }
     let chartHeight = rect.height - Self.largeHeight
     let width = min(chartHeight > 0 ? .max : 60, rect.width / shown.count)
-    for (index, headline) in shown.enumerated() {
+    for (index, headline) in shown.enumerated() where board.options.shows(headline) {
       let area = Rect(x: rect.x + index * width, y: rect.y, width: width - 1, height: 3)
       let labelX = drawLarge(headline, on: &board, in: area, hasGapBelow: chartHeight == 0)
       guard let sparkline = sparkline(of: headline, on: board) else { continue }
@@ -71,9 +71,10 @@ struct HeadlineBar {
   ///
   /// The details go toward the middle, so that they can change without moving the numbers.
   private func drawRow(_ headlines: [Headline], on board: inout Board, in rect: Rect) {
-    let theme = board.theme
+    let (theme, options) = (board.theme, board.options)
     func spans(at index: Int, isDetailed: Bool) -> [Span] {
       let headline = headlines[index]
+      guard options.shows(headline) else { return [] }
       let statement = [
         Span(headline.valueText, theme.style(headline.state).adding(.bold)), Span(" \(headline.label)"),
       ]
@@ -97,7 +98,7 @@ struct HeadlineBar {
     }
     let fallback = [spans(at: 0, isDetailed: false)]
     let row = (candidates + [fallback]).first { $0.map(\.columns).total(gap: 2) <= textWidth } ?? []
-    for (index, spans) in row.enumerated() {
+    for (index, spans) in row.enumerated() where !spans.isEmpty {
       let point = Point(index == 0 ? rect.x + inset : rect.maxX - 1 - inset, rect.y)
       board.write(spans, at: point, index == 0 ? .left : .right)
       guard hasSparklines else { continue }

@@ -11,8 +11,8 @@ package struct StageOptions: Equatable, Sendable {
   /// The digit to show in front of each node's name.
   package var numbers: [NodeID: Int] = [:]
 
-  /// False to leave the headlines' rows blank.
-  package var showsHeadlines = true
+  /// The ids of the headlines to draw, or nil for all of them. The others leave their places blank.
+  package var headlineIDs: [String]?
 
   package var audience = Audience.everyone
 
@@ -37,6 +37,8 @@ package struct StageOptions: Equatable, Sendable {
   var isPreview = false
 
   package init() {}
+
+  package func shows(_ headline: Headline) -> Bool { headlineIDs?.contains(headline.id) ?? true }
 
   /// Returns whether the learner or a callout has picked a message, which then has to be drawn.
   func singlesOut(_ message: MessageName) -> Bool {

@@ -49,7 +49,7 @@ private struct Sight: Equatable {
     picture = play.context.picture
     let diagram = play.world.declaredDiagram(picture: picture)
     figures = diagram?.figures.map { "\(type(of: $0))" } ?? []
-    headlines = play.context.stageOptions.showsHeadlines ? diagram?.headlines.map(\.sentence) ?? [] : []
+    headlines = diagram?.headlines.filter(play.context.stageOptions.shows).map(\.sentence) ?? []
     settings = play.world.parameters.map(\.value)
     view = play.workspace.stage
     self.questions = questions
