@@ -19,6 +19,8 @@ import Testing
   func `every page of the introduction passes inspection in a small window`(_ id: String) throws {
     let walk = try inspect(Self.library.lesson(id), isDiligent: true, sizes: [Size(80, 24)])
     ExampleInspection(walk: walk).expectOneLayout()
+    let choosesHeadlines = walk.stops.allSatisfy { $0.play.lesson?.page.headlines != nil }
+    #expect(choosesHeadlines, "\(id) has to start with a headlines fence.")
     let stillness = StillnessInspection(lessonID: id, walk: walk)
     stillness.expectStillBoxes(on: [Size(80, 24), Size(120, 35)])
   }
@@ -54,6 +56,9 @@ import Testing
       guard isDiligent else { continue }
       page.expectEvidence()
       page.expectHintsToReachGoal()
+    }
+    if isDiligent {
+      #expect(PageProof.headlineFindings(at: walk.stops).filter { !$0.holds }.map(\.text) == [])
     }
     try expectTrueDiagrams(in: walk)
     return walk
