@@ -65,7 +65,7 @@ indirect enum Overlay: Sendable {
       return picker.handle(key)
     case .notices(var dialog):
       defer { self = .notices(dialog) }
-      return dialog.handle(key, in: Rect(Size(play.size.width, play.layout[.status]?.maxY ?? 0)))
+      return dialog.handle(key, in: Rect(Size(play.size.width, play.layout.barsBottom ?? 0)))
     case .openingCard(var card):
       defer { self = .openingCard(card) }
       return card.handle(key, in: play)

@@ -178,6 +178,7 @@ package struct PlayScreen: Sendable {
     context.picture = controller.picture
     context.otherPictures = controller.otherPictures.map(\.title)
     context.isReplay = controller.isReplay
+    context.isComparing = controller.mode.isComparing
     if controller.isReplay { context.isPredictionOpen = false }
     context.clocks = ClockAccess(self).shown
     context.searchText = search.text

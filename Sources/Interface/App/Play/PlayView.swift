@@ -34,6 +34,7 @@ struct PlayView {
     for (panel, rect) in layout.visiblePanels where comparison == nil || PanelID.bars.contains(panel) {
       draw(panel, on: &canvas, in: rect, isBesideStory: layout[.latestLines] != nil)
     }
+    if let block = layout.block { LessonPane.drawRule(on: &canvas, beside: block.column, theme: theme) }
     if let rect = layout[.tabs], comparison == nil {
       layout.tabs.draw(
         on: &canvas, in: rect, theme: theme, offersKeys: play.controller.isReplay && play.lesson == nil)
@@ -43,17 +44,22 @@ struct PlayView {
     if play.overlay != nil { canvas.removeButtons(in: Rect(canvas.size)) }
     // The player has keys of its own.
     if !play.controller.isReplay { drawKeys(keys ?? play.shownKeys, on: &canvas, in: layout) }
-    if let overlay = play.overlay, let status = layout[.actions] ?? layout.settingsBar ?? layout[.status] {
-      overlay.draw(on: &canvas, above: status.maxY, in: play, theme: theme)
+    if let overlay = play.overlay, let bottom = layout.barsBottom {
+      overlay.draw(on: &canvas, above: bottom, in: play, theme: theme)
     }
   }
 
   private func drawKeys(_ keymap: Keymap<Void>, on canvas: inout Canvas, in layout: ScreenLayout) {
+    var movesBottom = layout.settingsBar?.maxY
     if let rect = layout[.actions] {
       var bar = play.menuBar(theme: theme) ?? keymap.actionBar(theme: theme)
       bar.offersMore = play.lesson != nil
       bar.fillsKeys = play.lesson != nil && !play.isExplaining
       bar.draw(on: &canvas, in: rect)
+      if layout.block != nil { movesBottom = bar.bottom(in: rect) ?? movesBottom }
+    }
+    if play.overlay == nil {
+      play.workspace.drawPageKeys(on: &canvas, in: layout, below: movesBottom, context, theme: theme)
     }
     if let rect = layout[.footer] { keymap.footerBar(theme: theme).draw(on: &canvas, in: rect) }
   }
@@ -86,7 +92,7 @@ struct PlayView {
       bar.isSolved = play.controller.isSolved && !play.isAnimating
       bar.draw(on: &canvas, in: rect)
     case .status:
-      let line = statusLine(width: rect.width).prefixed(with: play.statusWarning)
+      let line = statusLine(in: rect).prefixed(with: play.statusWarning)
       StatusBar(isBesideStory ? line.besideStory : line, theme: theme).draw(on: &canvas, in: rect)
     case .liveSpaceTime: LiveSpaceTime(context, theme: theme).draw(on: &canvas, in: rect)
     case .latestLines: LatestLines(context, theme: theme).draw(on: &canvas, in: rect)
@@ -99,11 +105,12 @@ struct PlayView {
   }
 
   /// Room that the status doesn't need says what a puzzle's clock is waiting for.
-  private func statusLine(width: Int) -> StatusLine {
+  private func statusLine(in rect: Rect) -> StatusLine {
     var line = play.overlay?.statusText.map { StatusLine(text: $0) } ?? play.visibleStatusLine
     guard play.overlay == nil, line.hint == nil, let prompt = play.controller.turnPrompt else { return line }
     if line.text.isEmpty {
-      if (play.statusWarning + prompt.text).columns <= width - 2 { line.text = prompt.text }
+      let bar = StatusBar(text: play.statusWarning + prompt.text, theme: theme)
+      if bar.fullRows(width: rect.width) <= rect.height { line.text = prompt.text }
     } else if case .turn(let turn) = play.lastOutcome, turn.message != nil {
       line.hint = prompt.hint
     } else if case .status = play.lastOutcome,

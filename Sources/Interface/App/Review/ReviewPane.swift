@@ -21,7 +21,8 @@ struct ReviewPane: Pane {
   /// Returns the area that the page is drawn in. Next to a picture, it's where the lesson has its text.
   static func pageRect(of review: Review, in rect: Rect) -> Rect {
     let regions = regions(in: rect)
-    guard let text = pictureLayout(of: review, in: rect)?[.lesson] else { return regions.page }
+    let layout = pictureLayout(of: review, in: rect)
+    guard let text = layout?.block?.column ?? layout?[.lesson] else { return regions.page }
     return review.hasNews ? text.split(top: regions.page.maxY - text.y).0 : text
   }
 

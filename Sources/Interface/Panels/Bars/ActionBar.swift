@@ -94,6 +94,9 @@ package struct ActionBar: Pane {
     }
   }
 
+  /// Returns the first row below the buttons, or nil if there are none.
+  package func bottom(in rect: Rect) -> Int? { pieces(in: rect).last?.rect.maxY }
+
   package func fits(in rect: Rect) -> Bool { fitting(groups, in: rect, [.anywhere]) != nil }
 
   /// Gives each group its own row if that fits. Otherwise it runs them together, or leaves out some buttons.

@@ -29,7 +29,7 @@ package struct StatusBar: Pane {
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.withClip(to: rect) { canvas in
       let lines = lines(width: rect.width - 2 - margin.columns, rows: rect.height)
-      if isWin { canvas.fill(rect, with: Cell(" ", theme.winStyle)) }
+      if isWin { canvas.fill(rect.split(top: lines.count).0, with: Cell(" ", theme.winStyle)) }
       let style: Style =
         if isWin { theme.winStyle } else if margin.isEmpty { theme.style(.muted) } else { .plain }
       let rows = KeyMentions.spans(of: lines, style: style)
@@ -47,6 +47,11 @@ package struct StatusBar: Pane {
     let width = width - margin.columns
     if width < 3 || textWithoutHint.columns <= width - 2 { return 1 }
     return min(4, Self.wrapped(textWithoutHint, width: width - 2).count)
+  }
+
+  /// Returns the number of rows that show the whole message and its hint.
+  package func fullRows(width: Int) -> Int {
+    text.isEmpty ? 0 : lines(width: width - 2 - margin.columns, rows: .max).count
   }
 
   /// Fits the message into `rows` lines, by dropping the hint if necessary and truncating as a last resort.

@@ -29,6 +29,9 @@ package struct LessonPane: Pane {
     case task
   }
 
+  /// The heading and the blank rows around the text, in a column that has no keys.
+  private static let columnMarginRows = 3
+
   package var view: LessonView
   /// The index of the visible sheet. It's clamped when drawing.
   package var sheet: Int
@@ -81,6 +84,19 @@ package struct LessonPane: Pane {
       ? PageText(view, theme: theme, width: width - 4, density: .packed) : packedText(width: width)
     let rows = PuzzleText(text)?.rowCountWithNews ?? 0
     return rows > 0 && form == .column ? rows + 4 : rows
+  }
+
+  /// Returns how many rows of a column the page takes, which is all of them if it needs several sheets.
+  func columnRows(within rect: Rect) -> Int {
+    let sheets = sheets(in: rect)
+    guard sheets.count == 1 else { return rect.height }
+    return min(rect.height, max(1, sheets[0].count) + Self.columnMarginRows)
+  }
+
+  /// Returns how many rows of a column a puzzle's page takes with its longest loss or hint, or else 0.
+  func puzzleColumnRows(width: Int) -> Int {
+    let text = PuzzleText(PageText(view, theme: theme, width: width - 4, density: .normal))
+    return text.map { $0.rowCountWithLongestNews + Self.columnMarginRows } ?? 0
   }
 
   /// Returns how many rows of an area the notes need.
@@ -137,7 +153,7 @@ package struct LessonPane: Pane {
     if form == .column {
       // The blank rows around the text give way to a loss or a hint.
       let margin = rect.height < rowsWithNews(as: form, width: rect.width) ? 1 : 2
-      return Rect(x: rect.x + 3, y: rect.y + margin, width: rect.width - 4, height: rect.height - 2 * margin)
+      return rect.inset(top: margin, left: 3, bottom: showsKeys ? margin : 1, right: 1)
     }
     // A tall strip has a blank row below the heading. If a status message has taken a row that the text
     // needs, the heading makes up for it.
@@ -180,7 +196,7 @@ package struct LessonPane: Pane {
     let heading = heading(sheet: index, of: sheets.count)
     canvas.withClip(to: rect) { canvas in
       if Form(rect) == .column {
-        canvas.fill(rect.split(left: 1).0, with: Cell("│", theme.style(.faint)))
+        Self.drawRule(on: &canvas, beside: rect, theme: theme)
         drawColumnHeading(heading, on: &canvas, at: Point(area.x, rect.y), width: area.width)
         keyCaps(in: rect).draw(on: &canvas, at: Point(area.x, rect.maxY - 1), theme: theme)
       } else if area.y > rect.y {
@@ -189,6 +205,13 @@ package struct LessonPane: Pane {
       TextRows(sheets[ifPresent: index] ?? [], width: area.width, theme: theme).draw(on: &canvas, in: area)
       theme.applyASCIIFallback(&canvas, in: rect)
     }
+  }
+
+  /// Draws the line between the diagram and a column.
+  package static func drawRule(on canvas: inout Canvas, beside column: Rect, theme: Theme) {
+    let rule = column.split(left: 1).0
+    canvas.fill(rule, with: Cell("│", theme.style(.faint)))
+    theme.applyASCIIFallback(&canvas, in: rule)
   }
 
   private func heading(sheet index: Int, of count: Int) -> [Span] {

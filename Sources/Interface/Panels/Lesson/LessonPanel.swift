@@ -59,6 +59,7 @@ struct LessonPanel: Panel {
     view.challengeTitles = context.challengeTitles
     var pane = LessonPane(view, sheet: sheet, theme: theme)
     pane.offersEnter = !context.isEnterTaken
+    pane.showsKeys = !LessonBlock.fits(context.size)
     return pane
   }
 

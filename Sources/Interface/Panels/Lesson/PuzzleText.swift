@@ -70,6 +70,16 @@ struct PuzzleText {
     return page.joined(page.proseBlocks + [factsBlock(view.facts, maxRows: 2), goalBlock] + news).count
   }
 
+  /// The rows that the instructions take along with the longest loss or hint, whatever happens in the run.
+  var rowCountWithLongestNews: Int {
+    // The status uses these rows the rest of the time.
+    let minNewsRows = 3
+    let clue = extent.clue.map { text in page.block { $0.add(text) } }
+    let instructions = clue + [factsBlock(extent.facts, maxRows: .max), goalBlock] + page.reminderBlocks
+    let news = page.block { $0.add(extent.longestNews) }
+    return page.joined(instructions + [news]).count + max(0, minNewsRows - news.count)
+  }
+
   /// Splits the page into sheets that each have the goals. The latest hint comes first, and then the clue.
   func sheets(height: Int) -> [Block] {
     let clue = page.proseBlocks

@@ -75,6 +75,9 @@ package struct ViewContext {
   package var isPlaying = false
   package var isReplay = false
 
+  /// Whether two runs have the screen, side by side.
+  package var isComparing = false
+
   /// Whether the lesson page has a scripted run that hasn't started yet.
   package var isBeforeRun = false
 
@@ -178,6 +181,7 @@ package struct ViewContext {
     // Another system's numbers would be in terms that this lesson hasn't taught.
     let hidesHeadlines = isPredictionOpen || lesson?.page.scene?.scenario != nil
     options.headlineIDs = hidesHeadlines ? [] : lesson?.page.headlines?.names
+    options.allowsCharts = lesson == nil
     options.audience = audience
     options.partitionSides = partitionSides
     options.hasGoal = lesson?.goal != nil

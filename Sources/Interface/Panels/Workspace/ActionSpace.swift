@@ -49,6 +49,13 @@ struct ActionSpace {
     return fitsInOneRow ? 1 : settingsRows + buttonRows(on: size)
   }
 
+  /// Returns the rows to keep for the bar in a narrow column, where a row often has only one button.
+  func rows(inColumnOf width: Int) -> Int {
+    let maxButtonRows = 10
+    let settingsRows = settings?.extent(width: width).rows ?? 0
+    return settingsRows + min(maxButtonRows, 2 + 2 * buttonsWidth / width)
+  }
+
   /// Returns how many of the bar's rows come out of the picture's height, instead of a puzzle's text. The
   /// picture gives up one row for stacked settings, because a separate panel for them would take many more.
   func rowsFromPicture(on size: Size) -> Int { settings != nil && rows(on: size) > 1 ? 1 : 0 }

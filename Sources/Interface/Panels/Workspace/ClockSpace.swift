@@ -25,6 +25,10 @@ struct ClockSpace {
   func panels(in layout: ScreenLayout) -> [PanelID: Rect] {
     var panels = layout.panels
     guard let picture = layout[.diagram] else { return panels }
+    if let block = layout.block {
+      if isOn, isChosen { panels[.clocks] = block.clocks }
+      return panels
+    }
     guard isOn, let lender = lender(in: layout), let lent = layout[lender] else {
       if !isOn, layout[.latestLines] != nil, let row = layout[.timeline] {
         panels[.timeline] = row.inset(right: ClockStrip.keyColumns)

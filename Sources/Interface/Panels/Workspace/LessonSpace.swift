@@ -11,6 +11,12 @@ struct LessonSpace {
   /// Whether the timeline has to stay, even if a long message could use its row.
   var keepsTimeline = false
 
+  /// Whether a comparison covers the page and the stage, and wants the whole window.
+  var isComparing = false
+
+  /// What goes in the column of a large window.
+  var block = LessonBlock.Needs()
+
   /// Returns whether the page fits in a strip of the given size.
   var fits: (Size) -> Bool = { _ in true }
 

@@ -49,7 +49,8 @@ package struct RecordedStage: Equatable, Sendable {
       rects.append((name(of: panel), Rect(x: rect.x, y: rect.y, width: rect.width, height: height)))
     }
     guard let top = rects.map(\.rect.y).min(), let bottom = rects.map(\.rect.maxY).max() else { return nil }
-    if let text = layout[.lesson] ?? layout.storyArea, (top..<bottom).contains(text.y),
+    let column = layout.block?.column.split(top: bottom - top).0
+    if let text = column ?? layout[.lesson] ?? layout.storyArea, (top..<bottom).contains(text.y),
       rects.allSatisfy({ $0.rect.intersection(text).isEmpty })
     {
       rects.append((textName, text))

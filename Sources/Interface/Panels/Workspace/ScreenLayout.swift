@@ -7,28 +7,12 @@ import TUI
 /// bottom. The lesson takes a column on the right, or a strip below the diagram in a narrow window. The
 /// diagram gets everything else, and gives up some of that only for the panels that someone asked for, and in
 /// free play, for the story and a large window's live space-time diagram. The timeline heads that story.
+/// In a large window, a lesson is a `LessonBlock` instead, with the status and the moves in its column.
 ///
 /// A compact window, such as 80x24, has no room for both a page and a large diagram, so the text makes
 /// way for a run that needs its rows. A page on which the learner acts shows everything at once.
 /// A larger window changes to another arrangement only if that leaves the diagram as much room as 80x24 does.
 package struct ScreenLayout: Equatable, Sendable {
-  /// A panel that shares the screen with the diagram.
-  struct Companion {
-    /// What happens when there isn't room for both the panel and a full-size diagram.
-    enum Priority {
-      /// The panel stays away.
-      case low
-      /// The diagram shrinks, and the panel stays away only if that isn't enough.
-      case normal
-      /// The diagram shrinks, and the panel replaces it if that isn't enough.
-      case required
-    }
-
-    let id: PanelID
-    let space: PreferredSize
-    var priority = Priority.normal
-  }
-
   /// Returns how many rows a puzzle's page can take, with its heading, without squeezing the diagram.
   static func maxPuzzleRows(on size: Size, above actions: ActionSpace) -> Int {
     // The title, the status line and the footer take one row each.
@@ -38,7 +22,7 @@ package struct ScreenLayout: Equatable, Sendable {
   /// Returns the rows that a lesson's diagram can count on, whether the learner reads, watches or acts.
   static func steadyDiagramHeight(on size: Size) -> Int {
     let whileReading = ScreenLayout(size, lesson: LessonSpace())[.diagram]?.height ?? 0
-    return max(fullDiagram.height, whileReading - usualActionRows)
+    return LessonBlock.fits(size) ? whileReading : max(fullDiagram.height, whileReading - usualActionRows)
   }
 
   /// The height of the action bar, in a window that can spare it a second row.
@@ -75,6 +59,8 @@ package struct ScreenLayout: Equatable, Sendable {
 
   /// The part of the action bar that has a puzzle's settings.
   package private(set) var settingsBar: Rect?
+
+  package private(set) var block: LessonBlock?
 
   package private(set) var tabs = ViewTabs()
 
@@ -118,12 +104,12 @@ package struct ScreenLayout: Equatable, Sendable {
     isMenuOpen = actions?.isMenuOpen == true
     hasSingleActionRow = actions?.isSingleRow == true
     if let lesson, zoomed == nil {
-      place(lesson, in: body, statusRows: statusRows)
+      place(lesson, in: body, statusRows: statusRows, actions: actions)
     } else {
       panels[zoomed ?? .diagram] = placeBars(in: body, statusRows: statusRows, keepsTimeline: true)
       if lesson != nil { addTextTab(isCurrent: zoomed == .lesson) }
     }
-    if isMenuOpen, let bar = panels[.actions], panels.removeValue(forKey: .timeline) != nil {
+    if isMenuOpen, block == nil, let bar = panels[.actions], panels.removeValue(forKey: .timeline) != nil {
       panels[.actions] = Rect(x: bar.x, y: bar.y, width: bar.width, height: bar.height + 1)
     }
     if let bar = panels[.actions], let (settings, buttons) = actions?.divide(bar) {
@@ -139,6 +125,7 @@ package struct ScreenLayout: Equatable, Sendable {
     }
     if zoomed == nil, let story { place(story, sharedWith: companions) }
     if zoomed == nil { place(companions, hasLesson: lesson != nil) }
+    guard block == nil else { return }
     if let lesson { growColumn(for: lesson) }
     growStatus(to: statusRows, below: story)
     if story != nil, companions.isEmpty { placeLiveSpaceTime(on: size) }
@@ -176,6 +163,11 @@ package struct ScreenLayout: Equatable, Sendable {
     self[.latestLines].map { lines in
       [self[.timeline], self[.clocks]].compactMap(\.self).reduce(lines) { $0.union($1) }
     }
+  }
+
+  /// The first row below the status and the moves, which a dialog stays above.
+  package var barsBottom: Int? {
+    block == nil ? (self[.actions] ?? settingsBar ?? self[.status])?.maxY : self[.footer]?.y
   }
 
   /// Whether the action bar's buttons would fit in one row fewer.
@@ -299,9 +291,14 @@ package struct ScreenLayout: Equatable, Sendable {
 
   // MARK: The lesson
 
-  private mutating func place(_ lesson: LessonSpace, in body: Rect, statusRows: Int) {
+  private mutating func place(_ lesson: LessonSpace, in body: Rect, statusRows: Int, actions: ActionSpace?) {
     if let width = Self.columnWidth(on: size) {
-      let content = placeBars(in: body, statusRows: statusRows, keepsTimeline: lesson.keepsTimeline)
+      let area = lesson.isComparing ? body : LessonBlock.area(in: body, on: size)
+      if LessonBlock.fits(size), !lesson.isComparing {
+        block = LessonBlock(in: area, columnWidth: width, needs: lesson.block, actions: actions)
+        return panels.merge(block?.panels ?? [:]) { $1 }
+      }
+      let content = placeBars(in: area, statusRows: statusRows, keepsTimeline: lesson.keepsTimeline)
       divide(content.split(right: width), between: .diagram, and: .lesson)
       return
     }
@@ -465,7 +462,7 @@ package struct ScreenLayout: Equatable, Sendable {
   private mutating func placeBelowLesson(_ companion: Companion) -> Bool {
     let minLessonRows = 16
     guard companion.space.isNarrow, let diagram = panels[.diagram], let lesson = panels[.lesson],
-      lesson.x == diagram.maxX, lesson.height == diagram.height
+      block == nil, lesson.x == diagram.maxX, lesson.height == diagram.height
     else { return false }
     let rows = min(companion.space.size.height, lesson.height - minLessonRows)
     guard rows >= min(companion.space.size.height, 10) else { return false }

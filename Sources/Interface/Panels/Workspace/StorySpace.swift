@@ -16,7 +16,7 @@ struct StorySpace {
   var prefersCharts = false
 
   /// Returns how many rows of the stage the lines and the status take, which may be none.
-  func rows(of stage: Rect, on size: Size, sharedWith companions: [ScreenLayout.Companion]) -> Int {
+  func rows(of stage: Rect, on size: Size, sharedWith companions: [Companion]) -> Int {
     guard !companions.contains(where: { $0.id == .story }) else { return 0 }
     // Any more would cost a window of 60 rows its charts. The Story tab has the rest.
     let wanted = min(7, max(4, size.height / 5))

@@ -271,20 +271,52 @@ package struct Workspace: Sendable {
   }
 
   private func lessonSpace(
-    for size: Size, beside companions: [ScreenLayout.Companion], in context: ViewContext
+    for size: Size, beside companions: [Companion], in context: ViewContext
   ) -> LessonSpace? {
     guard context.lesson != nil else { return nil }
     let panel = PanelID.lesson.index.map { panels[$0] }
     return LessonSpace(
       isReading: isReading,
       needsTallStage: runNeedsTallPicture == true || companions.contains { $0.priority != .low },
-      keepsTimeline: draggedPanel == .timeline,
+      keepsTimeline: draggedPanel == .timeline, isComparing: context.isComparing,
+      block: blockNeeds(on: size, in: context),
       fits: { LessonPanel().pane(in: context)?.fits(inStrip: $0) ?? true },
       fitsWithoutPause: { LessonPanel().pane(in: context)?.withoutPause.fits(inStrip: $0) ?? true },
       spacedRows: { LessonPanel().pane(in: context)?.spacedRows(width: size.width) ?? 0 },
       noteRows: { LessonPanel().pane(in: context)?.noteRows(within: Size(size.width, $0)) ?? 0 },
       puzzleRows: { LessonPanel().pane(in: context)?.puzzleRows(width: size.width) ?? 0 },
       rowsWithNews: { panel?.rowsWithNews(as: $0, width: $1, in: context) ?? 0 })
+  }
+
+  private func blockNeeds(on size: Size, in context: ViewContext) -> LessonBlock.Needs {
+    guard LessonBlock.fits(size), let lesson = context.lesson, var pane = lessonPane(in: context) else {
+      return LessonBlock.Needs()
+    }
+    pane.showsKeys = false
+    // The context has neither a dialog's status, nor the prompt that says what a puzzle is waiting for.
+    let hasUnknownStatus = context.status == nil || lesson.goal != nil && !context.run.hasSetback(in: lesson)
+    let status = context.status.map { StatusBar($0, theme: Theme()) }
+    return LessonBlock.Needs(
+      pageRows: pane.columnRows(within:), puzzleRows: pane.puzzleColumnRows(width:),
+      statusRows: { width in
+        let rows = status?.fullRows(width: width) ?? 0
+        return hasUnknownStatus ? max(3, rows + 1) : rows
+      })
+  }
+
+  /// Draws the keys that continue from the lesson's page, in a block's column.
+  ///
+  /// - Parameter movesBottom: The first row below the moves, or nil if there are none.
+  package func drawPageKeys(
+    on canvas: inout Canvas, in layout: ScreenLayout, below movesBottom: Int?, _ context: ViewContext,
+    theme: Theme
+  ) {
+    guard let controls = layout.block?.controls, var pane = lessonPane(in: context) else { return }
+    pane.offersEnter = !status(of: focus, in: context).handlesEnter
+    let row = Rect(
+      x: controls.x + 1, y: movesBottom.map { $0 + 1 } ?? controls.y, width: controls.width - 2, height: 1)
+    KeyCaps(pane.keys(in: layout[.lesson]), width: row.width).draw(on: &canvas, at: row.origin, theme: theme)
+    theme.applyASCIIFallback(&canvas, in: row)
   }
 
   /// Returns the keys that continue from the lesson's page, unless the page shows them itself.
@@ -298,7 +330,7 @@ package struct Workspace: Sendable {
   }
 
   /// Returns the panels to show with the diagram, most important first.
-  private func companions(in context: ViewContext) -> [ScreenLayout.Companion] {
+  private func companions(in context: ViewContext) -> [Companion] {
     let open = ids(.open, in: context)
     let required = [focus, stage] + open.filter { $0 == .conditions }
     let candidates = required + [detail].compactMap { $0 } + context.lessonPanels.filter(open.contains)
@@ -308,10 +340,10 @@ package struct Workspace: Sendable {
       else { return nil }
       let isNeeded = id == detail || isSubjectOfPage(id, in: context)
       if id == .settings, context.hasSettingsBar || !isNeeded && !required.contains(id) { return nil }
-      let optionalPriority: ScreenLayout.Companion.Priority = isNeeded ? .normal : .low
+      let optionalPriority: Companion.Priority = isNeeded ? .normal : .low
       // A concealed panel's size would give away how much it holds.
       let space = isConcealed(id, in: context) ? nil : panel.preferredSize
-      return ScreenLayout.Companion(
+      return Companion(
         id: id, space: space ?? .standard,
         priority: required.contains(id) ? .required : optionalPriority)
     }

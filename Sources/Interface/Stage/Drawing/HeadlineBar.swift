@@ -8,6 +8,7 @@ import TUI
 struct HeadlineBar {
   let headlines: [Headline]
   var history: HeadlineHistory?
+  var allowsCharts = true
 
   /// The rows of large digits with the gap below them.
   private static let largeHeight = 4
@@ -36,7 +37,7 @@ struct HeadlineBar {
     if headlines.isEmpty || (2..<8).contains(stage.height) { return 0 }
     let hasLargeDigits = stage.height >= 26 && stage.width >= 76 && glyphs != .ascii
     guard hasLargeDigits else { return stage.height >= 16 ? 2 : 1 }
-    let hasCharts = history != nil && stage.height >= Self.minStageHeightForCharts
+    let hasCharts = allowsCharts && history != nil && stage.height >= Self.minStageHeightForCharts
     return Self.largeHeight + (hasCharts ? stage.height / 5 : 0)
   }
 

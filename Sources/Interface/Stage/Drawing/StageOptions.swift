@@ -14,6 +14,9 @@ package struct StageOptions: Equatable, Sendable {
   /// The ids of the headlines to draw, or nil for all of them. The others leave their places blank.
   package var headlineIDs: [String]?
 
+  /// Whether a tall stage may turn the headlines' sparklines into charts.
+  package var allowsCharts = true
+
   package var audience = Audience.everyone
 
   /// The side that each node or client is on while a partition is being edited.

@@ -43,7 +43,8 @@ package struct StagePane: Pane {
       Size(rect.width, rect.height + coveredRows), scene: scene, theme: theme, options: options)
     board.heldLabels = heldLabels
     let inside = board.bounds.inset(left: 1, right: 1)
-    let headlines = HeadlineBar(headlines: diagram.headlines, history: history)
+    let headlines = HeadlineBar(
+      headlines: diagram.headlines, history: history, allowsCharts: options.allowsCharts)
     let used = usedArea(of: inside, below: headlines, on: board)
     let (top, rest) = inside.split(top: headlines.height(in: used, glyphs: theme.glyphs))
     // The headlines say what has come of whatever a pause is about, so they never go gray.

@@ -45,6 +45,7 @@ import Testing
       expectCleanScreens(stop.play, stop.reproduction, sizes: sizes)
       let page = try #require(PageInspection(stop))
       page.expectFixedLayouts()
+      page.expectWholeColumn()
       page.expectPauseBesidePicture()
       page.expectRestartKey()
       stop.play.expectHarmlessClocks(stop.reproduction)

@@ -30,7 +30,7 @@ struct PageInspection {
     let hidesText = !play.workspace.isReading && play.layout.tabs.panels.contains(.lesson)
     let sizes = [
       (Size(80, 24), Size(80, hidesText ? 19 : 13)), (Size(120, 35), Size(80, 30)),
-      (Size(200, 60), Size(150, 55)),
+      (Size(200, 60), Size(150, 40)),
     ]
     for (size, pictureSize) in sizes {
       var play = play
@@ -43,6 +43,20 @@ struct PageInspection {
         #expect(layout[.diagram].map { Size($0.width, $0.height) } == pictureSize, report(on: play))
       }
     }
+  }
+
+  /// The smallest block's column has room for the whole page, the status, the settings and every move.
+  func expectWholeColumn() {
+    var play = play
+    play.size = Size(160, 40)
+    let layout = play.layout
+    guard let block = layout.block else { return }
+    let hasLongText = play.lessonSheets.count > 1 && lesson.hintLevel == 0
+    let isTruncated = play.renderScreen().cropped(to: block.column).rows.contains { row in
+      // A move that opens a menu ends with an ellipsis too, but never at the edge.
+      row.suffix(2).contains("…") || row.contains("More…")
+    }
+    #expect(!hasLongText && !isTruncated, report(on: play))
   }
 
   /// A pause can be read in full, next to the picture that it's about.

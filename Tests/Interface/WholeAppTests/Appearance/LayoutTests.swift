@@ -13,8 +13,8 @@ import Testing
 
   @Test(.long)
   func `panels are inside the screen and never overlap, at every size`() {
-    let inspector = ScreenLayout.Companion(id: .inspector, space: .column(rows: 16), priority: .required)
-    let history = ScreenLayout.Companion(id: .history, space: .standard)
+    let inspector = Companion(id: .inspector, space: .column(rows: 16), priority: .required)
+    let history = Companion(id: .history, space: .standard)
     let longPage = LessonSpace(fits: { _ in false })
     let watching = LessonSpace(isReading: false, noteRows: { min($0, 2) })
     for width in 0...250 {
@@ -43,7 +43,8 @@ import Testing
         Issue.record("\(layout.size): \(rect) and \(other) overlap")
       }
     }
-    // Only the margins below the title bar and the lesson are unused.
+    // Only the margins below the title bar and the lesson are unused, and those around a tall lesson.
+    guard layout[.lesson] == nil || layout.size.height < 40 || layout[.lesson]?.x == 0 else { return }
     let unusedCells = screen.width * screen.height - rects.reduce(0) { $0 + $1.width * $1.height }
     if layout.tooSmallMessage == nil, unusedCells >= 2 * screen.width {
       Issue.record("\(layout.size): \(unusedCells) cells are unused")
@@ -136,7 +137,7 @@ import Testing
   @Test(arguments: [true, false])
   func `a bigger window never has a smaller diagram than 80x24`(_ isReading: Bool) throws {
     let lesson = LessonSpace(isReading: isReading)
-    let history = ScreenLayout.Companion(id: .history, space: .standard, priority: .low)
+    let history = Companion(id: .history, space: .standard, priority: .low)
     let small = try #require(ScreenLayout(Size(80, 24), lesson: lesson, companions: [history])[.diagram])
     for size in (80...200).flatMap({ width in (24...60).map { Size(width, $0) } }) {
       let diagram = try #require(ScreenLayout(size, lesson: lesson, companions: [history])[.diagram])
@@ -145,11 +146,12 @@ import Testing
   }
 
   @Test(arguments: [
-    (Size(120, 35), Size(80, 30)), (Size(140, 40), Size(100, 35)), (Size(200, 60), Size(150, 55)),
+    (Size(120, 35), Size(80, 30), 2), (Size(140, 40), Size(100, 35), 2), (Size(200, 60), Size(150, 40), 9),
   ])
-  func `the diagram grows with the window, and the lesson stays beside it`(_ size: Size, _ diagram: Size) {
+  func `the diagram grows with the window, and the lesson stays beside it`(size: Size, diagram: Size, y: Int)
+  {
     let layout = ScreenLayout(size, lesson: Self.lesson)
-    #expect(layout[.diagram] == Rect(x: 0, y: 2, width: diagram.width, height: diagram.height))
+    #expect(layout[.diagram] == Rect(x: 0, y: y, width: diagram.width, height: diagram.height))
     #expect(layout[.lesson]?.x == diagram.width && layout[.lesson]?.maxX == size.width)
   }
 
@@ -172,7 +174,7 @@ import Testing
 
   @Test(arguments: [Size(80, 24), Size(100, 24), Size(100, 30), Size(120, 35), Size(200, 60)])
   func `a narrow panel opens beside the diagram, with or without a lesson`(_ size: Size) throws {
-    let settings = ScreenLayout.Companion(id: .settings, space: .column(rows: 12), priority: .required)
+    let settings = Companion(id: .settings, space: .column(rows: 12), priority: .required)
     for lesson in [nil, Self.lesson] {
       let layout = ScreenLayout(size, lesson: lesson, companions: [settings])
       let diagram = try #require(layout[.diagram])
@@ -181,7 +183,7 @@ import Testing
   }
 
   @Test func `a panel shrinks or replaces the diagram only if its priority allows`() {
-    func layout(minimumWidth: Int, _ priority: ScreenLayout.Companion.Priority) -> ScreenLayout {
+    func layout(minimumWidth: Int, _ priority: Companion.Priority) -> ScreenLayout {
       let space = PreferredSize(size: Size(60, 8), minimumWidth: minimumWidth)
       return ScreenLayout(
         Size(80, 24), lesson: Self.lesson,

@@ -119,8 +119,8 @@ import Testing
     let size = Size(160, 40)
     var screen = Canvas(size)
     PlayView(play, theme: Theme()).draw(on: &screen)
-    let row = play.workspace.layout(for: size, in: play.context)[.status]?.y
-    #expect(screen.buttons.contains { $0.key == Key("space") && $0.rect.y == row } == waits)
+    let status = try #require(play.workspace.layout(for: size, in: play.context)[.status])
+    #expect(screen.buttons.contains { $0.key == Key("space") && status.contains($0.rect.origin) } == waits)
     #expect(play.controller.isPlaying != waits)
   }
 

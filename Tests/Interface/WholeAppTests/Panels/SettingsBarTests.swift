@@ -25,7 +25,8 @@ import Testing
           let report = play.report("netsplit learn \(id) --step \(step.id)")
           let bar = try #require(play.layout.settingsBar, report)
           let picture = try #require(play.layout[.diagram], report)
-          #expect(picture.maxY <= bar.y && picture.height >= ScreenLayout.fullDiagram.height - 1, report)
+          #expect(picture.intersection(bar).isEmpty, report)
+          #expect(picture.height >= ScreenLayout.fullDiagram.height - 1, report)
           #expect(picture.width >= 80 || play.context.lessonPanels.contains { $0 != .settings }, report)
           let text = play.renderScreen().cropped(to: bar).rows.joined()
           #expect(

@@ -39,7 +39,8 @@ func expectCleanScreens(_ play: PlayScreen, _ reproduction: String, sizes: [Size
     }
     for (panel, rect) in play.layout.visiblePanels where !PanelID.bars.contains(panel) && rect.height > 2 {
       // The first row may be just a heading.
-      let cells = screen.cropped(to: rect.split(top: 1).1).cells
+      let area = panel == .lesson ? play.layout.block?.column ?? rect : rect
+      let cells = screen.cropped(to: area.split(top: 1).1).cells
       let hasContent = cells.contains { cell in
         cell.scalar != " " && (Character(cell.scalar).isLetter || Character(cell.scalar).isNumber)
       }
