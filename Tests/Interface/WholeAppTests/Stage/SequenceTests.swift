@@ -329,6 +329,33 @@ import Testing
     #expect(order.starts(with: ["sent", "crashed", "lost"]))
   }
 
+  /// These are a lone message, one of a broadcast, and one with a timestamp.
+  @Test(arguments: [
+    ("two-phase-commit", "op ana transfer 100", 1), ("paxos", "op p1 propose mia", 2),
+    ("lamport-clocks", "op p tell q", 1),
+  ])
+  func `among many lifelines, a message is lost below the crash that catches it`(
+    system: String, request: String, minInFlight: Int
+  ) throws {
+    var play = try Self.play(system, [request, "pause"])
+    func candidates() throws -> [SequenceEvents.Message] {
+      try Self.figure(of: play).events.messages.filter { $0.fate == .inFlight }
+    }
+    for _ in 0..<20 where try candidates().count < minInFlight { _ = play.run(line: "step") }
+    let name = try #require(try candidates().last).name
+    for line in ["crash \(play.roster.name(name.to))", "seek +2s"] { _ = play.run(line: line) }
+    let figure = try Self.figure(of: play)
+    try #require(figure.lifelines.count > 2)
+    let order = figure.steps.compactMap { step -> String? in
+      switch step.content {
+      case .fault: "crashed"
+      case .arrow(let message, _) where message.name == name && message.fate.isLost: "lost"
+      default: nil
+      }
+    }
+    #expect(order == ["crashed", "lost"])
+  }
+
   @Test(arguments: ["crash dublin", "cut paris-dublin", "isolate dublin"])
   func `no arrow goes on past a loss`(fault: String) throws {
     let lines = ["set mode per_region", "set exchange 100ms", fault, "op ana book 12A", "seek 1s"]

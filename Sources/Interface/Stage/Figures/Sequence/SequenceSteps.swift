@@ -58,7 +58,7 @@ extension SequenceFigure {
   }
 
   /// Keeps a message with the rest of its broadcast if a fault has separated them, since a straight arrow
-  /// farther down would look like a retry. Only one that arrives late branches off.
+  /// farther down would look like a retry. Only one that arrives late, or runs into a crash, branches off.
   private func rejoiningBroadcasts(in steps: [SequenceStep]) -> [SequenceStep] {
     let drawnAtSend = steps.compactMap { step -> SequenceEvents.Message? in
       guard case .arrow(let message, _) = step.content else { return nil }
@@ -68,7 +68,7 @@ extension SequenceFigure {
       guard case .arrow(let message, isBent: false) = step.content, step.position > message.sent.index,
         message.fate.isLost || meetsOutage(message), drawnAtSend.contains(where: message.isBroadcast(with:))
       else { return [step] }
-      if message.fate.isLost || message.fate == .inFlight {
+      if message.fate.isLost && !wasCaughtByCrash(message) || message.fate == .inFlight {
         return [SequenceStep(step.content, at: message.sent)]
       }
       return [
@@ -90,6 +90,11 @@ extension SequenceFigure {
   /// receiver first.
   private func placement(of message: SequenceEvents.Message, isOvertaken: Bool, obstacles: [Int]) -> Placement
   {
+    if wasCaughtByCrash(message) {
+      // A bend takes another row, which more than two nodes can spare only to keep timestamps in order.
+      let canBend = detail == .lamportTimestamps || lifelines.count <= 2 && detail != .arrivalOrder
+      return canBend ? .bent : .atArrival
+    }
     switch message.fate {
     case .unknown: return .atSend
     // Until it's released, a held message is easiest to follow where it was sent.
@@ -105,20 +110,16 @@ extension SequenceFigure {
     let crossesObstacle =
       !isRoutine && obstacles.contains { $0 > message.sent.index && $0 < message.endIndex }
     guard isOvertaken || isStalled || crossesObstacle else { return .atSend }
-    let wasCaught = wasCaughtByCrash(message)
-    // A bend takes another row, which a history of more than two nodes can't spare.
-    if wasCaught, lifelines.count > 2 { return isStalled ? .atArrival : .atSend }
-    let keepsDeparture = !message.fate.isLost || wasCaught
-    let canBend = detail != .arrivalOrder && keepsDeparture && message.sent.index < message.endIndex
+    let canBend = detail != .arrivalOrder && !message.fate.isLost && message.sent.index < message.endIndex
     return canBend ? .bent : .atArrival
   }
 
-  /// Returns whether a message was on its way when its receiver crashed, so that a straight arrow below the
-  /// crash would seem to have left too late. A broadcast has `rejoiningBroadcasts(in:)` for that.
+  /// Returns whether a message was on its way when its receiver crashed, so that an arrow at its send
+  /// would be lost before the crash.
   private func wasCaughtByCrash(_ message: SequenceEvents.Message) -> Bool {
-    guard message.fate == .lost(.receiverDown) || message.fate == .lost(.receiverCrashed),
-      !events.messages.contains(where: message.isBroadcast(with:))
-    else { return false }
+    guard message.fate == .lost(.receiverDown) || message.fate == .lost(.receiverCrashed) else {
+      return false
+    }
     return events.outages.contains {
       $0.node == message.name.to && $0.cause.index > message.sent.index && $0.cause.index <= message.endIndex
     }
