@@ -14,6 +14,9 @@ struct CardView {
   private let theme: Theme
   private let options: StageOptions
 
+  /// Whether a word beside the chip names its fault, so that the selection's marker can replace the fault's.
+  var isFaultNamed = false
+
   /// The width of a bar gauge, and the width that it can shrink to.
   private static let barWidths = (full: 8, minimum: 4)
 
@@ -230,7 +233,8 @@ struct CardView {
   private var isLit: Bool { isNamedByPause && !options.spotlight.isOnDetail }
 
   private var faultMarker: String? {
-    switch node?.condition {
+    if isSelected, isFaultNamed { return nil }
+    return switch node?.condition {
     case .down?: "×"
     case .frozen?: "*"
     default: nil

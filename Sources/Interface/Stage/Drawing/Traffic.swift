@@ -218,9 +218,15 @@ package struct Traffic {
 
   /// Gives a dot an arrowhead of its own, as close to it as there's room, and preferably in front.
   private func drawArrowhead(of dot: Dot, on board: inout Board) {
+    // On a corner or a junction, it would hide where the wire goes, and point at whatever is beside it.
+    func isBend(_ cell: Point) -> Bool {
+      let arms = board.occupancy[cell].arms
+      return !arms.isDisjoint(with: .vertical) && !arms.isSubset(of: .vertical)
+    }
     let tip = [1, -1, 2, -2].map { dot.index + $0 }.first { index in
       (1..<dot.route.count).contains(index) && board.isOpen(dot.route[index])
-        && !board.isMarker(dot.route[index])
+        && !board.isMarker(dot.route[index]) && !isBend(dot.route[index])
+        && !board.map.losses.contains { $0.cell == dot.route[index] }
     }
     guard let tip else { return }
     board.arrowhead(on: Array(dot.route[...tip]), style: board.theme.style(dot.caption.state))

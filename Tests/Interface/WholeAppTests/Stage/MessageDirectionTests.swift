@@ -42,6 +42,22 @@ import Testing
     #expect(checkedCount > 0)
   }
 
+  @Test(arguments: [Size(80, 24), Size(120, 35)])
+  func `nothing seems to point at a crashed broker, or hides a bend in a wire`(_ size: Size) throws {
+    var play = try PlayScreen.free("kafka", size)
+    for line in ["seek 300ms", "select n1", "crash n1", "seek 1500ms"] { _ = play.run(line: line) }
+    let heads = Heading.allCases.map { Theme().glyph($0.glyph) }
+    for _ in 0..<20 {
+      _ = play.run(line: "seek +5ms")
+      let (board, picture) = try stage(of: play)
+      let text = picture.rows.joined(separator: "\n")
+      let hidesBend = board.bounds.cells.contains {
+        "╭╮╰╯├┤┬┴".unicodeScalars.contains(board.canvas[$0].scalar) && heads.contains(picture[$0].scalar)
+      }
+      #expect(text.contains("n1 crashed") && !text.contains(#/[·►]1.n1/#) && !hidesBend, "\(text)")
+    }
+  }
+
   @Test(arguments: ["queue-server", "web-tiers"])
   func `a rate is shown by arrows that point downstream, and not by dots`(_ system: String) throws {
     var play = try PlayScreen.free(system, Size(120, 35))

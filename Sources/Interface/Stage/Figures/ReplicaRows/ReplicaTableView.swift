@@ -175,13 +175,16 @@ struct ReplicaTableView {
   // MARK: Rows
 
   private func drawLabel(of row: ReplicaTableLayout.PlacedRow, on board: inout Board) {
-    let card = CardView(row.row.card, on: board)
+    var card = CardView(row.row.card, on: board)
     guard !density.isBoxed else {
       let (box, _) = row.area.split(left: layout.labelWidth)
       card.draw(on: &board, in: box)
       return
     }
     guard card.chipWidth <= area.width else { return }
+    let width = layout.labelWidth - layout.chipWidth - 1
+    // With both markers, the selection's would go before the chip, where it looks like a wire's arrowhead.
+    card.isFaultNamed = card.fault?.wording(fitting: width) != nil
     card.drawChip(on: &board, at: Point(area.x, row.y))
     // The role, such as "leader", is the card's first line. A fault, such as a crash, replaces it.
     guard var role = card.fault ?? row.row.card.lines.first?.caption else {
@@ -189,7 +192,6 @@ struct ReplicaTableView {
     }
     if role.state == .normal { role.state = .muted }
     let x = area.x + layout.chipWidth + 1
-    let width = layout.labelWidth - layout.chipWidth - 1
     // The tag is a short note on the card. Beside a bus, there's no room for a column of tags, so only a
     // highlighted role shows its tag, as a suffix.
     let hasHighlightedRole = card.fault == nil && role.state != .muted

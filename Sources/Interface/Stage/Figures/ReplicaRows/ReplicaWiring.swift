@@ -66,7 +66,9 @@ struct ReplicaWiring {
     // A client can retry at any replica.
     for row in first.rows {
       let isAcross = scene.isPartitioned(client.node, from: row.node)
-      let cells = isAcross ? stub : Wire.cells(through: corners(to: row))
+      // The wire to the next table goes past a crashed replica, and a dotted spur would only clutter it.
+      let isPassedBy = layout.tables.count > 1 && scene.isDown(row.node)
+      let cells = isAcross ? stub : Wire.cells(through: corners(to: row).dropLast(isPassedBy ? 1 : 0))
       board.route(from: client.node, to: row.node, along: cells, isDrawn: false)
     }
     for row in reachable {
