@@ -47,7 +47,8 @@ package struct LatestLines: Pane {
     return items[newest].rows(width: width - 1, labelColumns: items.labelColumns, theme: theme).count
   }
 
-  /// The cost of the episode that's under way, or else the ending: in one sentence, then in two, and so on.
+  /// The cost of the episode that's under way, or else the ending, from the least that it could say to the
+  /// most: each sentence alone, with the first one last, then the first two, and so on.
   private var standings: [StoryItem] {
     if let world = context.run.session?.world, context.run.storyTracker?.isBehind(world) == true {
       return [StoryItem(text: "The story is catching up…", state: .muted)]
@@ -55,22 +56,21 @@ package struct LatestLines: Pane {
     guard context.run.storyLines?.isEmpty == false else { return [] }
     let harms = context.episodes.last.flatMap { $0.isOver || !$0.hasMoves ? nil : $0.impact.harms } ?? []
     let sentences = harms.isEmpty ? context.run.storyEnding : harms
-    return sentences.indices.map {
+    // "So far" and the color already say that it's still going on.
+    let brief = sentences.reversed().map { $0.replacing(" and counting", with: "") }
+    let full = sentences.indices.map { sentences[...$0].joined(separator: " ") }
+    return (brief + full).map {
       StoryItem(
-        label: harms.isEmpty ? "Now" : "So far", text: sentences[...$0].joined(separator: " "),
+        label: harms.isEmpty ? "Now" : "So far", text: $0,
         state: !harms.isEmpty && context.episodes.last?.isStillHarmful == true ? .waiting : .normal)
     }
   }
 
-  /// Returns how things stand, in as many sentences as fit.
+  /// Returns how things stand, in as many whole sentences as fit.
   private func standing(in size: Size, labelColumns: Int) -> [TextRows.Row] {
-    let versions = size.height > 0 ? standings : []
-    guard var shortest = versions.first else { return [] }
-    shortest.text = shortest.text.truncatedAtWord(to: size.width - labelColumns - 4)
-    return ([shortest] + versions).map {
-      $0.rows(width: size.width, labelColumns: labelColumns, theme: theme)
-    }
-    .last { $0.count <= size.height } ?? []
+    guard size.height > 0 else { return [] }
+    return standings.lazy.map { $0.rows(width: size.width, labelColumns: labelColumns, theme: theme) }
+      .last { $0.count <= size.height } ?? []
   }
 
   /// Returns the rows for an area, with at least one for the button unless the newest line needs it.

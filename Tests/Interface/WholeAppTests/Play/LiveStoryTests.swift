@@ -73,6 +73,20 @@ import Testing
     }
   }
 
+  @Test(arguments: ["kafka", "raft", "heartbeat-failover"])
+  func `how things stand is told in whole sentences`(_ system: String) throws {
+    var play = try PlayScreen.free(system)
+    run(["seek 300ms", "crash n1"], &play)
+    var summaries: [String] = []
+    for _ in 0..<6 {
+      run(["seek +250ms"], &play)
+      finishWork(&play)
+      play.status = "A status takes one of the story's rows."
+      summaries += play.renderScreen().rows.filter { $0.contains(#/^ +(So far|Now) /#) }
+    }
+    #expect(!summaries.isEmpty && !summaries.joined().contains("…"), "\(summaries)")
+  }
+
   // MARK: Pausing
 
   @Test(arguments: [Size(80, 24), Size(70, 20)])
