@@ -3,7 +3,7 @@ import Export
 import Panels
 import TUI
 
-/// Films attempts as the player shows them: at the same pace, and with the same goal, story and debrief.
+/// Films attempts as the player shows them, with the same goal, story and debrief, but stops for each page.
 struct ReplayFilm {
   static let tick = Duration.milliseconds(100)
   /// The most ticks that may go by between two frames, to stay within the camera's budget.
@@ -14,7 +14,7 @@ struct ReplayFilm {
 
   /// - Parameter moment: The time to show, or nil for the playhead.
   func still(of replayed: any ReplayedAttempt, _ heading: ReplayHeading, at moment: Instant?) -> Film {
-    var autoplay = Autoplay(replayed)
+    var autoplay = Autoplay(replayed, in: .export)
     autoplay.move {
       $0 = replayed
       if let moment { $0.seek(to: moment) }
@@ -28,7 +28,7 @@ struct ReplayFilm {
     throws(ExportError) -> Film
   {
     var film = camera.makeFilm(titled: heading.title)
-    var autoplay = Autoplay(replayed, during: range)
+    var autoplay = Autoplay(replayed, in: .export, during: range)
     try append(&autoplay, heading, to: &film, budget: camera.budget)
     return film
   }

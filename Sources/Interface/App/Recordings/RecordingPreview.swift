@@ -76,7 +76,7 @@ struct RecordingPreview: Sendable {
   private static func length(of recording: LoadedRecording?, progress: JobProgress) -> Duration {
     guard let recording else { return .zero }
     var length = Duration.zero
-    try? recording.playThrough(progress: progress) { autoplay, _ in
+    try? recording.playThrough(in: .player, progress: progress) { autoplay, _ in
       while !autoplay.isFinished, !progress.isCanceled {
         autoplay.tick(ReplayFilm.tick)
         length += ReplayFilm.tick

@@ -30,9 +30,7 @@ struct ReplayLoader: Sendable {
     }
     let recording = try recording(of: .file(path))
     let win = recording.attempts.lastIndex { $0.summary.result == .won }
-    var start = ReplayMoment(attempt: win ?? recording.attempts.lastPlayedIndex)
-    start.skipsIntro = true
-    return (recording, start)
+    return (recording, ReplayMoment(attempt: win ?? recording.attempts.lastPlayedIndex))
   }
 
   /// - Throws: `StoreError` or `LessonFileError` if there's nothing to watch.

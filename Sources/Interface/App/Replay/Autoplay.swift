@@ -9,7 +9,17 @@ import TUI
 /// ```text
 /// rewinding the attempt before ──▶ its page ──▶ the attempt ──▶ the answer, and its debrief
 /// ```
+///
+/// Only an export stops for the page. The player shows it beside the picture, or when the viewer pauses.
 package struct Autoplay: Sendable {
+  /// Who it's playing for.
+  package enum Venue: Sendable {
+    /// The viewer can pause to read, so the picture moves at once.
+    case player
+    /// Nobody can pause it, so it waits for everything to be read.
+    case export
+  }
+
   private enum Scene {
     /// The attempt before this one runs backward from its end, to where the two differ.
     case rewind(any ReplayedAttempt)
@@ -19,7 +29,7 @@ package struct Autoplay: Sendable {
   }
 
   enum CardKind {
-    /// It's from the lesson's page, and has that page's picture.
+    /// It's from the lesson's page. In an export, it has that page's picture.
     case premise
     /// It was asked about another scene, so it may not be true of the start of this run.
     case question
@@ -30,6 +40,7 @@ package struct Autoplay: Sendable {
   }
 
   // These are all wall-clock times.
+  private static let openingHold = Duration.milliseconds(500)
   private static let moveHold = Duration.milliseconds(900)
   private static let failureHold = Duration.milliseconds(1_500)
   private static let viewHold = Duration.seconds(2)
@@ -39,24 +50,31 @@ package struct Autoplay: Sendable {
   /// The stretches between one stop and the next share this much time, within the limits below.
   private static let playingTime = Duration.seconds(10)
   private static let gapLimits = Duration.milliseconds(600)...Duration.seconds(3)
+  /// The most instants to draw in one tick, in search of one that changes the picture.
+  private static let maxSkippedInstants = 24
 
   package private(set) var replayed: any ReplayedAttempt
   private let end: Instant
   private let start: Instant
   private var stops: [Instant] = []
+  /// The page's cards, which the player keeps for a pause until the viewer has closed the last one.
+  private var pageCards: [Scene] = []
   private var closingCards: [Scene] = []
   /// What's left to show, starting with what's on the screen.
   private var scenes: [Scene] = [.attempt]
   /// How long the scene has been on the screen or, during the attempt, how long ago the last stop was.
   private var sceneTime = Duration.zero
-  private var hold: Duration
+  private var hold = Self.moveHold
+  /// Nil in an export, and once the picture has moved.
+  private var stillness: Stillness?
   package private(set) var isFinished = false
 
   /// - Parameters:
   ///   - range: The part to play. The default is everything from the attempt's playhead on.
   ///   - isRetry: Whether the viewer has just seen another attempt with the same premise.
   package init(
-    _ replayed: any ReplayedAttempt, during range: ClosedRange<Instant>? = nil, isRetry: Bool = false
+    _ replayed: any ReplayedAttempt, in venue: Venue, during range: ClosedRange<Instant>? = nil,
+    isRetry: Bool = false
   ) {
     let start = range?.lowerBound ?? replayed.now
     let end = min(range?.upperBound ?? replayed.end, replayed.end)
@@ -64,13 +82,21 @@ package struct Autoplay: Sendable {
     self.end = end
     self.start = start
     if end == replayed.end { closingCards = replayed.conclusions.map { .card($0, .conclusion) } }
-    let tellsPremise = replayed.premise != nil && !isRetry && start <= replayed.opening
-    // The premise ends with the goal.
-    hold = tellsPremise ? Self.moveHold : max(Self.moveHold, replayed.goal.map(readingTime) ?? .zero)
     findStops()
     self.replayed.arrive(at: start)
     self.replayed.rewindInstant()
-    scenes = replayed.introCards(withPremise: tellsPremise).map(scene) + [.attempt] + closingCards
+    scenes += closingCards
+    switch venue {
+    case .player:
+      pageCards = replayed.introCards().map { .card($0.card, .premise) }
+      hold = Self.openingHold
+      stillness = Stillness()
+    case .export:
+      let tellsPremise = replayed.premise != nil && !isRetry && start <= replayed.opening
+      scenes = replayed.introCards(withPremise: tellsPremise).map(scene) + scenes
+      // The premise ends with the goal.
+      if !tellsPremise, let goal = replayed.goal { hold = max(hold, readingTime(of: goal)) }
+    }
   }
 
   private func scene(for intro: IntroCard) -> Scene {
@@ -83,21 +109,22 @@ package struct Autoplay: Sendable {
   ///
   /// - Parameter earlier: The attempt that has just been played, if this one should carry on from there.
   init(
-    _ replayed: any ReplayedAttempt, at index: Int, of recording: LoadedRecording,
-    after earlier: (any ReplayedAttempt)?
+    _ replayed: any ReplayedAttempt, at index: Int, of recording: LoadedRecording, in venue: Venue,
+    after earlier: (any ReplayedAttempt)? = nil
   ) {
     let fork = earlier.flatMap(replayed.forkTime)
     let isRetry = earlier?.premise?.paragraphs == replayed.premise?.paragraphs
-    self.init(replayed, during: fork.map { $0...replayed.end }, isRetry: isRetry)
+    self.init(replayed, in: venue, during: fork.map { $0...replayed.end }, isRetry: isRetry)
     func loneCards(after count: Int) -> [Scene] {
       recording.lonePredictionCards(afterAttempts: count).map { .card($0, .unrelated) }
     }
-    let following = loneCards(after: index + 1)
+    let preceding = index == 0 ? loneCards(after: 0) : []
+    let following = (venue == .player ? preceding : []) + loneCards(after: index + 1)
     closingCards += following
-    scenes = (index == 0 ? loneCards(after: 0) : []) + scenes + following
+    scenes = (venue == .export ? preceding : []) + scenes + following
     guard let earlier, fork != nil else { return }
     scenes.insert(.rewind(earlier), at: 0)
-    hold = Self.moveHold
+    hold = min(hold, Self.moveHold)
   }
 
   /// Carries on with a longer preview of the same run, or with all of it.
@@ -130,6 +157,12 @@ package struct Autoplay: Sendable {
   var backdrop: (any ReplayedAttempt)? { if case .card(_, _, let run) = scenes[0] { run } else { nil } }
   /// Whether a card has the screen to itself, because the picture could contradict it.
   var isCardAlone: Bool { cardKind == .question || cardKind == .unrelated }
+  /// Whether there's a page that the viewer hasn't closed, and a pause could show it now.
+  var canShowPage: Bool { !pageCards.isEmpty && card == nil && rewinding == nil }
+  /// Whether another of the page's cards follows the one on the screen.
+  var hasMoreOfPage: Bool {
+    if case .card(_, .premise, _)? = scenes[ifPresent: 1] { cardKind == .premise } else { false }
+  }
   /// Whether the picture is in motion, as opposed to being held for a look.
   var isMoving: Bool { rewinding != nil || card == nil && hold <= .zero && replayed.now < end }
   /// Whether playback has stopped the clock by itself, for a card, a move, a view or the rest of the run.
@@ -154,15 +187,24 @@ package struct Autoplay: Sendable {
   /// Moves the playhead, and leaves behind any rewind or card.
   mutating func move(_ change: (inout any ReplayedAttempt) -> Void) {
     change(&replayed)
-    showAttempt()
-  }
-
-  /// Goes straight to the attempt, without any time to read.
-  mutating func showAttempt() {
     scenes = [.attempt] + closingCards
     sceneTime = .zero
     hold = .zero
     isFinished = false
+  }
+
+  /// Puts the page's cards beside the picture, for a viewer who has paused.
+  mutating func showPage() {
+    if canShowPage { scenes = pageCards + scenes }
+  }
+
+  /// Carries on after a pause, during which the viewer has had time to read whatever was on the screen.
+  mutating func resume() {
+    if cardKind == .premise { closeCoveringCards() } else { closeCard() }
+    guard case .attempt = scenes[0] else { return }
+    hold = .zero
+    stillness = Stillness()
+    if hasPlayedAttempt { sceneTime = Self.finalHold }
   }
 
   /// Goes on to the cards that follow the attempt, if it's at its end.
@@ -173,6 +215,7 @@ package struct Autoplay: Sendable {
   /// Takes away the card that's on the screen.
   mutating func closeCard() {
     guard card != nil else { return }
+    if cardKind == .premise, !hasMoreOfPage { pageCards = [] }
     // The attempt's end has already had its time on the screen.
     sceneTime = scenes.count > 1 ? .zero : Self.finalHold
     scenes = scenes.count > 1 ? Array(scenes.dropFirst()) : [.attempt]
@@ -180,7 +223,8 @@ package struct Autoplay: Sendable {
 
   /// Takes away any cards that would hide what the viewer has asked to see.
   mutating func closeCoveringCards() {
-    while isCardAlone || cardKind == .premise { closeCard() }
+    while cardKind == .premise { scenes.removeFirst() }
+    while isCardAlone { closeCard() }
   }
 
   /// Changes how a run is shown. Unlike moving the playhead, that doesn't affect the pace.
@@ -208,6 +252,7 @@ package struct Autoplay: Sendable {
   // MARK: Time
 
   package mutating func tick(_ elapsed: Duration) {
+    if case .attempt = scenes[0] { stillness?.watch(replayed, for: elapsed) }
     switch scenes[0] {
     case .rewind(var earlier):
       let timeLeft = max(elapsed, Self.rewindTime - sceneTime)
@@ -216,11 +261,34 @@ package struct Autoplay: Sendable {
       endScene(after: Self.rewindTime, elapsed: elapsed)
     case .card(let card, _, _):
       endScene(after: readingTime(of: card.paragraphs.joined(separator: " ")), elapsed: elapsed)
+    case .attempt where stillness?.hasLastedTooLong == true: skipToChange()
     case .attempt where hold > .zero: hold -= elapsed
     case .attempt where hasPlayedAttempt: endScene(after: Self.finalHold, elapsed: elapsed)
-    case .attempt: play(for: elapsed)
+    case .attempt:
+      play(for: elapsed)
+      if stillness?.isBroken(by: replayed) == true { stillness = nil }
     }
   }
+
+  /// Goes to the next instant at which the picture changes, but not past a stop.
+  private mutating func skipToChange() {
+    guard let stillness else { return }
+    hold = .zero
+    if replayed.isBetweenMoves || isViewDue {
+      play(for: .zero)
+    } else if replayed.now < end {
+      let stop = nextStop
+      for count in 1...Self.maxSkippedInstants {
+        let event = count < Self.maxSkippedInstants ? replayed.nextEventTime : nil
+        replayed.arrive(at: min(stop, event ?? stop))
+        if replayed.now >= stop || stillness.isBroken(by: replayed) { break }
+      }
+      if replayed.now >= stop { linger(at: stop) }
+    }
+    if hasPlayedAttempt || stillness.isBroken(by: replayed) { self.stillness = nil }
+  }
+
+  private var nextStop: Instant { stops.first { $0 > replayed.now } ?? end }
 
   private mutating func endScene(after length: Duration, elapsed: Duration) {
     sceneTime += elapsed
@@ -244,7 +312,7 @@ package struct Autoplay: Sendable {
     }
     sceneTime += elapsed
     let now = replayed.now
-    let stop = stops.first { $0 > now } ?? end
+    let stop = nextStop
     var span = replayed.simulatedTime(for: elapsed)
     // What follows a stop is the most worth seeing, so the first half of a gap plays at its own pace.
     if sceneTime > maxGap / 2 {

@@ -217,7 +217,10 @@ package struct LoadedRecording: Sendable {
   /// Simulates each attempt in turn, and has `play` watch it to the end, given its index.
   ///
   /// - Throws: `ReplayError` if an attempt can't be played, or whatever `play` throws.
-  func playThrough(progress: (any ProgressReporting)?, _ play: (inout Autoplay, Int) throws -> Void) throws {
+  func playThrough(
+    in venue: Autoplay.Venue = .export, progress: (any ProgressReporting)?,
+    _ play: (inout Autoplay, Int) throws -> Void
+  ) throws {
     var previous: (any ReplayedAttempt)?
     for index in attempts.indices {
       progress?.start("Replaying attempt \(index + 1) of \(attempts.count)")
@@ -225,10 +228,19 @@ package struct LoadedRecording: Sendable {
       do {
         replayed = try simulate(attempt: index, progress: progress)
       } catch { throw attempts.count > 1 ? ReplayError.attempt(index + 1, error) : error }
-      var autoplay = Autoplay(replayed, at: index, of: self, after: previous)
+      var autoplay = Autoplay(replayed, at: index, of: self, in: venue, after: previous)
       try play(&autoplay, index)
       previous = autoplay.replayed
     }
+  }
+
+  /// Returns the request that lets the viewer play on from an attempt's playhead, or none if they can't.
+  func takeOver(_ replayed: (any ReplayedAttempt)?, at index: Int, keepsOpeningMoves: Bool) -> [Request] {
+    if let drill = replayed as? ReplayedDrill { return [.openDrill(.practice(drill.record))] }
+    guard let run = replayed as? ReplayedRun else { return [] }
+    let isOwnAttempt = isOwn && attempts[index].inheritedCount == 0
+    let part = run.recordingSoFar(in: self, keepsOpeningMoves: keepsOpeningMoves)
+    return [.takeOver(part, isOwn: isOwnAttempt, hasLostLesson: run.hasLostLesson)]
   }
 
   /// Returns the drill as it was recorded or, if nothing matches the digest, as a rerun.

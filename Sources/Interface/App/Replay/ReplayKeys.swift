@@ -30,8 +30,9 @@ struct ReplayKeys {
         moves: offer, barHeight: 1, footer: (player.recording.attempts.count > 1 ? skips : []) + [leave])
     }
     let readOnly = player.shownRun.map(ReadOnlyBindings.init)
+    let pause = player.hasPageToRead ? "pause to read" : "pause"
     var footer = [
-      Binding("space", player.isPlaying ? "pause" : "play", .setPlaying(!player.isPlaying)),
+      Binding("space", player.isPlaying ? pause : "play", .setPlaying(!player.isPlaying)),
       Binding("left", "scrub", .scrub(isForward: false)), Binding("right", "scrub", .scrub(isForward: true)),
     ]
     footer += skips + (readOnly?.bindings("/", label: "search") ?? [])
@@ -45,7 +46,7 @@ struct ReplayKeys {
     footer += readOnly?.bindings(ClockStrip.key, label: "clocks").filter { $0.refusal == nil } ?? []
     footer += (readOnly?.bindings("v", label: "node's view") ?? []) + [leave]
     let ends = [Binding("home g", "start over", .startOver), Binding("end G", "go to the end", .seek(.end))]
-    let close = Binding("esc", player.isPlaying ? "Continue" : "Close", .closeCard)
+    let close = Binding("esc", closeLabel, .closeCard)
     let buttons = player.autoplay?.card == nil ? readOnly?.buttons ?? [] : [close]
     let taken = buttons.flatMap(\.keys) + (readOnly?.claimedKeys ?? [])
     func free(_ bindings: [Binding]) -> [Binding] { bindings.filter { !taken.contains($0.keys[0]) } }
@@ -53,6 +54,11 @@ struct ReplayKeys {
     var keymap = arranged(bar: bar, footer: free(footer), others: free(moves + ends) + (readOnly?.all ?? []))
     if hasLayer { keymap.closeLayerOnQ() }
     return keymap
+  }
+
+  private var closeLabel: String {
+    if player.autoplay?.hasMoreOfPage == true { return "Read on" }
+    return player.isPlaying ? "Continue" : "Close"
   }
 
   /// A card doesn't count, since it comes and goes by itself.

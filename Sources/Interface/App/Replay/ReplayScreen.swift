@@ -27,8 +27,6 @@ package struct ReplayScreen: CommandScreen {
   private(set) var isLooping: Bool
   private(set) var speed = Speed.realTime
   private var isScrubbing = false
-  /// The attempt to play without its opening cards, until it has been shown.
-  private var familiarAttempt: Int?
   /// Whether the viewer stepped forward to the playhead, and so has chosen which of its moves are made.
   private var hasStepped = false
   private(set) var picker: SettingPicker?
@@ -50,7 +48,6 @@ package struct ReplayScreen: CommandScreen {
     self.isLooping = isLooping
     timestampKind = settings.timestampKind
     self.recording = recording
-    familiarAttempt = start.skipsIntro ? start.attempt : nil
     go(to: start)
   }
 
@@ -161,10 +158,9 @@ package struct ReplayScreen: CommandScreen {
 
   private mutating func show(_ loaded: AttemptLoader.Loaded, after previous: (any ReplayedAttempt)?) {
     switch loaded {
-    case .success(let both as ReplayedComparison): autoplay = Autoplay(both)
+    case .success(let both as ReplayedComparison): autoplay = Autoplay(both, in: .player)
     case .success(let replayed):
-      autoplay = Autoplay(replayed, at: attemptIndex, of: recording, after: previous)
-      if familiarAttempt.take() == attemptIndex { autoplay?.showAttempt() }
+      autoplay = Autoplay(replayed, at: attemptIndex, of: recording, in: .player, after: previous)
     case .failure(let error):
       autoplay = nil
       failure = error
@@ -173,6 +169,7 @@ package struct ReplayScreen: CommandScreen {
     _ = autoplay?.look { [clocks] in $0.workspace.clocks.own = clocks }
     placeRun()
     if shownRun?.lesson?.layout.timestamps == nil { showTimestamps() }
+    if !isPlaying { pauseToRead() }
   }
 
   package mutating func tick(_ elapsed: Duration) {
@@ -206,9 +203,10 @@ package struct ReplayScreen: CommandScreen {
     let (now, end) = (replayed?.now ?? .zero, replayed?.end ?? .zero)
     switch action {
     case .setPlaying(let shouldPlay):
-      if shouldPlay { play() } else { isPlaying = false }
+      if shouldPlay { play() } else { pauseToRead() }
     case .setLooping(let shouldLoop):
       isLooping = shouldLoop
+      if shouldLoop, !isPlaying { autoplay?.resume() }
       isPlaying = isPlaying || shouldLoop
       status = shouldLoop ? "The replay will start over when it ends." : "The replay will stop when it ends."
     case .startOver:
@@ -236,7 +234,7 @@ package struct ReplayScreen: CommandScreen {
     case .setSpeed(let chosen): speed = chosen
     case .changeSpeed(isFaster: true): speed = Self.speeds.first { $0.rate > speed.rate } ?? speed
     case .changeSpeed(isFaster: false): speed = Self.speeds.last { $0.rate < speed.rate } ?? speed
-    case .takeOver: return takeOverRequest.map { [$0] } ?? []
+    case .takeOver: return recording.takeOver(replayed, at: attemptIndex, keepsOpeningMoves: hasStepped)
     case .pickSetting:
       if !postpones(.action(action), until: end) { picker = run.map { SettingPicker($0.settings) } }
     case .showNotices where run?.notices.isEmpty != false:
@@ -255,14 +253,18 @@ package struct ReplayScreen: CommandScreen {
   }
 
   private mutating func play() {
-    // Whoever paused on a card has had time to read it.
-    if isAtEnd, !hasNextAttempt { startOver() } else if !isPlaying { autoplay?.closeCard() }
+    if isAtEnd, !hasNextAttempt { startOver() } else if !isPlaying { autoplay?.resume() }
     isPlaying = true
+  }
+
+  private mutating func pauseToRead() {
+    if hasPageToRead { autoplay?.showPage() }
+    isPlaying = false
   }
 
   private mutating func endComparison() {
     guard let original = (replayed as? ReplayedComparison)?.original else { return }
-    autoplay = Autoplay(original, during: .zero...original.end)
+    autoplay = Autoplay(original, in: .player, during: .zero...original.end)
     autoplay?.move { $0 = original }
     isPlaying = false
   }
@@ -295,13 +297,6 @@ package struct ReplayScreen: CommandScreen {
     return true
   }
 
-  private var takeOverRequest: Request? {
-    guard let run else { return (replayed as? ReplayedDrill).map { .openDrill(.practice($0.record)) } }
-    let isOwn = recording.isOwn && recording.attempts[attemptIndex].inheritedCount == 0
-    let part = run.recordingSoFar(in: recording, keepsOpeningMoves: hasStepped)
-    return .takeOver(part, isOwn: isOwn, hasLostLesson: run.hasLostLesson)
-  }
-
   private mutating func skipAttempts(_ offset: Int) {
     guard recording.attempts.indices.contains(attemptIndex + offset) else {
       status = "This is the \(offset < 0 ? "first" : "last") attempt."
@@ -320,7 +315,9 @@ package struct ReplayScreen: CommandScreen {
     hasStepped = false
     guard var start = replayed else { return }
     start.seek(to: run?.start ?? .zero)
-    autoplay = isComparing ? Autoplay(start) : Autoplay(start, at: attemptIndex, of: recording, after: nil)
+    autoplay =
+      isComparing
+      ? Autoplay(start, in: .player) : Autoplay(start, at: attemptIndex, of: recording, in: .player)
     placeRun()
   }
 
@@ -442,6 +439,11 @@ package struct ReplayScreen: CommandScreen {
   var hasActionBar: Bool {
     guard let stage = run?.recordedStage(on: size), autoplay?.card == nil else { return true }
     return view(theme: Theme()).minRows(for: stage) != size.height - 1
+  }
+
+  /// Whether some of the premise has no room beside the picture, so that a pause has to show it.
+  var hasPageToRead: Bool {
+    autoplay?.canShowPage == true && !view(theme: Theme()).layout(in: area(on: size)).hasWholePremise
   }
 
   /// Returns what's left above the action bar and the footer.

@@ -20,6 +20,7 @@ package struct ReplayHeading: Sendable {
 ///     title     what's being replayed, and the clock
 ///     goal      what the learner was trying to do
 ///     stage     a row of tabs, then the picture and any panels beside it
+///     premise   in the player, what the learner had read, if the story can spare the rows
 ///     clocks    every node's, if they're on
 ///     timeline
 ///     story     what has happened so far
@@ -94,7 +95,10 @@ struct ReplayView: Pane {
   /// The text for the goal area: the goal, or else the question being tested, or else what's being watched.
   private var goalContent: (label: String, text: String)? {
     if let goal = replayed?.goal { return ("Goal", goal) }
-    if let prediction = replayed?.predictions.first, card == nil { return ("Question", prediction.question) }
+    if let prediction = replayed?.predictions.first, card == nil {
+      // An export has just shown the guess on a card.
+      return ("Question", isInteractive ? "\(prediction.question) \(prediction.guess)" : prediction.question)
+    }
     return replayedRun?.watchedDetail.map { ("Watching", $0.capitalizedFirst) }
   }
 
@@ -104,6 +108,14 @@ struct ReplayView: Pane {
     guard let (label, text) = goalContent else { return rows }
     rows.add(text, prefix: [Span("\(label)  ", theme.style(.accent).adding(.bold))])
     return rows
+  }
+
+  /// The premise, apart from what the goal's rows already say.
+  private func premisePane(in layout: Layout) -> PremisePane {
+    let stated = layout.goal.isEmpty ? "" : goalContent?.text ?? ""
+    var paragraphs = replayed?.introParagraphs.filter { !stated.contains($0) } ?? []
+    if stated.isEmpty, !paragraphs.isEmpty, let goal = replayed?.goalParagraph { paragraphs.append(goal) }
+    return PremisePane(paragraphs: paragraphs, theme: theme)
   }
 
   private var storyPane: NarrationPane? {
@@ -123,6 +135,8 @@ struct ReplayView: Pane {
     var hasTabs: Bool
     /// Set if the stage is arranged as it was recorded. The story may then be inside it.
     var recorded: RecordedStage?
+    var premise = ReplayView.nowhere
+    var hasWholePremise = false
     var clocks: Rect?
     /// Whether there's room for the clocks, even if they're off.
     var hasClockRow = false
@@ -158,6 +172,7 @@ struct ReplayView: Pane {
     // A card only puts the clocks off until it closes.
     layout.hasClockRow = card != nil
     guard card == nil, showsStory else { return layout }
+    if isInteractive { placePremise(in: &layout) }
     layout.raiseTimeline()
     guard let play = replayedRun?.play else { return layout }
     // Clocks that nobody asked for stay out of exports, and leave the story its minimum.
@@ -167,6 +182,16 @@ struct ReplayView: Pane {
       layout.placeClocks(leaving: isChosen ? 1 : Self.minStoryRows)
     }
     return layout
+  }
+
+  /// Gives the premise the top of the story's area, apart from the rows that the story needs.
+  private func placePremise(in layout: inout Layout) {
+    let room = layout.story.inset(left: 1, right: 1).inset(bottom: Self.minStoryRows)
+    let (text, isWhole) = premisePane(in: layout).rows(in: room)
+    layout.premise = room.split(top: text.rows.count).0
+    layout.hasWholePremise = isWhole
+    let hasGap = !text.rows.isEmpty && room.height - text.rows.count > Self.sentenceRows
+    layout.story = layout.story.inset(top: text.rows.count + (hasGap ? 1 : 0))
   }
 
   private func layoutWithTimelineLast(in rect: Rect) -> Layout {
@@ -334,6 +359,7 @@ struct ReplayView: Pane {
     canvas.withClip(to: stage) { drawStage(of: replayed, on: &$0, layout: layout) }
     guard !isComparing else { return }
     if card == nil {
+      premisePane(in: layout).draw(on: &canvas, in: layout.premise)
       canvas.withClip(to: story) { drawStory(of: replayed, on: &$0, in: story.inset(left: 1, right: 1)) }
     }
     if let row = layout.clocks, let play = replayedRun?.play {
@@ -376,7 +402,9 @@ struct ReplayView: Pane {
 
   /// A card takes the status line's rows, so its border has to answer keys too.
   private var cardNote: String {
-    status.isEmpty && isInteractive && isPlaying ? "Waiting while you read · Esc continues" : status
+    guard status.isEmpty, isInteractive else { return status }
+    if autoplay?.hasMoreOfPage == true { return "Esc reads on" }
+    return isPlaying ? "Esc continues" : ""
   }
 
   private func draw(_ card: ReferenceCard, on canvas: inout Canvas, in rect: Rect) {

@@ -25,6 +25,8 @@ package protocol ReplayedAttempt: Sendable {
   var debrief: ReferenceCard? { get }
   /// The moments that playback mustn't hurry past, in order.
   var stops: [Instant] { get }
+  /// When something next happens, whether or not the picture shows it. It's nil if nothing will.
+  var nextEventTime: Instant? { get }
   /// Whether more moves follow at this same instant. Each step forward makes one.
   var isBetweenMoves: Bool { get }
 

@@ -22,6 +22,7 @@ struct ReplayedComparison: ReplayedAttempt {
   var goal: String? { outcomes == nil ? nil : original.goal }
   var debrief: ReferenceCard? { nil }
   var stops: [Instant] { comparison.runs.markerTimes }
+  var nextEventTime: Instant? { [comparison.runs.left, comparison.runs.right].compactMap(\.nextTime).min() }
 
   /// Each of the two runs with its own story.
   var sides: [ReplayedRun] {

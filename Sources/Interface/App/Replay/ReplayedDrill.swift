@@ -93,6 +93,7 @@ package struct ReplayedDrill: ReplayedAttempt {
   // MARK: Playing
 
   package var end: Instant { .zero + .seconds(max(0, frames.count - 1)) }
+  package var nextEventTime: Instant? { .zero + .seconds(second + 1) }
   private var second: Int { Int(now.microseconds / 1_000_000) }
 
   /// What the drill had cost by the playhead.

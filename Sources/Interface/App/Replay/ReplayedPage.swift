@@ -72,11 +72,16 @@ struct IntroCard: Sendable {
 extension ReplayedAttempt {
   /// The page that set the attempt up, unless it's missing, changed or withheld.
   var premise: ReplayedPage? { (self as? ReplayedRun)?.page }
-  var goalLine: ProseLine? { goal.map { .text("**Goal:** \($0)") } }
+  var goalParagraph: String? { goal.map { "**Goal:** \($0)" } }
+
+  /// The text of the cards that come before the attempt, without the goal.
+  var introParagraphs: [String] {
+    predictions.flatMap { ($0.page?.paragraphs ?? []) + $0.statement } + (premise?.paragraphs ?? [])
+  }
 
   /// Returns the cards that come before the attempt, in the lesson's order.
   func introCards(withPremise: Bool = true) -> [IntroCard] {
-    let setup = withPremise ? premise?.cards(goal: [goalLine].compactMap(\.self)) : nil
+    let setup = withPremise ? premise?.cards(goal: goalParagraph.map { [.text($0)] } ?? []) : nil
     return predictions.flatMap(\.introCards) + (setup ?? [])
   }
 }

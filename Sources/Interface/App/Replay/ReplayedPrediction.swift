@@ -26,8 +26,11 @@ package struct ReplayedPrediction: Sendable {
     result = "The prediction was \(isRight ? "right" : "wrong"). The answer: \(recorded.rightAnswer)"
   }
 
+  /// What follows the page's own text.
+  var statement: [String] { [question, guess, testedOn.map { "Tested on \($0)." }].compactMap(\.self) }
+
   var introCards: [IntroCard] {
-    let lines = [question, guess, testedOn.map { "Tested on \($0)." }].compactMap { $0.map(ProseLine.text) }
+    let lines = statement.map(ProseLine.text)
     return page?.cards(endingWith: lines) ?? [
       IntroCard(card: ReferenceCard(title: "A prediction", lines: lines))
     ]

@@ -202,6 +202,7 @@ struct ReplayedRun: ReplayedAttempt {
   var isInNodeView: Bool { play.controller.audience != .everyone }
   var now: Instant { play.session.now }
   var position: Position { steppedPosition.flatMap { $0.instant == now ? $0 : nil } ?? Position(now) }
+  var nextEventTime: Instant? { play.session.nextTime }
   var end: Instant { preview?.end ?? finished.now }
   /// The scenario's captions that are true of this run.
   var cues: [CaptionTrack.Cue] { play.controller.cues.filter { $0.time <= end } }

@@ -17,8 +17,6 @@ package struct ReplayMoment: Sendable {
   var searchText: String?
   /// What the status line says on arrival.
   var message = ""
-  /// Whether to go straight to the first move, because the viewer has only just read the lesson.
-  var skipsIntro = false
 
   package init(attempt: Int, time: Instant? = nil) {
     self.attempt = attempt

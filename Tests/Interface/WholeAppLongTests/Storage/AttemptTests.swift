@@ -117,8 +117,7 @@ import Testing
     var app = try openLesson()
     press("1 c 3 c", in: &app)
     try app.watch(newestPath())
-    var autoplay = Autoplay(try player(in: app).recording.simulate(attempt: 0))
-    autoplay.closeCoveringCards()
+    var autoplay = Autoplay(try player(in: app).recording.simulate(attempt: 0), in: .player)
     var counts: Set<[Int]> = []
     for _ in 0..<50 {
       let run = try #require(autoplay.replayed as? ReplayedRun)
@@ -154,7 +153,7 @@ import Testing
       while app.hasPendingWork { app.doPendingWork() }
     }
     try app.watch(newestPath())
-    var autoplay = Autoplay(try player(in: app).recording.simulate(attempt: 0))
+    var autoplay = Autoplay(try player(in: app).recording.simulate(attempt: 0), in: .player)
     for _ in 0..<150 { autoplay.tick(.milliseconds(100)) }
     #expect(autoplay.isFinished && autoplay.replayed.now == .zero + .seconds(3_600))
   }
@@ -165,7 +164,6 @@ import Testing
     let original = try TextFile(reading: newestPath())
     try app.watch(original.path)
     while app.hasPendingWork { app.doPendingWork() }
-    _ = app.update(.escape)  // The timeline moves up once the premise is closed.
     let timeline = try #require(app.frame(Size(80, 24)).rows.lastIndex { $0.hasPrefix(" 0 ") })
     press("+ click-3-\(timeline)", in: &app)
     #expect(try player(in: app).replayed?.now == .zero)

@@ -45,7 +45,7 @@ import Testing
   @Test func `it starts with the first move, instead of the page that was just read`() throws {
     var app = try play("2 c space enter R")
     while app.hasPendingWork { app.doPendingWork() }
-    app.tick(.milliseconds(33))
+    for _ in 0..<10 { app.tick(.milliseconds(100)) }
     let player = try #require(app.screen as? ReplayScreen)
     #expect(player.autoplay?.card == nil && player.shownRun?.session.movesSoFar.count == 1)
   }

@@ -71,7 +71,8 @@ import Testing
       var view = ReplayView(heading: ReplayHeading(title: ""), autoplay: tick?.autoplay, theme: Theme())
       view.cache = DiagramCache()
       let layout = view.layout(in: Rect(Size(80, 22)))
-      #expect(layout.stage.height == 15 && min(layout.story.y, layout.timeline.y) == layout.stage.maxY)
+      let below = [layout.premise, layout.timeline, layout.story].filter { !$0.isEmpty }
+      #expect(layout.stage.height == 15 && below.map(\.y).min() == layout.stage.maxY)
     }
   }
 
@@ -101,11 +102,17 @@ import Testing
     #expect(recording.contents.predictions.map { [$0.answer, $0.rightAnswer] } == [["Surely.", "Hardly."]])
     #expect(try ticks(of: recording).last?.autoplay.card?.paragraphs.contains("Is n3 up?") == true)
 
-    // The question was about another scene, so the run stays hidden until the viewer looks around in it.
+    // The question was about another scene, so an export hides the run while it's asked.
+    let export = Autoplay(try recording.simulate(attempt: recording.attempts.count - 1), in: .export)
+    let view = ReplayView(heading: ReplayHeading(title: ""), autoplay: export, theme: Theme())
+    #expect(export.card != nil && view.layout(in: Rect(Size(80, 22))).stage.isEmpty)
+
+    // Looking around puts away the page that a pause has opened.
     var player = ReplayScreen(recording, from: ReplayMoment(attempt: recording.attempts.count - 1))
     while player.hasPendingWork { player.doPendingWork() }
-    let view = ReplayView(heading: ReplayHeading(title: ""), autoplay: player.autoplay, theme: Theme())
-    #expect(player.autoplay?.card != nil && view.layout(in: Rect(Size(80, 22))).stage.isEmpty)
+    player.resize(to: Size(80, 12), theme: Theme())
+    _ = player.perform(.setPlaying(false), on: Size(80, 12))
+    try #require(player.autoplay?.card != nil)
     _ = player.perform(command: WhyCommand.explain, on: Size(80, 24))
     #expect(player.autoplay?.card == nil)
   }

@@ -72,7 +72,7 @@ import Testing
       knownLabs: [])
   }
 
-  /// Checks the frames that the player and the web page share, and the Markdown.
+  /// Checks the web page's frames, and the Markdown.
   private func expect(_ told: [String], in recording: LoadedRecording) throws {
     var screens = ""
     try recording.playThrough(progress: nil) { autoplay, index in
@@ -101,11 +101,11 @@ import Testing
     try expect([], in: recording())
   }
 
-  @Test func `a prediction opens on its own scene, and End shows the guess and the reason`() throws {
+  @Test func `an exported prediction opens on its own scene, and End shows the guess and reason`() throws {
     try play(Self.wholeLesson)
     var player = ReplayScreen(try recording(), from: ReplayMoment(attempt: 1))
     while player.hasPendingWork { player.doPendingWork() }
-    #expect(player.autoplay?.backdrop?.now == .zero + .milliseconds(50))
+    #expect(Autoplay(try #require(player.replayed), in: .export).backdrop?.now == .zero + .milliseconds(50))
     _ = player.perform(.seek(.end), on: Size(120, 35))
     let text = try #require(player.autoplay?.card).paragraphs.joined()
     #expect(["You predicted", "Hardly", "Its plug is out"].allSatisfy { text.contains($0) })
@@ -115,7 +115,6 @@ import Testing
     try play(["freeze n2", "seek 2s"])
     var player = ReplayScreen(try recording())
     while player.hasPendingWork { player.doPendingWork() }
-    try #require(player.autoplay?.card != nil)
     while player.isAnimating {
       var canvas = Canvas(Size(80, 24))
       player.draw(on: &canvas, theme: Theme(), cache: DiagramCache())
