@@ -42,6 +42,7 @@ struct OperationIndex: Sendable {
     var lastAcknowledgment = -1
     /// When `lastRead` returned.
     var lastReadTime = Instant.zero
+    var writeCount = 0
   }
 
   /// Indexed by operation number.
@@ -65,9 +66,22 @@ struct OperationIndex: Sendable {
       if entry.isWrite {
         entry.previous = keys[key].lastWrite
         keys[key].lastWrite = Int32(truncatingIfNeeded: operation.number)
+        keys[key].writeCount += 1
       }
     }
     entries.append(entry)
+  }
+
+  /// See `Simulation.latestWrites(to:count:)`.
+  func latestWrites(to name: String, count: Int) -> (numbers: [Int], total: Int) {
+    guard let key = keyIndices[name].map({ keys[Int($0)] }) else { return ([], 0) }
+    var numbers: [Int] = []
+    var number = Int(key.lastWrite)
+    while number >= 0, numbers.count < count {
+      numbers.append(number)
+      number = Int(entries[number].previous)
+    }
+    return (numbers.reversed(), key.writeCount)
   }
 
   /// Returns a key's index in `keys`, adding the key if it's new.

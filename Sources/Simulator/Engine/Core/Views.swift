@@ -47,6 +47,7 @@ extension Core {
     inFlight.filter(\.isInFlight).sorted { $0.messageIndex < $1.messageIndex }.map { message in
       var view = view(of: message, payloads)
       view.nodeMessages = nodeMessages
+      if message.isClientMessage { view.describe(trace.clientMessages[Int(message.content)]) }
       view.needsDelivery = isManual && !message.isClearedForDelivery
       return view
     }

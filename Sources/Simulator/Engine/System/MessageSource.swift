@@ -90,6 +90,7 @@ extension Simulation: MessageSource {
       progress: 0, isRequest: header.kind >= core.nodeMessageKindCount && !isReply, isReply: isReply,
       willBeBlocked: false, labels: schema.labels)
     message.nodeMessages = nodeMessages
+    if message.isRequest || isReply { message.describe(core.trace.clientMessages[Int(header.content)]) }
     return message
   }
 

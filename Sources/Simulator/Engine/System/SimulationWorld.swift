@@ -221,6 +221,12 @@ extension Simulation {
     core.operationIndex.staleReads.lazy.map { Int($0) }
   }
 
+  /// Returns the numbers of the last `count` writes to a key, oldest first, and how many it has had in all.
+  /// A write counts from the moment that it's issued, whatever becomes of it.
+  public func latestWrites(to key: String, count: Int) -> (numbers: [Int], total: Int) {
+    core.operationIndex.latestWrites(to: key, count: count)
+  }
+
   /// Returns the arrival times of the messages that are queued at a frozen or busy node, oldest first.
   public func arrivalTimes(queuedAt node: NodeID) -> [Instant] {
     node.index < core.nodeCount ? core.arrivalTimes(queuedAt: node.index) : []

@@ -40,6 +40,15 @@ public struct MessageSnapshot: Sendable {
   /// Whether the message is a node's reply to a client.
   public let isReply: Bool
 
+  /// The operation and attempt that a request or a reply belongs to. Nil for a message between nodes.
+  public internal(set) var call: CallID?
+
+  /// The words that a request was sent with. Empty for any other message.
+  public internal(set) var requestWords: [Word] = []
+
+  /// The value that a reply was sent with. Nil for any other message.
+  public internal(set) var replyValue: Value?
+
   /// Whether the link is currently cut or partitioned, so that the message will be lost on arrival unless
   /// the link is repaired first.
   public let willBeBlocked: Bool
@@ -78,5 +87,18 @@ public struct MessageSnapshot: Sendable {
     self.isCorrupt = isCorrupt
     self.isAwaitingDelivery = isAwaitingDelivery
     self.deliveriesSinceSent = deliveriesSinceSent
+  }
+}
+
+extension MessageSnapshot {
+  mutating func describe(_ content: ClientMessage) {
+    switch content {
+    case .request(let words, let call):
+      self.call = call
+      requestWords = words
+    case .reply(let reply, let call):
+      self.call = call
+      replyValue = reply.value
+    }
   }
 }
