@@ -20,15 +20,16 @@ public enum State: Hashable, Sendable {
 /// A few words on the stage, in as many lengths as it takes to avoid truncating them.
 public struct Caption: Hashable, Sendable, ExpressibleByStringInterpolation {
   /// Ways to say the same thing, longest first. There's at least one.
-  public let wordings: [String]
+  public private(set) var wordings: [String]
   public var state: State
 
-  public init(_ text: String, or shorter: String..., state: State = .normal) {
-    self.init(wordings: [text] + shorter, state: state)
-  }
+  /// The part of the words that's filled, in any wording that contains it.
+  public private(set) var chip: Chip?
 
-  private init(wordings: [String], state: State) {
-    self.wordings = wordings
+  private var spokenWording: String?
+
+  public init(_ text: String, or shorter: String..., state: State = .normal) {
+    wordings = [text] + shorter
     self.state = state
   }
 
@@ -40,17 +41,43 @@ public struct Caption: Hashable, Sendable, ExpressibleByStringInterpolation {
   /// The shortest wording.
   public var shortText: String { wordings[wordings.count - 1] }
 
+  /// What plain mode says. It has words for whatever the stage leaves to a mark.
+  public var spokenText: String {
+    spokenWording ?? chip.map { text.replacing($0.text, with: $0.word) } ?? text
+  }
+
   /// Each wording as a caption of its own, longest first.
-  public var alternatives: [Caption] { wordings.map { Caption($0, state: state) } }
+  public var alternatives: [Caption] { wordings.map { Caption($0, state: state).showing(chip) } }
 
   /// The caption with a space on each side, to set it off from a line that it interrupts.
   public var padded: Caption { map { $0.isEmpty ? "" : " \($0) " } }
 
   /// Returns the caption with each of its wordings transformed.
   public func map(_ transform: (String) -> String) -> Caption {
-    Caption(wordings: wordings.map(transform), state: state)
+    var caption = self
+    caption.wordings = wordings.map(transform)
+    caption.spokenWording = spokenWording.map(transform)
+    return caption
   }
 
   /// Returns the same words in another state.
-  public func with(_ state: State) -> Caption { Caption(wordings: wordings, state: state) }
+  public func with(_ state: State) -> Caption {
+    var caption = self
+    caption.state = state
+    return caption
+  }
+
+  /// Returns the same words with a chip among them, or with nothing filled if that's nil.
+  public func showing(_ chip: Chip?) -> Caption {
+    var caption = self
+    caption.chip = chip
+    return caption
+  }
+
+  /// Returns the same caption with other words for plain mode.
+  public func spoken(as text: String) -> Caption {
+    var caption = self
+    caption.spokenWording = text
+    return caption
+  }
 }

@@ -34,10 +34,11 @@ public struct Card: Equatable, Sendable {
 
     /// The line in words. A bar only illustrates a caption that has its own number, such as `2 behind`.
     fileprivate var text: String {
-      if isGaugeDecorative { return caption.text }
-      let hasNumber = caption.text.split(separator: " ").contains { $0.first?.isNumber == true }
-      if case .bar? = gauge, hasNumber { return caption.text }
-      return [caption.text, gauge?.text ?? ""].filter { !$0.isEmpty }.joined(separator: " ")
+      let words = caption.spokenText
+      if isGaugeDecorative { return words }
+      let hasNumber = words.split(separator: " ").contains { $0.first?.isNumber == true }
+      if case .bar? = gauge, hasNumber { return words }
+      return [words, gauge?.text ?? ""].filter { !$0.isEmpty }.joined(separator: " ")
     }
 
     public init(_ caption: Caption, gauge: Gauge? = nil) {
@@ -83,7 +84,8 @@ public struct Card: Equatable, Sendable {
     guard node == viewpoint else { return Card(node) }
     var card = self
     card.lines.removeAll(where: \.isHindsight)
-    card.countdown?.timeLeft = nil
+    for index in card.lines.indices { card.lines[index].caption = card.lines[index].caption.withoutHue }
+    card.countdown?.hideTrueTime()
     return card
   }
 

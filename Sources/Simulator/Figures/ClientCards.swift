@@ -20,15 +20,24 @@ extension HistorySource {
 
 extension Card {
   /// Creates a client's card, which says how its latest request went and what it was about.
-  init(client: NodeID, latest operation: Operation?) {
+  ///
+  /// - Parameter chip: The value that the request wrote or read, to draw that as a chip.
+  public init(client: NodeID, latest operation: Operation?, chip: Chip? = nil) {
     guard let operation else {
       self.init(client, [Line("idle client", or: "client", state: .muted)])
       return
     }
     let arguments = operation.words.dropFirst().map(\.text)
     let subject = arguments.joined(separator: operation.effect == .write ? "=" : " ")
-    let details = Line(Caption(subject, or: arguments.last ?? "", "", state: .muted))
-    self.init(client, [Line(operation.outcomeCaption)] + (subject.isEmpty ? [] : [details]))
+    var outcome = operation.outcomeCaption
+    var details = Caption(subject, or: arguments.last ?? "", "", state: .muted)
+    if let chip, operation.effect == .write {
+      details = Caption(key: operation.key ?? "", value: chip)
+    } else if let chip {
+      outcome = Caption("read got \(chip.text)", or: "got \(chip.text)", chip.text, "ok", state: .good)
+        .showing(chip).spoken(as: outcome.text)
+    }
+    self.init(client, [Line(outcome)] + (subject.isEmpty ? [] : [Line(details)]))
   }
 }
 

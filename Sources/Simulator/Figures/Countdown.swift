@@ -8,7 +8,11 @@ public struct Countdown: Equatable, Sendable {
   public let fraction: Double
 
   /// Nil in the node's own view, where the true time would give away how fast its clock runs.
-  public internal(set) var timeLeft: Duration?
+  public private(set) var timeLeft: Duration?
+
+  /// The time that a full bar stands for, if the timer is racing those of other nodes. With one scale for
+  /// all of them, the shortest bar fires first.
+  public private(set) var scale: Duration?
 
   public init(_ label: Caption, timeLeft: Duration, of total: Duration) {
     self.label = label
@@ -23,6 +27,21 @@ public struct Countdown: Equatable, Sendable {
       Caption(label, or: "timeout", "timer", state: .muted), timeLeft: timer.due - run.now,
       of: timer.due - timer.setAt)
   }
+
+  /// Returns the countdown as one of several that race each other, the longest of which can last `scale`.
+  public func racing(onScale scale: Duration) -> Countdown {
+    var countdown = self
+    countdown.scale = max(.microseconds(1), scale)
+    return countdown
+  }
+
+  /// How full the bar is, from 0 to 1.
+  public var barFraction: Double {
+    guard let scale, let timeLeft else { return fraction }
+    return min(1, timeLeft / scale)
+  }
+
+  mutating func hideTrueTime() { timeLeft = nil }
 
   /// The label's state, until the time is about to run out.
   public var state: State { fraction < 0.35 ? .waiting : label.state }

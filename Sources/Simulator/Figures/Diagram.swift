@@ -30,6 +30,9 @@ public struct Diagram: Sendable {
 
   public let messages: MessageCaptions
 
+  /// Whether the system never reads the time of day, so that a wrong clock is background and not a warning.
+  public var ignoresClocks = false
+
   public init(headlines: [Headline] = [], _ figures: any Figure..., messages: MessageCaptions = .init()) {
     self.headlines = headlines
     self.figures = figures

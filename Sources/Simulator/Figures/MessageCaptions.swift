@@ -7,6 +7,10 @@ public struct MessageCaptions: Sendable {
   /// messages apart.
   public let caption: @Sendable (MessageSnapshot) -> Caption?
 
+  /// Returns the written value that a message carries, if any, which the stage draws instead of its label.
+  /// Nil for a system whose messages are all dots.
+  public var cargo: (@Sendable (MessageSnapshot) -> Cargo?)?
+
   /// Whether no single message matters, so that playback never slows down for one.
   public private(set) var areAllRoutine = false
 
@@ -23,6 +27,23 @@ public struct MessageCaptions: Sendable {
   private init(routine caption: @escaping @Sendable (MessageSnapshot) -> Caption?) {
     self.init(caption: caption)
     areAllRoutine = true
+  }
+}
+
+/// A written value on its way from one node or client to another.
+public struct Cargo: Equatable, Sendable {
+  public let chip: Chip
+
+  /// The number of the operation that wrote the value or is reading it. A retry has the same number.
+  public let operation: Int
+
+  /// Whether the receiver is still without it.
+  public let isAwaited: Bool
+
+  public init(_ chip: Chip, operation: Int, isAwaited: Bool) {
+    self.chip = chip
+    self.operation = operation
+    self.isAwaited = isAwaited
   }
 }
 

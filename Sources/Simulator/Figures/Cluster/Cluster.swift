@@ -116,6 +116,6 @@ public struct Cluster: Figure {
 
   public func sentences(in world: any NodeSource) -> [String] {
     (nodes + services + clients).compactMap { $0.card.sentence(in: world) }
-      + remarks.map { "\(world.roster.name($0.node)): \($0.caption.text)." }
+      + remarks.map { "\(world.roster.name($0.node)): \($0.caption.spokenText)." }
   }
 }

@@ -12,13 +12,13 @@ public struct Ordering: Figure {
     public fileprivate(set) var time: Instant?
 
     /// What happened, such as `ann wrote "draft"`.
-    public let event: Caption
+    public fileprivate(set) var event: Caption
 
     /// The timestamp, such as `2.202 s` or `v2`.
     public let stamp: String
 
     /// What follows the timestamp in the sorted column, such as `"draft"`.
-    public let label: Caption
+    public fileprivate(set) var label: Caption
 
     /// The timestamp as a number, followed by whatever breaks ties.
     let sortKey: [Int]
@@ -79,6 +79,8 @@ public struct Ordering: Figure {
     figure.entries = entries.filter { $0.node == viewpoint }.map { entry in
       var entry = entry
       entry.time = nil
+      entry.event = entry.event.withoutHue
+      entry.label = entry.label.withoutHue
       entry.outcome = nil
       entry.isPinned = false
       return entry
@@ -91,12 +93,12 @@ public struct Ordering: Figure {
     var sentences = cards.compactMap { $0.sentence(in: world) }
     for entry in shown {
       let time = entry.time.map { "At \(timestampText($0)) s, " } ?? ""
-      let outcome = entry.outcome.map { " \(entry.label.text) is \($0.text)." } ?? ""
-      sentences.append(
-        "\(time)\(entry.event.text), stamped \(entry.stamp) by \(world.roster.name(entry.node)).\(outcome)")
+      let outcome = entry.outcome.map { " \(entry.label.spokenText) is \($0.text)." } ?? ""
+      let author = world.roster.name(entry.node)
+      sentences.append("\(time)\(entry.event.spokenText), stamped \(entry.stamp) by \(author).\(outcome)")
     }
     guard shown.count > 1 else { return sentences }
-    let sorted = shown.sorted { $0.sorts(before: $1) }.map { "\($0.label.text) (\($0.stamp))" }
+    let sorted = shown.sorted { $0.sorts(before: $1) }.map { "\($0.label.spokenText) (\($0.stamp))" }
     return sentences + ["\(title.text): \(sorted.joined(separator: ", "))."]
   }
 }

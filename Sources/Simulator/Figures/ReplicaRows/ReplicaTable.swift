@@ -147,6 +147,9 @@ public struct ReplicaTable: Equatable, Sendable {
   public var cursor: Cursor?
   public var quorums: [Quorum] = []
 
+  /// Whether to say what the links are for. Values that travel along them show that without words.
+  public var namesLinks = true
+
   /// What has gone wrong between pairs of replicas.
   public var linkRemarks: [LinkRemark] = []
 
@@ -209,7 +212,7 @@ public struct ReplicaTable: Equatable, Sendable {
   /// Returns a cell without the markings that come from comparing it with the other replicas.
   private func ownView(of cell: Cell, column: Int, boundary: Boundary?) -> Cell {
     let isSettled = boundary.map { (firstPosition ?? 0) + column < $0.position } ?? true
-    var caption = cell.caption
+    var caption = cell.caption.withoutHue
     if case .identity = caption.state { return Cell(caption, isSettled: isSettled) }
     caption.state = if boundary == nil { .normal } else if isSettled { .good } else { .waiting }
     return Cell(caption, isSettled: isSettled)
@@ -237,7 +240,7 @@ public struct ReplicaTable: Equatable, Sendable {
   }
 
   private func sentence(about row: Row, in world: any NodeSource) -> String? {
-    guard var role = row.card.lines.first?.caption.text else { return nil }
+    guard var role = row.card.lines.first?.caption.spokenText else { return nil }
     let node = row.card.node
     if world.condition(of: node) == .down {
       // If a node has several rows, their first lines are all that tells them apart.
@@ -247,11 +250,13 @@ public struct ReplicaTable: Equatable, Sendable {
       switch columns {
       case .log: row.cells.suffix(Self.spokenEntryCount).compactMap { $0?.caption.text }
       case .named(let names, _):
-        zip(names, row.cells).compactMap { name, cell in cell.map { "\(name.text): \($0.caption.text)" } }
+        zip(names, row.cells).compactMap { name, cell in
+          cell.map { "\(name.text): \($0.caption.spokenText)" }
+        }
       }
     let isAbridged = isLog && row.cells.count > contents.count
     let list = contents.isEmpty ? "nothing" : contents.joined(separator: ", ")
-    let remark = row.remark.map { " (\($0.text))" } ?? ""
+    let remark = row.remark.map { " (\($0.spokenText))" } ?? ""
     return "\(world.roster.name(node)), \(role), \(isAbridged ? "ends with" : "has") \(list)\(remark)."
   }
 }
