@@ -38,7 +38,6 @@ struct FrameCache {
     textAge += elapsed
     clusterAge += elapsed
     bars?.age += elapsed
-    diagram.age(by: elapsed)
   }
 
   /// Caches a frame that was drawn from scratch.

@@ -56,6 +56,8 @@ package struct Pacer: Sendable {
   private var landmarkCount: Int
   /// The index of the first message that hasn't been considered yet.
   private var nextMessageIndex: UInt32 = 0
+  /// The length of the trace when it was last searched for losses.
+  private var seenRecordCount = 0
 
   package init(_ session: Session, plan: Plan) {
     self.plan = plan
@@ -130,7 +132,9 @@ package struct Pacer: Sendable {
       // The command may have released or delayed a message that was already in flight.
       nextMessageIndex = 0
     }
-    guard !messageCaptions.areAllRoutine, world.hasInFlightMessages else { return }
+    guard !messageCaptions.areAllRoutine else { return }
+    noticeBlockedMessages(in: world)
+    guard world.hasInFlightMessages else { return }
     let traffic = Traffic(messages: world.inFlightMessages, captions: messageCaptions)
     let now = world.now
     let newMessages = traffic.isDense ? [] : traffic.messages.filter { $0.index >= nextMessageIndex }
@@ -139,11 +143,25 @@ package struct Pacer: Sendable {
       guard let due = message.due, due > now else { continue }
       let state = traffic.caption(for: message).state
       guard state != .muted else { continue }
-      let interest = memory.notice(
-        .init(name: message.name.kind, state: state), inFlight: now..<due, allowance(at: now))
-      if interest.isNews { newsTime = playingTime }
-      if let rate = interest.rate { cues.append(Cue(period: now..<due, rate: rate)) }
+      follow(.init(name: message.name.kind, state: state), during: now..<due)
     }
+  }
+
+  /// Adds a cue for a message that has just set out for a wall. It's never in flight, but it's drawn so.
+  private mutating func noticeBlockedMessages(in world: any World) {
+    let now = world.now
+    defer { seenRecordCount = world.traceCount }
+    guard !world.losses(since: now, inLast: world.traceCount - seenRecordCount).isEmpty,
+      let arrival = BlockedMessage.all(in: world, captions: messageCaptions).map(\.arrival).max(),
+      arrival > now
+    else { return }
+    follow(.init(name: "blocked", state: .bad), during: now..<arrival)
+  }
+
+  private mutating func follow(_ kind: ViewerMemory.MessageKind, during period: Range<Instant>) {
+    let interest = memory.notice(kind, inFlight: period, allowance(at: period.lowerBound))
+    if interest.isNews { newsTime = playingTime }
+    if let rate = interest.rate { cues.append(Cue(period: period, rate: rate)) }
   }
 
   /// Adds a cue for each new caption that would be gone before it could be read.

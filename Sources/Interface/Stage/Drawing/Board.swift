@@ -26,8 +26,8 @@ package struct Board {
   /// The node that what's being drawn is part of.
   var owner: NodeID?
 
-  /// The last frame's labels of lost messages, which the labels of other marks leave room for.
-  var heldLabels: [LossLabel] = []
+  /// Whether values travel along the wires as chips, so that a partition's words have to keep off them.
+  var carriesValues = false
 
   init(_ size: Size, scene: Scene, theme: Theme, options: StageOptions) {
     canvas = Canvas(size)
@@ -155,6 +155,15 @@ package struct Board {
     return end
   }
 
+  /// Like the other `overwrite`, but for one of a caption's wordings, which may have a chip.
+  @discardableResult
+  mutating func overwrite(_ wording: String, from caption: Caption, at point: Point) -> Int {
+    guard caption.chip != nil else { return overwrite(wording, theme.style(caption.state), at: point) }
+    return theme.spans(of: wording, from: caption).reduce(point.x) { x, span in
+      overwrite(span.text, span.style, at: Point(x, point.y))
+    }
+  }
+
   mutating func erase(_ area: Rect) {
     canvas.fill(area)
     record(.empty, in: area)
@@ -225,7 +234,7 @@ package struct Board {
   @discardableResult
   mutating func write(_ caption: Caption, at point: Point, width: Int, _ alignment: Alignment = .left) -> Rect
   {
-    write(fitting(caption, in: width), caption.state, at: point, alignment)
+    write(theme.spans(of: fitting(caption, in: width), from: caption), at: point, alignment)
   }
 
   /// Returns the longest wording that fits. If none does, records a defect and returns a truncated one.
@@ -257,7 +266,11 @@ package struct Board {
         else {
           continue
         }
-        overwrite(text, style ?? theme.style(caption.state), at: area.origin)
+        if let style {
+          overwrite(text, style, at: area.origin)
+        } else {
+          overwrite(text, from: caption, at: area.origin)
+        }
         reserve(area)
         return area
       }
@@ -267,10 +280,13 @@ package struct Board {
 
   /// Labels a mark in one cell, beside it if possible and otherwise above or below.
   ///
-  /// - Parameter others: Marks to keep away from, because the label would seem to be about them.
+  /// - Parameters:
+  ///   - others: Marks to keep away from, because the label would seem to be about them.
+  ///   - style: The style, if not that of the caption's state.
   @discardableResult
   mutating func label(
-    _ caption: Caption, near cell: Point, prefersLeft: Bool = false, avoiding others: [Point] = []
+    _ caption: Caption, near cell: Point, prefersLeft: Bool = false, avoiding others: [Point] = [],
+    style: Style? = nil
   ) -> Rect? {
     // A sloping line takes up a few more cells of the mark's row, so the label may have to skip them.
     // Beyond another wire, it would seem to name that one.
@@ -282,13 +298,15 @@ package struct Board {
     let left = spots(step: -1, .right)
     let right = spots(step: 1, .left)
     let spots = (prefersLeft ? left + right : right + left) + Spot.aboveAndBelow(cell)
-    let surroundings =
-      others.map { Rect(cell: $0).outset(by: 1).widened(by: 1) } + heldLabels.map { $0.area.widened(by: 1) }
+    let surroundings = others.map { Rect(cell: $0).outset(by: 1).widened(by: 1) }
     for wording in caption.alternatives {
       let width = wording.text.columns
-      let clear = spots.filter { !$0.area(width: width).overlaps(anyOf: surroundings) }
-      if let area = label(wording, at: clear, over: .nothing, margin: 1) { return area }
-      if let area = label(wording, at: clear, over: .background) { return area }
+      let clear = spots.filter {
+        let area = $0.area(width: width)
+        return !area.overlaps(anyOf: surroundings) && !map.hasWall(between: cell, and: area)
+      }
+      if let area = label(wording, at: clear, over: .nothing, margin: 1, style: style) { return area }
+      if let area = label(wording, at: clear, over: .background, style: style) { return area }
     }
     return nil
   }

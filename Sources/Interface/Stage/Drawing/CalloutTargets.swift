@@ -91,7 +91,7 @@ extension Board {
 extension Caption {
   /// What a callout can call the thing that this caption names: any wording, or any word in one.
   var itemLabels: [String] {
-    let words = wordings.flatMap { $0.split(whereSeparator: { " :,=()".contains($0) }) }.map(String.init)
+    let words = wordings.flatMap { $0.split(whereSeparator: { " :,=()[]".contains($0) }) }.map(String.init)
     return (wordings + words).filter { !$0.isEmpty }
   }
 }

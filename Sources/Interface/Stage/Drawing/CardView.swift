@@ -98,7 +98,8 @@ struct CardView {
       }
     }
     for (row, line) in captions.prefix(rect.height).enumerated() {
-      board.label(line.caption, at: [Spot(rect.middle.x, rect.y + row, .center, width: rect.width)])
+      board.label(
+        line.caption.about(node), at: [Spot(rect.middle.x, rect.y + row, .center, width: rect.width)])
     }
   }
 
@@ -170,11 +171,11 @@ struct CardView {
 
   private func draw(_ line: Card.Line, on board: inout Board, at point: Point, width: Int) {
     let gaugeWidth = line.gauge.map { Self.width(of: $0, isCompact: true) + 1 } ?? 0
-    let caption = line.caption
+    let caption = line.caption.about(node)
     let text =
       caption.shortText.isEmpty && caption.wording(fitting: width - gaugeWidth) == nil
       ? "" : board.fitting(caption, in: width - gaugeWidth)
-    var x = board.overwrite(text, theme.style(caption.state), at: point)
+    var x = board.overwrite(text, from: caption, at: point)
     guard let gauge = line.gauge else { return }
     if !text.isEmpty { x += 1 }
     let gaugeColumns = min(Self.width(of: gauge, isCompact: false), point.x + width - x)

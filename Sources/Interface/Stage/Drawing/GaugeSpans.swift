@@ -3,6 +3,9 @@ import Figures
 import TUI
 
 extension Theme {
+  /// A countdown's time gets the same room whatever it is, so that the rest holds still.
+  private static let timeWidth = " 999 ms".columns
+
   /// Returns a gauge as exactly `width` cells. Slots that don't all fit are drawn to scale.
   func spans(of gauge: Gauge, width: Int) -> [Span] {
     let width = max(0, width)
@@ -18,8 +21,8 @@ extension Theme {
 
   /// Returns as much of a countdown's label, bar and time as fits in `width` columns.
   func spans(of countdown: Countdown, width: Int) -> [Span] {
-    // The time gets the same room whatever it is, so that the rest holds still.
-    let (barWidth, timeWidth) = (5, " 999 ms".columns)
+    if countdown.scale != nil { return spans(ofRacing: countdown, width: width) }
+    let (barWidth, timeWidth) = (5, Self.timeWidth)
     let timedLabel = countdown.label.wording(fitting: width - barWidth - timeWidth - 1)
     let label =
       timedLabel ?? (countdown.label.shortText.columns + 4 <= width ? countdown.label.shortText : nil)
@@ -28,6 +31,21 @@ extension Theme {
     guard timedLabel != nil, let time = countdown.timeLeft else { return spans }
     let timed = spans + [Span(" \(abbreviated(time))", style(countdown.state))]
     return timed.columns <= width ? timed : spans
+  }
+
+  /// Gives the bar all the width that's left, since it's there to be compared with the others.
+  private func spans(ofRacing countdown: Countdown, width: Int) -> [Span] {
+    let (minBarWidth, minTimedBarWidth) = (4, 12)
+    let color = style(countdown.state)
+    let name = countdown.label.shortText
+    let label = name.columns + minBarWidth <= width ? [Span("\(name) ", color)] : []
+    let room = max(0, width - label.columns)
+    guard room >= minTimedBarWidth + Self.timeWidth, let time = countdown.timeLeft else {
+      return label + bar(countdown.barFraction, countdown.state, width: room)
+    }
+    let timeText = " \(abbreviated(time))"
+    return label + bar(countdown.barFraction, countdown.state, width: room - Self.timeWidth)
+      + (timeText.columns <= Self.timeWidth ? [Span(timeText, color)] : [])
   }
 
   func span(of mark: Mark) -> Span {

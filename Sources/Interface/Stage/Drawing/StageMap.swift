@@ -37,6 +37,9 @@ package struct StageMap: Sendable {
   var losses: [(cell: Point, loss: Loss)] = []
   var lossLabels: [LossLabel] = []
 
+  /// The messages that are on their way to a wall or a cut, and the values that are resting against one.
+  var blockedMessages: [BlockedMessage] = []
+
   /// The routes of messages that have an arrow of their own, which already carries a label.
   private(set) var messageRoutes: [MessageName: [Point]] = [:]
 
@@ -126,6 +129,12 @@ package struct StageMap: Sendable {
 
   /// Returns the first cell at which a wall crosses a link, if any does.
   func wall(across direction: Direction) -> Point? { route(direction)?.first(where: wallCells.contains) }
+
+  /// Returns whether an area is on the far side of a wall from a cell that isn't itself part of one.
+  func hasWall(between cell: Point, and area: Rect) -> Bool {
+    guard !wallCells.isEmpty, !wallCells.contains(cell) else { return false }
+    return Wire.cells(from: cell, to: area.cell(nearest: cell)).dropLast().contains(where: wallCells.contains)
+  }
 
   /// Returns whether a cell holds a wall or a cut.
   func isBarrier(_ cell: Point) -> Bool { wallCells.contains(cell) || cutCells.contains(cell) }

@@ -22,9 +22,6 @@ package struct StagePane: Pane {
   /// rest, so that it holds still as the stage grows and shrinks.
   package var steadyHeight: Int?
 
-  /// The last frame's labels of lost messages, which stay where they are for as long as they can.
-  var heldLabels: [LossLabel] = []
-
   /// - Parameter scene: The same moment as `diagram`, for the same audience.
   package init(_ diagram: Diagram, scene: Scene, theme: Theme, options: StageOptions = StageOptions()) {
     self.diagram = diagram
@@ -41,7 +38,7 @@ package struct StagePane: Pane {
   package func backdrop(in rect: Rect) -> Backdrop {
     var board = Board(
       Size(rect.width, rect.height + coveredRows), scene: scene, theme: theme, options: options)
-    board.heldLabels = heldLabels
+    board.carriesValues = diagram.messages.cargo != nil
     let inside = board.bounds.inset(left: 1, right: 1)
     let headlines = HeadlineBar(
       headlines: diagram.headlines, history: history, allowsCharts: options.allowsCharts)
@@ -63,7 +60,7 @@ package struct StagePane: Pane {
         return shorter.backdrop(in: rect)
       }
       if options.audience == .everyone, !options.isPreview {
-        NodeMarks.drawClockErrors(on: &board)
+        NodeMarks.drawClockErrors(as: diagram.ignoresClocks ? .muted : .waiting, on: &board)
       }
       let visible = rest.extended(.up, by: top.height > 1 ? 1 : 0).inset(bottom: coveredRows)
       LinkMarks.draw(on: &board, in: visible, captions: diagram.messages)

@@ -9,6 +9,9 @@ import TUI
 ///
 /// A frame picks the messages to show, and then draws arrows for those whose links aren't visible, the
 /// trails, the dots, the arrowheads of those that go against a wire's, and finally the labels.
+///
+/// A message that carries a written value rides its wire as a chip. If the wire is too short for that, the
+/// chip is its dot's label.
 package struct Traffic {
   /// The most messages that get labels, not counting routine ones.
   private static let maxLabels = 6
@@ -18,6 +21,9 @@ package struct Traffic {
 
   /// With up to this many messages at a pause, those that pass each other on a link get their own labels.
   private static let maxCrossingMessages = 4
+
+  /// Above this many values in flight, they're only dots in their colors.
+  private static let maxChips = 4
 
   /// Above this many messages, they lose their trails and colors, and only their density shows.
   private static let maxDetailed = 32
@@ -58,6 +64,9 @@ package struct Traffic {
         board.draw(lit: dot.isLit) { drawArrow(for: dot, on: &$0) }
       }
     }
+    let showsChips = dots.count(where: \.hasValue) + WallMarks.slidingValueCount(on: board) <= Self.maxChips
+    WallMarks.drawSliding(at: time, showsChips: showsChips, on: &board)
+    if showsChips { dots = drawChips(among: dots, on: &board) }
     dots = dots.compactMap { $0.movedToOpenCell(on: board) }
     if !isDense, !board.isThumbnail, board.theme.motion.hasTail {
       for dot in dots where !dot.message.isStalled && !dot.isSenderDown {
@@ -80,7 +89,8 @@ package struct Traffic {
     let hasSpotlight = !board.options.spotlight.nodes.isEmpty
     let dotsToLabel = dots.filter { dot in
       let isLabeledByFigure = board.map.messageRoutes[dot.message.name] != nil
-      return !isLabeledByFigure && (dot.isLit || !hasSpotlight)
+      let isUnlabeledValue = dot.hasValue && !showsChips && !dot.isSelected
+      return !isLabeledByFigure && !isUnlabeledValue && (dot.isLit || !hasSpotlight)
     }
     board.draw(lit: hasSpotlight) { drawLabels(of: dotsToLabel, on: &$0) }
   }
@@ -144,6 +154,17 @@ package struct Traffic {
 
     var cell: Point { route[index] }
     var isRoutine: Bool { caption.state == .muted && !isSingledOut }
+    var hasValue: Bool { caption.chip != nil }
+
+    /// Returns the style of a selection or a fault, either of which outranks a value's hue.
+    func highlight(in theme: Theme) -> Style? {
+      if isSelected { return theme.style(.selection) }
+      return caption.state == .bad ? theme.style(Role.bad) : nil
+    }
+
+    func color(in theme: Theme) -> Style {
+      caption.state == .bad ? theme.style(Role.bad) : theme.color(of: caption)
+    }
 
     /// Returns whether its route has arrowheads, and they all point back at its sender.
     func goesAgainstArrowhead(on board: Board) -> Bool {
@@ -188,6 +209,7 @@ package struct Traffic {
       return Caption(
         "\(caption.text) \(status)", or: "\(caption.shortText) \(status)", status, state: .waiting)
     }
+    if let cargo = captions.cargo?(message) { caption = cargo.chip.caption }
     if message.willBeBlocked, caption.state != .muted { caption.state = .bad }
     return caption
   }
@@ -203,6 +225,27 @@ package struct Traffic {
     return Caption(message.possibleLabels.candidates(preferringValue: false)[0], or: kind)
   }
 
+  /// Draws the values whose wires are long enough to ride, and returns the other dots.
+  private func drawChips(among dots: [Dot], on board: inout Board) -> [Dot] {
+    dots.filter { dot in
+      let wire = dot.message.willBeBlocked ? dot.route[...board.map.stop(on: dot.route)] : dot.route[...]
+      guard dot.hasValue, wire.count >= 2 * dot.caption.text.columns else { return true }
+      var area: Rect?
+      board.draw(lit: dot.isLit) { board in
+        area = board.ride(dot.caption, on: wire, at: dot.index, style: dot.highlight(in: board.theme))
+        guard let area else { return }
+        board.offer(dot.message.name, at: area)
+        if dot.isSelected { board.moveCursor(to: area.origin) }
+        // A chip hides its own trail, so an arrowhead says which way it's going.
+        guard let front = wire.lastIndex(where: area.contains), front + 1 < wire.endIndex,
+          board.isOpen(wire[front + 1]), !board.isMarker(wire[front + 1])
+        else { return }
+        board.arrowhead(on: Array(wire[...(front + 1)]), style: dot.color(in: board.theme))
+      }
+      return area == nil
+    }
+  }
+
   /// Draws the way to a message's receiver, or to the wall that will stop it.
   private func drawArrow(for dot: Dot, on board: inout Board) {
     let isBlocked = dot.message.willBeBlocked
@@ -213,7 +256,7 @@ package struct Traffic {
     let minCellsForArrowhead = 3
     guard !isBlocked, dot.route.count(where: board.isFree) >= minCellsForArrowhead else { return }
     let receiver = board.map.anchors[dot.message.name.to]
-    board.arrowhead(on: dot.route, into: receiver, style: board.theme.style(dot.caption.state))
+    board.arrowhead(on: dot.route, into: receiver, style: dot.color(in: board.theme))
   }
 
   /// Gives a dot an arrowhead of its own, as close to it as there's room, and preferably in front.
@@ -229,11 +272,11 @@ package struct Traffic {
         && !board.map.losses.contains { $0.cell == dot.route[index] }
     }
     guard let tip else { return }
-    board.arrowhead(on: Array(dot.route[...tip]), style: board.theme.style(dot.caption.state))
+    board.arrowhead(on: Array(dot.route[...tip]), style: dot.color(in: board.theme))
   }
 
   private func drawTrail(of dot: Dot, on board: inout Board) {
-    let style = board.theme.style(dot.caption.state)
+    let style = dot.color(in: board.theme)
     let length = dot.isRoutine ? Self.routineTrailLength : Self.trailLength
     let trail: Range<Int> = max(0, dot.index - length)..<dot.index
     if let line = dot.line {
@@ -254,7 +297,7 @@ package struct Traffic {
   private func draw(_ dot: Dot, on board: inout Board) {
     guard board.isFree(dot.cell) else { return }
     let theme = board.theme
-    let style = dot.isSelected ? theme.style(.selection) : theme.style(dot.caption.state)
+    let style = dot.highlight(in: theme) ?? dot.color(in: theme)
     board.put(symbol(for: dot, theme: theme), style, at: dot.cell)
     board.offer(dot.message.name, at: Rect(cell: dot.cell))
     if dot.isSelected { board.moveCursor(to: dot.cell) }
@@ -295,11 +338,12 @@ package struct Traffic {
     }
   }
 
-  /// Labels the selected message, and as many of the others as can be read, with at most one label per cell.
+  /// Labels the selected message, the values, and as many of the others as can be read, at most one per cell.
   private func drawLabels(of dots: [Dot], on board: inout Board) {
-    let notable = dots.filter { !$0.isRoutine && !$0.isSelected && !$0.caption.text.isEmpty }
+    let values = dots.filter { $0.hasValue && !$0.isSelected }
+    let notable = dots.filter { !$0.isRoutine && !$0.isSelected && !$0.hasValue && !$0.caption.text.isEmpty }
     let labeled: [Dot] =
-      dots.filter(\.isSelected) + chooseDotsToLabel(from: notable, isPaused: board.options.isPaused)
+      dots.filter(\.isSelected) + values + chooseDotsToLabel(from: notable, isPaused: board.options.isPaused)
     // With nothing else to label, name the background traffic. If a system has no other kind, that's left to
     // `StreamLabel`.
     if labeled.isEmpty, !captions.areAllRoutine { labelBackgroundTraffic(of: dots, on: &board) }
@@ -327,7 +371,7 @@ package struct Traffic {
     if copiesInCell > 1, !dot.isSelected {
       caption = Caption("\(copiesInCell) × \(caption.shortText)", or: caption.shortText, state: caption.state)
     }
-    guard dot.isSenderDown else { return caption }
+    guard dot.isSenderDown, !dot.hasValue else { return caption }
     let short = caption.shortText
     return Caption(
       "\(short), sent before the crash", or: "\(short), sent earlier", short, state: caption.state)
@@ -338,12 +382,12 @@ package struct Traffic {
     let isOnLeft = dot.cell.x < board.bounds.middle.x
     // Next to the mark of another kind of lost message, the label would seem to describe that mark.
     let lossMarks = board.map.losses.filter { $0.loss.message.kind != dot.message.name.kind }.map(\.cell)
-    let area = board.label(caption, near: dot.cell, prefersLeft: isOnLeft, avoiding: lossMarks)
-    if let area, dot.isSelected {
-      let text = caption.wording(fitting: area.width) ?? ""
-      board.overwrite(text, board.theme.style(.selection), at: area.origin)
-      board.light(area.cells)
-    }
+    let style = dot.highlight(in: board.theme)
+    let area =
+      dot.hasValue
+      ? board.attach(caption, to: dot.cell, style: style)
+      : board.label(caption, near: dot.cell, prefersLeft: isOnLeft, avoiding: lossMarks, style: style)
+    if let area, dot.isSelected { board.light(area.cells) }
   }
 }
 

@@ -16,6 +16,7 @@ enum LinkMarks {
       highlight(link, style: style, headStyle: style, on: &board)
     }
     LinkFaults.draw(on: &board)
+    WallMarks.prepare(&board, captions: captions)
     LossMarks.draw(on: &board, in: region, captions: captions)
     if captions.areAllRoutine, !board.options.isPreview, !board.options.spotlight.isOn {
       StreamLabel.draw(on: &board, captions: captions)

@@ -12,9 +12,8 @@ import TUI
 ///   link, or the message is *singled out*: selected by the learner, or pointed at by a lesson's callout.
 /// 3. Label those representatives, or only the first among the arrows of a crowded stage.
 ///
-/// Labels carry over from frame to frame. For its first two seconds of playback, a label is *being read*, so
-/// newer losses don't replace it. After that, it lasts only while its site has recent losses. It goes at once
-/// if its loss stops being *current*, which means that the fault was repaired or the sender crashed.
+/// A site has no label while `WallMarks` is showing one of its messages. Nothing depends on earlier frames,
+/// so seeking to a moment draws what playing to it does.
 ///
 /// Only the mark and its label are red. A red path would look like a broken link.
 enum LossMarks {
@@ -29,8 +28,8 @@ enum LossMarks {
   /// A link that's drawn, has no fault, and has no crashed end. A mark on it would make it look broken.
   private typealias WorkingWire = (link: Direction, cells: [Point])
 
-  /// A loss to label, with the cell of its mark and its site's label from the last frame.
-  private typealias PendingLabel = (loss: Loss, mark: Point?, previous: LossLabel?)
+  /// A loss to label, with the path to its mark if it has one.
+  private typealias PendingLabel = (loss: Loss, path: ArraySlice<Point>)
 
   private struct Mark {
     let loss: Loss
@@ -43,26 +42,22 @@ enum LossMarks {
 
   /// - Parameter region: Where labels may go.
   static func draw(on board: inout Board, in region: Rect, captions: MessageCaptions) {
-    let previousLabels = board.heldLabels.filter { $0.loss.isCurrent(in: board.scene) }
-    let sites = sites(on: board, after: previousLabels)
+    let sites = sites(on: board)
     guard !sites.isEmpty else { return }
     let wires = workingWires(on: board)
     var labels: [PendingLabel] = []
     for losses in sites {
       let getsLabel = labels.count < maxLabels
       let candidates = getsLabel ? losses : losses.filter { isAlwaysMarked($0, on: board) }
-      let previous = previousLabels.first { $0.loss.site == losses[0].site }
-      let label = drawMarks(for: candidates, after: previous, among: wires, on: &board)
+      let label = drawMarks(for: candidates, among: wires, on: &board)
       if getsLabel, let label { labels.append(label) }
     }
     if board.isCrowded, board.map.hasDirectedWires { labels = Array(labels.prefix(1)) }
-    // Draw the last frame's labels first, so that new ones can't take their places.
-    labels = labels.filter { $0.previous != nil } + labels.filter { $0.previous == nil }
-    for (loss, mark, previous) in labels where needsLabel(loss, options: board.options) {
+    for (loss, path) in labels where needsLabel(loss, on: board) {
       let others = wires.filter { $0.link != loss.link && $0.link != loss.link.reversed }.flatMap(\.cells)
-      let view = LossLabelView(loss: loss, mark: mark, wires: Set(others), region: region)
+      let view = LossLabelView(loss: loss, path: path, wires: Set(others), region: region)
       board.draw(lit: board.options.spotlight.isAbout(loss.message)) {
-        view.draw(captions: captions, after: previous, on: &$0)
+        view.draw(captions: captions, on: &$0)
       }
     }
   }
@@ -76,26 +71,25 @@ enum LossMarks {
   }
 
   /// Draws one site's marks, and returns the label for the loss that represents it.
-  private static func drawMarks(
-    for losses: [Loss], after previous: LossLabel?, among wires: [WorkingWire], on board: inout Board
-  ) -> PendingLabel? {
+  private static func drawMarks(for losses: [Loss], among wires: [WorkingWire], on board: inout Board)
+    -> PendingLabel?
+  {
     func rank(_ mark: Mark) -> (Int, NodeID, NodeID) {
       (mark.path.count, mark.loss.link.from, mark.loss.link.to)
     }
     let marks = losses.compactMap { mark(for: $0, among: wires, on: board) }.sorted { rank($0) < rank($1) }
-    // Keep the label on the same link as in the last frame. Failing that, prefer a loss that gets a mark
-    // anyway, and then the one with the shortest path.
+    // Prefer a loss that gets a mark anyway, and then the one with the shortest path. Which came last doesn't
+    // matter, so the label stays on one link.
     let markable: [Loss] = marks.map(\.loss)
-    let markedAnyway: [Loss] = markable.filter { isAlwaysMarked($0, on: board) }
-    func best(where matches: (Loss) -> Bool) -> Loss? {
-      markedAnyway.first(where: matches) ?? markable.first(where: matches) ?? losses.first(where: matches)
-    }
-    let onSameLink = best { $0.link == previous?.loss.link }
-    guard let representative = onSameLink ?? best(where: { _ in true }) else { return nil }
+    let unmarkable = losses.min { ($0.link.from, $0.link.to) < ($1.link.from, $1.link.to) }
+    guard
+      let representative = markable.first(where: { isAlwaysMarked($0, on: board) }) ?? markable.first
+        ?? unmarkable
+    else { return nil }
     for mark in marks where isAlwaysMarked(mark.loss, on: board) || mark.loss == representative {
       draw(mark, on: &board)
     }
-    return (representative, marks.first { $0.loss == representative }?.cell, previous)
+    return (representative, marks.first { $0.loss == representative }?.path ?? [])
   }
 
   /// Returns whether a loss is marked even if it doesn't represent its site.
@@ -103,7 +97,9 @@ enum LossMarks {
     board.map.isDrawn(loss.link) || board.options.singlesOut(loss.message)
   }
 
-  private static func needsLabel(_ loss: Loss, options: StageOptions) -> Bool {
+  private static func needsLabel(_ loss: Loss, on board: Board) -> Bool {
+    let options = board.options
+    if board.map.blockedMessages.contains(where: { $0.loss.site == loss.site }) { return false }
     // A loss at a crashed node is self-explanatory, so leave the room for a callout that points at a node.
     if case .crashedNode = loss.site, case .node? = options.spotlight.callout?.target { return false }
     let isExplainedByCallout = options.spotlight.message == loss.message
@@ -113,37 +109,29 @@ enum LossMarks {
   // MARK: Choosing the sites
 
   /// Returns the losses to show, grouped by site, with the most important site first.
-  private static func sites(on board: Board, after previousLabels: [LossLabel]) -> [[Loss]] {
-    let scene = board.scene
-    let beingRead = previousLabels.filter(\.isBeingRead).map(\.loss)
-    let recent = scene.losses.filter { loss in
-      guard loss.isCurrent(in: scene) || board.options.singlesOut(loss.message) else { return false }
-      let isDuplicate = beingRead.contains { $0.link == loss.link }
-      return !isDuplicate && board.map.route(loss.link) != nil
+  private static func sites(on board: Board) -> [[Loss]] {
+    let recent = board.scene.losses.filter { loss in
+      (loss.isCurrent(in: board.scene) || board.options.singlesOut(loss.message))
+        && board.map.route(loss.link) != nil
     }
-    let lossesBySite = Dictionary(grouping: beingRead + recent, by: \.site)
-    // The ranking below takes each fault's sites in the order given. List the labeled ones first, so that a
-    // label doesn't hop to another site of the same fault.
-    let labeledSites: [Loss.Site] = beingRead.map(\.site) + previousLabels.map(\.loss.site)
-    let sites = (labeledSites + lossesBySite.keys.sorted()).uniqued().compactMap { lossesBySite[$0] }
-    return Array(sortedByImportance(sites, beingRead: beingRead, on: board).prefix(maxSites))
+    let sites = Dictionary(grouping: recent, by: \.site).sorted { $0.key < $1.key }.map(\.value)
+    return Array(sortedByImportance(sites, on: board).prefix(maxSites))
   }
 
-  /// Puts the sites of singled-out messages first, and then those whose labels are being read. The rest go
-  /// round-robin by the fault that caused them, latest fault first, so that one fault can't use every label.
-  private static func sortedByImportance(_ sites: [[Loss]], beingRead: [Loss], on board: Board) -> [[Loss]] {
+  /// Puts the sites of singled-out messages first. The rest go round-robin by the fault that caused them,
+  /// latest fault first, so that one fault can't use every label.
+  private static func sortedByImportance(_ sites: [[Loss]], on board: Board) -> [[Loss]] {
     // Lower rounds go first. A fault's first site is in round 1, its second in round 2, and so on. If a crash
     // has site A, and a later fault has sites B and C, the order is B, A, C.
-    let singledOutRound = -1
-    let beingReadRound = 0
+    let singledOutRound = 0
     var siteCountByFault: [Int: Int] = [:]
     let ranked = sites.map { losses -> (round: Int, faultIndex: Int, losses: [Loss]) in
       let faultIndex = board.scene.traceIndex(ofLatestFault: { fault in losses[0].isCaused(by: fault) })
       siteCountByFault[faultIndex, default: 0] += 1
       let isSingledOut = losses.contains { board.options.singlesOut($0.message) }
-      if isSingledOut { return (round: singledOutRound, faultIndex, losses) }
-      if beingRead.contains(losses[0]) { return (round: beingReadRound, faultIndex, losses) }
-      return (round: siteCountByFault[faultIndex, default: 0], faultIndex, losses)
+      return (
+        round: isSingledOut ? singledOutRound : siteCountByFault[faultIndex, default: 0], faultIndex, losses
+      )
     }
     let sorted = ranked.sorted { first, second in
       if first.round != second.round { return first.round < second.round }

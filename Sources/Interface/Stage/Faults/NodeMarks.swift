@@ -7,15 +7,16 @@ enum NodeMarks {
   /// The most timers beside names, or wrong clocks at the edge of the stage. Any more would bury the figure.
   private static let maxNotes = 3
 
-  static func drawClockErrors(on board: inout Board) {
+  /// - Parameter state: The color of the words.
+  static func drawClockErrors(as state: State, on board: inout Board) {
     let skewed = board.scene.nodes.filter(\.hasWrongClock)
     var unplaced: [NodeSnapshot] = []
     for node in skewed.filter({ !isStated(errorOf: $0, among: skewed, in: board.map) }) {
-      let caption = caption(forClockError: node.clockError)
+      let caption = caption(forClockError: node.clockError).with(state)
       if !board.annotate(node.id, with: caption) { unplaced.append(node) }
     }
     for node in unplaced.sorted(by: { $0.clockError.magnitude > $1.clockError.magnitude }).prefix(maxNotes) {
-      let caption = caption(forClockError: node.clockError).map { "\(node.name)'s \($0)" }
+      let caption = caption(forClockError: node.clockError).with(state).map { "\(node.name)'s \($0)" }
       board.mention(caption, near: [node.id], isEssential: true)
     }
   }
@@ -34,7 +35,7 @@ enum NodeMarks {
 
   static func drawCountdowns(on board: inout Board) {
     let countdowns = board.map.unplacedCountdowns.sorted {
-      ($0.value.fraction, $0.key) < ($1.value.fraction, $1.key)
+      ($0.value.barFraction, $0.key) < ($1.value.barFraction, $1.key)
     }
     for (node, countdown) in countdowns.prefix(maxNotes) {
       guard let time = countdown.timeLeft else { continue }
@@ -50,9 +51,7 @@ enum NodeMarks {
   private static func caption(forClockError error: Duration) -> Caption {
     let offset = (error > .zero ? "+" : "-") + abbreviated(error.magnitude)
     let compact = offset.replacing(".0 ", with: " ")
-    return Caption(
-      "clock \(error.clockErrorText)", or: "clock \(offset)", "clock \(compact)",
-      state: .waiting)
+    return Caption("clock \(error.clockErrorText)", or: "clock \(offset)", "clock \(compact)")
   }
 
   /// Returns whether a picture that's about clocks already says how wrong a node's is.

@@ -175,8 +175,8 @@ private struct PartitionMarks {
       // A second figure needn't say it again.
       board.map.taggedNodes.formUnion(nodes)
     }
-    // Among a crowd of peers, a side's title is enough to explain the wall.
-    let isExplained = board.isCrowded && !peers.isEmpty && board.saysCutOff
+    // Among a crowd of peers, or where values need the room, a side's title is enough to explain the wall.
+    let isExplained = (board.isCrowded && !peers.isEmpty || board.carriesValues) && board.saysCutOff
     if !isExplained { nameWall(wall, on: &board) }
   }
 
@@ -250,6 +250,7 @@ private struct PartitionMarks {
   private func writeOnCutLink(_ words: Caption, by wall: [Point], in zones: [Rect], on board: inout Board)
     -> Bool
   {
+    guard !board.carriesValues else { return false }
     let words = words.padded
     let spots = wall.filter { $0.y == area.y && board.content(at: $0) == .cut }
       .flatMap { [Spot($0.x + 2, $0.y), Spot($0.x - 2, $0.y, .right)] }

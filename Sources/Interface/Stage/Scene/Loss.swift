@@ -63,13 +63,13 @@ package struct Loss: Equatable, Sendable {
     }
   }
 
-  /// Returns a label such as `n1→n2 heartbeat lost` or `west→n1 "get" lost`.
+  /// Returns a label such as `heartbeat lost` or `"get" lost`.
   func caption(in scene: Scene, captions: MessageCaptions) -> Caption {
     let verb = reason == .corrupted ? "corrupted" : "lost"
     return name(in: scene, captions: captions).with(.bad).map { words in
       let isNoun = words.split(separator: " ").last.map(Self.messageNouns.contains) == true
       let phrase = isNoun || words.contains("\"") ? words : "\"\(words)\""
-      return "\(link.name(in: scene.roster)) \(phrase) \(verb)"
+      return "\(phrase) \(verb)"
     }
   }
 
@@ -82,7 +82,7 @@ package struct Loss: Equatable, Sendable {
       trace.traceKind($0) == .send && trace.traceEvent($0).message == original
     }
     let sent = send.flatMap { (trace as? any MessageSource)?.message(ofRecord: $0) }
-    // The label names the ends by itself.
+    // The label's place says where it was going.
     let destination = "to \(scene.roster.name(message.to))"
     let wordings = (sent.flatMap(captions.caption)?.wordings ?? []).filter {
       !$0.isEmpty && $0 != destination

@@ -157,10 +157,7 @@ package struct Scene: Sendable {
       losses.append(Loss(message: message, time: record.time, reason: record.lossReason ?? .random))
     }
     losses.reverse()
-    if !losses.isEmpty || links.values.contains(where: \.hasOwnFault) {
-      let landmarks = (0..<world.landmarkCount).suffix(32).map(world.traceIndex(ofLandmark:))
-      faults = landmarks.compactMap { index in world.traceView(index).fault.map { (index, $0) } }
-    }
+    if !losses.isEmpty || links.values.contains(where: \.hasOwnFault) { faults = world.latestFaults }
     let delivery = (0..<world.traceCount).suffix(8).last { world.traceKind($0) == .receive }
     lastDelivery = delivery.flatMap { world.traceEvent($0).message }
   }
@@ -246,6 +243,14 @@ package struct Scene: Sendable {
     let id = roster.nearestNode(to: id) ?? id
     guard case .int(let epoch)? = node(id)?.inspection?[epochField] else { return id.index }
     return epoch
+  }
+}
+
+extension TraceSource {
+  /// The faults and repairs among the last few dozen commands, oldest first.
+  var latestFaults: [(traceIndex: Int, fault: Fault)] {
+    let landmarks = (0..<landmarkCount).suffix(32).map(traceIndex(ofLandmark:))
+    return landmarks.compactMap { index in traceView(index).fault.map { (index, $0) } }
   }
 }
 

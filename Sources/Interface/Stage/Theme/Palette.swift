@@ -58,6 +58,18 @@ package struct Palette: Equatable, Sendable {
     return Style(foreground: colors[((index % count) + count) % count])
   }
 
+  /// Returns the color of a write, or nil if the terminal has none to spare.
+  ///
+  /// None of them means a state, and they differ along the blue-yellow axis, so that they stay apart for
+  /// someone who's red-green colorblind.
+  func writeColor(_ hue: Int) -> Style? {
+    switch variant {
+    case .dark: Style(foreground: [69, 218, 186][hue])
+    case .light: Style(foreground: [57, 126, 58][hue])
+    case .eightColor, .eightColorLight, .mono: nil
+    }
+  }
+
   /// The style of a chip or a key cap that has no color of its own.
   package var neutralFill: Style {
     switch variant {

@@ -22,7 +22,10 @@ import Testing
       for line in lines { _ = play.run(line: line) }
     }
 
-    var labels: [String] { (cache.diagram.stage?.board.map.lossLabels ?? []).map { "\($0.text) \($0.area)" } }
+    /// The picture as the last frame showed it.
+    func picture(in frame: Canvas) throws -> Canvas {
+      frame.cropped(to: try #require(cache.diagram.stage).rect)
+    }
 
     @discardableResult
     mutating func advance() -> Canvas {
@@ -41,35 +44,34 @@ import Testing
     }
   }
 
-  @Test(arguments: [("raft", "n2 n3"), ("swim", "n2 n4"), ("dynamo", "C D tom"), ("quorum-kv", "n1 west")])
-  func `a loss's label holds still for two seconds`(_ system: String, _ side: String) throws {
-    var screening = try Screening(system, "seek 1s", "partition \(side) | rest", "seek 2s")
-    var ages: [String: Duration] = [:]
-    var isAnyNamed = false
-    for _ in 0..<25 {
-      let frame = screening.advance()
-      let labels = screening.labels
-      for (label, age) in ages where !labels.contains(label) {
-        #expect(age >= .seconds(2), "\(label)\n\(Golden.text(frame))")
-        ages[label] = nil
-      }
-      for label in labels { ages[label, default: .zero] += Screening.frameLength }
-      isAnyNamed = isAnyNamed || !labels.isEmpty
+  @Test(arguments: [
+    ("raft", "partition n2 n3 | rest"), ("raft", "crash n2"), ("swim", "partition n2 n4 | rest"),
+    ("dynamo", "partition C D tom | rest"), ("quorum-kv", "partition n1 west | rest"),
+    ("replicated-kv", "cut n1-n3"), ("replicated-register", "isolate n3"), ("lww-register", "cut A-B"),
+  ])
+  func `seeking to a moment draws what playing to it does`(_ system: String, _ fault: String) throws {
+    var screening = try Screening(system, "seek 1s", fault)
+    for frameNumber in 1...30 {
+      screening.advance()
+      guard frameNumber.isMultiple(of: 3) else { continue }
+      screening.play.controller.playback.pause()
+      let played = try screening.picture(in: screening.redraw())
+      let seek = "seek \((screening.play.session.now - .zero).text)"
+      var seeker = try Screening(system, "seek 1s", fault, seek)
+      seeker.play.controller.playback.pause()
+      let sought = try seeker.picture(in: seeker.redraw())
+      let reproduction = "netsplit play \(system), and then :seek 1s, :\(fault) and :\(seek)"
+      #expect(played.cells == sought.cells, "\(reproduction)\n\(Golden.text(played))\(Golden.text(sought))")
     }
-    #expect(isAnyNamed)
   }
 
-  @Test(arguments: ["heal", "seek 500ms", "node-view n1"])
-  func `a loss's label outlasts a pause, but goes as soon as it would mislead`(_ line: String) throws {
-    var screening = try Screening("raft", "seek 1s", "cut n2-n3", "seek 1100ms")
+  @Test func `playback slows down for a lone message that runs into the wall`() throws {
+    let lines = ["set workload off", "seek 1s", "cut n1-n2", "cut n1-n3", "op n1 write greeting bye"]
+    var screening = try Screening("replicated-kv")
+    for line in lines { _ = screening.play.run(line: line) }
     screening.advance()
-    let labels = screening.labels
-    screening.play.controller.playback.pause()
-    screening.redraw()
-    #expect(!labels.isEmpty && screening.labels == labels)
-    _ = screening.play.run(line: line)
-    screening.redraw()
-    #expect(screening.labels == [])
+    let sliding = try #require(screening.cache.diagram.stage).board.map.blockedMessages
+    #expect(!sliding.isEmpty && sliding.allSatisfy { $0.arrival > screening.play.session.now })
   }
 
   @Test func `the title's time keeps up with the picture's`() throws {

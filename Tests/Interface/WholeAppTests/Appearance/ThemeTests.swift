@@ -108,6 +108,33 @@ import Testing
     }
   }
 
+  @Test(arguments: [Palette.Variant.dark, .light])
+  func `the writes' hues are legible, mean no state, and differ with every kind of color vision`(
+    _ variant: Palette.Variant
+  ) {
+    let palette = Palette(variant)
+    let hues = (0..<3).compactMap(palette.writeColor)
+    let states = [Role.good, .waiting, .bad, .selection, .muted].map(palette.style)
+    func distance(_ first: Style, _ second: Style, vision: Int) -> Double {
+      let colors = [first, second].map { style in
+        Self.multiply(Self.visionTypes[vision].matrix, Self.linearRGB(style.foreground)).map {
+          min(1, max(0, $0))
+        }
+      }
+      return Self.distance(colors[0], colors[1])
+    }
+    #expect(hues.count == 3)
+    for (index, hue) in hues.enumerated() {
+      #expect(Self.contrast(of: hue, in: variant) >= 4.5, "\(hue)")
+      for state in states { #expect(distance(hue, state, vision: 0) >= 30, "\(hue) and \(state)") }
+      for other in hues[..<index] {
+        for vision in Self.visionTypes.indices {
+          #expect(distance(hue, other, vision: vision) >= 40, "\(hue) and \(other)")
+        }
+      }
+    }
+  }
+
   /// Returns the contrast of a style, in a terminal with typical default colors.
   static func contrast(of style: Style, in variant: Palette.Variant) -> Double {
     let (ink, paper): (Int16, Int16) = variant == .dark ? (252, 234) : (235, 231)

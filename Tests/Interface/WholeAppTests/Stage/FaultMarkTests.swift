@@ -46,10 +46,11 @@ import Testing
     #expect(text.contains("request lost"), "\(text)")
   }
 
-  @Test func `a wall is named, and so are both ends of its losses`() throws {
-    let world = try world("heartbeat-failover", "set workload off", "partition n1 | rest", "seek 1210ms")
-    let text = picture(of: world)
-    #expect(text.contains("partition") && text.matches(of: /n\d→n\d heartbeat lost/).count == 2, "\(text)")
+  @Test func `a wall is named, and a loss is named on its sender's side`() throws {
+    let board = board(of: try world("heartbeat-failover", "isolate n3", "seek 250ms"), Size(80, 14))
+    let text = Golden.text(board.canvas)
+    let label = try #require(board.map.lossLabels.first, "\(text)")
+    #expect(text.contains("partition") && !label.area.overlaps(anyOf: board.map.zones.map(\.area)), "\(text)")
   }
 
   @Test(arguments: [

@@ -32,7 +32,8 @@ extension Cluster: DrawableFigure {
     ClusterLinks(links: wiredLinks, wall: wall).draw(on: &board) { board in
       markPartition(in: plan, on: &board)
     }
-    drawRemarks(showsOnlyNames ? roleRemarks + remarks : remarks, layout: layout, on: &board, in: rect)
+    drawRemarks(
+      showsOnlyNames ? roleRemarks(in: board.scene) + remarks : remarks, layout: layout, on: &board, in: rect)
   }
 
   /// Writes `to n3` after a client that has left its own server, in place of a wire that would wind across a
@@ -129,10 +130,12 @@ extension Cluster: DrawableFigure {
   }
 
   /// A substitute for the first line of each notable card, for when there's only room for names.
-  private var roleRemarks: [Remark] {
+  private func roleRemarks(in scene: Scene) -> [Remark] {
     guard legend.isEmpty else { return [] }
     return nodes.filter { $0.card.state != .normal }.compactMap { member in
-      member.card.lines.first.map { Remark($0.caption, about: member.card.node) }
+      member.card.lines.first.map {
+        Remark($0.caption.about(scene.node(member.card.node)), about: member.card.node)
+      }
     }
   }
 

@@ -78,7 +78,7 @@ struct OrderingCards {
       if let clientWidth {
         // A client's gap is on the side that faces the first node.
         let left = isPastFirstNode ? x + Self.clientGap : x
-        areas.append(Rect(x: left, y: rect.y + 1, width: clientWidth, height: 2))
+        areas.append(Rect(x: left, y: rect.y + 1, width: clientWidth, height: max(2, lineCount + 1)))
         x += clientWidth + Self.clientGap
       } else {
         if isPastFirstNode { x += boxGap }

@@ -96,7 +96,7 @@ private struct OrderingView {
   }
 
   private func labels(of entry: Ordering.Entry) -> [String] {
-    entry.label.map { $0.filter { $0 != "\"" } }.itemLabels + (entry.outcome?.itemLabels ?? [])
+    entry.label.itemLabels + (entry.outcome?.itemLabels ?? [])
   }
 
   private func drawEvent(of entry: Ordering.Entry, _ state: State, y: Int, on board: inout Board) {

@@ -17,6 +17,7 @@ struct CellTile {
 
   func draw(on board: inout Board, in rect: Rect) {
     let theme = board.theme
+    if cell.caption.chip != nil, !text.isEmpty { return drawChip(on: &board, in: rect) }
     let state = isFaded && cell.caption.state != .bad ? .muted : cell.caption.state
     let outline = theme.style(state)
     // Healthy cells are most of the picture, so bright ones would drown out a fault.
@@ -52,6 +53,13 @@ struct CellTile {
         [Span(Self.centered(content, in: width), row == 0 ? style.adding(.bold) : style)],
         at: Point(rect.x + inset, rect.y + 1 + row))
     }
+    board.reserve(rect)
+  }
+
+  /// Draws a value as the same chip that it is everywhere else, instead of a tile.
+  private func drawChip(on board: inout Board, in rect: Rect) {
+    let spans = board.theme.spans(of: text, from: isFaded ? cell.caption.showing(nil) : cell.caption)
+    board.write(spans, at: Point(rect.x + (rect.width - text.columns) / 2, rect.y + (rect.height - 1) / 2))
     board.reserve(rect)
   }
 

@@ -272,10 +272,12 @@ private struct ReplicaBoxText {
       guard let cell else { return nil }
       let wordings = cell.caption.wordings
       let nameText = format.wordingIndex == 0 ? name.text : name.shortText
-      let prefix = format.hasName ? "\(nameText): " : ""
+      let separator = cell.caption.chip == nil ? ": " : " "
+      let prefix = format.hasName ? nameText + separator : ""
       let suffix = format.hasNote && !cell.note.isEmpty ? " \(cell.note)" : ""
       let state = cell.caption.state == .normal ? .strong : cell.caption.state
       return Caption(prefix + wordings[min(format.wordingIndex, wordings.count - 1)] + suffix, state: state)
+        .showing(cell.caption.chip)
     }
   }
 

@@ -164,7 +164,9 @@ struct ReplicaBoxesView {
   private func drawLinkLabel(on board: inout Board) {
     let label = " replication "
     let spot = Rect(x: replicas[0].area.x + 4, y: layout.archY, width: label.columns, height: 1)
-    guard replicas.count > 2, board.scene.sides.isEmpty, board.isFree(spot) else { return }
+    guard layout.table.namesLinks, replicas.count > 2, board.scene.sides.isEmpty, board.isFree(spot) else {
+      return
+    }
     board.write(label, .muted, at: spot.origin)
   }
 

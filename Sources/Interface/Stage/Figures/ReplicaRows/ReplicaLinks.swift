@@ -43,7 +43,7 @@ struct ReplicaLinks {
 
   /// Says what the arrow is, unless it has a fault to show.
   func drawLabel(on board: inout Board) {
-    guard layout.hasArrows, layout.rows.count == 2 else { return }
+    guard layout.table.namesLinks, layout.hasArrows, layout.rows.count == 2 else { return }
     let (upper, lower) = (layout.rows[0], layout.rows[1])
     guard !board.scene.isFaulty(between: upper.node, and: lower.node) else { return }
     let point = Point(layout.linkX + 2, (upper.area.maxY + lower.area.y - 1) / 2)

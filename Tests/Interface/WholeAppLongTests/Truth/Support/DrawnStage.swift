@@ -38,7 +38,7 @@ struct DrawnStage {
   var problems: [Problem] {
     [
       wireProblems, cutProblems, trafficProblems, messageProblems, crashProblems, sideProblems,
-      majorityProblems, lossProblems,
+      majorityProblems, lossProblems, wallProblems,
     ]
     .flatMap(\.self)
   }
@@ -60,13 +60,21 @@ struct DrawnStage {
     let words = ["clock +", "clock -"] + errors.map { "clock \($0.clockErrorText)" }
     let signs = [
       ("a partition", showsPartition), ("a cut", !map.cutCells.isEmpty),
-      ("a loss", !map.losses.isEmpty || !map.lossLabels.isEmpty),
+      ("a loss", !map.losses.isEmpty || !map.lossLabels.isEmpty || !map.blockedMessages.isEmpty),
       ("a clock's error", words.contains(where: shows)),
     ]
     return signs.filter(\.1).map { ("A node's view reveals \($0.0)", "") }
   }
 
   private func shows(_ text: String) -> Bool { !text.isEmpty && picture.rows.contains { $0.contains(text) } }
+
+  /// Returns whether a value covers part of a route. A wire can pass under a chip's padding as well.
+  private func rides(_ chip: Chip, on route: [Point]) -> Bool {
+    route.contains { cell in
+      let row = Rect(cell: cell).widened(by: chip.text.count).intersection(Rect(picture.size))
+      return picture[cell] != board.canvas[cell] && picture.cropped(to: row).rows[0].contains(chip.word)
+    }
+  }
 
   /// Returns whether a label would fit right beside a dot, clear of everything else.
   private func hasRoom(for label: String, beside dot: Point) -> Bool {
@@ -77,20 +85,31 @@ struct DrawnStage {
     }
   }
 
-  /// A loss's label names both ends, and either touches its mark or its receiver, or is at the stage's edge.
+  /// A loss's label touches its mark or its receiver, and names both ends unless their link is drawn.
   private var lossProblems: [Problem] {
     map.lossLabels.compactMap { label in
       let (link, area) = (label.loss.link, label.area)
-      guard label.text.contains(link.name(in: evidence.world.roster)) else {
+      guard label.text.contains(link.name(in: evidence.world.roster)) || map.isDrawn(link) else {
         return ("A loss doesn't name its ends", label.text)
       }
       let reach = area.outset(by: 1).widened(by: 1)
       let isAtMark = map.losses.contains { $0.loss.link == link && reach.contains($0.cell) }
-      let isAtEdge =
-        !Rect(picture.size).inset(top: 1).encloses(reach)
-        || reach.y < map.places.values.joined().map(\.y).min() ?? 0
-      return isAtMark || isAtEdge || area.overlaps(anyOf: map.places[link.to] ?? [])
+      return isAtMark || area.overlaps(anyOf: map.places[link.to] ?? [])
         ? nil : ("A loss's label is adrift", label.text)
+    }
+  }
+
+  /// Whatever is seen to run into a wall was really lost, and its link would lose it again.
+  private var wallProblems: [Problem] {
+    let world = evidence.world
+    return map.blockedMessages.compactMap { message in
+      let loss = message.loss
+      let link = world.link(from: loss.link.from, to: loss.link.to)
+      let wasLost = world.losses(since: loss.time, inLast: .max).contains {
+        world.traceEvent($0).message == loss.message
+      }
+      let isBlocked = link.isCut || link.isPartitioned || link.cutKinds.contains(loss.message.kind)
+      return wasLost && isBlocked ? nil : ("A message at a wall isn't blocked", name(loss.link))
     }
   }
 
@@ -123,13 +142,19 @@ struct DrawnStage {
     let dots = [Glyph.message, .held, .clog].map(board.theme.glyph)
     let hidden = notable.filter { message in
       let route = (map.route(of: message.name) ?? []).filter(board.isOpen)
+      if let chip = traffic.caption(for: message).chip, rides(chip, on: route) { return false }
       // A dot would hide a link that's nothing but an arrowhead or a cut.
       return !route.allSatisfy(board.isMarker) && !route.contains { dots.contains(picture[$0].scalar) }
     }
     guard hidden.isEmpty else {
       return hidden.map { ("A notable message has no dot", name(Direction(of: $0.name))) }
     }
-    let names = notable.flatMap { traffic.caption(for: $0).wordings }
+    let captions = notable.map(traffic.caption)
+    // Above four values, they're only colored dots.
+    guard captions.count(where: { $0.chip != nil }) + WallMarks.slidingValueCount(on: board) <= 4 else {
+      return []
+    }
+    let names = captions.flatMap { caption in caption.chip.map { [$0.word] } ?? caption.wordings }
     let haveRoom = notable.allSatisfy { message in
       let cells = (map.route(of: message.name) ?? []).filter {
         board.isOpen($0) && dots.contains(picture[$0].scalar)
