@@ -47,11 +47,12 @@ extension Elections: Illustrated {
     let election = process.election
     let me = election.me
     if process.isLeader {
-      return Card(me, [Card.Line("LEADER", state: .strong)], state: .strong)
+      return Card(me, [Card.Line(Chip.leader("LEADER").caption)], state: .strong)
     }
     if let leader = election.leader.map(run.name) {
       // The timer only matters once a heartbeat is overdue.
-      let timer = Countdown("timeout", timer: .suspect, of: me, in: run)
+      let timer = Countdown("timeout", timer: .suspect, of: me, in: run)?
+        .racing(onScale: Elector.heartbeatInterval * 3 + .milliseconds(Elector.spreadMilliseconds))
       let line = Card.Line(Caption("follows \(leader)", or: "under \(leader)", "follower"))
       return Card(me, [line], countdown: timer.flatMap { $0.fraction < 0.55 ? $0 : nil })
     }

@@ -28,7 +28,7 @@ extension ElectionAlgorithm {
   /// Restarts the failure detector. Its timeout is random, so that the processes don't all start at once.
   func expectNews(allowing extra: Duration = .zero, _ io: inout Effects<Elector>) {
     guard settings.hasHeartbeats else { return }
-    let spread = Duration.milliseconds(io.random.below(1_000))
+    let spread = Duration.milliseconds(io.random.below(Elector.spreadMilliseconds))
     io.setTimer(.suspect, after: Elector.heartbeatInterval * 3 + spread + extra)
   }
 }
@@ -66,6 +66,9 @@ struct Elector: Node {
   }
 
   static let heartbeatInterval = Duration.milliseconds(500)
+
+  /// The most that's added at random to the failure detector's timeout.
+  static let spreadMilliseconds: Int64 = 1_000
 
   var election: any ElectionAlgorithm
   let hasRestarted: Bool

@@ -189,7 +189,7 @@ struct HeartbeatFailover: System {
     private(set) var disk: Disk
     private(set) var role: Role
     private(set) var primary: NodeID?
-    private var votes: [NodeID] = []
+    private(set) var votes: [NodeID] = []
     /// The number of the latest heartbeat that this node has sent.
     private var round = 0
     /// On the primary: how many entries each node has acknowledged, by node index.

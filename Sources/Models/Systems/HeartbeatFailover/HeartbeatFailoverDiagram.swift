@@ -126,13 +126,16 @@ extension HeartbeatFailover: MultiPicture {
     let tag = Caption("epoch \(epoch)", or: "E\(epoch)", state: .identity(epoch))
     let role: Caption =
       switch server.role {
-      case .primary: Caption("PRIMARY", state: .strong)
-      case .candidate: Caption("CANDIDATE", state: .waiting)
+      case .primary: Chip.leader("PRIMARY").caption
+      case .candidate where isCompact: Caption("CANDIDATE", state: .waiting)
+      case .candidate:
+        Caption(candidate: ("CANDIDATE", "CAND"), tallies: [(server.votes.count, server.nodes.count)])
       case .backup: Caption("Backup")
       }
     let log = server.disk.log
     let lines = isCompact ? [Card.Line(role: role, log: log)] : [Card.Line(role), Card.Line(log: log)]
-    let timeout = Countdown("failover timeout", timer: .promote, of: server.id, in: run)
+    let timeout = Countdown("failover timeout", timer: .promote, of: server.id, in: run)?
+      .racing(onScale: run.system.promoteAfter * server.nodes.count)
     return Card(
       server.id, tag: tag, lines, state: role.state, countdown: server.role == .primary ? nil : timeout)
   }
@@ -142,8 +145,10 @@ extension Card.Line {
   /// Creates a line that shows a node's role and then its log.
   fileprivate init(role: Caption, log: CallLog<Entry>) {
     let values = log.count > 2 ? counted(log.count, "write") : log.map(\.value).joined(separator: ", ")
-    let full = "\(role.text) [\(log.isEmpty ? "empty" : values)]"
-    self.init(Caption(full, or: full.replacing(", ", with: ","), role.text, state: role.state))
+    let contents = "[\(log.isEmpty ? "empty" : values)]"
+    let brief = "\(role.shortText) \(contents.replacing(", ", with: ","))"
+    let caption = Caption("\(role.text) \(contents)", or: brief, role.shortText, state: role.state)
+    self.init(caption.showing(role.chip))
   }
 
   /// Creates a line that shows the end of a log.

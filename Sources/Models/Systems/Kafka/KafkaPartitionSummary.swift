@@ -204,7 +204,8 @@ extension Kafka {
       let log = replicas[broker].logs[number]
       var card =
         believesItLeads(broker)
-        ? Card(broker, [Card.Line("leader", state: .strong)], state: .strong) : Card(broker, ["follower"])
+        ? Card(broker, [Card.Line(Chip.leader("LEADER").caption)], state: .strong)
+        : Card(broker, ["follower"])
       if isStaleLeader(broker) { card.lines.insert(Card.Line("stale", state: .waiting).asHindsight, at: 0) }
       let cells = window.filter(log.records.indices.contains).map {
         cell(for: log.records[$0], at: $0, onLeader: broker == state.leader)

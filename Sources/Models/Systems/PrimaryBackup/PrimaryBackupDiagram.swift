@@ -102,7 +102,7 @@ extension PrimaryBackup: MultiPicture {
     func row(of replica: Replica<Server>, showsEpoch: Bool) -> ReplicaTable.Row {
       let disk = disks[replica.id.index]
       let isPrimary = disk.role == .primary
-      var lines = [Card.Line(disk.role.rawValue, state: isPrimary ? .strong : .normal)]
+      var lines = [Card.Line(isPrimary ? Chip.leader("PRIMARY").caption : Caption(disk.role.rawValue))]
       if let count = replica.process?.pending.count, count > 0 {
         lines.append(Card.Line("\(count) waiting", or: "\(count) wait", state: .waiting))
       } else if showsEpoch {

@@ -188,10 +188,10 @@ struct RaftLogRows<S: RaftSystem> {
   private func card(of replica: Replica<S.Process>) -> Card {
     let server = replica.process?.raft
     let role = server?.role ?? .follower
-    // `or:` gives the form for narrow cards. "LEADER" and "follower" are short enough to stay the same.
+    // `or:` gives the form for narrow cards. "follower" is short enough to stay the same.
     let roleTitle: Caption =
       switch role {
-      case .leader: Caption("LEADER", or: "LEADER", state: .strong)
+      case .leader: Chip.leader("LEADER").caption
       case .follower: Caption(role.rawValue, or: "follower", state: .normal)
       default: Caption(role.rawValue, or: "cand.", state: .waiting)
       }

@@ -232,22 +232,20 @@ struct RaftOverview<S: RaftSystem> {
   private func roleCard(for server: Server) -> Card {
     let term = server.disk.currentTerm
     let tag = Caption("term \(term)", or: "T\(term)", state: .identity(term))
-    let timeout = Countdown("election timeout", timer: .election, of: server.id, in: run)
+    let config = run.system.config
+    let timeout = Countdown("election timeout", timer: .election, of: server.id, in: run)?
+      .racing(onScale: config.electionTimeout + config.electionJitter)
     switch server.role {
     case .leader:
-      let lines = [Card.Line("LEADER", state: .strong)] + details(of: server)
+      let lines = [Card.Line(Chip.leader("LEADER").caption)] + details(of: server)
       return Card(server.id, tag: tag, lines, state: .strong)
     case .candidate, .precandidate:
-      let role = server.role == .candidate ? "CANDIDATE" : "PRE-VOTE"
-      let tallies = server.membership.voterSets.map {
-        "\($0.count(where: server.votes.contains)) of \($0.count)"
-      }
-      let votes = tallies.joined(separator: " & ")
-      let caption = Caption("\(role) \(votes) votes", or: "\(role) \(votes)", role, state: .waiting)
-      let voters = run.roster.ids.filter(server.votes.contains).map(name)
-      let support = Card.Line(
-        "backed by \(voters.joined(separator: ", "))", or: counted(voters.count, "vote"), state: .waiting)
-      return Card(server.id, tag: tag, [Card.Line(caption), support], state: .waiting, countdown: timeout)
+      let titles = server.role == .candidate ? ("CANDIDATE", "CAND") : ("PRE-VOTE", "PRE")
+      let tallies = server.membership.voterSets.map { ($0.count(where: server.votes.contains), $0.count) }
+      let title = Caption(candidate: titles, tallies: tallies)
+      let voters = run.roster.ids.filter(server.votes.contains).map(name).joined(separator: ", ")
+      let line = Card.Line(title.spoken(as: "\(title.spokenText), backed by \(voters)"))
+      return Card(server.id, tag: tag, [line], state: .waiting, countdown: timeout)
     case .follower:
       var role = Caption("Follower")
       if let vote = server.disk.votedFor, server.leader == nil {
