@@ -4,9 +4,12 @@ import Figures
 extension LWWRegister: Illustrated {
   static func diagram(of run: Simulation<LWWRegister>) -> Diagram {
     let picture = LastWriteWinsPicture(run)
-    let messages = MessageCaptions { snapshot in
+    let captions = MessageCaptions { snapshot in
       guard case .replicate(let version)? = message(in: snapshot) else { return .unlabeled }
       return Caption(version.quotedValue, or: "copy")
+    }
+    let messages = picture.chips.adding(to: captions) { snapshot in
+      if case .replicate(let version)? = message(in: snapshot) { version.copy } else { nil }
     }
     return Diagram(headlines: picture.headlines, picture.ordering, messages: messages)
   }
@@ -25,8 +28,11 @@ private struct LastWriteWinsPicture {
   /// The acknowledged writes that are missing now, or ever lost to a write that ended before they began.
   private let lostNumbers: Set<Int>
 
+  let chips: WriteChips
+
   init(_ run: Simulation<LWWRegister>) {
     self.run = run
+    chips = WriteChips(run, holdings: run.replicas.map { $0.disk?.versions.map(\.copy) ?? [] })
     let log = run.witness(LWWRegister.WriteLog.self)
     let all = log.writes.values.joined().sorted { ($0.time, $0.version) < ($1.time, $1.version) }
     let key = all.last?.version.key
@@ -69,7 +75,7 @@ private struct LastWriteWinsPicture {
   var ordering: Ordering {
     // The first replica's clients are on its left and all others are to the right of theirs, so that no link
     // has to pass a card in the usual setup.
-    let clientCards = run.clientCards
+    let clientCards = run.roster.ids.filter(run.roster.isClient).map(chips.card)
     let cards = run.replicas.flatMap { replica in
       let clients = clientCards.filter { run.roster.nearestNode(to: $0.node) == replica.id }
       return replica.id.index == 0 ? clients + [card(of: replica.id)] : [card(of: replica.id)] + clients
@@ -85,10 +91,11 @@ private struct LastWriteWinsPicture {
     guard let version = stored[replica.index] else {
       return Card(clockOf: replica, in: run, [Card.Line("empty", state: .muted)])
     }
-    let value = version.quotedValue
+    let chip = chips.chip(for: version.copy)
     let kind = writes.last { $0.version == version }?.kind ?? run.system.timestampKind
     let stamp = Self.text(of: version.stamp, kind)
-    let holding = Caption("holds \(value) (\(stamp))", or: "holds \(value)", value, "holds a value")
+    let holding = Caption("\(chip.text) \(stamp)", or: chip.text, "holds a value")
+      .showing(chip).spoken(as: "holds \(version.quotedValue) (\(stamp))")
     return Card(clockOf: replica, in: run, [Card.Line(holding)])
   }
 
@@ -98,14 +105,16 @@ private struct LastWriteWinsPicture {
 
   private func entry(for write: LWWRegister.WriteLog.Write) -> Ordering.Entry {
     let version = write.version
-    let value = version.quotedValue
+    let chip = chips.chip(for: version.copy)
     let client = run.roster.name(run.operation(version.callNumber).client)
     // A hybrid timestamp can win by a microsecond, which would look like a tie.
     let isJustAhead = write.kind == .hybrid && writes.contains { $0.version.stamp == version.stamp - 1 }
+    let event = Caption("\(client) wrote \(chip.text)", or: "\(client): \(chip.text)", "\(client) wrote")
+    let label = Caption(chip.text, or: "\(client)'s")
     var entry = Ordering.Entry(
-      Caption("\(client) wrote \(value)", or: "\(client): \(value)", "\(client) wrote"), on: version.node,
+      event.showing(chip).spoken(as: "\(client) wrote \(version.quotedValue)"), on: version.node,
       at: write.time, stamp: Self.text(of: version.stamp, write.kind) + (isJustAhead ? "+" : ""),
-      label: Caption(value, or: "\(client)'s"),
+      label: label.showing(chip).spoken(as: version.quotedValue),
       sortKey: [Int(version.stamp), version.node.index, version.callNumber])
     entry.outcome = outcome(of: write)
     entry.isPinned = stored.contains(version)
@@ -129,4 +138,5 @@ private struct LastWriteWinsPicture {
 
 extension LWWRegister.Version {
   fileprivate var quotedValue: String { "\"\(value)\"" }
+  fileprivate var copy: WriteChips.Copy { WriteChips.Copy(key: key, value: value, write: callNumber) }
 }

@@ -20,7 +20,7 @@ extension QuorumKV: MultiPicture {
     var table = values.table(title) { node in
       system.card(of: node)
     } stampText: {
-      options.contains(.valuesOnly) ? "" : " (t=\($0.number / 1_000) ms)"
+      options.contains(.valuesOnly) ? "" : " t=\($0.number / 1_000) ms"
     }
     // No quorum includes an extra copy, so it isn't flagged for being behind.
     for index in replicas.indices.dropFirst(n) { table.rows[index].remark = nil }
@@ -41,15 +41,15 @@ extension QuorumKV: MultiPicture {
         quorums.shortfall(w: w, r: r) ?? (statesRule ? cause : nil)
         ?? Caption("Stale read: \(recent.outcomeText(of: read))", or: "Stale read", state: .bad)
     }
+    let captions = MessageCaptions.namingReceivers(in: run.roster) { view in
+      guard case .store(let value) = message(in: view) else { return nil }
+      // A node that restarts sends what's on its disk to the others, although nobody is writing.
+      return value.stamp.node == view.name.from ? "write" : "copy"
+    }
+    let clients = recent.clients(stale: recent.staleReads, chips: values.chips)
     return Diagram(
       headlines: [recent.staleReadsHeadline, values.headline(replicaCount: n)],
-      ReplicaRows([table], clients: recent.clients(stale: recent.staleReads), prefersBoxes: true),
-      messages: .namingReceivers(in: run.roster) { view in
-        guard case .store(let value) = message(in: view) else { return nil }
-        // A node that restarts sends what's on its disk to the others, although nobody is writing.
-        return value.stamp.node == view.name.from ? "write" : "copy"
-      }
-    )
+      ReplicaRows([table], clients: clients, prefersBoxes: true), messages: values.addingChips(to: captions))
   }
 
   /// Says why a read that missed the write before it doesn't count as stale.
@@ -70,7 +70,7 @@ extension QuorumKV: MultiPicture {
     }
     let isLeader = readMode != .quorum && node.index == 0
     return isLeader
-      ? Card(node, [Card.Line("leader", state: .strong)], state: .strong) : Card(node, ["replica"])
+      ? Card(node, [Card.Line(Chip.leader("LEADER").caption)], state: .strong) : Card(node, ["replica"])
   }
 
   /// Says whether reads and writes have to overlap.

@@ -6,8 +6,9 @@ extension ReplicatedKV: Illustrated {
     let replicas = run.replicas
     let leader = NodeID(0)
     let leaderLog = run.latestProcess(at: leader)?.disk.log ?? []
+    let chips = WriteChips(run, holdings: replicas.map { holdings(in: $0.disk?.log ?? []) })
     let members = replicas.map { replica in
-      Cluster.Member(replica.process.map(card) ?? Card(replica.id))
+      Cluster.Member(replica.process.map { card(for: $0, chips: chips) } ?? Card(replica.id))
     }
     var remarks = replicas.compactMap(\.process).compactMap { server in
       staleness(of: server.disk.log, comparedTo: leaderLog).map { Remark($0, about: server.id) }
@@ -21,16 +22,38 @@ extension ReplicatedKV: Illustrated {
     }
     let links = replicas.dropFirst().map { replica in
       let isWorking = run.canSend("replicate", from: leader, to: replica.id)
-      let label = isWorking ? Caption("replication", state: .muted) : Caption("can't replicate", state: .bad)
-      return Cluster.Link(leader, replica.id, state: label.state, label: label)
+      return Cluster.Link(leader, replica.id, state: isWorking ? .muted : .bad)
     }
     var cluster = Cluster(members, lineCount: 2, links: links, remarks: remarks, in: run)
     cluster.root = leader
-    cluster.links = cluster.links.map { labeledWithRequest($0, in: run) }
+    cluster.links = cluster.links.map { labeledWithRead($0, in: run) }
     markUnansweredRequests(in: &cluster, run: run)
-    cluster.clients = cluster.clients.map { showingOvertakenRequest($0, in: run) }
-    let captions = MessageCaptions(caption: caption)
-    return Diagram(headlines: [copies, latency(in: run)], cluster, messages: captions)
+    cluster.clients = cluster.clients.map { client in
+      showingOvertakenRequest(Cluster.Member(chips.card(of: client.card.node)), in: run)
+    }
+    let captions = chips.adding(to: MessageCaptions(caption: caption), copy: copy)
+    var diagram = Diagram(headlines: [copies, latency(in: run)], cluster, messages: captions)
+    diagram.ignoresClocks = true
+    return diagram
+  }
+
+  /// Returns the latest value of each key. Looking only at the end of the log keeps a frame's cost constant.
+  private static func holdings(in log: CallLog<Entry>) -> [WriteChips.Copy] {
+    var copies: [WriteChips.Copy] = []
+    for entry in log.indices.suffix(8).reversed().map({ log[$0] })
+    where !copies.contains(where: { $0.key == entry.key }) {
+      copies.append(WriteChips.Copy(entry))
+    }
+    return copies
+  }
+
+  @Sendable private static func copy(in view: MessageSnapshot) -> WriteChips.Copy? {
+    switch message(in: view) {
+    case .replicate(_, let entry): WriteChips.Copy(entry)
+    case .forward(.write(let key, let value), let call):
+      WriteChips.Copy(key: key, value: value, write: call.number)
+    case .forward(.read, _), .ack, .catchUp, nil: nil
+    }
   }
 
   @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
@@ -87,15 +110,13 @@ extension ReplicatedKV: Illustrated {
     }
   }
 
-  /// Says where a client's latest request went. Any other link is returned unchanged.
-  private static func labeledWithRequest(_ link: Cluster.Link, in run: Simulation<Self>) -> Cluster.Link {
+  /// Says where a client's latest request went, if it's a read. A write's value shows the way by itself.
+  private static func labeledWithRead(_ link: Cluster.Link, in run: Simulation<Self>) -> Cluster.Link {
     guard run.roster.isClient(link.from),
-      let operation = run.latestOperations.last(where: { $0.client == link.from })
+      let operation = run.latestOperations.last(where: { $0.client == link.from }), operation.effect == .read
     else { return link }
     let destination = "to \(run.roster.name(link.to))"
-    let state: State = operation.status == .pending ? .waiting : .normal
-    let label = Caption("\(operation.kind) sent \(destination)", or: destination, state: state)
-    return Cluster.Link(link.from, link.to, state: state, label: label)
+    return Cluster.Link(link.from, link.to, label: Caption("read sent \(destination)", or: destination))
   }
 
   /// Adds any request that's still pending after a later one has ended, whose outcome would hide it.
@@ -128,13 +149,10 @@ extension ReplicatedKV: Illustrated {
     }
   }
 
-  private static func card(for server: Server) -> Card {
-    var role =
-      server.isLeader
-      ? Card.Line("LEADER replica", or: "LEADER", state: .strong)
-      : Card.Line("Follower replica", or: "Follower")
+  private static func card(for server: Server, chips: WriteChips) -> Card {
+    var role = Card.Line(server.isLeader ? Chip.leader("LEADER").caption : "Follower")
     role.isMinor = true
-    let value = server.disk.log.last.map { Caption($0.text, or: $0.value, "1 value") }
+    let value = server.disk.log.last.map { Caption(key: $0.key, value: chips.chip(for: WriteChips.Copy($0))) }
     return Card(
       server.id, [role, Card.Line(value ?? Caption("no data", state: .bad))],
       state: server.isLeader ? .strong : .normal)
@@ -148,8 +166,7 @@ extension ReplicatedKV: Illustrated {
       return Caption("Differs from the leader", or: "differs", state: .bad)
     }
     guard missing > 0 else { return nil }
-    return Caption(
-      "Stale: \(counted(missing, "write")) behind", or: "stale", state: .waiting)
+    return Caption("stale", state: .waiting).spoken(as: "Stale: \(counted(missing, "write")) behind")
   }
 
   /// Returns how long the oldest pending request has been waiting, or else how long the latest one took.
@@ -178,4 +195,8 @@ extension ReplicatedKV: Illustrated {
     headline.knownTo = operation.client
     return end == nil ? headline.unknown("the client crashed") : headline.sampled(at: end, now: run.now)
   }
+}
+
+extension WriteChips.Copy {
+  fileprivate init(_ entry: Entry) { self.init(key: entry.key, value: entry.value, write: entry.callNumber) }
 }

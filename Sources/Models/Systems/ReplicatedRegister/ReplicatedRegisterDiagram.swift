@@ -18,7 +18,7 @@ extension ReplicatedRegister: MultiPicture {
     // A revision says which answer in a quorum wins. Without quorums, the key is a better use of the room.
     var table = values.table(
       title, card: { Card($0, ["replica"]) },
-      stampText: { isLocal || showsOnlyValues ? "" : ", rev \($0.number)" })
+      stampText: { isLocal || showsOnlyValues ? "" : " rev \($0.number)" })
     if isLocal {
       table.remark = Caption(
         "Each running replica answers from its own copy, which may be stale",
@@ -35,7 +35,7 @@ extension ReplicatedRegister: MultiPicture {
         table.remark = table.remark ?? quorums.shortfall(w: majority, r: majority) ?? rule
       }
     }
-    if showsOnlyValues { return unjudged(table, recent: recent, in: run) }
+    if showsOnlyValues { return unjudged(table, of: values, recent: recent, in: run) }
     if isLocal, let read = recent.latestReadIfStale.map(recent.outcomeText) {
       table.remark = Caption(
         "Stale read: \(read) from a replica that lacked a newer write",
@@ -43,27 +43,28 @@ extension ReplicatedRegister: MultiPicture {
     }
     var consistency = recent.staleReadsHeadline
     if consistency.state == .bad { consistency.detail = "not consistent" }
+    let clients = recent.clients(stale: recent.staleReads, chips: values.chips)
     return Diagram(
       headlines: [consistency, timeouts(among: recent, in: run)],
-      ReplicaRows([table], clients: recent.clients(stale: recent.staleReads), prefersBoxes: true),
-      ruler(of: recent, in: run))
+      ReplicaRows([table], clients: clients, prefersBoxes: true), ruler(of: recent, in: run),
+      messages: values.addingChips())
   }
 
   /// Returns the diagram without anything that says which copies or reads are out of date.
   private static func unjudged(
-    _ table: ReplicaTable, recent: RecentRequests, in run: Simulation<ReplicatedRegister>
+    _ table: ReplicaTable, of values: StampedValueRows<Self>, recent: RecentRequests, in run: Simulation<Self>
   )
     -> Diagram
   {
     var table = table
     if run.system.mode == .local { table.remark = nil }
     table.rows = table.rows.map { row in
-      ReplicaTable.Row(
-        row.card, cells: row.cells.map { $0.map { ReplicaTable.Cell($0.caption.with(.normal)) } })
+      ReplicaTable.Row(row.card, cells: row.cells.map { $0.map { ReplicaTable.Cell($0.caption) } })
     }
     return Diagram(
       headlines: [Headline(count: run.operationCount, "operation", "in the history")],
-      ReplicaRows([table], clients: recent.clients(), prefersBoxes: true))
+      ReplicaRows([table], clients: recent.clients(chips: values.chips), prefersBoxes: true),
+      messages: values.addingChips())
   }
 
   /// Says that a replica still lacks a majority for a request whose client has stopped waiting.

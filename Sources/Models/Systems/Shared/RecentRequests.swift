@@ -62,9 +62,11 @@ struct RecentRequests {
   /// - Parameters:
   ///   - stale: The reads to mark as stale.
   ///   - lost: The acknowledged writes to mark as lost.
+  ///   - chips: The chips to draw the values as, if any.
   ///   - isOmitted: Whether to show a request's client as idle instead.
   func clients(
-    stale: [Operation] = [], lost: [Operation] = [], omitting isOmitted: (Operation) -> Bool = { _ in false }
+    stale: [Operation] = [], lost: [Operation] = [], chips: WriteChips? = nil,
+    omitting isOmitted: (Operation) -> Bool = { _ in false }
   ) -> [ReplicaRows.Party] {
     roster.ids.filter(roster.isClient).map { client in
       guard let operation = operations.last(where: { $0.client == client }), !isOmitted(operation) else {
@@ -73,19 +75,23 @@ struct RecentRequests {
       let isLost = lost.contains { $0.number == operation.number }
       let word: String? = if stale.contains(operation) { "STALE" } else if isLost { "LOST" } else { nil }
       return ReplicaRows.Party(
-        card(for: operation), target: operation.node, verdict: word.map { Caption($0, state: .bad) })
+        card(for: operation, chip: chips?.chip(for: operation)), target: operation.node,
+        verdict: word.map { Caption($0, state: .bad) })
     }
   }
 
-  private func card(for operation: Operation) -> Card {
+  private func card(for operation: Operation, chip: Chip?) -> Card {
     // A context that the client attaches comes after the first three words.
-    let words = operation.words.prefix(3).map(\.text)
+    var words = operation.words.prefix(3).map(\.text)
+    if let chip, operation.effect == .write { words[words.count - 1] = chip.text }
     let request = words.joined(separator: " ")
     var summary = Caption(
       request, or: words.count > 2 ? "\(words[0]) \(words[2])" : request, operation.kind)
     if operation.effect == .read, operation.isAcknowledged {
-      let result = operation.output?.unquotedText ?? "nothing"
-      summary = Caption("\(request) → \(result)", or: "read → \(result)", "→ \(result)", operation.kind)
+      let result = chip?.text ?? operation.output?.unquotedText ?? "nothing"
+      // A chip takes two more columns, so with one, the verb goes before the key does.
+      let subject = chip == nil ? "read" : operation.key ?? "read"
+      summary = Caption("\(request) → \(result)", or: "\(subject) → \(result)", "→ \(result)", operation.kind)
     }
     let tag: Caption =
       switch operation.status {
@@ -97,7 +103,7 @@ struct RecentRequests {
       }
     let latency = operation.returned.map { abbreviated($0 - operation.invoked) }
     let timing = latency.map { [Card.Line("took \($0)", or: $0, state: .muted)] } ?? []
-    return Card(operation.client, tag: tag, [Card.Line(summary)] + timing)
+    return Card(operation.client, tag: tag, [Card.Line(summary.showing(chip))] + timing)
   }
 }
 

@@ -95,6 +95,8 @@ struct StampedValueRows<S: System> where S.Process.Disk == StampedDisk {
   private let columns: [Column]
   private let focus: Int
 
+  let chips: WriteChips
+
   init(_ run: Simulation<S>, recent: RecentRequests) {
     let disks = run.replicas.map { $0.disk ?? StampedDisk() }
     let lost = run.lostWrites
@@ -108,6 +110,7 @@ struct StampedValueRows<S: System> where S.Process.Disk == StampedDisk {
       return Column(key: key, latestWrite: winners.first { $0.key == key }?.callNumber.map(run.operation))
     }
     focus = keys.firstIndex { $0 == recent.operations.last?.key } ?? 0
+    chips = WriteChips(run, holdings: disks.map { $0.values.compactMap(WriteChips.Copy.init) })
     self.disks = disks
     self.run = run
   }
@@ -127,18 +130,29 @@ struct StampedValueRows<S: System> where S.Process.Disk == StampedDisk {
     let rows = disks.enumerated().map { index, disk in
       let cells = columns.map { column -> ReplicaTable.Cell? in
         let held = disk.value(of: column.key)
-        guard let value = held.value else { return nil }
-        let isCurrent = isCurrent(disk, in: column)
-        return ReplicaTable.Cell(
-          Caption("\(value)\(stampText(held.stamp))", or: value, state: isCurrent ? .normal : .waiting),
-          note: isCurrent ? "newest" : "older", isSettled: isCurrent)
+        guard let chip = WriteChips.Copy(held).map(chips.chip) else { return nil }
+        let caption = Caption(chip.text + stampText(held.stamp), or: chip.text, state: .muted)
+        return ReplicaTable.Cell(caption.showing(chip), isSettled: isCurrent(disk, in: column))
       }
       // The key that clients used last matters most.
       let missing = (columns[focus...] + columns[..<focus]).first { !isCurrent(disk, in: $0) }
       return ReplicaTable.Row(card(NodeID(index)), cells: cells, remark: missing.flatMap(remark))
     }
     let names = columns.isEmpty ? ["value"] : columns.map { Caption($0.key) }
-    return ReplicaTable(title, columns: .named(names, focus: focus), rows: rows)
+    var table = ReplicaTable(title, columns: .named(names, focus: focus), rows: rows)
+    table.namesLinks = false
+    return table
+  }
+
+  /// Returns a system's captions, with chips for the messages that carry values.
+  func addingChips(to captions: MessageCaptions = MessageCaptions()) -> MessageCaptions
+  where S.Process.Message == ReplicaMessage {
+    chips.adding(to: captions) { message in
+      switch S.message(in: message) {
+      case .store(let value), .response(let value, _): WriteChips.Copy(value)
+      case .query, .stored, nil: nil
+      }
+    }
   }
 
   private func isCurrent(_ disk: StampedDisk, in column: Column) -> Bool {
@@ -154,9 +168,9 @@ struct StampedValueRows<S: System> where S.Process.Disk == StampedDisk {
     let word = write.isAcknowledged ? "stale" : "behind"
     // On its own, the word would seem to be about whichever value is next to it.
     let brief = columns.count > 1 ? "\(column.key) \(word)" : word
-    return Caption(
-      "◄ \(word): doesn't have \(value)", or: "◄ lacks \"\(value)\"", "◄ \(brief)", brief,
-      state: column.isLost ? .bad : .waiting)
+    let state: State = if column.isLost { .bad } else if write.isAcknowledged { .waiting } else { .muted }
+    return Caption("◄ \(brief)", or: brief, state: state)
+      .spoken(as: "\(word): doesn't have \(value)")
   }
 }
 
