@@ -81,7 +81,9 @@ enum WallMarks {
       board.put(board.theme.glyph(.lost), board.theme.style(Role.bad), at: path[front + 1])
     }
     guard !board.options.isPreview else { return }
-    let spots = [chip.maxY, chip.y - 1].map { Spot(centeredOn: chip, y: $0) }
+    let spots = [chip.maxY, chip.y - 1].flatMap {
+      [Spot(centeredOn: chip, y: $0), Spot(chip.maxX - 1, $0, .right), Spot(chip.x, $0)]
+    }
     board.label(Caption("lost", state: .bad), at: spots, over: .background)
   }
 

@@ -89,9 +89,10 @@ struct RecentRequests {
       request, or: words.count > 2 ? "\(words[0]) \(words[2])" : request, operation.kind)
     if operation.effect == .read, operation.isAcknowledged {
       let result = chip?.text ?? operation.output?.unquotedText ?? "nothing"
-      // A chip takes two more columns, so with one, the verb goes before the key does.
-      let subject = chip == nil ? "read" : operation.key ?? "read"
-      summary = Caption("\(request) → \(result)", or: "\(subject) → \(result)", "→ \(result)", operation.kind)
+      // A chip has margins of its own, so it can do without the spaces around the arrow.
+      let tight = chip == nil ? "read → \(result)" : "\(request)→\(result)"
+      summary = Caption(
+        "\(request) → \(result)", or: tight, "read → \(result)", "→ \(result)", operation.kind)
     }
     let tag: Caption =
       switch operation.status {
