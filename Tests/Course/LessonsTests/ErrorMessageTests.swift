@@ -154,6 +154,7 @@ import Testing
     ("run late\nplay from 3s\nuntil 2s", "a run that plays from a time needs an until line with a later one"),
     ("show\ncut: n1 3", "a cut has one event of each node, as in cut: n1 3, n2 5"),
     ("visible", "list what the picture has to show, one phrase to a line"),
+    ("headlines", "list the headlines to show, one to a line, or write none"),
   ])
   func `a picture that can't be staged says what to write instead`(fence: String, message: String) {
     let text = validLesson + "\n## staged · Staged\nWords.\n```\(fence)\n```\n"

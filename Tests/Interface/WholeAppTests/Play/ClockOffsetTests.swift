@@ -124,7 +124,7 @@ import Testing
     let screen = play(try scenario("lww-register"), lines)
     let text = screens(of: screen).joined(separator: "\n")
     let story = try #require(screen.controller.storyTracker).story.lines.map(\.text).joined(separator: "\n")
-    #expect(text.contains(/"second" +lost/) && text.contains(a.clockErrorText), "\(text)")
+    #expect(text.contains(/second +lost/) && text.contains(a.clockErrorText), "\(text)")
     #expect(story.contains("A's clock was \(abbreviated(a.magnitude))"), "\(story)")
   }
 

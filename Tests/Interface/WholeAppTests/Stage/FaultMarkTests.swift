@@ -59,8 +59,10 @@ import Testing
   func `a loss goes with its fault or its sender`(_ fault: String, _ ending: String) throws {
     let before = try world("heartbeat-failover", "set workload off", fault, "seek 250ms")
     let after = try world("heartbeat-failover", "set workload off", fault, "seek 250ms", ending)
-    #expect(picture(of: before).contains("heartbeat lost"))
-    #expect(!picture(of: after).contains("heartbeat lost"))
+    // A smaller stage has no room for the label beside a cut's own name.
+    let size = Size(120, 24)
+    #expect(Golden.text(board(of: before, size).canvas).contains("heartbeat lost"))
+    #expect(!Golden.text(board(of: after, size).canvas).contains("heartbeat lost"))
   }
 
   @Test func `alternating sides have wires of their own`() throws {

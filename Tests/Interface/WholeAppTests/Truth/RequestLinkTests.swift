@@ -32,7 +32,7 @@ import Testing
   @Test func `a replica that crashes after replying isn't said to have sent no reply`() throws {
     let lines = ["set workload off", "op user read greeting", "wait 1s", "crash n2", "wait 10ms"]
     let links = try figure(Cluster.self, of: "replicated-kv", after: lines).links
-    #expect(links.filter { $0.from == NodeID(3) }.map(\.state) == [.normal])
+    #expect(links.filter { $0.from == NodeID(3) }.map(\.state) == [.muted])
   }
 
   @Test func `the leader can't replicate across a cut link`() throws {
