@@ -82,6 +82,7 @@ package struct Loss: Equatable, Sendable {
       trace.traceKind($0) == .send && trace.traceEvent($0).message == original
     }
     let sent = send.flatMap { (trace as? any MessageSource)?.message(ofRecord: $0) }
+    if let cargo = sent.flatMap({ captions.cargo?($0) }) { return Caption("\"\(cargo.chip.word)\"") }
     // The label's place says where it was going.
     let destination = "to \(scene.roster.name(message.to))"
     let wordings = (sent.flatMap(captions.caption)?.wordings ?? []).filter {

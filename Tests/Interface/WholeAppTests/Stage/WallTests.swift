@@ -94,4 +94,10 @@ import Testing
     let still = try still("crash n3", at: 105, then: "cut n2-n3", "seek 130ms")
     #expect(still.map.blockedMessages.isEmpty, still.report)
   }
+
+  @Test func `a value that's lost at a crashed replica is named in the label`() throws {
+    let lines = ["set workload off", "crash n3", "op user write greeting plum", "seek 100ms"]
+    let still = try StageStill("replicated-kv", lines)
+    #expect(still.map.lossLabels.contains { $0.text.contains("plum") }, still.report)
+  }
 }
