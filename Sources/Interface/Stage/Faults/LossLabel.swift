@@ -20,6 +20,9 @@ struct LossLabelView {
   /// The cells of the working links that are drawn.
   let wires: Set<Point>
 
+  /// The cells that a message could come along while the label is there.
+  let routes: Set<Point>
+
   /// The visible part of the stage, below the headlines.
   let region: Rect
 
@@ -49,8 +52,6 @@ struct LossLabelView {
     }
     if isOnWall { return true }
     let others = wires.union(map.losses.map(\.cell)).subtracting([mark])
-    // A message could come along any route while the label is there.
-    let routes = map.routeCells
     // With only a space between them, two labels would read as one.
     let labels = map.texts.filter { $0.text.contains(where: \.isLetter) }.map(\.area)
     // Beyond the wall, the words would seem to be about something that got there.

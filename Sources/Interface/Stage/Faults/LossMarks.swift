@@ -53,9 +53,12 @@ enum LossMarks {
       if getsLabel, let label { labels.append(label) }
     }
     if board.isCrowded, board.map.hasDirectedWires { labels = Array(labels.prefix(1)) }
-    for (loss, path) in labels where needsLabel(loss, on: board) {
+    labels.removeAll { !needsLabel($0.loss, on: board) }
+    guard !labels.isEmpty else { return }
+    let routes = board.map.routeCells
+    for (loss, path) in labels {
       let others = wires.filter { $0.link != loss.link && $0.link != loss.link.reversed }.flatMap(\.cells)
-      let view = LossLabelView(loss: loss, path: path, wires: Set(others), region: region)
+      let view = LossLabelView(loss: loss, path: path, wires: Set(others), routes: routes, region: region)
       board.draw(lit: board.options.spotlight.isAbout(loss.message)) {
         view.draw(captions: captions, on: &$0)
       }

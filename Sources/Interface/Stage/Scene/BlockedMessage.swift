@@ -42,6 +42,13 @@ package struct BlockedMessage: Sendable {
     /// A loss in the trace, and the value that went with it.
     private typealias Record = (index: Int, time: Instant, name: MessageName, cargo: Cargo?)
 
+    /// The messages of one kind that a link lost at the same instant.
+    private struct Burst: Hashable {
+      let time: Instant
+      let link: Direction
+      let kind: String
+    }
+
     /// How many of the latest losses can slide. On a link that busy, the first one has long since arrived.
     private static let maxSliding = 32
 
@@ -72,18 +79,15 @@ package struct BlockedMessage: Sendable {
     /// one stands for them all, or they would push the values out of sight.
     private func records(among indices: [Int]) -> [Record] {
       var records: [Record] = []
-      var burst: [Record] = []
+      var bursts: Set<Burst> = []
       for index in indices where records.count < maxLosses {
         let event = world.traceEvent(index)
         guard let name = event.message else { continue }
-        if burst.first?.time != event.time { burst = [] }
-        let isRepeat = burst.contains {
-          $0.name.to == name.to && $0.name.from == name.from && $0.name.kind == name.kind
-        }
-        if isRepeat { continue }
+        let burst = Burst(time: event.time, link: Direction(of: name), kind: name.kind)
+        if bursts.contains(burst) { continue }
         let record: Record = (index, event.time, name, cargo(ofLoss: index))
         records.append(record)
-        if record.cargo == nil { burst.append(record) }
+        if record.cargo == nil { bursts.insert(burst) }
       }
       return records
     }
