@@ -57,6 +57,7 @@ import Testing
     ("```run first", "```run 1st"), ("```show", "```"), ("- [ ] That.", "- [ ] That.\n- [ ] "),
     ("Some **words**", String(repeating: "x\n\n", count: 530_000)),
     ("n2 is down: n2.down", "n2 is down: n2.down\ngraded: maybe"),
+    ("n2 is down: n2.down", "n2 is down: n2.down\nwin: \"It's down.\" at n2 \"Here\""),
   ]
 
   /// Conditions that each produce an error.

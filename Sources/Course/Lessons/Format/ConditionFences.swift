@@ -64,6 +64,7 @@ extension LessonReader {
     var parts: [Goal.Part] = []
     var assertions: [ImpossibilityAssertion] = []
     var failures: [Watch] = []
+    var winSentence: String?
     var isGraded = true
     for (text, location) in statements(fence) {
       guard let (label, rest, start) = splitAtColon(text, at: location), !label.isEmpty else {
@@ -76,6 +77,12 @@ extension LessonReader {
       }
       if label == Self.lostKey {
         if let failure = failure(rest, at: start) { failures.append(failure) }
+        continue
+      }
+      // A lesson from before `win:` lines may have a condition with that label.
+      if text.starts(with: Self.winLine) {
+        if winSentence != nil { report(location, "this label appears twice") }
+        winSentence = sentence(ofWin: rest, at: start)
         continue
       }
       if label == Self.gradedKey {
@@ -93,17 +100,28 @@ extension LessonReader {
       parts.append(Goal.Part(label: label, condition: condition, line: location.line))
     }
     let otherKeys = [Self.impossibleKey, Self.lostKey, Self.gradedKey]
-    if statements(fence).allSatisfy({ line in otherKeys.contains { line.text.hasPrefix($0 + ":") } }) {
-      report(fence.line, 1, "a goal needs a line: label: condition")
+    let hasPart = statements(fence).contains { line in
+      !line.text.starts(with: Self.winLine) && !otherKeys.contains { line.text.hasPrefix($0 + ":") }
     }
+    if !hasPart { report(fence.line, 1, "a goal needs a line: label: condition") }
     guard let id = fence.id, !parts.isEmpty else { return nil }
-    let goal = Goal(id: id, parts: parts, failures: failures, impossibleUnder: assertions, isGraded: isGraded)
+    let goal = Goal(
+      id: id, parts: parts, failures: failures, winSentence: winSentence, impossibleUnder: assertions,
+      isGraded: isGraded)
     checkImpossibilityAssertions(of: goal)
     return goal
   }
 
   static let lostKey = "lost"
   private static let gradedKey = "graded"
+  private static var winLine: some RegexComponent { /win\s*:\s*"/ }
+
+  /// Parses the quoted sentence of a `win:` line.
+  private mutating func sentence(ofWin text: String, at location: SourceLocation) -> String? {
+    let pause = failureReason(text, at: location)
+    if pause?.callout != nil { report(location, "a win: line has no callout, so put that in a watch") }
+    return pause?.message
+  }
 
   /// Parses the rest of a line such as `lost: any(nodes where down) -> "That took a crash."`.
   private mutating func failure(_ text: String, at location: SourceLocation) -> Watch? {

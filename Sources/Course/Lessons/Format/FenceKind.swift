@@ -50,8 +50,8 @@ package struct FenceKind: Sendable {
     FenceKind(
       "goal", "goal ID",
       [
-        "label: condition", "lost: condition -> \"why\"", "impossible under: set rule majority",
-        "graded: no",
+        "label: condition", "lost: condition -> \"why\"", "win: \"what you did\"",
+        "impossible under: set rule majority", "graded: no",
       ]),
     FenceKind("watch", "watch", ["label: condition -> pause \"sentence\" [at TARGET \"callout\"]"]),
     FenceKind("hint", "hint", ["when: tries >= 2 or idle >= 90s", "1. A nudge.", "2. The idea."]),

@@ -258,6 +258,8 @@ package struct Goal: Equatable, Sendable {
   package var parts: [Part]
   /// The `lost:` lines. Once one of them holds, the run can't reach the goal anymore.
   package var failures: [Watch] = []
+  /// The `win:` line, which is said instead of "Goal reached".
+  package var winSentence: String?
   /// Settings under which, according to the author, no sequence of faults can reach this goal.
   package var impossibleUnder: [ImpossibilityAssertion] = []
   /// False if the author has kept the goal out of assignments' grades, with `graded: no`.

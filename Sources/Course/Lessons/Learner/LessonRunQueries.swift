@@ -308,6 +308,12 @@ extension LessonRun {
     alert?.time == session.now ? alert?.message : nil
   }
 
+  /// Returns what to say once the goal is reached. If a watch fired at that moment, its sentence comes first.
+  package func winMessage(in session: Session) -> String {
+    let verdict = winSummary.map { "\($0)." } ?? goal?.winSentence ?? "Goal reached."
+    return pauseMessage(in: session).map { "\($0) \(verdict)" } ?? verdict
+  }
+
   // MARK: Questions
 
   package var answers: [Answer] { answerSheet.answers }

@@ -76,7 +76,7 @@ indirect enum CommandOutcome: Sendable {
 
   /// Returns the full-screen interface's wording, or nil to leave the status line as it is.
   func statusLine(in play: PlayScreen) -> StatusLine? {
-    let goalMessage = "\(play.lesson?.winSummary ?? "Goal reached"). Press Enter to continue."
+    var goalMessage: String { "\(play.lesson?.winMessage(in: play.session) ?? "") Press Enter to continue." }
     switch self {
     case .status(let line): return line
     case .alert(let text) where play.hasScreen && play.controller.cue?.isClosing == false:

@@ -13,6 +13,7 @@ struct PageNarration: Sendable {
   /// A challenge's moves so far, and its par.
   private var score: String?
   private var runLabel: String?
+  private var winMessage = ""
   private var canSkip = false
   private var hasMoves = false
   private var hasSceneToPlay = false
@@ -37,6 +38,7 @@ struct PageNarration: Sendable {
     score = run.score(in: session)
     runLabel = run.runLabel(in: session)
     hasJustJumped = run.hasJustJumped
+    winMessage = run.winMessage(in: session)
     canSkip = run.canSkip
     // There's no story to read out while a prediction is open or a fault is hidden.
     hasSceneToPlay = run.page.scene != nil && run.sceneStart != nil && !run.isPrediction && !run.hidesStory
@@ -143,7 +145,7 @@ struct PageNarration: Sendable {
       view.hasOwnWin
       ? "Your own win still counts." : "This run doesn't count as yours: type 0 to try it yourself."
     let notice = view.isSolution ? " \(credit)" : ""
-    return "\(view.winSummary ?? "Goal reached").\(notice) Press Enter to continue."
+    return "\(winMessage)\(notice) Press Enter to continue."
   }
   private var scoreLine: [String] { score.map { ["Score: \($0)."] } ?? [] }
 

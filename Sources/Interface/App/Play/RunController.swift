@@ -249,7 +249,11 @@ struct RunController: Sendable {
     let status = CommandOutcome.status(applied.status(saying: description, to: audience))
 
     // Report the most important result: a reached goal, then a newly triggered watch, then a new turn.
-    if let goalReached = updateLesson(afterCommand: command.name) { return goalReached }
+    if let goalReached = updateLesson(afterCommand: command.name) {
+      // The win's message includes that of a watch that the same move has set off.
+      _ = takeAlert()
+      return goalReached
+    }
     if let watch = lesson?.pendingWatch(in: session), watch != earlierWatch {
       return pause(with: takeAlert()) ?? status
     }
@@ -331,7 +335,7 @@ struct RunController: Sendable {
     }
     if let undoneCommand = actions.undo(in: &session) {
       if isPartOfExperiment(undoneCommand) { return .message("Back to before the experiment.") }
-      let retreat = Puzzle.Retreat.beforeMove(undoneCommand.content)
+      let retreat = Retreat.beforeMove(undoneCommand.content)
       return .message(retreat.sentence(in: session.world, activity: lesson?.page.activity))
     }
     return restoreRun(fromBefore: "you started over")

@@ -5,7 +5,7 @@ import TUI
 package struct StatusBar: Pane {
   private let text: String
   private let textWithoutHint: String
-  /// What goes in front of each row.
+  /// What goes in front of each row, or only the first row of a win.
   private let margin: String
   private let isWin: Bool
   package var theme: Theme
@@ -34,6 +34,7 @@ package struct StatusBar: Pane {
         if isWin { theme.winStyle } else if margin.isEmpty { theme.style(.muted) } else { .plain }
       let rows = KeyMentions.spans(of: lines, style: style)
       for (y, spans) in zip(rect.y..., rows) {
+        let margin = isWin && y > rect.y ? String(repeating: " ", count: margin.columns) : margin
         canvas.write(
           [Span(margin, isWin ? style : theme.style(.waiting))] + spans, at: Point(rect.x + 1, y),
           width: rect.width - 2)
