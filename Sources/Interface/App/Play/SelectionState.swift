@@ -61,12 +61,13 @@ struct SelectionState: Sendable {
 
   /// Selects the most relevant thing that has moves, now that the clock has stopped.
   ///
-  /// - Parameter hasVanished: Whether the previous selection has just ceased to exist.
+  /// - Parameter vanished: The previous selection, if it has just ceased to exist.
   fileprivate mutating func follow(
-    _ play: PlayScreen, undone: Selection?, turnMessage: MessageName?, hasVanished: Bool, isNewPage: Bool
+    _ play: PlayScreen, undone: Selection?, turnMessage: MessageName?, vanished: Selection?, isNewPage: Bool
   ) {
     let isNewStop = isNewPage || lastStop != play.session.now
     lastStop = play.session.now
+    let hasVanished = vanished != nil
     var candidates = [undone]
     if play.world.inFlightMessages.contains(where: { $0.isHeld && selection == .message($0.name) }) {
       candidates.append(selection)
@@ -74,6 +75,11 @@ struct SelectionState: Sendable {
     let callout =
       isNewStop ? play.lesson.flatMap { play.controller.visibleRun.spotlight(of: $0).message } : nil
     candidates += [callout, turnMessage].map { $0.map(Selection.message) }
+    // Someone who has dropped one of two acks may want to drop the other.
+    if case .message(let gone) = vanished, !isNewStop, play.controller.openPuzzle != nil {
+      let sibling = play.world.inFlightMessages.first { $0.name.kind == gone.kind && $0.name.to == gone.to }
+      if !play.world.isManualScheduling { candidates.append(sibling.map { .message($0.name) }) }
+    }
     if hasVanished, play.world.isManualScheduling { candidates.append(play.actionableMessages.first) }
     if isNewPage || (isNewStop || hasVanished) && play.controller.openPuzzle != nil {
       let isNewTurn = isNewStop && play.controller.openPuzzle != nil
@@ -151,9 +157,9 @@ extension PlayScreen {
     let undone = controller.undoneMove.take()?.subject
     let turnMessage = controller.turnMessage.take()
     guard takesMoves, !controller.isPlaying, controller.audience == .everyone else { return }
+    let vanished = selection == previous ? nil : previous
     selectionState.follow(
-      self, undone: undone, turnMessage: turnMessage, hasVanished: selection != previous, isNewPage: isNewPage
-    )
+      self, undone: undone, turnMessage: turnMessage, vanished: vanished, isNewPage: isNewPage)
   }
 }
 
