@@ -155,6 +155,7 @@ struct Prover {
         return false
       }
     }
+    recordWatchesOfNearMisses(in: step)
     for (watch, line, firing) in watches {
       let message =
         firing.map { "fires at \(($0.world.now - .zero).text) \($0.context)" }
@@ -163,6 +164,18 @@ struct Prover {
       if let firing { check(watch.pause.callout, in: firing.world, of: step, line: line) }
     }
     return true
+  }
+
+  /// Looks for the watches that only coach a mistake, and so don't fire in the solution.
+  private mutating func recordWatchesOfNearMisses(in step: LessonStep) {
+    guard watches.contains(where: { $0.firing == nil }) else { return }
+    for puzzle in Page.pages(of: step).compactMap({ Puzzle($0, in: step, of: lesson) }) {
+      // A solution that can't be played has been reported already.
+      for miss in (try? NearMiss.all(in: puzzle)) ?? [] {
+        guard let driver = playedRuns.play(miss.game.session.run, makeObserver()) else { return }
+        recordFiredWatches(in: driver, context: "in a near miss")
+      }
+    }
   }
 
   /// Reports a callout whose target isn't on the stage.

@@ -135,49 +135,6 @@ import Testing
   }
 }
 
-/// A solution that loses, because one of its moves was omitted, delayed or misdirected.
-private struct NearMiss {
-  let game: HeadlessGame
-  /// The moves before the mistake.
-  let opening: [Timed<Command>]
-
-  static func all(in puzzle: Puzzle) throws -> [NearMiss] {
-    var correct = HeadlessGame(puzzle)
-    var solved = correct
-    try solved.playSolution()
-    let steps = solved.steps.map(\.content)
-    var misses: [NearMiss] = []
-    for (index, step) in steps.enumerated() {
-      defer { correct.take([step]) }
-      guard case .move(let move) = step else { continue }
-      let others = puzzle.legalMoves(in: correct.session).all.filter { $0.command != move.command }
-      let wrong = others.first { $0.command.kind == move.command.kind } ?? others.first
-      let mistakes: [[HeadlessGame.Step]?] = [[], [.run, step], wrong.map { [.move($0)] }]
-      for case let mistake? in mistakes {
-        var game = correct
-        game.take(mistake + steps[(index + 1)...])
-        while game.verdict == nil { game.run() }
-        let moves = game.session.movesSoFar
-        guard game.verdict != .won, !misses.contains(where: { $0.game.session.movesSoFar == moves })
-        else { continue }
-        // A wrong setting can replace the right one before it.
-        let opening = zip(correct.session.movesSoFar, moves).prefix { $0 == $1 }.map(\.0)
-        misses.append(NearMiss(game: game, opening: opening))
-      }
-    }
-    return misses
-  }
-}
-
-extension HeadlessGame {
-  /// Takes whichever steps are still possible.
-  fileprivate mutating func take(_ steps: [Step]) {
-    for step in steps where verdict == nil {
-      if case .move(let move) = step { try? make(move.command) } else { run() }
-    }
-  }
-}
-
 extension PlayScreen {
   fileprivate func line(for step: HeadlessGame.Step) -> String {
     if case .move(let move) = step { commandText.print(move.command) } else { "play" }
