@@ -61,7 +61,7 @@ package struct Activity: Equatable, Sendable {
   }
 
   /// The kinds of command that `allow:` covers.
-  var permittedKinds: [Command.Kind] { Command.Kind.allCases.filter(permits) }
+  package var permittedKinds: [Command.Kind] { Command.Kind.allCases.filter(permits) }
 
   /// The kinds of command that `allow:` spells out, in its order.
   package var listedKinds: [Command.Kind] {

@@ -37,19 +37,6 @@ package struct Puzzle: Sendable {
     case wentBack
   }
 
-  /// Where undo has taken the learner.
-  package enum Retreat: Equatable, Sendable {
-    case beforeMove(Command)
-    /// Just before a move that broke a rule. We haven't checked that the earlier moves can win.
-    case beforeFoul(Command)
-    /// The first turn after a move, which stands. If `waits`, our solution passes that turn.
-    case afterMove(Command, waits: Bool)
-    /// The first turn after part of the goal was won.
-    case afterPartialWin
-    case previousTurn
-    case start
-  }
-
   /// How often the goal is checked when nothing happens, since the passage of time can decide it.
   static let checkInterval = Duration.milliseconds(50)
 
@@ -61,6 +48,7 @@ package struct Puzzle: Sendable {
   let solution: Solution?
   let lessonScenario: Scenario
   private let watches: [Watch]
+  private let isChallenge: Bool
   /// Whether to skip the turns once waiting would win. Finding that out plays the rest of the run each time.
   var skipsTurnsWhenWinning = true
 
@@ -74,10 +62,17 @@ package struct Puzzle: Sendable {
     solution = lesson.solution(of: goal.id)
     lessonScenario = lesson.scenario(for: page)
     watches = step.watches
+    isChallenge = lesson.challenge != nil
   }
 
   var solutionMoves: [Timed<Command>] {
     lessonScenario.preparing(for: solution?.script.commands ?? []).commands
+  }
+
+  /// Whether the goal only asks for the right settings, and not for changing them at the right time.
+  private var isChoiceOfSettings: Bool {
+    guard activity.permittedKinds == [.set], !isChallenge, let solution else { return false }
+    return solution.script.commands.allSatisfy { $0.position.instant <= activity.start }
   }
 
   // MARK: Starting
@@ -116,10 +111,11 @@ package struct Puzzle: Sendable {
       world.stopReason != nil || world.eventCount >= LessonLimits.maxEvents || Cancellation.isRequested
     guard world.now >= deadline || hasStopped else { return nil }
     let unmet = zip(goal.parts, observer.partResults(in: world)).first { !$1 }?.0 ?? goal.parts[0]
-    let cause = session.movesSoFar.isEmpty ? "Waiting alone didn't do it" : "That didn't do it"
-    let pause = Pause(message: "\(cause). Still to do: \"\(unmet.label)\".")
     // Where the learner sends the requests, running out the clock misses nothing, so they may carry on.
     let mayCarryOn = activity.permits(.request) && hasMovesLeft(in: session) && world.now >= deadline
+    let cause =
+      session.movesSoFar.isEmpty ? "Waiting alone didn't do it. " : mayCarryOn ? "" : "Time ran out. "
+    let pause = Pause(message: "\(cause)Still to do: \"\(unmet.label)\".")
     return .lost(Setback(pause: pause, time: min(deadline, world.now), isFinal: !mayCarryOn))
   }
 
@@ -320,7 +316,10 @@ package struct Puzzle: Sendable {
   {
     let moves = session.movesSoFar
     var startsOver = session.scenario.isResized(by: command)
-    if case .lost(let setback) = verdict(in: session), setback.isFinal {
+    let verdict = verdict(in: session)
+    // Otherwise, the verdict on the new values would include the time spent under the old ones.
+    if isChoiceOfSettings, verdict == nil, session.now > activity.start { startsOver = true }
+    if case .lost(let setback) = verdict, setback.isFinal {
       if !startsOver, let retry = try? retryAfterPartialWin(with: command, in: session) {
         session = retry
         return .wentBack

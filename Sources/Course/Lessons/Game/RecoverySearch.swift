@@ -5,7 +5,7 @@ import Sessions
 struct Recovery: Sendable {
   /// The attempt, taken back to that point.
   let session: Session
-  let retreat: Puzzle.Retreat
+  let retreat: Retreat
   /// The moves that win from there.
   let plan: [Timed<Command>]
 }

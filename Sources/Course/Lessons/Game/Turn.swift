@@ -6,9 +6,6 @@ package struct Turn: Equatable, Sendable {
   /// The sentence of a turn that came only because time has passed.
   package static let tickSentence = "The clock has stopped so that you can move. Space runs it again."
 
-  /// The turn at which the clock has run out, and only a move starts it again.
-  package static let notYet = Turn(sentence: "There's more to do. Make your next move.")
-
   /// Why the clock has stopped. It's empty if the picture says it all.
   package var sentence = ""
   /// The message that the turn is about, which the screen selects.

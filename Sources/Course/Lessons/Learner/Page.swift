@@ -105,7 +105,7 @@ package struct Page: Equatable, Sendable {
     case .read, .run: ""
     case .question: "Pick an option first: press its number."
     case .experiment: "Press Enter again to continue."
-    case .goal: "There's more to do. Press H for a hint, or G to skip this goal."
+    case .goal: "You haven't reached the goal yet. Press H for a hint, or G to skip this goal."
     case .replay: "Press Space to replay with one setting changed, or G to skip it."
     }
   }

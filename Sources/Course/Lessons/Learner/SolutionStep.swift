@@ -31,7 +31,17 @@ extension LessonRun {
   var guidedPuzzle: Puzzle? { solution == nil || challenge != nil || hidesStory ? nil : puzzle }
 
   /// Takes a lost attempt back to where it can still be won. Returns nil if undo should take back one move.
-  package func recover(in session: inout Session) -> Puzzle.Retreat? { guidedPuzzle?.recover(in: &session) }
+  package func recover(in session: inout Session) -> Retreat? { guidedPuzzle?.recover(in: &session) }
+
+  /// Returns whether our solution makes its next move right where `recover(in:)` has landed, after one of the
+  /// learner's moves or at the start.
+  package func solutionMovesAtOnce(after retreat: Retreat, in session: Session) -> Bool {
+    if case .afterMove(_, let waits) = retreat { return !waits }
+    guard retreat == .start, let puzzle, let first = puzzle.solutionMoves.first else { return false }
+    var game = HeadlessGame(puzzle, from: session)
+    game.passTurns(until: first.position.instant)
+    return game.steps.isEmpty
+  }
 
   /// Returns the part of the learner's attempt that "Show me" keeps, or nil if it starts from scratch.
   func openingToKeep(in session: Session) -> Recovery? {

@@ -54,6 +54,7 @@ extension PlayScreen {
     let keys = RunKeys(self)
     guard let binding = keys.keymap[key] else {
       if let detour = DetourCommand(for: key, in: self) { return perform(detour) }
+      if let retry = RetryCommand(for: key, in: self) { return perform(retry) }
       let explanation = MoveBindings(self, keys: keys).explanation(of: key)
       show(.invalid(explanation ?? Refusal.message(forUnbound: key, in: keys.keymap)))
       return []

@@ -50,12 +50,12 @@ extension RunController {
 
   /// What to say if the puzzle's clock has run out, but the learner may carry on.
   var requestForMove: CommandOutcome? {
-    guard case .lost(let setback) = lesson?.puzzle?.verdict(in: session), !setback.isFinal else { return nil }
-    return .turn(.notYet)
+    guard case .lost(let setback) = lesson?.puzzle?.verdict(in: session) else { return nil }
+    return setback.turn.map(CommandOutcome.turn)
   }
 
   /// Takes a lost attempt back to where it can still be won. Returns nil if that's not on offer.
-  mutating func recover() -> CommandOutcome? {
+  mutating func recover() -> (retreat: Retreat, outcome: CommandOutcome)? {
     let moves = session.movesSoFar
     guard let lesson, let retreat = lesson.recover(in: &session) else { return nil }
     playback.pause()
@@ -69,7 +69,7 @@ extension RunController {
     if undone.count > 1, session.branches.canRedo { hint = "To redo a move, type :redo." }
     var outlook: String
     switch retreat {
-    case .afterPartialWin, .beforeFoul: return .message("\(sentence) \(further)")
+    case .afterPartialWin, .beforeFoul: return (retreat, .message("\(sentence) \(further)"))
     case .start: outlook = ""
     // With every move kept, just running the clock would repeat the loss.
     case .afterMove where undone.isEmpty: outlook = " You can still win, but it takes another move."
@@ -77,7 +77,7 @@ extension RunController {
     }
     // Someone who only forgot the last move would otherwise make it right away, and lose again.
     if case .afterMove(_, waits: true) = retreat { outlook += " We'd let the clock run first." }
-    return .message(sentence + outlook, hint: hint)
+    return (retreat, .message(sentence + outlook, hint: hint))
   }
 
   /// Whether playback has stopped to show a remark, and will go on by itself.
@@ -123,7 +123,7 @@ extension PlayScreen {
   }
 }
 
-extension Puzzle.Retreat {
+extension Retreat {
   func sentence(in world: any World, activity: Activity?) -> String {
     func words(for move: Command) -> String {
       MoveSentence.predicate(of: move, in: world, label: move.requestLabel(in: world, activity: activity))

@@ -101,7 +101,7 @@ import Testing
     let button = try #require(play.controller.legalMoves.all.first { $0.command == command })
     let history = play.renderScreen().cropped(to: try #require(play.layout[.history]))
     #expect(history.rows.contains { $0.contains(button.label) })
-    #expect(Puzzle.Retreat.beforeMove(command).sentence(in: play.world, activity: nil).contains(button.label))
+    #expect(Retreat.beforeMove(command).sentence(in: play.world, activity: nil).contains(button.label))
   }
 
   @Test func `a message's nested cases are spelled out too`() throws {

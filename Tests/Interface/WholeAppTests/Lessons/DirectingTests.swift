@@ -109,8 +109,7 @@ import Testing
   }
 
   @Test(.long) func `a lost goal says why, and undo rewinds to the move that mattered`() throws {
-    var play = try play(
-      at: "puzzle", "op west read cart", "seek 2s", "crash n1", "seek 3s", "op east read cart")
+    var play = try play(at: "puzzle", "op west read cart", "seek 2s", "crash n1", "seek 3s")
     #expect(setback(in: play) == "That took a crash.")
     _ = play.run(line: "undo")
     #expect(setback(in: play) == nil)
@@ -195,11 +194,11 @@ import Testing
     #expect(play.lesson?.goalStatus(in: play.session).map(\.holds) == [false, true])
   }
 
-  @Test func `a lost goal takes no more moves until the learner rewinds`() throws {
+  @Test func `a move after a broken rule only takes the foul back`() throws {
     var play = try play(at: "puzzle", "crash n1", "restart n1")
-    #expect(play.lastRefusal != nil && play.session.branches.commands.count == 1)
-    for line in ["undo", "crash n3"] { _ = play.run(line: line) }
-    #expect(play.lastRefusal == nil)
+    #expect(setback(in: play) == nil && play.session.branches.commands.isEmpty)
+    _ = play.run(line: "crash n3")
+    #expect(play.lastRefusal == nil && play.session.branches.commands.count == 1)
   }
 
   @Test func `a step that allows crashes doesn't allow one that loses a write`() throws {

@@ -224,7 +224,7 @@ import Testing
     while let stop = puzzle.advance(&session) {
       let output = learner.type("play")
       #expect(learner.play?.session.now == session.now)
-      #expect(output.contains { $0.hasPrefix(stop.isVerdict ? Turn.notYet.sentence : "Your turn") })
+      #expect(output.contains { stop.isVerdict ? $0.contains("Still to do") : $0.hasPrefix("Your turn") })
       #expect(!output.joined().contains("Space"))
       if stop.isVerdict { break }
     }

@@ -257,7 +257,8 @@ import Testing
       play.advance(by: .seconds(60))
     }
     #expect(
-      shows("The clue", Turn.notYet.sentence, in: play) && play.lesson?.setback(in: play.session) == nil)
+      shows("The clue", "Still to do: \"Take n2 down\"", in: play)
+        && play.lesson?.setback(in: play.session) == nil)
     press("2 c 3 c", in: &play)
     #expect(play.lesson?.taskState == .done)
   }

@@ -157,7 +157,9 @@ import Testing
 
   @Test(arguments: [("freeze n2", "Goal reached"), ("crash n1", "Goal missed")])
   func `an attempt runs on past its verdict`(move: String, verdict: String) throws {
-    try play([move, "seek 2s", "crash n3", "seek 3s"])
+    // After a loss, another move would go back instead.
+    let laterMoves = verdict == "Goal reached" ? ["crash n3"] : []
+    try play([move, "seek 2s"] + laterMoves + ["seek 3s"])
     let recording = try recording()
     let replayed = try recording.simulate(attempt: 0)
     #expect(recording.attempts.count == 1 && replayed.verdict?.isConfirmed == true)
@@ -165,8 +167,7 @@ import Testing
     #expect(try #require(replayed.narration.first { $0.text.hasPrefix(verdict) }).time < replayed.end)
     let markdown = try Writeup(progress: nil).markdown(of: .sitting(recording))
     #expect(markdown.contains(verdict))
-    // A lost puzzle takes no more moves.
-    guard verdict == "Goal reached" else { return }
+    guard !laterMoves.isEmpty else { return }
     for text in [replayed.narration.map(\.text).joined(), markdown] {
       #expect(
         text[try #require(text.firstRange(of: verdict)).upperBound...].contains("You crashed n3"), "\(text)")

@@ -29,6 +29,7 @@ struct SubmitCommand: UserCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if startsClock, let detour = DetourCommand(for: commands, in: play) { return .redirect(detour) }
+    if let retry = RetryCommand(for: self, in: play) { return .redirect(retry) }
     if command == .workload(isOn: true), play.isFreePlay, !play.session.scenario.hasWorkload {
       return .refused(.noWorkload, command: "set workload")
     }

@@ -330,7 +330,7 @@ struct UndoCommand: SimpleCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard !play.isShowingSolution else { return play.leaveSolution() }
     defer { play.controller.didUndo() }
-    let outcome = play.controller.recover() ?? play.controller.undo()
+    let outcome = play.controller.recover()?.outcome ?? play.controller.undo()
     return play.batches.finishUndo(in: &play.controller) ?? outcome
   }
 }
