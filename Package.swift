@@ -188,7 +188,7 @@ package.targets += [
       "Documents", "Engine", "Figures", "Interviews", "Lessons", "Sampling", "Sessions", "Systems",
       "TestSupport",
     ]),
-  tests("Tests/Interface/TUITests", uses: ["TUI"]),
+  tests("Tests/Interface/TUITests", uses: ["TUI", "TestSupport"]),
   tests(
     "Tests/Interface/CursesTests", uses: ["CTerminal", "Sampling", "TUI", "TestSupport", "terminal-probe"]),
   tests(

@@ -4,6 +4,7 @@ import Sampling
 import Sessions
 import Systems
 import TUI
+import TestSupport
 import Testing
 
 @testable import App

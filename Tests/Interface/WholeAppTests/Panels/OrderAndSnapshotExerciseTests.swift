@@ -103,6 +103,7 @@ import Testing
     #expect(Golden.text(play.renderScreen()).contains("┃"))
     _ = play.run(line: "snapshot oslo 8 bern 7 rome 3")
     #expect(play.status.hasPrefix("Inconsistent: "), "\(play.status)")
+    #expect(play.status.contains("has received a message that"), "\(play.status)")
     #expect(goalStates(play) == [true])
   }
 

@@ -2,6 +2,7 @@ import Engine
 import Foundation
 import Sampling
 import TUI
+import TestSupport
 import Testing
 
 @testable import App

@@ -12,6 +12,8 @@ import Panels
 import Stage
 import TUI
 
+import enum TestSupport.CoreKeys
+
 /// The parts of the manuals that come from the program's own tables.
 ///
 /// Each goes between `<!-- generated: NAME -->` and `<!-- end -->` in a file in `lessons/manual`.

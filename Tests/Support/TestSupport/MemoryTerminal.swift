@@ -1,3 +1,5 @@
+import TUI
+
 /// An in-memory terminal for tests, which plays back scripted input and records every frame.
 package struct MemoryTerminal: Terminal, Sendable {
   package private(set) var size: Size
