@@ -25,6 +25,14 @@ import Testing
     #expect(lessons.contains(lesson), "netsplit ask \(shellQuoted(question))")
   }
 
+  @Test(arguments: [
+    "does raft need synchronized clocks",
+    "a follower comes back with a much higher term, how does it catch up",
+  ])
+  func `the word that names the topic outweighs everyday ones`(_ question: String) {
+    #expect(Self.course.answer(question).passages.contains { $0.lesson?.hasPrefix("raft") == true })
+  }
+
   @Test func `a term's definition comes first`() {
     let first = Self.course.answer("what are vector clocks").passages.first
     #expect(first?.place == .term("vector clock", lesson: "vector-clocks"))

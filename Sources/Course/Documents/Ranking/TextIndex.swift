@@ -5,8 +5,9 @@ import Engine
 /// The score is BM25 (Robertson and Zaragoza, "The Probabilistic Relevance Framework", 2009): a word counts
 /// for more if it's rare, each repetition adds less than the last, and long texts are discounted. Pairs of
 /// adjacent words count too, so "vector clock" beats a text that has both words far apart. A text that
-/// covers more of the question beats one that repeats part of it. If the question is just a name, such as a
-/// glossary term, the text with that name comes first, and "X vs Y" starts with the texts for both names.
+/// covers more of the question beats one that repeats part of it. A word that's part of a name, such as a
+/// glossary term, outweighs everyday ones. If the question is just a name, the text with that name comes
+/// first, and "X vs Y" starts with the texts for both names.
 ///
 /// The website does the same in `ranking.js`, and `SiteSearchTests` checks that the two agree.
 package struct TextIndex: Sendable {
@@ -35,6 +36,10 @@ package struct TextIndex: Sendable {
     let pairWeight = 0.4
     /// What a standard name's words are worth, when the question has only an alias.
     let aliasWeight = 0.5
+    /// What a word is worth as part of a standard name. A course repeats its terms, so they're seldom rare.
+    let nameWeight = 2.0
+    /// The same for a name that's one capitalized word, such as "Raft", which says what a question is about.
+    let properNameWeight = 3.0
   }
 
   package static let tuning = Tuning()
@@ -46,6 +51,8 @@ package struct TextIndex: Sendable {
   /// The documents that go by each name, as stems joined by spaces.
   private var documentsByName: [String: [Int]] = [:]
   private var aliases: [(alias: [String], standard: [String])] = []
+  /// The stems of each standard name, and what each is worth in a question that has them all.
+  private var topics: [(stems: [String], weight: Double)] = []
   /// Every word in the documents and the other texts, in lowercase and in alphabetical order.
   package let vocabulary: [String]
   private let knownStems: Set<String>
@@ -60,6 +67,9 @@ package struct TextIndex: Sendable {
       let names = document.names.map { stemmer.stems(in: $0) }.filter { !$0.isEmpty }.uniqued()
       for name in names { documentsByName[name.joined(separator: " "), default: []].append(index) }
       aliases += names.dropFirst().map { ($0, names[0]) }
+      if let name = document.names.first {
+        topics.append((stemmer.stems(in: name), Self.weight(ofName: name)))
+      }
     }
     let average = lengths.reduce(0, +) / Double(lengths.count)
     lengths = lengths.map { $0 / average }
@@ -148,7 +158,11 @@ package struct TextIndex: Sendable {
     let implied = aliases.filter { stems.contains($0.alias) }.flatMap(\.standard).filter {
       !stems.contains($0)
     }
-    var terms = stems.uniqued().map { (term: $0, weight: 1.0) }
+    let mentioned = topics.filter { stems.contains($0.stems) }
+    var terms = stems.uniqued().map { stem -> (term: String, weight: Double) in
+      let weights = mentioned.filter { $0.stems.contains(stem) }.map { $0.weight }
+      return (stem, weights.max() ?? 1)
+    }
     terms += Self.pairs(in: stems).uniqued().map { ($0, Self.tuning.pairWeight) }
     terms += implied.uniqued().map { ($0, Self.tuning.aliasWeight) }
     return terms
@@ -168,6 +182,11 @@ package struct TextIndex: Sendable {
   private func completions(of word: String) -> [String] {
     let prefix = word.lowercased()
     return vocabulary.filter { $0.hasPrefix(prefix) }
+  }
+
+  private static func weight(ofName name: String) -> Double {
+    let isProper = Stemmer.words(in: name).count == 1 && name.first?.isUppercase == true
+    return isProper ? tuning.properNameWeight : tuning.nameWeight
   }
 
   private static func pairs(in stems: [String]) -> [String] {

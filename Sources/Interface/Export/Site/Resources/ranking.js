@@ -29,6 +29,12 @@ function makeRanker(index) {
 
   const knownStems = new Set(index.vocabulary.map(stemOf));
   const names = documents.map((entry) => unique(entry.names.map((name) => stemsOf(name).join(" "))).filter(Boolean));
+  const topics = documents
+    .flatMap((entry) => entry.names.slice(0, 1))
+    .map((name) => {
+      const isProper = wordsOf(name).length === 1 && /^\p{Uppercase}/u.test(name);
+      return { stems: stemsOf(name), weight: isProper ? tuning.properNameWeight : tuning.nameWeight };
+    });
   /** For each stem and each pair of stems, how often each document has it. */
   const postings = new Map();
   const lengths = documents.map((entry, position) => {
@@ -79,8 +85,11 @@ function makeRanker(index) {
       .filter(([, ...aliases]) => aliases.some((alias) => phrase.includes(` ${alias} `)))
       .flatMap(([standard]) => standard.split(" "))
       .filter((stem) => !stems.includes(stem));
+    const mentioned = topics.filter((topic) => phrase.includes(` ${topic.stems.join(" ")} `));
+    const weightOf = (stem) =>
+      Math.max(1, ...mentioned.filter((topic) => topic.stems.includes(stem)).map((topic) => topic.weight));
     return [
-      ...unique(stems).map((term) => [term, 1]),
+      ...unique(stems).map((term) => [term, weightOf(term)]),
       ...unique(pairsOf(stems)).map((term) => [term, tuning.pairWeight]),
       ...unique(implied).map((term) => [term, tuning.aliasWeight]),
     ];
