@@ -51,6 +51,22 @@ private func explanation(
         + "no order of the operations lets it see 1")
   }
 
+  @Test func `in a long history, a stale read isn't blamed on a write that overlaps it`() throws {
+    let past = (1...60).map { "1 invoke write \($0)\n1 ok write \($0)\n" }.joined()
+    let ending = """
+      2 invoke write 70
+      2 ok write 70
+      3 invoke read nil
+      4 invoke read nil
+      1 invoke write 80
+      4 ok read 70
+      3 ok read 60
+      1 ok write 80
+      """
+    let message = try explanation(.register, past + ending)
+    #expect(message.contains("after write 70 by process 2") && !message.contains("80"), "\(message)")
+  }
+
   @Test func `a non-monotonic read is explained by the read before it`() throws {
     let message = try explanation(
       .register,

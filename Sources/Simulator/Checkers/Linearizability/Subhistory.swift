@@ -85,7 +85,7 @@ struct Subhistory: Sendable {
           finding.linearization = linearization
         } else if provenFinding == nil || explainer.isMinimal {
           finding.calls = (explainer.culprits + [stuckAction]).map { calls[$0] }
-          finding.explanation = explainer.explanation(in: history, lastState: linearization.order.last?.state)
+          finding.explanation = explainer.explanation(in: history)
         }
       }
       return Report(.notOk, [finding], steps: search.steps)
@@ -94,11 +94,19 @@ struct Subhistory: Sendable {
 
   /// Looks for a direct proof against one operation, by leaving out the reads that returned after it did.
   private func directFinding(on stuckAction: Int, _ history: History) -> Finding? {
-    let end = actions[stuckAction].returned ?? .max
-    let kept = zip(calls, actions).filter { !model.isReadOnly($1.actionNumber) || $1.returned ?? .max <= end }
-    guard case .violation(let violation)? = directProof(of: kept.map(\.0), in: history) else { return nil }
-    let finding = violation.finding(in: history, key: key)
-    return finding.calls.last == calls[stuckAction] ? finding : nil
+    let stuck = actions[stuckAction]
+    let end = stuck.returned ?? .max
+    // A proof blames the read that began last, so try it first without those that began after this one.
+    for lastStart in [stuck.invoked, end] {
+      let kept = zip(calls, actions).filter { _, action in
+        guard model.isReadOnly(action.actionNumber) else { return true }
+        return action.invoked <= lastStart && action.returned ?? .max <= end
+      }
+      guard case .violation(let violation)? = directProof(of: kept.map(\.0), in: history) else { continue }
+      let finding = violation.finding(in: history, key: key)
+      if finding.calls.last == calls[stuckAction] { return finding }
+    }
+    return nil
   }
 
   /// Explains why a failed search is inconclusive, if an operation with an unknown effect might have made a

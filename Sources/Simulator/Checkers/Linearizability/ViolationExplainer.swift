@@ -125,18 +125,12 @@ struct ViolationExplainer {
   /// of the operations lets it see 1`.
   ///
   /// It mentions at most two of the operations that completed before the stuck one was invoked.
-  ///
-  /// - Parameter lastState: The state after the longest valid order, which is shown if minimization didn't
-  ///   finish.
-  func explanation(in history: History, lastState: String?) -> String {
+  func explanation(in history: History) -> String {
     let calls = subhistory.calls
     let call = history.calls[calls[stuckCall]]
     let summary = history.summary(of: calls[stuckCall])
     let conclusion = "no order of the operations lets it \(call.effectPhrase)"
-    guard isMinimal else {
-      let state = lastState.map { "; after the longest valid order, the state is \(Value.truncated($0))" }
-      return "\(summary): \(conclusion)\(state ?? "")"
-    }
+    guard isMinimal else { return "\(summary): \(conclusion)" }
     func precedes(_ a: Int, _ b: Int) -> Bool { history.calls[calls[a]].precedes(history.calls[calls[b]]) }
     let predecessors = culprits.filter { precedes($0, stuckCall) }
     let latestPredecessors = predecessors.filter { earlier in
