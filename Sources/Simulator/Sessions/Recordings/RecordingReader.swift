@@ -40,7 +40,7 @@ struct RecordingReader {
   }
 
   mutating func read(_ text: String, line: Int) throws(Diagnostic) {
-    if hasHeader, text.hasPrefix("+") { return readOptionalLine(text, line: line) }
+    if hasHeader, text.hasPrefix("+") { return try readOptionalLine(text, line: line) }
     if hasHeader, let outputLogReader, text.utf8.starts(with: OutputLogCursor.linePrefix.utf8) {
       try outputLogReader.read(text, line: line)
       return
@@ -86,23 +86,35 @@ struct RecordingReader {
     }
   }
 
-  /// Skips the line unless it makes sense, since a later release may have written it.
-  private mutating func readOptionalLine(_ text: String, line: Int) {
-    func rest(after prefix: String) -> String? {
-      text.hasPrefix(prefix) ? String(text.dropFirst(prefix.count)) : nil
-    }
-    if let line = rest(after: RecordingText.scenarioFilePrefix) {
-      recording.scenarioFileLines.append(line)
-    } else if let number = rest(after: RecordingText.pagePrefix) {
-      page = Int(number)
+  /// Parses a line that starts with `+`. One of an unknown kind is skipped, since a later release may have
+  /// written it, but a mistake in one that we know is an error.
+  private mutating func readOptionalLine(_ text: String, line: Int) throws(Diagnostic) {
+    let keyword = String(text.prefix { $0 != " " })
+    let prefix = keyword + " "
+    // Blanking the start of the line keeps the columns right.
+    let arguments = String(repeating: " ", count: keyword.count) + text.dropFirst(keyword.count)
+    switch prefix {
+    case RecordingText.scenarioFilePrefix:
+      recording.scenarioFileLines.append(String(text.dropFirst(prefix.count)))
+    case RecordingText.resumePrefix: recording.resumeNote = String(text.dropFirst(prefix.count))
+    case RecordingText.pagePrefix:
+      var reader = try TokenReader(arguments, line: line)
+      page = try reader.wholeNumber()
+      try RecordingFields(ending: &reader)
       viewHistory = ViewHistory()
       isRunAttempted = false
-    } else if let words = rest(after: PageOrigin.prefix), var reader = try? TokenReader(words) {
-      recording.origin = try? PageOrigin(&reader)
-    } else if let note = rest(after: RecordingText.resumePrefix) {
-      recording.resumeNote = note
-    } else if text.hasPrefix("+skew "), currentRun?.run == nil {
-      try? currentRun?.scenarioReader.read(String(text.dropFirst()), line: line)
+    case PageOrigin.prefix:
+      var reader = try TokenReader(arguments, line: line)
+      recording.origin = try PageOrigin(&reader)
+      try RecordingFields(ending: &reader)
+    case "+skew ":
+      var reader = try TokenReader(" " + text.dropFirst(), line: line)
+      let lineStart = reader
+      try readScenarioLine(&reader, lineStart, text: text)
+    default:
+      guard recording.release == Release.current else { return }
+      let message = "the line is of no known kind and was skipped: \(quotedForMessage(text))"
+      warnings.append(Diagnostic(line: line, column: 1, message))
     }
   }
 

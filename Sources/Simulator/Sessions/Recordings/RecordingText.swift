@@ -2,8 +2,9 @@ import Engine
 
 /// Parses and prints recordings. The format is append-only, with one action per line.
 ///
-/// A later release can add optional data without changing the format's version, because readers skip lines
-/// that start with `+`, and unknown fields at the end of any line but a command, a claim or a scenario's.
+/// A later release can add optional data without changing the format's version, because readers skip unknown
+/// lines that start with `+`, and unknown fields at the end of any line but a command, a claim or a
+/// scenario's.
 package enum RecordingText {
   /// The format version. Release 1.0 wrote version 2, which is a subset of this one.
   static let version = 3

@@ -51,6 +51,16 @@ import Testing
     #expect(try read(preamble).recording.release == Release.first)
   }
 
+  @Test(arguments: ["+skew 15m s", "+skew", "+page two", "+page 2 3", "+from timeouts"])
+  func `a mistake in an optional line that we know is an error`(_ line: String) {
+    #expect(errorMessage(preamble + line + "\n").hasPrefix("4:"))
+  }
+
+  @Test func `an unknown line gets a warning if this release wrote the file`() throws {
+    let text = RecordingText.header + "\nrun a\nsystem heartbeat-failover\n+skw 15ms\n"
+    #expect(try read(text).warnings.map(\.line) == [4])
+  }
+
   @Test func `the example recording parses`() throws {
     let result = try read(Self.example)
     #expect(result.warnings == [])
