@@ -10,6 +10,7 @@ enum Overview {
   private static let examples = [
     Suggestion("learn", "Take the next lesson."),
     Suggestion("learn cap-theorem", "Take a lesson by its name or number."),
+    Suggestion("continue", "Go back to whatever you were doing last."),
     Suggestion("lessons", "List the lessons."),
     Suggestion("play raft", "Crash nodes, and partition the network."),
     Suggestion("systems", "List the systems you can play with."),

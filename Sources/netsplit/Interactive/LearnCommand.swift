@@ -257,10 +257,10 @@ struct LearnCommand: ParsableCommand {
   }
 
   private func goOn(after word: ResumeWord, in app: inout App) throws {
-    guard word == .lastRun, track == nil, step == nil, let path = app.menu.pathToResume else {
+    guard word == .lastRun, track == nil, step == nil, let request = app.menu.resumeRequest else {
       return try continueTrack(in: &app)
     }
-    _ = app.perform([.openRecording(path)])
+    _ = app.perform([request])
     // Some recordings can only be watched, and plain mode has no player.
     if app.screen is ReplayScreen, !canOfferChoice { try continueTrack(in: &app) }
   }

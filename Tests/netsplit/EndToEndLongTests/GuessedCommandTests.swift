@@ -51,6 +51,11 @@ import Testing
     #expect(try run("continue").outputLines.first == title)
   }
 
+  @Test func `continue reopens an interview that was left unfinished`() throws {
+    _ = try run("interview --plain", input: "1\n")
+    #expect(try run("continue").output.contains("Design interview"))
+  }
+
   @Test func `search is still the model checker, with its exit status`() throws {
     let old = try run("search --steps 5 paxos")
     let new = try run("model-check paxos --steps 5")

@@ -72,6 +72,8 @@ package struct Menu: Screen {
   private var searchField: TextField?
   package var query: String? { searchField?.text }
   var recordings: RecordingsList?
+  /// The incident or the interview that the last sitting left unfinished. It resumes from the progress file.
+  var drillToResume: DrillID?
   /// The glossary and the passages, which a search looks through as well as the rows.
   var lookup = TermLookup()
   /// Whether the results were listed before the course had been indexed.
@@ -145,9 +147,13 @@ package struct Menu: Screen {
     openRecordings?.selection.map { .recording($0.source) } ?? rows[ifPresent: selectedIndex]?.item
   }
 
-  /// The recording of the last run, while the menu offers to resume it.
-  package var pathToResume: String? {
+  /// The recording of the last sitting, while the menu offers to resume it.
+  private var pathToResume: String? {
     if case .resume(let path) = pages[0].rows.first?.item { path } else { nil }
+  }
+  /// What takes up that offer.
+  package var resumeRequest: Request? {
+    pathToResume.map { path in drillToResume.map { .openDrill(.latest($0)) } ?? .openRecording(path) }
   }
   /// The recordings, if they're what's listed.
   var openRecordings: RecordingsList? { tab == .recordings && query == nil ? recordings : nil }
@@ -256,7 +262,7 @@ package struct Menu: Screen {
   private mutating func openSelection() -> [Request] {
     guard let item = selectedItem else { return [] }
     switch item {
-    case .resume(let path): return [.openRecording(path)]
+    case .resume: return resumeRequest.map { [$0] } ?? []
     case .recording(let source):
       return [recordings?.request(toWatch: source, foundBy: query) ?? source.watchRequest]
     case .assignment(let file): return [.go(.assignment(file: file, item: nil))]

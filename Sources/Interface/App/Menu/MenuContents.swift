@@ -325,11 +325,14 @@ extension Menu {
   }
 
   /// Adds a first row that offers to resume `recording`, unless the file is unreadable or its lesson is
-  /// finished (and isn't being taken again) or its challenge won.
+  /// finished (and isn't being taken again), its challenge won or its drill over.
   mutating func offerResume(
     _ recording: UserFiles.RecordingEntry, library: LessonLibrary, progress: CourseProgress
   ) {
-    guard let summary = RecordingSummary(reading: recording.path), let system = summary.system else { return }
+    guard let summary = RecordingSummary(reading: recording.path) else { return }
+    guard let system = summary.system else {
+      return offerDrill(at: recording.path, titled: summary.title, history: progress.drills)
+    }
     let lesson = summary.lesson.map { library.currentID(of: $0, step: summary.step) }
     if lesson.flatMap(progress.win) != nil { return }
     let freePlay = summary.originLesson == nil ? library.systems[system]?.description.title : summary.title
@@ -348,6 +351,20 @@ extension Menu {
         "Resume \(subject)", details: ["You left off at \(place)."],
         action: Self.resumeAction),
       previewSubject: lesson.map { .lesson(id: $0) } ?? .system(system))
+    offerResume(row)
+  }
+
+  private mutating func offerDrill(at path: String, titled title: String, history: DrillHistory) {
+    // Practice and assigned work are recorded too, but aren't in the history.
+    guard let drill = history.attempts.first?.drill, drill.result == nil, path.contains(drill.record.fileStem)
+    else { return }
+    drillToResume = DrillID(of: drill.record)
+    let view = MenuView.Row(
+      "Resume \(title)", details: ["You left it unfinished."], action: Self.resumeAction)
+    offerResume(Row(item: .resume(path: path), view: view))
+  }
+
+  private mutating func offerResume(_ row: Row) {
     offer(row)
     select(0)
     status = "Press Enter to resume where you left off, or n to dismiss."
