@@ -147,6 +147,6 @@ struct CausalityExercise: Sendable {
     let from = order == .before ? "A" : "B"
     let to = order == .before ? "B" : "A"
     let verb = inflected("carries", plural: "carry", for: chain.count)
-    return "\(conclusion): \(messages)\(more) \(verb) what \(from) did to \(to)."
+    return "\(conclusion): \(messages)\(more) \(verb) news of \(from) to \(to)."
   }
 }

@@ -84,8 +84,7 @@ struct SnapshotExercise: Sendable {
     if let message = content.orphanMessage {
       let from = context.roster.name(message.from)
       let to = context.roster.name(message.to)
-      let label = context.commandText.print(message)
-      verdict = "Inconsistent: \(to) has received \(label), but \(from) hasn't sent it yet."
+      verdict = "Inconsistent: \(to) has received a message that \(from) hasn't sent yet."
     }
     return content.sumText(in: context.world).map { "\(verdict) \($0)." } ?? verdict
   }

@@ -17,6 +17,8 @@ struct SpaceTimePane: Pane {
   var awaitsAnswer = false
   /// Whether the lesson picks the events, so that the learner can't select any.
   var isQuiz = false
+  /// Whether the step asks about pairs of events, or is discussing the answers.
+  var isAboutPairs = false
   /// The node to center on if not all lanes fit.
   var node: NodeID?
   var scaleOptions = TimeScale.Options()
@@ -97,7 +99,7 @@ struct SpaceTimePane: Pane {
       note =
         awaitsAnswer ? "A and B: 1 before · 2 after · 3 concurrent" : "arrows event · enter pick"
       if isQuiz, !awaitsAnswer { note = "Enter for the next pair" }
-      if isSnapshotMode { note = "arrows event · enter puts the line after it" }
+      if isSnapshotMode { note = "Arrows select an event · Enter cuts after it" }
     }
     if explainsSnapshot { note = snapshot?.content.sumText(in: world).map { "┃ the cut: \($0)" } ?? "" }
     let hiddenCount = scale.hiddenLaneCount
@@ -129,7 +131,10 @@ struct SpaceTimePane: Pane {
     ]
     let keyWidth = key.columns
     let summaryWidth = rect.width - keyWidth - 3
-    if let text = summaries.first(where: { $0.columns <= summaryWidth }) {
+    if isAboutPairs, stamp.isEmpty, picks.contains(event.index) {
+      // The event is drawn as A or B, and its message could give away a clock that the lesson is hiding.
+      canvas.write([Span(" ")] + key, at: Point(rect.x, rect.y), width: rect.width)
+    } else if let text = summaries.first(where: { $0.columns <= summaryWidth }) {
       canvas.write(
         [Span("◆", selectedStyle), Span(text)], at: Point(rect.x, rect.y),
         width: summaryWidth + 1)

@@ -164,6 +164,7 @@ struct SpaceTimePanel: Panel {
     pane.scaleOptions.zoom = zoom
     pane.isQuiz = CausalityExercise.isQuiz(in: context)
     let pairedEvents = (context.lesson?.layout.pairs ?? []).joined().map(world.event)
+    pane.isAboutPairs = !pairedEvents.isEmpty
     pane.scaleOptions.earliest = pairedEvents.compactMap { $0?.time }.min()
     if playheadAtSelection == Playhead(world) {
       pane.scaleOptions.anchor = selected?.time ?? StoryBrowser.selectedLine(in: context)?.time

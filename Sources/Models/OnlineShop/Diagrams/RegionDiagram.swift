@@ -103,7 +103,9 @@ extension Shop {
         return Card.Line("load \(percent)%", state: state, gauge: .bar(Double(percent) / 100, state))
       }
       if sample.errorCount > 0 {
-        return Card.Line("\(sample.errorCount) of \(sample.requestCount) failing", state: .bad)
+        return Card.Line(
+          "\(sample.errorCount) of \(sample.requestCount) failing",
+          or: "\(sample.errorCount)/\(sample.requestCount) failing", state: .bad)
       }
       return Card.Line("\(sample.requestCount) succeed/s")
     }

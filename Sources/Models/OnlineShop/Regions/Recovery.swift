@@ -4,13 +4,17 @@ extension Shop {
   /// What failures have cost the users, in the two currencies of disaster recovery: data and time.
   struct Recovery: Sendable {
     /// Failed requests that start within this time of each other belong to the same outage.
-    static let maxGap = Duration.seconds(2)
+    private static let maxGap = Duration.seconds(2)
+    /// The same for writes, if none has succeeded in between. They can be so rare that an outage of only the
+    /// writes would otherwise be counted in pieces.
+    static let maxWriteGap = Duration.seconds(10)
 
     /// The IDs of the orders and price changes that users were told had succeeded.
     private(set) var confirmedWrites = ChunkedArray<Int>()
     /// When the first and the last failed request of the latest outage started.
     private var outage: (start: Instant, end: Instant)?
     private var earlierDowntime = Duration.zero
+    private var didLatestWriteFail = false
 
     /// The total length of the outages, each from its first failed request to its last.
     var downtime: Duration { earlierDowntime + (outage.map { $0.end - $0.start } ?? .zero) }
@@ -26,19 +30,24 @@ extension Shop {
 
     mutating func observe(_ users: Users, at time: Instant) {
       for outcome in users.justFinished {
-        if outcome.answer.failure != nil {
-          recordFailure(startedAt: time - outcome.latency)
-          continue
-        }
+        let didFail = outcome.answer.failure != nil
+        let start = time - outcome.latency
         switch outcome.request.action {
-        case .buy, .setPrice: confirmedWrites.append(outcome.request.id)
-        default: break
+        case .buy, .setPrice:
+          if didFail {
+            recordFailure(startedAt: start, maxGap: didLatestWriteFail ? Self.maxWriteGap : Self.maxGap)
+          } else {
+            confirmedWrites.append(outcome.request.id)
+          }
+          didLatestWriteFail = didFail
+        case .view, .listOrders:
+          if didFail { recordFailure(startedAt: start, maxGap: Self.maxGap) }
         }
       }
     }
 
-    private mutating func recordFailure(startedAt time: Instant) {
-      if let outage, time - outage.end <= Self.maxGap {
+    private mutating func recordFailure(startedAt time: Instant, maxGap: Duration) {
+      if let outage, time - outage.end <= maxGap {
         self.outage = (outage.start, max(outage.end, time))
       } else {
         earlierDowntime = downtime

@@ -144,7 +144,7 @@ private struct LeasePicture {
     guard worker.holdsLock, node.condition != .down else { return lane }
     if lock.disk.holder != id {
       lane.remark = Caption(
-        "thinks it still has the lock", or: "unaware it's lost", "lock lost", state: .bad)
+        "thinks it still has the lock", or: "unaware lock is gone", "lock lost", state: .bad)
     } else if worker.step == .saving {
       lane.remark = Caption("checked its lease, about to write", or: "about to write")
     }

@@ -95,7 +95,8 @@ extension TwoGenerals: Illustrated {
     if dawn.attackers.isEmpty { return Caption("Neither general attacks", state: .muted) }
     // `k` may have changed during the night.
     let wasLastNeeded = run.campaign.exchange.deliveredCount == run.system.k + 1
-    guard run.system.g1Rule == .last, run.system.g2Rule == .last, wasLastNeeded else {
+    // With several copies, the last arrow may be one that was lost.
+    guard run.system.g1Rule == .last, run.system.g2Rule == .last, wasLastNeeded, run.system.copies == 1 else {
       return Caption("Both attack", state: .good)
     }
     return Caption(

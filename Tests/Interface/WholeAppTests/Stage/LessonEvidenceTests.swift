@@ -24,11 +24,11 @@ import Testing
     return PlayScreen(Session(try ScenarioFile.read(text, systems: .netsplit).scenario))
   }
 
-  private func board(of play: PlayScreen) throws -> Board {
+  private func board(of play: PlayScreen, size: Size = Size(80, 32)) throws -> Board {
     let diagram = try #require(play.world.declaredDiagram(picture: play.controller.picture))
     let pane = StagePane(
       diagram, scene: Scene(play.world), theme: Theme(), options: play.context.stageOptions)
-    return pane.backdrop(in: Rect(Size(80, 32))).board
+    return pane.backdrop(in: Rect(size)).board
   }
 
   @Test(arguments: [
@@ -53,6 +53,13 @@ import Testing
     for line in ["picture database-failover", "seek 8s"] { _ = play.run(line: line) }
     let text = Golden.text(try board(of: play).canvas)
     #expect(text.contains("(lost)") == isLost, "\(text)")
+  }
+
+  @Test(arguments: [14, 17, 20])
+  func `a count of hidden entries doesn't run into the number in a remark`(height: Int) throws {
+    let play = try open("region-failover", step: "objectives")
+    let text = Golden.text(try board(of: play, size: Size(100, height)).canvas)
+    #expect(!text.contains(#/\+\d+ \d/#), "\(text)")
   }
 
   @Test func `an incident's label doesn't join it to an earlier blip`() throws {
@@ -133,5 +140,12 @@ import Testing
     _ = play.update(.character("4"))
     #expect(play.selection?.node.map(play.roster.name) == "P4")
     #expect(Set(play.nodeNumbers.values).count == play.roster.count)
+  }
+
+  @Test func `the legend for a pair doesn't give away a hidden Lamport clock`() throws {
+    var play = try open("happens-before", step: "label")
+    _ = play.run(line: "label p 6 q 11 before")
+    let screen = Golden.text(play.renderScreen())
+    #expect(screen.contains("○ concurrent") && !screen.contains("time="), "\(screen)")
   }
 }

@@ -167,6 +167,11 @@ import Testing
     #expect(!figure.seen(by: NodeID(1)).events.marks.contains { $0.caption.state == .bad })
   }
 
+  @Test func `an attack isn't credited to the last message if that had several copies`() throws {
+    let play = try Self.play("two-generals", ["set copies 3", "seek 60s"])
+    #expect(try Self.figure(of: play).remark?.text == "Both attack")
+  }
+
   @Test func `each message in flight moves along its own arrow`() throws {
     let play = try Self.play("paxos", ["op p1 propose mia", "seek 25ms"])
     let map = try Self.map(of: play, Size(80, 13))

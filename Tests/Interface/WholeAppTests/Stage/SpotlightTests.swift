@@ -93,6 +93,14 @@ import Testing
     #expect(colored.count < 300, picture)
   }
 
+  @Test(arguments: [Size(80, 12), Size(120, 31)])
+  func `a site's shelves stay in color when a pause is about it`(_ size: Size) throws {
+    let board = try Moment("cdn", ["seek 1s"]).board("tokyo", size)
+    let marks = board.bounds.cells.filter { board.canvas[$0].scalar == "□" }
+    let litCount = marks.count { board.occupancy[$0].isLit }
+    #expect(litCount > 0 && litCount < marks.count, "\(Golden.text(board.canvas))")
+  }
+
   @Test
   func `an entry that has scrolled out of view falls back to its node, and not to a number on its card`()
     throws

@@ -66,6 +66,11 @@ import Testing
     #expect(world.global("lost_writes") == .int(0))
   }
 
+  @Test func `an outage goes on between writes that are seconds apart`() throws {
+    let world = try regions("set rate 1\nset user_timeout 1s\n1s crash west", until: "60s")
+    #expect(time(world.global("downtime")) > .seconds(50))
+  }
+
   // MARK: Under random faults
 
   /// Returns what goes wrong with automatic failover in the first ten seeds.

@@ -236,9 +236,11 @@ struct HubView {
     view.draw(on: &board, in: box)
     let rest = inside.inset(top: view.lines.count)
     let shelfRows = site.shelfRows(width: rest.width, limit: rest.height, theme: board.theme)
-    for (row, spans) in shelfRows.enumerated() {
-      var x = rest.x
-      for span in spans { x = board.overwrite(span.text, span.style, at: Point(x, rest.y + row)) }
+    board.draw(partOf: card.node) { board in
+      for (row, spans) in shelfRows.enumerated() {
+        var x = rest.x
+        for span in spans { x = board.overwrite(span.text, span.style, at: Point(x, rest.y + row)) }
+      }
     }
   }
 

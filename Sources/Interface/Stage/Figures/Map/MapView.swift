@@ -159,8 +159,10 @@ struct MapView {
     }
     return views.enumerated().flatMap { index, view -> [Footprint] in
       let blocks = blocks(of: figure.sites[index], lines: showsDetails ? view.rows : [], theme: board.theme)
-      let details = drawDetails(
-        blocks, of: chips[index], marker: markers[index], avoiding: linkCells, on: &board)
+      var details: Rect?
+      board.draw(partOf: figure.sites[index].card.node) {
+        details = drawDetails(blocks, of: chips[index], marker: markers[index], avoiding: linkCells, on: &$0)
+      }
       let areas: [Rect?] = [chips[index], Rect(cell: markers[index]), details]
       return areas.compactMap(\.self).map { Footprint(figure.sites[index].card.node, $0) }
     }

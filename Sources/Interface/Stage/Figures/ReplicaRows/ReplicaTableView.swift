@@ -284,7 +284,12 @@ struct ReplicaTableView {
     let window = ReplicaTable.window(ofLogLength: .max, committed: table.boundary?.position ?? 0)
     let isCountKnown = (table.firstPosition ?? 0) + row.row.cells.count < window.upperBound
     let count = isCountKnown ? "+\(overflowCount)" : "►"
-    if let remark = row.row.remark, board.label(remark.map { "\(count) \($0)" }, at: spots) != nil { return }
+    if let remark = row.row.remark {
+      // A remark may start with a number of its own, which mustn't run into the count.
+      for prefix in isCountKnown ? ["\(count) more,", "\(count),"] : [count] {
+        if board.label(remark.map { "\(prefix) \($0)" }, at: spots) != nil { return }
+      }
+    }
     let more = Caption(isCountKnown ? "\(count) more" : "and more", or: count, "►")
     board.label(more.with(row.row.remark?.state ?? .muted), at: spots)
   }

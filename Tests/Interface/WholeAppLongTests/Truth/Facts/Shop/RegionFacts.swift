@@ -13,7 +13,8 @@ enum RegionFacts: PictureFacts {
       },
       Fact("{time} of downtime so far", .total) { said, evidence in
         let failureCount = evidence.global("failed").int ?? 0
-        return said.times[0] <= min(evidence.now - .zero, Shop.Recovery.maxGap * max(0, failureCount - 1))
+        let longest = Shop.Recovery.maxWriteGap * max(0, failureCount - 1)
+        return said.times[0] <= min(evidence.now - .zero, longest)
       },
     ]
     let cards: [Fact] = [
