@@ -8,8 +8,8 @@ import TUI
 /// If the history isn't linearizable, the operation that fits no valid order is called the culprit.
 package struct HistoryPane: Pane {
   /// The operations, in invocation order.
-  package var operations: [Operation]
-  package var roster: Roster
+  private var operations: [Operation]
+  private let roster: Roster
   package var now: Instant
   /// The checker's verdict, or an empty string if there is none.
   package var verdict: String
@@ -27,13 +27,25 @@ package struct HistoryPane: Pane {
   /// The learner's ordering, or nil outside the ordering exercise. Setting it drops the operations that can't
   /// be ordered.
   package var order: OrderAnnotations? {
-    didSet { if let order { operations.removeAll { order.byOperation[$0.number] == nil } } }
+    didSet {
+      guard let order else { return }
+      operations.removeAll { order.byOperation[$0.number] == nil }
+      measure()
+    }
   }
 
   /// Whether the ordering exercise is active, so that Enter gives the selected operation the next position.
   package var isOrdering = false
+  /// Whether Enter follows the selected request. Otherwise, it moves the playhead there.
+  var followsRequests = false
   package var theme: Theme
   package var isFocused: Bool
+
+  // These take a pass over the operations, and every bar needs them, so `measure()` works them out once.
+  private var clients: [NodeID] = []
+  private var nameWidth = 0
+  /// The time of the earliest invocation, in microseconds.
+  private var startMicroseconds: Int64 = 0
 
   /// The number of recent operations to show. With more, the bars are too dense to read.
   static let maxOperations = 400
@@ -60,6 +72,20 @@ package struct HistoryPane: Pane {
       let old = operations.filter { involved.contains($0.number) && $0.number < firstNumber }
       self.operations.insert(contentsOf: old, at: 0)
     }
+    measure()
+  }
+
+  private mutating func measure() {
+    clients = Set(operations.map { $0.client }).sorted()
+    nameWidth = min(10, clients.map { roster.name($0).columns }.max() ?? 0) + 2
+    startMicroseconds = operations.first?.invoked.microseconds ?? 0
+  }
+
+  /// What the keys do while the pane has the focus.
+  private var keyHint: String {
+    if isOrdering { return "Enter adds or removes a number" }
+    if cursor == nil { return "arrows choose" }
+    return followsRequests ? "Enter follows the request" : "Enter jumps there"
   }
 
   private func summary(of operation: Operation) -> String {
@@ -70,10 +96,7 @@ package struct HistoryPane: Pane {
     canvas.withClip(to: rect) { canvas in
       let title = "Client history".columns + verdict.columns + 8 > rect.width ? "History" : "Client history"
       var frame = theme.frame(title, right: verdict, isFocused: isFocused)
-      if isFocused, !operations.isEmpty {
-        frame.note = cursor == nil ? "arrows choose" : "Enter jump there"
-        if isOrdering { frame.note = "Enter adds or removes a number" }
-      }
+      if isFocused, !operations.isEmpty { frame.note = keyHint }
       if hasViolation { frame.rightTitleStyle = theme.style(.bad).adding(.bold) }
       frame.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
       let content = Self.contentRect(in: rect)
@@ -151,12 +174,9 @@ package struct HistoryPane: Pane {
     }
   }
 
-  private var clients: [NodeID] { Set(operations.map(\.client)).sorted() }
-
   /// Assigns the operations to rows. Each client gets one row, plus more for overlapping operations as long
   /// as the total stays within `maxCount`.
   private func lanes(maxCount: Int) -> [[Operation]] {
-    let clients = clients
     var lanes: [[[Operation]]] = clients.map { _ in [] }
     for operation in operations {
       guard let client = clients.firstIndex(of: operation.client) else { continue }
@@ -227,10 +247,6 @@ package struct HistoryPane: Pane {
 
   // MARK: Bars
 
-  private var nameWidth: Int { min(10, (clients.map { roster.name($0).columns }.max() ?? 0)) + 2 }
-  /// The time of the earliest invocation, in microseconds.
-  private var startMicroseconds: Int64 { operations.map(\.invoked.microseconds).min() ?? 0 }
-
   private func column(_ time: Instant, in rect: Rect) -> Int {
     let duration = max(1_000, now.microseconds - startMicroseconds)
     let width = max(1, rect.width - nameWidth - 1)
@@ -269,6 +285,7 @@ package struct HistoryPane: Pane {
     canvas[Point(first, rect.y)] = Cell("├", style)
     canvas[Point(last, rect.y)] = Cell(returned == nil ? "?" : "┤", style)
     let labelWidth = last - first - 1
+    guard labelWidth > 0 else { return }
     let annotation = order?.byOperation[operation.number]
     // Positions in the order appear only in the list. On a bar, they'd look like points in time.
     let status = order == nil && operation.status != .pending ? operation.status.text : ""
@@ -288,7 +305,7 @@ package struct HistoryPane: Pane {
     if let label {
       canvas.write(label.text, at: Point(first + 1, rect.y), style: style)
       canvas.write(label.status, at: Point(last - label.status.columns, rect.y), style: style)
-    } else if labelWidth >= 1 {
+    } else {
       canvas.write(letter, at: Point(first + 1, rect.y), style: style)
     }
   }

@@ -42,24 +42,27 @@ struct HistoryPanel: Panel {
   // MARK: Drawing
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
-    pane(in: context, frame.scene, frame.theme, isFocused: isFocused(in: context)).draw(on: &canvas, in: rect)
+    pane(in: context, frame.theme, isFocused: isFocused(in: context)).draw(on: &canvas, in: rect)
   }
 
-  private func pane(in context: ViewContext, _ scene: Scene, _ theme: Theme, isFocused: Bool) -> HistoryPane {
+  private func pane(in context: ViewContext, _ theme: Theme, isFocused: Bool) -> HistoryPane {
+    let world = context.world
     let involved = counterexample(in: context).map { [$0.culprit] + $0.conflicts } ?? []
-    let firstShown = scene.history.suffix(HistoryPane.maxOperations).first?.number ?? 0
-    let shown = scene.history.filter { $0.number >= firstShown || involved.contains($0.number) }
+    let recent = (0..<world.operationCount).suffix(HistoryPane.maxOperations)
+    let shown = Set(involved).filter { $0 < recent.lowerBound }.sorted() + Array(recent)
+    let verdict = verdict(in: context)
     var pane = HistoryPane(
-      shown.map { context.world.interpreted($0) }, roster: context.roster, now: scene.now,
-      verdict: verdict(in: context),
+      shown.map { world.interpreted(world.operation($0)) }, roster: context.roster, now: world.now,
+      verdict: verdict.text,
       counterexample: counterexample(in: context), cursor: operationUnderCursor(in: context)?.number,
       theme: theme,
       isFocused: isFocused)
     pane.requestLabels = context.run.requestLabels(in: context.lesson)
     pane.emptyHint = emptyHint(in: context)
-    pane.isViolated = showsVerdict(in: context) && (checks.isViolated || lostWriteCount(in: context) > 0)
+    pane.isViolated = verdict.isViolated
     pane.order = exercise.annotations(in: context)
     pane.isOrdering = exercise.isActive(in: context)
+    pane.followsRequests = context.mayFollowRequests
     return pane
   }
 
@@ -79,15 +82,10 @@ struct HistoryPanel: Panel {
     context.audience == .everyone && !exercise.hidesVerdict(in: context)
   }
 
-  private func verdict(in context: ViewContext) -> String {
-    guard showsVerdict(in: context) else { return context.audience == .everyone ? "you judge" : "" }
-    let lost = lostWriteCount(in: context)
-    return lost == 0 ? checks.verdict : "\(lost) acknowledged and lost"
-  }
-
-  /// Returns the number of writes that were acknowledged and then lost.
-  private func lostWriteCount(in context: ViewContext) -> Int {
-    context.world.rows(of: "lost_acked")?.count ?? 0
+  private func verdict(in context: ViewContext) -> (text: String, isViolated: Bool) {
+    guard showsVerdict(in: context) else { return (context.audience == .everyone ? "you judge" : "", false) }
+    let lost = context.world.rows(of: "lost_acked")?.count ?? 0
+    return lost == 0 ? (checks.verdict, checks.isViolated) : ("\(lost) acknowledged and lost", true)
   }
 
   private func counterexample(in context: ViewContext) -> HistoryChecks.Counterexample? {
@@ -96,7 +94,7 @@ struct HistoryPanel: Panel {
 
   func describe(in context: ViewContext) -> [String] {
     var lines = operationLines(in: context)
-    let verdict = verdict(in: context)
+    let verdict = verdict(in: context).text
     if !verdict.isEmpty { lines.append("Client history: \(verdict).") }
     if let counterexample = counterexample(in: context) { lines.append(counterexample.explanation) }
     return lines
@@ -141,7 +139,7 @@ struct HistoryPanel: Panel {
     case .key(.enter) where exercise.isActive(in: context): return toggleNumber(in: context)
     case .move(let move): return [.pause, moveCursor(by: move.step, in: context)] + choice(in: context)
     case .click(let click):
-      let pane = pane(in: context, context.scene, Theme(), isFocused: false)
+      let pane = pane(in: context, Theme(), isFocused: false)
       guard let number = context.rect.flatMap({ pane.operation(at: click.point, in: $0) }) else { return [] }
       return [.status(select(number, in: context))] + choice(in: context)
     case .key(.enter): return handleEnter(in: context)
@@ -216,13 +214,14 @@ struct HistoryPanel: Panel {
   private mutating func moveCursor(by step: Int, in context: ViewContext) -> Intent {
     let isOrdering = exercise.isActive(in: context)
     let culprit = counterexample(in: context)?.culprit
-    let numbers = context.world.history.filter { !isOrdering || context.world.interpreted($0).canBeOrdered }
-      .map(\.number)
-    guard let newest = numbers.last else {
+    let world = context.world
+    var order = Array(0..<world.operationCount)
+    if isOrdering { order.removeAll { !world.interpreted(world.operation($0)).canBeOrdered } }
+    guard let newest = order.last else {
       return .showMessage("The history is empty. \(emptyHint(in: context))")
     }
-    let order = (culprit.map { [$0] } ?? []) + numbers.filter { $0 != culprit }
-    guard let current = operationUnderCursor(in: context).flatMap({ order.firstIndex(of: $0.number) }) else {
+    if let culprit { order = [culprit] + order.filter { $0 != culprit } }
+    guard let current = operationUnderCursor(in: context).flatMap({ order.lastIndex(of: $0.number) }) else {
       return .status(select(isOrdering ? order[0] : (culprit ?? newest), in: context))
     }
     let next = (current + step).clamped(toLast: order.count - 1)
