@@ -37,21 +37,39 @@ struct MoveMenu: Sendable {
   }
 
   /// The choices in the submenu that's open.
-  var choices: [Choice] { grouped(openSubmenus.last?.moves ?? moves) }
+  var choices: [Choice] { grouped(openMoves) }
+
+  /// What the choices answer. It's empty unless they're a link's, which take several steps.
+  var question: String {
+    guard openMoves.contains(where: { !$0.submenus.isEmpty }) else { return "" }
+    return switch Self.sharedDepth(of: openMoves) {
+    case 0: "Which link? Choose the node at its other end."
+    case 1: "What should happen to this link?"
+    default: "In both directions, or only in one?"
+    }
+  }
+
+  private var openMoves: [Move] { openSubmenus.last?.moves ?? moves }
 
   private var openSubmenus: [Choice] {
     path.reduce(into: []) { $0.append(grouped($0.last?.moves ?? moves)[$1]) }
   }
 
-  /// Groups moves by the first submenu that they don't all share.
-  private func grouped(_ moves: [Move]) -> [Choice] {
+  /// Returns how many submenus lead to all of the moves.
+  private static func sharedDepth(of moves: [Move]) -> Int {
     let shared = moves[0].submenus.enumerated().prefix { depth, name in
       moves.allSatisfy { $0.submenus[ifPresent: depth] == name }
     }
-    var submenus = Dictionary(grouping: moves) { $0.submenus[ifPresent: shared.count] }
+    return shared.count
+  }
+
+  /// Groups moves by the first submenu that they don't all share.
+  private func grouped(_ moves: [Move]) -> [Choice] {
+    let depth = Self.sharedDepth(of: moves)
+    var submenus = Dictionary(grouping: moves) { $0.submenus[ifPresent: depth] }
     var choices = moves.compactMap { move -> Choice? in
-      let place = places[move.label]?[ifPresent: shared.count] ?? 0
-      guard let name = move.submenus[ifPresent: shared.count] else {
+      let place = places[move.label]?[ifPresent: depth] ?? 0
+      guard let name = move.submenus[ifPresent: depth] else {
         return Choice(name: move.label, moves: [move], place: place)
       }
       return submenus.removeValue(forKey: name).map { Choice(name: name, moves: $0, place: place) }
@@ -87,13 +105,14 @@ struct MoveMenu: Sendable {
     default:
       guard let index = key == .enter ? cursor : pages.index(of: key, near: cursor) else {
         let hints = footer(in: play).filter { $0.key != "." }
-        return [.show(.message(pages.move(&cursor, with: key, offering: hints) ?? ""))]
+        let advice = pages.move(&cursor, with: key, offering: hints)
+        return [.show(.message(advice ?? question))]
       }
       let moves = choices[index].moves
       if moves.count == 1 { return [.close, .run(SubmitCommand(moves[0].command, startsClock: true))] }
       path.append(index)
       cursor = 0
     }
-    return [.show(.message(""))]
+    return [.show(.message(question))]
   }
 }

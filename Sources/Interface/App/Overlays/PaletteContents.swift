@@ -74,6 +74,9 @@ struct PaletteContents {
           key: key?.description ?? "",
           subject + (isLinks ? "Cut links, or make them slow or lossy…" : binding.label),
           detail: command.line(in: play).map { ":" + $0 } ?? "", action: .run(command))
+        if command is OpenMoveMenuCommand { entry.aliases = moves.map(\.command.kind.rawValue).uniqued() }
+        if command is EditPartitionCommand { entry.aliases = Self.names(of: [.partition]) }
+        if isLinks { entry.aliases += Self.names(of: [.link]) }
         if binding.isRare { entry.rank = Self.leadingKeys.count }
         return entry
       }
@@ -122,12 +125,16 @@ struct PaletteContents {
       }
       let line = (command as? OpenPromptCommand).map { $0.text + "…" } ?? command.line(in: play)
       let isMessages = play.lesson == nil && (command as? SelectCommand) == .nextMessage
-      return Entry(
+      var entry = Entry(
         key: binding.keys.first?.description ?? "",
         isMessages ? "Select a message to drop, hold or duplicate" : binding.label.capitalizedFirst,
         detail: line.map { ":" + $0 } ?? "", isSuggested: rank(of: binding) != nil, action: .run(command))
+      if isMessages { entry.aliases = Self.names(of: [.drop, .hold, .release, .duplicate]) }
+      return entry
     }
   }
+
+  private static func names(of kinds: [Command.Kind]) -> [String] { kinds.map(\.rawValue) }
 
   /// Returns a binding's place in the opening list, or nil if it takes a search to find it.
   private func rank(of binding: RunBinding) -> Int? {

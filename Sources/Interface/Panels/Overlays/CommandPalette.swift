@@ -19,6 +19,8 @@ package struct CommandPalette<Action: Sendable>: Sendable {
     package let isSuggested: Bool
     /// Lower ranks go first in that list. A search ignores this.
     package var rank = Int.max
+    /// The commands that it's the easy way to give. A search for one of them finds it first.
+    package var aliases: [String] = []
 
     package init(
       key: String = "", _ title: String, detail: String = "", isSuggested: Bool = true, action: Action?
@@ -30,10 +32,11 @@ package struct CommandPalette<Action: Sendable>: Sendable {
       self.action = action
     }
 
-    /// Returns whether some text is the whole title, or the name of the command.
+    /// Returns whether some text is the whole title, or the name of a command that it stands for.
     fileprivate func isNamed(_ text: String) -> Bool {
       let name = text.lowercased()
       return [name, name + "…"].contains(title.lowercased()) || "\(detail) ".hasPrefix(":\(name) ")
+        || aliases.contains(name)
     }
   }
 
@@ -105,7 +108,7 @@ package struct CommandPalette<Action: Sendable>: Sendable {
     let found = entries.filter { entry in
       let text = "\(entry.key) \(entry.title) \(entry.detail)".lowercased()
       let words = text.split(separator: " ") + text.split { !$0.isLetter && !$0.isNumber }
-      return prefixes.allSatisfy { prefix in words.contains { $0.hasPrefix(prefix) } }
+      return entry.isNamed(query) || prefixes.allSatisfy { prefix in words.contains { $0.hasPrefix(prefix) } }
     }
     let rows = found + terms(query)
     return rows.filter { $0.isNamed(query) } + rows.filter { !$0.isNamed(query) }

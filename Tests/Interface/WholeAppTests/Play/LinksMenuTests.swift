@@ -43,6 +43,17 @@ import Testing
     }
   }
 
+  @Test func `each menu asks its question`() throws {
+    var play = try PlayScreen.free("raft")
+    let steps: [(Key, String)] = [
+      (Self.key, "Which link?"), (.enter, "What should happen"), (.enter, "In both directions"),
+    ]
+    for (key, question) in steps {
+      _ = play.update(key)
+      #expect(play.status.hasPrefix(question))
+    }
+  }
+
   @Test func `Esc goes back one menu at a time`() throws {
     var play = try PlayScreen.free("raft")
     for key in [Self.key, .right, .enter, .escape] { _ = play.update(key) }

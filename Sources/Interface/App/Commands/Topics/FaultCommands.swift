@@ -143,7 +143,7 @@ struct OpenMoveMenuCommand: UserCommand {
     if let move = play.controller.legalMoves.suggestion(among: menu.moves) {
       menu.cursor = menu.choices.firstIndex { $0.moves.contains(move) } ?? 0
     }
-    return .present(.moveMenu(menu), message: "")
+    return .present(.moveMenu(menu), message: play.hasScreen ? menu.question : "")
   }
 }
 
