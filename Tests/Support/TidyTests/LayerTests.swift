@@ -34,7 +34,7 @@ import Testing
     let conformance = #/(?:struct|extension) (\w+): (?:\w*System|Illustrated|Playable|Narrated)\b/#
     var count = 0
     for file in try SourceTree.files(ofModule: "Systems") {
-      let folder = try #require(file.path.split(separator: "/").dropLast().last)
+      let folder = try #require(file.path.split(separator: "/").drop { $0 != "Systems" }.dropFirst().first)
       for line in file.topLevelLines {
         guard let system = line.prefixMatch(of: conformance)?.1 else { continue }
         count += 1

@@ -78,8 +78,9 @@ extension Indicator where S: RaftSystem {
 
 extension Safeguard {
   fileprivate static let shortElectionTimeout = Safeguard(
-    "A 75 ms election timeout", set: "heartbeat 25ms", "timeout 75ms", "spread 75ms",
-    tradeoff: "Elections start sooner, but it takes more heartbeats, and a brief delay can depose a leader.",
+    "Short timeout, spread and heartbeat", set: "heartbeat 25ms", "timeout 75ms", "spread 75ms",
+    tradeoff: "Elections start after 75 to 150 ms, but it takes a heartbeat every 25 ms, and a brief delay "
+      + "can depose a leader.",
     lesson: "raft-leader-election")
 }
 

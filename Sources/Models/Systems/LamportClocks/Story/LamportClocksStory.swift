@@ -111,8 +111,12 @@ extension LamportClocks: Narrated {
   static func response(to request: Operation, in run: Simulation<Self>) -> String? {
     // By the time that a client has its reply, the node's clock may have moved on.
     guard request.isAcknowledged, request.client == request.node,
-      let time = run.latestProcess(at: request.node)?.disk.time
+      let clock = run.latestProcess(at: request.node)?.disk.time, let end = request.endTraceIndex
     else { return nil }
+    // Moves that are made at one instant are told together, after the later ones have changed the clock.
+    let later = (end + 1..<run.traceCount).filter { run.traceEvent($0).node == request.node }
+    guard !later.contains(where: { [.receive, .boot].contains(run.traceKind($0)) }) else { return nil }
+    let time = clock - later.count { run.traceKind($0) == .serve }
     let event =
       switch Request(words: request.words) {
       case .tell(_, let names): names.send.map { "event \(quoted([$0]))" } ?? "the message"

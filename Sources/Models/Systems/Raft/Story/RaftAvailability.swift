@@ -88,7 +88,7 @@ extension RaftConcerns {
 
   private static var longTimeouts: Safeguard {
     Safeguard(
-      "A 1 s election timeout", set: "timeout 1s", "spread 1s",
+      "A 1 s election timeout and spread", set: "timeout 1s", "spread 1s",
       tradeoff:
         "Votes and heartbeats have more time to arrive, but it takes longer to replace a dead leader.",
       lesson: "raft-leader-election")
