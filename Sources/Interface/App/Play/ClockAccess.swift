@@ -16,13 +16,15 @@ struct ClockAccess {
   /// Why no clock can be shown right now.
   var refusal: Refusal? {
     if play.controller.mode.isComparing { return .comparing }
-    if play.isExplaining { return .explained("Press Esc to close the explanation first.") }
     if play.isPartOfDrill || play.course.glossary.isWithheld || play.hidesStory {
       return .explained("The clocks could give the answer away.")
     }
     guard play.lesson?.isQuestionOpen == true, !play.controller.isReplay else { return nil }
     return .explained("Answer first, since the clocks could give it away.")
   }
+
+  /// Whether the strip may be on the screen. An explanation needs every row for itself.
+  private var isAllowed: Bool { refusal == nil && !play.isExplaining }
 
   /// Returns why one kind can't be shown, even if others can. The picture already marks a wrong wall clock,
   /// but logical clocks tell who has heard from whom, which is often the puzzle.
@@ -49,7 +51,7 @@ struct ClockAccess {
   /// What the strip shows, or nil if it's unavailable. It falls back to wall clocks if a kind is refused.
   var shown: ClockKind? {
     let usual: ClockKind = play.size.height >= Self.minRowsByDefault ? first : .off
-    guard let wanted = play.workspace.clocks.kind ?? (play.isFreePlay ? usual : nil), refusal == nil else {
+    guard let wanted = play.workspace.clocks.kind ?? (play.isFreePlay ? usual : nil), isAllowed else {
       return nil
     }
     return refusal(of: wanted) == nil ? wanted : .wall
@@ -63,7 +65,7 @@ struct ClockAccess {
 
   /// Whether the learner has asked for the strip, but nothing under the picture can spare a row.
   var isWaitingForRoom: Bool {
-    guard (play.workspace.clocks.own ?? .off) != .off, refusal == nil, play.overlay == nil else {
+    guard (play.workspace.clocks.own ?? .off) != .off, isAllowed, play.overlay == nil else {
       return false
     }
     let layout = play.layout
@@ -72,8 +74,16 @@ struct ClockAccess {
 
   /// The kind that the key leads to.
   var next: ClockKind {
-    let allowed = ClockKind.allCases.filter { $0 != .off && refusal(of: $0) == nil }
+    // The kind that's showing may have outgrown its row, but it keeps its place in the cycle.
+    let allowed = ClockKind.allCases.filter { kind in
+      kind != .off && refusal(of: kind) == nil && (kind == shown || fits(kind))
+    }
     let kinds = Array(allowed.drop { $0 != first }) + allowed.prefix { $0 != first } + [.off]
     return isVisible ? kinds.cycle(from: shown, by: 1) ?? .off : first
+  }
+
+  private func fits(_ kind: ClockKind) -> Bool {
+    let strip = ClockStrip(kind, of: play.selectableNodes, in: play.context, theme: Theme())
+    return strip.fits(width: play.layout[.clocks]?.width ?? play.size.width)
   }
 }

@@ -15,6 +15,17 @@ package enum ClockKind: String, CaseIterable, Sendable {
 
   package var title: String { self == .off ? "Clocks" : "\(rawValue.capitalizedFirst) clocks" }
 
+  /// Returns a line that says what the numbers count, and who keeps them, or nil if there are none.
+  package func caption(in schema: Schema) -> String? {
+    let keeper = self == Self(mainIn: schema) ? "The nodes keep them." : "The simulator keeps them."
+    return switch self {
+    case .wall: "Wall clocks count seconds, and each node can read only its own."
+    case .lamport: "Lamport clocks count events in causal order. \(keeper)"
+    case .vector: "Vector clocks count each node's known events. \(keeper)"
+    case .off: nil
+    }
+  }
+
   /// Returns whether a run has clocks of this kind. A large one has no vectors, and if the nodes keep vectors
   /// of their own, the engine's would contradict the picture.
   package func isTracked(in world: any WorldView) -> Bool {

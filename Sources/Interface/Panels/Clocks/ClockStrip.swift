@@ -1,10 +1,12 @@
 import Engine
+import Figures
 import Stage
 import TUI
 
 /// Every node's clock, in one row, with the servers first. While it's off, it's only its key.
 /// ```
 ///  L  Clocks  chicago 0.100 s  boston 0.140 s  miami down     +1 more
+///  L  Vector [n1 n2 n3]  n1 [4 0 0]  n2 [3 2 0]  +1 more
 /// ```
 package struct ClockStrip: Pane {
   package static let key = "L"
@@ -42,7 +44,10 @@ package struct ClockStrip: Pane {
     let known = kind == .off ? [] : context.audience.node.map { [$0] } ?? ids.sorted()
     self.kind = kind
     self.theme = theme
-    nodes = known.map(context.world.node).filter { !$0.isSpare || context.audience.node == $0.id }
+    let present = known.map(context.world.node).filter { !$0.isSpare || context.audience.node == $0.id }
+    // A vector grows with every node, so it leaves out the clients if there are servers to compare.
+    let servers = present.filter { !$0.isClient }
+    nodes = kind == .vector && servers.count > 1 ? servers : present
     selected = context.selectedNode
     now = context.world.now
     knowsErrors = context.audience.node == nil
@@ -56,9 +61,13 @@ package struct ClockStrip: Pane {
     return "\(notation.title): \(agreement.first ?? readings)."
   }
 
+  /// Returns whether a strip of this width has enough to show. One vector says nothing without another.
+  package func fits(width: Int) -> Bool { row(width: width) != nil }
+
   package func draw(on canvas: inout Canvas, in rect: Rect) {
-    let area = rect.inset(left: kind == .off ? 0 : 1, right: 1)
-    let row = row(width: area.width, isNarrow: rect.width < Self.minWidthForTitle)
+    let area = textArea(of: rect)
+    let excuse = Span("  no room to compare two", theme.style(.muted))
+    let row = row(width: rect.width) ?? heading(kind.title) + [excuse]
     canvas.withClip(to: rect) { canvas in
       canvas.fill(rect)
       canvas.removeButtons(in: rect)
@@ -78,18 +87,19 @@ package struct ClockStrip: Pane {
       }
       return [counts]
     case .vector:
-      let columns = nodes.map { vector(of: $0, entries: nodes).columns }.max() ?? 0
-      return [
-        Notation(title: kind.title, shortTitle: "Vector", columns: columns) { vector(of: $0, entries: nodes) }
-      ]
+      let columns = nodes.map { vector(of: $0).columns }.max() ?? 0
+      return entryNames.map { names in
+        Notation(
+          title: "\(kind.title) [\(names)]", shortTitle: "Vector [\(names)]", columns: columns,
+          reading: vector(of:))
+      }
     case .wall, .off:
       let times = Notation(title: kind.title, shortTitle: "Clocks", columns: TitleBar.text(of: now).columns) {
         TitleBar.text(of: $0.clock)
       }
       guard knowsErrors else { return [times] }
       let offsets = Notation(title: "Clock offsets", shortTitle: "Offsets", columns: 6) { node in
-        let sign = node.clockError > .zero ? "+" : "-"
-        return node.clockError == .zero ? "exact" : sign + abbreviated(node.clockError.magnitude)
+        node.clockError.clockOffsetText
       }
       // A run starts at zero, so a slow clock has no time to show at first.
       return nodes.contains { $0.clock < .zero } ? [offsets] : [times, offsets]
@@ -104,46 +114,59 @@ package struct ClockStrip: Pane {
     return ["\(fact) (a simplification: real clocks never agree)", "\(fact) (simplified)", fact]
   }
 
-  private func vector(of node: NodeSnapshot, entries: [NodeSnapshot]) -> String {
-    let counts = entries.map { "\($0.name):\(node.vector[ifPresent: $0.id.index] ?? 0)" }
-    let rest = entries.count < nodes.count ? ["+\(nodes.count - entries.count) more"] : []
-    return "[\((counts + rest).joined(separator: " "))]"
+  /// Ways to name a vector's entries, longest first.
+  private var entryNames: [String] {
+    let names = nodes.map(\.name)
+    let list = names.joined(separator: " ")
+    let stem = names.first?.dropLast() ?? ""
+    let isNumbered = names.indices.allSatisfy { names[$0] == "\(stem)\($0 + 1)" }
+    return isNumbered && names.count > 3 ? [list, "\(stem)1 to \(stem)\(names.count)"] : [list]
+  }
+
+  private func vector(of node: NodeSnapshot) -> String {
+    let counts = nodes.map { "\(node.vector[ifPresent: $0.id.index] ?? 0)" }
+    return "[\(counts.joined(separator: " "))]"
   }
 
   // MARK: Fitting
 
-  /// Returns the fullest row that fits. It drops clients, then tries offsets, and then drops servers.
-  private func row(width: Int, isNarrow: Bool) -> [Span] {
-    func heading(_ notation: Notation) -> [Span] {
-      let title = isNarrow ? notation.shortTitle : notation.title
-      return showsKey
-        ? KeyCaps.spans(of: (Self.key, title), theme: theme) : [Span(title, theme.style(.muted))]
+  private func textArea(of rect: Rect) -> Rect { rect.inset(left: kind == .off ? 0 : 1, right: 1) }
+
+  private func heading(_ title: String) -> [Span] {
+    showsKey ? KeyCaps.spans(of: (Self.key, title), theme: theme) : [Span(title, theme.style(.muted))]
+  }
+
+  /// Returns the fullest row that fits. It drops clients, then tries offsets, and then drops servers. It's
+  /// nil if there's no room for two vectors.
+  private func row(width stripWidth: Int) -> [Span]? {
+    let width = textArea(of: Rect(Size(stripWidth, 1))).width
+    func title(of notation: Notation) -> String {
+      stripWidth < Self.minWidthForTitle ? notation.shortTitle : notation.title
     }
     let notations = notations
     if let fact = agreement.last {
-      let heading = heading(notations[0])
+      let heading = heading(title(of: notations[0]))
       let text = agreement.first { heading.columns + 2 + $0.columns <= width } ?? fact
       return heading + [Span("  \(text)", theme.style(.muted))]
     }
     var row: [Span] = []
     for notation in notations {
-      let heading = heading(notation)
+      let heading = heading(title(of: notation))
       let (spans, hasEssentials) = readings(in: notation, width: width - heading.columns)
       row = heading + spans
-      if hasEssentials { break }
+      if hasEssentials { return row }
     }
-    return row
+    return kind == .vector ? nil : row
   }
 
-  /// Returns as many readings as fit, and whether those include all of the servers and the changed clocks.
+  /// Returns as many readings as fit, and whether those include the essential ones: two vectors, or else
+  /// all of the servers and the changed clocks.
   private func readings(in notation: Notation, width: Int) -> (spans: [Span], hasEssentials: Bool) {
     let cells = nodes.map { spans(of: $0, reading: notation.text(of: $0), columns: notation.columns) }
     let widths = cells.map(\.columns)
     if nodes.count < 2 || widths.reduce(0, +) <= width { return (Array(cells.joined()), true) }
-    if kind == .vector { return (selectedVector(width: width), true) }
-    let ranking =
-      nodes.indices.filter { isChanged(nodes[$0]) } + nodes.indices.filter { !isChanged(nodes[$0]) }
-    let essentialCount = nodes.count { !$0.isClient || isChanged($0) }
+    let ranking = nodes.indices.sorted { (rank(of: nodes[$0]), $0) < (rank(of: nodes[$1]), $1) }
+    let essentialCount = kind == .vector ? 2 : nodes.count { !$0.isClient || isChanged($0) }
     func columns(_ count: Int) -> Int { ranking.prefix(count).reduce(0) { $0 + widths[$1] } }
     func note(_ count: Int) -> String { "  +\(nodes.count - count) more" }
     let hasEssentials = columns(essentialCount) <= width
@@ -155,22 +178,18 @@ package struct ClockStrip: Pane {
     return (ranking.prefix(count).sorted().flatMap { cells[$0] } + rest, hasEssentials)
   }
 
-  /// Returns the selected node's vector, with its own entry and as many of the others as fit.
-  private func selectedVector(width: Int) -> [Span] {
-    let node = nodes.first { $0.id == selected } ?? nodes[0]
-    let others = nodes.filter { $0.id != node.id }
-    func row(count: Int) -> [Span] {
-      let entries = (others.prefix(count) + [node]).sorted { $0.id < $1.id }
-      return spans(of: node, reading: node.condition == .down ? "down" : vector(of: node, entries: entries))
-    }
-    return row(count: (0...others.count).last { row(count: $0).columns <= width } ?? 0)
+  /// Returns how soon a node's reading is dropped. The lowest ranks stay the longest.
+  private func rank(of node: NodeSnapshot) -> Int {
+    guard kind == .vector else { return isChanged(node) ? 0 : 1 }
+    if node.condition == .down { return 2 }
+    return node.id == selected ? 0 : 1
   }
 
   private func isChanged(_ node: NodeSnapshot) -> Bool {
     kind == .wall && (node.clockError != node.initialClockError || node.driftPPM != 0)
   }
 
-  private func spans(of node: NodeSnapshot, reading: String, columns: Int = 0) -> [Span] {
+  private func spans(of node: NodeSnapshot, reading: String, columns: Int) -> [Span] {
     let role: Role =
       if node.condition == .down { .muted } else if kind == .wall, node.hasWrongClock { .waiting } else {
         .text

@@ -49,7 +49,7 @@ enum NodeMarks {
   }
 
   private static func caption(forClockError error: Duration) -> Caption {
-    let offset = (error > .zero ? "+" : "-") + abbreviated(error.magnitude)
+    let offset = error.clockOffsetText
     let compact = offset.replacing(".0 ", with: " ")
     return Caption("clock \(error.clockErrorText)", or: "clock \(offset)", "clock \(compact)")
   }

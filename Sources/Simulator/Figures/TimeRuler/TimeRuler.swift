@@ -188,6 +188,20 @@ extension Duration {
   /// The duration as a clock's error: `4 ms fast`, `1.2 s slow` or `exact`.
   public var clockErrorText: String {
     if self == .zero { return "exact" }
-    return "\(abbreviated(magnitude)) \(self > .zero ? "fast" : "slow")"
+    return "\(clockErrorSize) \(self > .zero ? "fast" : "slow")"
+  }
+
+  /// The duration as a clock's offset: `+4 ms`, `-1.2 s` or `exact`.
+  public var clockOffsetText: String {
+    if self == .zero { return "exact" }
+    return (self > .zero ? "+" : "-") + clockErrorSize
+  }
+
+  /// Seconds go to the nearest tenth. Otherwise a clock that started 7 ms fast and was set back by 10 s would
+  /// be 9.9 s slow.
+  private var clockErrorSize: String {
+    guard magnitude >= .seconds(1) else { return abbreviated(magnitude) }
+    let tenths = (magnitude.inMicroseconds + 50_000) / 100_000
+    return abbreviated(Duration.milliseconds(tenths * 100))
   }
 }

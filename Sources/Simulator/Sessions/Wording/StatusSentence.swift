@@ -60,22 +60,24 @@ package enum StatusSentence {
       case .deliver(let message): return "\(message.phrase(in: roster)) arrives now."
       case .corrupt(let message): return corruptionSentence(message, in: world)
       case .clock(let id, let jump, let drift):
-        let state = clockState(of: id, driftPPM: jump == nil ? drift : nil, in: world)
-        return "The clock of \(name(id)) \(state)."
+        let changes = [jump.map(clockJump), drift.map(clockRate)].compactMap(\.self)
+        return "The clock of \(name(id)) \(changes.joined(separator: ", and "))."
       }
     }
   }
 
-  /// A change of rate hasn't had time to make any difference, so the rate is all there is to tell.
-  private static func clockState(of id: NodeID, driftPPM: Int?, in world: any World) -> String {
-    guard let driftPPM else { return "is now \(abbreviated(world.node(id).clockError)) off from true time" }
+  private static func clockJump(_ jump: Duration) -> String {
+    jump < .zero ? "jumped \(abbreviated(Duration.zero - jump)) back" : "jumped \(abbreviated(jump)) ahead"
+  }
+
+  private static func clockRate(_ driftPPM: Int) -> String {
     if driftPPM == 0 { return "now runs at the right speed" }
     return "now runs \(percentText(ppm: abs(driftPPM))) \(driftPPM < 0 ? "slow" : "fast")"
   }
 
   /// Returns whether a command's description is still true of a later `world`.
   ///
-  /// A timed fault ends by itself, and a script, a chaos monkey or a clock's correction can undo one too.
+  /// A timed fault ends by itself, and a script or a chaos monkey can undo one too.
   package static func stillHolds(_ description: String, of command: Command, in world: any World) -> Bool {
     func isTrue(of links: LinkSet, _ predicate: (LinkSnapshot) -> Bool) -> Bool {
       links.directions(in: world.roster).allSatisfy { predicate(world.link(from: $0.from, to: $0.to)) }
@@ -90,7 +92,7 @@ package enum StatusSentence {
     case .fault(.cut(let links, _)): return isTrue(of: links) { $0.isCut || !$0.cutKinds.isEmpty }
     case .fault(.clog(let links, _)): return isTrue(of: links) { $0.cloggedUntil != nil }
     case .call(let id, _): return world.condition(of: id) == .frozen || !description.hasSuffix(heldRequest)
-    case .fault(.clock): return describe(command, in: world) == description
+    case .fault(.clock(let id, _, let drift?)): return world.node(id).driftPPM == drift
     default: return true
     }
   }

@@ -139,7 +139,7 @@ struct Wanderer {
       try terminal.enter(command)
     }
     try terminal.press("W")
-    return try open(with: "L")
+    return try open(with: "O")
   }
 
   private mutating func takeOver() throws -> Bool {

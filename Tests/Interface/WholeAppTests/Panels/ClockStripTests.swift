@@ -84,18 +84,36 @@ import Testing
     #expect(play.clockRow?.contains(/n1 exact +n2 \+40 ms .* n5 exact/) == true, "\(play.clockRow ?? "")")
   }
 
-  @Test(arguments: [60, 80, 120])
-  func `vectors that don't all fit give way to the selected node's, with names`(_ width: Int) throws {
+  @Test(arguments: [80, 120])
+  func `vectors come at least two at a time, and their entries are named once`(_ width: Int) throws {
     var play = try play("raft", "seek 1s", "clocks vector", "select n4")
     play.size = Size(width, 35)
     let row = try #require(play.clockRow)
-    #expect(row.matches(of: /(\w+) \[/).map(\.1) == ["n4"] && row.contains("]"))
-    let entries = row.matches(of: /(\w+):(\d+)/)
-    #expect(entries.contains { $0.1 == "n4" } && (width < 80 || entries.count == play.roster.count))
-    for entry in entries {
-      let index = try #require(play.roster.id(named: String(entry.1))).index
-      #expect(Int(entry.2) == play.world.node(NodeID(3)).vector[index])
+    #expect(row.contains("[n1 n2 n3 n4 n5]") && !row.contains("west"), "\(row)")
+    let vectors = row.matches(of: /(n\d) \[([\d ]+)\]/)
+    #expect(vectors.count >= 2 && vectors.contains { $0.1 == "n4" }, "\(row)")
+    for vector in vectors {
+      let id = try #require(play.roster.id(named: String(vector.1)))
+      let counts = vector.2.split(separator: " ").compactMap { Int($0) }
+      #expect(counts == Array(play.world.node(id).vector.prefix(5)))
     }
+  }
+
+  @Test func `the key skips the vectors if two don't fit`() throws {
+    var play = try play("raft", "seek 1s")
+    play.size = Size(50, 35)
+    #expect(play.clockCycle() == [.wall, .lamport])
+  }
+
+  @Test func `a line says who keeps the clocks, until they're turned off`() throws {
+    #expect(try play("raft", "clocks lamport").status.hasSuffix("The simulator keeps them."))
+    #expect(try play("lamport-clocks", "clocks lamport").status.hasSuffix("The nodes keep them."))
+    #expect(try play("raft", "clocks vector", "clocks off").status.isEmpty)
+  }
+
+  @Test func `a few milliseconds don't take a tenth of a second off a jump`() throws {
+    let play = try play("raft", "clock n1 +7ms", "clock n1 -10s", "clocks wall")
+    #expect(play.clockRow?.contains("n1 -10.0 s") == true)
   }
 
   @Test(arguments: ["lamport-clocks", "mutual-exclusion"])
@@ -156,7 +174,7 @@ import Testing
     #expect(try !screen(after: "right").joined().contains("Lamport"))
     let recorded = try screen(after: "end")
     let row = try #require(recorded.firstIndex { $0.contains("Lamport  n1") })
-    #expect(try screen(after: "L home right")[row].contains("n1 [n1:"))
+    #expect(try screen(after: "L home right")[row].contains("Vector [n1"))
     let off = try screen(after: "L end")
     #expect(off[..<row] == recorded[..<row] && !off.joined().contains("Lamport"))
 

@@ -212,9 +212,17 @@ import Testing
     #expect(play.isExplaining)
     play.course.lessonTitle = { $0 }
     #expect(
-      play.update(.character("L")) == [
+      play.update(.character("O")) == [
         .openLesson(try #require(play.storyController.state.explanation?.lesson), step: nil)
       ])
+  }
+
+  @Test func `the key for the clocks shows them from an explanation too, and Tab goes back`() throws {
+    var play = try splitBrain(isOver: true)
+    press("W L", &play)
+    #expect(play.clockRow != nil && !play.isExplaining)
+    press("tab", &play)
+    #expect(play.isExplaining)
   }
 
   @Test func `an explanation refuses the moves that it hides, and closes to the view that it covered`() throws

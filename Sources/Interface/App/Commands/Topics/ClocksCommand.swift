@@ -32,9 +32,18 @@ struct ClocksCommand: NamedCommand {
     }
     guard play.hasScreen else {
       let strip = ClockStrip(kind, of: play.selectableNodes, in: play.context, theme: Theme())
-      return .message(kind == .off ? "Plain mode lists the clocks only when you ask." : strip.sentence)
+      guard let caption = kind.caption(in: play.world.schema) else {
+        return .message("Plain mode lists the clocks only when you ask.")
+      }
+      return .message("\(strip.sentence) \(caption)")
     }
-    if let shown = Self.showing(kind, in: play) {
+    var note = kind.caption(in: play.world.schema)
+    if play.isExplaining, kind != .off {
+      // The clocks go under the picture.
+      play.workspace.show(.cluster, in: play.context)
+      note = "Press Tab to go back to the explanation."
+    }
+    if let shown = Self.showing(kind, noting: note, in: play) {
       play = shown
     } else if play.layout[.diagram] == nil || play.workspace.stage == .story {
       return .invalid("The clocks are on the Picture tab. Press Tab to get there.")
@@ -47,15 +56,26 @@ struct ClocksCommand: NamedCommand {
     return nil
   }
 
-  /// Returns the screen with those clocks on it, or nil if there's no room for them.
-  private static func showing(_ kind: ClockKind, in original: PlayScreen) -> PlayScreen? {
+  /// Returns the screen with those clocks on it, or nil if there's no room for them. The note is left out if
+  /// it would move the picture, take the clocks' row, or replace the reason for a pause.
+  private static func showing(_ kind: ClockKind, noting note: String?, in original: PlayScreen) -> PlayScreen?
+  {
+    func hasRoom(_ play: PlayScreen) -> Bool {
+      RecordedStage.arrangement(of: play.layout) == RecordedStage.arrangement(of: original.layout)
+        && play.layout[.diagram] == original.layout[.diagram] && ClockAccess(play).isVisible
+    }
     var play = original
     play.workspace.clocks.own = kind
+    let captions = ClockKind.allCases.compactMap { $0.caption(in: original.world.schema) }
+    if captions.contains(play.status) { play.clearOutcome() }
+    if let note, !play.visibleStatusLine.isPause, !play.visibleStatusLine.isWin {
+      var noted = play
+      noted.status = note
+      if hasRoom(noted) { return noted }
+    }
     if kind == .off || ClockAccess(play).isVisible { return play }
     // An old message may be using the only row that the clocks could have.
     play.clearOutcome()
-    let holdsStill =
-      RecordedStage.arrangement(of: play.layout) == RecordedStage.arrangement(of: original.layout)
-    return holdsStill && ClockAccess(play).isVisible ? play : nil
+    return hasRoom(play) ? play : nil
   }
 }

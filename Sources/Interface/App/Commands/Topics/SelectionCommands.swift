@@ -128,8 +128,9 @@ struct OpenTabCommand: UserCommand {
     if panel == .diagram, play.takesMoves, play.context.lessonPanels.contains(.settings) {
       play.workspace.focus = .settings
     }
-    // After a jump, the status line says how to get back here.
-    return panel == .story && play.storyController.state.bookmark != nil ? .message("") : nil
+    // After a jump, or a look at the clocks, the status line says how to get back here.
+    let hasReturned = panel == .story && play.storyController.state.bookmark != nil || play.isExplaining
+    return hasReturned ? .message("") : nil
   }
 }
 
@@ -265,6 +266,10 @@ struct SelectTargetCommand: UserCommand {
       }
       // Why the puzzle has stopped matters more, and the action bar names the selection.
       if play.visibleStatusLine.isPause, play.hasScreen { return nil }
+      // A lesson's picture already shows what matters about a node, in the lesson's own words.
+      if play.lesson != nil, play.hasScreen, audience == .everyone {
+        return .message("\(play.roster.name(id)) is selected.")
+      }
       return .message(about: play.session) {
         StatusSentence.describe(audience.view(of: id, in: $0.world), in: $0.world.schema)
       }

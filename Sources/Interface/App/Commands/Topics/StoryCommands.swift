@@ -59,7 +59,7 @@ enum WhyCommand: NamedCommand {
       let offersRequest = play.storyController.state.failedRequest != nil
       let fits = title.count + (bindings.isEmpty ? 42 : 66) + (offersRequest ? 21 : 0) <= play.size.width
       let shortLabel = offersRequest ? "Lesson" : "Open the lesson"
-      bindings.append(RunBinding("L", fits ? "Lesson: \(title)" : shortLabel, WhyCommand.openLesson))
+      bindings.append(RunBinding("O", fits ? "Lesson: \(title)" : shortLabel, WhyCommand.openLesson))
     }
     return bindings.map { $0.resolved(in: play) }
   }
