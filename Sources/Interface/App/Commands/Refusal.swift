@@ -65,13 +65,15 @@ enum Refusal: Equatable, Sendable {
   /// Returns the response to a key, or to a choice that has none.
   func message(forKey key: Key?, in play: PlayScreen) -> String {
     let name = key?.description ?? "That"
-    // With Caps Lock on, the usual advice would lead nowhere.
-    guard self == .needsLesson || self == .needsFreePlay, let key,
-      let advice = Self.capsLockAdvice(for: key, in: play.keymap)
-    else {
+    guard let key, let advice = Self.capsLockAdvice(for: key, in: play.keymap) else {
       return "\(name) \(reason)."
     }
-    return "\(name) only works in \(self == .needsLesson ? "a lesson" : "free play"). \(advice)"
+    // With Caps Lock on, the usual advice would lead nowhere.
+    return switch self {
+    case .needsLesson: "\(name) only works in a lesson. \(advice)"
+    case .needsFreePlay: "\(name) only works in free play. \(advice)"
+    default: "\(name) \(reason). \(advice)"
+    }
   }
 
   private static func undoAdvice(for key: Key, in keymap: Keymap<some Sendable>) -> String? {
@@ -82,7 +84,7 @@ enum Refusal: Equatable, Sendable {
   }
 
   /// We name the small letter instead of acting on it, since it may be a move that nobody asked for.
-  private static func capsLockAdvice(for key: Key, in keymap: Keymap<some Sendable>) -> String? {
+  static func capsLockAdvice(for key: Key, in keymap: Keymap<some Sendable>) -> String? {
     guard case .character(let letter) = key, ("A"..."Z").contains(letter),
       let small = Key(String(letter).lowercased()), let binding = keymap[small], binding.refusal == nil
     else { return nil }

@@ -56,16 +56,18 @@ extension PlayScreen {
       }
     }
     let keys = RunKeys(self)
-    let binding = keys.keymap[key]
+    let keymap = keys.keymap
+    let binding = keymap[key]
     // A loss takes the moves off the bar, which would leave j and k to scroll.
     let mayBeMove = binding == nil || MoveCommand.vimBindings.contains { $0.key == key }
     if mayBeMove, let retry = RetryCommand(for: key, in: self) {
       return perform(retry)
     }
+    let capsLockAdvice = Refusal.capsLockAdvice(for: key, in: keymap)
     guard let binding else {
       if let detour = DetourCommand(for: key, in: self) { return perform(detour) }
-      let explanation = MoveBindings(self, keys: keys).explanation(of: key)
-      show(.invalid(explanation ?? Refusal.message(forUnbound: key, in: keys.keymap)))
+      let explanation = capsLockAdvice == nil ? MoveBindings(self, keys: keys).explanation(of: key) : nil
+      show(.invalid(explanation ?? Refusal.message(forUnbound: key, in: keymap)))
       return []
     }
     if let refusal = binding.refusal {
@@ -74,7 +76,13 @@ extension PlayScreen {
     }
     // The colon shares the help's binding, but what follows it is a command, and never a key.
     if key == .character(":") { return perform(OpenPromptCommand(text: "")) }
-    return binding.action.map { perform($0, on: size) } ?? []
+    let requests = binding.action.map { perform($0, on: size) } ?? []
+    // Most capitals only open something, but these change the run or the page, and the bar doesn't list them.
+    let isCostly = key == Key(SkipCommand.key) || binding.isRare && binding.action?.moves != nil
+    if let capsLockAdvice, isCostly, hasScreen, case .status(let line) = lastOutcome {
+      show(.status(line.reworded { "\($0) \(capsLockAdvice)" }))
+    }
+    return requests
   }
 
   package mutating func perform(_ action: RunAction, on size: Size) -> [Request] {
