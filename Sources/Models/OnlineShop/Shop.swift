@@ -36,6 +36,7 @@ struct Shop: System {
       "logins, search, shipping, and the cost of opening connections. Our old primary database steps down "
       + "when it hears of the new one, but PostgreSQL's comes back writable, so you have to keep it down "
       + "until it's been rewound or rebuilt",
+    algorithmFile: "OnlineShop/Web/WebServer.swift",
     nodes: [
       "users", "lb1", "web1", "web2", "web3", "cache1", "db1a", "db1b", "relay", "queue", "worker1",
       "payments", "warehouse",

@@ -99,12 +99,16 @@ package struct Explanation: Sendable {
     line.entry.command != nil && line.records.contains(where: blame.culprits.contains)
   }
 
-  /// Returns whether a written account should state the reason before these lines. Among only a few, it's
-  /// enough to point it out.
-  package func leadsWithReason(before lines: [Story.Line]) -> Bool {
-    guard let reason else { return false }
+  /// Returns the lines of a written account, which states the reason once: before them, or in its place.
+  ///
+  /// Among only a few lines, it's enough to point it out. A move or a decision stays in its place too, since
+  /// the next steps follow from it.
+  package func account(of lines: [Story.Line]) -> (leadingReason: Story.Line?, lines: [Story.Line]) {
+    guard let reason, lines.contains(where: isReason) else { return (reason, lines) }
+    let isStep = reason.entry.conditionStart == nil && reason.tally == nil
     let hasOwnHeadline = reason.kind == breach?.problem.worst.kind
-    return lines.count > 6 && !hasOwnHeadline || !lines.contains(where: isReason)
+    if lines.count <= 6 || isStep || hasOwnHeadline { return (nil, lines) }
+    return (reason, lines.filter { !isReason($0) })
   }
 
   /// The paragraphs that go under the what-ifs.
@@ -238,6 +242,6 @@ package struct Explanation: Sendable {
       reason = finder.reason(for: harm, blame: own)
       if reason != nil { return }
     }
-    reason = finder.faultEffect(given: blame) ?? RequestTrouble.frozenWaiter(in: episode, at: world)
+    reason = RequestTrouble.frozenWaiter(in: episode, at: world)
   }
 }

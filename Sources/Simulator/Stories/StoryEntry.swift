@@ -71,6 +71,9 @@ package struct StoryEntry: Equatable, Sendable {
   /// For a request that's a move, and for its response, which request it is.
   var request: RequestName?
 
+  /// For a request that timed out, the cause that its sentence gives.
+  var timeoutCause: TimeoutCause?
+
   var tally: FailureTally?
   var lapse: Lapse?
 

@@ -18,7 +18,10 @@ extension Story {
     package private(set) var records: [Int]
     private static let maxRecords = 20
 
-    /// Whether a condition came back with other nodes, or for another reason.
+    /// For moves that were made together, their commands.
+    private var commands: [Command]
+
+    /// Whether a condition came back with other nodes or amounts, or for another reason.
     private var hasVariations = false
 
     init(entry: StoryEntry, last: StoryEntry) {
@@ -26,12 +29,13 @@ extension Story {
       self.last = last
       subjects = Array(entry.nodes.prefix(1))
       records = [entry.record]
+      commands = entry.command.map { [$0] } ?? []
     }
 
     mutating func add(repeat next: StoryEntry) {
       count += 1
       last = next
-      if next.conditionStart != nil, !hasVariations { hasVariations = next.text.gist != entry.text.gist }
+      if next.conditionStart != nil, next.text != entry.text { hasVariations = true }
       if records.count < Self.maxRecords { records.append(next.record) }
       if let more = next.tally { entry.tally?.add(more) }
     }
@@ -44,25 +48,19 @@ extension Story {
 
     package var text: String {
       guard count > 1 else {
-        // The line is dated by the first of its nodes, which may be too early for the others.
-        guard subjects.count > 1, storyTimeText(last.time) != storyTimeText(time) else { return entry.text }
-        return "By \(storyTimeText(last.time)), \(entry.text)"
+        // The line is dated by the first of its nodes, which may be much too early for the others.
+        guard subjects.count > 1, last.time - time > .milliseconds(50) else { return entry.text }
+        return "\(entry.text.dropLast()) (the last of them at \(storyTimeText(last.time)))."
       }
       if let tally { return tally.text }
-      let end = storyTimeText(last.time)
       guard let repeated = entry.repeated else {
         // A condition is only noticed at the next sample, so the time isn't always exact.
+        let end = storyTimeText(last.time)
         let times = count == 2 ? "once more" : "\(count - 1) more times"
         return "\(entry.text) \(hasVariations ? "Something similar" : "That") happened \(times) by \(end)."
       }
-      let remarks = [
-        subjects.count > 1 ? "between them" : nil,
-        end == storyTimeText(time) ? nil : "most recently at \(end)",
-      ]
-      .compactMap(\.self)
-      let period = remarks.isEmpty ? "" : " (\(remarks.joined(separator: ", ")))"
       let total = repeated.replacing("{} times", with: count == 2 ? "twice" : "{} times")
-      return "\(total.replacing("{}", with: groupedText(count)))\(period)."
+      return total.replacing("{}", with: groupedText(count)) + (subjects.count > 1 ? " (between them)." : ".")
     }
 
     /// Returns the line with its times read from another clock.
@@ -75,16 +73,16 @@ extension Story {
 
     /// Returns one line for this move and the next, if they were made together.
     func merging(move next: StoryEntry, in roster: Roster) -> Line? {
-      guard let command = entry.command, let nextCommand = next.command, time == next.time,
-        entry.actor == next.actor,
+      guard let nextCommand = next.command, time == next.time, entry.actor == next.actor,
         let text = MoveSentence(actor: next.actor, roster: roster)
-          .merging(command, on: entry.nodes, with: nextCommand, worded: next.text)
+          .merging(commands, on: entry.nodes, with: nextCommand, worded: next.text)
       else { return nil }
       var line = self
       if nextCommand.kind == .request || nextCommand.kind == .set { line.entry = next }
       line.entry.text = text
       line.entry.nodes = (entry.nodes + next.nodes).uniqued()
       line.entry.roles = entry.roles + next.roles
+      line.commands.append(nextCommand)
       line.records.append(next.record)
       line.last = next
       return line

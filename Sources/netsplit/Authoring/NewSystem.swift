@@ -45,6 +45,7 @@ struct SystemScaffold {
     "Sources/Models/Systems/TokenRing/TokenRingDecision.swift",
     "Sources/Models/Systems/TokenRing/TokenRingDiagram.swift",
     "Sources/Models/Systems/TokenRing/TokenRingPlayground.swift",
+    "Sources/Models/Systems/TokenRing/TokenRingStation.swift",
     "Sources/Models/Systems/TokenRing/TokenRingStory.swift",
     "Tests/Models/SystemsTests/TokenRingTests.swift",
     "Tests/Interface/WholeAppLongTests/Truth/Facts/TokenRingFacts.swift",

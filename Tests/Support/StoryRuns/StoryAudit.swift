@@ -100,7 +100,7 @@ package struct StoryAudit {
     let records = Set(entries.map(\.record))
     for index in 0..<world.traceCount where world.origin(ofRecord: index) == .learner {
       let record = world.traceView(index)
-      let isRedundant = record.command.map { world.ignoredCommands.hasRedundantSetting($0, at: record.time) }
+      let isRedundant = record.command.map { world.ignoredCommands.hasRedundant($0, at: record.time) }
       require(
         records.contains(index) || world.isRefused(record) || isRedundant == true,
         "a move is missing: \(record.text)")

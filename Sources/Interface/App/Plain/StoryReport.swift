@@ -44,12 +44,12 @@ struct StoryReport {
     let impact = (explanation.impact.harms + explanation.impact.remarks).joined(separator: " ")
     var output = explanation.breach.map { ["\($0.problem.label): \($0.problem.worst.text)"] } ?? []
     if !impact.isEmpty { output.append("Impact\(episode.isOver ? "" : " so far"): \(impact)") }
-    let leadsWithReason = explanation.leadsWithReason(before: explanation.steps)
-    if leadsWithReason, let reason = explanation.reason {
+    let account = explanation.account(of: explanation.steps)
+    if let reason = account.leadingReason {
       output.append("The main reason: " + StoryFeed.sentence(for: reason, in: play))
     }
-    let steps = explanation.steps.map { step in
-      let remark = !leadsWithReason && explanation.isReason(step) ? " That's the main reason." : ""
+    let steps = account.lines.map { step in
+      let remark = explanation.isReason(step) ? " That's the main reason." : ""
       return StoryFeed.sentence(for: step, in: play) + remark
     }
     output += Self.section("How", steps)

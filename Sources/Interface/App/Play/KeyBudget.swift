@@ -56,16 +56,25 @@ struct KeyBudget {
         }
       }
     }
-    // Leave room for stepping even while playing, so that a pause doesn't change the bar.
+    // Leave room for one of the footer's extras even while playing, so that a pause doesn't change the bar.
     trim(0, leaving: 1)
     for index in groups.indices.reversed() { trim(index, leaving: 0) }
     return groups
   }
 
-  /// Returns the footer's keys for stepping, as far as there's room for them.
-  func stepping(beside groups: [Group]) -> [KeyHint] {
-    let room = room(beside: groups)
-    return play.controller.isPlaying || room < 1 ? [] : [(room > 1 ? ", ." : ".", "step")]
+  /// Returns the footer's keys for following a request and for stepping, as far as there's room for them.
+  func extras(beside groups: [Group]) -> [KeyHint] {
+    var room = room(beside: groups)
+    var hints: [KeyHint] = []
+    // The story offers `W` at the same time.
+    let context = play.context
+    if room > 0, play.workspace.focus == .diagram, context.mayFollowRequests,
+      context.episodes.last?.needsExplaining == true
+    {
+      hints.append((FollowCommand.key, "follow a request"))
+      room -= 1
+    }
+    return play.controller.isPlaying || room < 1 ? hints : hints + [(room > 1 ? ", ." : ".", "step")]
   }
 
   /// Returns how many more keys there could be. A panel that has the focus adds its own, and has no limit.

@@ -105,7 +105,7 @@ struct RunKeys {
     }
     guard let lesson = play.lesson else {
       let items: [KeyHint?] = [run, RetimeCommand.Offer(in: play)?.hint, ("z", "undo")]
-      return items.compactMap { $0 } + KeyBudget(play: play).stepping(beside: groups) + [leave]
+      return items.compactMap { $0 } + KeyBudget(play: play).extras(beside: groups) + [leave]
     }
     let pageItems = play.workspace.pageKeys(in: play.context)
     let define: [KeyHint] = play.course.glossary.isWithheld ? [] : [(DefineCommand.key, "define")]

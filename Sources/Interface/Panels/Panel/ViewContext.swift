@@ -144,7 +144,7 @@ package struct ViewContext {
   package var now: Instant { run.world.now }
 
   /// Whether there are too many requests to show each one.
-  var isUnderLoad: Bool { (world as? any MessageSource)?.tagsCalls == true }
+  var isUnderLoad: Bool { (world as? any MessageSource)?.isUnderLoad == true }
 
   // Inlining this crashes the optimizer's CopyPropagation pass in Swift 6.3.1.
   @inline(never) var selectedNode: NodeID? { selection?.node }

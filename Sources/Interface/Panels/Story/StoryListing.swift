@@ -69,5 +69,5 @@ extension Story.Episode {
 
 extension ViewContext {
   /// The episodes up to the playhead, which no node can know about.
-  var episodes: [Story.Episode] { run.storyTracker == nil ? [] : storyTab.cache.episodes }
+  package var episodes: [Story.Episode] { run.storyTracker == nil ? [] : storyTab.cache.episodes }
 }

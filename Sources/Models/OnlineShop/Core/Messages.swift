@@ -10,13 +10,13 @@ extension Shop {
       self.header = header
     }
 
+    static let isUnderLoad = true
+
     /// Only a request that's being traced can be followed from one service to the next.
     var callTag: CallTag? {
       guard let traceID = header.traceID else { return nil }
-      guard case .response(let answer) = body else {
-        return CallTag(header.callID, isAnswer: false, traceID: traceID, timeout: header.timeout)
-      }
-      return CallTag(header.callID, isAnswer: true, traceID: traceID, failure: answer.failure?.rawValue)
+      guard case .response(let answer) = body else { return .call(header.callID, traceID: traceID) }
+      return .answer(header.callID, failure: answer.failure?.rawValue)
     }
   }
 

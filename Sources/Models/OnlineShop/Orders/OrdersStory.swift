@@ -8,7 +8,7 @@ extension Shop.PaymentProvider {
     lesson: "idempotency")
 
   private static let durableRefunds = Safeguard(
-    "Putting refunds in the outbox", set: "durable_refunds on", "outbox on",
+    "Using an outbox, with refunds in it", set: "durable_refunds on", "outbox on",
     tradeoff: "The refund is saved along with the cancellation, but it takes another trip through the queue.",
     lesson: "outbox-and-sagas")
 

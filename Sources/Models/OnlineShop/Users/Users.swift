@@ -138,7 +138,9 @@ extension Shop {
         if heavy.rate > 0 { begin(.listOrders, by: heavy.id, call: nil, &io) }
         heavy.schedule(&io)
       } else {
-        while let call = calls.nextExpired(&host, &io) { conclude(call.context, .failed(.timeout), &io) }
+        while let call = calls.nextExpired(&host, &io) {
+          conclude(call.context, .failed(.timeout), hasExpired: true, &io)
+        }
       }
     }
 
@@ -187,7 +189,13 @@ extension Shop {
       storage.requestCount += 1
       var request = UserRequest(id: id, customer: customer, action: action)
       request.hasOddAddress = isPoison || call == nil && host.shop.queue.poisons(request: id)
-      send(Visit(request: request, start: io.monotonic, call: call), &io)
+      let visit = Visit(request: request, start: io.monotonic, call: call)
+      if isTraced(visit) { io.beginSample(id, action.sampleName) }
+      send(visit, &io)
+    }
+
+    private func isTraced(_ visit: Visit) -> Bool {
+      visit.call != nil || host.shop.monitoring.samples(requestID: visit.request.id)
     }
 
     private mutating func send(_ visit: Visit, _ io: inout IO) {
@@ -196,16 +204,21 @@ extension Shop {
       let id = visit.request.id
       let entrances = resolver.entrances(for: visit.request.customer, host, at: io.monotonic)
       guard !entrances.isEmpty else { return conclude(visit, .failed(.unavailable), &io) }
-      let isTraced = visit.call != nil || host.shop.monitoring.samples(requestID: id)
       let entrance = bursts.balancer(for: visit.call) ?? entrances[(id + visit.tryCount) % entrances.count]
       visit.entrance = entrance
       calls.send(
         .request(visit.request), to: entrance,
-        timeout: settings.timeout, for: Header(traceID: isTraced ? id : nil), visit, &host, &io)
+        timeout: settings.timeout, for: Header(traceID: isTraced(visit) ? id : nil), visit, &host, &io)
     }
 
-    private mutating func conclude(_ visit: Visit, _ answer: Answer, _ io: inout IO) {
+    /// - Parameter hasExpired: Whether the user stopped waiting, as opposed to being told of a timeout.
+    private mutating func conclude(_ visit: Visit, _ answer: Answer, hasExpired: Bool = false, _ io: inout IO)
+    {
       if answer.failure != nil, visit.tryCount < settings.tries { return send(visit, &io) }
+      if isTraced(visit) {
+        let failure: SampleOutcome = hasExpired ? .timedOut : .failed()
+        io.endSample(visit.request.id, answer.failure == nil ? .served : failure)
+      }
       // Turning away a customer who has been blocked on purpose isn't a failure of the service.
       if visit.call == nil, answer.failure == .rateLimited,
         visit.request.customer == host.shop.balancer.blockedCustomer
@@ -231,6 +244,17 @@ extension Shop {
       case .orders(let count, _): io.reply(.int(count), to: call)
       default: io.reply(.none, to: call)
       }
+    }
+  }
+}
+
+extension Shop.Action {
+  fileprivate var sampleName: String {
+    switch self {
+    case .view: "a product page"
+    case .buy: "an order"
+    case .listOrders: "a list of orders"
+    case .setPrice: "a price change"
     }
   }
 }

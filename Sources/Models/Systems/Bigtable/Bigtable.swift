@@ -3,24 +3,17 @@ import Engine
 /// Bigtable's tablet servers, which keep nothing on their own disks, so any of them can take over another's
 /// rows.
 ///
-/// A table is split into row ranges called tablets. A tablet server appends each write to the tablet's commit
-/// log in GFS, then applies it to its memtable. It may serve only while it holds its lock in Chubby (the lock
-/// service). The lock is a lease, so the server has to keep renewing it. When a server loses its lock, the
-/// master reassigns its tablets, and the new owners replay the logs. Each reassignment increments the
-/// tablet's fencing token, and GFS rejects writes that carry an older one.
-///
-/// Each cell, named by a row and a column, has timestamped versions. A full memtable is flushed to an SSTable
-/// in GFS, which lets GFS discard the log so far, and reads merge the memtable with the SSTables. A deletion
-/// is a tombstone, which has to stay until a compaction includes the oldest SSTable. With `tombstones off`,
-/// any merge drops it, and the deleted data comes back.
+/// A table is split into row ranges called tablets. Each cell, named by a row and a column, has timestamped
+/// versions. A full memtable is flushed to an SSTable in GFS, which lets GFS discard the log so far, and
+/// reads merge the memtable with the SSTables. A deletion is a tombstone, which has to stay until a
+/// compaction includes the oldest SSTable. With `tombstones off`, any merge drops it, and the deleted data
+/// comes back.
 ///
 /// A server that was paused may have lost its lock without noticing, so it checks its own record of the lease
 /// before it handles any event. With `check off` (the classic bug), it skips that check and serves stale
 /// reads from its memtable.
 ///
-/// Locks and reassignment follow §5.2 of the Bigtable paper, the commit log follows §5.3 and §6, and fencing
-/// tokens follow §2.4 of the Chubby paper. Clients don't locate tablets themselves: a server that gets a
-/// request for a row it doesn't own forwards it with a `TabletRouter`, which doesn't need the master.
+/// The algorithm is in `BigtableServer.swift`.
 struct Bigtable: System {
   var checksLock = true
   var lease = Duration.seconds(2)
@@ -57,6 +50,7 @@ struct Bigtable: System {
       + "tablet), a client library (our servers cache locations and forward requests), metadata tablets "
       + "(locations are read from GFS), realistic leases and memtables (ours are tiny), and replication of "
       + "GFS, Chubby and the master",
+    algorithmFile: "Systems/Bigtable/BigtableServer.swift",
     nodes: ["t1", "t2", "t3", "master", "chubby", "gfs"],
     clients: [Client(name: "west", near: "t1"), Client(name: "east", near: "t2")],
     examples: [
@@ -122,6 +116,27 @@ struct Bigtable: System {
   func survivingWrites(in run: Simulation<Self>) -> SurvivingWrites {
     .numbers(run.replicas.storedTablets.flatMap(\.timestamps.keys).sorted())
   }
+}
+
+extension Bigtable.Server {
+  static let fields: [NodeField<Self>] = [
+    NodeField("serves", .list(.text), "the tablets a server thinks it owns") {
+      Bigtable.tabletServers.contains($0.id) ? .list($0.servedTablets) : .none
+    },
+    NodeField("sstables", .int, "on the file system: how many SSTables it holds") {
+      $0.id == Bigtable.gfs ? .int($0.disk.storedTablets.map(\.files.sstables.count).reduce(0, +)) : .none
+    },
+    NodeField("locked", .list(.node), "on the lock service: who holds a lock") {
+      $0.id == Bigtable.chubby ? .list($0.lockHolders.map(Value.node)) : .none
+    },
+  ]
+
+  var badge: Badge { replaying.isEmpty ? Badge() : Badge("LOAD", tone: .waiting) }
+
+  func isLoading(_ tabletIndex: Int) -> Bool { (opening + replaying).contains { $0.index == tabletIndex } }
+
+  private var lockHolders: [NodeID] { Bigtable.tabletServers.filter { disk.locks[$0.index].isHeld } }
+  private var servedTablets: [Value] { serving.map { .text(Bigtable.tablets[$0.index]) } }
 }
 
 // MARK: - Metrics and tables

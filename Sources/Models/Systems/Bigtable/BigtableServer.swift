@@ -1,29 +1,21 @@
 import Engine
 
 extension Bigtable {
-  /// Identifies a tablet in a message, where it's displayed as a row range such as `m-p`.
-  struct RowRange: Equatable, Sendable, CustomStringConvertible {
-    let tabletIndex: Int
-    var description: String { tablets[tabletIndex] }
-  }
-
-  /// A tablet server's Chubby lock. The number goes up each time the server reacquires the lock.
-  struct Lock: Sendable {
-    var number = 1
-    var isHeld = true
-  }
-
-  /// The server that a tablet is assigned to.
-  struct Owner: Equatable, Sendable {
-    var server: NodeID
-    /// The number of the lock that the server held when it was assigned the tablet.
-    var lockNumber = 1
-    /// The fencing token of this assignment.
-    var token = 1
-  }
-
   /// A tablet server, the master, Chubby (the lock service) or GFS (the file system), depending on its ID.
   /// Unqualified, "server" in comments and variable names means a tablet server.
+  ///
+  /// A tablet server appends each write to the tablet's commit log in GFS, then applies it to its memtable.
+  /// It may serve only while it holds its lock in Chubby (the lock service). The lock is a lease, so the
+  /// server has to keep renewing it. When a server loses its lock, the master reassigns its tablets, and the
+  /// new owners replay the logs. Each reassignment increments the tablet's fencing token, and GFS rejects
+  /// writes that carry an older one.
+  ///
+  /// Locks and reassignment follow §5.2 of the Bigtable paper, the commit log follows §5.3 and §6, and
+  /// fencing tokens follow §2.4 of the Chubby paper. Clients don't locate tablets themselves: a server that
+  /// gets a request for a row it doesn't own forwards it with a `TabletRouter`, which doesn't need the
+  /// master.
+  ///
+  /// The LSM tree is in `BigtableStorage.swift`, and the router is in `TabletRouter.swift`.
   struct Server: Node {
     typealias Request = Bigtable.Request
     enum Timer: String, CaseIterable, NamedKinds { case heartbeat, replay }
@@ -109,25 +101,6 @@ extension Bigtable {
       router = TabletRouter(locations: initialLocations)
       serving = tablets.indices.filter { disk.owners[$0].server == id }.map { Tablet(index: $0, token: 1) }
     }
-
-    static let fields: [NodeField<Server>] = [
-      NodeField("serves", .list(.text), "the tablets a server thinks it owns") {
-        tabletServers.contains($0.id) ? .list($0.servedTablets) : .none
-      },
-      NodeField("sstables", .int, "on the file system: how many SSTables it holds") {
-        $0.id == gfs ? .int($0.disk.storedTablets.map(\.files.sstables.count).reduce(0, +)) : .none
-      },
-      NodeField("locked", .list(.node), "on the lock service: who holds a lock") {
-        $0.id == Bigtable.chubby ? .list($0.lockHolders.map(Value.node)) : .none
-      },
-    ]
-
-    var badge: Badge { replaying.isEmpty ? Badge() : Badge("LOAD", tone: .waiting) }
-
-    func isLoading(_ tabletIndex: Int) -> Bool { (opening + replaying).contains { $0.index == tabletIndex } }
-
-    private var lockHolders: [NodeID] { tabletServers.filter { disk.locks[$0.index].isHeld } }
-    private var servedTablets: [Value] { serving.map { .text(tablets[$0.index]) } }
 
     // MARK: Handlers
 
@@ -456,8 +429,39 @@ extension Bigtable.Server {
   }
 }
 
+// MARK: - Parts of the messages and state
+
+extension Bigtable {
+  /// Identifies a tablet in a message, where it's displayed as a row range such as `m-p`.
+  struct RowRange: Equatable, Sendable, CustomStringConvertible {
+    let tabletIndex: Int
+    var description: String { tablets[tabletIndex] }
+  }
+
+  /// A tablet server's Chubby lock. The number goes up each time the server reacquires the lock.
+  struct Lock: Sendable {
+    var number = 1
+    var isHeld = true
+  }
+
+  /// The server that a tablet is assigned to.
+  struct Owner: Equatable, Sendable {
+    var server: NodeID
+    /// The number of the lock that the server held when it was assigned the tablet.
+    var lockNumber = 1
+    /// The fencing token of this assignment.
+    var token = 1
+  }
+}
+
 extension Bigtable.Server.Message: RequestCarrying {
-  var forwardedCall: CallID? { if case .forward(_, let call) = self { call } else { nil } }
+  var forwardedCall: CallID? {
+    switch self {
+    // A server that doesn't accept a request hands it back.
+    case .forward(_, let call), .forwarded(let call, accepted: false): call
+    default: nil
+    }
+  }
 
   func isWork(for operation: Int) -> Bool {
     if case .log(_, _, _, let call) = self { call == operation } else { false }

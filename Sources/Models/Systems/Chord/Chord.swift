@@ -5,6 +5,8 @@ import Engine
 ///
 /// The ring starts out with every pointer correct. A lookup can name the wrong owner while a successor
 /// pointer is wrong, as it is after a node has lost its whole successor list, so the guarantees are eventual.
+///
+/// The algorithm is in `ChordNode.swift`.
 struct Chord: System {
   /// Where a node forwards a lookup.
   enum Routing: String, CaseIterable, Sendable {
@@ -39,6 +41,7 @@ struct Chord: System {
       + "Some textbooks go on to the owner (the \"Last hop\" setting), or also follow a finger that equals "
       + "the key (\"Routing\"). The ring is maintained as in Zave's correction. We've added a ping "
       + "before an owner is named, and \"Rejoin\", without which a ring that has split stays split",
+    algorithmFile: "Systems/Chord/ChordNode.swift",
     nodes: ["N1", "N8", "N14", "N21", "N32", "N38", "N42", "N48", "N51", "N56"], accepts: .count(2...14),
     examples: ["lookup 54", "lookup 30", "lookup 2"])
 
@@ -146,5 +149,43 @@ struct Chord: System {
     var isReadOnly: Bool { if case .lookup = self { true } else { false } }
     var key: String? { nil }
     var input: Value? { nil }
+  }
+}
+
+extension ChordNode {
+  static let fields: [NodeField<Self>] = [
+    NodeField("status", .symbol(Status.allCases.map(\.rawValue)), "whether it's on the ring") {
+      .text($0.status.rawValue)
+    },
+    NodeField("successor", .node, "the next node clockwise, as far as it knows") {
+      $0.isMember ? .node($0.successor) : .none
+    },
+    NodeField("predecessor", .node, "the node before it, as far as it knows") {
+      $0.predecessor.map(Value.node) ?? .none
+    },
+    NodeField("fingers", .list(.node), "its finger table, nearest first") {
+      .list($0.fingers.map { $0.map(Value.node) ?? .none })
+    },
+    NodeField("successor_list", .list(.node), "its next few successors") {
+      .list($0.successors.map(Value.node))
+    },
+  ]
+
+  // MARK: The ring as a whole
+
+  /// Returns the members whose successor isn't the next member clockwise.
+  static func misled(among nodes: [ChordNode]) -> [NodeID] {
+    let ring = nodes.filter(\.isMember).map { (place: $0.space[$0.id], id: $0.id, next: $0.successor) }
+      .sorted { $0.place < $1.place }
+    return ring.indices.filter { ring[$0].next != ring[($0 + 1) % ring.count].id }.map { ring[$0].id }
+  }
+
+  /// Returns how many cycles the members' successors form.
+  static func ringCount(among nodes: [ChordNode]) -> Int {
+    let next = Dictionary(uniqueKeysWithValues: nodes.filter(\.isMember).map { ($0.id, $0.successor) })
+    // Each cycle is counted at its lowest node.
+    return next.count { node, successor in
+      sequence(first: successor) { next[$0] }.prefix(next.count).min() == node
+    }
   }
 }

@@ -87,34 +87,6 @@ struct ChordNode: Node {
     takeInitialPlace()
   }
 
-  /// Sets every pointer as if the founders had long since stabilized.
-  mutating func takeInitialPlace() {
-    status = settings.founders.contains(id) ? .member : .outside
-    let members = isMember ? settings.founders : []
-    let others = space.clockwise(members.filter { $0 != id }, from: space[id])
-    predecessor = others.last
-    successors = Array(others.prefix(settings.listLength))
-    fingers = space.fingers(of: id, among: members)
-  }
-
-  static let fields: [NodeField<Self>] = [
-    NodeField("status", .symbol(Status.allCases.map(\.rawValue)), "whether it's on the ring") {
-      .text($0.status.rawValue)
-    },
-    NodeField("successor", .node, "the next node clockwise, as far as it knows") {
-      $0.isMember ? .node($0.successor) : .none
-    },
-    NodeField("predecessor", .node, "the node before it, as far as it knows") {
-      $0.predecessor.map(Value.node) ?? .none
-    },
-    NodeField("fingers", .list(.node), "its finger table, nearest first") {
-      .list($0.fingers.map { $0.map(Value.node) ?? .none })
-    },
-    NodeField("successor_list", .list(.node), "its next few successors") {
-      .list($0.successors.map(Value.node))
-    },
-  ]
-
   // MARK: Handlers
 
   mutating func start(_ io: inout Effects<Self>) {
@@ -254,6 +226,16 @@ struct ChordNode: Node {
 
   // MARK: Maintaining the ring
 
+  /// Sets every pointer as if the founders had long since stabilized.
+  mutating func takeInitialPlace() {
+    status = settings.founders.contains(id) ? .member : .outside
+    let members = isMember ? settings.founders : []
+    let others = space.clockwise(members.filter { $0 != id }, from: space[id])
+    predecessor = others.last
+    successors = Array(others.prefix(settings.listLength))
+    fingers = space.fingers(of: id, among: members)
+  }
+
   /// Asks a well-known node to look up this one's successor. If none responds, it starts a ring of its own.
   private mutating func join(through index: Int = 0, _ io: inout Effects<Self>) {
     if index < contacts.count {
@@ -353,24 +335,6 @@ struct ChordNode: Node {
     let known = (fingers + [predecessor]).compactMap(\.self).filter { $0 != id }
     successors = Array(space.clockwise(known, from: space[id]).prefix(1))
     io.report(ChordDecision.runOut(after: peer, guess: successors.first))
-  }
-
-  // MARK: The ring as a whole
-
-  /// Returns the members whose successor isn't the next member clockwise.
-  static func misled(among nodes: [ChordNode]) -> [NodeID] {
-    let ring = nodes.filter(\.isMember).map { (place: $0.space[$0.id], id: $0.id, next: $0.successor) }
-      .sorted { $0.place < $1.place }
-    return ring.indices.filter { ring[$0].next != ring[($0 + 1) % ring.count].id }.map { ring[$0].id }
-  }
-
-  /// Returns how many cycles the members' successors form.
-  static func ringCount(among nodes: [ChordNode]) -> Int {
-    let next = Dictionary(uniqueKeysWithValues: nodes.filter(\.isMember).map { ($0.id, $0.successor) })
-    // Each cycle is counted at its lowest node.
-    return next.count { node, successor in
-      sequence(first: successor) { next[$0] }.prefix(next.count).min() == node
-    }
   }
 }
 

@@ -1,17 +1,9 @@
 import Engine
 import Figures
 
-extension ConsistentHashing: MultiPicture {
-  enum PictureOption: String, CaseIterable {
-    /// Leaves out each server's gain or loss. Those count from the latest change, so if it came while keys
-    /// were still moving, they start from totals that nobody had time to see.
-    case totalsOnly = "totals-only"
-  }
-
-  static func diagram(of run: Simulation<Self>, as picture: OnlyPicture, options: [PictureOption]) -> Diagram
-  {
-    guard var rebalancing = Rebalancing(run) else { return Diagram() }
-    rebalancing.showsGains = !options.contains(.totalsOnly)
+extension ConsistentHashing: Illustrated {
+  static func diagram(of run: Simulation<Self>) -> Diagram {
+    guard let rebalancing = Rebalancing(run) else { return Diagram() }
     let captions = MessageCaptions(caption: caption)
     return Diagram(headlines: rebalancing.headlines, rebalancing.figure, messages: captions)
   }
@@ -82,8 +74,6 @@ struct Rebalancing {
   /// The keys that are only on the disks of servers that aren't running.
   private(set) var unavailable = KeySet()
 
-  fileprivate var showsGains = true
-
   init?(_ run: Simulation<ConsistentHashing>) {
     self.run = run
     servers = run.servers
@@ -126,6 +116,16 @@ struct Rebalancing {
   var lostCount: Int { keyCount - surviving.count }
   var members: [NodeID] { newest.keyMap.servers }
   var isModulo: Bool { newest.keyMap.ring == nil }
+
+  /// The key map from before a series of overlapping changes, or nil if the keys had settled before the last
+  /// change. It's also nil once keys are lost, because their owner never settles again.
+  private var mapBeforeOverlap: KeyMap? {
+    let informed = servers.filter { $0.disk.membership == newest.disk.membership }
+    guard lostCount == 0, let server = informed.max(by: { $0.changesSinceSettled < $1.changesSinceSettled }),
+      server.changesSinceSettled > 1
+    else { return nil }
+    return server.settledMap
+  }
 
   /// How many keys are neither on a disk nor in a message that may yet be delivered.
   var goneCount: Int {
@@ -250,8 +250,10 @@ struct Rebalancing {
     return member
   }
 
-  /// Returns how many keys a server has received since the last membership change, less those it has sent.
+  /// Returns how many keys a server has received since the keys last settled, less those it has sent.
   private func netGain(of id: NodeID) -> Int {
+    // Transfers count from the last change, which would be a moment in mid-move.
+    if let oldMap = mapBeforeOverlap { return stored[id.index].count - oldMap.keys(of: id).count }
     let received = KeySet(unionOf: transfers.filter { $0.to == id }.map(\.keys))
     let sent = KeySet(unionOf: transfers.filter { $0.from == id }.map(\.keys))
     // If the list changes again before the keys have settled, some only pass through, or leave and come back.
@@ -270,7 +272,7 @@ struct Rebalancing {
     if stored[id.index].count != finalCount {
       return [Card.Line("→ \(finalCount)", state: .waiting).asHindsight]
     }
-    guard showsGains, gain != 0 else { return [] }
+    guard gain != 0 else { return [] }
     let change = gain > 0 ? "+\(gain)" : "−\(-gain)"
     return [Card.Line("\(change) \(inflected("key", for: abs(gain)))", or: change, state: .muted).asHindsight]
   }
@@ -310,7 +312,7 @@ struct Rebalancing {
   /// It's also nil while another server's keys are moving, which one arrow would misplace.
   private var departure: (position: Double, handoff: LinkRemark)? {
     guard run.system.virtualNodes == 1, newest.keyMap.ring?.tokens.count == members.count,
-      let departed = departedServer, isOnlySource(departed),
+      mapBeforeOverlap == nil, let departed = departedServer, isOnlySource(departed),
       let position = HashRing.tokens(of: departed, count: 1).first?.position,
       let successor = newest.keyMap.ring?.node(at: position)
     else { return nil }
@@ -395,6 +397,7 @@ struct Rebalancing {
     if isOriginalList {
       return "No server joined or left, but a setting changed: \(movement)"
     }
+    if mapBeforeOverlap != nil { return "After the last change, \(movement)" }
     if let joined = joinedServer, isOnlyDestination(joined) {
       return "\(run.roster.name(joined)) joined, and \(movement) to it. The other keys stay put"
     }

@@ -22,6 +22,8 @@ import Engine
 /// the client got its answer. With `late_repair off`, it repairs only the first R.
 ///
 /// The model follows §4.2 to §4.6 of the Dynamo paper, and §5 for read repair.
+///
+/// The algorithm is in `DynamoServer.swift`.
 struct Dynamo: System {
   var serverCount = 5
   var n = 3
@@ -43,6 +45,7 @@ struct Dynamo: System {
       "membership changes, gossip, anti-entropy with Merkle trees, clients that keep a context (our "
       + "coordinator reads and merges the cart before each write), and noticing a lost disk write (after an "
       + "unsynced crash, a node can reuse a version number)",
+    algorithmFile: "Systems/Dynamo/DynamoServer.swift",
     nodes: ["A", "B", "C", "D", "E"],
     clients: [Client(name: "mia", near: "A"), Client(name: "tom", near: "D")],
     examples: ["add cart book", "add cart hat", "remove cart pen", "read cart"])
@@ -195,6 +198,34 @@ struct Dynamo: System {
     var itemsText: String { items.isEmpty ? "nothing" : items.joined(separator: "+") }
     var description: String { "\(itemsText) \(clock)" }
     var loggedCall: Int? { callNumber }
+  }
+}
+
+extension Dynamo.Server {
+  static let fields: [NodeField<Self>] = [
+    NodeField("cart", .text, "the items under the key cart") { node in
+      node.cartVersions.first.map { .text($0.itemsText) } ?? .none
+    },
+    NodeField("siblings", .text, "the items in its sibling versions") { $0.siblingsValue },
+    NodeField("hints", .list(.node), "the replicas it's holding hints for") { node in
+      .list(node.disk.handoffs.filter(\.isHint).map { .node($0.home) })
+    },
+    NodeField("clocks", .list(.text), "the version vectors of these versions") { node in
+      .list(node.cartVersions.map { .text($0.clock.description) })
+    },
+  ]
+
+  var badge: Badge {
+    if disk.handoffs.contains(where: \.isHint) { return Badge("HINT", tone: .waiting) }
+    return Badge(homes(of: "cart").contains(id) ? "HOME" : "")
+  }
+
+  /// The versions under the key `cart`, which is the only cart that the fields display.
+  private var cartVersions: [Dynamo.Version] { disk.versions(of: "cart") }
+
+  private var siblingsValue: Value {
+    let others = cartVersions.dropFirst().map { "or \($0.itemsText)" }
+    return others.isEmpty ? .none : .text(others.joined(separator: " "))
   }
 }
 

@@ -60,33 +60,6 @@ extension Dynamo {
       }
     }
 
-    /// A client operation in progress. It waits for R nodes to return their versions, and then, if it's a
-    /// write, for W nodes to store the new one. With hinted handoff, it then goes on until N have.
-    fileprivate struct PendingOperation: Sendable {
-      let call: CallID
-      let request: Request
-      /// In the read phase, the versions read so far. In the write phase, the new version.
-      var versions: [Version] = []
-      var isWriting = false
-      var isAcknowledged = false
-      /// The nodes contacted in this phase, each with the home that it substitutes for, if any.
-      var contacts: [(node: NodeID, home: NodeID?)] = []
-      /// The nodes that have responded in this phase, each with the versions it returned.
-      var responses: [(node: NodeID, versions: [Version])] = []
-      func hasResponse(from node: NodeID) -> Bool { responses.contains { $0.node == node } }
-
-      /// Returns whether a home, or any of its substitutes, has responded in this phase.
-      func covers(_ home: NodeID) -> Bool {
-        contacts.contains { ($0.home ?? $0.node) == home && hasResponse(from: $0.node) }
-      }
-
-      mutating func recordRead(_ versions: [Version], from node: NodeID) {
-        guard !hasResponse(from: node) else { return }
-        responses.append((node, versions))
-        self.versions = (self.versions + versions).withoutSuperseded
-      }
-    }
-
     let id: NodeID
     let nodes: [NodeID]
     var settings: Dynamo
@@ -111,52 +84,10 @@ extension Dynamo {
     /// Returns the cart's home replicas: the first N nodes that follow its key on the ring.
     func homes(of key: String) -> [NodeID] { Array(ring.nodes(after: key).prefix(settings.n)) }
 
-    /// The oldest request that this node is coordinating, and how close it is to a quorum.
-    var oldestQuorum: (call: CallID, responses: Int, needed: Int)? {
-      pending.first { !$0.isAcknowledged }.map {
-        ($0.call, $0.responses.count, $0.isWriting ? settings.w : settings.r)
-      }
-    }
-
-    static let fields: [NodeField<Server>] = [
-      NodeField("cart", .text, "the items under the key cart") { node in
-        node.cartVersions.first.map { .text($0.itemsText) } ?? .none
-      },
-      NodeField("siblings", .text, "the items in its sibling versions") { $0.siblingsValue },
-      NodeField("hints", .list(.node), "the replicas it's holding hints for") { node in
-        .list(node.disk.handoffs.filter(\.isHint).map { .node($0.home) })
-      },
-      NodeField("clocks", .list(.text), "the version vectors of these versions") { node in
-        .list(node.cartVersions.map { .text($0.clock.description) })
-      },
-    ]
-
-    var badge: Badge {
-      if disk.handoffs.contains(where: \.isHint) { return Badge("HINT", tone: .waiting) }
-      return Badge(homes(of: "cart").contains(id) ? "HOME" : "")
-    }
-
-    /// The versions under the key `cart`, which is the only cart that the fields display.
-    private var cartVersions: [Version] { disk.versions(of: "cart") }
-
-    private var siblingsValue: Value {
-      let others = cartVersions.dropFirst().map { "or \($0.itemsText)" }
-      return others.isEmpty ? .none : .text(others.joined(separator: " "))
-    }
-
     mutating func start(_ io: inout Effects<Self>) {
       // A wiped node numbers its writes from 1 again. Without a new epoch, they'd look already superseded.
       if isWiped { disk.epoch = io.beginDiskEpoch() }
       sendHandoffs(&io)
-    }
-
-    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
-      switch timer {
-      case .retry: sendHandoffs(&io)
-      case .timeout(let callNumber):
-        guard let index = pending.firstIndex(where: { $0.call.number == callNumber }) else { return }
-        contactSubstitutes(index, &io)
-      }
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
@@ -192,7 +123,43 @@ extension Dynamo {
       advanceOperations(&io)
     }
 
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+      switch timer {
+      case .retry: sendHandoffs(&io)
+      case .timeout(let callNumber):
+        guard let index = pending.firstIndex(where: { $0.call.number == callNumber }) else { return }
+        contactSubstitutes(index, &io)
+      }
+    }
+
     // MARK: Coordinating requests
+
+    /// A client operation in progress. It waits for R nodes to return their versions, and then, if it's a
+    /// write, for W nodes to store the new one. With hinted handoff, it then goes on until N have.
+    fileprivate struct PendingOperation: Sendable {
+      let call: CallID
+      let request: Request
+      /// In the read phase, the versions read so far. In the write phase, the new version.
+      var versions: [Version] = []
+      var isWriting = false
+      var isAcknowledged = false
+      /// The nodes contacted in this phase, each with the home that it substitutes for, if any.
+      var contacts: [(node: NodeID, home: NodeID?)] = []
+      /// The nodes that have responded in this phase, each with the versions it returned.
+      var responses: [(node: NodeID, versions: [Version])] = []
+      func hasResponse(from node: NodeID) -> Bool { responses.contains { $0.node == node } }
+
+      /// Returns whether a home, or any of its substitutes, has responded in this phase.
+      func covers(_ home: NodeID) -> Bool {
+        contacts.contains { ($0.home ?? $0.node) == home && hasResponse(from: $0.node) }
+      }
+
+      mutating func recordRead(_ versions: [Version], from node: NodeID) {
+        guard !hasResponse(from: node) else { return }
+        responses.append((node, versions))
+        self.versions = (self.versions + versions).withoutSuperseded
+      }
+    }
 
     /// Starts the read or write phase of the pending operation at `index` by contacting the cart's homes.
     private mutating func contactHomes(_ index: Int, _ io: inout Effects<Self>) {
@@ -419,6 +386,15 @@ extension Dynamo {
       let isNeeded = homes(of: key).contains(id) || disk.handoffs.contains { $0.key == key }
       if !isNeeded { disk.carts.removeAll { $0.key == key } }
     }
+
+    // MARK: For the picture
+
+    /// The oldest request that this node is coordinating, and how close it is to a quorum.
+    var oldestQuorum: (call: CallID, responses: Int, needed: Int)? {
+      pending.first { !$0.isAcknowledged }.map {
+        ($0.call, $0.responses.count, $0.isWriting ? settings.w : settings.r)
+      }
+    }
   }
 }
 
@@ -429,5 +405,12 @@ extension Dynamo.Server.Message: RequestCarrying {
     case .put(_, let versions, _): versions.contains { $0.callNumber == operation }
     case .getReply, .stored: false
     }
+  }
+}
+
+extension Dynamo.Server: RequestHolding {
+  func shortfall(of operation: Int) -> Shortfall? {
+    guard let request = pending.first(where: { $0.call.number == operation }) else { return nil }
+    return Shortfall(needed: request.isWriting ? settings.w : settings.r, had: request.responses.count)
   }
 }

@@ -1,6 +1,9 @@
 import Engine
 
 /// The bully algorithm as textbooks give it: ask every higher process, and take over if none of them answers.
+///
+/// The ring algorithm is in `RingElection.swift`. `Elector.swift` has the node that runs either one, with its
+/// messages, timers and failure detector.
 struct BullyElection: ElectionAlgorithm {
   enum Phase: Equatable {
     case idle

@@ -6,6 +6,8 @@ import Engine
 /// Both take silence for a crash, so a partition elects a leader on each side. Even without one, a process
 /// that restarts can lead for a moment before its stand-in hears of it. That's why the only guarantee is that
 /// the processes agree eventually.
+///
+/// The algorithm is in `BullyElection.swift`.
 struct Elections: System {
   enum Algorithm: String, CaseIterable, Sendable { case bully, ring }
 
@@ -33,6 +35,7 @@ struct Elections: System {
       + "setting for whether the starter asks the old leader. Our ring drops a lower ID at a process that "
       + "has already taken part, counts the announcement, and counts a message once even if it skips a "
       + "process. Heartbeats and acks never count",
+    algorithmFile: "Systems/Elections/BullyElection.swift",
     nodes: ["P0", "P1", "P2", "P3", "P4", "P5"], examples: ["elect"], leaderRole: "leader")
 
   static let labels = Labels([.message("ok"): "OK"])
@@ -125,6 +128,20 @@ struct Elections: System {
     case .ring: RingElection(me: node, settings: self)
     }
   }
+}
+
+extension Elector {
+  static let fields: [NodeField<Self>] = [
+    NodeField("role", .symbol(["leader", "follower", "electing"]), "what it's doing") {
+      if $0.isLeader { return .text("leader") }
+      return .text($0.election.isElecting ? "electing" : "follower")
+    },
+    NodeField("elected", .node, "the process that it takes for the leader", believes: .role("leader")) {
+      $0.election.leader.map(Value.node) ?? .none
+    },
+  ]
+
+  var badge: Badge { isLeader ? Badge("LEAD", tone: .strong) : Badge() }
 }
 
 /// Counts an election algorithm's messages as a textbook would, from outside the processes.

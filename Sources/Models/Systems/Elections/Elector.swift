@@ -1,38 +1,5 @@
 import Engine
 
-/// One process's part in choosing a leader.
-protocol ElectionAlgorithm: Sendable {
-  var me: NodeID { get }
-  var settings: Elections { get set }
-  /// The process that it takes for the leader, or nil until it learns who has won.
-  var leader: NodeID? { get set }
-  var isElecting: Bool { get }
-
-  /// Gives up on the leader, if there is one, and calls an election.
-  mutating func start(_ io: inout Effects<Elector>)
-  mutating func receive(_ message: Elector.Message, from sender: NodeID, _ io: inout Effects<Elector>)
-  mutating func wake(_ timer: Elector.Timer, _ io: inout Effects<Elector>)
-}
-
-extension ElectionAlgorithm {
-  var id: Int { settings.ids[me] }
-
-  /// Accepts a leader, and starts to send heartbeats or to expect them.
-  mutating func recognize(_ node: NodeID, _ io: inout Effects<Elector>) {
-    leader = node
-    guard node == me else { return expectNews(&io) }
-    io.cancel(.suspect)
-    if settings.hasHeartbeats { io.setTimer(.heartbeat, after: Elector.heartbeatInterval) }
-  }
-
-  /// Restarts the failure detector. Its timeout is random, so that the processes don't all start at once.
-  func expectNews(allowing extra: Duration = .zero, _ io: inout Effects<Elector>) {
-    guard settings.hasHeartbeats else { return }
-    let spread = Duration.milliseconds(io.random.below(Elector.spreadMilliseconds))
-    io.setTimer(.suspect, after: Elector.heartbeatInterval * 3 + spread + extra)
-  }
-}
-
 /// A process that runs an election algorithm, with the failure detector that the textbooks take for granted.
 struct Elector: Node {
   enum Message: Hashable, NamedKinds {
@@ -74,18 +41,6 @@ struct Elector: Node {
   let hasRestarted: Bool
 
   var isLeader: Bool { election.leader == election.me }
-
-  static let fields: [NodeField<Self>] = [
-    NodeField("role", .symbol(["leader", "follower", "electing"]), "what it's doing") {
-      if $0.isLeader { return .text("leader") }
-      return .text($0.election.isElecting ? "electing" : "follower")
-    },
-    NodeField("elected", .node, "the process that it takes for the leader", believes: .role("leader")) {
-      $0.election.leader.map(Value.node) ?? .none
-    },
-  ]
-
-  var badge: Badge { isLeader ? Badge("LEAD", tone: .strong) : Badge() }
 
   mutating func start(_ io: inout Effects<Self>) {
     if hasRestarted {
@@ -129,5 +84,38 @@ struct Elector: Node {
       election.start(&io)
     case .answer, .announcement, .skip: election.wake(timer, &io)
     }
+  }
+}
+
+/// One process's part in choosing a leader.
+protocol ElectionAlgorithm: Sendable {
+  var me: NodeID { get }
+  var settings: Elections { get set }
+  /// The process that it takes for the leader, or nil until it learns who has won.
+  var leader: NodeID? { get set }
+  var isElecting: Bool { get }
+
+  /// Gives up on the leader, if there is one, and calls an election.
+  mutating func start(_ io: inout Effects<Elector>)
+  mutating func receive(_ message: Elector.Message, from sender: NodeID, _ io: inout Effects<Elector>)
+  mutating func wake(_ timer: Elector.Timer, _ io: inout Effects<Elector>)
+}
+
+extension ElectionAlgorithm {
+  var id: Int { settings.ids[me] }
+
+  /// Accepts a leader, and starts to send heartbeats or to expect them.
+  mutating func recognize(_ node: NodeID, _ io: inout Effects<Elector>) {
+    leader = node
+    guard node == me else { return expectNews(&io) }
+    io.cancel(.suspect)
+    if settings.hasHeartbeats { io.setTimer(.heartbeat, after: Elector.heartbeatInterval) }
+  }
+
+  /// Restarts the failure detector. Its timeout is random, so that the processes don't all start at once.
+  func expectNews(allowing extra: Duration = .zero, _ io: inout Effects<Elector>) {
+    guard settings.hasHeartbeats else { return }
+    let spread = Duration.milliseconds(io.random.below(Elector.spreadMilliseconds))
+    io.setTimer(.suspect, after: Elector.heartbeatInterval * 3 + spread + extra)
   }
 }

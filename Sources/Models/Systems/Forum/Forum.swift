@@ -3,17 +3,7 @@ import Engine
 /// A key-value store with a replica in each region. Every replica answers from its own copy, and sends the
 /// writes that it has accepted to the others in batches.
 ///
-/// A client that times out tries the next replica, which may be behind the one it was using. A session token
-/// prevents that from showing: it names the writes that the client has seen, and a replica answers only once
-/// it has them all. With `token writes`, only the client's own writes go into it, which is enough to read
-/// your writes. With `token all`, so do the writes that it reads, which makes its reads monotonic.
-///
-/// With `delivery fifo`, a replica applies each sender's writes in order, but an answer from one sender can
-/// overtake its question from another. With `delivery causal`, it holds a write back until it has everything
-/// that the sender had. That and `token all` together give all four session guarantees.
-///
-/// Writes to a key are ordered by when they were invoked, as if clients stamped them with perfect clocks. So
-/// a write that's retried at a second replica can't overwrite a later one.
+/// The algorithm is in `ForumServer.swift`.
 struct Forum: System {
   /// Which writes a client's session token keeps track of.
   enum TokenScope: String, CaseIterable, Sendable { case off, writes, all }
@@ -34,6 +24,7 @@ struct Forum: System {
     ],
     omissions: "relaying other replicas' writes, clock skew, merging the tokens of overlapping requests, "
       + "and health checks (a client always tries its nearest replica first)",
+    algorithmFile: "Systems/Forum/ForumServer.swift",
     nodes: ["us", "eu", "asia"], accepts: .count(2...5),
     clients: [("alice", "us"), ("bob", "eu"), ("carol", "asia")].map {
       Client(name: $0, near: $1, timeout: .milliseconds(300), maxAttempts: 3)
@@ -192,4 +183,23 @@ struct Forum: System {
       return next == token ? nil : ClientContext(key: Self.tokenWord, words: words)
     }
   }
+}
+
+extension Forum.Server {
+  static let fields: [NodeField<Self>] = [
+    NodeField("keys", .list(.text), "the keys that it has a value for") { node in
+      .list(node.disk.values.map { .text($0.key) })
+    },
+    NodeField("applied", .clock, "how many of each replica's writes it has applied") { node in
+      .clock(node.nodes.map { node.disk.applied[$0] })
+    },
+    NodeField("held_back", .int, "the writes that are waiting for earlier ones") {
+      .int($0.heldBack.count)
+    },
+    NodeField("waiting", .int, "the requests that it's too far behind to answer") {
+      .int($0.waiting.count)
+    },
+  ]
+
+  var badge: Badge { waiting.isEmpty && heldBack.isEmpty ? Badge() : Badge("WAIT", tone: .waiting) }
 }

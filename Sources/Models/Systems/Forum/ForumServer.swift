@@ -2,6 +2,18 @@ import Engine
 
 extension Forum {
   /// One region's replica.
+  ///
+  /// A client that times out tries the next replica, which may be behind the one it was using. A session
+  /// token prevents that from showing: it names the writes that the client has seen, and a replica answers
+  /// only once it has them all. With `token writes`, only the client's own writes go into it, which is enough
+  /// to read your writes. With `token all`, so do the writes that it reads, which makes its reads monotonic.
+  ///
+  /// With `delivery fifo`, a replica applies each sender's writes in order, but an answer from one sender can
+  /// overtake its question from another. With `delivery causal`, it holds a write back until it has
+  /// everything that the sender had. That and `token all` together give all four session guarantees.
+  ///
+  /// Writes to a key are ordered by when they were invoked, as if clients stamped them with perfect clocks.
+  /// So a write that's retried at a second replica can't overwrite a later one.
   struct Server: Node {
     typealias Request = Forum.Request
 
@@ -42,7 +54,7 @@ extension Forum {
     private static let maxWait = Duration.seconds(1)
 
     let id: NodeID
-    private let nodes: [NodeID]
+    let nodes: [NodeID]
     var settings: Forum
     private(set) var disk: Disk
     /// The writes that have arrived, but can't be applied yet.
@@ -60,23 +72,6 @@ extension Forum {
       self.disk = disk
       confirmedCounts = nodes.map { _ in 0 }
     }
-
-    static let fields: [NodeField<Server>] = [
-      NodeField("keys", .list(.text), "the keys that it has a value for") { node in
-        .list(node.disk.values.map { .text($0.key) })
-      },
-      NodeField("applied", .clock, "how many of each replica's writes it has applied") { node in
-        .clock(node.nodes.map { node.disk.applied[$0] })
-      },
-      NodeField("held_back", .int, "the writes that are waiting for earlier ones") {
-        .int($0.heldBack.count)
-      },
-      NodeField("waiting", .int, "the requests that it's too far behind to answer") {
-        .int($0.waiting.count)
-      },
-    ]
-
-    var badge: Badge { waiting.isEmpty && heldBack.isEmpty ? Badge() : Badge("WAIT", tone: .waiting) }
 
     mutating func start(_ io: inout Effects<Self>) { scheduleBatch(&io) }
 

@@ -4,16 +4,6 @@ import Figures
 /// The Google File System, which stores each chunk on three of six chunkservers so that a crash loses no
 /// acknowledged record.
 ///
-/// The master tracks which servers hold each chunk, but data never passes through it. The `app` node acts as
-/// the client library. It asks the master where a chunk is, then either reads from any replica or sends an
-/// append to the first replica, which is the primary. The primary orders the records and forwards them along
-/// the chain of replicas. An append is acknowledged once every replica has it. Until then, the app retries,
-/// and each retry that reaches the primary adds the record again.
-///
-/// The app caches the master's answers, so a read only asks again once every cached replica has failed it. In
-/// the real GFS, that can make a read stale (§2.7.1). Here, every append goes through the same app, which
-/// therefore knows what version to ask for.
-///
 /// Chunkservers list their chunks in heartbeats, and the master responds with a lease. A server whose lease
 /// expires can't act as primary and is declared dead. Its chunks are then re-replicated one at a time.
 /// `repair fewest` starts with the chunks that have the fewest replicas, while `repair number` goes in chunk
@@ -27,6 +17,8 @@ import Figures
 /// In the GFS paper, see §3.1 and §3.2 for leases, ordering and the chain, §4.2 and §4.3 for racks and
 /// re-replication, §4.5 for versions and §5.2 for checksums. In this model, an append carries all of its
 /// chunk's records, so a server that missed earlier appends catches up.
+///
+/// The algorithm is in `GFSServer.swift`.
 struct GFS: System {
   enum Placement: String, CaseIterable, Sendable { case any, racks }
   enum RepairOrder: String, CaseIterable, Sendable { case number, fewest }
@@ -81,6 +73,7 @@ struct GFS: System {
       "files, master replication, cached primaries (every append here asks the master), gaps "
       + "left by failed appends (our replicas catch up), background checksum scans, keeping a corrupt "
       + "replica until it's replaced, parallel repairs, and 60-second leases (ours default to 2 seconds)",
+    algorithmFile: "Systems/GFS/GFSServer.swift",
     nodes: ["s1", "s2", "s3", "s4", "s5", "s6", "master", "app"],
     clients: [Client(name: "user", near: "app")], examples: ["read 7", "append 7 ana"])
 
@@ -206,6 +199,25 @@ struct GFS: System {
 
   /// A read returns every value appended to the key, so the initial value is an empty list.
   static func initialValue(of key: String) -> Value { .list([]) }
+}
+
+extension GFS.Server {
+  static let fields: [NodeField<Self>] = [
+    NodeField("copies", .int, "on a server: how many chunks are on its disk") { node in
+      GFS.servers.contains(node.id) ? .int(node.disk.versions.count { $0 > 0 }) : .none
+    },
+    NodeField("gets", .int, "on a server: the chunk being copied to it") { node in
+      node.transfers.first.map { .int($0.location.chunk) } ?? .none
+    },
+    NodeField("dead", .list(.node), "on the master: the servers it considers dead") {
+      $0.id == GFS.master ? .list($0.deadServers.map(Value.node)) : .none
+    },
+    NodeField("open", .int, "on the app: its pending requests") {
+      $0.id == GFS.app ? .int($0.pendingRequests.count) : .none
+    },
+  ]
+
+  var badge: Badge { transfers.isEmpty ? Badge() : Badge("COPY", tone: .waiting) }
 }
 
 // MARK: - Metrics and tables

@@ -3,6 +3,18 @@ import Engine
 extension GFS {
   /// A chunkserver, the master or the app (the client library), depending on its ID. In messages, `call` is
   /// the number of a client's operation.
+  ///
+  /// The master tracks which servers hold each chunk, but data never passes through it. The `app` node acts
+  /// as the client library. It asks the master where a chunk is, then either reads from any replica or sends
+  /// an append to the first replica, which is the primary. The primary orders the records and forwards them
+  /// along the chain of replicas. An append is acknowledged once every replica has it. Until then, the app
+  /// retries, and each retry that reaches the primary adds the record again.
+  ///
+  /// The app caches the master's answers, so a read only asks again once every cached replica has failed it.
+  /// In the real GFS, that can make a read stale (§2.7.1). Here, every append goes through the same app,
+  /// which therefore knows what version to ask for.
+  ///
+  /// The app's side is in `GFSClientLibrary.swift`, and the types for chunks are in `GFSChunks.swift`.
   struct Server: Node {
     typealias Request = GFS.Request
     enum Timer: String, CaseIterable, NamedKinds { case heartbeat, copy }
@@ -45,28 +57,6 @@ extension GFS {
       }
 
       var versions: [Int] { replicas.map { $0?.version ?? 0 } }
-
-      var fields: [Field] {
-        if !locations.isEmpty {
-          let rows = locations.filter { $0.version > 1 }.map { $0.fields.map(\.value) }
-          return [Field(name: "changed", value: .table(rows))]
-        }
-        let storedChunks = chunks.filter { self[$0] != nil }
-        let records = storedChunks.flatMap { self[$0]?.records ?? [] }
-        return [
-          Field(name: "chunks", value: .list(storedChunks.map(Value.int))),
-          Field(name: "records", value: .list(records.map { .text($0.description) })),
-        ]
-      }
-    }
-
-    /// A chunk that's being copied to this server.
-    struct Transfer: Sendable {
-      var location: ChunkLocation
-      var records: CallLog<Record>
-      /// The operation numbers of the appends that are waiting for the copy to finish. A nil entry stands for
-      /// the re-replication itself.
-      var calls: [Int?]
     }
 
     let id: NodeID
@@ -103,24 +93,6 @@ extension GFS {
       initialSettings = settings
     }
 
-    mutating func inheritStatistics(from previous: Server) { initialSettings = previous.initialSettings }
-
-    static let fields: [NodeField<Server>] = [
-      NodeField("copies", .int, "on a server: how many chunks are on its disk") { node in
-        servers.contains(node.id) ? .int(node.disk.versions.count { $0 > 0 }) : .none
-      },
-      NodeField("gets", .int, "on a server: the chunk being copied to it") { node in
-        node.transfers.first.map { .int($0.location.chunk) } ?? .none
-      },
-      NodeField("dead", .list(.node), "on the master: the servers it considers dead") {
-        $0.id == master ? .list($0.deadServers.map(Value.node)) : .none
-      },
-      NodeField("open", .int, "on the app: its pending requests") {
-        $0.id == app ? .int($0.pendingRequests.count) : .none
-      },
-    ]
-
-    var badge: Badge { transfers.isEmpty ? Badge() : Badge("COPY", tone: .waiting) }
     var deadServers: [NodeID] { servers.filter { !liveServers.contains($0) } }
 
     // MARK: Handlers
@@ -130,19 +102,6 @@ extension GFS {
       heartbeatTimestamps = servers.map { _ in .zero }
       reportedVersions = servers.map { _ in [] }
       wake(.heartbeat, &io)
-    }
-
-    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
-      if timer == .copy {
-        finishTransfer(&io)
-        return
-      }
-      io.setTimer(.heartbeat, after: id == master ? .seconds(1) : heartbeatInterval)
-      switch id {
-      case master: reconcile(&io)
-      case app: retryPendingRequests(&io)
-      default: sendHeartbeat(&io)
-      }
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
@@ -188,12 +147,36 @@ extension GFS {
         if id == app { complete(call, .none, &io) } else { io.send(.stored(call: call), to: app) }
       }
     }
+
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+      if timer == .copy {
+        finishTransfer(&io)
+        return
+      }
+      io.setTimer(.heartbeat, after: id == master ? .seconds(1) : heartbeatInterval)
+      switch id {
+      case master: reconcile(&io)
+      case app: retryPendingRequests(&io)
+      default: sendHeartbeat(&io)
+      }
+    }
+
+    mutating func inheritStatistics(from previous: Server) { initialSettings = previous.initialSettings }
   }
 }
 
 // MARK: - Chunkserver
 
 extension GFS.Server {
+  /// A chunk that's being copied to this server.
+  struct Transfer: Sendable {
+    var location: GFS.ChunkLocation
+    var records: CallLog<GFS.Record>
+    /// The operation numbers of the appends that are waiting for the copy to finish. A nil entry stands for
+    /// the re-replication itself.
+    var calls: [Int?]
+  }
+
   private func sendHeartbeat(_ io: inout Effects<Self>) {
     io.send(.heartbeat(disk.versions, at: io.monotonic), to: GFS.master)
   }
@@ -450,5 +433,20 @@ extension GFS.Server.Message: RequestCarrying {
     case .add(let record, _): record.callNumber == operation
     default: false
     }
+  }
+}
+
+extension GFS.Server.Disk {
+  var fields: [Field] {
+    if !locations.isEmpty {
+      let rows = locations.filter { $0.version > 1 }.map { $0.fields.map(\.value) }
+      return [Field(name: "changed", value: .table(rows))]
+    }
+    let storedChunks = GFS.chunks.filter { self[$0] != nil }
+    let records = storedChunks.flatMap { self[$0]?.records ?? [] }
+    return [
+      Field(name: "chunks", value: .list(storedChunks.map(Value.int))),
+      Field(name: "records", value: .list(records.map { .text($0.description) })),
+    ]
   }
 }

@@ -175,6 +175,8 @@ extension GFS: Narrated {
 
   @Sendable private static func unansweredRead(in run: Simulation<Self>) -> Symptom? {
     for server in pendingRequests(in: run).compactMap(\.triedServers.last) {
+      // A fetch that can't get through the network never finds out that its server is down.
+      if run.condition(of: server) == .down, run.link(from: app, to: server).isDown { continue }
       let reads = Messages.calls(from: [app], to: [server], sending: "fetch", reply: "data")
       guard let fault = run.obstacle(to: reads)?.asOutage else { continue }
       return Symptom(

@@ -28,6 +28,8 @@ import Engine
 ///
 /// Replication also follows KIP-101 (truncation by leader epoch), KIP-497 (ISR changes), KIP-903 (broker
 /// epochs) and KIP-966 (eligible leader replicas).
+///
+/// The algorithm is in `KafkaServer.swift`.
 struct Kafka: System {
   enum Acks: String, CaseIterable, Sendable { case zero, one, all }
   enum CommitMode: String, CaseIterable, Sendable { case before, after, together }
@@ -65,6 +67,7 @@ struct Kafka: System {
       + "forward records), the group coordinator (our controller takes the commits), "
       + "duplicates with acks=1, and Kafka's defaults (a minimum ISR of 1, offsets "
       + "committed every 5 s instead of with each payment, and timeouts of up to 45 s for a silent node)",
+    algorithmFile: "Systems/Kafka/KafkaServer.swift",
     nodes: ["n1", "n2", "n3", "controller", "consumer1", "consumer2", "bank"], accepts: .defaultNames,
     clients: [Client(name: "producer", near: "n1", maxAttempts: 3, options: [.sticky, .ordered])],
     examples: ["send ana 20", "send ben 30"],
@@ -164,6 +167,22 @@ struct Kafka: System {
     var key: String? { if case .send(let key, _, _) = self { key } else { nil } }
     var input: Value? { if case .send(_, let value, _) = self { .text(value) } else { nil } }
   }
+}
+
+extension Kafka.Server {
+  static let fields: [NodeField<Self>] = [
+    NodeField("leads", .list(.int), "on a broker: the partitions it thinks it leads") {
+      .list($0.ledPartitions.map(Value.int))
+    },
+    NodeField("reads", .list(.int), "on a consumer: its assigned partitions") {
+      .list($0.consumer.assignedPartitions.map(Value.int))
+    },
+    NodeField(
+      "posted", .list(.text), "on the bank: the payments it has processed, oldest first"
+    ) { node in .list(node.disk.ledger.map { .text($0.record.description) }) },
+  ]
+
+  var badge: Badge { ledPartitions.isEmpty ? Badge() : Badge("LEAD", tone: .strong) }
 }
 
 extension [Replica<Kafka.Server>] {

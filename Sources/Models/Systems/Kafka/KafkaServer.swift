@@ -9,6 +9,9 @@ extension Kafka {
   /// offset. Only the controller changes a partition's leader or its in-sync replica set (ISR). A record
   /// isn't committed until the whole ISR has it, so the controller can elect any member without comparing
   /// logs.
+  ///
+  /// The messages are in `KafkaMessage.swift`, the log in `KafkaRecords.swift`, the controller's rules for
+  /// elections in `KafkaCluster.swift`, and a consumer's steps in `KafkaConsumer.swift`.
   struct Server: Node {
     typealias Request = Kafka.Request
     typealias Message = Kafka.Message
@@ -40,24 +43,6 @@ extension Kafka {
         let payments = Field(name: "posted", value: .list(ledger.map { .text("\($0.record)") }))
         return [Field(name: "leaders", value: .list(leaders))] + logs + [payments]
       }
-    }
-
-    /// What a leader knows about a follower or consumer from its latest fetch.
-    struct FetchState: Sendable {
-      /// When the follower last had the leader's whole log.
-      var lastCaughtUp: Instant
-      /// The requested offset, or -1 if the node hasn't fetched yet.
-      var offset = -1
-      var watermark = 0
-      /// Whether the fetch is being held until there's something new to return.
-      var isWaiting = false
-    }
-
-    /// A write with `acks all` that's waiting for the high watermark to pass it.
-    struct PendingWrite: Sendable {
-      let call: CallID
-      let partition: Int
-      let offset: Int
     }
 
     let id: NodeID
@@ -102,20 +87,6 @@ extension Kafka {
       settings.usesBrokerEpochs && brokers.contains(id)
         && cluster.registrations[id.index].incarnation != incarnation
     }
-
-    static let fields: [NodeField<Server>] = [
-      NodeField("leads", .list(.int), "on a broker: the partitions it thinks it leads") {
-        .list($0.ledPartitions.map(Value.int))
-      },
-      NodeField("reads", .list(.int), "on a consumer: its assigned partitions") {
-        .list($0.consumer.assignedPartitions.map(Value.int))
-      },
-      NodeField(
-        "posted", .list(.text), "on the bank: the payments it has processed, oldest first"
-      ) { node in .list(node.disk.ledger.map { .text($0.record.description) }) },
-    ]
-
-    var badge: Badge { ledPartitions.isEmpty ? Badge() : Badge("LEAD", tone: .strong) }
 
     // MARK: Handlers
 
@@ -218,6 +189,24 @@ extension Kafka {
     }
 
     // MARK: Leader
+
+    /// What a leader knows about a follower or consumer from its latest fetch.
+    struct FetchState: Sendable {
+      /// When the follower last had the leader's whole log.
+      var lastCaughtUp: Instant
+      /// The requested offset, or -1 if the node hasn't fetched yet.
+      var offset = -1
+      var watermark = 0
+      /// Whether the fetch is being held until there's something new to return.
+      var isWaiting = false
+    }
+
+    /// A write with `acks all` that's waiting for the high watermark to pass it.
+    struct PendingWrite: Sendable {
+      let call: CallID
+      let partition: Int
+      let offset: Int
+    }
 
     /// Appends a producer's record, unless it's already in the log. If another broker leads the record's
     /// partition, forwards the record instead.

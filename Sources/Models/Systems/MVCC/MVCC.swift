@@ -4,6 +4,8 @@ import Engine
 ///
 /// `application` chooses the transactions. With `isolation serializable`, those that commit are equivalent to
 /// running them one at a time. The two weaker levels each allow some of the classic anomalies.
+///
+/// The algorithm is in `MVCCServer.swift`.
 struct MVCC: System {
   var level = MVCCDatabase.Level.serializable
   var application = Application.onCall
@@ -20,6 +22,7 @@ struct MVCC: System {
     omissions:
       "PostgreSQL's default of read committed (ours is serializable), indexes, constraints, explicit "
       + "locks, vacuuming, and the delay before a deadlock is detected",
+    algorithmFile: "Systems/MVCC/MVCCServer.swift",
     nodes: ["db"], clients: [Client(name: "app", near: "db")],
     examples: ["next t1", "next t2", "next t3", "finish t1", "finish t2", "retry t1", "retry t2", "reset"])
 
@@ -124,84 +127,16 @@ struct MVCC: System {
     var key: String? { nil }
     var input: Value? { nil }
   }
+}
 
-  struct Server: Node {
-    typealias Request = MVCC.Request
-    enum Message: NamedKinds {}
-    enum Timer: Hashable, NamedKinds {}
-
-    struct Disk: Sendable, Inspectable {
-      var sessions: Sessions
-      /// The call numbers of the requests so far, so that a duplicate doesn't run a second statement.
-      var handledCalls = CallSet()
-      /// Those that committed a transaction. Only the story uses them.
-      var commitCalls = CallSet()
-
-      var fields: [Field] { [Field(name: "table", value: sessions.committedRows)] }
-    }
-
-    var level: MVCCDatabase.Level
-    var disk: Disk
-    /// The sessions whose transactions were open when the server last crashed.
-    var interrupted: [String] = []
-    var isWiped = false
-
-    static let fields: [NodeField<Server>] = [
-      NodeField("table", .list(.text), "the committed rows") { $0.disk.sessions.committedRows },
-      NodeField("progress", .list(.text), "how each session's transaction stands") { node in
-        let sessions = node.disk.sessions
-        return .list(sessions.all.map { .text("\($0.name)=\(sessions.status(of: $0).rawValue)") })
-      },
-    ]
-
-    mutating func start(_ io: inout Effects<Self>) {
-      if isWiped { io.report(MVCCDecision.startOver) }
-      if !interrupted.isEmpty {
-        io.report(MVCCDecision.rollBack(interrupted))
-      }
-    }
-
-    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {}
-
-    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
-      guard disk.handledCalls.insert(call.number) else { return }
-      switch request {
-      case .next(let name), .finish(let name), .retry(let name):
-        guard let index = disk.sessions.all.firstIndex(where: { $0.name == name }) else {
-          return io.reply(.text("there's no \(name)"), to: call, .refused)
-        }
-        let isAccepted = perform(request, in: index)
-        if isAccepted {
-          if disk.sessions.status(of: disk.sessions.all[index]) == .committed {
-            disk.commitCalls.insert(call.number)
-          }
-          for session in disk.sessions.aborted(by: index) {
-            io.report(MVCCDecision.abort(session, in: disk.sessions, during: call))
-          }
-        }
-        let news = disk.sessions.news(of: disk.sessions.all[index])
-        io.reply(.text(news), to: call, isAccepted ? .ok : .refused)
-      case .reset:
-        disk.sessions = Sessions(disk.sessions.application)
-        io.reply(.none, to: call)
-      }
-    }
-
-    /// Returns false if the session is in no state to do what's asked.
-    private mutating func perform(_ request: Request, in index: Int) -> Bool {
-      if case .retry = request {
-        guard disk.sessions.status(of: disk.sessions.all[index]) == .aborted else { return false }
-        disk.sessions.rewind(index)
-        return true
-      }
-      guard disk.sessions.canAdvance(index) else { return false }
-      disk.sessions.advance(index, level: level)
-      while case .finish = request, disk.sessions.canAdvance(index) {
-        disk.sessions.advance(index, level: level)
-      }
-      return true
-    }
-  }
+extension MVCC.Server {
+  static let fields: [NodeField<Self>] = [
+    NodeField("table", .list(.text), "the committed rows") { $0.disk.sessions.committedRows },
+    NodeField("progress", .list(.text), "how each session's transaction stands") { node in
+      let sessions = node.disk.sessions
+      return .list(sessions.all.map { .text("\($0.name)=\(sessions.status(of: $0).rawValue)") })
+    },
+  ]
 }
 
 extension Simulation<MVCC> {

@@ -7,6 +7,8 @@ import Engine
 /// So a timestamp that a scenario chooses can only move a clock forward, and the clock is kept on disk.
 /// `catch_up off` and a wiped disk both break that rule. With `silence consent`, a crash no longer blocks
 /// everyone, but a partition lets two processes in.
+///
+/// The algorithm is in `MutualExclusionPeer.swift`.
 struct MutualExclusion: System {
   /// What a process does about a peer that doesn't answer a probe.
   enum Silence: String, CaseIterable, Sendable { case wait, consent }
@@ -30,6 +32,7 @@ struct MutualExclusion: System {
       + "one message, which makes an entry cost N instead of 2(N-1); Lamport's lock, which costs 3(N-1); "
       + "Carvalho and Roucairol's reuse of an OK. Most textbooks have no probes, so we don't count those, "
       + "or an OK that's repeated",
+    algorithmFile: "Systems/MutualExclusion/MutualExclusionPeer.swift",
     nodes: ["p1", "p2", "p3"], examples: ["enter"])
 
   static let labels = Labels([.message("ok"): "OK", .field("counter"): "logical clock"])
@@ -120,4 +123,22 @@ struct MutualExclusion: System {
     var key: String? { nil }
     var input: Value? { nil }
   }
+}
+
+extension MutualExclusion.Peer {
+  static let fields: [NodeField<Self>] = [
+    NodeField("state", .symbol(State.allCases.map(\.rawValue)), "whether it's idle, waiting or inside") {
+      .text($0.state.rawValue)
+    },
+    NodeField("timestamp", .int, "its request's timestamp; nil while it's idle") {
+      $0.state == .released ? .none : .int($0.timestamp)
+    },
+    NodeField("missing", .list(.node), "whose OK it still needs") { .list($0.missing.map(Value.node)) },
+    NodeField("deferred", .list(.node), "who gets its OK when it leaves, in order of arrival") {
+      .list($0.deferred.map(Value.node))
+    },
+    NodeField("counter", .int, "its logical clock") { .int($0.disk.clock) },
+  ]
+
+  var badge: Badge { state == .held ? Badge("HELD", tone: .strong) : Badge() }
 }

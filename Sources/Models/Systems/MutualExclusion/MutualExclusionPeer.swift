@@ -49,25 +49,6 @@ extension MutualExclusion {
       self.disk = disk
     }
 
-    /// The peers whose OK it's holding back.
-    var deferred: [NodeID] { queue.map(\.sender).uniqued() }
-
-    static let fields: [NodeField<Peer>] = [
-      NodeField("state", .symbol(State.allCases.map(\.rawValue)), "whether it's idle, waiting or inside") {
-        .text($0.state.rawValue)
-      },
-      NodeField("timestamp", .int, "its request's timestamp; nil while it's idle") {
-        $0.state == .released ? .none : .int($0.timestamp)
-      },
-      NodeField("missing", .list(.node), "whose OK it still needs") { .list($0.missing.map(Value.node)) },
-      NodeField("deferred", .list(.node), "who gets its OK when it leaves, in order of arrival") {
-        .list($0.deferred.map(Value.node))
-      },
-      NodeField("counter", .int, "its logical clock") { .int($0.disk.clock) },
-    ]
-
-    var badge: Badge { state == .held ? Badge("HELD", tone: .strong) : Badge() }
-
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       guard state != .held else { return io.reply(.int(timestamp), to: call) }
       calls.append(call)
@@ -153,5 +134,10 @@ extension MutualExclusion {
         io.report(Decision.giveUp(on: peer))
       }
     }
+
+    // MARK: For the checkers and the picture
+
+    /// The peers whose OK it's holding back.
+    var deferred: [NodeID] { queue.map(\.sender).uniqued() }
   }
 }

@@ -16,39 +16,6 @@ struct Miner: Node {
 
   enum Timer: String, CaseIterable, NamedKinds { case mine, heartbeat }
 
-  enum Request: ClientRequest {
-    case pay(Payment)
-    /// Pays with a coin that the miner picks, and responds with its name. Miners that haven't heard from
-    /// each other pick the same one, so random requests can double-spend at any point in a run.
-    case spend(payee: String)
-    case attack(coin: String)
-
-    static let usages = [
-      Usage("pay", ["KEY", "VALUE"], "submits a payment of the coin KEY to VALUE", mayBeRefused: true),
-      Usage("spend", ["VALUE"], "pays VALUE the first coin (c1, c2, ...) that the miner hasn't seen spent"),
-      Usage("attack", ["KEY"], "has the attacker mine in secret to take a coin back", mayBeRefused: true),
-    ]
-
-    init?(words: [Word]) {
-      switch (words.first?.text, words.count) {
-      case ("pay", 3): self = .pay(Payment(coin: words[1].text, payee: words[2].text))
-      case ("spend", 2): self = .spend(payee: words[1].text)
-      case ("attack", 2): self = .attack(coin: words[1].text)
-      default: return nil
-      }
-    }
-
-    var effect: Operation.Effect { .none }
-    var input: Value? { nil }
-    var key: String? {
-      switch self {
-      case .pay(let payment): payment.coin
-      case .spend: nil
-      case .attack(let coin): coin
-      }
-    }
-  }
-
   struct Disk: Sendable {
     var chain = Blockchain()
     /// The payments that are waiting for a block. None conflicts with another, or with the chain.
@@ -89,40 +56,6 @@ struct Miner: Node {
 
   /// How many blocks the secret branch is behind the public chain, or nil if there's no attack.
   var deficit: Int? { attack.map { chain.height - $0.chain.height } }
-
-  static let fields: [NodeField<Miner>] = [
-    NodeField("height", .int, "how many blocks its public chain has") { .int($0.chain.height) },
-    NodeField("pending", .list(.text), "the payments that are waiting for a block") {
-      .list($0.disk.pending.map { .text($0.description) })
-    },
-    NodeField("mined", .list(.text), "the payments in its chain, such as \"gold to ann\"") {
-      $0.payments(through: $0.chain.height)
-    },
-    NodeField("confirmed", .list(.text), "the payments that have enough confirmations") {
-      $0.payments(through: $0.settings.confirmedHeight(of: $0.chain))
-    },
-    NodeField("attacking", .bool, "whether it's mining a secret branch") { .bool($0.attack != nil) },
-    NodeField("behind", .int, "how many blocks its secret branch is behind") { .int($0.deficit ?? 0) },
-  ]
-
-  private func payments(through height: Int) -> Value {
-    .list(chain.blocks.prefix(height).flatMap(\.payments).map { .text($0.description) })
-  }
-
-  func hasConfirmed(_ coin: String) -> Bool {
-    spends[coin].map { $0.height <= settings.confirmedHeight(of: chain) } ?? false
-  }
-
-  /// Returns who gets a coin, according to the chain or a pending payment.
-  func payee(of coin: String) -> String? {
-    spends[coin]?.payee ?? disk.pending.first { $0.coin == coin }?.payee
-  }
-
-  private var firstUnspentCoin: String {
-    var number = 1
-    while payee(of: "c\(number)") != nil { number += 1 }
-    return "c\(number)"
-  }
 
   // MARK: Handlers
 
@@ -186,6 +119,21 @@ struct Miner: Node {
       guard attack == nil else { return "already attacking" }
       return [nil, settings.attackerName].contains(payee(of: coin)) ? "nothing to take back" : nil
     }
+  }
+
+  func hasConfirmed(_ coin: String) -> Bool {
+    spends[coin].map { $0.height <= settings.confirmedHeight(of: chain) } ?? false
+  }
+
+  /// Returns who gets a coin, according to the chain or a pending payment.
+  func payee(of coin: String) -> String? {
+    spends[coin]?.payee ?? disk.pending.first { $0.coin == coin }?.payee
+  }
+
+  private var firstUnspentCoin: String {
+    var number = 1
+    while payee(of: "c\(number)") != nil { number += 1 }
+    return "c\(number)"
   }
 
   // MARK: Mining
@@ -258,6 +206,41 @@ struct Miner: Node {
     } else if deficit >= settings.giveUpDeficit {
       io.report(ProofOfWorkDecision.giveUp(deficit: deficit))
       self.attack = nil
+    }
+  }
+
+  // MARK: Requests
+
+  enum Request: ClientRequest {
+    case pay(Payment)
+    /// Pays with a coin that the miner picks, and responds with its name. Miners that haven't heard from
+    /// each other pick the same one, so random requests can double-spend at any point in a run.
+    case spend(payee: String)
+    case attack(coin: String)
+
+    static let usages = [
+      Usage("pay", ["KEY", "VALUE"], "submits a payment of the coin KEY to VALUE", mayBeRefused: true),
+      Usage("spend", ["VALUE"], "pays VALUE the first coin (c1, c2, ...) that the miner hasn't seen spent"),
+      Usage("attack", ["KEY"], "has the attacker mine in secret to take a coin back", mayBeRefused: true),
+    ]
+
+    init?(words: [Word]) {
+      switch (words.first?.text, words.count) {
+      case ("pay", 3): self = .pay(Payment(coin: words[1].text, payee: words[2].text))
+      case ("spend", 2): self = .spend(payee: words[1].text)
+      case ("attack", 2): self = .attack(coin: words[1].text)
+      default: return nil
+      }
+    }
+
+    var effect: Operation.Effect { .none }
+    var input: Value? { nil }
+    var key: String? {
+      switch self {
+      case .pay(let payment): payment.coin
+      case .spend: nil
+      case .attack(let coin): coin
+      }
     }
   }
 }

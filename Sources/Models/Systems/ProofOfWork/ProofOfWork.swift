@@ -6,6 +6,8 @@ import Figures
 /// Nobody waits for a quorum, so every side of a partition keeps confirming payments, and all but one of
 /// their branches are discarded when it heals. A miner can also build a longer branch in secret. Even without
 /// either, a confirmed payment is only very likely to last, since two branches can stay tied by chance.
+///
+/// The algorithm is in `Miner.swift`.
 struct ProofOfWork: System {
   /// How the time that it takes to find a block is chosen.
   enum Mining: String, CaseIterable, Sendable { case random, steady }
@@ -34,6 +36,7 @@ struct ProofOfWork: System {
       + "confirmation, but some texts count only the later ones (the \"Count own block\" setting). The "
       + "odds are those of a tie, as in the paper, or of taking the lead (\"Catching up\"). They assume no "
       + "delays, and an attacker who never gives up",
+    algorithmFile: "Systems/ProofOfWork/Miner.swift",
     nodes: ["m1", "m2", "m3"], examples: ["pay gold ann", "pay silver bob", "spend cal", "attack gold"])
 
   static let parameters: [Parameter<Self>] = [
@@ -152,6 +155,27 @@ struct ProofOfWork: System {
   func catchUpProbability(from deficit: Int) -> Double {
     let ratio = min(1, Double(attackerPercent) / Double(100 - attackerPercent))
     return repeatElement(ratio, count: blocksToGain(from: deficit)).reduce(1, *)
+  }
+}
+
+extension Miner {
+  static let fields: [NodeField<Self>] = [
+    NodeField("height", .int, "how many blocks its public chain has") { .int($0.chain.height) },
+    NodeField("pending", .list(.text), "the payments that are waiting for a block") {
+      .list($0.disk.pending.map { .text($0.description) })
+    },
+    NodeField("mined", .list(.text), "the payments in its chain, such as \"gold to ann\"") {
+      $0.payments(through: $0.chain.height)
+    },
+    NodeField("confirmed", .list(.text), "the payments that have enough confirmations") {
+      $0.payments(through: $0.settings.confirmedHeight(of: $0.chain))
+    },
+    NodeField("attacking", .bool, "whether it's mining a secret branch") { .bool($0.attack != nil) },
+    NodeField("behind", .int, "how many blocks its secret branch is behind") { .int($0.deficit ?? 0) },
+  ]
+
+  private func payments(through height: Int) -> Value {
+    .list(chain.blocks.prefix(height).flatMap(\.payments).map { .text($0.description) })
   }
 }
 

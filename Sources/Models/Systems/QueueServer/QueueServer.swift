@@ -12,6 +12,8 @@ import Engine
 ///
 /// On its own, the queue is M/M/1, or M/D/1 with `work fixed`. The retry budget follows chapter 21 of "Site
 /// Reliability Engineering".
+///
+/// The algorithm is in `QueueServerParticipant.swift`.
 struct QueueServer: System {
   enum ServiceTime: String, CaseIterable, Sendable { case exponential, fixed }
   enum Backoff: String, CaseIterable, Sendable { case none, exponential }
@@ -38,6 +40,7 @@ struct QueueServer: System {
       "Beyer, Jones, Petoff & Murphy (eds.), Site Reliability Engineering, 2016, chapter 21",
     ],
     omissions: "multiple servers, and the cost of rejecting a request",
+    algorithmFile: "Systems/QueueServer/QueueServerParticipant.swift",
     nodes: ["clients", "server"])
 
   static let latency = Duration.milliseconds(1)
@@ -119,95 +122,33 @@ struct QueueServer: System {
   func reconfigure(_ node: inout Participant) {
     node.reconfigure(with: self)
   }
+}
 
-  /// A node that runs either all the clients or the server.
-  struct Participant: Node {
-    typealias Request = Never
+extension QueueServer.Participant {
+  static let fields: [NodeField<Self>] = [
+    NodeField(
+      "responses", .int, "responses in the last second: on-time ones on clients, all of them on the server"
+    ) {
+      ($0.clients?.responsesInLastSecond ?? $0.server?.responsesInLastSecond).map(Value.int) ?? .none
+    },
+    NodeField("waiting", .int, "clients waiting for a response; on the server: queued requests") {
+      ($0.clients?.pendingCount ?? $0.server?.queue.count).map(Value.int) ?? .none
+    },
+    NodeField("retries", .int, "on clients: how many times they have retried") { node in
+      node.clients.map { .int($0.retryCount) } ?? .none
+    },
+    NodeField("tokens", .int, "on clients: how many retries the budget has left") { node in
+      guard let clients = node.clients, clients.settings.usesRetryBudget else { return .none }
+      return .int(clients.retryBudget.tokens)
+    },
+    NodeField("wait", .time, "on the server: how long its latest request spent in the queue") { node in
+      node.server.map { .time(.microseconds($0.lastQueueTime)) } ?? .none
+    },
+  ]
 
-    enum Message: NamedKinds, CallTagged {
-      /// A request, numbered across all clients and attempts. `timeout` is how long its client will wait.
-      case request(Int, timeout: Duration)
-      case response(Int)
-      /// The queue is full.
-      case reject(Int)
-
-      var callTag: CallTag? {
-        switch self {
-        case .request(let number, let timeout): CallTag(number, isAnswer: false, timeout: timeout)
-        case .response(let number): CallTag(number, isAnswer: true)
-        case .reject(let number): CallTag(number, isAnswer: true, failure: "the queue is full")
-        }
-      }
-    }
-
-    enum Timer: NamedKinds {
-      case arrive, timeout, retry, done
-    }
-
-    struct Disk: Sendable {
-      /// The number of attempts so far. It survives restarts, so a late response can't match a newer attempt.
-      var tries = 0
-    }
-
-    private(set) var disk: Disk
-    private(set) var clients: Clients?
-    private(set) var server: Server?
-
-    init(disk: Disk, clients: Clients? = nil, server: Server? = nil) {
-      self.disk = disk
-      self.clients = clients
-      self.server = server
-    }
-
-    fileprivate mutating func reconfigure(with settings: QueueServer) {
-      clients?.settings = settings
-      server?.settings = settings
-    }
-
-    static let fields: [NodeField<Participant>] = [
-      NodeField(
-        "responses", .int, "responses in the last second: on-time ones on clients, all of them on the server"
-      ) {
-        ($0.clients?.responsesInLastSecond ?? $0.server?.responsesInLastSecond).map(Value.int) ?? .none
-      },
-      NodeField("waiting", .int, "clients waiting for a response; on the server: queued requests") {
-        ($0.clients?.pendingCount ?? $0.server?.queue.count).map(Value.int) ?? .none
-      },
-      NodeField("retries", .int, "on clients: how many times they have retried") { node in
-        node.clients.map { .int($0.retryCount) } ?? .none
-      },
-      NodeField("tokens", .int, "on clients: how many retries the budget has left") { node in
-        guard let clients = node.clients, clients.settings.usesRetryBudget else { return .none }
-        return .int(clients.retryBudget.tokens)
-      },
-      NodeField("wait", .time, "on the server: how long its latest request spent in the queue") { node in
-        node.server.map { .time(.microseconds($0.lastQueueTime)) } ?? .none
-      },
-    ]
-
-    var badge: Badge {
-      if clients != nil { return Badge("CALL") }
-      return server?.badge ?? Badge("")
-    }
-
-    mutating func start(_ io: inout Effects<Self>) {
-      clients?.start(&disk, &io)
-    }
-
-    mutating func inheritStatistics(from previous: Participant) {
-      if let previousClients = previous.clients { clients?.inheritStatistics(from: previousClients) }
-      if let previousServer = previous.server { server?.inheritStatistics(from: previousServer) }
-    }
-
-    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
-      clients?.wake(timer, &disk, &io)
-      server?.wake(&io)
-    }
-
-    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
-      clients?.receive(message, &disk, &io)
-      server?.receive(message, from: sender, &io)
-    }
+  var badge: Badge {
+    if clients != nil { return Badge("CALL") }
+    return server?.badge ?? Badge("")
   }
 }
 

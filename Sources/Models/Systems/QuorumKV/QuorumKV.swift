@@ -1,13 +1,7 @@
 import Engine
-import Figures
 
 /// A key-value store with N replicas, in which a write waits for W acknowledgments and a read returns the
 /// newest of R responses.
-///
-/// The first `n` nodes are the replicas. Any additional node is a remote copy that receives every write but
-/// never counts toward a quorum, like a DynamoDB global table in another region. Any node can coordinate a
-/// request. The coordinator timestamps a write with its own clock, and the highest timestamp wins. If that
-/// clock is behind, the write can lose to an earlier one and still be acknowledged.
 ///
 /// With `reads quorum`, a read queries the replicas and waits for R of them. If R + W > N, every read quorum
 /// includes a replica that has the last acknowledged write. Otherwise a read can miss that write, and the
@@ -16,10 +10,7 @@ import Figures
 /// responds from its own disk. With `reads leader` or `reads any`, a write also needs the leader's
 /// acknowledgment.
 ///
-/// Reads don't write back, so while a write is in progress, one read may return the new value and a later
-/// read the old one.
-///
-/// This is Gifford's weighted voting with one vote per replica. The names N, R and W are Dynamo's (§4.5).
+/// The algorithm is in `QuorumKVServer.swift`.
 struct QuorumKV: System {
   /// Which nodes serve a read.
   enum ReadMode: String, CaseIterable, Sendable { case quorum, leader, any }
@@ -43,6 +34,7 @@ struct QuorumKV: System {
     omissions:
       "read repair, anti-entropy, leader failover, and having the leader order the writes (the "
       + "coordinators' clocks do)",
+    algorithmFile: "Systems/QuorumKV/QuorumKVServer.swift",
     nodes: ["n1", "n2", "n3", "far"], accepts: .count(2...10),
     clients: [
       Client(name: "west", near: "n1"), Client(name: "mid", near: "n3"), Client(name: "east", near: "far"),
@@ -128,244 +120,27 @@ struct QuorumKV: System {
     }
     return .numbers(winners.compactMap(\.callNumber))
   }
+}
 
-  /// A replica or remote copy, which also coordinates the requests that clients send to it.
-  ///
-  /// It sends a write to every node, and keeps resending until they all have it. W and R only determine how
-  /// many responses the client has to wait for.
-  struct Server: Node {
-    typealias Request = KeyValueRequest
-    typealias Message = ReplicaMessage
-    enum Timer: String, CaseIterable, NamedKinds { case retry }
+extension QuorumKV.Server {
+  static let fields: [NodeField<Self>] = [
+    NodeField("values", .list(.text), "the values that it holds") { node in
+      .list(node.disk.values.map { .text($0.description) })
+    },
+    NodeField("stamps", .list(.any), "each value's timestamp, and the node that accepted the write") {
+      .list($0.disk.values.map($0.timestampValue(of:)))
+    },
+    NodeField("open", .int, "its pending requests") { .int($0.pending.count) },
+  ]
 
-    /// A client request that is waiting for its quorum.
-    struct PendingRequest: Sendable {
-      let call: CallID
-      let effect: Operation.Effect
-      /// The value being written, or the newest value that a read has seen so far.
-      var value: StampedValue
-      /// The nodes that have stored the write or responded to the read.
-      var responders: [NodeID] = []
-      /// The message in which each of the other `responders` answered.
-      private(set) var receipts: [NodeID: Receipt] = [:]
+  var badge: Badge {
+    guard pending.isEmpty else { return Badge("WAIT", tone: .waiting) }
+    guard replicas.contains(id) else { return Badge("FAR") }
+    return Badge(settings.readMode != .quorum && id == leader ? "LEAD" : "")
+  }
 
-      mutating func addResponder(_ node: NodeID, receipt: Receipt? = nil) {
-        // Resending produces duplicate responses, which mustn't let one replica pass for a quorum.
-        guard !responders.contains(node) else { return }
-        responders.append(node)
-        receipts[node] = receipt
-      }
-    }
-
-    let id: NodeID
-    let nodes: [NodeID]
-    fileprivate(set) var settings: QuorumKV
-    private(set) var disk: StampedDisk
-    fileprivate private(set) var pending: [PendingRequest] = []
-    /// The values that each peer hasn't acknowledged yet, indexed by node.
-    private var unacknowledgedValues: [[StampedValue]]
-    /// The last write to each key that this node acknowledged to a client.
-    private(set) var acknowledgedWrites: [PendingRequest] = []
-    private var isRetryScheduled = false
-    /// The last timestamp that this node gave to a write, so that it doesn't use the same one twice.
-    private var lastTimestamp: Int
-    /// The quorums of the requests that completed here most recently. Only the diagram uses them.
-    private var completedQuorums = LatestQuorums()
-
-    init(id: NodeID, nodes: [NodeID], settings: QuorumKV, disk: StampedDisk) {
-      self.id = id
-      self.nodes = nodes
-      self.settings = settings
-      self.disk = disk
-      unacknowledgedValues = nodes.map { $0 == id ? [] : disk.values }
-      lastTimestamp = disk.values.filter { $0.stamp.node == id }.map(\.stamp.number).max() ?? 0
-    }
-
-    private var peers: [NodeID] { nodes.filter { $0 != id } }
-    private var replicas: ArraySlice<NodeID> { nodes.prefix(settings.n) }
-    private var leader: NodeID { nodes[0] }
-
-    /// Who has answered the latest read and write that this node coordinated.
-    var quorums: LatestQuorums {
-      pending.reduce(into: completedQuorums) { $0.record(progress(of: $1, isComplete: false)) }
-    }
-
-    private func progress(of request: PendingRequest, isComplete: Bool) -> QuorumProgress {
-      let voters = request.effect == .write ? Array(replicas) : readTargets
-      return QuorumProgress(
-        callNumber: request.call.number, isWrite: request.effect == .write, coordinator: id,
-        members: request.responders.filter(voters.contains), isComplete: isComplete)
-    }
-
-    static let fields: [NodeField<Server>] = [
-      NodeField("values", .list(.text), "the values that it holds") { node in
-        .list(node.disk.values.map { .text($0.description) })
-      },
-      NodeField("stamps", .list(.any), "each value's timestamp, and the node that accepted the write") {
-        .list($0.disk.values.map($0.timestampValue(of:)))
-      },
-      NodeField("open", .int, "its pending requests") { .int($0.pending.count) },
-    ]
-
-    var badge: Badge {
-      guard pending.isEmpty else { return Badge("WAIT", tone: .waiting) }
-      guard replicas.contains(id) else { return Badge("FAR") }
-      return Badge(settings.readMode != .quorum && id == leader ? "LEAD" : "")
-    }
-
-    private func timestampValue(of entry: StampedValue) -> Value {
-      .list([.time(.microseconds(Int64(entry.stamp.number))), .node(entry.stamp.node)])
-    }
-
-    mutating func start(_ io: inout Effects<Self>) { retransmit(&io) }
-
-    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
-      isRetryScheduled = false
-      replyToCompletedRequests(&io)  // the settings may have changed
-      retransmit(&io)
-    }
-
-    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
-      switch request {
-      case .write(let key, let value):
-        // A duplicate would get a fresh timestamp, and could overwrite a write that came after the original.
-        guard disk.registerRequest(call.number) else { return }
-        lastTimestamp = max(Int(io.clock.microseconds), lastTimestamp + 1)
-        let stampedValue = StampedValue(
-          key: key, value: value, stamp: Stamp(number: lastTimestamp, node: id), callNumber: call.number)
-        pending.append(PendingRequest(call: call, effect: .write, value: stampedValue, responders: [id]))
-        if disk.value(of: key).stamp > stampedValue.stamp {
-          io.report(QuorumKVDecision.stampAsOlder(stampedValue, than: disk.value(of: key)))
-        }
-        storeLocally(stampedValue, &io)
-        for peer in peers {
-          unacknowledgedValues[peer.index].merge(stampedValue)
-          io.send(.store(stampedValue), to: peer)
-        }
-      case .read(let key):
-        guard !pending.contains(where: { $0.call.number == call.number }) else { return }
-        pending.append(PendingRequest(call: call, effect: .read, value: StampedValue(key: key)))
-        if readTargets.contains(id) { recordRead(disk.value(of: key), for: call.number, from: id) }
-        if !hasQuorum(pending[pending.count - 1]) {
-          io.broadcast(.query(key: key, op: call.number), to: readTargets.filter { $0 != id })
-        }
-      }
-      replyToCompletedRequests(&io)
-      scheduleRetry(&io)
-    }
-
-    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
-      switch message {
-      case .query(let key, let callNumber):
-        io.send(.response(disk.value(of: key), op: callNumber), to: sender)
-      case .response(let value, let callNumber):
-        recordRead(value, for: callNumber, from: sender, receipt: io.receipt)
-      case .store(let value):
-        storeLocally(value, &io)
-        io.send(.stored(value), to: sender)
-      case .stored(let value):
-        unacknowledgedValues[sender.index].remove(confirmed: value)
-        for index in pending.indices
-        where pending[index].effect == .write && pending[index].value.key == value.key {
-          if pending[index].value.stamp <= value.stamp {
-            pending[index].addResponder(sender, receipt: io.receipt)
-          }
-        }
-      }
-      replyToCompletedRequests(&io)
-    }
-
-    // MARK: Quorums
-
-    /// The nodes whose values a read may return.
-    private var readTargets: [NodeID] {
-      switch settings.readMode {
-      case .quorum: Array(replicas)
-      case .leader: [leader]
-      case .any: [id]
-      }
-    }
-
-    private func hasQuorum(_ request: PendingRequest) -> Bool {
-      // Only the N replicas count. Quorums drawn from more nodes could miss each other even if R + W > N.
-      let votes = request.responders.count { replicas.contains($0) }
-      if request.effect == .write {
-        // A read from the leader would miss a write that only the other replicas had acknowledged.
-        let satisfiesLeader = settings.readMode == .quorum || request.responders.contains(leader)
-        return satisfiesLeader && votes >= min(settings.w, replicas.count)
-      }
-      if settings.readMode == .quorum { return votes >= min(settings.r, replicas.count) }
-      return readTargets.allSatisfy(request.responders.contains)
-    }
-
-    /// Returns a recent request that would lack its quorum even if every node that can answer it did.
-    func blockedRequest(canAnswer: (NodeID, PendingRequest) -> Bool) -> PendingRequest? {
-      pending.suffix(4).first { request in
-        var best = request
-        for node in replicas where canAnswer(node, request) { best.addResponder(node) }
-        return !hasQuorum(best)
-      }
-    }
-
-    private mutating func replyToCompletedRequests(_ io: inout Effects<Self>) {
-      let completed = pending.filter(hasQuorum)
-      if completed.isEmpty { return }
-      pending.removeAll { request in completed.contains { $0.call == request.call } }
-      for request in completed {
-        let quorum = progress(of: request, isComplete: true)
-        completedQuorums.record(quorum)
-        if request.effect == .write {
-          acknowledgedWrites.removeAll { $0.value.key == request.value.key }
-          acknowledgedWrites.append(request)
-        } else {
-          io.report(QuorumKVDecision.answer(request.call, from: request.responders, at: id))
-        }
-        let output = request.effect == .read ? request.value.value.map(Value.text) : nil
-        io.reply(
-          output ?? .none, to: request.call, counting: quorum.members.compactMap { request.receipts[$0] })
-      }
-    }
-
-    private mutating func recordRead(
-      _ value: StampedValue, for callNumber: Int, from node: NodeID, receipt: Receipt? = nil
-    ) {
-      for index in pending.indices
-      where pending[index].call.number == callNumber && pending[index].effect == .read {
-        // The quorums may share just one replica, so the newest value wins even if it's outnumbered.
-        if pending[index].value.stamp < value.stamp { pending[index].value = value }
-        pending[index].addResponder(node, receipt: receipt)
-      }
-    }
-
-    // MARK: Replication
-
-    private mutating func storeLocally(_ value: StampedValue, _ io: inout Effects<Self>) {
-      let previous = disk.value(of: value.key)
-      // Only a higher timestamp replaces a value, or a delayed message could undo an acknowledged write.
-      guard disk.merge(value) else { return }
-      io.note("stores \(value)\(previous.value == nil ? "" : ", replacing the older \(previous)")")
-    }
-
-    /// Resends the unanswered queries and unacknowledged values, in case the network lost a message.
-    private mutating func retransmit(_ io: inout Effects<Self>) {
-      for request in pending where request.effect == .read {
-        let unresponsiveNodes = readTargets.filter { $0 != id && !request.responders.contains($0) }
-        io.broadcast(.query(key: request.value.key, op: request.call.number), to: unresponsiveNodes)
-      }
-      for peer in peers {
-        for value in unacknowledgedValues[peer.index] { io.send(.store(value), to: peer) }
-      }
-      scheduleRetry(&io)
-    }
-
-    private mutating func scheduleRetry(_ io: inout Effects<Self>) {
-      guard !isRetryScheduled, !pending.isEmpty || unacknowledgedValues.contains(where: { !$0.isEmpty })
-      else {
-        return
-      }
-      isRetryScheduled = true
-      io.setTimer(.retry, after: settings.retryInterval)
-    }
+  private func timestampValue(of entry: StampedValue) -> Value {
+    .list([.time(.microseconds(Int64(entry.stamp.number))), .node(entry.stamp.node)])
   }
 }
 

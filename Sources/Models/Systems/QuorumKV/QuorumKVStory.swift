@@ -112,6 +112,7 @@ extension QuorumKV: Narrated {
   ]
 
   private static let requestTroubles: [Concern<Self>] = [
+    .condition("a client's coordinator is down", .notable, report: downCoordinator).explaining("failed"),
     .frozenServer().explaining("failed", "delayed"),
     .serverSwitch,
     .slowClient.explaining("failed", "delayed"),
@@ -188,6 +189,20 @@ extension QuorumKV: Narrated {
         "\(run.name(id)) couldn't get a \(operation.kind) quorum, because \(cause.clause).",
         now: "\(run.name(id)) can't get a \(operation.kind) quorum.", witness: .request(operation),
         about: [id]
+      ).citing(cause)
+    }
+    return nil
+  }
+
+  @Sendable private static func downCoordinator(in run: Simulation<Self>) -> Symptom? {
+    for client in run.runningClients {
+      let server = run.server(of: client)
+      guard run.condition(of: server) == .down, !run.link(from: client, to: server).isDown,
+        let cause = run.obstacle(losing: .from([client], to: [server]))
+      else { continue }
+      return Symptom(
+        "A client asks only one coordinator at a time. \(run.name(client)) was using "
+          + "\(run.name(server)), and \(cause.clause).", witness: cause.witness, about: [server]
       ).citing(cause)
     }
     return nil

@@ -9,6 +9,8 @@ import Engine
 /// direction.
 ///
 /// Client sessions and reads follow §6.3 and §6.4 of Ongaro's dissertation.
+///
+/// The algorithm is in `RaftServer.swift`.
 struct Raft: RaftSystem {
   typealias Request = KeyValueRequest
   typealias Store = RaftStore<KeyValueRequest>
@@ -33,6 +35,7 @@ struct Raft: RaftSystem {
       + "batching, PreVote or CheckQuorum), and membership changes and snapshots, which raft-membership has. "
       + "Our servers apply a retried write only once, but etcd can apply it again. To match etcd, turn "
       + "PreVote and CheckQuorum on, and Sessions off",
+    algorithmFile: "Systems/Raft/RaftServer.swift",
     nodes: ["n1", "n2", "n3", "n4", "n5"],
     clients: [
       Client(name: "west", near: "n1", timeout: .milliseconds(500), maxAttempts: 4),

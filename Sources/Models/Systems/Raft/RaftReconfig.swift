@@ -5,6 +5,8 @@ import Engine
 /// A membership is an entry in the log. Settings choose how the leader gets from one to the next, and can
 /// turn off the rules that make that safe. PreVote and CheckQuorum are on by default, because a server that
 /// never hears of its removal would otherwise keep deposing the leader.
+///
+/// The algorithm is in `RaftServer.swift`.
 struct RaftReconfig: RaftSystem {
   typealias Store = RaftStore<Request>
   typealias Process = Store
@@ -23,6 +25,7 @@ struct RaftReconfig: RaftSystem {
     omissions:
       "leadership transfer, promoting learners by hand, production defaults (ours have short timeouts, and "
       + "a snapshot every 20 entries), and the time that it takes to write and send a snapshot",
+    algorithmFile: "Systems/Raft/RaftServer.swift",
     nodes: ["n1", "n2", "n3", "n4", "n5"], accepts: .count(3...9),
     clients: [Client(name: "west", near: "n1", timeout: .milliseconds(500), maxAttempts: 4)],
     examples: ["write cart book", "read cart", "add n4 n5", "remove n4 n5"], epochField: "term",

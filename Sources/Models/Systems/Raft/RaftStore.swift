@@ -81,76 +81,6 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
   static func message(_ message: Message) -> Message { message }
   static func timer(_ timer: Timer) -> Timer { timer }
 
-  static var invariants: [Invariant<Self>] {
-    safetyInvariants + [
-      Invariant("no write takes effect twice") { stores in stores.allSatisfy { $0.state.maxApplyCount <= 1 } }
-    ]
-  }
-
-  static var fields: [NodeField<Self>] {
-    [
-      NodeField(
-        "role", .symbol(["follower", "candidate", "leader", "precandidate"]), "its role in the current term"
-      ) {
-        .text($0.raft.role.rawValue)
-      },
-      NodeField("term", .int, "the latest term it has seen", believes: .latest) {
-        .int($0.disk.currentTerm)
-      },
-      NodeField(
-        "log", .list(.text), "its entries with their terms, such as 2:cart=book; a dash is a no-op"
-      ) { $0.disk.log.displayValue },
-      NodeField("voted_for", .node, "who it voted for in this term") {
-        $0.disk.votedFor.map(Value.node) ?? .none
-      },
-      NodeField("votes", .list(.node), "the votes it has received in this term") {
-        .list($0.raft.votes.map(Value.node))
-      },
-      NodeField("leader", .node, "the leader it follows; nil if unknown", believes: .role("leader")) {
-        $0.raft.leader.map(Value.node) ?? .none
-      },
-      NodeField("committed", .int, "its commit index") {
-        .int($0.raft.commitIndex)
-      },
-      NodeField(
-        "store", .list(.text),
-        "the state machine: each key's value after applying committed entries"
-      ) { node in
-        .list(node.state.values.sorted { $0.key < $1.key }.map { .text("\($0.key)=\($0.value)") })
-      },
-    ] + (Request.changesMembership ? membershipFields : [])
-  }
-
-  private static var membershipFields: [NodeField<Self>] {
-    [
-      NodeField("voters", .list(.node), "the voters in its latest membership") {
-        .list($0.raft.membership.voters.map(Value.node))
-      },
-      NodeField("old_voters", .list(.node), "during joint consensus, the voters from before the change") {
-        .list($0.raft.membership.oldVoters.map(Value.node))
-      },
-      NodeField("nonvoters", .list(.node), "the learners in its latest membership") {
-        .list($0.raft.membership.learners.map(Value.node))
-      },
-      NodeField("compacted", .int, "how many entries its snapshot covers") {
-        .int($0.disk.log.compactedCount)
-      },
-      NodeField("installs", .int, "how many snapshots it has installed from a leader") {
-        .int($0.raft.observations.installedSnapshotCount)
-      },
-      NodeField("last_index", .int, "the index of its last entry") { .int($0.disk.log.count) },
-    ]
-  }
-
-  var badge: Badge {
-    switch raft.role {
-    case .leader: Badge("LEAD", tone: .strong)
-    case .precandidate: Badge("PRE", tone: .waiting)
-    case .candidate: Badge("CAND", tone: .waiting)
-    case .follower: Badge("FOLL")
-    }
-  }
-
   mutating func start(_ io: inout Effects<Self>) {
     raft.start(&io)
     applyCommittedEntries(&io)
@@ -312,5 +242,24 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
     guard read.round > 0 else { return [] }
     let confirmers = raft.membership.allVoters.filter { raft.ackedRounds[$0, default: 0] >= read.round }
     return confirmers.compactMap { raft.observations.roundReceipts[$0] }
+  }
+}
+
+extension RaftStore: RequestHolding {
+  func shortfall(of operation: Int) -> Shortfall? {
+    if (queuedRequests + unclaimedRequests).contains(where: { $0.id.number == operation }) { return .leader }
+    // Joint consensus needs two majorities, which one pair of numbers can't describe.
+    guard raft.membership.oldVoters.isEmpty else { return nil }
+    let voters = raft.membership.voters
+    let confirmers: [NodeID]
+    if let index = pendingWrites.filter({ $0.value.id.number == operation }).keys.min() {
+      confirmers = voters.filter { $0 == raft.id || raft.progress.matchIndex[$0, default: 0] >= index }
+    } else if let read = pendingReads.first(where: { $0.call.id.number == operation }) {
+      confirmers = voters.filter { $0 == raft.id || raft.ackedRounds[$0, default: 0] >= read.readIndex.round }
+    } else {
+      return nil
+    }
+    return Shortfall(
+      needed: voters.count / 2 + 1, had: confirmers.count, among: voters.count < nodes.count ? voters : [])
   }
 }

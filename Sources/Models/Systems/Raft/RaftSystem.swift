@@ -1,6 +1,8 @@
 import Engine
 
 /// A system whose nodes are Raft servers with a key-value store.
+///
+/// The algorithm is in `RaftServer.swift`.
 protocol RaftSystem: System where Process == RaftStore<Request> {
   associatedtype Request: RaftRequest
 
@@ -119,5 +121,145 @@ extension RaftSystem {
       }
       return membership.hasQuorum(where: voters.contains) ? replica : nil
     }
+  }
+}
+
+/// All that Raft's invariants read from a server.
+struct RaftSafetyState: Equatable, Sendable {
+  let isLeader: Bool
+  let term: Int
+  let log: LogPrefix
+  let compactedCount: Int
+  let lastApplied: Int
+  let maxApplyCount: Int
+  let lastTermWon: Int?
+  let leaderPrefix: LogPrefix
+  let appliedPrefix: LogPrefix
+  let appliedTerm: Int
+}
+
+extension RaftStore {
+  static var fields: [NodeField<Self>] {
+    [
+      NodeField(
+        "role", .symbol(["follower", "candidate", "leader", "precandidate"]), "its role in the current term"
+      ) {
+        .text($0.raft.role.rawValue)
+      },
+      NodeField("term", .int, "the latest term it has seen", believes: .latest) {
+        .int($0.disk.currentTerm)
+      },
+      NodeField(
+        "log", .list(.text), "its entries with their terms, such as 2:cart=book; a dash is a no-op"
+      ) { $0.disk.log.displayValue },
+      NodeField("voted_for", .node, "who it voted for in this term") {
+        $0.disk.votedFor.map(Value.node) ?? .none
+      },
+      NodeField("votes", .list(.node), "the votes it has received in this term") {
+        .list($0.raft.votes.map(Value.node))
+      },
+      NodeField("leader", .node, "the leader it follows; nil if unknown", believes: .role("leader")) {
+        $0.raft.leader.map(Value.node) ?? .none
+      },
+      NodeField("committed", .int, "its commit index") {
+        .int($0.raft.commitIndex)
+      },
+      NodeField(
+        "store", .list(.text),
+        "the state machine: each key's value after applying committed entries"
+      ) { node in
+        .list(node.state.values.sorted { $0.key < $1.key }.map { .text("\($0.key)=\($0.value)") })
+      },
+    ] + (Request.changesMembership ? membershipFields : [])
+  }
+
+  private static var membershipFields: [NodeField<Self>] {
+    [
+      NodeField("voters", .list(.node), "the voters in its latest membership") {
+        .list($0.raft.membership.voters.map(Value.node))
+      },
+      NodeField("old_voters", .list(.node), "during joint consensus, the voters from before the change") {
+        .list($0.raft.membership.oldVoters.map(Value.node))
+      },
+      NodeField("nonvoters", .list(.node), "the learners in its latest membership") {
+        .list($0.raft.membership.learners.map(Value.node))
+      },
+      NodeField("compacted", .int, "how many entries its snapshot covers") {
+        .int($0.disk.log.compactedCount)
+      },
+      NodeField("installs", .int, "how many snapshots it has installed from a leader") {
+        .int($0.raft.observations.installedSnapshotCount)
+      },
+      NodeField("last_index", .int, "the index of its last entry") { .int($0.disk.log.count) },
+    ]
+  }
+
+  var badge: Badge {
+    switch raft.role {
+    case .leader: Badge("LEAD", tone: .strong)
+    case .precandidate: Badge("PRE", tone: .waiting)
+    case .candidate: Badge("CAND", tone: .waiting)
+    case .follower: Badge("FOLL")
+    }
+  }
+
+  static var invariants: [Invariant<Self>] {
+    safetyInvariants + [
+      Invariant("no write takes effect twice") { stores in stores.allSatisfy { $0.state.maxApplyCount <= 1 } }
+    ]
+  }
+
+  var safetyState: RaftSafetyState? {
+    RaftSafetyState(
+      isLeader: raft.role == .leader, term: raft.disk.currentTerm,
+      log: raft.disk.log.prefix(through: raft.disk.log.count), compactedCount: raft.disk.log.compactedCount,
+      lastApplied: raft.lastApplied, maxApplyCount: state.maxApplyCount,
+      lastTermWon: raft.observations.lastTermWon,
+      leaderPrefix: raft.observations.leaderPrefix, appliedPrefix: raft.observations.appliedPrefix,
+      appliedTerm: raft.observations.appliedTerm)
+  }
+
+  /// The five safety properties of Figure 3, in the paper's order.
+  ///
+  /// They run whenever a `safetyState` changes. In a debug build, a generic key path takes longer than the
+  /// whole check. They aren't in `RaftHost`, because reading `raft` through a protocol would copy the server.
+  static var safetyInvariants: [Invariant<Self>] {
+    [
+      Invariant("at most one leader is elected in each term") { nodes in
+        nodes.allSatisfy { node in
+          guard let term = node.raft.observations.lastTermWon else { return true }
+          return nodes.allSatisfy {
+            $0.raft.id == node.raft.id || !$0.raft.observations.termsWon.contains(term)
+          }
+        }
+      },
+      Invariant("a leader only appends to its log") { nodes in
+        nodes.allSatisfy {
+          $0.raft.role != .leader || $0.raft.disk.log.starts(with: $0.raft.observations.leaderPrefix)
+        }
+      },
+      Invariant("logs that share an entry's index and term are identical up to that entry") { nodes in
+        // Usually every log is a prefix of the longest, which saves comparing each pair after every event.
+        let logs = nodes.map { $0.raft.disk.log }
+        guard let longest = logs.max(by: { $0.count < $1.count }) else { return true }
+        return logs.allSatisfy { longest.starts(with: $0.prefix(through: $0.count)) }
+          || logs.allSatisfy { log in logs.allSatisfy { $0.matches(log) } }
+      },
+      Invariant("every leader has all entries that were committed before its term") { nodes in
+        nodes.allSatisfy { leader in
+          leader.raft.role != .leader
+            || nodes.allSatisfy {
+              $0.raft.observations.appliedTerm > leader.raft.disk.currentTerm
+                || leader.raft.disk.log.starts(with: $0.raft.observations.appliedPrefix)
+            }
+        }
+      },
+      Invariant("no two servers apply different entries at the same index") { nodes in
+        let prefixes = nodes.map { $0.raft.observations.appliedPrefix }.uniqued()
+        return nodes.allSatisfy { node in
+          prefixes.allSatisfy { node.raft.lastApplied < $0.index || node.raft.disk.log.starts(with: $0) }
+        }
+      },
+    ]
   }
 }

@@ -9,7 +9,7 @@ extension ScatterGather: Narrated {
       lesson: "tail-latency"))
 
   private static let hedging = Safeguard(
-    "Hedging to a second replica", set: "replicas 2", "hedge 15ms",
+    "Hedging to a second replica after 15 ms", set: "replicas 2", "hedge 15ms",
     tradeoff: "Another server can answer for a slow or missing one, but every shard takes twice the storage.",
     lesson: "tail-latency")
 
@@ -17,7 +17,7 @@ extension ScatterGather: Narrated {
   private static let sampleSize = 20
 
   /// A shard that keeps root waiting for this long makes the whole search count as slow.
-  private static let longWait = Duration.milliseconds(70)
+  fileprivate static let longWait = Duration.milliseconds(70)
 
   static let indicators: [Indicator<Self>] = [
     .failedRequests(),
@@ -277,6 +277,8 @@ extension Simulation<ScatterGather> {
     let slow = Duration.microseconds(ScatterGather.SearchLog.slowThreshold)
     let stragglers = ScatterGather.slowServiceTime...ScatterGather.slowServiceTime + .milliseconds(80)
     let areCommon = latencies.count { $0 > slow } >= 5
-    return latencies.filter { areCommon || !stragglers.contains($0) }.max()
+    // A search that waited for a late hedge can take just as long as a straggler.
+    let hedgesLate = system.replicationFactor > 1 && system.hedgeDelay >= ScatterGather.longWait
+    return latencies.filter { areCommon || hedgesLate || !stragglers.contains($0) }.max()
   }
 }

@@ -2,10 +2,7 @@ import Engine
 
 /// Service discovery through a registry whose list of instances is always slightly out of date.
 ///
-/// Each instance sends heartbeats to the registry, which evicts the instance after three missed heartbeats.
-/// The gateway fetches the list every `refresh`, and keeps its cached copy if the registry doesn't respond.
-/// Ten visitors per second call the gateway, which spreads them across the listed instances, round-robin.
-/// With `retries 0` (a classic mistake), it trusts the list and never tries a second instance.
+/// With `retries 0` (a classic mistake), the gateway trusts the list and never tries a second instance.
 ///
 /// If fewer than `threshold` percent of the instances have sent a recent heartbeat, the registry suspects the
 /// network and stops evicting (self-preservation). With `preserve off`, a registry that's partitioned from
@@ -18,6 +15,8 @@ import Engine
 /// The heartbeat interval and the lease are a tenth of those in Netflix's Eureka (30 s and 90 s). Eureka's
 /// 85% threshold is meant for hundreds of instances. The default here is lower, because losing one of three
 /// instances would already cross 85%.
+///
+/// The algorithm is in `ServiceRegistryServer.swift`.
 struct ServiceRegistry: System {
   var maxRetries = 2
   var heartbeatInterval = Duration.seconds(3)
@@ -47,6 +46,7 @@ struct ServiceRegistry: System {
     omissions:
       "registry replication, numbered updates, a separate deployment tool, and Eureka's defaults (our "
       + "timers are ten times as fast, and self-preservation starts at 60% instead of 85%)",
+    algorithmFile: "Systems/ServiceRegistry/ServiceRegistryServer.swift",
     nodes: ["gateway", "recs1", "recs2", "recs3", "registry", "visitors"], accepts: .count(5...9),
     stripField: "pages")
 
@@ -147,138 +147,37 @@ struct ServiceRegistry: System {
   }
 
   func reconfigure(_ node: inout Server) { node.settings = self }
+}
 
-  /// The status that an instance reports in its heartbeats. Only instances that are `up` are listed.
-  enum Status: String, Sendable { case up, draining, booting }
+extension ServiceRegistry.Server {
+  static let fields: [NodeField<Self>] = [
+    NodeField("pages", .list(.percent), "on the visitors: whether the last 20 got their pages") {
+      $0.visitors?.outcomes.stripChart ?? .none
+    },
+    NodeField("cached", .list(.int), "on the gateway: its cached instance list, also shown in its badge") {
+      Self.listValue($0.gateway?.list.map(\.index))
+    },
+    NodeField("list", .list(.int), "on the registry: the numbers of the listed instances") {
+      Self.listValue($0.registry?.list.map(\.index))
+    },
+    NodeField(
+      "silent", .list(.int), "on the registry: seconds since each listed instance's last heartbeat"
+    ) {
+      Self.listValue($0.registry?.heartbeatAges)
+    },
+    NodeField(
+      "handled", .int, "on an instance: requests served since it booted"
+    ) { node in node.instance.map { Value.int($0.handledCount) } ?? .none },
+  ]
 
-  /// The gateway (the first node), a service instance, the registry or the visitors (the last two nodes).
-  struct Server: Sampler {
-    typealias Request = Never
+  var badge: Badge {
+    if registry?.isInSelfPreservation == true { return Badge("PRSRV", tone: .waiting) }
+    let text: String? = gateway?.badgeText ?? instance?.badgeText
+    return Badge(text ?? "", tone: instance?.isServing == false ? .waiting : .plain)
+  }
 
-    enum Message: NamedKinds {
-      /// These three carry the visitor's number.
-      case request(Int), response(Int), failure(Int)
-      /// `interval` says when to expect the next one, since the setting may change in the meantime.
-      case heartbeat(Status, version: Int, interval: Duration)
-      /// The registry also sends an unsolicited `ack(upgrade: true)` to tell an instance to upgrade.
-      case ack(upgrade: Bool)
-      case fetch, list([NodeID])
-    }
-
-    enum Timer: Hashable, NamedKinds {
-      case visit, timeout(Int), refresh, heartbeat, deploy, sweep
-    }
-
-    var settings: ServiceRegistry
-    var gateway: Gateway?
-    var instance: Instance?
-    var registry: Registry?
-    var visitors: Visitors?
-    /// On the visitors: when each open visit began, and how many have succeeded slowly.
-    private(set) var visitStarts: [Int: Instant] = [:]
-    private(set) var slowVisitCount = 0
-    /// On the visitors: whether the latest failure was a timeout, as opposed to an error from the gateway.
-    private(set) var wasLastFailureTimeout = false
-
-    /// The installed version, which survives a restart.
-    var disk: Int { instance?.version ?? 1 }
-
-    var sampleCount: Int { visitors?.outcomes.count ?? 0 }
-
-    static let fields: [NodeField<Server>] = [
-      NodeField("pages", .list(.percent), "on the visitors: whether the last 20 got their pages") {
-        $0.visitors?.outcomes.stripChart ?? .none
-      },
-      NodeField("cached", .list(.int), "on the gateway: its cached instance list, also shown in its badge") {
-        Self.listValue($0.gateway?.list.map(\.index))
-      },
-      NodeField("list", .list(.int), "on the registry: the numbers of the listed instances") {
-        Self.listValue($0.registry?.list.map(\.index))
-      },
-      NodeField(
-        "silent", .list(.int), "on the registry: seconds since each listed instance's last heartbeat"
-      ) {
-        Self.listValue($0.registry?.heartbeatAges)
-      },
-      NodeField(
-        "handled", .int, "on an instance: requests served since it booted"
-      ) { node in node.instance.map { Value.int($0.handledCount) } ?? .none },
-    ]
-
-    var badge: Badge {
-      if registry?.isInSelfPreservation == true { return Badge("PRSRV", tone: .waiting) }
-      let text: String? = gateway?.badgeText ?? instance?.badgeText
-      return Badge(text ?? "", tone: instance?.isServing == false ? .waiting : .plain)
-    }
-
-    private static func listValue(_ numbers: [Int]?) -> Value {
-      numbers.map { Value.list($0.map(Value.int)) } ?? .none
-    }
-
-    mutating func inheritStatistics(from previous: Server) {
-      if let previousGateway = previous.gateway { gateway?.inheritStatistics(from: previousGateway) }
-      if let previousVisitors = previous.visitors { visitors?.inheritStatistics(from: previousVisitors) }
-    }
-
-    mutating func start(_ io: inout Effects<Self>) {
-      gateway?.start(&io)
-      instance?.sendHeartbeat(settings, &io)
-      registry?.start(&io)
-      visitors?.start(at: io.monotonic)
-      // The first visitor reaches the gateway just after its first list does.
-      if let visitors { io.setTimer(.visit, after: visitors.interval - ServiceRegistry.latency) }
-    }
-
-    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
-      switch timer {
-      case .visit: visit(&io)
-      case .timeout(let number):
-        gateway?.handleTimeout(number, settings, &io)
-        wasLastFailureTimeout = true
-        finishVisit(number, succeeded: false, &io)
-      case .refresh: gateway?.fetchList(settings, &io)
-      case .heartbeat: instance?.sendHeartbeat(settings, &io)
-      case .deploy: instance?.advanceDeploy(settings, &io)
-      case .sweep: registry?.sweep(settings, &io)
-      }
-    }
-
-    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
-      switch message {
-      case .request(let number):
-        gateway?.admit(number, &io)
-        instance?.respond(number, to: sender, &io)
-      case .response(let number):
-        gateway?.handleResponse(number, &io)
-        finishVisit(number, succeeded: true, &io)
-      case .failure(let number):
-        if visitStarts[number] != nil { wasLastFailureTimeout = false }
-        finishVisit(number, succeeded: false, &io)
-      case .heartbeat(let status, let version, let interval):
-        registry?.renew(sender, status, version: version, interval: interval, &io)
-      case .ack(let shouldUpgrade):
-        if shouldUpgrade { instance?.upgrade(settings, &io) }
-      case .fetch:
-        if let registry, registry.isWarm { io.send(.list(registry.list), to: sender) }
-      case .list(let list): gateway?.updateList(list, &io)
-      }
-    }
-
-    private mutating func visit(_ io: inout Effects<Self>) {
-      guard let interval = visitors?.interval, let number = visitors?.arrive() else { return }
-      visitStarts[number] = io.monotonic
-      io.send(.request(number), to: gatewayID)
-      io.setTimer(.timeout(number), after: visitorTimeout)
-      io.setTimer(.visit, after: interval)
-    }
-
-    private mutating func finishVisit(_ number: Int, succeeded: Bool, _ io: inout Effects<Self>) {
-      if visitors?.finish(number, succeeded: succeeded, at: io.monotonic) == true {
-        io.cancel(.timeout(number))
-        let start = visitStarts.removeValue(forKey: number) ?? io.monotonic
-        if succeeded, io.monotonic - start > slowVisit { slowVisitCount += 1 }
-      }
-    }
+  private static func listValue(_ numbers: [Int]?) -> Value {
+    numbers.map { Value.list($0.map(Value.int)) } ?? .none
   }
 }
 

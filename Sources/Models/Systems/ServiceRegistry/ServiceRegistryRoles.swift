@@ -30,16 +30,7 @@ extension ServiceRegistry {
       self.visitors = visitors
     }
 
-    /// The numbers of the listed instances, concatenated, such as `13` for instances 1 and 3. Empty if any
-    /// number is above 5, because the text might not fit in a badge.
-    var badgeText: String {
-      if list.isEmpty { return "-" }
-      return list.allSatisfy { $0.index <= 5 } ? list.map { String($0.index) }.joined() : ""
-    }
-
     func hasTimedOut(_ instance: NodeID) -> Bool { avoidedUntil[instance] != nil }
-
-    mutating func inheritStatistics(from previous: Gateway) { timeoutCount = previous.timeoutCount }
 
     /// Schedules the first fetch so that it comes after the first heartbeats, but before the first visitor.
     func start(_ io: inout Effects<Server>) { io.setTimer(.refresh, after: .milliseconds(50)) }
@@ -104,6 +95,15 @@ extension ServiceRegistry {
       io.send(.request(visitorID), to: target)
       io.setTimer(.timeout(visitorID), after: ServiceRegistry.timeout)
     }
+
+    /// The numbers of the listed instances, concatenated, such as `13` for instances 1 and 3. Empty if any
+    /// number is above 5, because the text might not fit in a badge.
+    var badgeText: String {
+      if list.isEmpty { return "-" }
+      return list.allSatisfy { $0.index <= 5 } ? list.map { String($0.index) }.joined() : ""
+    }
+
+    mutating func inheritStatistics(from previous: Gateway) { timeoutCount = previous.timeoutCount }
   }
 
   /// One instance of the service.
@@ -119,14 +119,6 @@ extension ServiceRegistry {
     }
 
     var isServing: Bool { status != .booting }
-
-    var badgeText: String {
-      switch status {
-      case .up: "v\(version)"
-      case .draining: "DRAIN"
-      case .booting: "BOOT"
-      }
-    }
 
     func sendHeartbeat(_ settings: ServiceRegistry, _ io: inout Effects<Server>) {
       io.send(.heartbeat(status, version: version, interval: settings.heartbeatInterval), to: registry)
@@ -162,6 +154,14 @@ extension ServiceRegistry {
       }
       sendHeartbeat(settings, &io)
     }
+
+    var badgeText: String {
+      switch status {
+      case .up: "v\(version)"
+      case .draining: "DRAIN"
+      case .booting: "BOOT"
+      }
+    }
   }
 
   /// Tracks a lease for each instance. Nothing is persisted, because heartbeats rebuild the state after a
@@ -193,13 +193,6 @@ extension ServiceRegistry {
 
     private var activeLeases: [Lease] { leases.filter { $0.status == .up } }
     var list: [NodeID] { activeLeases.map(\.node) }
-    /// The whole seconds since each listed instance's last heartbeat.
-    var heartbeatAges: [Int] {
-      activeLeases.map { Int((lastUpdateTime - $0.renewalTime).inMicroseconds / 1_000_000) }
-    }
-
-    /// The longest silence that any listed instance is allowed, or nil if none is listed.
-    var longestLease: Duration? { activeLeases.map(\.duration).max() }
 
     mutating func start(_ io: inout Effects<Server>) {
       startTime = io.monotonic
@@ -253,5 +246,13 @@ extension ServiceRegistry {
         leases.removeAll { $0.node == lease.node }
       }
     }
+
+    /// The whole seconds since each listed instance's last heartbeat.
+    var heartbeatAges: [Int] {
+      activeLeases.map { Int((lastUpdateTime - $0.renewalTime).inMicroseconds / 1_000_000) }
+    }
+
+    /// The longest silence that any listed instance is allowed, or nil if none is listed.
+    var longestLease: Duration? { activeLeases.map(\.duration).max() }
   }
 }

@@ -53,7 +53,7 @@ extension ServiceRegistry: Narrated {
     lesson: "service-discovery")
 
   private static let selfPreservation = Safeguard(
-    "Self-preservation", set: "preserve on", "threshold 60",
+    "Self-preservation with a 60% threshold", set: "preserve on", "threshold 60",
     tradeoff:
       "When most heartbeats stop at once, the registry keeps its list, even if the instances did die.",
     lesson: "service-discovery")

@@ -2,11 +2,6 @@ import Engine
 
 /// A streaming service in the style of Netflix, and a chaos monkey that tests it.
 ///
-/// Twenty `viewers` per second ask the gateway, `api`, for a movie. It checks each one's token with the keys
-/// that it fetches from `auth` every second, gets recommendations from `recs`, and has `playback` start the
-/// stream on one of three edge servers. `recs` reads the viewer's history from `profile`, and has `ml` rank
-/// it. Two more people per second sign in, which takes a call to `auth`.
-///
 /// Nothing can replace `api` or `playback`, but movies should start without any one of the other services.
 /// There are three classic mistakes, all invisible while every service is up:
 ///
@@ -20,6 +15,8 @@ import Engine
 /// start, and it's refuted if fewer than 95% of the affected viewers start one. With `abort on`, the monkey
 /// then stops tagging requests and runs no more experiments, but it can't undo a crash. Changing any setting
 /// schedules a new experiment.
+///
+/// The algorithm is in `StreamingServiceServer.swift`.
 struct StreamingService: System, Equatable {
   /// The service to take down. Each service's position in `allCases` is also its node index.
   enum Target: String, CaseIterable, Sendable {
@@ -63,6 +60,7 @@ struct StreamingService: System, Equatable {
     omissions:
       "noisy real traffic, a control group (the monkey uses a fixed threshold), replicas of each service, "
       + "and the video, which edges send directly",
+    algorithmFile: "Systems/StreamingService/StreamingServiceServer.swift",
     nodes: [
       "api", "auth", "recs", "playback", "profile", "ml", "edge1", "edge2", "edge3", "viewers", "monkey",
     ], accepts: .defaultNames, stripField: "plays")
@@ -87,7 +85,7 @@ struct StreamingService: System, Equatable {
     .choice("stale_keys", \.staleKeyPolicy, "what api does when it can't refresh its keys"),
   ]
 
-  private static let verdictType = ValueType.symbol(Verdict.allCases.map(\.rawValue))
+  fileprivate static let verdictType = ValueType.symbol(Verdict.allCases.map(\.rawValue))
 
   static let metrics: [Metric<StreamingService>] = [
     Metric("failed", .int, "how many viewers got an error instead of a movie") {
@@ -147,108 +145,33 @@ struct StreamingService: System, Equatable {
     if node.settings != self { node.monkey?.schedule.isDue = true }
     node.settings = self
   }
+}
 
-  /// The recommendations that a viewer gets, from best to worst.
-  enum Picks: Sendable { case personal, unranked, popular }
+extension StreamingService.Server {
+  static let fields: [NodeField<Self>] = [
+    NodeField("plays", .list(.percent), "on the viewers: whether their last 20 movies started") {
+      $0.audience?.plays.outcomes.stripChart ?? .none
+    },
+    NodeField("errors", .int, "on the viewers: how many got an error instead of a movie") { node in
+      node.audience.map { Value.int($0.plays.outcomes.failedCount) } ?? .none
+    },
+    NodeField("handled", .int, "on a service: requests served since it started") { node in
+      node.service.map { Value.int($0.handledCount) } ?? .none
+    },
+    NodeField("tests", .node, "on the monkey: the target of its last experiment") { node in
+      node.lastExperiment.map { Value.node($0.victim) } ?? .none
+    },
+    NodeField(
+      "result", StreamingService.verdictType, "on the monkey: whether the hypothesis held in that experiment"
+    ) { node in node.lastExperiment.map { Value.text($0.verdict.rawValue) } ?? .none },
+  ]
 
-  /// Why a movie didn't start.
-  enum Failure: Sendable {
-    case gatewaySilent, noKeys, expiredKeys, fallbackSilent, playbackSilent, edgeSilent, allEdgesSilent
+  var badge: Badge {
+    let isBad = audience?.plays.outcomes.recent.last == false || lastExperiment?.verdict == .refuted
+    return Badge(tone: isBad ? .bad : .plain)
   }
 
-  /// The tag on a request in the experimental group, which makes `victim` ignore it.
-  struct Tag: Equatable, Sendable {
-    let experiment: Int
-    let victim: NodeID
-  }
-
-  /// A service, the viewers or the monkey.
-  struct Server: Sampler {
-    typealias Request = Never
-
-    /// Unless noted otherwise, an `Int` is a viewer's number.
-    enum Message: NamedKinds {
-      case request(Int, tag: Tag?), response(Int, picks: Picks?), failure(Int, Failure)
-      case signIn(Int, tag: Tag?), token(Int)
-      case fetchKeys, keys
-      /// Requests a report, and tells the viewers which fault to inject from now on. The number identifies
-      /// the experiment, and is 0 between experiments.
-      case probe(Int, without: NodeID?, percent: Int)
-      /// The outcomes for the experiment's viewers since the previous report.
-      case report(Int, started: Int, failed: Int)
-    }
-
-    enum Timer: Hashable, NamedKinds {
-      case viewer, timeout(Int), signInTimeout(Int), refresh, probe
-    }
-
-    var settings: StreamingService
-    var service: Service?
-    var audience: Audience?
-    var monkey: Monkey?
-
-    var disk: Schedule { monkey?.schedule ?? Schedule() }
-    var sampleCount: Int { audience?.plays.outcomes.count ?? 0 }
-
-    static let fields: [NodeField<Server>] = [
-      NodeField("plays", .list(.percent), "on the viewers: whether their last 20 movies started") {
-        $0.audience?.plays.outcomes.stripChart ?? .none
-      },
-      NodeField("errors", .int, "on the viewers: how many got an error instead of a movie") { node in
-        node.audience.map { Value.int($0.plays.outcomes.failedCount) } ?? .none
-      },
-      NodeField("handled", .int, "on a service: requests served since it started") { node in
-        node.service.map { Value.int($0.handledCount) } ?? .none
-      },
-      NodeField("tests", .node, "on the monkey: the target of its last experiment") { node in
-        node.lastExperiment.map { Value.node($0.victim) } ?? .none
-      },
-      NodeField(
-        "result", verdictType, "on the monkey: whether the hypothesis held in that experiment"
-      ) { node in node.lastExperiment.map { Value.text($0.verdict.rawValue) } ?? .none },
-    ]
-
-    var badge: Badge {
-      let isBad = audience?.plays.outcomes.recent.last == false || lastExperiment?.verdict == .refuted
-      return Badge(tone: isBad ? .bad : .plain)
-    }
-
-    private var lastExperiment: Experiment? { monkey?.experiments.last }
-
-    mutating func inheritStatistics(from previous: Server) {
-      if let previousAudience = previous.audience { audience?.inheritStatistics(from: previousAudience) }
-      if let previousMonkey = previous.monkey { monkey?.inheritStatistics(from: previousMonkey) }
-    }
-
-    mutating func start(_ io: inout Effects<Self>) {
-      if io.id == api {
-        if service == nil { io.note("stays idle: the service needs all of its default nodes") }
-        service?.fetchKeys(&io)
-      }
-      audience?.start(&io)
-      monkey?.start(settings, &io)
-    }
-
-    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
-      switch timer {
-      case .viewer: audience?.admitViewer(&io)
-      case .timeout(let number):
-        service?.handleTimeout(number, settings, &io)
-        audience?.receive(.failure(number, .gatewaySilent), &io)
-      case .signInTimeout(let number): audience?.finishSignIn(number, succeeded: false, &io)
-      case .refresh: service?.fetchKeys(&io)
-      case .probe: monkey?.tick(&io)
-      }
-    }
-
-    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
-      service?.receive(message, from: sender, settings, &io)
-      audience?.receive(message, &io)
-      if case .report(let number, let started, let failed) = message {
-        monkey?.evaluateReport(number, started: started, failed: failed, settings, &io)
-      }
-    }
-  }
+  private var lastExperiment: StreamingService.Experiment? { monkey?.experiments.last }
 }
 
 extension Simulation<StreamingService> {

@@ -2,108 +2,6 @@ import Engine
 
 /// The viewers of `StreamingService`, and the services that they use.
 extension StreamingService {
-  /// The viewers' devices, which measure what the viewers experience and report it to the monkey.
-  struct Audience: Sendable {
-    /// The monkey's latest instructions, and the outcomes that haven't been reported yet.
-    private struct Injection: Sendable {
-      /// The experiment's number, or 0 between experiments.
-      var number = 0
-      /// Nil unless a node should ignore the experimental group's requests.
-      var victim: NodeID?
-      var percent = 100
-      var startedCount = 0
-      var failedCount = 0
-
-      func includes(_ viewer: Int) -> Bool { viewer * percent % 100 < percent }
-
-      func tag(for viewer: Int) -> Tag? {
-        includes(viewer) ? victim.map { Tag(experiment: number, victim: $0) } : nil
-      }
-    }
-
-    private(set) var plays = Visitors(interval: .milliseconds(50))
-    private(set) var signIns = Visitors(interval: .milliseconds(500))
-    /// Whether each viewer got both a movie and personal picks.
-    private(set) var personalized = OutcomeCounter()
-    private(set) var lastFailure: Failure?
-    /// What came with the last movie that started.
-    private(set) var lastPicks = Picks.personal
-    private var injection = Injection()
-    /// The last viewer to arrive before the current experiment.
-    private var lastEarlierViewer = 0
-    private var lastProbeTime = Instant.zero
-    /// Longer than all the timeouts that one request can run into behind the gateway.
-    static let timeout = Duration.milliseconds(300)
-    private static let viewersPerSignIn = 10
-
-    var degradedCount: Int { personalized.failedCount - plays.outcomes.failedCount }
-
-    mutating func inheritStatistics(from previous: Audience) {
-      plays.inheritStatistics(from: previous.plays)
-      signIns.inheritStatistics(from: previous.signIns)
-      personalized = previous.personalized
-      lastFailure = previous.lastFailure
-    }
-
-    mutating func start(_ io: inout Effects<Server>) {
-      plays.start(at: io.monotonic)
-      signIns.start(at: io.monotonic)
-      // Give api time to fetch its first keys.
-      io.setTimer(.viewer, after: plays.interval / 2)
-    }
-
-    mutating func admitViewer(_ io: inout Effects<Server>) {
-      // Stop injecting the fault if the monkey is no longer supervising it.
-      if io.monotonic - lastProbeTime > .seconds(1) { injection = Injection() }
-      let viewer = plays.arrive()
-      io.send(.request(viewer, tag: injection.tag(for: viewer)), to: api)
-      io.setTimer(.timeout(viewer), after: Self.timeout)
-      io.setTimer(.viewer, after: plays.interval)
-      guard viewer % Self.viewersPerSignIn == 1 else { return }
-      let number = signIns.arrive()
-      io.send(.signIn(number, tag: injection.tag(for: number)), to: api)
-      io.setTimer(.signInTimeout(number), after: Self.timeout)
-    }
-
-    mutating func receive(_ message: Server.Message, _ io: inout Effects<Server>) {
-      switch message {
-      case .response(let viewer, let picks):
-        if finishPlay(viewer, picks: picks, &io) { lastPicks = picks ?? .popular }
-      case .failure(let viewer, let failure):
-        // Log only the first in a series of errors.
-        let isFirst = !plays.outcomes.recent.contains(false)
-        guard finishPlay(viewer, picks: nil, &io) else { return }
-        lastFailure = failure
-        if isFirst { io.note("sees a movie fail to start") }
-      case .token(let number): finishSignIn(number, succeeded: true, &io)
-      case .probe(let number, let victim, let percent):
-        io.send(
-          .report(injection.number, started: injection.startedCount, failed: injection.failedCount),
-          to: monkey)
-        if number != injection.number { lastEarlierViewer = plays.lastNumber }
-        injection = Injection(number: number, victim: victim, percent: percent)
-        lastProbeTime = io.monotonic
-      default: break
-      }
-    }
-
-    mutating func finishSignIn(_ number: Int, succeeded: Bool, _ io: inout Effects<Server>) {
-      io.cancel(.signInTimeout(number))
-      signIns.finish(number, succeeded: succeeded, at: io.monotonic)
-    }
-
-    /// Records a viewer's outcome, which is an error if there are no picks. Returns false if it's late.
-    private mutating func finishPlay(_ viewer: Int, picks: Picks?, _ io: inout Effects<Server>) -> Bool {
-      guard plays.finish(viewer, succeeded: picks != nil, at: io.monotonic) else { return false }
-      io.cancel(.timeout(viewer))
-      personalized.record(succeeded: picks == .personal, at: io.monotonic)
-      if viewer > lastEarlierViewer, injection.includes(viewer) {
-        if picks == nil { injection.failedCount += 1 } else { injection.startedCount += 1 }
-      }
-      return true
-    }
-  }
-
   /// The gateway or a service behind it. Each calls its dependencies one at a time, and then responds.
   struct Service: Sendable {
     /// A request that's waiting for a dependency.
@@ -259,6 +157,115 @@ extension StreamingService {
       }
       handledCount += 1
       io.send(.response(job.viewer, picks: job.picks), to: job.caller)
+    }
+  }
+
+  /// The viewers' devices, which measure what the viewers experience and report it to the monkey.
+  struct Audience: Sendable {
+    /// The monkey's latest instructions, and the outcomes that haven't been reported yet.
+    private struct Injection: Sendable {
+      /// The experiment's number, or 0 between experiments.
+      var number = 0
+      /// Nil unless a node should ignore the experimental group's requests.
+      var victim: NodeID?
+      var percent = 100
+      var startedCount = 0
+      var failedCount = 0
+
+      func includes(_ viewer: Int) -> Bool { viewer * percent % 100 < percent }
+
+      func tag(for viewer: Int) -> Tag? {
+        includes(viewer) ? victim.map { Tag(experiment: number, victim: $0) } : nil
+      }
+    }
+
+    private(set) var plays = Visitors(interval: .milliseconds(50))
+    private(set) var signIns = Visitors(interval: .milliseconds(500))
+    /// Whether each viewer got both a movie and personal picks.
+    private(set) var personalized = OutcomeCounter()
+    private(set) var lastFailure: Failure?
+    /// What came with the last movie that started.
+    private(set) var lastPicks = Picks.personal
+    private var injection = Injection()
+    /// The last viewer to arrive before the current experiment.
+    private var lastEarlierViewer = 0
+    private var lastProbeTime = Instant.zero
+    /// Longer than all the timeouts that one request can run into behind the gateway.
+    static let timeout = Duration.milliseconds(300)
+    private static let viewersPerSignIn = 10
+
+    mutating func start(_ io: inout Effects<Server>) {
+      plays.start(at: io.monotonic)
+      signIns.start(at: io.monotonic)
+      // Give api time to fetch its first keys.
+      io.setTimer(.viewer, after: plays.interval / 2)
+    }
+
+    mutating func admitViewer(_ io: inout Effects<Server>) {
+      // Stop injecting the fault if the monkey is no longer supervising it.
+      if io.monotonic - lastProbeTime > .seconds(1) { injection = Injection() }
+      let viewer = plays.arrive()
+      io.beginSample(viewer, "a request to play a movie")
+      io.send(.request(viewer, tag: injection.tag(for: viewer)), to: api)
+      io.setTimer(.timeout(viewer), after: Self.timeout)
+      io.setTimer(.viewer, after: plays.interval)
+      guard viewer % Self.viewersPerSignIn == 1 else { return }
+      let number = signIns.arrive()
+      io.beginSample(-number, "a sign-in")
+      io.send(.signIn(number, tag: injection.tag(for: number)), to: api)
+      io.setTimer(.signInTimeout(number), after: Self.timeout)
+    }
+
+    mutating func receive(_ message: Server.Message, _ io: inout Effects<Server>) {
+      switch message {
+      case .response(let viewer, let picks):
+        guard finishPlay(viewer, picks: picks, &io) else { return }
+        lastPicks = picks ?? .popular
+        io.endSample(
+          viewer, picks == .personal ? .served : .degraded("The movie started, without personal picks."))
+      case .failure(let viewer, let failure):
+        // Log only the first in a series of errors.
+        let isFirst = !plays.outcomes.recent.contains(false)
+        guard finishPlay(viewer, picks: nil, &io) else { return }
+        lastFailure = failure
+        io.endSample(viewer, failure == .gatewaySilent ? .timedOut : .failed("The movie didn't start."))
+        if isFirst { io.note("sees a movie fail to start") }
+      case .token(let number): finishSignIn(number, succeeded: true, &io)
+      case .probe(let number, let victim, let percent):
+        io.send(
+          .report(injection.number, started: injection.startedCount, failed: injection.failedCount),
+          to: monkey)
+        if number != injection.number { lastEarlierViewer = plays.lastNumber }
+        injection = Injection(number: number, victim: victim, percent: percent)
+        lastProbeTime = io.monotonic
+      default: break
+      }
+    }
+
+    mutating func finishSignIn(_ number: Int, succeeded: Bool, _ io: inout Effects<Server>) {
+      io.cancel(.signInTimeout(number))
+      guard signIns.finish(number, succeeded: succeeded, at: io.monotonic) else { return }
+      io.endSample(-number, succeeded ? .served : .timedOut)
+    }
+
+    /// Records a viewer's outcome, which is an error if there are no picks. Returns false if it's late.
+    private mutating func finishPlay(_ viewer: Int, picks: Picks?, _ io: inout Effects<Server>) -> Bool {
+      guard plays.finish(viewer, succeeded: picks != nil, at: io.monotonic) else { return false }
+      io.cancel(.timeout(viewer))
+      personalized.record(succeeded: picks == .personal, at: io.monotonic)
+      if viewer > lastEarlierViewer, injection.includes(viewer) {
+        if picks == nil { injection.failedCount += 1 } else { injection.startedCount += 1 }
+      }
+      return true
+    }
+
+    var degradedCount: Int { personalized.failedCount - plays.outcomes.failedCount }
+
+    mutating func inheritStatistics(from previous: Audience) {
+      plays.inheritStatistics(from: previous.plays)
+      signIns.inheritStatistics(from: previous.signIns)
+      personalized = previous.personalized
+      lastFailure = previous.lastFailure
     }
   }
 }

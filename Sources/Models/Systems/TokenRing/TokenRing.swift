@@ -7,6 +7,8 @@ import Engine
 /// acknowledges it, so a lost message can't stall the ring. Every pass increments the token's number, which
 /// lets a station recognize duplicates. With `check off`, stations accept duplicates too, and one token
 /// becomes two (the classic bug).
+///
+/// The algorithm is in `TokenRingStation.swift`.
 struct TokenRing: System {
   var holdTime = Duration.milliseconds(200)
   var ignoresDuplicates = true
@@ -19,6 +21,7 @@ struct TokenRing: System {
     summary: "Three stations pass a token around. Only the holder may use the shared resource.",
     sources: ["Le Lann, Distributed Systems: Towards a Formal Approach, IFIP Congress 1977"],
     omissions: "bypassing a station that stays down, and regenerating a token lost with a disk",
+    algorithmFile: "Systems/TokenRing/TokenRingStation.swift",
     nodes: ["n1", "n2", "n3"],
     clients: [Client(name: "user", near: "n1", timeout: .seconds(2))], examples: ["use"])
 
@@ -77,94 +80,18 @@ struct TokenRing: System {
     var key: String? { nil }
     var input: Value? { nil }
   }
+}
 
-  /// One node of the ring.
-  struct Station: Node, Keyed {
-    enum Message: Hashable, NamedKinds {
-      /// Passes on the token with this number.
-      case token(Int)
-      /// Acknowledges the token with this number.
-      case taken(Int)
-    }
+/// What the inspector, the cards and the lessons can see of a station.
+extension TokenRing.Station {
+  static let fields: [NodeField<Self>] = [
+    NodeField("state", .symbol(["waits", "holds", "passes"]), "what it's doing with the token") {
+      .text($0.disk.state.rawValue)
+    },
+    NodeField("number", .int, "the number of the last token it accepted") { .int($0.disk.number) },
+  ]
 
-    enum Timer: String, CaseIterable, NamedKinds { case pass }
-
-    /// Whether a station is waiting for the token, holding it, or passing it on to its successor.
-    enum State: String, Sendable { case waits, holds, passes }
-
-    /// The state that must survive a crash, or else the token could be lost or accepted twice.
-    struct Disk: Hashable, Sendable {
-      var state: State
-      /// The number of the last token that this station accepted.
-      var number: Int
-    }
-
-    let next: NodeID
-    fileprivate(set) var settings: TokenRing
-    private(set) var disk: Disk
-    /// The client requests that are waiting for the token.
-    private var waitingCalls: [CallID] = []
-
-    init(next: NodeID, settings: TokenRing, disk: Disk) {
-      self.next = next
-      self.settings = settings
-      self.disk = disk
-    }
-
-    static let fields: [NodeField<Station>] = [
-      NodeField("state", .symbol(["waits", "holds", "passes"]), "what it's doing with the token") {
-        .text($0.disk.state.rawValue)
-      },
-      NodeField("number", .int, "the number of the last token it accepted") { .int($0.disk.number) },
-    ]
-
-    var stateKey: [AnyHashable] { [disk, waitingCalls] }
-
-    var badge: Badge { disk.state == .holds ? Badge("TOKEN", tone: .strong) : Badge() }
-
-    mutating func start(_ io: inout Effects<Self>) {
-      if disk.state != .waits { io.setTimer(.pass, after: settings.holdTime) }
-    }
-
-    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
-      if disk.state == .passes { io.report(TokenRingDecision.resend(to: next)) }
-      disk.state = .passes
-      io.send(.token(disk.number + 1), to: next)
-      io.setTimer(.pass, after: settings.holdTime)
-    }
-
-    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
-      switch message {
-      case .token(let number):
-        if number > disk.number || !settings.ignoresDuplicates {
-          acceptToken(number, &io)
-        } else {
-          io.report(TokenRingDecision.ignoreDuplicate(number))
-        }
-        io.send(.taken(number), to: sender)
-      case .taken(let number):
-        guard disk.state == .passes, number == disk.number + 1 else { return }
-        disk.state = .waits
-        io.cancel(.pass)
-      }
-    }
-
-    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
-      if disk.state == .holds {
-        io.reply(.int(disk.number), to: call)
-      } else {
-        waitingCalls.append(call)
-      }
-    }
-
-    private mutating func acceptToken(_ number: Int, _ io: inout Effects<Self>) {
-      if number <= disk.number { io.report(TokenRingDecision.acceptDuplicate) }
-      disk = Disk(state: .holds, number: number)
-      for call in waitingCalls { io.reply(.int(number), to: call) }
-      waitingCalls = []
-      io.setTimer(.pass, after: settings.holdTime)
-    }
-  }
+  var badge: Badge { disk.state == .holds ? Badge("TOKEN", tone: .strong) : Badge() }
 }
 
 /// Lets `netsplit model-check` try every schedule. The stations' `stateKey` has to list whatever changes.

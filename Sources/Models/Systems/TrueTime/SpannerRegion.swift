@@ -1,23 +1,6 @@
 import Engine
 
 extension TrueTime {
-  /// A leader's wait for a transaction's timestamp to pass. Its start and end are on the monotonic clock.
-  struct CommitWait: Sendable {
-    let transaction: Transaction
-    let stamp: Instant
-    let epsilon: Duration
-    let start: Instant
-    /// What the clock read when the timestamp was chosen.
-    let startClock: Instant
-    var end: Instant?
-    var endClock: Instant?
-    /// Whether it ended because commit wait was off.
-    var wasSkipped = false
-
-    /// The shard that chose the timestamp. X coordinates every transfer.
-    var shard: Shard { transaction.payment == nil ? Shard(of: transaction.key) : .x }
-  }
-
   /// A region, with one clock and one replica of each shard.
   ///
   /// For a shard that it leads, it locks a transaction's row, picks a timestamp, and replicates the record
@@ -281,5 +264,22 @@ extension TrueTime {
         io.send(.snapshot(number, stamp, x: balances[0], y: balances[1]), to: app)
       }
     }
+  }
+
+  /// A leader's wait for a transaction's timestamp to pass. Its start and end are on the monotonic clock.
+  struct CommitWait: Sendable {
+    let transaction: Transaction
+    let stamp: Instant
+    let epsilon: Duration
+    let start: Instant
+    /// What the clock read when the timestamp was chosen.
+    let startClock: Instant
+    var end: Instant?
+    var endClock: Instant?
+    /// Whether it ended because commit wait was off.
+    var wasSkipped = false
+
+    /// The shard that chose the timestamp. X coordinates every transfer.
+    var shard: Shard { transaction.payment == nil ? Shard(of: transaction.key) : .x }
   }
 }

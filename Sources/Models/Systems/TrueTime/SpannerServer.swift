@@ -21,6 +21,25 @@ extension TrueTime {
   }
 
   /// Either the app or a region.
+  ///
+  /// Each region knows its clock's maximum error, ε. TrueTime's `TT.now()` returns the interval [clock - ε,
+  /// clock + ε]. A shard's leader locks a transaction's row, timestamps it with that interval's upper bound,
+  /// and replicates it with Paxos. With `wait on`, it commits only once the lower bound has passed the
+  /// timestamp (commit wait), so a transaction that starts later gets a higher one. ε resets to `epsilon` at
+  /// each sync, and grows by `drift` microseconds per second until the next one.
+  ///
+  /// A transfer between rows x and y uses two-phase commit, with shard X as the coordinator. Y's vote and X's
+  /// decision are both records in their shards' logs, so a new leader carries on where the old one stopped.
+  ///
+  /// An audit reads x and y from one region's replicas at one timestamp, without locks. With `safe_time on`,
+  /// it first waits until nothing more can commit at or below that timestamp.
+  ///
+  /// The model assumes that a clock is never off by more than ε, and that a sync corrects it to within
+  /// `epsilon`. It neither enforces nor checks these assumptions. It follows §3 and §4 of the Spanner paper,
+  /// except that leaders have no leases: whatever a successor has to respect goes through the log.
+  ///
+  /// Read `SpannerRegion.swift` next, for the locks, timestamps and commit wait. A shard's log is in
+  /// `PaxosGroup.swift`, its rows are in `Tablet.swift`, and the app is in `SpannerApp.swift`.
   struct SpannerServer: Node {
     typealias Message = TrueTime.Message
     typealias Request = TrueTime.Request
@@ -57,44 +76,6 @@ extension TrueTime {
 
     var disk: Disk { Disk(app: app, groups: region?.groups.map(\.disk) ?? []) }
 
-    static let fields: [NodeField<SpannerServer>] = [
-      NodeField("leads", .list(.text), "the shards that a region believes it leads") { node in
-        node.region.map { region in .list(Shard.allCases.filter(region.leads).map { .text("\($0)") }) }
-          ?? .none
-      },
-      NodeField("locked", .list(.text), "the rows that a region knows to be locked") { node in
-        node.region.map { .list(Shard.allCases.flatMap($0.lockedKeys).sorted().map(Value.text)) } ?? .none
-      },
-      balanceField(of: .x), balanceField(of: .y),
-      NodeField("safe", .time, "the highest timestamp at which a region can read both shards") { node in
-        node.region.map { .time($0.safeTime - .zero) } ?? .none
-      },
-      NodeField("waiting", .int, "requests that wait for a reply, a lock, commit wait or the safe time") {
-        node in
-        let counts = [
-          node.app?.pending.count, node.app?.audits.count, node.region?.jobs.count, node.region?.waits.count,
-          node.region?.reads.count,
-        ]
-        return .int(counts.compactMap(\.self).reduce(0, +))
-      },
-    ]
-
-    private static func balanceField(of shard: Shard) -> NodeField<SpannerServer> {
-      NodeField(shard.account, .int, "the latest balance of row \(shard.account) in a region") { node in
-        node.region.map { .int($0.tablets[shard.rawValue].balance(of: shard.account)) } ?? .none
-      }
-    }
-
-    var badge: Badge {
-      guard let region else { return Badge("USER") }
-      if !region.waits.isEmpty { return Badge("WAIT", tone: .waiting) }
-      return Shard.allCases.contains(where: region.leads) ? Badge("LEAD", tone: .strong) : Badge()
-    }
-
-    mutating func inheritStatistics(from previous: SpannerServer) {
-      region?.finishedWaits = previous.region?.finishedWaits ?? []
-    }
-
     mutating func start(_ io: inout Effects<Self>) {
       app?.retry(&io)
       region?.start(&io)
@@ -113,6 +94,10 @@ extension TrueTime {
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       app?.receive(message, from: sender, &io)
       region?.receive(message, from: sender, &io)
+    }
+
+    mutating func inheritStatistics(from previous: SpannerServer) {
+      region?.finishedWaits = previous.region?.finishedWaits ?? []
     }
   }
 }

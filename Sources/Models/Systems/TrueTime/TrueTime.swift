@@ -2,22 +2,9 @@ import Engine
 
 /// A database in the style of Spanner, with two shards that are each replicated in three regions.
 ///
-/// Each region knows its clock's maximum error, ε. TrueTime's `TT.now()` returns the interval
-/// [clock - ε, clock + ε]. A shard's leader locks a transaction's row, timestamps it with that interval's
-/// upper bound, and replicates it with Paxos. With `wait on`, it commits only once the lower bound has passed
-/// the timestamp (commit wait), so a transaction that starts later gets a higher one. ε resets to `epsilon`
-/// at each sync, and grows by `drift` microseconds per second until the next one.
+/// `wait off` and `safe_time off` are the classic bugs.
 ///
-/// A transfer between rows x and y uses two-phase commit, with shard X as the coordinator. Y's vote and X's
-/// decision are both records in their shards' logs, so a new leader carries on where the old one stopped.
-///
-/// An audit reads x and y from one region's replicas at one timestamp, without locks. With `safe_time on`,
-/// it first waits until nothing more can commit at or below that timestamp. `wait off` and `safe_time off`
-/// are the classic bugs.
-///
-/// The model assumes that a clock is never off by more than ε, and that a sync corrects it to within
-/// `epsilon`. It neither enforces nor checks these assumptions. It follows §3 and §4 of the Spanner paper,
-/// except that leaders have no leases: whatever a successor has to respect goes through the log.
+/// The algorithm is in `SpannerServer.swift`.
 struct TrueTime: System {
   var usesCommitWait = true
   var waitsForSafeTime = true
@@ -41,6 +28,7 @@ struct TrueTime: System {
     omissions:
       "Spanner's 10-second leader leases (so failover is faster here), aborts, deadlocks, moving shards, "
       + "and time masters (so a wrong clock stays wrong)",
+    algorithmFile: "Systems/TrueTime/SpannerServer.swift",
     nodes: ["app", "west", "north", "east"], accepts: .count(4...6),
     examples: ["transfer x y", "audit north now", "commit x", "chain x y", "burst x 5"], firstVoter: 1)
 
@@ -183,6 +171,43 @@ struct TrueTime: System {
       receipts += app.receipts.dropFirst(countsOnDisk.receipts)
       countsOnDisk = (app.violations.count, app.snapshots.count, app.receipts.count)
     }
+  }
+}
+
+extension TrueTime.SpannerServer {
+  static let fields: [NodeField<Self>] = [
+    NodeField("leads", .list(.text), "the shards that a region believes it leads") { node in
+      node.region.map { region in .list(TrueTime.Shard.allCases.filter(region.leads).map { .text("\($0)") }) }
+        ?? .none
+    },
+    NodeField("locked", .list(.text), "the rows that a region knows to be locked") { node in
+      node.region.map { .list(TrueTime.Shard.allCases.flatMap($0.lockedKeys).sorted().map(Value.text)) }
+        ?? .none
+    },
+    balanceField(of: .x), balanceField(of: .y),
+    NodeField("safe", .time, "the highest timestamp at which a region can read both shards") { node in
+      node.region.map { .time($0.safeTime - .zero) } ?? .none
+    },
+    NodeField("waiting", .int, "requests that wait for a reply, a lock, commit wait or the safe time") {
+      node in
+      let counts = [
+        node.app?.pending.count, node.app?.audits.count, node.region?.jobs.count, node.region?.waits.count,
+        node.region?.reads.count,
+      ]
+      return .int(counts.compactMap(\.self).reduce(0, +))
+    },
+  ]
+
+  private static func balanceField(of shard: TrueTime.Shard) -> NodeField<Self> {
+    NodeField(shard.account, .int, "the latest balance of row \(shard.account) in a region") { node in
+      node.region.map { .int($0.tablets[shard.rawValue].balance(of: shard.account)) } ?? .none
+    }
+  }
+
+  var badge: Badge {
+    guard let region else { return Badge("USER") }
+    if !region.waits.isEmpty { return Badge("WAIT", tone: .waiting) }
+    return TrueTime.Shard.allCases.contains(where: region.leads) ? Badge("LEAD", tone: .strong) : Badge()
   }
 }
 

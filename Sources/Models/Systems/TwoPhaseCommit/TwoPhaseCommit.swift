@@ -22,6 +22,8 @@ import Engine
 ///
 /// The protocol follows §7.3 and §7.4 of Bernstein et al. Replicated mode follows §4 of Gray & Lamport, but
 /// runs one Paxos instance per transfer instead of one per vote.
+///
+/// The algorithm is in `TwoPhaseProtocol.swift`.
 struct TwoPhaseCommit: System {
   enum Mode: String, CaseIterable, Sendable {
     case naive
@@ -50,6 +52,7 @@ struct TwoPhaseCommit: System {
     omissions:
       "cooperative termination in two-phase mode, coordinator replicas on separate machines, snapshot "
       + "reads (ours wait for the lock), and queuing transfers (a locked branch votes no)",
+    algorithmFile: "Systems/TwoPhaseCommit/TwoPhaseProtocol.swift",
     nodes: ["paris", "lyon", "milan"],
     clients: [
       Client(name: "ana", near: "paris"), Client(name: "shop", near: "lyon"),
@@ -209,6 +212,37 @@ struct TwoPhaseCommit: System {
     var effect: Operation.Effect { if case .transfer = self { .write } else { .read } }
     var key: String? { if case .transfer = self { "money" } else { nil } }
     var input: Value? { if case .transfer(let amount) = self { .int(amount) } else { nil } }
+  }
+}
+
+extension TwoPhaseCommit.Server {
+  static let fields: [NodeField<Self>] = [
+    NodeField("money", .int, "its account balance; nil on the coordinator") {
+      $0.disk.balance.map(Value.int) ?? .none
+    },
+    NodeField("lock", .text, "the transfer holding its account's lock; nil if unlocked") { node in
+      node.lockHolder.map { .text("\($0)") } ?? .none
+    },
+    NodeField("log", .list(.text), "the transfers on its disk, oldest first, each with its state") { node in
+      .list(node.disk.log.map { .text("\($0)") })
+    },
+    NodeField("waiting", .int, "customers waiting for the lock") { .int($0.blockedReads.count) },
+  ]
+
+  var badge: Badge {
+    let isUndecided = !logSummary.openEntries.isEmpty
+    return Badge(lockHolder.map { String("\($0)".prefix(5)) } ?? "", tone: isUndecided ? .waiting : .plain)
+  }
+
+  /// Returns whether this node has committed a transfer, other than a saga, that `other` has aborted.
+  func contradicts(_ other: Self) -> Bool {
+    // A coordinator that forgot a transfer can reuse its number in another mode, so check the logs too.
+    logSummary.committed.intersection(other.logSummary.aborted).contains { number in
+      let conflict = disk.log.last(ofCall: number) {
+        $0.state == .committed && $0.transfer.mode != .saga && other.state(of: $0.transfer) == .aborted
+      }
+      return conflict != nil
+    }
   }
 }
 

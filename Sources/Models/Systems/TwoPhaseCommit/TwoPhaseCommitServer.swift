@@ -50,24 +50,6 @@ extension TwoPhaseCommit {
       case timeout(Transfer)
     }
 
-    enum Milestone: Sendable {
-      case timedOut
-      case decided(State)
-      case learnedOutcome(Transfer)
-      case abortedAlone(Transfer)
-      case changedBalance(by: Int)
-    }
-
-    /// A log record: the latest state of one transfer on this node.
-    struct Entry: CallRecord, CustomStringConvertible {
-      let transfer: Transfer
-      var state: State
-      /// Whether the transfer has yet to commit or abort on this node.
-      var isOpen: Bool { state != .committed && state != .aborted }
-      var description: String { "\(transfer) \(state.rawValue)" }
-      var loggedCall: Int? { transfer.number }
-    }
-
     /// The state that survives a crash.
     struct Disk: Hashable, Sendable {
       /// Nil on the coordinator.
@@ -75,44 +57,6 @@ extension TwoPhaseCommit {
       fileprivate(set) var log = CallLog<Entry>()
       /// This node's Paxos acceptor state for each transfer, in replicated mode.
       var promises = CallLog<Promise>()
-    }
-
-    /// What the locks and the invariants need to know about the log, so that they don't have to scan it.
-    struct LogSummary: Sendable {
-      private(set) var openEntries: [Entry] = []
-      /// The transfers that were ever logged as committed or aborted. Sagas are left out, because their
-      /// branches may disagree until one of them has compensated.
-      private(set) var committed = CallSet()
-      private(set) var aborted = CallSet()
-
-      fileprivate mutating func record(_ entry: Entry) {
-        openEntries.removeAll { $0.transfer == entry.transfer }
-        if entry.isOpen { openEntries.append(entry) }
-        guard entry.transfer.mode != .saga else { return }
-        if entry.state == .committed { committed.insert(entry.transfer.number) }
-        if entry.state == .aborted { aborted.insert(entry.transfer.number) }
-      }
-    }
-
-    /// A transfer that the coordinator is working on. It's kept only in memory, so a crash loses it.
-    private struct ActiveTransfer: Hashable, Sendable {
-      let call: CallID
-      let transfer: Transfer
-      /// The branches that have voted yes or, in naive and saga modes, have applied their part.
-      var yesVoters: [NodeID] = []
-
-      /// What to tell the client after an abort. It's a refusal only if no branch can have moved any money.
-      var abortStatus: Operation.Status {
-        let mayHaveMovedMoney = transfer.mode == .saga || transfer.mode == .naive && !yesVoters.isEmpty
-        return mayHaveMovedMoney ? .aborted : .refused
-      }
-    }
-
-    /// A branch's latest wait for a decision.
-    struct Doubt: Sendable {
-      var start = Instant.zero
-      /// Whether the vote dates from before a crash, in which case `start` is the restart.
-      var isRecovered = false
     }
 
     let id: NodeID
@@ -141,34 +85,11 @@ extension TwoPhaseCommit {
       for entry in disk.log { logSummary.record(entry) }
     }
 
-    var stateKey: [AnyHashable] { [disk, activeTransfers, compensatedBranches, ballots, blockedReads] }
-
     var coordinator: NodeID { nodes[0] }
     var branches: [NodeID] { Array(nodes.dropFirst().prefix(2)) }
 
-    /// The transfers that this node is working on as the coordinator, including any that it doesn't log.
-    var transfersInProgress: [Transfer] { activeTransfers.map(\.transfer) }
-
     /// The prepared transfer that holds the lock on this branch's account, if any.
     var lockHolder: Transfer? { logSummary.openEntries.last { $0.state == .prepared }?.transfer }
-
-    static let fields: [NodeField<Server>] = [
-      NodeField("money", .int, "its account balance; nil on the coordinator") {
-        $0.disk.balance.map(Value.int) ?? .none
-      },
-      NodeField("lock", .text, "the transfer holding its account's lock; nil if unlocked") { node in
-        node.lockHolder.map { .text("\($0)") } ?? .none
-      },
-      NodeField("log", .list(.text), "the transfers on its disk, oldest first, each with its state") { node in
-        .list(node.disk.log.map { .text("\($0)") })
-      },
-      NodeField("waiting", .int, "customers waiting for the lock") { .int($0.blockedReads.count) },
-    ]
-
-    var badge: Badge {
-      let isUndecided = !logSummary.openEntries.isEmpty
-      return Badge(lockHolder.map { String("\($0)".prefix(5)) } ?? "", tone: isUndecided ? .waiting : .plain)
-    }
 
     mutating func start(_ io: inout Effects<Self>) {
       for entry in disk.log where entry.isOpen { run(.restart(entry.state), for: entry.transfer, &io) }
@@ -207,20 +128,36 @@ extension TwoPhaseCommit {
 
     // MARK: The log
 
+    /// A log record: the latest state of one transfer on this node.
+    struct Entry: CallRecord, CustomStringConvertible {
+      let transfer: Transfer
+      var state: State
+      /// Whether the transfer has yet to commit or abort on this node.
+      var isOpen: Bool { state != .committed && state != .aborted }
+      var description: String { "\(transfer) \(state.rawValue)" }
+      var loggedCall: Int? { transfer.number }
+    }
+
+    /// What the locks and the invariants need to know about the log, so that they don't have to scan it.
+    struct LogSummary: Sendable {
+      private(set) var openEntries: [Entry] = []
+      /// The transfers that were ever logged as committed or aborted. Sagas are left out, because their
+      /// branches may disagree until one of them has compensated.
+      private(set) var committed = CallSet()
+      private(set) var aborted = CallSet()
+
+      fileprivate mutating func record(_ entry: Entry) {
+        openEntries.removeAll { $0.transfer == entry.transfer }
+        if entry.isOpen { openEntries.append(entry) }
+        guard entry.transfer.mode != .saga else { return }
+        if entry.state == .committed { committed.insert(entry.transfer.number) }
+        if entry.state == .aborted { aborted.insert(entry.transfer.number) }
+      }
+    }
+
     /// Returns the transfer's state in this node's log, or nil if it isn't in the log.
     func state(of transfer: Transfer) -> State? {
       disk.log.last(ofCall: transfer.number) { $0.transfer == transfer }?.state
-    }
-
-    /// Returns whether this node has committed a transfer, other than a saga, that `other` has aborted.
-    func contradicts(_ other: Server) -> Bool {
-      // A coordinator that forgot a transfer can reuse its number in another mode, so check the logs too.
-      logSummary.committed.intersection(other.logSummary.aborted).contains { number in
-        let conflict = disk.log.last(ofCall: number) {
-          $0.state == .committed && $0.transfer.mode != .saga && other.state(of: $0.transfer) == .aborted
-        }
-        return conflict != nil
-      }
     }
 
     /// Records the transfer's new state on disk, replacing any earlier state.
@@ -235,6 +172,20 @@ extension TwoPhaseCommit {
     }
 
     // MARK: The coordinator
+
+    /// A transfer that the coordinator is working on. It's kept only in memory, so a crash loses it.
+    private struct ActiveTransfer: Hashable, Sendable {
+      let call: CallID
+      let transfer: Transfer
+      /// The branches that have voted yes or, in naive and saga modes, have applied their part.
+      var yesVoters: [NodeID] = []
+
+      /// What to tell the client after an abort. It's a refusal only if no branch can have moved any money.
+      var abortStatus: Operation.Status {
+        let mayHaveMovedMoney = transfer.mode == .saga || transfer.mode == .naive && !yesVoters.isEmpty
+        return mayHaveMovedMoney ? .aborted : .refused
+      }
+    }
 
     private mutating func startTransfer(_ transfer: Transfer, call: CallID, _ io: inout Effects<Self>) {
       if activeTransfers.contains(where: { $0.transfer.number == transfer.number }) { return }
@@ -290,6 +241,13 @@ extension TwoPhaseCommit {
     }
 
     // MARK: Branches
+
+    /// A branch's latest wait for a decision.
+    struct Doubt: Sendable {
+      var start = Instant.zero
+      /// Whether the vote dates from before a crash, in which case `start` is the restart.
+      var isRecovered = false
+    }
 
     /// Votes on a transfer, or repeats the earlier vote. A yes vote binds the branch to commit if asked, even
     /// after a crash.
@@ -347,6 +305,21 @@ extension TwoPhaseCommit {
       for call in blockedReads { io.reply(.int(balance), to: call) }
       blockedReads = []
     }
+
+    // MARK: For the checkers and the picture
+
+    enum Milestone: Sendable {
+      case timedOut
+      case decided(State)
+      case learnedOutcome(Transfer)
+      case abortedAlone(Transfer)
+      case changedBalance(by: Int)
+    }
+
+    var stateKey: [AnyHashable] { [disk, activeTransfers, compensatedBranches, ballots, blockedReads] }
+
+    /// The transfers that this node is working on as the coordinator, including any that it doesn't log.
+    var transfersInProgress: [Transfer] { activeTransfers.map(\.transfer) }
   }
 }
 

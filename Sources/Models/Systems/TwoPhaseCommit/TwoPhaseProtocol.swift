@@ -1,6 +1,10 @@
 import Engine
 
 /// `mode two_phase`: both branches vote, and then the coordinator logs its decision and announces it.
+///
+/// The messages, the state, and the steps that all modes share, such as `vote` and `resolve`, are in
+/// `TwoPhaseCommitServer.swift`. The other modes are in `NaiveProtocol.swift`, `ReplicatedProtocol.swift` and
+/// `SagaProtocol.swift`.
 extension TwoPhaseCommit.Server {
   mutating func runTwoPhase(_ event: Event, for transfer: Transfer, _ io: inout Effects<Self>) {
     if id == coordinator {

@@ -188,14 +188,16 @@ extension WebTiers {
       return request
     }
 
-    /// Expires the outstanding requests that were forwarded before `time`, and returns how many there were.
-    mutating func expireRequests(sentBefore time: Int64) -> Int {
-      let initialCount = outstandingCount
+    /// Expires the outstanding requests that were forwarded before `time`, and returns their numbers.
+    mutating func expireRequests(sentBefore time: Int64) -> [Int] {
+      var numbers: [Int] = []
       while let first = requests.first, !first.isOutstanding || first.sentAt < time {
         _ = requests.popFirst()
-        if first.isOutstanding { decrementCounts(for: first) }
+        guard first.isOutstanding else { continue }
+        decrementCounts(for: first)
+        numbers.append(forwardedCount - requests.count)
       }
-      return initialCount - outstandingCount
+      return numbers
     }
 
     private mutating func decrementCounts(for request: ForwardedRequest) {

@@ -149,6 +149,7 @@ struct Trace: Sendable {
   var clockChanges = ChunkedArray<ClockChange>()
   /// The quorums behind the replies that name theirs. Like notes, they're no part of any digest.
   var countedAnswers = ChunkedArray<CountedAnswers>()
+  var samples = SampleLog()
 
   /// The size in bytes of the arrays that grow with every message or timer.
   var bytes: Int { records.bytes + lamportTimestamps.bytes + messages.bytes + clientMessages.bytes }

@@ -101,6 +101,22 @@ public struct Effects<N: Node>: Sendable {
     enqueue(.reply(Reply(value: value, status: status, context: context), call))
   }
 
+  /// Begins a request from a user outside the simulation, so that it can be followed. It changes nothing.
+  ///
+  /// Call this before sending anything for the request. Its messages have to be `CallTagged`.
+  ///
+  /// - Parameters:
+  ///   - traceID: What its calls' tags have in common. No other open request at this node may have it.
+  ///   - name: What it is, such as `a sign-in`.
+  public mutating func beginSample(_ traceID: Int, _ name: String) {
+    enqueue(.sample(.begin(name: name), traceID: traceID))
+  }
+
+  /// Says how a request that began with `beginSample` has ended.
+  public mutating func endSample(_ traceID: Int, _ outcome: SampleOutcome) {
+    enqueue(.sample(.end(outcome), traceID: traceID))
+  }
+
   /// Adds a note to the trace that explains what the handler did and why.
   ///
   /// Write a sentence without a subject, because the node's name is put in front of it:
@@ -167,11 +183,12 @@ public struct Effects<N: Node>: Sendable {
     enqueue(.rare(rareEffects.count - 1))
   }
 
-  /// Whether any pending effect does more than set or cancel a timer.
+  /// Whether any pending effect does more than set or cancel a timer, or mark a sample.
   var hasVisibleEffects: Bool {
     buffer.prefix(count).contains { effect in
       switch effect {
-      case .send, .rare: true
+      case .send: true
+      case .rare(let index): if case .sample = rareEffects[index] { false } else { true }
       case .setTimer, .cancel: false
       }
     }
@@ -200,6 +217,7 @@ enum RareEffect: Sendable {
   case reply(Reply, CallID)
   /// The quorum of the reply that comes next.
   case count([Receipt], CallID)
+  case sample(SampleLog.Event, traceID: Int)
   case note(Note, milestone: (any Sendable)?)
   indirect case tell(TurningPoint)
   case crash(NodeID, for: Duration)

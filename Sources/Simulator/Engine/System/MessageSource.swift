@@ -1,39 +1,18 @@
-/// Says which call a message makes or answers.
-public struct CallTag: Equatable, Sendable {
-  /// Tells one caller's calls apart. An answer has the same ID as its call.
-  public let id: Int
-  public let isAnswer: Bool
-
-  /// What all the calls that serve one request have in common, if the system keeps track of that.
-  public let traceID: Int?
-
-  /// For a call, how long its caller will wait, if the message says.
-  public let timeout: Duration?
-
-  /// For an answer that turns its call down or reports an error, the reason, such as `the queue is full`.
-  public let failure: String?
-
-  public init(
-    _ id: Int, isAnswer: Bool, traceID: Int? = nil, timeout: Duration? = nil, failure: String? = nil
-  ) {
-    self.id = id
-    self.isAnswer = isAnswer
-    self.traceID = traceID
-    self.timeout = timeout
-    self.failure = failure
-  }
-}
-
-/// A message of a system that's under load, so that a view can follow one request through all the others.
-public protocol CallTagged {
-  /// Nil for a message that isn't part of a request, such as a health check.
-  var callTag: CallTag? { get }
-}
-
 /// The messages in a run's trace, with what their system knows about them.
 package protocol MessageSource {
   /// Whether the system's messages are `CallTagged`.
   var tagsCalls: Bool { get }
+
+  /// See `CallTagged.isUnderLoad`.
+  var isUnderLoad: Bool { get }
+
+  var samples: SampleLog { get }
+
+  /// Returns the calls that were made for a sampled request, in order, reading the records below `limit`.
+  func calls(for request: SampledRequest, upTo limit: Int) -> [TaggedCall]
+
+  /// Returns what keeps a running node from answering an operation that it has, if it says.
+  func shortfall(of operation: Int, at node: NodeID) -> Shortfall?
 
   /// Returns the message that a record sent, as it was at that moment, or nil if the record isn't a send.
   func message(ofRecord index: Int) -> MessageSnapshot?
@@ -78,6 +57,13 @@ package protocol MessageSource {
 
 extension Simulation: MessageSource {
   package var tagsCalls: Bool { N.Message.self is any CallTagged.Type }
+  package var isUnderLoad: Bool { (N.Message.self as? any CallTagged.Type)?.isUnderLoad ?? false }
+  package var samples: SampleLog { core.trace.samples }
+
+  package func shortfall(of operation: Int, at node: NodeID) -> Shortfall? {
+    guard !roster.isClient(node) else { return nil }
+    return (replicas[node.index].process as? any RequestHolding)?.shortfall(of: operation)
+  }
 
   package func message(ofRecord index: Int) -> MessageSnapshot? {
     let record = core.trace.records[index]

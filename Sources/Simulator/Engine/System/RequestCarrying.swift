@@ -16,6 +16,26 @@ extension RequestCarrying {
   public func isWork(for operation: Int) -> Bool { false }
 }
 
+/// What keeps a node from answering a request that it has.
+public enum Shortfall: Equatable, Sendable {
+  /// Both numbers include the node itself, if it counts. `voters` is empty if every node does.
+  case quorum(needed: Int, had: Int, voters: [NodeID] = [])
+  /// It's keeping the request until it hears of a leader.
+  case leader
+
+  /// Fails if the node has its quorum, and so is waiting for something else.
+  public init?(needed: Int, had: Int, among voters: [NodeID] = []) {
+    guard had < needed else { return nil }
+    self = .quorum(needed: needed, had: had, voters: voters)
+  }
+}
+
+/// A node that can say what it's waiting for, for the end of a followed request's path.
+public protocol RequestHolding {
+  /// Returns nil unless the node has the operation with this `CallID.number`, and can't answer it yet.
+  func shortfall(of operation: Int) -> Shortfall?
+}
+
 /// Identifies a message that a node has received, so that a reply can say which answers it counted.
 ///
 /// It's only for drawing the request, and must never affect the node's behavior.

@@ -204,6 +204,8 @@ public struct SystemDescription: Equatable, Sendable {
   public let sources: [String]
   /// What the model leaves out, in one sentence.
   public let omissions: String
+  /// The file to read first, relative to `Sources/Models`. It's nil if the nodes aren't one of our models.
+  public let algorithmFile: String?
   /// The names of the default nodes.
   public let nodes: [String]
   /// Names for the nodes of a larger run, if the default ones follow no pattern.
@@ -234,7 +236,8 @@ public struct SystemDescription: Equatable, Sendable {
 
   public init(
     name: String, version: Int, title: String, summary: String, sources: [String], omissions: String,
-    nodes: [String], spareNames: [String] = [], accepts: AcceptedNodes = .anyNames, clients: [Client] = [],
+    algorithmFile: String? = nil, nodes: [String], spareNames: [String] = [],
+    accepts: AcceptedNodes = .anyNames, clients: [Client] = [],
     examples: [String] = [], epochField: String? = nil, leaderRole: String? = nil, stripField: String? = nil,
     conservedQuantity: String? = nil, firstVoter: Int? = nil, replicaCount: Int? = nil
   ) {
@@ -244,6 +247,7 @@ public struct SystemDescription: Equatable, Sendable {
     self.summary = summary
     self.sources = sources
     self.omissions = omissions
+    self.algorithmFile = algorithmFile
     self.examples = examples
     self.nodes = nodes
     self.spareNames = spareNames

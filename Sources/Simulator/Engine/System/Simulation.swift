@@ -478,6 +478,8 @@ extension Core {
     case .count(let receipts, let call):
       trace.countedAnswers.append(
         CountedAnswers(record: trace.records.count, operation: call.number, receipts: receipts))
+    case .sample(let event, let traceID):
+      trace.samples.append(event, traceID: traceID, at: NodeID(node), time: now, record: trace.records.count)
     case .note(let note, let milestone): record(note, marking: milestone, by: node)
     case .tell(var turningPoint):
       turningPoint.time = now

@@ -177,7 +177,8 @@ package struct BreachExplanation: Sendable {
     guard isConclusive, let analysis else { return }
     moves = analysis
     searchEnd = plan.searchEnd
-    omissions = cures
+    let staging = plan.suspects.filter { $0.moves[0].isStaging(in: plan.actual.run, toldBy: plan.tracker) }
+    omissions = cures.filter { cure in !staging.contains { cure.omittedRecords.contains($0.entry.record) } }
     verdicts = MoveVerdict.all(
       for: analysis, isRepeat: plan.isRepeat, mayComeLater: cures.contains { $0.laterBreachTime != nil })
     // The background traffic may break the same guarantee, but this breach needs the requests that it names.

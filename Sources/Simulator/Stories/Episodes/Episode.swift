@@ -128,6 +128,7 @@ extension EpisodeList: RandomAccessCollection {
       durability: isLatest ? story.durability(in: world) : nil)
     return Story.Episode(
       span: span, isOver: span.upperBound < world.now, lines: lines, problems: problems, breach: breach,
-      impact: impact, outline: Outline(of: lines, concerns: story.concerns, roster: story.roster))
+      impact: impact,
+      outline: Outline(of: lines, impact: impact, concerns: story.concerns, roster: story.roster))
   }
 }

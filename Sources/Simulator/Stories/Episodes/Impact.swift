@@ -16,7 +16,9 @@ package struct Impact: Equatable, Sendable {
 
   /// The indices of the indicators that were about as bad without the moves, or else before them.
   private var usual: [Int] = []
-  private var isConfirmed = false
+
+  /// The indices of the indicators that were about as bad before the moves.
+  private var unchanged: [Int] = []
 
   private let loss: String?
   private var waiting: String?
@@ -92,17 +94,16 @@ package struct Impact: Equatable, Sendable {
 
   /// The sentences on what was no worse than usual, and on what went well.
   package var remarks: [String] {
-    // As a sentence of its own, the comparison would seem to cover the harms too.
-    let comparison =
-      isConfirmed ? "which would have been about the same anyway" : "which is about as bad as before"
-    return usual.compactMap { sentences[$0] }.map { "\($0.dropLast()), \(comparison)." } + reassurances
+    let usualSentences = usual.compactMap { index -> String? in
+      guard let sentence = sentences[index] else { return nil }
+      // As a sentence of its own, the comparison would seem to cover the harms too.
+      return unchanged.contains(index) ? "\(sentence.dropLast()), which is about as bad as before." : sentence
+    }
+    return usualSentences + reassurances
   }
 
   /// Replaces the guess at what's usual with what a rerun without the moves has shown.
-  mutating func confirm(usual indices: [Int]) {
-    usual = indices
-    isConfirmed = true
-  }
+  mutating func confirm(usual indices: [Int]) { usual = indices }
 
   private mutating func compare(
     withTimeBefore span: ClosedRange<Instant>, measuredBy measurements: Measurements
@@ -114,7 +115,7 @@ package struct Impact: Equatable, Sendable {
     earlier.forget(after: end)
     let length = max(span.upperBound - span.lowerBound, Self.lookback)
     let before = earlier.costs(over: end - Self.lookback...end)
-    usual = indicators.indices.filter { index in
+    unchanged = indicators.indices.filter { index in
       let indicator = indicators[index]
       var expected = before[index]
       guard indicator.kind != .outcome, expected.count > indicator.noise, expected.isOngoing else {
@@ -126,6 +127,7 @@ package struct Impact: Equatable, Sendable {
       return !indicator.isWorse(costs[index], than: expected)
         && !indicator.isWorse(expected, than: costs[index])
     }
+    usual = unchanged
   }
 }
 

@@ -21,9 +21,10 @@ package struct Outline: Equatable, Sendable {
   /// How many lines were left out for any reason, not just `isDetail`. It's shown as "(3 details hidden)".
   package private(set) var detailCount = 0
 
-  init(of episode: [Story.Line], concerns: Concerns, roster: Roster) {
+  init(of episode: [Story.Line], impact: Impact, concerns: Concerns, roster: Roster) {
     detailCount = episode.count(where: \.entry.isSetup)
-    let keyLines = Self.keyLines(of: episode, concerns: concerns)
+    let harms = impact.harmfulIndicators.map { impact.indicators[$0].label }
+    let keyLines = Self.keyLines(of: episode, harms: harms, concerns: concerns)
     var repeatedTopics: Set<String> = []
     for chapter in Self.chapters(of: episode) {
       let kept = Self.trim(chapter, keeping: keyLines, skipping: repeatedTopics, concerns: concerns)
@@ -32,8 +33,7 @@ package struct Outline: Equatable, Sendable {
       detailCount += chapter.count - kept.count
       for line in kept { append(line) }
     }
-    let firstDisturbance = episode.first(where: \.isDisturbance)?.time ?? .zero
-    for line in episode { insertIfTally(line, notBefore: firstDisturbance, roster: roster) }
+    for line in episode { insertIfTally(line, roster: roster) }
   }
 
   private static func chapters(of episode: [Story.Line]) -> [[Story.Line]] {
@@ -48,14 +48,19 @@ package struct Outline: Equatable, Sendable {
   }
 
   /// For each concern (a kind of problem), returns the lines with its causes, its fix and its recovery.
-  private static func keyLines(of episode: [Story.Line], concerns: Concerns) -> [Story.Line] {
+  ///
+  /// - Parameter harms: The labels of the indicators that show harm.
+  private static func keyLines(of episode: [Story.Line], harms: [String], concerns: Concerns) -> [Story.Line]
+  {
     let lines = episode.filter { !$0.entry.isDetail }
     return concerns.all.indices.flatMap { index -> [Story.Line] in
       let reports = lines.filter { $0.kind == .problem(index) }
       guard let firstReport = reports.first, let lastReportTime = reports.map(\.last.time).max() else {
         return []
       }
-      let causes = [firstReport] + reports.filter(\.entry.isNewCause)
+      let explainsHarm = concerns[index].explained.contains(where: harms.contains)
+      let explanation = explainsHarm ? Array(reports.filter { !$0.entry.isCoping }.prefix(1)) : []
+      let causes = [firstReport] + explanation + reports.filter(\.entry.isNewCause)
       let recovery = lines.last {
         $0.kind == .recovery(index) && $0.happenedOnce && $0.time >= lastReportTime
       }
@@ -64,7 +69,7 @@ package struct Outline: Equatable, Sendable {
         // (settings that help) against it, then it's still something that the learner may want to fix.
         let needsExplaining =
           concerns[index].severity > .notable || !concerns[index].remedy.safeguards.isEmpty
-        return needsExplaining ? causes : []
+        return needsExplaining || !explanation.isEmpty ? causes : []
       }
       let fix = likelyFix(among: lines, from: firstReport.time, to: recovery.time)
       return causes + [fix, recovery].compactMap(\.self)
@@ -139,20 +144,16 @@ package struct Outline: Equatable, Sendable {
     }
   }
 
-  /// Inserts a tally at the time when the first of its requests was sent.
-  private mutating func insertIfTally(_ line: Story.Line, notBefore firstDisturbance: Instant, roster: Roster)
-  {
+  /// Inserts a tally at its first failure or, if the cause that it names came later, at the first from that.
+  private mutating func insertIfTally(_ line: Story.Line, roster: Roster) {
     guard let tally = line.tally else { return }
-    // With one client and no reasons to give, it would only repeat the count in the episode's `Impact`.
-    if roster.clients.count == 1, !tally.hasReasons {
+    // With one client and no cause to give, it would only repeat the count in the episode's `Impact`.
+    if roster.clients.count == 1, tally.mainCause == nil {
       detailCount += 1
       return
     }
     var line = line
-    // A request sent at 1.9 s can fail because of a crash at 2 s, but shouldn't be listed before the crash.
-    let earliestTime = max(firstDisturbance, tally.sent.lowerBound)
-    // If the failures themselves came before the crash, the tally stays where it was.
-    line.entry.time = min(line.time, earliestTime)
+    line.entry.time = tally.mainCause?.time ?? line.time
     lines.insert(line, at: lines.partitioningIndex { $0.time > line.time })
   }
 }
@@ -161,12 +162,6 @@ extension Story.Line {
   fileprivate var happenedOnce: Bool { count == 1 }
 
   fileprivate var isDecision: Bool { kind == .turningPoint }
-
-  /// Whether it's an intervention other than a change of settings.
-  fileprivate var isDisturbance: Bool {
-    guard let intervention = entry.intervention else { return false }
-    return intervention.kind != .set
-  }
 
   /// Returns whether another line says the same thing apart from its first word, which names the node.
   fileprivate func isEchoed(by other: Story.Line) -> Bool {

@@ -13,6 +13,8 @@ struct Coverage {
     let nodes: Set<NodeID>
     /// The servers that its client sent it to, but that it never got to.
     let missed: Set<NodeID>
+    /// The messages in which other nodes passed it on.
+    let forwards: [MessageName]
   }
 
   /// Finding a request's path takes a while, so a long outage is judged by a sample.
@@ -41,25 +43,33 @@ struct Coverage {
       RequestPath(.operation(cost.requests[index]), in: world).map { path in
         let nodes = path.nodesReached.union([path.client])
         let sent = path.hops.map(\.transit.name).filter { $0.from == path.client }
+        let forwards = path.hops.filter { if case .forward = $0.role { true } else { false } }
         return Request(
           client: path.client, open: path.start...(path.finish?.time ?? world.now), nodes: nodes,
-          missed: world.roster.isClient(path.client) ? Set(sent.map(\.to)).subtracting(nodes) : [])
+          missed: world.roster.isClient(path.client) ? Set(sent.map(\.to)).subtracting(nodes) : [],
+          forwards: forwards.map(\.transit.name))
       }
     }
   }
 
   /// The clients whose requests never got to a server, if that's what became of most of them.
-  var unheardClients: Set<NodeID> { clients { $0.nodes.count == 1 && !$0.missed.isEmpty } }
-
-  /// Returns the clients whose requests were sent to some servers and got to none of them, if that's what
-  /// became of most requests.
-  func clients(unheardBy servers: [NodeID]) -> Set<NodeID> {
-    clients { !$0.missed.isDisjoint(with: servers) && $0.nodes.isDisjoint(with: servers) }
+  var unheardClients: Set<NodeID> {
+    senders { $0.nodes.count == 1 && !$0.missed.isEmpty ? [$0.client] : [] }
   }
 
-  private func clients(ifMost isIncluded: (Request) -> Bool) -> Set<NodeID> {
-    let included = requests.filter(isIncluded)
-    return included.count * 2 > requests.count ? Set(included.map(\.client)) : []
+  /// Returns who sent or forwarded the requests that were meant for some servers and got to none of them, if
+  /// that's what became of most requests.
+  func senders(unheardBy servers: [NodeID]) -> Set<NodeID> {
+    senders { request in
+      guard request.nodes.isDisjoint(with: servers) else { return [] }
+      let forwarders = request.forwards.filter { servers.contains($0.to) }.map(\.from)
+      return request.missed.isDisjoint(with: servers) ? forwarders : forwarders + [request.client]
+    }
+  }
+
+  private func senders(ofMost senders: (Request) -> [NodeID]) -> Set<NodeID> {
+    let included = requests.map(senders).filter { !$0.isEmpty }
+    return included.count * 2 > requests.count ? Set(included.joined()) : []
   }
 
   /// Returns whether at least half of the harm fell within some periods.

@@ -10,7 +10,6 @@ import Figures
 /// 4. The earliest wins, since later ones tend to be symptoms.
 /// 5. But one that follows a later move, and covers half of the harm, beats an earlier one that doesn't.
 /// 6. Failing that, the requests' own messages may show what went wrong.
-/// 7. The last resort is what the fault that the reruns single out did to messages.
 struct ReasonFinder {
   /// One report of a problem, for as long as it stood.
   private struct Candidate {
@@ -168,7 +167,7 @@ struct ReasonFinder {
     if let requests = requests(behind: indicator) {
       // A request that one server merely redirected is still unheard by the server that's under suspicion.
       let unheard = requests.unheardClients.union(
-        requests.clients(unheardBy: suspects.first?.entry.nodes ?? []))
+        requests.senders(unheardBy: suspects.first?.entry.nodes ?? []))
       let theirOwn = suspects.filter { concerns($0.entry, anyOf: unheard) }
       if !theirOwn.isEmpty {
         suspects = theirOwn
@@ -180,9 +179,10 @@ struct ReasonFinder {
       // Harm can be counted well after its cause is repaired, as when a request has yet to time out.
       let earlier = earliest(of: relevant.filter { isBlamed($0, by: blame) && precedes($0, indicator) })
       let delayed = earlier ?? earliest(of: able.filter { isDelayedEffect($0, given: blame) })
-      return trouble.line ?? delayed.map { lookingBehind($0, for: indicator, blame: blame) }
+      return trouble.line ?? delayed.flatMap { isCoincidence($0, for: indicator, blame: blame) ? nil : $0 }
     }
-    return trouble.ownFreeze.map(condition.adding) ?? lookingBehind(condition, for: indicator, blame: blame)
+    if let freeze = trouble.ownFreeze { return condition.adding(freeze) }
+    return isCoincidence(condition, for: indicator, blame: blame) ? nil : condition
   }
 
   /// Returns the requests behind a harm. An outage is judged by the requests that failed.
@@ -194,12 +194,13 @@ struct ReasonFinder {
     return counted.flatMap { Coverage(of: $0, in: episode, measurements, world) }
   }
 
-  /// Returns whether a report is about one of some clients, or about their messages.
-  private func concerns(_ entry: StoryEntry, anyOf clients: Set<NodeID>) -> Bool {
+  /// Returns whether a report is about one of some senders, or about the messages of one that's a client.
+  private func concerns(_ entry: StoryEntry, anyOf senders: Set<NodeID>) -> Bool {
     // A witness that got through is one of the few requests that a server did hear.
     let loss = witness(of: entry).flatMap { $0.kind == .lost ? $0.message : nil }
     let messages = (entry.citations.map(\.message) + [loss]).compactMap(\.self)
-    return !clients.isDisjoint(with: entry.nodes + messages.flatMap { [$0.from, $0.to] })
+    let clients = messages.flatMap { [$0.from, $0.to] }.filter(world.roster.isClient)
+    return !senders.isDisjoint(with: entry.nodes + clients)
   }
 
   private func witness(of entry: StoryEntry) -> TraceEvent? {
@@ -233,24 +234,15 @@ struct ReasonFinder {
     return Array(candidates[broadest...])
   }
 
-  /// A node can't see a lossy link, so a condition that doesn't mention one is only a symptom of it.
-  private func lookingBehind(_ condition: Story.Line, for indicator: Int, blame: Blame) -> Story.Line {
-    let moves = culprits(in: blame)
-    guard moves.count == 1, case .fault(.link(_, let change)) = moves[0].command, change.lossPPM != nil,
-      !condition.entry.citations.contains(where: { $0.move == moves[0].entry.record }),
-      witness(of: condition.entry)?.kind != .lost
-    else { return condition }
-    // Any condition at all coincides with work that finishes late.
-    if episode.impact.indicators[indicator].kind == .outcome { return faultEffect(given: blame) ?? condition }
-    let losses = FaultEffect(move: moves[0], world: world).line(upTo: condition.time)
-    return losses.map { condition.adding($0.text) } ?? condition
-  }
-
-  /// Returns what became of the messages that met a fault which the reruns hold responsible.
-  func faultEffect(given blame: Blame) -> Story.Line? {
-    culprits(in: blame).compactMap {
-      FaultEffect(move: $0, world: world).line(upTo: episode.span.upperBound)
-    }.first
+  /// Any condition at all coincides with work that finishes late. So if a lossy link is to blame for that,
+  /// a condition has to mention it.
+  private func isCoincidence(_ condition: Story.Line, for indicator: Int, blame: Blame) -> Bool {
+    let moves = faults.filter { blame.culprits.contains($0.entry.record) }
+    guard episode.impact.indicators[indicator].kind == .outcome, moves.count == 1,
+      case .fault(.link(_, let change)) = moves[0].command, change.lossPPM != nil
+    else { return false }
+    return !condition.entry.citations.contains { $0.move == moves[0].entry.record }
+      && witness(of: condition.entry)?.kind != .lost
   }
 
   /// Returns the first candidate's line or, if that's a bare fact, the consequence that followed it.
@@ -290,10 +282,6 @@ struct ReasonFinder {
   }
 
   // MARK: Faults
-
-  private func culprits(in blame: Blame) -> [Intervention] {
-    faults.filter { blame.culprits.contains($0.entry.record) }
-  }
 
   private func isCleared(_ candidate: Candidate, by blame: Blame) -> Bool {
     let records = faultRecords(behind: candidate)

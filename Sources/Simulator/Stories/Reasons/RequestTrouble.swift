@@ -58,7 +58,7 @@ struct RequestTrouble {
   private var failures: Story.Line? {
     let timeouts = requests.filter { $0.status == .timeout }
     guard isMost(timeouts.count) else { return nil }
-    let told = episode.outline.lines.first { isMost($0.tally?.explainedCount ?? 0) }
+    let told = episode.outline.lines.first { isMost($0.tally?.mainCause?.count ?? 0) }
     return told ?? line(saying: "timed out", of: timeouts) { TimeoutCause(of: $0, in: world) }
   }
 
@@ -74,20 +74,17 @@ struct RequestTrouble {
   {
     guard harmed.count <= Self.maxRequests else { return nil }
     let explained = harmed.compactMap { request in cause(request).map { (request: request, cause: $0) } }
-    guard isMost(explained.count), let first = explained.first?.request, let time = first.returned,
-      let record = first.endTraceIndex
-    else { return nil }
-    let specific = explained.map { $0.cause.clause(in: world.roster) }.uniqued()
-    let general = explained.map { $0.cause.clause(in: world.roster, namesServers: false) }.uniqued()
-    let reasons = (specific.count > 2 ? general : specific).joined(separator: ", or because ")
+    var causes = CauseTally()
+    for (request, cause) in explained { causes.add(cause, of: request) }
+    guard let main = causes.majority(of: requests.count) else { return nil }
+    let alike = explained.filter { $0.cause.kinds == main.cause.kinds }.map(\.request)
+    guard let time = alike.first?.returned, let record = alike.first?.endTraceIndex else { return nil }
     // The learner's own request already has a line.
-    if let told = episode.outline.lines.first(where: {
-      $0.records.contains(record) && $0.text.contains(reasons)
-    }) {
-      return told
-    }
-    let clients = explained.map(\.request.client).uniqued().sorted()
-    let subject = "\(counted(explained.count, "request")) from \(world.names(clients))"
+    let told = episode.outline.lines.first { $0.last.record == record && $0.last.timeoutCause == main.cause }
+    if let told { return told }
+    let clients = alike.map(\.client).uniqued().sorted()
+    let subject = "\(counted(alike.count, "request")) from \(world.names(clients))"
+    let reasons = main.cause.clause(in: world.roster)
     let entry = StoryEntry(
       kind: .traffic, time: time, record: record, text: "\(subject) \(predicate), because \(reasons).",
       nodes: clients)

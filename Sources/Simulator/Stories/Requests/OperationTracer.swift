@@ -58,10 +58,26 @@ struct OperationTracer {
 
   var path: RequestPath {
     let hops = hops
+    let start = operation.startTraceIndex
+    let search = EndingSearch(
+      client: operation.client, hops: hops, wait: start...max(start, finish?.record ?? .max - 1),
+      faults: faults)
+    let attempts = (1...search.attemptCount).map(search.ending(ofAttempt:))
     var path = RequestPath(
-      .operation(operation.number), from: operation.client,
-      at: (operation.invoked, operation.startTraceIndex),
-      hops: hops, finish: finish, answer: answer, faults: faults)
+      choice: .operation(operation.number), client: operation.client, start: operation.invoked, hops: hops,
+      finish: finish,
+      ending: answer.map { .answered($0) } ?? search.missedReply ?? attempts[attempts.count - 1],
+      attempts: attempts)
+    if let answer, answer.status != .ok {
+      let handlers = handlersBehindReply
+      path.loggedReason = loggedReason(in: handlers, replier: answer.node)
+      // A node that answers on a timer has been waiting for something.
+      if let timer = handlers.last, timer.kind == .timer, let node = timer.node {
+        path.blockage = search.blockage(at: node)
+      }
+    } else if answer == nil, case .unanswered(let nodes)? = attempts.last {
+      path.blockage = search.blockage(at: nodes[0])
+    }
     path.isCutShort = isCutShort
     path.isSettled = operation.status == .ok
     if path.finish != nil, operation.status != .ok {
@@ -110,10 +126,32 @@ struct OperationTracer {
       return .init(kind: answer == nil ? .timeout : .reply, time: time, record: record)
     }
     guard operation.status != .pending else { return nil }
-    let outages = faults.outages(of: operation.client, during: operation.startTraceIndex...world.traceCount)
-    return outages.first { $0.kind == .down }.map {
-      .init(kind: .crash, time: $0.start, record: $0.cause.index)
+    return faults.crash(of: operation.client, since: operation.startTraceIndex)
+  }
+
+  /// The events that led to the final reply, each by way of a message. The latest is first.
+  private var handlersBehindReply: [TraceEvent] {
+    guard let first = finalReply.flatMap(source.handler) else { return [] }
+    let records = sequence(first: first) { handler in
+      guard world.traceKind(handler) == .receive, source.role(ofRecord: handler) == nil else { return nil }
+      return source.send(ofRecord: handler).flatMap(source.handler)
     }
+    return records.prefix(Self.maxChainLength).map(world.traceEvent)
+  }
+
+  /// Returns the note of the node whose message prompted the reply, or else that of the node that replied.
+  private func loggedReason(in handlers: [TraceEvent], replier: NodeID) -> (node: NodeID, text: String)? {
+    for handler in handlers.prefix(2).filter({ $0.node != replier }) + handlers.prefix(1) {
+      for record in handler.index + 1..<world.traceCount {
+        guard source.handler(ofRecord: record + 1) == handler.index else { break }
+        let entry = world.traceView(record)
+        guard case .note(let note) = entry.content, let node = entry.node, node == handler.node else {
+          continue
+        }
+        return (node, note.roundedText(in: world.roster))
+      }
+    }
+    return nil
   }
 
   // MARK: Finding the messages

@@ -4,7 +4,7 @@ import Figures
 /// Where one request went, and how it ended, like a trace in Jaeger with the break marked.
 ///
 /// Everything in it is a fact from the run's trace. An `OperationTracer` finds a client's request, and
-/// `SampledCalls` one of those that a system under load sends itself.
+/// a `SampleTracer` one of those that a system generates for itself.
 package struct RequestPath: Sendable {
   /// One of the request's messages.
   package struct Hop: Sendable {
@@ -18,11 +18,26 @@ package struct RequestPath: Sendable {
       case counted
       /// Something that the request set off, or that its reply waited for.
       case other
+
+      /// The attempt that the message gives to its receiver, if it does.
+      var handedAttempt: Int? {
+        switch self {
+        case .attempt(let number), .forward(let number): number
+        case .reply, .counted, .other: nil
+        }
+      }
     }
 
     package let transit: Transit
     package let fate: MessageFate
     package let role: Role
+
+    /// For a sample, how long its sender had been waiting or working, and for whom if it was waiting.
+    package var pause: (length: Duration, awaited: NodeID?)?
+
+    var isLost: Bool { transit.outcome == .lost }
+
+    func wasReceived(by record: Int) -> Bool { transit.outcome == .received && transit.endIndex <= record }
   }
 
   /// What a node said to the request.
@@ -33,8 +48,9 @@ package struct RequestPath: Sendable {
     let detail: String?
   }
 
+  /// The furthest point that a request got to.
   package enum Ending: Sendable {
-    /// The client got an answer, which may be a refusal.
+    /// A node gave an answer that arrived, and that may be a refusal.
     case answered(Answer)
     /// There was an answer, but it was lost, came too late, or hasn't come yet.
     case replyMissed(Answer, Hop)
@@ -44,8 +60,11 @@ package struct RequestPath: Sendable {
     case held(Hop)
     /// The node that had the request crashed, or was frozen, without having answered.
     case stopped(FaultPeriod)
-    /// The request got as far as this node, which was running, but no answer was sent.
-    case unanswered(NodeID)
+    /// The request got as far as these nodes, which were running, but no answer was sent. There's only one,
+    /// unless the request was broadcast.
+    case unanswered([NodeID])
+
+    var silentNodes: [NodeID] { if case .unanswered(let nodes) = self { nodes } else { [] } }
   }
 
   /// How the client's wait ended.
@@ -68,8 +87,17 @@ package struct RequestPath: Sendable {
   package let finish: Finish?
   package let ending: Ending
 
-  /// How far each attempt had got when the client stopped waiting.
-  package let attempts: [Ending]
+  /// How far each of an operation's attempts had got when the client stopped waiting.
+  package var attempts: [Ending] = []
+
+  /// What the system says about the request, if it generated it.
+  var sample: SampledRequest?
+
+  /// The messages that a fault stopped, at the furthest point that an operation's work got to.
+  var blockage: [Hop] = []
+
+  /// What a node logged as it decided on an answer other than `ok`.
+  var loggedReason: (node: NodeID, text: String)?
 
   /// Whether it's known to have taken effect, although its client wasn't told so.
   package var tookEffectAnyway = false
@@ -83,40 +111,10 @@ package struct RequestPath: Sendable {
   /// Whether nothing more can come of it, once its messages have arrived.
   var isSettled = false
 
-  /// For a sample without a reply, the record at which the search for one stopped, if the trace goes on.
-  var unread: TraceEvent?
-
-  /// Fails if the request hasn't been sent by the world's present moment.
-  package init?(_ choice: RequestChoice, in world: any World) {
-    let path: RequestPath?
-    switch choice {
-    case .operation(let number): path = OperationTracer(number, in: world)?.path
-    case .sample(let record): path = SampledCalls.path(ofRequest: record, in: world)
-    }
-    guard let path else { return nil }
-    self = path
-  }
-
-  /// - Parameter answer: The answer that ended the client's wait, if one did.
-  init(
-    _ choice: RequestChoice, from client: NodeID, at start: (time: Instant, record: Int), hops: [Hop],
-    finish: Finish?, answer: Answer?, faults: FaultHistory
-  ) {
-    self.choice = choice
-    self.client = client
-    self.start = start.time
-    self.hops = hops
-    self.finish = finish
-    let search = EndingSearch(
-      client: client, hops: hops, wait: start.record...max(start.record, finish?.record ?? .max - 1),
-      faults: faults)
-    attempts = (1...search.attemptCount).map(search.ending(ofAttempt:))
-    ending = answer.map { .answered($0) } ?? search.missedReply ?? attempts[attempts.count - 1]
-  }
-
   /// Whether the client has stopped waiting, or never will be answered, without having got what it asked for.
   package var hasFailed: Bool {
-    switch ending {
+    if let end = sample?.end { return end.outcome != .served }
+    return switch ending {
     case .answered(let answer): answer.status != .ok
     case .replyMissed(_, let reply): finish != nil || reply.transit.outcome == .lost
     case .lost, .stopped: true
@@ -124,9 +122,17 @@ package struct RequestPath: Sendable {
     }
   }
 
+  /// The node that was last offered the request, if it sent the request back instead of taking it.
+  var turnedAwayBy: NodeID? {
+    let forwards = hops.filter { $0.role == .forward(attempt: attempts.count) }
+    let names = forwards.filter { $0.wasReceived(by: finish?.record ?? .max) }.map(\.transit.name)
+    guard let back = names.last, let offer = names.dropLast().last else { return nil }
+    return (back.from, back.to) == (offer.to, offer.from) && back.kind != offer.kind ? back.from : nil
+  }
+
   /// The index after the last record that can change the path, or `Int.max` if any later one could.
   package var horizon: Int {
-    guard isSettled else { return unread?.index ?? .max }
+    guard isSettled else { return .max }
     let last = hops.map(\.transit.endIndex).reduce(finish?.record ?? 0, max)
     return last == .max ? .max : last + 1
   }
@@ -159,73 +165,35 @@ package struct RequestPath: Sendable {
   }
 }
 
-/// Works out where a request ended, if its client got no answer.
-///
-/// Only the request itself and its replies can be the ending. Other messages that were lost may or may not
-/// have mattered, which only a rerun could tell.
-private struct EndingSearch {
-  typealias Hop = RequestPath.Hop
-
-  let client: NodeID
-  let hops: [Hop]
-  /// The records during which the client was waiting.
-  let wait: ClosedRange<Int>
-  let faults: FaultHistory
-
-  var attemptCount: Int {
-    hops.compactMap { if case .attempt(let number) = $0.role { number } else { nil } }.max() ?? 1
-  }
-
-  func ending(ofAttempt number: Int) -> RequestPath.Ending {
-    for hop in hops where isReceivedInTime(hop) {
-      // It told the client to try again, or to go elsewhere.
-      if case .reply(let answer, number) = hop.role { return .answered(answer) }
+extension RequestPath {
+  /// Fails if the request hasn't been sent by the world's present moment.
+  package init?(_ choice: RequestChoice, in world: any World) {
+    guard choice.exists(in: world) else { return nil }
+    let path: RequestPath?
+    switch choice {
+    case .operation(let number):
+      let sample = SampleTracer(world.operation(number).startTraceIndex + 1, in: world)
+      path = sample?.path(choice) ?? OperationTracer(number, in: world)?.path
+    case .sample(let record): path = SampleTracer(record, in: world)?.path(choice)
     }
-    for hop in hops where wait.contains(hop.transit.sendIndex) {
-      if case .reply(let answer, number) = hop.role { return .replyMissed(answer, hop) }
+    guard let path else { return nil }
+    self = path
+  }
+}
+
+extension FaultHistory {
+  /// Returns the crash that erased what a node was doing during some records, or else the freeze that still
+  /// held it at their end.
+  func outage(of node: NodeID, during records: ClosedRange<Int>) -> FaultPeriod? {
+    let outages = outages(of: node, during: records)
+    let freeze = outages.last { $0.kind == .frozen && $0.endIndex ?? .max > records.upperBound }
+    return outages.first { $0.kind == .down } ?? freeze
+  }
+
+  /// Returns the end of a wait that a client's own crash cut short.
+  func crash(of client: NodeID, since record: Int) -> RequestPath.Finish? {
+    outages(of: client, during: record...(.max - 1)).first { $0.kind == .down }.map {
+      .init(kind: .crash, time: $0.start, record: $0.cause.index)
     }
-    let handovers = latestHandovers(ofAttempt: number)
-    if let arrival = handovers.last(where: isReceivedInTime) {
-      return ending(at: arrival.transit.name.to, since: arrival.transit.endIndex)
-    }
-    if let pending = handovers.last(where: { $0.transit.outcome != .lost }) { return .held(pending) }
-    if let lost = handovers.last { return .lost(lost) }
-    // It was issued directly at a node, or its client was frozen before it could send it.
-    return ending(at: client, since: wait.lowerBound)
-  }
-
-  /// A reply that would have ended the wait, preferably one that was sent in time, and then one that arrived.
-  var missedReply: RequestPath.Ending? {
-    let lastAttempt = attemptCount
-    let arrivedSends = Set(hops.filter(isReceivedInTime).map(\.transit.sendIndex))
-    let missed = hops.compactMap { hop -> (answer: RequestPath.Answer, hop: Hop)? in
-      guard case .reply(let answer, let attempt) = hop.role, !arrivedSends.contains(hop.transit.sendIndex)
-      else { return nil }
-      // A refusal speaks for only its own attempt.
-      return answer.status != .refused || attempt == lastAttempt ? (answer, hop) : nil
-    }
-    let timely = missed.filter { wait.contains($0.hop.transit.sendIndex) }
-    let candidates = timely.isEmpty ? missed : timely
-    let reply = candidates.first { $0.hop.transit.outcome != .lost } ?? candidates.first
-    return reply.map { .replyMissed($0.answer, $0.hop) }
-  }
-
-  private func isReceivedInTime(_ hop: Hop) -> Bool {
-    hop.transit.outcome == .received && wait.contains(hop.transit.endIndex)
-  }
-
-  /// The messages that last passed an attempt on: one, or else a broadcast or a message's duplicates.
-  private func latestHandovers(ofAttempt number: Int) -> [Hop] {
-    let roles: [Hop.Role] = [.attempt(number), .forward(attempt: number)]
-    let handovers = hops.filter { roles.contains($0.role) && $0.transit.sendIndex <= wait.upperBound }
-    guard let last = handovers.last?.transit else { return [] }
-    return handovers.filter { $0.transit.name.from == last.name.from && $0.transit.start == last.start }
-  }
-
-  private func ending(at node: NodeID, since arrival: Int) -> RequestPath.Ending {
-    let outages = faults.outages(of: node, during: arrival...wait.upperBound)
-    let crash = outages.first { $0.kind == .down }
-    let freeze = outages.last { $0.kind == .frozen && $0.endIndex ?? .max > wait.upperBound }
-    return (crash ?? freeze).map { .stopped($0) } ?? .unanswered(node)
   }
 }

@@ -3,6 +3,16 @@ import Figures
 
 /// Asks a system about its conditions at regular intervals, and notices when they begin and end.
 struct ConditionSampler: Equatable, Sendable {
+  /// Something that a report rests on. A report that has a new one gives a new explanation.
+  private enum Ground: Hashable, Sendable {
+    case node(NodeID), fault(Fault), noFault
+
+    static func all(about nodes: [NodeID], citing citations: [Citation], in world: any World) -> Set<Ground> {
+      let faults = citations.compactMap { world.traceView($0.move).fault }.map(Ground.fault)
+      return Set(nodes.map(Ground.node) + (faults.isEmpty ? [.noFault] : faults))
+    }
+  }
+
   private struct Occurrence: Equatable, Sendable {
     let start: Instant
     /// The highest stage that has been told, or nil if it hasn't lasted long enough yet.
@@ -12,8 +22,9 @@ struct ConditionSampler: Equatable, Sendable {
     /// For lost writes, the first sentence of the last report, and the operations that were lost by then.
     var toldLoss: Substring?
     var toldWrites: Set<Int> = []
-    /// The `gist` of the last report that was told, and how many landmarks the run had by then.
-    var toldGist: Set<Substring> = []
+    /// The last report that was told, its grounds, and how many landmarks the run had by then.
+    var toldSentence = ""
+    var toldGrounds: Set<Ground> = []
     var toldLandmarkCount = 0
     var hasToldConsequence = false
     /// Whether all that has been told is that the system was coping.
@@ -22,11 +33,20 @@ struct ConditionSampler: Equatable, Sendable {
 
     mutating func didTell(_ report: SupportedClaim, in world: any World) {
       toldStage = max(toldStage ?? .min, report.symptom.stage)
-      toldGist = report.sentence.gist
+      toldSentence = report.sentence
+      toldGrounds = Ground.all(about: report.symptom.nodes, citing: report.claim.citations, in: world)
       toldLandmarkCount = world.landmarkCount
       hasToldConsequence = report.witness != nil
       hasOnlyCoped = hasOnlyCoped && report.symptom.isCoping
       onset = nil
+    }
+
+    /// Returns a report without its closing remark, if the last one that was told closed the same way.
+    func shortened(_ report: String) -> String {
+      guard let stop = report.ranges(of: ". ").last, toldSentence.hasSuffix(report[stop.upperBound...]) else {
+        return report
+      }
+      return report[..<stop.lowerBound] + "."
     }
   }
 
@@ -129,9 +149,13 @@ struct ConditionSampler: Equatable, Sendable {
     guard let occurrence = occurrences[index], !concerns[index].isToldAtOnce,
       world.landmarkCount > occurrence.toldLandmarkCount
     else { return nil }
-    let gist = report.sentence.gist
-    guard var entry = occurrence.onset, entry.text.gist == gist else {
-      let isNews = !gist.isSubset(of: occurrence.toldGist)
+    let grounds = Ground.all(about: report.symptom.nodes, citing: report.claim.citations, in: world)
+    guard var entry = occurrence.onset,
+      Ground.all(about: entry.nodes, citing: entry.citations, in: world) == grounds
+    else {
+      // After a repair, a report may only lose the clause that named the fault.
+      let isRepeat = occurrence.toldSentence.hasPrefix(occurrence.shortened(report.sentence).dropLast())
+      let isNews = !grounds.isSubset(of: occurrence.toldGrounds) && !isRepeat
       let onset = isNews ? makeEntry(for: report, on: index, in: world) : nil
       occurrences[index]?.onset = onset
       return nil
@@ -139,12 +163,7 @@ struct ConditionSampler: Equatable, Sendable {
     guard world.now - entry.time >= concerns.sampleInterval * Self.samplesToSettle else { return nil }
     occurrences[index]?.didTell(report, in: world)
     entry.isNewCause = true
-    // A report often closes with a general remark, which needn't be said again.
-    if let stop = entry.text.ranges(of: ". ").last,
-      String(entry.text[stop.upperBound...]).gist.isSubset(of: occurrence.toldGist)
-    {
-      entry.text = entry.text[..<stop.lowerBound] + "."
-    }
+    entry.text = occurrence.shortened(entry.text)
     entry.topic = entry.text
     return entry.told(in: world)
   }
@@ -206,16 +225,5 @@ extension StoryEntry {
     entry.delay = world.now - time
     entry.recordDelay = world.traceCount - 1 - record
     return entry
-  }
-}
-
-extension String {
-  /// The words and names in a report, without the amounts, values and plurals that change as a problem goes
-  /// on. It only decides whether a reader would find a sentence new.
-  var gist: Set<Substring> {
-    let words = split(whereSeparator: { $0.isWhitespace || $0 == "," }).filter { $0.first?.isLetter == true }
-    let stems = words.map { $0.prefix { $0.isLetter || $0.isNumber } }
-      .filter { !["s", "ms", "was", "were", "and", "it", "them", "more"].contains($0) }
-    return Set(stems.map { $0.last == "s" ? $0.dropLast() : $0 })
   }
 }

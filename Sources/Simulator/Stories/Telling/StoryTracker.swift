@@ -414,10 +414,11 @@ extension TraceReader.Cast {
       case .scenario: "The scenario"
       case .chaosTest: "The test"
       }
+    let defaults = world.restatedDefaults(in: scenario).filter { !attribution.chosenSettings.contains($0) }
     self.init(
       scriptAuthor: name,
       ignoresScriptedRequests: author == .chaosTest || author != .learner && scenario.hasScriptedLoad,
-      setsScene: author == .lesson || author == .scenario, setup: world.setupCommands,
+      setsScene: author == .lesson || author == .scenario, setup: world.setupCommands + defaults,
       attribution: attribution)
   }
 }
@@ -431,6 +432,22 @@ extension Scenario {
 }
 
 extension World {
+  /// Returns a scenario's first settings that leave things as usual. The world must be at its start.
+  fileprivate func restatedDefaults(in scenario: Scenario) -> [Command] {
+    // Real programs mustn't be sent anything that isn't part of the run.
+    guard !schema.isExternal else { return [] }
+    let settings = scenario.script.filter { $0.position.instant == .zero && $0.content.kind == .set }
+    // One setting's default can depend on another, so each is compared with what the others left.
+    var trial = self
+    var changes: [Command] = []
+    for command in settings.map(\.content) {
+      guard case .set(let name, let value) = command else { continue }
+      if trial.global(name) != value || usualValue(of: name) != value { changes.append(command) }
+      try? trial.apply(command, by: .script)
+    }
+    return settings.map(\.content).filter { !changes.contains($0) }
+  }
+
   /// The commands with which the system opens in free play.
   var setupCommands: [Command] {
     let parser = CommandText(roster: roster, schema: schema)

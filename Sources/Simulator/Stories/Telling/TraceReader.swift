@@ -12,7 +12,8 @@ struct TraceReader: Equatable, Sendable {
     let ignoresScriptedRequests: Bool
     /// Whether the script's first settings are the premise of the run, as opposed to the learner's choice.
     let setsScene: Bool
-    /// The commands that set the system up for free play, which aren't anybody's moves.
+    /// The script's first commands that aren't anybody's moves: free play's own setup, and the settings
+    /// that only spell out a default.
     let setup: [Command]
     let attribution: Attribution
   }
@@ -124,7 +125,7 @@ struct TraceReader: Equatable, Sendable {
     guard let command = event.command, !world.isRefused(event) else { return [] }
     if origin == .script, event.time == .zero, cast.setup.contains(command) { return [] }
     if origin != .learner, command.kind == .request, cast.ignoresScriptedRequests { return [] }
-    if command.kind == .set, world.ignoredCommands.hasRedundantSetting(command, at: event.time) { return [] }
+    if command.kind == .set, world.ignoredCommands.hasRedundant(command, at: event.time) { return [] }
     let isChosen = event.time == .zero && cast.attribution.chosenSettings.contains(command)
     let actor =
       switch origin {
@@ -136,11 +137,14 @@ struct TraceReader: Equatable, Sendable {
       kind: .move(command), time: event.time, record: record, text: "", nodes: command.subjects, actor: actor)
     entry.isSetup =
       cast.setsScene && !isChosen && origin == .script && event.time == .zero
-      && [.set, .link].contains(command.kind)
+      && [.set, .link, .fire].contains(command.kind)
     entry.isRepair = command.kind.isRepair
     // The chaos monkey only crashes and restarts nodes, and its faults would make the ledger grow forever.
     if case .fault(let fault) = command, origin == .learner || origin == .script {
       entry.isRepair = faults.record(fault, as: record, at: event.time, in: world)
+      // The engine's list goes by time, so it can't tell the first of two simultaneous heals from the second.
+      let isIdle = command.kind.isRepair && !faults.entries.contains { $0.repairs.contains(record) }
+      if isIdle, world.ignoredCommands.hasRedundant(command, at: event.time) { return [] }
     }
     if let request = world.operation(startedBy: record) {
       followed.insert(request.number)
@@ -213,12 +217,15 @@ struct TraceReader: Equatable, Sendable {
     guard isMove else {
       guard let failure = RequestFailure(request, in: world.schema) else { return [] }
       entry.kind = .traffic
-      entry.text = sentence.resultWithReason
+      entry.timeoutCause = TimeoutCause(of: request, in: world)
+      entry.text = sentence.result(because: entry.timeoutCause)
       entry.topic = "failed requests"
-      entry.tally = FailureTally(request, failure, in: world)
+      entry.tally = FailureTally(request, failure, cause: entry.timeoutCause, in: world.roster)
       return [entry]
     }
-    entry.text = world.narrated?.response(to: request) ?? sentence.resultWithReason
+    let response = world.narrated?.response(to: request)
+    if response == nil { entry.timeoutCause = TimeoutCause(of: request, in: world) }
+    entry.text = response ?? sentence.result(because: entry.timeoutCause)
     entry.ownText = sentence.result
     entry.request = StoryEntry.RequestName(number: request.number, subject: sentence.subject)
     return [entry]
@@ -226,8 +233,8 @@ struct TraceReader: Equatable, Sendable {
 }
 
 extension [IgnoredCommand] {
-  /// Returns whether a command gave a setting the value that it already had, as an experiment may.
-  package func hasRedundantSetting(_ command: Command, at time: Instant) -> Bool {
-    command.kind == .set && contains { $0.reason == .redundant && $0.command == command && $0.time == time }
+  /// Returns whether a command changed nothing, as a second heal does.
+  package func hasRedundant(_ command: Command, at time: Instant) -> Bool {
+    contains { $0.reason == .redundant && $0.command == command && $0.time == time }
   }
 }

@@ -10,6 +10,12 @@ package struct Intervention: Equatable, Sendable {
     package let index: Int
     /// The index of its trace record.
     let record: Int
+
+    /// Returns whether it's one of a lesson's own settings, requests or early timers, which only stage a run.
+    func isStaging(in run: Run, toldBy tracker: StoryTracker) -> Bool {
+      tracker.scriptAuthor == .lesson && index < run.scenario.script.count
+        && [.set, .request, .fire].contains(timed.content.kind)
+    }
   }
 
   /// The moves that began it.

@@ -84,14 +84,15 @@ struct WhatIfPlan {
   ) -> [Intervention] {
     func isGiven(_ move: Intervention.Move, entry: StoryEntry) -> Bool {
       let kind = move.timed.content.kind
-      let isFromLesson = tracker.scriptAuthor == .lesson && move.index < run.scenario.script.count
-      if kind == .set, isFromLesson { return true }
+      let isStaging = move.isStaging(in: run, toldBy: tracker)
+      if kind == .set, isStaging { return true }
       // Without the original scenario, a version would keep the new nodes even if it left this move out.
       if !canUndoResize, run.hasBuiltInResize(by: move) { return true }
       // Any other move could be what broke the guarantee.
       if explainsBreach { return false }
+      if entry.isSetup || isStaging { return true }
       // Without a workload, these requests are the only traffic that costs can be measured on.
-      return entry.isSetup || (kind == .request && !hasWorkload)
+      return kind == .request && !hasWorkload
     }
     return Intervention.all(in: run, toldBy: tracker, isGiven: isGiven)
   }

@@ -31,9 +31,10 @@ package struct MoveSentence {
     }
   }
 
-  /// Returns one sentence for two moves at the same instant, or nil if they need one each.
-  func merging(_ first: Command, on nodes: [NodeID], with second: Command, worded text: String) -> String? {
-    switch (first, second) {
+  /// Returns one sentence for some moves and another at the same instant, or nil if that needs its own.
+  func merging(_ earlier: [Command], on nodes: [NodeID], with next: Command, worded text: String) -> String? {
+    guard let previous = earlier.last else { return nil }
+    return switch (previous, next) {
     // The notches of a slider are one change.
     case (.set(let name, _), .set(let other, _)) where name == other: text
     // The first request stops the traffic by itself.
@@ -43,8 +44,23 @@ package struct MoveSentence {
     case (.fault(.crash(_, .wipe)), .fault(.crash(let node, .wipe))):
       "\(actor) crashed \(roster.list(nodes + [node])), and wiped their disks."
     case (.fault(.restart), .fault(.restart(let node))): "\(actor) restarted \(roster.list(nodes + [node]))."
+    case (.fault(.cut(.one, nil)), .fault(.cut(.one, nil))):
+      phrase(forLinksOf: earlier + [next]).map { "\(actor) cut \($0)." }
+    case (.fault(.restore(.one, nil)), .fault(.restore(.one, nil))):
+      phrase(forLinksOf: earlier + [next]).map { "\(actor) restored \($0)." }
     default: nil
     }
+  }
+
+  /// Names the one-way links of some moves, or returns nil if the last shares neither end with the others.
+  private func phrase(forLinksOf moves: [Command]) -> String? {
+    let links = moves.map(\.subjects).uniqued()
+    guard let last = links.last, links.dropLast().contains(where: { $0[0] == last[0] || $0[1] == last[1] })
+    else { return nil }
+    let senders = links.map { $0[0] }.uniqued().sorted()
+    let receivers = links.map { $0[1] }.uniqued().sorted()
+    let subject = links.count == senders.count * receivers.count ? "the links" : counted(links.count, "link")
+    return "\(subject) from \(roster.list(senders)) to \(roster.list(receivers))"
   }
 
   private func predicate(forSetting name: String, to value: Value, _ labels: Labels) -> String {

@@ -3,41 +3,34 @@ import Figures
 import Sessions
 
 /// Puts a request's path into words, for Space-time and for plain mode.
+///
+/// The ending is one sentence, about the furthest point that the last attempt got to. It may be followed by
+/// what the user got, whether the request took effect anyway, and how things stood at the time.
 package struct PathWording {
+  private typealias Hop = RequestPath.Hop
+
   private let path: RequestPath
   private let world: any World
+  private let circumstances: Circumstances?
 
-  package init(_ path: RequestPath, in world: any World) {
+  package init(_ path: RequestPath, in world: any World, circumstances: Circumstances? = nil) {
     self.path = path
     self.world = world
+    self.circumstances = circumstances
   }
 
   /// Says which request it is, such as `west's request to write "book"`.
   package var subject: String {
-    guard case .operation(let number) = path.choice else { return "one request from \(client)" }
-    return RequestSentence(world.operation(number), in: world).subject
+    if case .operation(let number) = path.choice {
+      return RequestSentence(world.operation(number), in: world).subject
+    }
+    return "\(path.sample?.name ?? "a request"), starting at \(client)"
   }
 
-  /// A few sentences on how the request ended.
   package var ending: String {
-    var sentences: [String?]
-    switch path.ending {
-    case .answered(let answer) where answer.status == .unknown && wasLastAttemptRefused:
-      sentences = attempts + ["\(client) couldn't tell whether an earlier attempt had worked.", otherLosses]
-    case .answered(let answer):
-      sentences = earlierAttempts + [sentence(for: answer), answer.status == .ok ? nil : otherLosses]
-    case .replyMissed(let answer, let reply) where reply.transit.sendIndex > path.finish?.record ?? .max:
-      let lateness =
-        "\(world.name(answer.node)) \(verb(for: answer)) at \(storyTimeText(reply.transit.start)), too late."
-      sentences = attempts + [wait, otherLosses, lateness]
-    case .replyMissed(let answer, let reply):
-      sentences = [
-        "\(world.name(answer.node)) \(verb(for: answer)), but the reply \(predicate(of: reply)).", wait,
-      ]
-    case .lost, .held, .stopped, .unanswered: sentences = attempts + [wait, otherLosses]
-    }
-    if path.tookEffectAnyway { sentences.append("The request took effect anyway.") }
-    return (sentences + [omission]).compactMap(\.self).joined(separator: " ")
+    let effect = path.tookEffectAnyway ? "It took effect anyway." : nil
+    return [furthestPoint, earlierAttempt, result, effect, standing, omission].compactMap(\.self).joined(
+      separator: " ")
   }
 
   /// A sentence on the messages that matter but aren't drawn, if there are any.
@@ -52,216 +45,240 @@ package struct PathWording {
   private var client: String { world.name(path.client) }
   private var isOver: Bool { path.finish != nil }
 
-  /// False if the request was issued directly at a node, or its client has been frozen all along.
-  private var wasSent: Bool { path.hops.contains { $0.role == .attempt(1) } }
-
-  /// Says how far the attempts got, with one sentence for those that ended alike.
-  private var attempts: [String] {
-    guard wasSent else { return [unsentRequest] }
-    guard path.attempts.count > 1 else { return ["It \(predicate(of: path.attempts[0], count: 1))."] }
-    return sentences(onAttempts: Array(path.attempts.indices))
+  /// How long the client waited, such as ` after 22 ms`.
+  private var after: String {
+    let delay = (path.finish?.time ?? path.start) - path.start
+    return delay > .zero ? " after \(abbreviated(delay))" : ""
   }
 
-  /// For a request that was answered on a retry, says what had become of the attempts before that.
-  private var earlierAttempts: [String] {
-    let reply = path.hops.last { $0.transit.endIndex <= path.finish?.record ?? 0 && $0.role.isReply }
-    guard case .reply(_, let attempt)? = reply?.role else { return [] }
-    return sentences(onAttempts: Array(path.attempts.indices.prefix(max(0, attempt - 1))))
+  // MARK: The furthest point
+
+  /// Nil for a sample that its own node turned away, since the `result` then says it all.
+  private var furthestPoint: String? {
+    if let outcome = path.sample?.end?.outcome {
+      if outcome == .served { return "It succeeded\(after)." }
+      if path.hops.isEmpty, result != nil { return nil }
+    } else if case .answered(let answer) = path.ending, path.finish?.kind == .reply {
+      return sentence(for: answer)
+    }
+    if let finish = path.finish, finish.kind == .crash, case .held = path.ending, !path.ending.namesFault {
+      return "It was under way when \(client) crashed at \(storyTimeText(finish.time))."
+    }
+    return "\(verdict): \(clause(for: path.ending))."
   }
 
-  private var wasLastAttemptRefused: Bool {
-    guard path.attempts.count > 1, case .answered(let answer)? = path.attempts.last else { return false }
-    return answer.status == .refused
-  }
-
-  private func sentences(onAttempts told: [Int]) -> [String] {
-    let predicates = path.attempts.map { predicate(of: $0, count: 1) }
-    return told.map { predicates[$0] }.uniqued().map { shared in
-      let indices = told.filter { predicates[$0] == shared }
-      let numbers = listed(indices.map { "\($0 + 1)" })
-      let subject =
-        indices.count == predicates.count
-        ? "\(indices.count == 2 ? "Both" : "All \(indices.count)") attempts"
-        : "\(inflected("Attempt", for: indices.count)) \(numbers)"
-      return "\(subject) \(predicate(of: path.attempts[indices[0]], count: indices.count))."
+  private var verdict: String {
+    guard let finish = path.finish else { return "No answer yet" }
+    switch (finish.kind, path.sample?.end?.outcome) {
+    case (.timeout, _): return "Timed out\(after)"
+    case (.crash, _): return "Still open when \(client) crashed"
+    case (.reply, .degraded): return "Served only in part"
+    case (.reply, _): return "Failed\(after)"
     }
   }
 
-  private var unsentRequest: String {
-    guard case .stopped(let outage) = path.attempts[0] else {
-      return "\(client) has it, and hasn't answered yet."
-    }
-    let time = storyTimeText(outage.start)
-    if outage.kind == .frozen { return "It's held by \(client), which froze at \(time)." }
-    return "It was still open when \(client) crashed at \(time)."
-  }
+  private var wasRetried: Bool { path.attempts.count > 1 }
+  private var attempt: String { wasRetried ? "its last attempt" : "it" }
 
-  /// Returns what became of some attempts, in words that follow their name.
-  private func predicate(of attempt: RequestPath.Ending, count: Int) -> String {
-    switch attempt {
+  private func clause(for ending: RequestPath.Ending) -> String {
+    switch ending {
     case .answered(let answer):
-      let verb = inflected("was", plural: "were", for: count)
-      guard answer.status == .refused else { return "\(verb) answered by \(world.name(answer.node))" }
-      return "\(verb) refused by \(world.name(answer.node))\(answer.detail.map { ": \($0)" } ?? "")"
-    case .replyMissed(let answer, let reply):
-      let replies = inflected("reply", plural: "replies", for: count)
-      return "reached \(world.name(answer.node)), whose \(replies) \(predicate(of: reply, count: count))"
-    case .lost(let hop), .held(let hop):
-      let (from, to) = (world.name(hop.transit.name.from), world.name(hop.transit.name.to))
-      guard case .attempt = hop.role else {
-        let object = count == 1 ? "it" : "them"
-        return "reached \(from), whose message forwarding \(object) to \(to) \(predicate(of: hop))"
+      return "\(reach(answer.node)), which \(verb(for: answer))\(answer.detail.map { ": \($0)" } ?? "")"
+    case .replyMissed(let answer, let reply) where reply.transit.sendIndex > path.finish?.record ?? .max:
+      let lateness = "\(verb(for: answer)) at \(storyTimeText(reply.transit.start)), too late"
+      guard let last = path.attempts.last, !last.isReplyMissed,
+        !last.silentNodes.contains(answer.node) || !path.blockage.isEmpty
+      else {
+        return "\(reach(answer.node)), which \(lateness)"
       }
-      // Retries go to different nodes, so leaving those out lets them share a sentence.
-      return path.attempts.count > 1
-        ? predicate(of: hop, count: count) : "was sent to \(to), but \(predicate(of: hop))"
+      if case .held(let hop) = last, hop.transit.name.to == answer.node,
+        let cause = hop.fate.explanation(to: world.name(answer.node))
+      {
+        return "\(attempt) was \(cause). \(world.name(answer.node)) \(lateness)"
+      }
+      return "\(clause(for: last)), and \(world.name(answer.node)) \(lateness)"
+    case .replyMissed(let answer, let reply):
+      let receiver = reply.transit.name.to == path.client ? "" : " to \(world.name(reply.transit.name.to))"
+      let node = world.name(answer.node)
+      return "\(node) \(verb(for: answer)), but the reply\(receiver) \(predicate(of: reply))"
+    case .lost(let hop), .held(let hop): return clause(forStopped: hop)
     case .stopped(let outage):
       let event = "\(outage.kind == .down ? "crashed" : "froze") at \(storyTimeText(outage.start))"
-      return "reached \(world.name(outage.node ?? path.client)), which \(event) without having answered"
-    case .unanswered(let node):
-      let silence = path.unread.map { "hadn't answered by \(storyTimeText($0.time))" } ?? "hasn't answered"
-      return "reached \(world.name(node)), which \(isOver ? "didn't answer in time" : silence)"
+      return "\(world.name(outage.node ?? path.client)) had \(attempt), but \(event) without having answered"
+    case .unanswered(let nodes): return clause(forUnanswered: nodes)
     }
   }
+
+  /// Says that the request was at a node, such as `its last attempt got as far as n2`.
+  private func reach(_ node: NodeID) -> String { reach([node]) }
+
+  private func reach(_ nodes: [NodeID]) -> String {
+    if nodes == [path.client] { return isOver ? "it was at \(client)" : "it's at \(client)" }
+    if case .degraded = path.sample?.end?.outcome { return "one call got as far as \(world.names(nodes))" }
+    return "\(attempt) got as far as \(world.names(nodes))"
+  }
+
+  private func clause(forStopped hop: Hop) -> String {
+    let (from, to) = (hop.transit.name.from, world.name(hop.transit.name.to))
+    switch hop.role {
+    case .attempt where wasRetried: return "its last attempt, to \(to), \(predicate(of: hop))"
+    case .attempt: return "it was sent to \(to), but \(predicate(of: hop))"
+    case .forward: return "\(reach(from)), whose message passing it on to \(to) \(predicate(of: hop))"
+    case _ where from == path.client: return "the call from \(client) to \(to) \(predicate(of: hop))"
+    default: return "\(reach(from)), whose call to \(to) \(predicate(of: hop))"
+    }
+  }
+
+  private func clause(forUnanswered nodes: [NodeID]) -> String {
+    guard let (node, shortfall, number) = circumstances?.shortfall, number == path.attempts.count else {
+      if let node = path.turnedAwayBy { return "\(reach(node)), which turned it away" }
+      if let blockage = blockage(at: nodes[0]) { return blockage }
+      let hasNot = inflected("hasn't", plural: "haven't", for: nodes.count)
+      return "\(reach(nodes)), which \(isOver ? "didn't answer in time" : "\(hasNot) answered")"
+    }
+    let losses = shortfall == .leader ? nil : lostMessages(of: node, "whose")
+    return "\(reach(node)), which \(predicate(for: shortfall))\(losses.map { ", and \($0)" } ?? "")"
+  }
+
+  private func predicate(for shortfall: Shortfall) -> String {
+    guard case .quorum(let needed, let had, let voters) = shortfall else {
+      return "\(isOver ? "knew" : "knows") of no leader"
+    }
+    let size = voters.isEmpty ? "a quorum of \(needed)" : "\(needed) of \(world.names(voters)),"
+    let quorum = isOver ? "needed \(size) and had" : "needs \(size) and has"
+    return "\(quorum) \(had == 0 ? "none" : "only \(had)")"
+  }
+
+  // MARK: Answers
 
   private func verb(for answer: RequestPath.Answer) -> String {
     switch answer.status {
-    case .ok: "answered"
+    case .ok, .pending: "answered"
     case .refused: "refused it"
-    default: "answered \"\(answer.status.text)\""
+    case .timeout: "reported a timeout"
+    case .unknown: "gave no clear result"
+    case .other("error"): "answered with an error"
+    case .other(let word): "answered \"\(word)\""
     }
   }
 
+  /// Tells of the answer that ended an operation.
   private func sentence(for answer: RequestPath.Answer) -> String {
     let node = world.name(answer.node)
-    let delay = (path.finish?.time ?? path.start) - path.start
-    let wait = delay > .zero ? " after \(abbreviated(delay))" : ""
     let detail = answer.detail.map { ": \($0)" } ?? ""
-    let quorum = path.hops.filter { $0.role == .counted }.map(\.transit.name.from).uniqued().sorted()
-    let basis = quorum.isEmpty ? "" : " \(node) had waited to hear from \(world.names(quorum))."
-    let subject = earlierAttempts.isEmpty ? "It" : "The request"
-    return switch answer.status {
-    case .ok, .pending: "\(subject) was answered by \(node)\(wait)\(detail).\(basis)"
-    case .refused: "\(subject) was refused by \(node)\(wait)\(detail)."
-    case .timeout: "\(node) reported a timeout\(wait)\(detail)."
-    case .unknown: "\(subject) ended with no clear result from \(node)\(wait)\(detail)."
-    case .other(let word): "\(subject) ended with \"\(word)\" from \(node)\(wait)\(detail)."
+    if answer.status == .ok {
+      let quorum = path.hops.filter { $0.role == .counted }.map(\.transit.name.from).uniqued().sorted()
+      let basis = quorum.isEmpty ? "" : " \(node) had waited to hear from \(world.names(quorum))."
+      let outcome = answer.node == path.client ? "succeeded" : "was answered by \(node)"
+      return "It \(outcome)\(after)\(detail).\(basis)"
+    }
+    if answer.status == .unknown, wasRetried, case .answered(let last)? = path.attempts.last,
+      last.status == .refused
+    {
+      return
+        "\(node) refused its last attempt, and \(client) couldn't tell whether an earlier one had worked."
+    }
+    let reply = "\(node) \(verb(for: answer))\(after)"
+    if let losses = lostMessages(of: answer.node, "its") { return "\(reply), and \(losses)." }
+    if let blockage = blockage(at: answer.node) { return "\(reply): \(blockage)." }
+    guard answer.detail == nil, let (author, text) = path.loggedReason else { return "\(reply)\(detail)." }
+    return "\(reply), \(author == answer.node ? "and" : "once \(world.name(author)) had") logged \"\(text)\"."
+  }
+
+  // MARK: Messages that didn't arrive
+
+  /// Says where the work on the request was stopped, or returns nil if it wasn't.
+  private func blockage(at holder: NodeID) -> String? {
+    guard let sender = path.blockage.first?.transit.name.from else { return nil }
+    if sender != holder, let losses = lostMessages(of: holder, "whose") {
+      return "\(reach(holder)), but \(losses)"
+    }
+    return lostMessages(of: sender, "whose").map { "\(reach(sender)), \($0)" }
+  }
+
+  /// Returns a clause such as `whose messages to n2 and n3 were lost`, if the blockage is next to a node.
+  private func lostMessages(of node: NodeID, _ possessive: String) -> String? {
+    let isOutgoing = path.blockage.allSatisfy { $0.transit.name.from == node }
+    guard !path.blockage.isEmpty, isOutgoing || path.blockage.allSatisfy({ $0.transit.name.to == node })
+    else {
+      return nil
+    }
+    let clauses = path.blockage.map(\.fate.kind).uniqued().map { kind in
+      let hops = path.blockage.filter { $0.fate.kind == kind }
+      let peers = world.names(hops.map { isOutgoing ? $0.transit.name.to : $0.transit.name.from }.sorted())
+      let messages = inflected("message", for: hops.count)
+      let subject = isOutgoing ? "\(possessive) \(messages) to" : "the \(messages) to it from"
+      return "\(subject) \(peers) \(predicate(ofAlike: hops))"
+    }
+    return clauses.joined(separator: ", and ")
+  }
+
+  /// Returns what became of some messages with the same kind of fate, in words that follow their name.
+  private func predicate(ofAlike hops: [Hop]) -> String {
+    guard hops.count > 1 else { return predicate(of: hops[0]) }
+    let fate = hops[0].fate
+    switch fate.kind {
+    case .lost(.receiverDown): return "were lost because they were down"
+    case .waiting(.frozenReceiver), .delayed(.frozenReceiver): return "went unread because they were frozen"
+    default:
+      let receivers = world.names(hops.map(\.transit.name.to).uniqued().sorted())
+      let hasOneCause = hops.allSatisfy { $0.fate.move == fate.move }
+      return "were \((hasOneCause ? fate.explanation(to: receivers) : fate.label) ?? "held up")"
     }
   }
 
   /// Returns what became of a message that didn't arrive in time, in words that follow its name.
-  ///
-  /// - Parameter count: How many such messages the name stands for.
-  private func predicate(of hop: RequestPath.Hop, count: Int = 1) -> String {
+  private func predicate(of hop: Hop) -> String {
     let cause = hop.fate.explanation(to: world.name(hop.transit.name.to))
-    guard let ending = hop.transit.ending else {
-      return count == 1 ? "is still \(cause ?? "on its way")" : "are still \(cause ?? "on their way")"
-    }
-    let verb = inflected("was", plural: "were", for: count)
-    if ending.kind == .lost { return "\(verb) \(cause ?? "lost")" }
-    let lateness = "\(verb)n't received until \(storyTimeText(ending.time))"
-    return cause.map { "\(verb) \($0), and \(lateness)" } ?? lateness
+    guard let ending = hop.transit.ending else { return "is still \(cause ?? "on its way")" }
+    if ending.kind == .lost { return "was \(cause ?? "lost")" }
+    let lateness = "wasn't received until \(storyTimeText(ending.time))"
+    return cause.map { "was \($0), and \(lateness)" } ?? lateness
   }
 
-  private var wait: String? {
-    guard let finish = path.finish else {
-      // A request that was issued at a node has no client, and a sample's client may have given up unseen.
-      return world.roster.isClient(path.client)
-        ? "\(isLearner ? "You're" : "\(client) is") still waiting." : nil
-    }
-    let subject = isLearner ? "You" : client
-    switch finish.kind {
-    case .reply: return nil
-    case .timeout:
-      let time = storyTimeText(finish.time)
-      guard case .sample = path.choice else { return "\(subject) gave up at \(time)." }
-      return "\(subject) gave up on it at \(time). Any retry is shown as another request."
-    case .crash: return wasSent ? "\(subject) crashed at \(storyTimeText(finish.time))." : nil
+  // MARK: What follows
+
+  /// The system's sentence on what a sample's user got.
+  private var result: String? {
+    switch path.sample?.end?.outcome {
+    case .degraded(let sentence), .failed(let sentence?): sentence
+    default: nil
     }
   }
 
-  private var isLearner: Bool { client == "you" }
+  /// What the last node to have an earlier attempt was waiting for, if a fault stopped the last one.
+  private var earlierAttempt: String? {
+    guard wasStopped, let (node, shortfall, number) = circumstances?.shortfall, number < path.attempts.count
+    else { return nil }
+    return "An earlier attempt got as far as \(world.name(node)), which \(predicate(for: shortfall))."
+  }
 
-  /// For a request that didn't succeed, the main ways in which its other messages were stopped meanwhile.
-  private var otherLosses: String? {
-    let deadline = path.finish?.record ?? .max
-    let stopped = path.hops.filter { hop in
-      guard hop.role == .other, hop.transit.sendIndex < deadline else { return false }
-      if hop.transit.outcome == .lost { return hop.transit.endIndex <= deadline }
-      return hop.fate.move != nil && hop.transit.endIndex >= deadline
+  private var wasStopped: Bool { path.ending.namesFault || path.attempts.last?.namesFault == true }
+
+  /// How things stood, unless a fault or a missing quorum already accounts for every attempt.
+  private var standing: String? {
+    guard let circumstances, !wasStopped || path.attempts.contains(where: { !$0.silentNodes.isEmpty }) else {
+      return nil
     }
-    let causes = stopped.compactMap { $0.fate.explanation(to: world.name($0.transit.name.to)) }
-    let tallies = causes.uniqued().map { cause in (cause: cause, count: causes.count { $0 == cause }) }
-    let main = tallies.sorted { $0.count > $1.count }.prefix(2)
-    guard !main.isEmpty else { return nil }
-    var clauses = main.enumerated().map { index, tally in
-      let subject =
-        index == 0 ? "\(counted(tally.count, "message")) that the request set off" : "\(tally.count)"
-      return "\(subject) \(inflected("was", plural: "were", for: tally.count)) \(tally.cause)"
+    if case .quorum? = circumstances.shortfall?.kind, wasStopped || !path.blockage.isEmpty { return nil }
+    let lead = isOver ? "At the time" : "Meanwhile"
+    // One fault that the ending has named needn't be named again.
+    guard let faults = circumstances.faults, path.blockage.isEmpty || circumstances.faultCount > 1 else {
+      return circumstances.condition.map { "\(lead): \($0)" }
     }
-    let rest = causes.count - main.map(\.count).reduce(0, +)
-    if rest > 0 { clauses.append("\(counted(rest, "other was", plural: "others were")) stopped too") }
-    return "\(isOver ? "In that time, " : "")\(clauses.joined(separator: ", and "))."
+    return ["\(lead), \(faults).", circumstances.condition].compactMap(\.self).joined(separator: " ")
   }
 }
 
-extension RequestPath.Hop.Role {
-  fileprivate var isReply: Bool { if case .reply = self { true } else { false } }
-}
+extension RequestPath.Ending {
+  fileprivate var isReplyMissed: Bool { if case .replyMissed = self { true } else { false } }
 
-extension MessageFate {
-  /// A few words for beside the message's arrow, or nil if nothing happened to it.
-  package var label: String? {
-    switch kind {
-    case .lost(.random): "lost by the network"
-    case .lost(.cut), .lost(.messageKindCut): "lost on a cut link"
-    case .lost(.partition): "lost in the partition"
-    case .lost(.receiverDown): "lost: the receiver was down"
-    case .lost(.receiverCrashed): "lost when the receiver crashed"
-    case .lost(.dropped): "dropped"
-    case .lost(.corrupted): "discarded as corrupt"
-    case .waiting(.frozenReceiver), .delayed(.frozenReceiver): "held by a frozen receiver"
-    case .waiting(.busyReceiver), .waiting(.manualDelivery): "waiting to be handled"
-    case .waiting(.hold), .delayed(.hold): "held"
-    case .waiting(.clog), .delayed(.clog): "stuck on a clogged link"
-    case .inTransit, .waiting(.slowLink): "on its way"
-    case .altered: "corrupted"
-    case .duplicated: "a duplicate"
-    case .delayed(.slowLink): "on a slow link"
-    case .delayed(.busyReceiver), .delayed(.manualDelivery), .delivered: nil
-    }
-  }
-
-  /// Returns what stopped the message and when that began, in words that follow "was" or "is". It's nil if
-  /// nothing did.
-  func explanation(to receiver: String) -> String? {
-    let time = move.map { storyTimeText($0.time) }
-    switch (kind, time) {
-    case (.lost(.partition), let time?): return "lost in the partition that began at \(time)"
-    case (.lost(.cut), let time?), (.lost(.messageKindCut), let time?):
-      return "lost on a link that was cut at \(time)"
-    case (.lost(.receiverDown), let time?): return "lost because \(receiver) had been down since \(time)"
-    case (.lost(.receiverCrashed), let time?):
-      return "erased from \(receiver)'s queue by its crash at \(time)"
-    case (.lost(.random), let time?): return "lost on a link that was made lossy at \(time)"
-    case (.lost(.dropped), let time?): return "dropped by the move at \(time)"
-    case (.lost(.corrupted), let time?): return "corrupted by the move at \(time), and discarded"
-    case (.lost, _): return label
-    case (.waiting(let holdup), _), (.delayed(let holdup), _):
-      return Self.explanation(of: holdup, since: time, at: receiver)
-    case (.inTransit, _), (.altered, _), (.duplicated, _), (.delivered, _): return nil
-    }
-  }
-
-  private static func explanation(of holdup: Holdup, since time: String?, at receiver: String) -> String {
-    let when = time.map { " at \($0)" } ?? ""
-    return switch holdup {
-    case .frozenReceiver: "held by \(receiver), which froze\(when)"
-    case .busyReceiver: "queued at \(receiver)" + (time == nil ? "" : ", which was slowed down\(when)")
-    case .hold: "held back by the move\(when)"
-    case .clog: "stuck on a link that stalled\(when)"
-    case .slowLink: "on a link that was slowed down\(when)"
-    case .manualDelivery: "waiting to be delivered by hand"
+  /// Whether it's a message that was lost or held up, or a node that stopped.
+  fileprivate var namesFault: Bool {
+    switch self {
+    case .lost, .stopped: true
+    case .held(let hop), .replyMissed(_, let hop): hop.isLost || hop.fate.move != nil
+    case .answered, .unanswered: false
     }
   }
 }

@@ -86,11 +86,11 @@ struct RequestSentence {
     }
   }
 
-  /// How the request ended and, if its own messages were lost or late, how.
-  var resultWithReason: String { result.dropLast() + (reason.map { ", because \($0)" } ?? "") + "." }
-
-  /// The words that complete "because", if the request timed out and the trace says why.
-  var reason: String? { TimeoutCause(of: request, in: world)?.clause(in: world.roster) }
+  /// Returns how the request ended and, if its own messages were lost or late, how.
+  func result(because cause: TimeoutCause?) -> String {
+    guard let cause else { return result }
+    return "\(result.dropLast()), because \(cause.clause(in: world.roster))."
+  }
 
   /// A clause in the present tense, for a request that doesn't succeed in a rerun.
   var hypotheticalFailure: String {

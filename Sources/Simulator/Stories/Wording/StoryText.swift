@@ -76,13 +76,12 @@ package enum StoryText {
   private static func steps(of passage: Story.Passage, explainedBy explanation: Explanation?)
     -> [(label: String, text: String)]
   {
-    if let reason = explanation?.reason, explanation?.leadsWithReason(before: passage.lines) == true {
-      return [("Why", "At \(storyTimeText(reason.time)): \(reason.text)")]
-        + steps(of: passage, explainedBy: nil)
-    }
-    return passage.lines.map { line in
+    let account = explanation?.account(of: passage.lines)
+    let steps: [(label: String, text: String)] = (account?.lines ?? passage.lines).map { line in
       (storyTimeText(line.time), explanation?.isReason(line) == true ? "Why: \(line.text)" : line.text)
     }
+    guard let reason = account?.leadingReason else { return steps }
+    return [("Why", "At \(storyTimeText(reason.time)): \(reason.text)")] + steps
   }
 
   private static func table(_ rows: [(label: String, text: String)], width: Int) -> [String] {
@@ -132,7 +131,7 @@ extension StoryTracker {
       }
       return Story.Passage(
         episode: episode, impact: sentences.isEmpty ? nil : sentences.joined(separator: " "),
-        lines: isWhole ? episode.lines : episode.outline.lines,
+        lines: isWhole ? episode.lines.map(\.withRoles) : episode.outline.lines,
         detailCount: isWhole ? 0 : episode.outline.detailCount)
     }
   }

@@ -1,102 +1,114 @@
 import Engine
+import Figures
 
-/// Why a request timed out, or was held up, going by what became of its own messages.
-struct TimeoutCause {
-  private enum Obstacle: CaseIterable {
-    case down, frozen, outOfReach, lostRequest, lateRequest, lostReply, lateReply, frozenClient
+/// Why a request timed out, or was held up, going by the fates of its own messages.
+struct TimeoutCause: Equatable, Sendable {
+  enum Kind: CaseIterable, Sendable {
+    case down, frozen, cutOff, cutLink, lostRequest, lateRequest, lostReply, lateReply, frozenClient
   }
 
-  private var servers: [Obstacle: Set<NodeID>] = [:]
+  private var nodes: [Kind: Set<NodeID>] = [:]
 
-  /// Whether a partition or a cut kept the request from some server.
-  private(set) var involvesCut = false
+  /// What it has in common with a cause that differs only in its nodes.
+  var kinds: Set<Kind> { Set(nodes.keys) }
 
   /// Fails unless that accounts for every attempt. If a server took the request and never answered, only its
   /// system can say why.
   init?(of request: Operation, in world: any World) {
-    guard request.status == .timeout, let source = world as? any MessageSource else { return nil }
-    for records in source.recordsByAttempt(of: request) {
-      let events = records.map(world.traceEvent)
-      // The fate of one copy says nothing about the others.
-      guard let last = events.last, let message = last.message, events.allSatisfy({ $0.message?.copy == nil })
-      else { return nil }
-      let isReply = message.to == request.client
-      if last.kind == .receive {
-        // A reply that didn't end the request only told the client to try again.
-        if isReply { continue }
-        return nil
-      }
-      add(last, of: request, in: world)
+    guard request.status == .timeout, let path = RequestPath(.operation(request.number), in: world) else {
+      return nil
     }
-    if servers.isEmpty { return nil }
+    let isolated = path.attempts.compactMap(\.failedHop).flatMap(\.isolatedSide)
+    for attempt in path.attempts {
+      // An answer that didn't end the request only told the client to try again.
+      if case .answered = attempt { continue }
+      // The server was cut off along with its client, whose other attempts couldn't get past the partition.
+      if case .unanswered(let servers) = attempt, (servers + [path.client]).allSatisfy(isolated.contains) {
+        continue
+      }
+      guard let hop = attempt.failedHop else { return nil }
+      add(hop, on: path)
+    }
+    if nodes.isEmpty { return nil }
   }
 
   /// Finds what held up a request that did get its answer. Fails if its messages met no obstacle.
   init?(delaying request: Operation, in world: any World) {
-    guard let source = world as? any MessageSource else { return nil }
-    if !world.clientFreezes(during: request).isEmpty { servers[.frozenClient] = [request.client] }
-    for records in source.recordsByAttempt(of: request).dropLast() {
-      let events = records.map(world.traceEvent)
-      guard let last = events.last, last.kind != .receive, events.allSatisfy({ $0.message?.copy == nil })
-      else { continue }
-      add(last, of: request, in: world)
+    guard let path = RequestPath(.operation(request.number), in: world) else { return nil }
+    if !world.clientFreezes(during: request).isEmpty { nodes[.frozenClient] = [request.client] }
+    for hop in path.attempts.dropLast().compactMap(\.failedHop) { add(hop, on: path) }
+    for hop in path.hops where hop.fate.kind == .delayed(.frozenReceiver) {
+      if case .attempt = hop.role { add(hop, on: path) }
     }
-    // A frozen server receives what has been waiting for it at the instant that it thaws.
-    let lastAttempt = (source.recordsByAttempt(of: request).last ?? []).map(world.traceEvent)
-    if let receipt = lastAttempt.first(where: { $0.kind == .receive && $0.node != request.client }) {
-      let freeze = world.outages(since: request.invoked).first {
-        $0.kind == .frozen && $0.node == receipt.node && $0.end == receipt.time
-      }
-      if let server = freeze?.node { servers[.frozen, default: []].insert(server) }
-    }
-    if servers.isEmpty { return nil }
+    if nodes.isEmpty { return nil }
   }
 
-  /// Notes the obstacle that an attempt met, given the last that was seen of it.
-  private mutating func add(_ last: TraceEvent, of request: Operation, in world: any World) {
-    guard let message = last.message else { return }
-    let isReply = message.to == request.client
-    func stayedFrozen() -> Bool {
-      world.outages(since: request.returned ?? world.now).contains {
-        $0.kind == .frozen && $0.node == message.to && $0.start <= last.time
+  /// Notes what kept a request, or its reply, from arriving in time.
+  private mutating func add(_ hop: RequestPath.Hop, on path: RequestPath) {
+    let message = hop.transit.name
+    guard message.to != path.client else {
+      let isLost = hop.transit.outcome == .lost
+      // A partition that stopped a retry as well is one cause, and not two.
+      let stoppedRetry = path.attempts.contains { attempt in
+        guard case .lost(let retry) = attempt else { return false }
+        return retry.fate.kind == .lost(.partition) && retry.fate == hop.fate
       }
+      if !stoppedRetry { nodes[isLost ? .lostReply : .lateReply, default: []].insert(message.from) }
+      return
     }
-    let reason = world.traceView(last.index).lossReason
-    let obstacle: Obstacle =
-      switch reason {
-      case nil where isReply: .lateReply
-      case nil: stayedFrozen() ? .frozen : .lateRequest
-      case _ where isReply: .lostReply
-      case .receiverDown, .receiverCrashed: .down
-      case .partition, .cut: .outOfReach
-      case .random, .dropped, .corrupted, .messageKindCut: .lostRequest
+    let kind: Kind =
+      switch hop.fate.kind {
+      case .lost(.receiverDown), .lost(.receiverCrashed): .down
+      case .lost(.partition): .cutOff
+      case .lost(.cut): .cutLink
+      case .lost: .lostRequest
+      case .waiting(.frozenReceiver), .delayed(.frozenReceiver): .frozen
+      default: .lateRequest
       }
-    if obstacle == .outOfReach || obstacle == .lostRequest && reason == .messageKindCut { involvesCut = true }
-    servers[obstacle, default: []].insert(isReply ? message.from : message.to)
+    nodes[kind, default: []].insert(hop.isolatedSide.contains(message.from) ? message.from : message.to)
   }
+
+  mutating func formUnion(_ other: TimeoutCause) { nodes.merge(other.nodes) { $0.union($1) } }
 
   /// Returns the words that complete "because".
-  ///
-  /// - Parameter namesServers: If false, the words fit any request that met the same kinds of obstacle.
-  func clause(in roster: Roster, namesServers: Bool = true) -> String {
-    let clauses = Obstacle.allCases.compactMap { obstacle -> String? in
-      guard let ids = servers[obstacle]?.sorted() else { return nil }
-      let names = namesServers ? roster.list(ids) : "a server"
-      let count = namesServers ? ids.count : 1
-      let verb = inflected("was", plural: "were", for: count)
-      let messages = inflected("a message", plural: "messages", for: count)
-      let replies = inflected("a reply", plural: "replies", for: count)
-      return switch obstacle {
+  func clause(in roster: Roster) -> String {
+    let clauses = Kind.allCases.compactMap { kind -> String? in
+      guard let ids = nodes[kind]?.sorted() else { return nil }
+      let names = roster.list(ids)
+      let verb = inflected("was", plural: "were", for: ids.count)
+      let messages = inflected("a message", plural: "messages", for: ids.count)
+      let replies = inflected("a reply", plural: "replies", for: ids.count)
+      return switch kind {
       case .down: "\(names) \(verb) down"
       case .frozen: "\(names) \(verb) frozen"
       case .frozenClient: "the client was frozen"
-      case .outOfReach: "\(names) \(verb) out of reach"
+      case .cutOff: "\(names) \(verb) cut off"
+      case .cutLink: "\(inflected("a link", plural: "links", for: ids.count)) to \(names) \(verb) down"
       case .lostRequest: "\(messages) to \(names) \(verb) lost"
-      case .lateRequest: "\(messages) to \(names) \(verb) still waiting to be received"
+      case .lateRequest: "\(messages) to \(names) didn't arrive in time"
       case .lostReply: "\(replies) from \(names) \(verb) lost"
       case .lateReply: "\(replies) from \(names) didn't arrive in time"
       }
     }
     return listed(clauses)
+  }
+}
+
+extension RequestPath.Ending {
+  /// The request or the reply that didn't arrive in time, if that's how an attempt ended.
+  fileprivate var failedHop: RequestPath.Hop? {
+    switch self {
+    case .lost(let hop), .held(let hop), .replyMissed(_, let hop): hop
+    default: nil
+    }
+  }
+}
+
+extension RequestPath.Hop {
+  /// If a partition stopped the message, the smaller of its ends' sides, or else the one named first.
+  fileprivate var isolatedSide: [NodeID] {
+    guard case .partition(let sides)? = fate.move?.fault else { return [] }
+    let parted = sides.filter { $0.contains(transit.name.from) || $0.contains(transit.name.to) }
+    return parted.min { $0.count < $1.count } ?? []
   }
 }

@@ -197,11 +197,11 @@ private struct PathAudit {
     case .held(let hop): return !wasAnswered && !hasAnswerInTrace && hop.transit.endIndex > end
     case .stopped(let outage):
       return !wasAnswered && !hasAnswerInTrace && outage.cause.index <= end && had(outage.node, path)
-    case .unanswered(let node):
-      let isRunning = !world.outages().contains {
-        $0.node == node && $0.cause.index < end && $0.endIndex ?? .max > end
+    case .unanswered(let nodes):
+      let areRunning = !world.outages().contains {
+        $0.node.map(nodes.contains) == true && $0.cause.index < end && $0.endIndex ?? .max > end
       }
-      return !wasAnswered && !hasAnswerInTrace && isRunning && had(node, path)
+      return !wasAnswered && !hasAnswerInTrace && areRunning && nodes.allSatisfy { had($0, path) }
     }
   }
 

@@ -2,7 +2,6 @@ import Engine
 import Figures
 import Sampling
 import Sessions
-import Stories
 import Systems
 import TUI
 import Testing
@@ -10,6 +9,7 @@ import Testing
 @testable import App
 @testable import Panels
 @testable import Stage
+@testable import Stories
 
 /// Any request can be chosen, and Space-time then draws it and says how it ended.
 @Suite struct FollowingTests {
@@ -177,23 +177,92 @@ import Testing
     #expect(OpenedView(in: play).line.hasSuffix(" follows=1"))
   }
 
-  @Test(.long, arguments: [("queue-server", "server"), ("web-tiers", "web1"), ("shop", "web1")])
-  func `under load, a request that failed is found, and one that didn't`(_ system: String, victim: String)
-    throws
-  {
-    var play = try play(system, ["seek 2s", "crash \(victim)", "seek 5s", "follow"])
-    #expect(diagram(play)?.request?.hasFailed == true)
-    // The requests just before it may have been in progress at the crash.
-    for _ in 0..<20 where diagram(play)?.request?.hasFailed == true {
-      try SpaceTimeTests.press("left", &play)
-    }
+  @Test(arguments: [
+    ("queue-server", "server"), ("web-tiers", "web1"), ("web-tiers", "db1"), ("microservices", "db1 db2"),
+    ("service-registry", "gateway"), ("streaming-service", "playback"), ("streaming-service", "profile"),
+    ("cdn", "origin"), ("shared-pool", "pool"), ("social-graph", "oslo"), ("shop", "web1 web2"),
+  ])
+  func `among services, F finds a request that ended at a crashed node, and S one that didn't`(
+    _ system: String, victims: String
+  ) throws {
+    var play = try play(system, ["seek 1s", "crash \(victims)", "seek 2100ms"], keys: "F")
+    let path = try #require(diagram(play)?.request)
+    guard case .lost(let hop) = path.ending else { throw Unexpected(path) }
+    #expect(victims.contains(play.roster.name(hop.transit.name.to)) && path.hasFailed)
+    try SpaceTimeTests.press("S", &play)
     #expect(diagram(play)?.request?.hasFailed == false)
   }
 
-  @Test(.long) func `under load, a request is followed through a queue to where it's lost`() throws {
-    let play = try play("web-tiers", ["seek 1s", "crash db1", "seek 1500ms", "follow"])
-    let last = try #require(diagram(play)?.request?.hops.last)
-    #expect(last.fate.kind == .lost(.receiverDown) && last.transit.name.to == play.roster.id(named: "db1"))
+  @Test func `a request that a breaker turned away has no calls, and names the fault`() throws {
+    let play = try play("api-gateway", ["seek 1s", "crash recs", "seek 5s"], keys: "F")
+    let drawn = try #require(diagram(play))
+    #expect(drawn.request?.hops.isEmpty == true && drawn.conclusion?.text.contains("recs") == true)
+  }
+
+  @Test func `a search isn't blamed on a node that passed it on, and its fan-out takes one row`() throws {
+    let lines = ["set hedge 1s", "crash rank", "op user search raft", "seek 2s"]
+    let play = try play("scatter-gather", lines, keys: "F")
+    let drawn = try #require(diagram(play))
+    let path = try #require(drawn.request)
+    guard case .lost(let hop) = path.ending else { throw Unexpected(path) }
+    #expect(play.roster.name(hop.transit.name.to) == "rank")
+    #expect(drawn.rows.count < 14 && drawn.lanes.count < 12)
+  }
+
+  @Test func `a server that hands a request back isn't said to be silent`() throws {
+    let play = try play("bigtable", ["seek 1s", "crash chubby", "seek 8s", "op east read tom", "seek 10s"])
+    let path = try #require(RequestPath(.operation(0), in: play.world))
+    #expect(path.hasFailed && path.turnedAwayBy != nil)
+  }
+
+  @Test func `a fault that's off the request's path is named as a circumstance`() throws {
+    let lines = ["seek 2s", "isolate registry", "crash gateway", "restart gateway", "seek 4s"]
+    let play = try play("service-registry", lines, keys: "F")
+    let drawn = try #require(diagram(play))
+    #expect(drawn.conclusion?.text.contains("registry") == true)
+  }
+
+  @Test func `an ending doesn't tell of another client's stuck request`() throws {
+    var play = PlayScreen(playground: try Catalog.netsplit.entry(named: "seat-booking"), seed: 30)
+    for line in ["seek 2s", "freeze dublin", "seek 6s"] { _ = play.run(line: line) }
+    let request = try #require(
+      play.world.history.last { $0.status == .timeout && play.roster.name($0.client) == "ben" })
+    let path = try #require(RequestPath(.operation(request.number), in: play.world))
+    #expect(Circumstances(of: path, in: play.session).condition?.contains("paris") != true)
+  }
+
+  @Test func `a broadcast request isn't blamed on servers that aren't members`() throws {
+    let lines = [
+      "seek 1s", "cut n1-n2", "cut n1-n3", "cut n2-n3", "seek 3s", "op west write cart pen", "seek 6s",
+    ]
+    let play = try play("raft-membership", lines)
+    let path = try #require(RequestPath(.operation(0), in: play.world))
+    let shortfall = try #require(Circumstances(of: path, in: play.session).shortfall)
+    #expect(shortfall.node.index < 3 && shortfall.attempt == path.attempts.count)
+  }
+
+  @Test func `in a long path, Down scrolls and keeps the request`() throws {
+    var play = try play("raft", Self.strandedWrite + ["op west write cart ink", "follow 1"], keys: "down")
+    let rect = try #require(play.layout[.spaceTime])
+    let pane = try #require(play[SpaceTimePanel.self].storyPane(in: play.context, Theme()))
+    #expect(pane.diagram.request?.choice == .operation(0) && pane.page(in: rect).rows.lowerBound > 0)
+    try SpaceTimeTests.press("right", &play)
+    #expect(diagram(play)?.request?.choice == .operation(1))
+  }
+
+  @Test(arguments: [
+    (
+      "quorum-kv", ["seek 1s", "crash n2 n3", "op west write price 5", "seek 4s"],
+      Shortfall.quorum(needed: 2, had: 1, voters: (0..<3).map { NodeID($0) })
+    ),
+    ("raft", strandedWrite, .quorum(needed: 3, had: 2)),
+    ("raft", ["crash n3 n4 n5", "op west write cart pen", "seek 3s"], .leader),
+  ])
+  func `a node says what it was waiting for`(_ system: String, _ lines: [String], shortfall: Shortfall) throws
+  {
+    let play = try play(system, lines)
+    let path = try #require(RequestPath(.operation(0), in: play.world))
+    #expect(Circumstances(of: path, in: play.session).shortfall?.kind == shortfall)
   }
 
   @Test func `an ending names both of the crashes that cost it a quorum`() throws {
@@ -202,16 +271,12 @@ import Testing
     #expect(ending.contains("n2") && ending.contains("n3"), "\(ending)")
   }
 
-  @Test func `a message that's lost after the answer isn't counted against a request`() throws {
+  @Test func `a refusal gives the logged reason, and not a message that was lost meanwhile`() throws {
     var play = PlayScreen(playground: try Catalog.netsplit.entry(named: "two-phase-commit"), seed: 1)
     for line in ["seek 1s", "crash milan", "seek 3s"] { _ = play.run(line: line) }
-    let refused = try #require(
-      play.world.history.first { $0.status == .refused && $0.invoked > .zero + .seconds(1) })
-    let path = try #require(RequestPath(.operation(refused.number), in: play.world))
-    let losses = path.hops.map(\.transit).filter { $0.outcome == .lost }
-    let timelyCount = losses.count { $0.endIndex < refused.endTraceIndex ?? 0 }
-    try #require((1..<losses.count).contains(timelyCount))
-    #expect(PathWording(path, in: play.world).ending.contains("\(timelyCount) message"))
+    let path = try #require(RequestPath(.operation(4), in: play.world))
+    try #require(path.hops.contains { $0.isLost })
+    #expect(path.blockage.isEmpty && path.loggedReason?.node == play.roster.id(named: "lyon"))
   }
 
   @Test func `a request that dies in a partition matches its golden file`() throws {

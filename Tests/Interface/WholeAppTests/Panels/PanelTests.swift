@@ -49,6 +49,12 @@ import Testing
     #expect(rows.contains { $0.contains("not linearizable") })
   }
 
+  @Test func `the history's hint says that Enter follows the request`() throws {
+    var play = try Self.staleReadRun(Size(100, 30))
+    _ = play.update(.down)
+    #expect(try Self.history(play).rows.joined().contains("Enter follows the request"))
+  }
+
   @Test func `arrow keys step through the operations, starting at the violation`() throws {
     var play = try Self.staleReadRun(Size(100, 30))
     let selection = play.selection

@@ -145,12 +145,17 @@ import Testing
   }
 
   @Test(.long) func `a request is followed through a long queue`() throws {
-    let play = try Self.play(
+    var play = try Self.play(
       "queue-server", ["set queue_cap 0", "seek 1s", "freeze server for 3s", "seek 9s"])
+    let failure = try #require(
+      RequestFinder(play.world).first(
+        .failed, after: .sample(record: play.world.firstTraceIndex(after: .zero + .seconds(2)))))
+    _ = play.run(line: "follow \(failure.text)")
     let rows = try Self.diagram(play).rows.filter { $0.arrow != nil }
     try #require(rows.count == 2)
     let numbers = rows.map { play.world.traceView($0.record).payload?.parts.first?.value }
-    #expect(numbers[0] == numbers[1] && rows[1].time - rows[0].time > .seconds(1))
+    #expect(numbers[0] == numbers[1] && rows[1].time > rows[0].time)
+    #expect(try Self.diagram(play).request?.hasFailed == true)
   }
 
   @Test(.long) func `the diagram stays within its panel at any size`() throws {

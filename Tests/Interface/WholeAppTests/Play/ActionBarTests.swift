@@ -24,6 +24,25 @@ import Testing
     }.map(\.key)
   }
 
+  @Test(arguments: [("drop", "m"), ("partition", "p"), ("link", "x"), ("clock", "k")])
+  func `searching the help for a fault opens what its key would`(_ word: String, _ key: String) throws {
+    var pressed = try PlayScreen.free("raft")
+    _ = pressed.run(line: "seek 1s")
+    var searched = pressed
+    press(key, &pressed)
+    for scalar in "?\(word)\r".unicodeScalars { _ = searched.update(Key(typed: scalar)) }
+    #expect(searched.overlay?.prompt == nil)
+    #expect(searched.selection == pressed.selection && searched.status == pressed.status)
+  }
+
+  @Test func `a wipe mentions Caps Lock, and a crash doesn't`() throws {
+    var play = try PlayScreen.free("raft")
+    press("1 C", &play)
+    #expect(play.status.contains("If you meant c, check Caps Lock."))
+    press("2 c", &play)
+    #expect(!play.status.contains("Caps Lock"))
+  }
+
   @Test func `the picture follows the checklist's cursor, and Enter needs a check`() throws {
     var play = try PlayScreen.free("raft")
     press("2 p enter right", &play)

@@ -19,14 +19,11 @@ import Testing
     #expect(play.renderScreen().rows.contains { $0.contains("−345") }, play.report("Retire C and D at once"))
   }
 
-  @Test func `a puzzle whose changes overlap shows totals, and no gains or losses`() throws {
+  @Test func `when changes overlap, gains and losses count from before the first one`() throws {
     var play = PlayScreen(try AppFlowTests.Home().app().library.lesson("consistent-hashing"), step: "retire")
-    for line in ["set virtual_nodes 50", "op admin join E", "op admin leave B", "seek 7s"] {
-      _ = play.run(line: line)
-    }
-    let rows = play.renderScreen().rows
-    #expect(rows.contains { $0.contains("276") }, play.report("Add E, and retire B"))
-    #expect(!rows.contains { $0.contains("−") }, play.report("Add E, and retire B"))
+    let lines = ["set virtual_nodes 50", "op admin join E", "seek +300ms", "op admin leave B", "seek 7s"]
+    for line in lines { _ = play.run(line: line) }
+    #expect(play.renderScreen().rows.contains { $0.contains("−355") }, play.report("Add E, and retire B"))
   }
 
   @Test func `keys that go back to their sender aren't counted as moved`() throws {

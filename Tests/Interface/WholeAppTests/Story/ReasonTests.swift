@@ -85,8 +85,9 @@ import Testing
     #expect(try onset(explain("raft", script)) >= 1_500)
   }
 
-  @Test(.long) func `a leader can't have failed a write that never reached it`() throws {
-    let reason = try #require(explain("replicated-kv", "1s partition n1 | rest; until 4s").reason)
+  @Test(.long, arguments: ["1s partition n1 | rest; until 4s", "2s partition n1 | rest; until 6s"])
+  func `a leader can't have failed a write that never reached it`(script: String) throws {
+    let reason = try #require(explain("replicated-kv", script).reason)
     #expect(reason.entry.nodes == [NodeID(1)], "\(reason.text)")
   }
 
@@ -150,14 +151,6 @@ import Testing
     #expect(reason.text.contains(words), "\(reason.text)")
   }
 
-  @Test(arguments: [("link n1>n2 loss 100%", "lost that way"), ("cut n1>n2", "blocked there")])
-  func `the trace shows what a fault did to messages`(fault: String, words: String) throws {
-    let run = try told("replicated-kv", "1s \(fault); until 2s")
-    let move = try #require(Intervention.all(in: run.run, toldBy: run.tracker) { _, _ in false }.last)
-    let line = try #require(FaultEffect(move: move, world: run.world).line(upTo: run.world.now))
-    #expect(line.text.contains(words), "\(line.text)")
-  }
-
   @Test func `the reason doesn't change once it's settled`() throws {
     let run = try told("primary-backup", "1s isolate n2; 1200ms heal; 2s crash n1; until 4s")
     let explanation = try #require(Explanation(ofWhole: run.run, endingIn: run.world, toldBy: run.tracker))
@@ -169,7 +162,7 @@ import Testing
 
   @Test(arguments: [
     ("link ann>n1 loss 100%", "a message to n1 was lost"), ("cut n1>ann", "a reply from n1 was lost"),
-    ("crash n1", "n1 was down"), ("freeze n1", "n1 was frozen"),
+    ("crash n1", "n1 was down"), ("freeze n1", "n1 was frozen"), ("cut ann>n1", "a link to n1 was down"),
   ])
   func `the requests' own messages can be the reason`(fault: String, clause: String) throws {
     let session = try Session("crdt", playing: "1s \(fault)\nuntil 5s", hasTraffic: true)

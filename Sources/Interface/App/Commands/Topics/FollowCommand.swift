@@ -5,14 +5,17 @@ import Stories
 
 /// Draws one request in Space-time, and says how it ended. Plain mode tells the same path in words.
 enum FollowCommand: NamedCommand {
-  /// A request that the latest fault failed, or else the latest request.
+  /// The latest request that failed, or else the latest request.
   case suggested
   case request(RequestChoice)
   case next, previous
+  /// The latest request that succeeded, for comparison.
+  case success
 
   static let name = "follow"
+  static let key = "F"
   static let bindings = [
-    RunBinding.keyless("follow a request, and see where it ended", FollowCommand.suggested).refused(refusal)
+    RunBinding(key, "follow a request, and see where it ended", FollowCommand.suggested).refused(refusal)
   ]
 
   var traits: CommandTraits { [.onlyLooks, .hiddenInNodeView] }
@@ -23,15 +26,17 @@ enum FollowCommand: NamedCommand {
     case .request(let choice): choice.text
     case .next: "next"
     case .previous: "previous"
+    case .success: "success"
     }
   }
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
-    reader.offer(words: ["next", "previous"])
+    reader.offer(words: ["next", "previous", "success"])
     if reader.isAtEnd { return .suggested }
     if reader.take(word: "next") { return .next }
     if reader.take(word: "previous") { return .previous }
-    let expected = "a request's number, next or previous"
+    if reader.take(word: "success") { return .success }
+    let expected = "a request's number, next, previous or success"
     var lookahead = reader
     guard let choice = lookahead.take().flatMap({ RequestChoice(text: $0.text) }) else {
       throw reader.unexpected(expected)
@@ -42,13 +47,12 @@ enum FollowCommand: NamedCommand {
 
   /// Returns why no request can be followed now. A path names the faults that it met, as the story does.
   @Sendable static func refusal(in play: PlayScreen) -> Refusal? {
-    guard RequestFinder(play.world).hasRequests else {
-      return .explained("This system has no requests to follow.")
+    let finder = RequestFinder(play.world)
+    guard finder.hasRequests else {
+      return .explained(
+        "This system models messages between its nodes, and no requests. Space-time shows them.")
     }
-    guard RequestFinder(play.world).isUnderLoad ? play.world.now > .zero : play.world.operationCount > 0
-    else {
-      return .explained("No request has been sent yet.")
-    }
+    guard !finder.isEmpty else { return .explained("No request has been sent yet.") }
     guard play.controller.audience == .everyone else {
       return .explained("No node can know where a request went.")
     }
@@ -74,15 +78,17 @@ enum FollowCommand: NamedCommand {
     StoryController.request(in: &play)
     play.controller.playback.pause()
     play.workspace.follow(choice, in: play.context)
-    return .message("")
+    let finder = RequestFinder(play.world)
+    return .message(self == .suggested && finder.last(.failed) == nil ? finder.lackOfFailures : "")
   }
 
   private func choice(in play: PlayScreen) -> RequestChoice? {
     let finder = RequestFinder(play.world)
     switch (self, play.context.followedRequest) {
     case (.request(let choice), _): return choice
-    case (.next, let current?): return finder.neighbor(of: current, step: 1)
-    case (.previous, let current?): return finder.neighbor(of: current, step: -1)
+    case (.next, let current?): return finder.first(.any, after: current)
+    case (.previous, let current?): return finder.last(.any, before: current)
+    case (.success, _): return finder.last(.succeeded)
     default: return finder.suggestion
     }
   }
@@ -92,6 +98,7 @@ enum FollowCommand: NamedCommand {
     return switch self {
     case .next: "That's the latest request."
     case .previous: "That's the first request."
+    case .success: "No request has succeeded."
     case .request, .suggested: "There's no such request. The latest is \(latest.text)."
     }
   }

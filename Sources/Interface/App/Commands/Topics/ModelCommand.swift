@@ -3,7 +3,8 @@ import Figures
 import Lessons
 import Panels
 
-/// Says how the model differs from the real system, and what it's based on. `CommandTopic.views` lists it.
+/// Says how the model differs from the real system, what it's based on, and where its code is.
+/// `CommandTopic.views` lists it.
 struct ModelCommand: SimpleCommand {
   static let name = "model"
   static let bindings = [
@@ -28,6 +29,7 @@ struct ModelCommand: SimpleCommand {
     let sections = [
       ("What this model leaves out", "\(model.omissions.capitalizedFirst).\(clocks)"),
       ("What it's based on", model.sources.map { "- \($0)" }.joined(separator: "\n")),
+      ("Where to read its code", model.algorithmFile.map { "Sources/Models/\($0)" } ?? ""),
     ]
     let notices = sections.filter { !$1.isEmpty }.map { Notice($0, at: .zero, text: $1, isUrgent: false) }
     return .present(.notices(NoticeDialog(notices, showsTimes: false)))

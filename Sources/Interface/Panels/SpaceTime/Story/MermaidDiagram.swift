@@ -92,7 +92,7 @@ package struct MermaidDiagram: Sendable {
     -> (diagram: StoryDiagram, isComplete: Bool)
   {
     let captions = world.declaredDiagram(picture: picture)?.messages ?? MessageCaptions()
-    let isUnderLoad = RequestFinder(world).isUnderLoad
+    let isUnderLoad = (world as? any MessageSource)?.isUnderLoad == true
     let climax = lines.firstIndex { if case .problem = $0.kind { true } else { false } } ?? lines.count - 1
     var explained =
       Array(lines.indices.filter { $0 <= climax }.reversed()) + lines.indices.filter { $0 > climax }

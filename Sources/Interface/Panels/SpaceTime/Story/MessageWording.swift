@@ -27,6 +27,9 @@ struct MessageWording {
     !captions.areAllRoutine && caption(of: transit).state == .muted
   }
 
+  /// Returns just the name of a message's kind.
+  func kind(of transit: Transit) -> Caption { Caption(world.labels[.message(transit.name.kind)]) }
+
   func caption(of transit: Transit) -> Caption {
     let kind = world.labels[.message(transit.name.kind)]
     guard let message = source?.message(ofRecord: transit.sendIndex) else { return Caption(kind) }
@@ -40,7 +43,9 @@ struct MessageWording {
       return Caption(declared.wordings.first { !$0.hasSuffix(destination) } ?? kind, state: declared.state)
     }
     let tag = source?.callTag(ofRecord: transit.sendIndex)
-    let parts = message.labeledPayload.parts.prefix { $0.label == nil && $0.value != tag.map { .int($0.id) } }
+    let parts = message.labeledPayload.parts.prefix {
+      $0.label == nil && $0.value != tag.map { .int(abs($0.id)) }
+    }
     let values = parts.map(\.roundedText).joined(separator: " ")
     let state: State = declared?.state == .muted || transit.name.kind == "heartbeat" ? .muted : .normal
     guard (1...Self.maxValueWidth).contains(values.columns) else { return Caption(kind, state: state) }

@@ -7,6 +7,8 @@ import TUI
 /// Decides which request Space-time is following, if any, and moves on to others.
 struct RequestBrowser {
   static let key = Key.character("F")
+  /// Elsewhere in the panel, this key draws a snapshot.
+  static let successKey = Key.character("S")
 
   let choice: RequestChoice
 
@@ -34,30 +36,40 @@ struct RequestBrowser {
   }
 
   var keys: [KeyHint] {
-    let arrows: [KeyHint] = isChosen ? [("left right", "other requests")] : [("up down", "story")]
-    return arrows + [(Self.key.description, "next failure")]
+    guard isChosen else { return [("up down", "story"), (Self.key.description, "next failure")] }
+    return [
+      ("left right", "other requests"), (Self.key.description, "next failure"),
+      (Self.successKey.description, "a success"),
+    ]
   }
 
   func handle(_ event: PanelEvent) -> [Intent]? {
     switch event {
-    case .move(let arrow) where isChosen: return step(by: arrow.step)
-    case .scroll(let rows) where isChosen: return step(by: rows)
-    case .key(Self.key):
-      guard let next = finder.failure(after: choice) ?? finder.suggestion.flatMap(finder.ifFailed),
-        next != choice
-      else {
-        return [.showMessage("No later request has failed\(finder.isUnderLoad ? " around then" : "").")]
-      }
-      return [.follow(next)]
+    case .move(.left) where isChosen:
+      return follow(finder.last(.any, before: choice), orSay: "That's the first request.")
+    case .move(.right) where isChosen:
+      return follow(finder.first(.any, after: choice), orSay: "That's the latest request.")
+    case .key(Self.key): return nextFailure
+    case .key(Self.successKey) where isChosen:
+      let latest = finder.last(.succeeded)
+      return follow(
+        latest, orSay: latest == nil ? "No request has succeeded." : "This is the latest success.")
     default: return nil
     }
   }
 
-  private func step(by step: Int) -> [Intent] {
-    guard let next = finder.neighbor(of: choice, step: step) else {
-      return [.showMessage(step < 0 ? "That's the first request." : "That's the latest request.")]
-    }
-    return [.follow(next)]
+  /// Requests that are merely stuck count only if none has ended in failure.
+  private var nextFailure: [Intent] {
+    let ended = RequestFinder.Filter.endedInFailure(since: .zero)
+    let filter = finder.first(ended) == nil ? .failed : ended
+    if let next = finder.first(filter, after: choice) { return [.follow(next)] }
+    guard let first = finder.first(filter) else { return [.showMessage(finder.lackOfFailures)] }
+    guard first != choice else { return [.showMessage("This is the only failure in the trace.")] }
+    return [.follow(first), .showMessage("No later request has failed, so this is the first that did.")]
+  }
+
+  private func follow(_ request: RequestChoice?, orSay message: String) -> [Intent] {
+    request == nil || request == choice ? [.showMessage(message)] : [.follow(request)]
   }
 }
 

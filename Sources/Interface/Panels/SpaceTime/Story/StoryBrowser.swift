@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import Sessions
 import Stage
 import Stories
 import TUI
@@ -46,20 +47,22 @@ struct StoryBrowser: Sendable {
   func diagram(_ clocks: Clocks, in context: ViewContext) -> StoryDiagram? {
     let inputs = inputs(clocks, in: context)
     if let diagram = cached(for: inputs, in: context) { return diagram }
-    guard let world = context.run.session?.world else { return nil }
+    guard let session = context.run.session else { return nil }
+    let world = session.world
     let captions = context.run.declaredDiagram(picture: context.picture)?.messages ?? MessageCaptions()
     let followed = inputs.request.flatMap { RequestPath($0, in: world) }
     let framing = followed.map { StoryFraming(following: $0, in: context.run.storyLines ?? [], world) }
     return StoryDiagram(
       framing ?? inputs.framing, request: followed ?? inputs.anchor?.path(in: world), in: world,
-      captions: captions,
+      captions: captions, circumstances: followed.map { Circumstances(of: $0, in: session) },
       stamps: clocks.kind == .none ? nil : { clocks.label(of: $0) })
   }
 
   func pane(_ clocks: Clocks, in context: ViewContext, _ theme: Theme) -> StoryDiagramPane? {
     diagram(clocks, in: context).map {
       StoryDiagramPane(
-        diagram: $0, roster: context.roster, theme: theme, firstRow: firstRow, clockName: clocks.kind.name)
+        diagram: $0, roster: context.roster, theme: theme, firstRow: firstRow, clockName: clocks.kind.name,
+        arrowsScroll: context.followedRequest != nil)
     }
   }
 
@@ -107,13 +110,17 @@ struct StoryBrowser: Sendable {
   mutating func handle(_ event: PanelEvent, _ clocks: Clocks, in context: ViewContext) -> [Intent]? {
     if let intents = requests(in: context)?.handle(event) { return intents }
     switch event {
+    case .move(let arrow) where context.followedRequest != nil:
+      return scroll(by: arrow.step, isPaging: false, clocks, in: context)
+    case .scroll(let step) where context.followedRequest != nil:
+      return scroll(by: step, isPaging: false, clocks, in: context)
     case .key(RequestBrowser.key): return [.follow(requestInView(clocks, in: context))]
     case .key(.enter) where context.followedRequest != nil:
       guard let request = diagram(clocks, in: context)?.request else { return nil }
       return [request.finish.map { .jump(toEvent: $0.record) } ?? .seek(request.start)]
     case .move(let arrow): return arrow.isVertical ? move(by: arrow.step, in: context) : nil
-    case .key(StoryDiagramPane.earlierKey): return scroll(pages: -1, clocks, in: context)
-    case .key(StoryDiagramPane.laterKey): return scroll(pages: 1, clocks, in: context)
+    case .key(StoryDiagramPane.earlierKey): return scroll(by: -1, isPaging: true, clocks, in: context)
+    case .key(StoryDiagramPane.laterKey): return scroll(by: 1, isPaging: true, clocks, in: context)
     case .scroll(let step): return move(by: step, in: context)
     case .click(let click):
       let line = context.rect.flatMap { pane(clocks, in: context, Theme())?.line(at: click.point, in: $0) }
@@ -155,13 +162,21 @@ struct StoryBrowser: Sendable {
     return [.selectStoryLine(nil), .showMessage(Self.followingMessage)]
   }
 
-  private mutating func scroll(pages: Int, _ clocks: Clocks, in context: ViewContext) -> [Intent] {
+  private mutating func scroll(by step: Int, isPaging: Bool, _ clocks: Clocks, in context: ViewContext)
+    -> [Intent]
+  {
     guard let rect = context.rect, let pane = pane(clocks, in: context, Theme()) else { return [] }
     let rows = pane.page(in: rect).rows
-    guard pages < 0 ? rows.lowerBound > 0 : rows.upperBound < pane.diagram.rows.count else {
-      return [.showMessage("There's nothing more \(pages < 0 ? "above" : "below").")]
+    guard step < 0 ? rows.lowerBound > 0 : rows.upperBound < pane.diagram.rows.count else {
+      return [.showMessage("There's nothing more \(step < 0 ? "above" : "below").")]
     }
-    firstRow = pages < 0 ? max(0, rows.lowerBound - max(1, rows.count - 2)) : rows.upperBound
+    if isPaging {
+      firstRow = step < 0 ? max(0, rows.lowerBound - max(1, rows.count - 2)) : rows.upperBound
+    } else {
+      // A signpost takes the place of the first row, so hiding just one would show nothing new.
+      let next = rows.lowerBound + step.signum()
+      firstRow = next == 1 ? next + step.signum() : next
+    }
     return [.pause]
   }
 

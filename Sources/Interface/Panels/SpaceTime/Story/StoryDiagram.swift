@@ -15,7 +15,9 @@ struct StoryDiagram: Sendable {
     /// What became of the messages, unless they were delivered.
     let fate: Caption?
     var remark: String?
-    /// How many times each of them was lost, and when the last one was.
+    /// The numbers of the client's attempts, if that's what they are.
+    var attempts: [Int] = []
+    /// How many times each of them was sent, and when the last one ended.
     var repeats: (count: Int, end: Instant)?
 
     /// What to write beside the arrow.
@@ -23,12 +25,18 @@ struct StoryDiagram: Sendable {
       let times = repeats.map {
         "\($0.count == 2 ? "twice" : "\($0.count) times") by \(timestampText($0.end))"
       }
-      let parts = [fate?.text, times, remark].compactMap(\.self)
+      let parts = [fate?.text, times, attemptsText, remark].compactMap(\.self)
       return parts.isEmpty ? nil : Caption(parts.joined(separator: ", "), state: fate?.state ?? .muted)
     }
 
+    private var attemptsText: String? {
+      guard let first = attempts.first, let last = attempts.last, last > 1 else { return nil }
+      return first == last
+        ? "attempt \(last)" : "attempts \(first) \(last == first + 1 ? "and" : "to") \(last)"
+    }
+
     func isAlike(_ other: Arrow) -> Bool {
-      caption == other.caption && fate == other.fate && remark == other.remark
+      caption == other.caption && fate == other.fate && remark == other.remark && attempts == other.attempts
     }
   }
 
@@ -60,6 +68,8 @@ struct StoryDiagram: Sendable {
   let framing: StoryFraming
   private(set) var rows: [Row] = []
   private(set) var lanes: [NodeID] = []
+  /// The nodes that share the first one's lane, because they only take part in the same wide fan-outs.
+  private var bundle: [NodeID] = []
   /// The nodes and clients that are in use, but have no lane.
   private var hidden: [NodeID] = []
   let outages: [FaultPeriod]
@@ -76,7 +86,7 @@ struct StoryDiagram: Sendable {
   /// - Parameter stamps: Nil to leave out the logical clocks.
   init(
     _ framing: StoryFraming, request: RequestPath?, in world: any World, captions: MessageCaptions,
-    stamps: Stamps?
+    circumstances: Circumstances? = nil, stamps: Stamps?
   ) {
     let request = framing.zoom == .story ? nil : request
     let wording = MessageWording(world, captions: captions)
@@ -85,7 +95,7 @@ struct StoryDiagram: Sendable {
     self.framing = framing
     self.request = request
     conclusion =
-      request.map { Self.conclusion(of: $0, isExample: !framing.isOneRequest, in: world) }
+      request.map { Self.conclusion(of: $0, circumstances, isExample: !framing.isOneRequest, in: world) }
       ?? messages.omissions.first.map { Caption($0, state: .muted) }
     outages = world.outages()
     let records = framing.lines.map(\.record) + framing.explained.flatMap(framing.records)
@@ -93,16 +103,23 @@ struct StoryDiagram: Sendable {
     let lastRecord = isOpenEnded ? nil : records.max()
     horizon = request?.horizon ?? lastRecord.map { $0 + StoryMessages.lookAhead + 1 } ?? .max
 
+    let wide = request == nil ? [] : RowFolding.wideFans(among: transits)
     let arrows = transits.map { transit in
       let remark =
         messages.remarks[transit.name] ?? Self.lateness(of: transit, among: framing.lines, in: world)
       let isUnmarkedCopy = transit.name.copy != nil && transit.outcome != .received
+      let isWide = wide.contains(transit.name)
       let arrow = Arrow(
-        links: [(transit.name.from, transit.name.to)], caption: wording.caption(of: transit),
+        links: [(transit.name.from, transit.name.to)],
+        caption: isWide ? wording.kind(of: transit) : wording.caption(of: transit),
         outcome: transit.outcome, fate: wording.fate(of: transit),
-        remark: isUnmarkedCopy ? "a duplicate" : remark)
+        remark: isUnmarkedCopy ? "a duplicate" : isWide ? nil : remark,
+        attempts: messages.attemptNumbers[transit.name].map { [$0] } ?? [])
+      // On a request's path, a message that's stuck would otherwise seem to come after everything else.
+      let isStuck = request != nil && transit.ending == nil && arrow.fate?.state == .waiting
       return Row(
-        time: transit.ending?.time ?? transit.start, record: transit.endIndex, content: .arrow(arrow),
+        time: transit.ending?.time ?? transit.start, record: isStuck ? transit.sendIndex : transit.endIndex,
+        content: .arrow(arrow),
         stamp: stamps?(transit) ?? "")
     }
     let lines = framing.lines.map {
@@ -110,15 +127,23 @@ struct StoryDiagram: Sendable {
     }
     // The sort is stable, so a message comes before the line that it led to.
     rows = (arrows + lines + Self.timeout(of: request)).sorted { $0.record < $1.record }
-    if stamps == nil, framing.evidence == nil {
-      rows = Self.mergingFans(in: Self.foldingLosses(in: rows, apartAt: Self.attempts(of: request)))
-    }
+    if stamps == nil, framing.evidence == nil { rows = RowFolding(isOneRequest: request != nil).folded(rows) }
     lanes = Self.lanes(of: rows, following: request)
     let inUse = world.idsInUse
     if framing.liveEnd != nil, inUse.count <= Self.maxFixedLanes {
       lanes = (lanes + inUse).uniqued().sorted()
     }
     hidden = inUse.filter { [lanes] in !lanes.contains($0) }
+    if framing.isOneRequest, lanes.count > Self.maxFixedLanes { bundle = RowFolding.bundle(in: rows) }
+    let shared = bundle.dropFirst()
+    lanes.removeAll(where: shared.contains)
+  }
+
+  /// Returns the lane that a node is drawn on.
+  func lane(of node: NodeID) -> NodeID { bundle.contains(node) ? bundle[0] : node }
+
+  func name(ofLane lane: NodeID, in roster: Roster) -> String {
+    lane == bundle.first ? counted(bundle.count, "server") : roster.name(lane)
   }
 
   /// Says what's framed.
@@ -139,16 +164,13 @@ struct StoryDiagram: Sendable {
     return (names + ["\(counted(hidden.count, "node")) and \(messages)"]).map { "hiding \($0)" }
   }
 
-  private static func conclusion(of request: RequestPath, isExample: Bool, in world: any World) -> Caption {
+  private static func conclusion(
+    of request: RequestPath, _ circumstances: Circumstances?, isExample: Bool, in world: any World
+  ) -> Caption {
     let lead =
       "This is one request, which \(world.name(request.client)) sent at \(storyTimeText(request.start)). "
-    let text = (isExample ? lead : "") + PathWording(request, in: world).ending
+    let text = (isExample ? lead : "") + PathWording(request, in: world, circumstances: circumstances).ending
     return Caption(text, state: request.hasFailed ? .waiting : .normal)
-  }
-
-  /// Returns the records in which a request's attempts ended.
-  private static func attempts(of request: RequestPath?) -> [Int] {
-    request?.hops.compactMap { if case .attempt = $0.role { $0.transit.endIndex } else { nil } } ?? []
   }
 
   private static func timeout(of request: RequestPath?) -> [Row] {
@@ -171,59 +193,12 @@ struct StoryDiagram: Sendable {
     return end > transit.start && (isOvertaken || isSlow) ? "sent at \(timestampText(transit.start))" : nil
   }
 
-  /// Counts the messages that were lost on the same link in the same way, between one line and the next.
-  ///
-  /// - Parameter breaks: The records of other rows that start a new count.
-  private static func foldingLosses(in rows: [Row], apartAt breaks: [Int]) -> [Row] {
-    var folded: [Row] = []
-    var start = 0
-    for row in rows {
-      if row.arrow == nil || breaks.contains(row.record) { start = folded.count }
-      guard let loss = row.arrow, loss.outcome == .lost,
-        let index = folded[start...].firstIndex(where: { earlier in
-          earlier.arrow.map {
-            $0.links[0] == loss.links[0] && $0.caption == loss.caption && $0.fate == loss.fate
-          }
-            == true
-        }), var first = folded[index].arrow
-      else {
-        folded.append(row)
-        continue
-      }
-      first.repeats = ((first.repeats?.count ?? 1) + 1, row.time)
-      first.remark = nil
-      folded[index].content = .arrow(first)
-    }
-    return folded
-  }
-
-  /// Gives one row to a broadcast, or to its answers. Only neighbors are merged, so the order stays true.
-  private static func mergingFans(in rows: [Row]) -> [Row] {
-    var merged: [Row] = []
-    for row in rows {
-      guard let arrow = row.arrow, var fan = merged.last?.arrow, let start = merged.last?.time,
-        fan.isAlike(arrow),
-        fan.repeats?.count == arrow.repeats?.count, row.time - start < .milliseconds(50),
-        case let link = arrow.links[0], link.from != link.to,
-        fan.links.allSatisfy({ $0.from == link.from && $0.to != link.to && $0.to != $0.from })
-          || fan.links.allSatisfy({ $0.to == link.to && $0.from != link.from && $0.to != $0.from })
-      else {
-        merged.append(row)
-        continue
-      }
-      fan.links.append(link)
-      if let own = fan.repeats, let other = arrow.repeats { fan.repeats?.end = max(own.end, other.end) }
-      merged[merged.count - 1].content = .arrow(fan)
-    }
-    return merged
-  }
-
-  /// A request starts on the left. A sample goes through tiers, which are drawn in the order it met them.
+  /// A request starts on the left. If it goes through tiers, they're drawn in the order in which it met them.
   private static func lanes(of rows: [Row], following request: RequestPath?) -> [NodeID] {
     let ends = rows.compactMap(\.arrow).flatMap(\.links).flatMap { [$0.from, $0.to] }
     let involved = (ends + rows.compactMap(\.line).flatMap(\.markedNodes)).uniqued()
     guard let request else { return involved.sorted() }
-    let others = if case .sample = request.choice { involved } else { involved.sorted() }
+    let others = involved.count > maxFixedLanes || request.attempts.isEmpty ? involved : involved.sorted()
     return ([request.client] + others).uniqued()
   }
 }
@@ -259,8 +234,8 @@ extension StoryDiagram {
 
 extension StoryDiagram.Arrow {
   fileprivate func sentence(in roster: Roster) -> String {
-    let senders = listed(links.map(\.from).uniqued().map(roster.name))
-    let receivers = listed(links.map(\.to).uniqued().map(roster.name))
+    let senders = listedBriefly(links.map(\.from).uniqued().map(roster.name))
+    let receivers = listedBriefly(links.map(\.to).uniqued().map(roster.name))
     let remark = note.map { " (\($0.text))" } ?? ""
     let verb =
       switch outcome {

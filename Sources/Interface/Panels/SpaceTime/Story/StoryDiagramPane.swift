@@ -37,6 +37,8 @@ struct StoryDiagramPane: Pane {
   var clockName: String?
   /// The keys to offer, which are none unless the panel has focus.
   var keys: [KeyHint] = []
+  /// Whether Up and Down scroll, as they do for a request that the learner has chosen.
+  var arrowsScroll = false
 
   private var title: String { "Space-time · \(diagram.title)" }
   private var timeWidth: Int { diagram.rows.map { timestampText($0.time).columns }.max() ?? 0 }
@@ -172,7 +174,7 @@ struct StoryDiagramPane: Pane {
       let row = diagram.rows[index]
       if index == page.rows.lowerBound, index > 0 {
         drawSignpost(
-          Self.earlierKey, index - (page.pinned == nil ? 0 : 1), "earlier", on: &canvas,
+          arrowsScroll ? .up : Self.earlierKey, index - (page.pinned == nil ? 0 : 1), "earlier", on: &canvas,
           at: Point(body.x, y - 1))
       }
       lifelines.draw(row, isSelected: index == selected, on: &canvas, y: y)
@@ -188,7 +190,8 @@ struct StoryDiagramPane: Pane {
     }
     let laterCount = diagram.rows.count - page.rows.upperBound
     if laterCount > 0 {
-      drawSignpost(Self.laterKey, laterCount, "later", on: &canvas, at: Point(body.x, next.y))
+      drawSignpost(
+        arrowsScroll ? .down : Self.laterKey, laterCount, "later", on: &canvas, at: Point(body.x, next.y))
       return body.maxY
     }
     // A request's ending comes right after its last message.

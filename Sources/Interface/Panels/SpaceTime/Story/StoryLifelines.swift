@@ -52,7 +52,7 @@ struct StoryLifelines {
     self.roster = roster
     self.theme = theme
     self.columns = columns
-    let nameWidths = diagram.lanes.map { roster.name($0).columns }
+    let nameWidths = diagram.lanes.map { diagram.name(ofLane: $0, in: roster).columns }
     // Names are centered on their lifelines, so leave room for half a name at each end.
     let firstX: Int = columns.lowerBound + (nameWidths.first ?? 0) / 2
     let maxX: Int = columns.upperBound - 1 - (nameWidths.last ?? 0) / 2
@@ -87,7 +87,7 @@ struct StoryLifelines {
     // The column after the last name on each level of the stack. Level 0 is the bottom.
     var levelEnds: [Int] = []
     let names = diagram.lanes.map { id in
-      let name = roster.name(id)
+      let name = diagram.name(ofLane: id, in: roster)
       let x = clampedX(position(id) - name.columns / 2, toFit: name)
       // Use the lowest level where a blank separates this name from the previous one, or start a new level.
       let level = levelEnds.firstIndex { end in end < x } ?? levelEnds.count
@@ -149,7 +149,7 @@ struct StoryLifelines {
     return Cell(currentOutage.kind == .down ? "╎" : "░", theme.style(currentOutage.label.state))
   }
 
-  private func position(_ id: NodeID) -> Int { positions[id] ?? columns.lowerBound }
+  private func position(_ id: NodeID) -> Int { positions[diagram.lane(of: id)] ?? columns.lowerBound }
 
   /// Returns the columns from the leftmost of the nodes' lifelines to the rightmost.
   private func extent(of nodes: [NodeID]) -> ClosedRange<Int>? {

@@ -44,6 +44,9 @@ struct StoryMessages {
   /// Extra notes to show beside some messages, such as `then n2 hears nothing for 300 ms`.
   private(set) var remarks: [MessageName: String] = [:]
 
+  /// For a client's own messages, which attempt each one is.
+  private(set) var attemptNumbers: [MessageName: Int] = [:]
+
   /// Sentences on the messages that some of the requests needed, but that aren't shown.
   private(set) var omissions: [String] = []
 
@@ -88,15 +91,21 @@ struct StoryMessages {
   private mutating func add(_ request: RequestPath) {
     add(request.hops.map(\.transit))
     for hop in request.hops {
+      if case .attempt(let number) = hop.role { attemptNumbers[hop.transit.name] = number }
       remarks[hop.transit.name] = remark(on: hop, of: request) ?? remarks[hop.transit.name]
     }
   }
 
   private func remark(on hop: RequestPath.Hop, of request: RequestPath) -> String? {
-    switch (hop.role, request.choice) {
-    case (.attempt(let number), _): return number > 1 ? "attempt \(number)" : nil
-    case (.counted, _): return "counted"
-    case (.other, .operation): return nil
+    switch hop.role {
+    case .attempt: return nil
+    case .counted: return "counted"
+    case .reply(let answer, _) where answer.status != .ok:
+      return wording.caption(of: hop.transit).text.contains(answer.status.text) ? nil : answer.status.text
+    case .other:
+      guard let (length, awaited) = hop.pause, length >= .milliseconds(1) else { return nil }
+      let place = awaited.map { "waiting for \(world.name($0))" } ?? "at \(world.name(hop.transit.name.from))"
+      return "after \(abbreviated(length)) \(place)"
     default: break
     }
     // Say how long the request spent at a node before it moved on.

@@ -3,6 +3,72 @@ import Engine
 import ServiceParts
 
 extension QueueServer {
+  /// A node that runs either all the clients or the server.
+  struct Participant: Node {
+    typealias Request = Never
+
+    enum Message: NamedKinds, CallTagged {
+      /// A request, numbered across all clients and attempts. `timeout` is how long its client will wait.
+      case request(Int, timeout: Duration)
+      case response(Int)
+      /// The queue is full.
+      case reject(Int)
+
+      static let isUnderLoad = true
+
+      var callTag: CallTag? {
+        switch self {
+        case .request(let number, _): .call(number)
+        case .response(let number): .answer(number)
+        case .reject(let number): .answer(number, failure: "the queue is full")
+        }
+      }
+    }
+
+    enum Timer: NamedKinds {
+      case arrive, timeout, retry, done
+    }
+
+    struct Disk: Sendable {
+      /// The number of attempts so far. It survives restarts, so a late response can't match a newer attempt.
+      var tries = 0
+    }
+
+    private(set) var disk: Disk
+    private(set) var clients: Clients?
+    private(set) var server: Server?
+
+    init(disk: Disk, clients: Clients? = nil, server: Server? = nil) {
+      self.disk = disk
+      self.clients = clients
+      self.server = server
+    }
+
+    mutating func start(_ io: inout Effects<Self>) {
+      clients?.start(&disk, &io)
+    }
+
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+      clients?.receive(message, &disk, &io)
+      server?.receive(message, from: sender, &io)
+    }
+
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+      clients?.wake(timer, &disk, &io)
+      server?.wake(&io)
+    }
+
+    mutating func reconfigure(with settings: QueueServer) {
+      clients?.settings = settings
+      server?.settings = settings
+    }
+
+    mutating func inheritStatistics(from previous: Participant) {
+      if let previousClients = previous.clients { clients?.inheritStatistics(from: previousClients) }
+      if let previousServer = previous.server { server?.inheritStatistics(from: previousServer) }
+    }
+  }
+
   /// The server, which queues requests and processes them one at a time.
   struct Server: Sendable {
     /// A request at the server. Times are in microseconds.
@@ -31,21 +97,7 @@ extension QueueServer {
 
     init(_ settings: QueueServer) { self.settings = settings }
 
-    var isBusy: Bool { currentJob != nil }
-    var responsesInLastSecond: Int { recentResponses.count(at: clock) }
     private var isFull: Bool { settings.queueCap > 0 && queue.count >= settings.queueCap }
-
-    /// Returns how many of the queued requests have timed out by `now`.
-    func expiredCount(at now: Int64) -> Int { (0..<queue.count).partitioningIndex { queue[$0].expiry > now } }
-
-    var badge: Badge {
-      if isFull { return Badge("FULL", tone: .bad) }
-      return isBusy ? Badge("BUSY", tone: .strong) : Badge("IDLE")
-    }
-
-    mutating func inheritStatistics(from previous: Server) {
-      rejectedCount = previous.rejectedCount
-    }
 
     mutating func receive(
       _ message: Participant.Message, from sender: NodeID, _ io: inout Effects<Participant>
@@ -93,6 +145,23 @@ extension QueueServer {
         io.setTimer(.done, after: serviceTime)
         return
       }
+    }
+
+    // MARK: For the checkers and the picture
+
+    var isBusy: Bool { currentJob != nil }
+    var responsesInLastSecond: Int { recentResponses.count(at: clock) }
+
+    /// Returns how many of the queued requests have timed out by `now`.
+    func expiredCount(at now: Int64) -> Int { (0..<queue.count).partitioningIndex { queue[$0].expiry > now } }
+
+    var badge: Badge {
+      if isFull { return Badge("FULL", tone: .bad) }
+      return isBusy ? Badge("BUSY", tone: .strong) : Badge("IDLE")
+    }
+
+    mutating func inheritStatistics(from previous: Server) {
+      rejectedCount = previous.rejectedCount
     }
   }
 
@@ -154,29 +223,9 @@ extension QueueServer {
     /// Responses per second that arrived after their attempt had timed out.
     private(set) var wasted = PerSecondSeries()
 
-    /// When the oldest call that's still waiting or backing off began, on the monotonic clock.
-    var oldestCallStart: Instant? {
-      let waiting = attempts.lazy.filter { $0.isOpen }.map { $0.call.start }.min()
-      let backingOff = scheduledRetries.lazy.map { $0.call.start }.min()
-      return [waiting, backingOff].compactMap(\.self).min()
-    }
-
     init(_ settings: QueueServer, server: NodeID) {
       self.settings = settings
       self.server = server
-    }
-
-    var responsesInLastSecond: Int { recentOnTimeResponses.count(at: clock) }
-    /// The number of calls that have succeeded, have been abandoned or are still in progress.
-    var accountedCallCount: Int { succeededCount + abandonedCount + pendingCount + scheduledRetries.count }
-    /// Whether the number of on-time responses in the last second is more than half the number of new calls.
-    var isWellServed: Bool { responsesInLastSecond * 2 > recentCalls.count(at: clock) }
-
-    mutating func inheritStatistics(from previous: Clients) {
-      offered = previous.offered
-      goodput = previous.goodput
-      wasted = previous.wasted
-      lateResponseCount = previous.lateResponseCount
     }
 
     mutating func start(_ disk: inout Participant.Disk, _ io: inout Effects<Participant>) {
@@ -225,12 +274,15 @@ extension QueueServer {
           wasted.increment(at: clock)
           return
         }
+        io.endSample(number, .served)
         succeededCount += 1
         longestWait.record(from: call.start, to: io.monotonic)
         recentOnTimeResponses.record(clock)
         goodput.increment(at: clock)
       case .reject(let number):
-        if let call = closeAttempt(number) { retryOrGiveUp(on: call, &disk, &io) }
+        guard let call = closeAttempt(number) else { return }
+        io.endSample(number, .failed())
+        retryOrGiveUp(on: call, &disk, &io)
       }
     }
 
@@ -250,6 +302,7 @@ extension QueueServer {
       pendingCount += 1
       if call.retryCount > 0 { retryCount += 1 }
       offered.increment(at: clock)
+      io.beginSample(disk.tries, call.retryCount == 0 ? "a first attempt" : "a retry")
       io.send(.request(disk.tries, timeout: settings.timeout), to: server)
       disk.tries += 1
     }
@@ -269,6 +322,7 @@ extension QueueServer {
         firstRequestNumber += 1
         guard first.isOpen else { continue }
         pendingCount -= 1
+        io.endSample(firstRequestNumber - 1, .timedOut)
         retryOrGiveUp(on: first.call, &disk, &io)
       }
       if let next = attempts.first { io.setTimer(.timeout, after: delay(until: next.deadline)) }
@@ -311,5 +365,27 @@ extension QueueServer {
 
     /// The maximum backoff before the first retry, in microseconds. It doubles with each retry.
     private static let initialBackoff: Int64 = 1_000_000
+
+    // MARK: For the checkers and the picture
+
+    /// When the oldest call that's still waiting or backing off began, on the monotonic clock.
+    var oldestCallStart: Instant? {
+      let waiting = attempts.lazy.filter { $0.isOpen }.map { $0.call.start }.min()
+      let backingOff = scheduledRetries.lazy.map { $0.call.start }.min()
+      return [waiting, backingOff].compactMap(\.self).min()
+    }
+
+    var responsesInLastSecond: Int { recentOnTimeResponses.count(at: clock) }
+    /// The number of calls that have succeeded, have been abandoned or are still in progress.
+    var accountedCallCount: Int { succeededCount + abandonedCount + pendingCount + scheduledRetries.count }
+    /// Whether the number of on-time responses in the last second is more than half the number of new calls.
+    var isWellServed: Bool { responsesInLastSecond * 2 > recentCalls.count(at: clock) }
+
+    mutating func inheritStatistics(from previous: Clients) {
+      offered = previous.offered
+      goodput = previous.goodput
+      wasted = previous.wasted
+      lateResponseCount = previous.lateResponseCount
+    }
   }
 }
