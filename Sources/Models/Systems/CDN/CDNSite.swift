@@ -23,8 +23,8 @@ extension CDN {
 
       var callTag: CallTag? {
         switch self {
-        case .fetch(let copy): .call(Site.traceID(copy.requestTime))
-        case .video(let copy), .notModified(let copy): .answer(Site.traceID(copy.requestTime))
+        case .fetch(let copy): .call(Site.traceID(copy.video, copy.requestTime))
+        case .video(let copy), .notModified(let copy): .answer(Site.traceID(copy.video, copy.requestTime))
         case .purge, .heartbeat, .route: nil
         }
       }
@@ -222,12 +222,16 @@ extension CDN {
       waitingViewers.append(
         Viewer(video: video, arrivalTime: now, minVersion: minVersion, sharesFetch: sharesFetch))
       guard !sharesFetch else { return }
-      io.beginSample(Self.traceID(now), "a viewer's cache miss")
+      io.beginSample(Self.traceID(video, now), "a viewer's cache miss")
       fetch(video, requestTime: now, &io)
     }
 
-    /// A fetch is known by when its viewer arrived.
-    private static func traceID(_ arrivalTime: Instant) -> Int { Int(arrivalTime.microseconds) }
+    /// A fetch is known by when its viewer arrived, and by its video, since an edge that thaws admits several
+    /// viewers at once.
+    private static func traceID(_ video: Video, _ arrivalTime: Instant) -> Int {
+      let maxVideoCount = 10_000
+      return Int(arrivalTime.microseconds) * maxVideoCount + video.index
+    }
 
     private func fetch(_ video: Video, requestTime: Instant, _ io: inout Effects<Self>) {
       io.send(
@@ -246,7 +250,7 @@ extension CDN {
       }
       for viewer in waitingViewers where isServed(viewer) {
         play(copy, wait: now - viewer.arrivalTime, at: now)
-        if !viewer.sharesFetch { io.endSample(Self.traceID(viewer.arrivalTime), .served) }
+        if !viewer.sharesFetch { io.endSample(Self.traceID(viewer.video, viewer.arrivalTime), .served) }
       }
       waitingViewers = waitingViewers.filter { !isServed($0) }
     }
@@ -267,7 +271,7 @@ extension CDN {
       while let viewer = waitingViewers.first, now - viewer.arrivalTime >= CDN.viewerTimeout {
         waitingViewers.removeFirst()
         audience.recordAbandonment(viewer.video)
-        if !viewer.sharesFetch { io.endSample(Self.traceID(viewer.arrivalTime), .timedOut) }
+        if !viewer.sharesFetch { io.endSample(Self.traceID(viewer.video, viewer.arrivalTime), .timedOut) }
       }
       if timeLeft <= .zero, !isSeriesReleased {
         isSeriesReleased = true

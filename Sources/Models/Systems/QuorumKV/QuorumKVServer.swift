@@ -137,15 +137,23 @@ extension QuorumKV {
     }
 
     private func hasQuorum(_ request: PendingRequest) -> Bool {
-      // Only the N replicas count. Quorums drawn from more nodes could miss each other even if R + W > N.
-      let votes = request.responders.count { replicas.contains($0) }
+      let hasEnoughVotes = votes(for: request) >= quorumSize(for: request)
       if request.effect == .write {
         // A read from the leader would miss a write that only the other replicas had acknowledged.
         let satisfiesLeader = settings.readMode == .quorum || request.responders.contains(leader)
-        return satisfiesLeader && votes >= min(settings.w, replicas.count)
+        return satisfiesLeader && hasEnoughVotes
       }
-      if settings.readMode == .quorum { return votes >= min(settings.r, replicas.count) }
+      if settings.readMode == .quorum { return hasEnoughVotes }
       return readTargets.allSatisfy(request.responders.contains)
+    }
+
+    /// Only the N replicas count. Quorums drawn from more nodes could miss each other even if R + W > N.
+    private func votes(for request: PendingRequest) -> Int {
+      request.responders.count { replicas.contains($0) }
+    }
+
+    private func quorumSize(for request: PendingRequest) -> Int {
+      min(request.effect == .write ? settings.w : settings.r, replicas.count)
     }
 
     private mutating func replyToCompletedRequests(_ io: inout Effects<Self>) {
@@ -238,8 +246,6 @@ extension QuorumKV.Server: RequestHolding {
     guard let request = pending.first(where: { $0.call.number == operation }),
       request.effect == .write || settings.readMode == .quorum
     else { return nil }
-    let size = request.effect == .write ? settings.w : settings.r
-    let votes = request.responders.count { replicas.contains($0) }
-    return Shortfall(needed: min(size, replicas.count), had: votes, among: Array(replicas))
+    return Shortfall(needed: quorumSize(for: request), had: votes(for: request), among: Array(replicas))
   }
 }

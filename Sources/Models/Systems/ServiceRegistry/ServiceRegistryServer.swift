@@ -24,7 +24,7 @@ extension ServiceRegistry {
         switch self {
         case .request(let number): .call(number)
         case .response(let number): .answer(number)
-        case .failure(let number): .answer(number, failure: "no instance left to try")
+        case .failure(let number): .answer(number, failure: "no instance served it")
         case .heartbeat, .ack, .fetch, .list: nil
         }
       }

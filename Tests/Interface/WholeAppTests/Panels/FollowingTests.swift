@@ -193,6 +193,17 @@ import Testing
     #expect(diagram(play)?.request?.hasFailed == false)
   }
 
+  @Test func `the cache misses that an edge admits as it thaws are separate requests`() throws {
+    let moves = ["set ttl 1s", "seek 7s", "freeze tokyo", "seek 9s", "thaw tokyo", "seek 20s"]
+    let world = try play("cdn", moves).world
+    let samples = try #require(world as? any MessageSource).samples
+    let thaw = Instant.zero + .seconds(9)
+    let first = samples.first(after: 0) { $0.start == thaw }
+    let last = samples.last(before: .max) { $0.start == thaw }
+    try #require(first?.record != last?.record, "only one viewer missed at the thaw")
+    #expect(samples.first(after: 0) { $0.start == thaw && $0.end == nil } == nil)
+  }
+
   @Test func `a request that a breaker turned away has no calls, and names the fault`() throws {
     let play = try play("api-gateway", ["seek 1s", "crash recs", "seek 5s"], keys: "F")
     let drawn = try #require(diagram(play))
