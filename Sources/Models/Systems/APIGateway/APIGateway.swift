@@ -4,13 +4,13 @@ import ServiceParts
 /// An API gateway in which one slow service can tie up every thread, causing even the requests for other
 /// services to fail.
 ///
+/// The algorithm is in `APIGatewayServer.swift`.
+///
 /// The second node is the gateway. It receives 15 requests per second for recs (recommendations) and another
 /// 15 for playback. The classic mistakes are sharing one thread pool (`bulkhead off`) and waiting forever
 /// (`timeout 0s`).
 ///
-/// The timeout and the breaker use the defaults of Netflix's Hystrix library.
-///
-/// The algorithm is in `APIGatewayServer.swift`.
+/// The timeout and the circuit breaker use the defaults of Netflix's Hystrix library.
 struct APIGateway: System {
   var timeout = Duration.seconds(1)
   var usesBulkheads = true

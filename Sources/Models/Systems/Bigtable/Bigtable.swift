@@ -3,17 +3,17 @@ import Engine
 /// Bigtable's tablet servers, which keep nothing on their own disks, so any of them can take over another's
 /// rows.
 ///
-/// A table is split into row ranges called tablets. Each cell, named by a row and a column, has timestamped
-/// versions. A full memtable is flushed to an SSTable in GFS, which lets GFS discard the log so far, and
-/// reads merge the memtable with the SSTables. A deletion is a tombstone, which has to stay until a
-/// compaction includes the oldest SSTable. With `tombstones off`, any merge drops it, and the deleted data
-/// comes back.
-///
-/// A server that was paused may have lost its lock without noticing, so it checks its own record of the lease
-/// before it handles any event. With `check off` (the classic bug), it skips that check and serves stale
-/// reads from its memtable.
-///
 /// The algorithm is in `BigtableServer.swift`.
+///
+/// A table is split into row ranges called tablets. Each cell, named by a row and a column, has timestamped
+/// versions. A tablet's recent writes are in memory, in its memtable. A full memtable is flushed to an
+/// SSTable in GFS, which lets GFS discard the log so far, and reads merge the memtable with the SSTables. A
+/// deletion is a tombstone, which has to stay until a compaction includes the oldest SSTable. With
+/// `tombstones off`, any merge drops it, and the deleted data comes back.
+///
+/// A server may serve only while it holds a lease. One that was paused may have lost it without noticing, so
+/// it checks its own record of the lease before it handles any event. With `check off` (the classic bug), it
+/// skips that check and serves stale reads from its memtable.
 struct Bigtable: System {
   var checksLock = true
   var lease = Duration.seconds(2)

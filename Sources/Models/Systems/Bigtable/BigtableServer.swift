@@ -5,10 +5,10 @@ extension Bigtable {
   /// Unqualified, "server" in comments and variable names means a tablet server.
   ///
   /// A tablet server appends each write to the tablet's commit log in GFS, then applies it to its memtable.
-  /// It may serve only while it holds its lock in Chubby (the lock service). The lock is a lease, so the
-  /// server has to keep renewing it. When a server loses its lock, the master reassigns its tablets, and the
-  /// new owners replay the logs. Each reassignment increments the tablet's fencing token, and GFS rejects
-  /// writes that carry an older one.
+  /// It may serve only while it holds its lock in Chubby. The lock is a lease, so the server has to keep
+  /// renewing it. When a server loses its lock, the master reassigns its tablets, and the new owners replay
+  /// the logs. Each reassignment increments the tablet's fencing token, and GFS rejects writes that carry an
+  /// older one.
   ///
   /// Locks and reassignment follow §5.2 of the Bigtable paper, the commit log follows §5.3 and §6, and
   /// fencing tokens follow §2.4 of the Chubby paper. Clients don't locate tablets themselves: a server that

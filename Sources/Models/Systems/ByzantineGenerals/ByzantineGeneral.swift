@@ -13,10 +13,10 @@ extension ByzantineGenerals {
 
   /// The commander or a lieutenant.
   ///
-  /// The commander sends an order to each of them. Each lieutenant relays that order to the other lieutenants
-  /// and then follows the majority, treating a missing message as an order to retreat. This is the
-  /// oral-message algorithm OM(1) of Lamport, Shostak & Pease, which needs four generals. With three (the
-  /// classic mistake), a traitor can defeat every `tie` rule.
+  /// The commander sends an order to each lieutenant, who relays it to the other lieutenants and then follows
+  /// the majority, treating a missing message as an order to retreat. This is the oral-message algorithm
+  /// OM(1) of Lamport, Shostak & Pease, which needs four generals. With three (the classic mistake), a
+  /// traitor can defeat every `tie` rule.
   ///
   /// With `signed on`, an order only counts if it carries the commander's signature. A lieutenant obeys its
   /// signed orders if they all agree, and retreats if they conflict or there are none. This is the paper's

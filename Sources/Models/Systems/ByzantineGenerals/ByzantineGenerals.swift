@@ -3,9 +3,9 @@ import Engine
 /// The Byzantine generals problem: despite a traitor, all loyal generals must make the same decision, and
 /// must obey a loyal commander.
 ///
-/// There's a battle every second. The first node is the commander, and the others are its lieutenants.
-///
 /// The algorithm is in `ByzantineGeneral.swift`.
+///
+/// There's a battle every second. The first node is the commander, and the others are its lieutenants.
 struct ByzantineGenerals: System {
   enum Order: String, CaseIterable, Sendable { case attack, retreat }
 

@@ -3,6 +3,8 @@ import Engine
 /// A CDN whose edge caches serve most viewers, so that few have to wait for the distant origin and its
 /// limited bandwidth.
 ///
+/// The algorithm is in `CDNSite.swift`.
+///
 /// The first node is the origin, and every other node is an edge that serves one city. Viewers choose among
 /// 1,000 videos: a back catalog of movies with Zipf-distributed popularity and, starting at `premiere`, the
 /// 20 episodes of a new series, which draws a crowd for 10 s.
@@ -13,8 +15,6 @@ import Engine
 ///
 /// With `local`, each city also watches 20 shows that no other city does. With `reroute`, the edges send the
 /// origin heartbeats, and a silent edge's viewers go to the next edge, which has none of their local shows.
-///
-/// The algorithm is in `CDNSite.swift`.
 struct CDN: System {
   var cacheCapacity = 50
   var premiereTime = Duration.seconds(6)

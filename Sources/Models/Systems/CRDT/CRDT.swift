@@ -2,6 +2,8 @@ import Engine
 
 /// Replicas that converge on the right value without coordination, however badly the network has behaved.
 ///
+/// The algorithm is in `CRDTServer.swift`.
+///
 /// A replica holds a like counter and a shopping cart. `type` selects which of the two is displayed and how
 /// it's implemented: `g-counter` (no unlikes) or `pn-counter` for the likes, and `lww-set` or `or-set` for
 /// the cart. The one that isn't displayed uses its default type, `pn-counter` or `or-set`. An `lww-set`
@@ -10,8 +12,6 @@ import Engine
 /// With `type counter`, a replica sends just the number of new likes, and the others add it to their totals.
 /// This is the classic mistake: a duplicated message counts twice, and the likes in a lost message are never
 /// counted.
-///
-/// The algorithm is in `CRDTServer.swift`.
 struct CRDT: System {
   /// The replicated data types that a learner can choose from.
   enum DataType: String, CaseIterable, Sendable {

@@ -2,6 +2,8 @@ import Engine
 
 /// A bank whose branches keep sending each other coins while an audit counts them all.
 ///
+/// The algorithm is in `ChandyLamportBranch.swift`.
+///
 /// With `audit markers`, the audit is a Chandy-Lamport snapshot. With `audit naive`, each branch just reports
 /// its balance when asked. That's the classic bug: coins in flight are counted twice or not at all.
 ///
@@ -9,8 +11,6 @@ import Engine
 /// constant.
 ///
 /// The snapshot follows §3.1 and §3.2 of Chandy & Lamport.
-///
-/// The algorithm is in `ChandyLamportBranch.swift`.
 struct ChandyLamport: System {
   enum Rule: String, CaseIterable, Sendable { case markers, naive }
 

@@ -3,10 +3,10 @@ import Engine
 /// A distributed hash table's lookup protocol: it finds the owner of a key on a hash ring, although each node
 /// knows only a few of the others.
 ///
+/// The algorithm is in `ChordNode.swift`.
+///
 /// The ring starts out with every pointer correct. A lookup can name the wrong owner while a successor
 /// pointer is wrong, as it is after a node has lost its whole successor list, so the guarantees are eventual.
-///
-/// The algorithm is in `ChordNode.swift`.
 struct Chord: System {
   /// Where a node forwards a lookup.
   enum Routing: String, CaseIterable, Sendable {

@@ -3,8 +3,7 @@ import Engine
 extension ClockSync {
   /// Either the time server or one of its clients.
   ///
-  /// The server only timestamps requests. A client polls it, and corrects its own clock from the recent
-  /// sample with the lowest delay, because that one has the least room for error from asymmetric delays.
+  /// The server only timestamps requests. A client polls it, and corrects its own clock.
   ///
   /// Each exchange yields four timestamps. The client sends a request at t1, the server receives it at t2 and
   /// responds at t3, and the client receives the response at t4. t1 and t4 come from the client's clock. If
@@ -12,11 +11,11 @@ extension ClockSync {
   /// the difference between the one-way delays, so it's at most half the round-trip delay,
   /// (t4 - t1) - (t3 - t2).
   ///
-  /// Of the last eight samples, the client uses the one with the lowest delay, and never uses a sample twice.
-  /// If the offset's magnitude exceeds `step_above`, the client steps its clock, which corrects it all at
-  /// once. Otherwise, it slews the clock, which corrects it gradually. To show the effect of a step, a node
-  /// can also take out a lease. Leases are timed by the monotonic clock, or by the wall clock with
-  /// `lease_by wall` (the classic bug).
+  /// Of the last eight samples, the client therefore uses the one with the lowest delay, and never uses a
+  /// sample twice. If the offset's magnitude exceeds `step_above`, the client steps its clock, which corrects
+  /// it all at once. Otherwise, it slews the clock, which corrects it gradually. To show the effect of a
+  /// step, a node can also take out a lease. Leases are timed by the monotonic clock, or by the wall clock
+  /// with `lease_by wall` (the classic bug).
   ///
   /// The timestamps and the 128 ms threshold follow RFC 5905 (see §8 and §10).
   struct Peer: Node {

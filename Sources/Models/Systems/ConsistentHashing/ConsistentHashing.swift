@@ -2,14 +2,14 @@ import Engine
 
 /// Shards 1,000 keys across servers by hash, and rebalances them when servers join or leave.
 ///
+/// The algorithm is in `ConsistentHashingServer.swift`.
+///
 /// With `placement mod`, a key's owner is its hash modulo the number of servers, so almost every key moves
 /// when that number changes. That's the classic mistake. With `placement ring`, the owner is the first server
 /// after the key's hash on a ring, so a new server takes over only the keys between itself and its
 /// predecessor. With few `virtual_nodes`, the servers' shares of the ring are very uneven.
 ///
 /// Virtual nodes, and giving more of them to more powerful servers, follow §4.2 of the Dynamo paper.
-///
-/// The algorithm is in `ConsistentHashingServer.swift`.
 struct ConsistentHashing: System {
   enum Placement: String, CaseIterable, Sendable { case mod, ring }
 

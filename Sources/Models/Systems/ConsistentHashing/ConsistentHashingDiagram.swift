@@ -252,7 +252,7 @@ struct Rebalancing {
 
   /// Returns how many keys a server has received since the keys last settled, less those it has sent.
   private func netGain(of id: NodeID) -> Int {
-    // Transfers count from the last change, which would be a moment in mid-move.
+    // `transfers` only goes back to the last change, when keys were still moving.
     if let oldMap = mapBeforeOverlap { return stored[id.index].count - oldMap.keys(of: id).count }
     let received = KeySet(unionOf: transfers.filter { $0.to == id }.map(\.keys))
     let sent = KeySet(unionOf: transfers.filter { $0.from == id }.map(\.keys))

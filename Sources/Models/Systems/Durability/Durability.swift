@@ -3,6 +3,8 @@ import Engine
 /// A photo storage service whose durability depends on how fast it repairs lost copies, and on how many
 /// copies a single event can destroy.
 ///
+/// The algorithm is in `DurabilitySite.swift`.
+///
 /// On average, each data center burns down once every `fire` years and loses all its disks. That makes
 /// `datacenters 1` the classic mistake, because one fire destroys every copy. Users read all photos once a
 /// week. A network partition blocks their reads but destroys nothing.
@@ -15,8 +17,6 @@ import Engine
 /// time, and some failures are correlated.
 ///
 /// Changing `copies`, `min_fragments` or `datacenters` starts over with new photos.
-///
-/// The algorithm is in `DurabilitySite.swift`.
 struct Durability: System {
   var copies = 3
   var minFragments = 1

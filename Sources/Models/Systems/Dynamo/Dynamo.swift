@@ -2,6 +2,8 @@ import Engine
 
 /// An always-writable store of shopping carts that merges conflicting versions on read.
 ///
+/// The algorithm is in `DynamoServer.swift`.
+///
 /// Consistent hashing assigns each cart N home replicas, or "homes", and any node can coordinate a request.
 /// The coordinator reads the cart from R nodes, modifies it, and responds once W nodes have stored it. If a
 /// home doesn't respond, the next node on the ring substitutes for it (a sloppy quorum). The substitute
@@ -22,8 +24,6 @@ import Engine
 /// the client got its answer. With `late_repair off`, it repairs only the first R.
 ///
 /// The model follows §4.2 to §4.6 of the Dynamo paper, and §5 for read repair.
-///
-/// The algorithm is in `DynamoServer.swift`.
 struct Dynamo: System {
   var serverCount = 5
   var n = 3

@@ -3,11 +3,11 @@ import Engine
 /// Two classic ways to make the running process with the highest ID the leader: `BullyElection` and
 /// `RingElection`.
 ///
+/// The algorithms are in `BullyElection.swift` and `RingElection.swift`.
+///
 /// Both take silence for a crash, so a partition elects a leader on each side. Even without one, a process
 /// that restarts can lead for a moment before its stand-in hears of it. That's why the only guarantee is that
 /// the processes agree eventually.
-///
-/// The algorithm is in `BullyElection.swift`.
 struct Elections: System {
   enum Algorithm: String, CaseIterable, Sendable { case bully, ring }
 

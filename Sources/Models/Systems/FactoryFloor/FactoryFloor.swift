@@ -2,11 +2,11 @@ import Engine
 
 /// Two generations of sensors monitor a factory's ovens, and a siren sounds when an oven catches fire.
 ///
+/// The algorithm is in `FactoryFloorDevice.swift`.
+///
 /// The classic mistakes are parsing only one version while both are in use (`reads v1` or `reads v2`),
 /// rejecting unknown fields (`tolerant off`), changing a field's unit (`fahrenheit on`), sending each reading
 /// only once (`resend off`), and relying on the cloud for alarms (`rule cloud`).
-///
-/// The algorithm is in `FactoryFloorDevice.swift`.
 struct FactoryFloor: System {
   /// The frame formats that the gateway can parse.
   enum Formats: String, CaseIterable, Sendable { case v1, v2, both }

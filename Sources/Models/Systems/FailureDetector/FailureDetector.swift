@@ -3,13 +3,13 @@ import Engine
 /// A heartbeat failure detector that eventually suspects every crashed node and, once the network is stable,
 /// no live one.
 ///
-/// With `take_back off`, a suspicion is never cleared (the classic bug).
+/// The algorithm is in `FailureDetectorPeer.swift`.
 ///
-/// Chandra & Toueg call these two properties "completeness" and "eventual accuracy". Their timeout grows
+/// Chandra & Toueg call its two guarantees "completeness" and "eventual accuracy". Their timeout grows
 /// after each false suspicion; a fixed timeout is accurate only if it exceeds the longest gap between
 /// heartbeats.
 ///
-/// The algorithm is in `FailureDetectorPeer.swift`.
+/// With `take_back off`, a suspicion is never cleared (the classic bug).
 struct FailureDetector: System {
   enum Detector: String, CaseIterable, Sendable { case fixed, phi }
 

@@ -4,6 +4,11 @@ import Figures
 /// The Google File System, which stores each chunk on three of six chunkservers so that a crash loses no
 /// acknowledged record.
 ///
+/// The algorithm is in `GFSServer.swift`.
+///
+/// A master knows which servers hold each chunk. One of them, the primary, orders the chunk's appends and
+/// passes them along a chain of the others.
+///
 /// Chunkservers list their chunks in heartbeats, and the master responds with a lease. A server whose lease
 /// expires can't act as primary and is declared dead. Its chunks are then re-replicated one at a time.
 /// `repair fewest` starts with the chunks that have the fewest replicas, while `repair number` goes in chunk
@@ -17,8 +22,6 @@ import Figures
 /// In the GFS paper, see §3.1 and §3.2 for leases, ordering and the chain, §4.2 and §4.3 for racks and
 /// re-replication, §4.5 for versions and §5.2 for checksums. In this model, an append carries all of its
 /// chunk's records, so a server that missed earlier appends catches up.
-///
-/// The algorithm is in `GFSServer.swift`.
 struct GFS: System {
   enum Placement: String, CaseIterable, Sendable { case any, racks }
   enum RepairOrder: String, CaseIterable, Sendable { case number, fewest }

@@ -2,11 +2,11 @@ import Engine
 
 /// Primary-backup replication with automatic failover.
 ///
+/// The algorithm is in `HeartbeatFailoverServer.swift`.
+///
 /// `rule majority` follows Viewstamped Replication, with one exception: VR picks the newest log among a
 /// majority, whereas we use Raft's rule of refusing to vote for an older log (Ongaro & Ousterhout, 2014,
 /// §5.4.1). `rule alone` is what two-node failover scripts do.
-///
-/// The algorithm is in `HeartbeatFailoverServer.swift`.
 struct HeartbeatFailover: System {
   enum Rule: String, CaseIterable, Sendable { case alone, majority }
 

@@ -3,6 +3,8 @@ import Engine
 /// A replicated Kafka topic that loses no committed record, with consumers that post each record, a payment,
 /// to a bank exactly once.
 ///
+/// The algorithm is in `KafkaServer.swift`.
+///
 /// The topic has two partitions, each a log replicated on three brokers. A partition's leader accepts writes,
 /// and its followers fetch from it. The replicas that keep up form the in-sync replica set (ISR). The high
 /// watermark is the offset that the whole ISR has reached, and consumers see only the records below it. With
@@ -28,8 +30,6 @@ import Engine
 ///
 /// Replication also follows KIP-101 (truncation by leader epoch), KIP-497 (ISR changes), KIP-903 (broker
 /// epochs) and KIP-966 (eligible leader replicas).
-///
-/// The algorithm is in `KafkaServer.swift`.
 struct Kafka: System {
   enum Acks: String, CaseIterable, Sendable { case zero, one, all }
   enum CommitMode: String, CaseIterable, Sendable { case before, after, together }

@@ -3,11 +3,11 @@ import Engine
 /// Last-write-wins registers: every replica accepts writes, and they converge because the higher timestamp
 /// wins.
 ///
-/// Clock timestamps follow RFC 677, where the site's name breaks ties, and versions follow Lamport's logical
-/// clocks. Hybrid timestamps follow Kulkarni et al., "Logical Physical Clocks", OPODIS 2014, with both parts
-/// packed into one number.
-///
 /// The algorithm is in `LWWRegisterReplica.swift`.
+///
+/// `stamp` chooses among three kinds of timestamp. Clock readings follow RFC 677, where the site's name
+/// breaks ties, and versions follow Lamport's logical clocks. Hybrid timestamps follow Kulkarni et al.,
+/// "Logical Physical Clocks", OPODIS 2014, with both parts packed into one number.
 struct LWWRegister: System {
   enum TimestampKind: String, CaseIterable, Sendable { case clock, version, hybrid }
 

@@ -2,12 +2,12 @@ import Engine
 
 /// Nodes that exchange messages, and timestamp them with Lamport clocks.
 ///
+/// The algorithm is in `LamportClocksMember.swift`.
+///
 /// The engine already assigns Lamport and vector clocks to every system's events. This system also keeps its
 /// own Lamport clock, by the same rules, so that each message can carry a timestamp. The two
 /// Lamport clocks agree as long as no client is involved (client messages carry no timestamp) and no disk is
 /// wiped.
-///
-/// The algorithm is in `LamportClocksMember.swift`.
 struct LamportClocks: System {
   var processCount = 3
   private var chosenSenderCount: Int?

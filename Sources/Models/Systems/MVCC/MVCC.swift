@@ -2,10 +2,10 @@ import Engine
 
 /// A database server whose transactions advance one statement at a time, in whatever order a client asks for.
 ///
+/// The algorithm is in `MVCCServer.swift`.
+///
 /// `application` chooses the transactions. With `isolation serializable`, those that commit are equivalent to
 /// running them one at a time. The two weaker levels each allow some of the classic anomalies.
-///
-/// The algorithm is in `MVCCServer.swift`.
 struct MVCC: System {
   var level = MVCCDatabase.Level.serializable
   var application = Application.onCall

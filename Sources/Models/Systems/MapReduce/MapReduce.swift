@@ -2,6 +2,8 @@ import Engine
 
 /// A MapReduce job that counts the words on a set of pages, and gets the right answer even if workers fail.
 ///
+/// The algorithm is in `MapReduceMachine.swift`.
+///
 /// It's safe to run a task twice because tasks are deterministic, and because a reduce task's output
 /// atomically replaces any earlier version. Two classic bugs break these assumptions. With `output append`,
 /// output is appended to the index, so words are counted twice. With `partitioner clock`, the current time
@@ -9,8 +11,6 @@ import Engine
 /// none.
 ///
 /// The model follows §3.1, §3.3 and §3.6 of the MapReduce paper. The second bug is SPARK-23207.
-///
-/// The algorithm is in `MapReduceMachine.swift`.
 struct MapReduce: System {
   enum OutputMode: String, CaseIterable, Sendable { case rename, append }
   enum Partitioner: String, CaseIterable, Sendable { case hash, clock }

@@ -3,12 +3,12 @@ import Engine
 /// Ricart and Agrawala's mutual exclusion: a process enters its critical section once every other process has
 /// said OK, and timestamps decide who has to wait.
 ///
+/// The algorithm is in `MutualExclusionPeer.swift`.
+///
 /// It's safe because a process that has said OK to a request gives its own later requests higher timestamps.
 /// So a timestamp that a scenario chooses can only move a clock forward, and the clock is kept on disk.
 /// `catch_up off` and a wiped disk both break that rule. With `silence consent`, a crash no longer blocks
 /// everyone, but a partition lets two processes in.
-///
-/// The algorithm is in `MutualExclusionPeer.swift`.
 struct MutualExclusion: System {
   /// What a process does about a peer that doesn't answer a probe.
   enum Silence: String, CaseIterable, Sendable { case wait, consent }

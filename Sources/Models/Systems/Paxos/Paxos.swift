@@ -2,13 +2,13 @@ import Engine
 
 /// Single-decree Paxos: proposers compete, and the acceptors choose at most one value, permanently.
 ///
+/// The algorithm is in `PaxosServer.swift`.
+///
 /// The first two nodes are proposers and the rest are acceptors.
 ///
 /// Three settings turn on classic bugs. With `adopt off`, a proposer always proposes its own value. With
 /// `persists accepted`, an acceptor forgets its promise in a crash, and with `persists nothing` it also
 /// forgets what it accepted.
-///
-/// The algorithm is in `PaxosServer.swift`.
 struct Paxos: System {
   /// How much of an acceptor's state survives a crash.
   enum Persistence: String, CaseIterable, Sendable { case all, accepted, nothing }

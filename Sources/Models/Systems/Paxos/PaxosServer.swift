@@ -3,14 +3,12 @@ import Engine
 extension Paxos {
   /// A proposer or an acceptor.
   ///
-  /// A proposer sends `prepare` and then `accept`, and waits for a majority each time. An acceptor only
-  /// responds. Any two majorities share an acceptor, which is how a later ballot finds a chosen value.
-  ///
   /// A value is chosen once a majority of acceptors has accepted it in the same ballot. In phase 1, a
-  /// proposer asks the acceptors to promise to ignore lower ballots, and each promise reports the last
-  /// proposal that the acceptor accepted. With promises from a majority, the proposer starts phase 2 and asks
-  /// them to accept a value. It must use the value of the highest-ballot proposal reported, and may use its
-  /// own only if there was none. If too many acceptors reject the ballot, it tries a higher one, either
+  /// proposer sends `prepare`, which asks the acceptors to promise to ignore lower ballots. Each promise
+  /// reports the last proposal that the acceptor accepted. With promises from a majority, the proposer starts
+  /// phase 2 and sends `accept`. It must use the value of the highest-ballot proposal reported, and may use
+  /// its own only if there was none. Any two majorities share an acceptor, which is how a later ballot finds
+  /// a chosen value. If too many acceptors reject the ballot, the proposer tries a higher one, either
   /// immediately or after a random backoff.
   ///
   /// A request may give the ballot number, as exercises do. Two proposers could then pick the same one, so an

@@ -3,12 +3,12 @@ import Engine
 /// Primary-backup replication with manual failover. With `mode sync`, a failover never loses an acknowledged
 /// write.
 ///
+/// The algorithm is in `PrimaryBackupServer.swift`.
+///
 /// Asynchronous replication is the classic mistake, because a failover loses the most recent writes.
 ///
 /// Synchronous mode follows Alsberg & Day, where a client only gets a response once two hosts know about its
 /// request.
-///
-/// The algorithm is in `PrimaryBackupServer.swift`.
 struct PrimaryBackup: System {
   /// Whether the primary acknowledges a write before or after replicating it.
   enum Mode: String, CaseIterable, Sendable { case async, sync }

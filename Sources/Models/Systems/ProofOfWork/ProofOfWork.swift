@@ -3,11 +3,11 @@ import Figures
 
 /// Nakamoto consensus: miners race to extend a chain of blocks, and each follows the longest that it knows.
 ///
+/// The algorithm is in `Miner.swift`.
+///
 /// Nobody waits for a quorum, so every side of a partition keeps confirming payments, and all but one of
 /// their branches are discarded when it heals. A miner can also build a longer branch in secret. Even without
 /// either, a confirmed payment is only very likely to last, since two branches can stay tied by chance.
-///
-/// The algorithm is in `Miner.swift`.
 struct ProofOfWork: System {
   /// How the time that it takes to find a block is chosen.
   enum Mining: String, CaseIterable, Sendable { case random, steady }

@@ -2,6 +2,8 @@ import Engine
 
 /// A server with a request queue, which recovers from an overload only if its load is bounded.
 ///
+/// The algorithm is in `QueueServerParticipant.swift`.
+///
 /// New clients arrive whether or not earlier ones were served. A client waits `timeout` for a
 /// response and retries up to `max_retries` times. The server can't tell that a client has given up, so it
 /// processes abandoned requests too. With an unbounded queue (`queue_cap 0`) and no retry budget, retries can
@@ -12,8 +14,6 @@ import Engine
 ///
 /// On its own, the queue is M/M/1, or M/D/1 with `work fixed`. The retry budget follows chapter 21 of "Site
 /// Reliability Engineering".
-///
-/// The algorithm is in `QueueServerParticipant.swift`.
 struct QueueServer: System {
   enum ServiceTime: String, CaseIterable, Sendable { case exponential, fixed }
   enum Backoff: String, CaseIterable, Sendable { case none, exponential }

@@ -3,14 +3,14 @@ import Engine
 /// A key-value store with N replicas, in which a write waits for W acknowledgments and a read returns the
 /// newest of R responses.
 ///
+/// The algorithm is in `QuorumKVServer.swift`.
+///
 /// With `reads quorum`, a read queries the replicas and waits for R of them. If R + W > N, every read quorum
 /// includes a replica that has the last acknowledged write. Otherwise a read can miss that write, and the
 /// classic mistake is to expect strong consistency anyway. With `reads leader`, a read queries only the
 /// leader, which is the first replica (DynamoDB's `ConsistentRead`). With `reads any`, the coordinator
 /// responds from its own disk. With `reads leader` or `reads any`, a write also needs the leader's
 /// acknowledgment.
-///
-/// The algorithm is in `QuorumKVServer.swift`.
 struct QuorumKV: System {
   /// Which nodes serve a read.
   enum ReadMode: String, CaseIterable, Sendable { case quorum, leader, any }

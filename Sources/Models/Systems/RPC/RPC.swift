@@ -3,9 +3,9 @@ import Engine
 /// A payment server that, with `dedupe atomic`, applies each payment at most once, no matter how often the
 /// client retries.
 ///
-/// As in Birrell & Nelson, all attempts at a call share an identifier that the callee remembers.
-///
 /// The algorithm is in `RPCServer.swift`.
+///
+/// As in Birrell & Nelson, all attempts at a call share an identifier that the callee remembers.
 struct RPC: System {
   enum Dedupe: String, CaseIterable, Sendable { case off, atomic, separate }
 

@@ -2,6 +2,8 @@ import Engine
 
 /// A key-value store replicated with Raft, in which no acknowledged write is lost and no read is stale.
 ///
+/// The algorithm is in `RaftServer.swift`.
+///
 /// Each server applies the committed entries of its log to its own copy of the store. The leader acknowledges
 /// a write after applying it, and serves a read after a majority has confirmed that it's still the leader.
 /// Settings can turn off individual rules to show which guarantees depend on them. PreVote and CheckQuorum
@@ -9,8 +11,6 @@ import Engine
 /// direction.
 ///
 /// Client sessions and reads follow §6.3 and §6.4 of Ongaro's dissertation.
-///
-/// The algorithm is in `RaftServer.swift`.
 struct Raft: RaftSystem {
   typealias Request = KeyValueRequest
   typealias Store = RaftStore<KeyValueRequest>

@@ -2,11 +2,11 @@ import Engine
 
 /// A Raft cluster that adds and removes servers and compacts its logs, without losing an acknowledged write.
 ///
+/// The algorithm is in `RaftServer.swift`.
+///
 /// A membership is an entry in the log. Settings choose how the leader gets from one to the next, and can
 /// turn off the rules that make that safe. PreVote and CheckQuorum are on by default, because a server that
 /// never hears of its removal would otherwise keep deposing the leader.
-///
-/// The algorithm is in `RaftServer.swift`.
 struct RaftReconfig: RaftSystem {
   typealias Store = RaftStore<Request>
   typealias Process = Store

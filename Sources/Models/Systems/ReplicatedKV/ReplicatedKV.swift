@@ -3,11 +3,11 @@ import Figures
 
 /// A key-value store with three replicas that, with `ack majority`, never loses an acknowledged write.
 ///
+/// The algorithm is in `ReplicatedKVServer.swift`.
+///
 /// A write is acknowledged once a majority has it (`ack majority`) or immediately (`ack at_once`, the classic
 /// bug). With `checksum on`, a replica drops corrupted messages, and discards a torn log entry when it
 /// restarts. With `checksum off`, it accepts both (the other classic bug).
-///
-/// The algorithm is in `ReplicatedKVServer.swift`.
 struct ReplicatedKV: System {
   enum AckPolicy: String, CaseIterable, Sendable {
     case majority

@@ -3,10 +3,10 @@ import Engine
 /// A register with three replicas, which is either linearizable (`mode majority`) or always available
 /// (`mode local`).
 ///
+/// The algorithm is in `ReplicatedRegisterServer.swift`.
+///
 /// `majority` is the single-writer algorithm of Attiya, Bar-Noy & Dolev. The query phase for writes, which
 /// allows multiple writers, is from Lynch & Shvartsman.
-///
-/// The algorithm is in `ReplicatedRegisterServer.swift`.
 struct ReplicatedRegister: System {
   /// Whether a request involves a majority of the replicas, or only the one that received it.
   enum Mode: String, CaseIterable, Sendable { case majority, local }

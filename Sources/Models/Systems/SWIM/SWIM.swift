@@ -3,14 +3,14 @@ import Engine
 /// SWIM group membership: every member learns who is up, at a cost per member that doesn't grow with the
 /// group.
 ///
+/// The algorithm is in `SWIMMember.swift`.
+///
 /// With `refute off`, a single long silence gets a member declared dead forever, which is the classic bug.
 /// With `detector all_to_all`, every member sends heartbeats to every other, and there are no rumors.
 ///
 /// In the SWIM paper, see §3.1 for pings, §4.1 for rumors, §4.2 for suspicion and §4.3 for the ping order.
 /// Death is permanent in the paper. Here, as in HashiCorp's memberlist and Serf, a member can refute its own
 /// death, and everyone pings one dead member after each pass through the list, so partitions heal.
-///
-/// The algorithm is in `SWIMMember.swift`.
 struct SWIM: System {
   enum Detector: String, CaseIterable, Sendable { case swim, allToAll = "all_to_all" }
   enum Order: String, CaseIterable, Sendable { case roundRobin = "round_robin", random }

@@ -4,14 +4,11 @@ import ServiceParts
 extension SWIM {
   /// One process in the group.
   ///
-  /// It probes one member per period, and hears about the rest through gossip. Silence can't prove a crash,
-  /// so indirect pings and suspicion each give a live member another chance before it's declared dead.
-  ///
-  /// In each protocol period, a member pings one other member. If there's no ack, it asks `indirect` others
-  /// to ping the target on its behalf. A target that still doesn't respond is suspected, and it's declared
-  /// dead after `suspicion` unless it refutes the suspicion. These updates spread as rumors piggybacked on
-  /// pings and acks. Each rumor carries an incarnation number that only its subject can increase, so a
-  /// refutation always overrides the suspicion.
+  /// In each protocol period, a member pings one other member. Silence can't prove a crash, so if there's no
+  /// ack, it asks `indirect` others to ping the target on its behalf. A target that still doesn't respond is
+  /// suspected, and it's declared dead after `suspicion` unless it refutes the suspicion. These updates
+  /// spread as rumors piggybacked on pings and acks. Each rumor carries an incarnation number that only its
+  /// subject can increase, so a refutation always overrides the suspicion.
   ///
   /// Rumors, and the rule for which one wins, are in `SWIMGossip.swift`.
   struct Member: Node {

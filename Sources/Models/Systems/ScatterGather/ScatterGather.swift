@@ -2,12 +2,13 @@ import Engine
 
 /// A search engine that fans each query out to every shard, so it's only as fast as the slowest server.
 ///
-/// `replicas` puts each shard on several servers. If a shard hasn't responded after `hedge`, `root` sends a
-/// hedged request to its next replica and uses whichever response arrives first. After `deadline`, it
-/// continues without the missing shards. With `dedupe off` (the classic bug), `root` counts a second response
-/// for the same shard as a new shard, so it stops too early and returns duplicate pages.
-///
 /// The algorithm is in `ScatterGatherMachine.swift`.
+///
+/// The node `root` asks the shards and merges their results. `replicas` puts each shard on several servers.
+/// If a shard hasn't responded after `hedge`, `root` sends a hedged request to its next replica and uses
+/// whichever response arrives first. After `deadline`, it continues without the missing shards. With `dedupe
+/// off` (the classic bug), `root` counts a second response for the same shard as a new shard, so it stops too
+/// early and returns duplicate pages.
 struct ScatterGather: System {
   var hedgeDelay = Duration.milliseconds(15)
   var deadline = Duration.milliseconds(500)

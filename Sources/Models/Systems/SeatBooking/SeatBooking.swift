@@ -2,13 +2,13 @@ import Engine
 
 /// Several servers sell seats on the same flight, and no seat may be sold twice.
 ///
+/// The algorithm is in `SeatBookingServer.swift`.
+///
 /// - With `mode compare_and_set`, a claim is granted only if the seat is still free.
 /// - With `mode check_then_write`, every claim is granted, because the server has already checked that the
 ///   seat is free. This is the classic bug: someone else may have claimed the seat in the meantime.
 /// - With `mode per_region`, each server does a compare-and-set on its own record, and sends that record to
 ///   the others every `exchange`.
-///
-/// The algorithm is in `SeatBookingServer.swift`.
 struct SeatBooking: System {
   /// The rule for granting a claim, and which node applies it.
   enum Mode: String, CaseIterable, Sendable {

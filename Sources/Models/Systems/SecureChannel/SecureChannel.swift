@@ -2,6 +2,8 @@ import Engine
 
 /// A channel through an attacker who can read, modify and replay messages. Each attack needs its own defense.
 ///
+/// The algorithm is in `SecureChannelParty.swift`.
+///
 /// Each level of `protection` adds one defense. `encrypted` hides the amount with a stream cipher, and `mac`
 /// adds a message authentication code. With `numbered`, the bank only pays an order whose sequence number is
 /// higher than that of every order it has paid. The classic mistakes are a MAC that doesn't cover the
@@ -10,8 +12,6 @@ import Engine
 ///
 /// The attacker controls the network but cannot break the cryptography (the Dolev-Yao model), and can also
 /// flip bits. Sequence numbers follow §3.4.3 of RFC 4303, with a window of one.
-///
-/// The algorithm is in `SecureChannelParty.swift`.
 struct SecureChannel: System {
   /// How orders are protected. Each level includes the ones before it.
   enum Protection: String, CaseIterable, Sendable { case plain, encrypted, mac, numbered }

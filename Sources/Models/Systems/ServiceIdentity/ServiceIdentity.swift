@@ -3,6 +3,8 @@ import Engine
 /// Authorization between services. One compromised service exposes all the data, unless every service checks
 /// who is calling, on which user's behalf, and for what purpose.
 ///
+/// The algorithm is in `ServiceIdentityService.swift`.
+///
 /// Each level of `check` adds one test:
 /// - `nothing`: a service responds to anyone.
 /// - `caller`: a service only responds to the services that depend on it. However, recs can still get profile
@@ -12,8 +14,6 @@ import Engine
 ///
 /// With `endpoints on`, a service also lets each caller ask only for the kind of data that it needs. That
 /// keeps cards away from recs without any tokens, but not other users' movies.
-///
-/// The algorithm is in `ServiceIdentityService.swift`.
 struct ServiceIdentity: System {
   /// How strictly a service authorizes queries. Each level includes the ones before it.
   enum CheckLevel: String, CaseIterable, Sendable { case nothing, caller, token, scoped }

@@ -2,6 +2,8 @@ import Engine
 
 /// Service discovery through a registry whose list of instances is always slightly out of date.
 ///
+/// The algorithm is in `ServiceRegistryServer.swift`.
+///
 /// With `retries 0` (a classic mistake), the gateway trusts the list and never tries a second instance.
 ///
 /// If fewer than `threshold` percent of the instances have sent a recent heartbeat, the registry suspects the
@@ -15,8 +17,6 @@ import Engine
 /// The heartbeat interval and the lease are a tenth of those in Netflix's Eureka (30 s and 90 s). Eureka's
 /// 85% threshold is meant for hundreds of instances. The default here is lower, because losing one of three
 /// instances would already cross 85%.
-///
-/// The algorithm is in `ServiceRegistryServer.swift`.
 struct ServiceRegistry: System {
   var maxRetries = 2
   var heartbeatInterval = Duration.seconds(3)

@@ -3,6 +3,8 @@ import Engine
 /// A pool of servers shared by several tenants. The tenants are rarely busy at the same time, so they need
 /// fewer servers together than they would separately.
 ///
+/// The algorithm is in `SharedPoolParticipant.swift`.
+///
 /// The tenants are a shop (index 0), a reporting service (1) and a video studio (2). The shop is busy during
 /// the day, and reports run at night. At noon, the studio submits `burst` jobs in one hour.
 /// - With `policy fifo`, the other tenants queue behind those jobs (the classic mistake).
@@ -12,8 +14,6 @@ import Engine
 ///   a third of the servers (but at least one).
 ///
 /// One second of a run represents one hour, and a run starts at 8 a.m.
-///
-/// The algorithm is in `SharedPoolParticipant.swift`.
 struct SharedPool: System {
   /// How the pool chooses the next request to serve.
   enum Policy: String, CaseIterable, Sendable { case fifo, fair, quota }

@@ -3,11 +3,11 @@ import Figures
 
 /// A sharded social network, where the placement of posts determines how many servers a timeline touches.
 ///
+/// The algorithm is in `SocialGraphServer.swift`.
+///
 /// Each of eight towns has one server and fifty users. Every user follows twenty others, nearly all in the
 /// same town. With `placement hash`, a hash of the user's ID picks the server that stores their posts. With
 /// `placement town`, they're stored on the server in the user's town.
-///
-/// The algorithm is in `SocialGraphServer.swift`.
 struct SocialGraph: System {
   enum Placement: String, CaseIterable, Sendable { case hash, town }
   enum Fanout: String, CaseIterable, Sendable { case read, write, hybrid }

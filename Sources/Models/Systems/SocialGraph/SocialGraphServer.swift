@@ -170,7 +170,7 @@ extension SocialGraph {
         Self.traceID(timeline.number, timeline.user), latency > Self.stuckThreshold ? hang : .served)
     }
 
-    /// Every server numbers its own timelines, but they're for different users.
+    /// Two servers can use the same timeline number, but never for the same user.
     private static func traceID(_ timeline: Int, _ user: Int) -> Int {
       timeline * FollowerGraph.userCount + user
     }

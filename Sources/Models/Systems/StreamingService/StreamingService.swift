@@ -2,8 +2,10 @@ import Engine
 
 /// A streaming service in the style of Netflix, and a chaos monkey that tests it.
 ///
-/// Nothing can replace `api` or `playback`, but movies should start without any one of the other services.
-/// There are three classic mistakes, all invisible while every service is up:
+/// The algorithm is in `StreamingServiceServer.swift`.
+///
+/// Nothing can replace the gateway (`api`) or the `playback` service, but movies should start without any one
+/// of the others. There are three classic mistakes, all invisible while every service is up:
 ///
 /// - `fallback remote`: if `recs` fails, `api` gets the fallback list of popular movies from `profile`.
 /// - `address cached`: `playback` retries at the same edge's address, even though it's unresponsive.
@@ -15,8 +17,6 @@ import Engine
 /// start, and it's refuted if fewer than 95% of the affected viewers start one. With `abort on`, the monkey
 /// then stops tagging requests and runs no more experiments, but it can't undo a crash. Changing any setting
 /// schedules a new experiment.
-///
-/// The algorithm is in `StreamingServiceServer.swift`.
 struct StreamingService: System, Equatable {
   /// The service to take down. Each service's position in `allCases` is also its node index.
   enum Target: String, CaseIterable, Sendable {

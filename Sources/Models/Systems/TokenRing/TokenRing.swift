@@ -3,12 +3,12 @@ import Engine
 /// Mutual exclusion with a token: at most one station holds it, and only the holder may use the shared
 /// resource.
 ///
+/// The algorithm is in `TokenRingStation.swift`.
+///
 /// The stations form a ring and pass the token around it. A station resends the token until its successor
 /// acknowledges it, so a lost message can't stall the ring. Every pass increments the token's number, which
 /// lets a station recognize duplicates. With `check off`, stations accept duplicates too, and one token
 /// becomes two (the classic bug).
-///
-/// The algorithm is in `TokenRingStation.swift`.
 struct TokenRing: System {
   var holdTime = Duration.milliseconds(200)
   var ignoresDuplicates = true

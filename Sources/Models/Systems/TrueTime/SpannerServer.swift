@@ -22,11 +22,11 @@ extension TrueTime {
 
   /// Either the app or a region.
   ///
-  /// Each region knows its clock's maximum error, ε. TrueTime's `TT.now()` returns the interval [clock - ε,
-  /// clock + ε]. A shard's leader locks a transaction's row, timestamps it with that interval's upper bound,
-  /// and replicates it with Paxos. With `wait on`, it commits only once the lower bound has passed the
-  /// timestamp (commit wait), so a transaction that starts later gets a higher one. ε resets to `epsilon` at
-  /// each sync, and grows by `drift` microseconds per second until the next one.
+  /// Each region knows its clock's maximum error, ε. TrueTime's `TT.now()` returns the interval from ε before
+  /// the clock's reading to ε after it. A shard's leader locks a transaction's row, timestamps it with that
+  /// interval's upper bound, and replicates it with Paxos. With `wait on`, it commits only once the lower
+  /// bound has passed the timestamp (commit wait), so a transaction that starts later gets a higher one. ε
+  /// resets to `epsilon` at each sync, and grows by `drift` microseconds per second until the next one.
   ///
   /// A transfer between rows x and y uses two-phase commit, with shard X as the coordinator. Y's vote and X's
   /// decision are both records in their shards' logs, so a new leader carries on where the old one stopped.

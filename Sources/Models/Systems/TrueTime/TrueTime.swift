@@ -2,9 +2,10 @@ import Engine
 
 /// A database in the style of Spanner, with two shards that are each replicated in three regions.
 ///
-/// `wait off` and `safe_time off` are the classic bugs.
+/// The algorithm is in `SpannerServer.swift` and `SpannerRegion.swift`.
 ///
-/// The algorithm is in `SpannerServer.swift`.
+/// There are two classic bugs. With `wait off`, a leader commits without waiting for its timestamp to pass.
+/// With `safe_time off`, a replica serves a snapshot read before it has every commit up to that timestamp.
 struct TrueTime: System {
   var usesCommitWait = true
   var waitsForSafeTime = true

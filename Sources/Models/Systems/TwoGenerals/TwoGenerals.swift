@@ -2,11 +2,11 @@ import Engine
 
 /// The Two Generals problem: if messengers can be captured, no protocol can guarantee a coordinated attack.
 ///
+/// The algorithm is in `TwoGeneralsGeneral.swift`.
+///
 /// The generals win if both attack at dawn, and lose if only one does. The `knows` field shows a general's
 /// depth of knowledge: 1 is "I know", 2 is "I know that he knows", and each delivered message adds a level. A
 /// messenger takes 1 s, which represents an hour.
-///
-/// The algorithm is in `TwoGeneralsGeneral.swift`.
 struct TwoGenerals: System {
   /// The message that a general must have sent or received to attack.
   enum Rule: String, CaseIterable, Sendable {

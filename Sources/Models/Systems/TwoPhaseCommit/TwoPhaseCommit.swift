@@ -2,6 +2,8 @@ import Engine
 
 /// An atomic transfer between two bank branches: either both commit it or neither does.
 ///
+/// The algorithm is in `TwoPhaseProtocol.swift`.
+///
 /// The first node is the coordinator and the next two are the branches. With `mode two_phase`, the
 /// coordinator first asks both branches to prepare. A branch that votes yes logs its vote and locks its
 /// account until it learns the decision. If both vote yes, the transfer commits at the moment the coordinator
@@ -22,8 +24,6 @@ import Engine
 ///
 /// The protocol follows §7.3 and §7.4 of Bernstein et al. Replicated mode follows §4 of Gray & Lamport, but
 /// runs one Paxos instance per transfer instead of one per vote.
-///
-/// The algorithm is in `TwoPhaseProtocol.swift`.
 struct TwoPhaseCommit: System {
   enum Mode: String, CaseIterable, Sendable {
     case naive

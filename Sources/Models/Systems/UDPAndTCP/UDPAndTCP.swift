@@ -3,10 +3,10 @@ import Engine
 /// A stream of numbers that, with `transport tcp`, arrive in order and without duplicates within each
 /// connection.
 ///
+/// The algorithm is in `UDPAndTCPPeer.swift`, and the TCP-like protocol is in `Stream.swift`.
+///
 /// n1 sends the numbers, and n2 records them as they arrive. With `transport datagram`, numbers can be lost,
 /// reordered or duplicated.
-///
-/// The algorithm is in `UDPAndTCPPeer.swift`.
 struct UDPAndTCP: System {
   enum Transport: String, CaseIterable, Sendable { case datagram, tcp }
 

@@ -3,10 +3,10 @@ import Engine
 /// Three replicas that all accept writes. With `rule vectors`, a write replaces only the values its client
 /// has seen.
 ///
+/// The algorithm is in `VersionVectorsServer.swift`.
+///
 /// With `rule lamport`, only the value with the highest Lamport timestamp survives, with ties going to the
 /// higher-numbered replica. That's the classic bug, because it can discard a write that nobody has read.
-///
-/// The algorithm is in `VersionVectorsServer.swift`.
 struct VersionVectors: System {
   enum Rule: String, CaseIterable, Sendable { case vectors, lamport }
 

@@ -1,12 +1,11 @@
 import Engine
 
 extension VersionVectors {
-  /// A replica, which acknowledges a write at once and replicates it afterward.
+  /// A replica, which serves reads and writes at any time, and replicates a write after acknowledging it.
   ///
-  /// Any replica serves reads and writes at any time, and replicates writes to the others. Each response
-  /// carries a context: the set of writes the client has now seen. The client includes that context in its
-  /// next write, whichever replica the write goes to. With `rule vectors`, the write replaces the values in
-  /// its context, and any others remain as siblings until a client reads and overwrites them.
+  /// Each response carries a context: the set of writes the client has now seen. The client includes that
+  /// context in its next write, whichever replica the write goes to. With `rule vectors`, the write replaces
+  /// the values in its context, and any others remain as siblings until a client reads and overwrites them.
   ///
   /// Each version has a dot, which identifies its write, and a context, which holds the writes that its
   /// client had seen. A version supersedes those whose dots are in its context, whichever arrives first.

@@ -2,13 +2,13 @@ import Engine
 
 /// A multi-tier web application, whose throughput is limited by its most heavily loaded tier.
 ///
+/// The algorithm is in `WebTiersMachine.swift`.
+///
 /// Requests are distributed across the web servers according to `policy`, either by the users themselves or,
 /// with `balancers`, by load balancers. Whoever distributes requests checks each server's health every
 /// second, but a server with a failing disk (`slow_web`) still passes the check. That makes
 /// `policy round_robin` the classic mistake: it sends the slow server as many requests as the others. More
 /// workers don't help that server, because they all wait for the same disk.
-///
-/// The algorithm is in `WebTiersMachine.swift`.
 struct WebTiers: System {
   enum Policy: String, CaseIterable, Sendable {
     case roundRobin = "round_robin"
