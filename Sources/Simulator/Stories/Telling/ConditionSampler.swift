@@ -22,8 +22,9 @@ struct ConditionSampler: Equatable, Sendable {
     /// For lost writes, the first sentence of the last report, and the operations that were lost by then.
     var toldLoss: Substring?
     var toldWrites: Set<Int> = []
-    /// The last report that was told, its grounds, and how many landmarks the run had by then.
+    /// The last report that was told, its stage and grounds, and how many landmarks the run had by then.
     var toldSentence = ""
+    var lastToldStage = 0
     var toldGrounds: Set<Ground> = []
     var toldLandmarkCount = 0
     var hasToldConsequence = false
@@ -34,6 +35,7 @@ struct ConditionSampler: Equatable, Sendable {
     mutating func didTell(_ report: SupportedClaim, in world: any World) {
       toldStage = max(toldStage ?? .min, report.symptom.stage)
       toldSentence = report.sentence
+      lastToldStage = report.symptom.stage
       toldGrounds = Ground.all(about: report.symptom.nodes, citing: report.claim.citations, in: world)
       toldLandmarkCount = world.landmarkCount
       hasToldConsequence = report.witness != nil
@@ -155,7 +157,8 @@ struct ConditionSampler: Equatable, Sendable {
     else {
       // After a repair, a report may only lose the clause that named the fault.
       let isRepeat = occurrence.toldSentence.hasPrefix(occurrence.shortened(report.sentence).dropLast())
-      let isNews = !grounds.isSubset(of: occurrence.toldGrounds) && !isRepeat
+      let hasEased = report.symptom.stage < occurrence.lastToldStage
+      let isNews = (hasEased || !grounds.isSubset(of: occurrence.toldGrounds)) && !isRepeat
       let onset = isNews ? makeEntry(for: report, on: index, in: world) : nil
       occurrences[index]?.onset = onset
       return nil
