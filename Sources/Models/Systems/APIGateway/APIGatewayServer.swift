@@ -129,7 +129,8 @@ extension APIGateway {
         if permit == nil {
           dependencies[index].recentShortCircuits.record(now)
           let state = dependencies[index].breaker.state.rawValue
-          let reason = "gateway made no call, because the service's circuit breaker was \(state)."
+          let service = index == 0 ? "recs" : "playback"
+          let reason = "gateway made no call, because its circuit breaker for \(service) was \(state)."
           io.endSample(number, failure(index, after: reason))
           recordOutcome(index, nil, succeeded: false, &io)
           return

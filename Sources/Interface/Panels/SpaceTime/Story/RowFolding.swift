@@ -75,6 +75,7 @@ struct RowFolding {
       }
       run.links += arrow.links
       run.attempts += arrow.attempts
+      run.lastAttemptTime = row.time
       run.remark = nil
       joined[joined.count - 1].content = .arrow(run)
     }

@@ -117,7 +117,8 @@ struct StoryBrowser: Sendable {
     case .key(RequestBrowser.key): return [.follow(requestInView(clocks, in: context))]
     case .key(.enter) where context.followedRequest != nil:
       guard let request = diagram(clocks, in: context)?.request else { return nil }
-      return [request.finish.map { .jump(toEvent: $0.record) } ?? .seek(request.start)]
+      let end = request.finish?.record ?? request.hops.compactMap(\.transit.ending?.index).max()
+      return [end.map { .jump(toEvent: $0) } ?? .seek(request.start)]
     case .move(let arrow): return arrow.isVertical ? move(by: arrow.step, in: context) : nil
     case .key(StoryDiagramPane.earlierKey): return scroll(by: -1, isPaging: true, clocks, in: context)
     case .key(StoryDiagramPane.laterKey): return scroll(by: 1, isPaging: true, clocks, in: context)

@@ -17,6 +17,8 @@ struct StoryDiagram: Sendable {
     var remark: String?
     /// The numbers of the client's attempts, if that's what they are.
     var attempts: [Int] = []
+    /// When the last of several attempts ended. The row has the time of the first.
+    var lastAttemptTime: Instant?
     /// How many times each of them was sent, and when the last one ended.
     var repeats: (count: Int, end: Instant)?
 
@@ -31,8 +33,9 @@ struct StoryDiagram: Sendable {
 
     private var attemptsText: String? {
       guard let first = attempts.first, let last = attempts.last, last > 1 else { return nil }
-      return first == last
-        ? "attempt \(last)" : "attempts \(first) \(last == first + 1 ? "and" : "to") \(last)"
+      guard let lastAttemptTime else { return "attempt \(last)" }
+      let numbers = "\(first) \(last == first + 1 ? "and" : "to") \(last)"
+      return "attempts \(numbers), the last at \(timestampText(lastAttemptTime))"
     }
 
     func isAlike(_ other: Arrow) -> Bool {
