@@ -93,6 +93,8 @@ import Testing
     #expect(
       inFlight.isConsistent && inFlight.amountOnNodes == 900 && inFlight.amountInFlight == 100
         && inFlight.span == .zero)
+    #expect(inFlight.transfersInFlight.count == 1)
+    #expect(try content("oslo 3 bern 2 rome 1")?.transfersInFlight == [])
     #expect(inconsistent.span > .zero)
     // Events on one node at the same instant form a single step.
     #expect(try content("oslo 2 bern 1 rome 1") == inFlight)

@@ -10,6 +10,9 @@ struct DrawnSnapshot: Sendable {
 
   /// Each node's last event that the snapshot includes. These are used to detect a rewind or a different run.
   fileprivate let events: [TraceEvent]
+
+  /// Whether a lesson drew it, as opposed to the learner.
+  var isExample = false
 }
 
 /// An exercise in which the learner draws a snapshot as a line across the space-time diagram.
@@ -31,7 +34,9 @@ struct SnapshotExercise: Sendable {
   /// Returns the cut that the lesson draws as an example, if the run has reached its events.
   static func example(in context: ViewContext) -> DrawnSnapshot? {
     guard context.audience == .everyone, let cut = context.lesson?.layout.cut else { return nil }
-    return cut.content(in: context.world).map { DrawnSnapshot(snapshot: cut, content: $0, events: []) }
+    return cut.content(in: context.world).map {
+      DrawnSnapshot(snapshot: cut, content: $0, events: [], isExample: true)
+    }
   }
 
   /// Returns the snapshot that's been drawn, unless its events have been undone or rewound.

@@ -119,7 +119,10 @@ struct SpaceTimeArrows {
   }
 
   private func style(_ arrow: Arrow) -> Style {
-    if pane.snapshot?.content.orphanMessage?.original == arrow.name.original { return theme.style(.bad) }
+    if let cut = pane.snapshot?.content {
+      if cut.orphanMessage?.original == arrow.name.original { return theme.style(.bad) }
+      if cut.transfersInFlight.contains(arrow.name.original) { return theme.style(.waiting) }
+    }
     switch arrow.end {
     case .lost, .blocked: return theme.style(.bad)
     case .held, .clogged, .waiting: return theme.style(.waiting)

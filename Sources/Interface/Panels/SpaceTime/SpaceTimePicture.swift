@@ -129,8 +129,8 @@ struct SpaceTimePicture {
     }
   }
 
-  /// Draws the snapshot's line just after each node's last included event, keeping it as straight as
-  /// possible.
+  /// Draws the snapshot's line after each node's last included event. The learner's is as straight as
+  /// possible, but an example's touches those events, since its page is about them.
   private func drawSnapshot(on canvas: inout Canvas) {
     guard let snapshot = pane.snapshot else { return }
     let times = snapshot.content.times
@@ -141,9 +141,9 @@ struct SpaceTimePicture {
       guard let lane = scale.lane(of: NodeID(node)) else { continue }
       let next = window.events.first { $0.node == NodeID(node) && $0.time > time }
       if pane.isSnapshotMode { fillLane(lane, scale.start, min(time, scale.end), thickLine, style, &canvas) }
-      let position = max(
-        scale.timePosition(time) + 1,
-        min(straightPosition, next.map { scale.timePosition($0.time) - 1 } ?? straightPosition))
+      let earliest = scale.timePosition(time) + 1
+      let straightest = min(straightPosition, next.map { scale.timePosition($0.time) - 1 } ?? .max)
+      let position = snapshot.isExample ? earliest : max(earliest, straightest)
       cells.append(scale.point(along: position, across: scale.lanePosition(lane)))
     }
     var layers = LineLayers(scale.area, theme.glyphs)

@@ -55,6 +55,9 @@ extension GlobalSnapshot {
     /// How much of the conserved quantity is in messages that cross the cut.
     package fileprivate(set) var amountInFlight = 0
 
+    /// The messages that make up `amountInFlight`.
+    package fileprivate(set) var transfersInFlight: Set<MessageName> = []
+
     package var isConsistent: Bool { orphanMessage == nil }
     package var total: Int { amountOnNodes + amountInFlight }
 
@@ -134,6 +137,7 @@ private struct SnapshotReader {
       if isBeforeCut {
         sentBeforeCut.insert(message)
         result.amountInFlight += amount(carriedBy: event)
+        if amount(carriedBy: event) > 0 { result.transfersInFlight.insert(message) }
       } else {
         sentAfterCut.insert(message)
         result.amountOnNodes += amount(carriedBy: event)
@@ -151,6 +155,7 @@ private struct SnapshotReader {
         result.amountOnNodes -= amount
       } else if sentBeforeCut.remove(message) != nil {
         result.amountInFlight -= amount
+        result.transfersInFlight.remove(message)
       }
     }
   }
