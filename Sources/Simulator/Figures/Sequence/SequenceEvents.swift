@@ -60,6 +60,9 @@ public struct SequenceEvents: Sendable {
     /// Whether the message was held and has been released.
     public internal(set) var wasHeld = false
 
+    /// Whether it waited until someone chose to deliver it.
+    public internal(set) var wasDeliveredByHand = false
+
     /// Replaces the label with something that neither end could know. A node's view leaves it out.
     public var hindsight: Caption?
 

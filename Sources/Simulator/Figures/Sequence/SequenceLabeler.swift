@@ -104,6 +104,8 @@ private struct SequenceReader<Labeler: SequenceLabeler> {
     case .partition, .isolate: events.networkChanges.append(.init(moment: moment, isHealed: false))
     case .heal: events.networkChanges.append(.init(moment: moment, isHealed: true))
     case .release(let name): if let index = index(of: name) { events.messages[index].wasHeld = true }
+    case .deliver(let name):
+      if let index = index(of: name) { events.messages[index].wasDeliveredByHand = true }
     case .crash(let node, .wipe): apply(.endSpan, from: record.index, to: node, at: moment)
     default: break
     }

@@ -215,6 +215,20 @@ import Testing
     #expect(counts.filter { $0 > 0 } == [3])
   }
 
+  @Test func `a message that's delivered by hand leaves the rest of its broadcast waiting below`() throws {
+    let moves = [
+      "set scheduling manual", "op p1 propose mia", "seek 1s", "deliver p1>a3 prepare#1", "seek 2s",
+    ]
+    let play = try Self.play("paxos", moves)
+    let size = Size(80, 17)
+    let board = Board(size, scene: Scene(play.world), theme: Theme(), options: StageOptions())
+    let layout = SequenceLayout(try Self.figure(of: play), on: board, in: Rect(size), footerHeight: 1)
+    let prepares = layout.rows.flatMap(\.arrows).filter {
+      $0.first.name.kind == "prepare" && $0.first.name.number == 1
+    }
+    #expect(prepares.map { $0.messages.map(\.fate) } == [[.delivered], [.queued, .queued]])
+  }
+
   @Test(arguments: ["p1", "a2"])
   func `a partition moves no lifeline, and leaves the past unmarked`(_ name: String) throws {
     let lines = ["op p1 propose mia", "seek 1s"]

@@ -215,6 +215,8 @@ struct SequenceRows {
     guard !arrow.isBent, first.label == message.label, first.name.copy == message.name.copy,
       columns.direction(of: first) == columns.direction(of: message)
     else { return false }
+    // On the solid line of one that was chosen, a message that's still waiting would look delivered too.
+    if first.wasDeliveredByHand, message.fate == .queued { return false }
     let hasSameFate = arrow.messages.allSatisfy { $0.fate == message.fate }
     let isSimultaneous = first.sent.time == message.sent.time
     if arrow.messages.contains(where: { $0.name.from == message.name.from && $0.name.to == message.name.to })

@@ -103,8 +103,8 @@ extension SequenceFigure {
     case .lost where detail == .lamportTimestamps: return .atSend
     default: break
     }
-    let isStalled =
-      message.wasHeld || message.fate == .held || message.fate == .queued && detail == .arrivalOrder
+    let wasQueued = message.fate == .queued || message.wasDeliveredByHand
+    let isStalled = message.wasHeld || message.fate == .held || wasQueued && detail == .arrivalOrder
     // A routine message isn't worth an extra row to show what it crossed.
     let isRoutine = message.label.state == .muted && !detail.isExact && !message.fate.isLost
     let crossesObstacle =
