@@ -57,13 +57,18 @@ extension Shop {
 
     private func serverCard(_ node: NodeID) -> Card {
       guard let server = run.latest(WebServer.self, at: node) else { return Card(node) }
-      let samples = Array(server.host.telemetry.samples.suffix(Self.secondCount))
+      // A puzzle stops at the first error, which mustn't have to wait for its second to end.
+      let current = server.host.telemetry.current
+      let unfinished = current.errorCount > 0 ? [current] : []
+      let finished = server.host.telemetry.samples.suffix(Self.secondCount - unfinished.count)
+      let samples = Array(finished) + unfinished
       let padding = [Mark](repeating: Mark(.muted, symbol: "·"), count: Self.secondCount - samples.count)
       let text = "errors in \(samples.count { $0.errorCount > 0 }) of its last \(samples.count) seconds"
       let history = Gauge.marks(padding + samples.map(mark), text: text)
       var card = Card(node, [Card.Line(version(of: server.installation), gauge: history)])
       card.tag = tag(of: node)
-      if let sample = tiers.sample(node), sample.errorCount > 0 {
+      if let last = tiers.sample(node), let sample = (unfinished + [last]).first(where: { $0.errorCount > 0 })
+      {
         card.lines.append(Card.Line("\(sample.errorCount) of \(sample.requestCount) got errors", state: .bad))
         card.state = .bad
       } else {

@@ -62,6 +62,14 @@ import Testing
     #expect(!text.contains(#/\+\d+ \d/#), "\(text)")
   }
 
+  @Test func `a server shows its first error at once`() throws {
+    var play = try open("safe-deploys", step: "migrate")
+    for line in ["op you deploy writer", "seek 1700ms"] { _ = play.run(line: line) }
+    try #require(play.world.global("failed") == .int(1))
+    let text = Golden.text(try board(of: play).canvas)
+    #expect(text.contains("1×"), "\(text)")
+  }
+
   @Test func `an incident's label doesn't join it to an earlier blip`() throws {
     var play = try shop([
       "nodes users lb1 web1 db1a", "client you near users", "set rate 12", "set query_time 5ms",

@@ -12,7 +12,11 @@ enum DeployFacts: PictureFacts {
         }
         return said.counts[0] == 100 * visits.count { $0.failure == nil } / visits.count
       },
-      Fact("{n} of {n} got errors") { $1.webServerCounts.contains($0.counts) },
+      Fact("{n} of {n} got errors") { said, evidence in
+        let unfinished = evidence.nodes(named: "web").compactMap(evidence.telemetry).map(\.current)
+        return evidence.webServerCounts.contains(said.counts)
+          || unfinished.contains { [$0.errorCount, $0.requestCount] == said.counts }
+      },
       Fact("handled {n} without errors") { $1.webServerCounts.contains([0, $0.counts[0]]) },
       Fact("{node} {word} errors in {n} of its last {n} seconds") { said, evidence in
         let isRestarting = evidence.field("restarting", of: said.nodes[0]) == .bool(true)
@@ -38,10 +42,14 @@ extension Evidence {
     nodes(named: "web").map { node in ["errors", "rps"].map { field($0, of: node).int ?? -1 } }
   }
 
-  /// Returns how many errors a server reported for each second, oldest first.
+  fileprivate func telemetry(of server: NodeID) -> Shop.Telemetry? {
+    (world as? Simulation<Shop>)?.latestProcess(at: server)?.component.host.telemetry
+  }
+
+  /// Returns a server's errors in each second, oldest first. The current second counts once it has one.
   fileprivate func errorCounts(of server: NodeID) -> [Int] {
-    guard let run = world as? Simulation<Shop>, let machine = run.latestProcess(at: server) else { return [] }
-    return machine.component.host.telemetry.samples.map(\.errorCount)
+    guard let telemetry = telemetry(of: server) else { return [] }
+    return telemetry.samples.map(\.errorCount) + [telemetry.current.errorCount].filter { $0 > 0 }
   }
 
   fileprivate func loggedOrders(at node: NodeID) -> [Shop.Order] {
