@@ -46,7 +46,7 @@ struct APIGateway: System {
       "whether the gateway stops calling a failing service"),
     .flag("fallback", \.usesFallback, "whether popular movies are shown when recs fails"),
     .time(
-      "sleep", label: "Stay open for", \.sleepWindow, .milliseconds(100)...(.seconds(30)),
+      "sleep", label: "Open period", \.sleepWindow, .milliseconds(100)...(.seconds(30)),
       "how long a breaker stays open before a trial request"),
     .time(
       "window", label: "Rolling window", \.rollingWindow, .seconds(1)...(.seconds(30)),

@@ -166,7 +166,7 @@ extension QueueServer: Illustrated {
           "Load shedding: a full queue rejects requests", or: "Load shedding", state: .waiting)
         return [Remark(caption, about: run.serverID)]
       }
-      guard rate(traffic.lateResponses) > goodput else { return [] }
+      guard rate(traffic.lateResponses) > goodput, expiredCount > 0 else { return [] }
       let caption = Caption("Busy with requests that have timed out", or: "Wasted work", state: .waiting)
       return [Remark(caption, about: run.serverID)]
     }
