@@ -50,6 +50,11 @@ import Testing
     #expect(drills.map(\.result?.isPassed) == [false, nil] && drills.last?.record.lines == ["reached 2"])
   }
 
+  @Test func `a progress file from 1.7 remembers a passed track`() throws {
+    let progress = try CourseProgress(parsing: text(of: "../Version1.7/progress.json"))
+    #expect(progress.hasPassed(track: "Introduction") && !progress.hasPassed(track: "Interview prep"))
+  }
+
   @Test func `a scenario from 1.2 keeps its notes and its moves`() throws {
     let file = try ScenarioFile.read(text(of: "../Version1.2/example.scenario"), systems: .netsplit)
     #expect([file.title, file.description, file.source, file.suggestion].allSatisfy { $0 != nil })
