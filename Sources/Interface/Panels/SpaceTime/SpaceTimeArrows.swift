@@ -119,12 +119,11 @@ struct SpaceTimeArrows {
   }
 
   private func style(_ arrow: Arrow) -> Style {
-    if let cut = pane.snapshot?.content {
-      if cut.orphanMessage?.original == arrow.name.original { return theme.style(.bad) }
-      if cut.transfersInFlight.contains(arrow.name.original) { return theme.style(.waiting) }
-    }
+    let cut = pane.snapshot?.content
+    if cut?.orphanMessage?.original == arrow.name.original { return theme.style(.bad) }
     switch arrow.end {
     case .lost, .blocked: return theme.style(.bad)
+    case _ where cut?.transfersInFlight.contains(arrow.name.original) == true: return theme.style(.waiting)
     case .held, .clogged, .waiting: return theme.style(.waiting)
     case .inFlight: break
     case .received(let index):

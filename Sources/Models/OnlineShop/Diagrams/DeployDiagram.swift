@@ -67,8 +67,8 @@ extension Shop {
       let history = Gauge.marks(padding + samples.map(mark), text: text)
       var card = Card(node, [Card.Line(version(of: server.installation), gauge: history)])
       card.tag = tag(of: node)
-      if let last = tiers.sample(node), let sample = (unfinished + [last]).first(where: { $0.errorCount > 0 })
-      {
+      let latest = run.condition(of: node) == .up ? unfinished.first ?? tiers.sample(node) : nil
+      if let sample = latest, sample.errorCount > 0 {
         card.lines.append(Card.Line("\(sample.errorCount) of \(sample.requestCount) got errors", state: .bad))
         card.state = .bad
       } else {

@@ -19,6 +19,8 @@ struct ConditionSampler: Equatable, Sendable {
     var toldStage: Int?
     /// The entry for the first sample that found things as they are now, if that's yet to be told.
     var onset: StoryEntry?
+    /// The stage of a report that's waiting to be retold.
+    var onsetStage = 0
     /// For lost writes, the first sentence of the last report, and the operations that were lost by then.
     var toldLoss: Substring?
     var toldWrites: Set<Int> = []
@@ -152,15 +154,16 @@ struct ConditionSampler: Equatable, Sendable {
       world.landmarkCount > occurrence.toldLandmarkCount
     else { return nil }
     let grounds = Ground.all(about: report.symptom.nodes, citing: report.claim.citations, in: world)
-    guard var entry = occurrence.onset,
+    guard var entry = occurrence.onset, occurrence.onsetStage == report.symptom.stage,
       Ground.all(about: entry.nodes, citing: entry.citations, in: world) == grounds
     else {
       // After a repair, a report may only lose the clause that named the fault.
       let isRepeat = occurrence.toldSentence.hasPrefix(occurrence.shortened(report.sentence).dropLast())
-      let hasEased = report.symptom.stage < occurrence.lastToldStage
+      let hasEased = report.symptom.stage < occurrence.lastToldStage && !report.symptom.isCoping
       let isNews = (hasEased || !grounds.isSubset(of: occurrence.toldGrounds)) && !isRepeat
       let onset = isNews ? makeEntry(for: report, on: index, in: world) : nil
       occurrences[index]?.onset = onset
+      occurrences[index]?.onsetStage = report.symptom.stage
       return nil
     }
     guard world.now - entry.time >= concerns.sampleInterval * Self.samplesToSettle else { return nil }

@@ -201,7 +201,8 @@ private struct PathAudit {
       let areRunning = !world.outages().contains {
         $0.node.map(nodes.contains) == true && $0.cause.index < end && $0.endIndex ?? .max > end
       }
-      return !wasAnswered && !hasAnswerInTrace && areRunning && nodes.allSatisfy { had($0, path) }
+      let wereReached = !nodes.isEmpty && nodes.allSatisfy { had($0, path) }
+      return !wasAnswered && !hasAnswerInTrace && areRunning && wereReached
     }
   }
 

@@ -204,6 +204,14 @@ import Testing
     #expect(samples.first(after: 0) { $0.start == thaw && $0.end == nil } == nil)
   }
 
+  @Test func `Enter goes to the last that was seen of a request that's still open`() throws {
+    var play = try play("web-tiers", ["seek 1s", "crash db1", "seek 3s"], keys: "F")
+    let path = try #require(diagram(play)?.request)
+    guard path.finish == nil, case .lost(let hop) = path.ending else { throw Unexpected(path) }
+    try SpaceTimeTests.press("enter", &play)
+    #expect(play.world.now == hop.transit.end)
+  }
+
   @Test func `a request that a breaker turned away has no calls, and names the fault`() throws {
     let play = try play("api-gateway", ["seek 1s", "crash recs", "seek 5s"], keys: "F")
     let drawn = try #require(diagram(play))

@@ -155,7 +155,8 @@ import Testing
     try #require(rows.count == 2)
     let numbers = rows.map { play.world.traceView($0.record).payload?.parts.first?.value }
     #expect(numbers[0] == numbers[1] && rows[1].time > rows[0].time)
-    #expect(try Self.diagram(play).request?.hasFailed == true)
+    let request = try #require(try Self.diagram(play).request)
+    #expect(request.hasFailed && rows[1].time - request.start > .seconds(1))
   }
 
   @Test(.long) func `the diagram stays within its panel at any size`() throws {

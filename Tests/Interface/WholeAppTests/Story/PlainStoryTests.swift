@@ -74,7 +74,8 @@ import Testing
 
   @Test func `a crash isn't blamed for a fetch that a partition stopped`() throws {
     let told = try lines(
-      "gfs", "seed 62490; set workload on; at 2227ms crash s1; at 2433ms isolate app; until 4s")
-    #expect(!told.contains { $0.text.contains("had asked s1") })
+      "gfs", "seed 62490; set workload on; at 2227ms crash s1; at 2433ms isolate app; until 6s")
+    let fetches = told.filter { $0.text.contains("had asked") }
+    #expect(!fetches.isEmpty && !fetches.contains { $0.text.contains("s1") }, "\(fetches.map(\.text))")
   }
 }
