@@ -40,14 +40,14 @@ import Testing
 
   @Test func `optional lines and fields from a later release are skipped`() throws {
     let lines = [
-      "netsplit recording 3@ release=1.7.0@", "sitting \"A\"@", "lesson a step b@", "run a@",
+      "netsplit recording 3@ release=99.0.0@", "sitting \"A\"@", "lesson a step b@", "run a@",
       "system heartbeat-failover", "1s crash n1", "undo@", "redo@", "2s bookmark b@", "node-view n2@",
       "3s reached@", "attempt 1 won \"A\" \"B\"@ 3s@ events=0000000000000001@ stride=3@",
       "3s end events=0000000000000001@", "",
     ]
     let plain = try read(lines.joined(separator: "\n").replacing("@", with: ""))
     let later = try read(lines.joined(separator: "\n+view “any” text\n").replacing("@", with: " color=red"))
-    #expect(later == plain && plain.recording.release == "1.7.0" && plain.recording.attempts?.count == 1)
+    #expect(later == plain && plain.recording.release == "99.0.0" && plain.recording.attempts?.count == 1)
     #expect(try read(preamble).recording.release == Release.first)
   }
 
