@@ -49,7 +49,8 @@ struct KeyPromise {
       return new.play?.shownCaption != nil && new.play?.controller.hasEarlierCaptions == false
     case "watch a replay": return new.screen is ReplayScreen
     case "pause", "pause to read": return !new.screen.isAnimating
-    case "Follow a request", "follow a request", "follow a request, or the next that failed":
+    case "Follow it", "Follow the first", "Follow a request", "follow a request",
+      "follow a request, or the next that failed":
       return new.play?.workspace.stage == .spaceTime && new.play?.context.followedRequest != nil
     default: break
     }
