@@ -227,8 +227,12 @@ struct JumpInStoryCommand: UserCommand {
     play.storyController.addBookmark(play.controller.visibleRun, at: play.world)
     // Several nodes' steps, or moves that were made together, are shown once they've all happened.
     let isGroup = line.count == 1 && (line.kind == .turningPoint || line.last.time == line.time)
+    let origin = (play.session.now, play.world.traceCount)
     seek(to: isGroup ? line.last : line.entry, in: &play.controller)
-    guard play.layout[.diagram] == nil else { return .message("") }
+    guard play.layout[.diagram] == nil else {
+      let hasMoved = origin != (play.session.now, play.world.traceCount)
+      return .message(hasMoved ? "" : "You're already at that moment.")
+    }
     let subject = play.isExplaining ? "explanation" : "story"
     play.workspace.show(.cluster, in: play.context)
     let now = play.session.now
