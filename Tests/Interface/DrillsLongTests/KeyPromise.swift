@@ -194,6 +194,9 @@ struct KeyPromise {
       // At the start, there's nowhere to go back to, and a step can make a move without any time passing.
       if now == then { return then == .zero || label.hasPrefix("step") }
       return (now < then) == isBackward
+    case "clocks":
+      let clocks = [before, after].map { ($0.replayed as? ReplayedRun)?.play.workspace.clocks.own }
+      return clocks[0] != clocks[1] && now == then
     case "node's view": return (after.replayed as? ReplayedRun)?.play.controller.audience != .everyone
     case _ where key == Key(ViewTabs.pictureKey): return now == then
     case "loop", "stop looping": return after.isLooping == (label == "loop")
