@@ -111,15 +111,15 @@ struct KeyAudit {
     var copy = app
     let steps = keys.map { copy.update($0) }
     while copy.screen is ReplayScreen, copy.hasPendingWork { copy.doPendingWork() }
-    // Reruns that these keys started are on their own thread, and could be ahead in one copy of the app.
-    while !Self.isRerunning(app), Self.isRerunning(copy), copy.hasPendingWork { copy.doPendingWork() }
+    // A new explanation's reruns are on their own thread, and could be ahead in one copy of the app.
+    if app.play?.isExplaining == false, copy.play?.isExplaining == true {
+      while copy.play?.isLoadingPanels == true, copy.hasPendingWork { copy.doPendingWork() }
+    }
     // A step of an incident's clock takes effect as pending work.
     if copy.drill != nil, copy.screen.keys[.character("g")] != nil { copy.doPendingWork() }
     copy.resize(to: size)
     return (copy, Self.frame(of: copy, size), steps.contains(.quit))
   }
-
-  private static func isRerunning(_ app: App) -> Bool { app.play?.storyController.isWorking == true }
 
   private static func frame(of app: App, _ size: Size) -> Canvas {
     var canvas = Canvas(size)
