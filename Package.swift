@@ -8,9 +8,9 @@ let package = Package(
   // `--traits Optimized` recompiles only the files that you edit. For a debugger, `--disable-default-traits`.
   traits: [
     // Keep this to one trait. SwiftPM passes several in a random order, and a new order rebuilds everything.
-    .default(enabledTraits: ["WholeModule"]),
+    .default(enabledTraits: ["QuickBuild"]),
     .trait(name: "Optimized", description: "Optimizes the engine and the largest models in a debug build."),
-    .trait(name: "WholeModule", description: "Like Optimized, but builds faster, without debug information."),
+    .trait(name: "QuickBuild", description: "Like Optimized, but builds faster, without debug information."),
   ],
   dependencies: [
     .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
@@ -146,6 +146,9 @@ package.targets += [
 
 // MARK: Tests and benchmarks
 
+/// Compiling tests takes longer than running the quick ones, so `swift test` leaves out these folders.
+let longTests: [String] = Context.environment["NETSPLIT_LONG"] == nil ? ["Long"] : []
+
 package.targets += [
   library("Tests/Support/TestSupport", uses: ["Platform", "TUI"]),
   library("Tests/Support/Sampling", uses: []),
@@ -168,9 +171,10 @@ package.targets += [
   tests(
     "Tests/Programs/NodeRunnerTests",
     uses: [
-      "App", "Checkers", "Engine", "Figures", "Labs", "Lessons", "Maelstrom", "NodeRunner", "Panels",
-      "Sampling", "Sessions", "Stage", "Systems", "TUI", "TestSupport", "netsplit",
-    ]),
+      "App", "Checkers", "Engine", "Figures", "Incidents", "Interviews", "Labs", "Lessons", "Maelstrom",
+      "NodeRunner", "Panels", "Platform", "Sampling", "Sessions", "Stage", "Systems", "TUI", "TestSupport",
+      "netsplit",
+    ], excluding: longTests),
   tests(
     "Tests/Course/LessonsTests",
     uses: [
@@ -196,27 +200,28 @@ package.targets += [
     uses: [
       "App", "Engine", "Export", "Lessons", "Panels", "Platform", "Sampling", "Sessions", "Stage", "Systems",
       "TUI", "TestSupport", "netsplit",
-    ]),
+    ], excluding: longTests),
   // SwiftPM starts the targets that are ready in reverse alphabetical order. This one takes the longest,
   // so with an earlier name, it would compile last and leave the other cores idle.
   tests(
     "Tests/Interface/WholeAppTests",
     uses: [
-      "App", "Checkers", "Conditions", "Engine", "Figures", "Lessons", "Panels", "Platform", "Sampling",
-      "Sessions", "Stage", "Stories", "StoryRuns", "Systems", "TUI", "TestSupport", "Workloads",
-    ]),
+      "App", "Checkers", "Conditions", "Engine", "Figures", "Lessons", "OnlineShop", "Panels", "Platform",
+      "Sampling", "ServiceParts", "Sessions", "Stage", "Stories", "StoryRuns", "Systems", "TUI",
+      "TestSupport", "Workloads",
+    ], excluding: longTests),
   tests(
     "Tests/Interface/DrillsTests",
     uses: [
       "App", "Documents", "Drills", "Engine", "Figures", "Incidents", "Interviews", "Lessons", "OnlineShop",
-      "Panels", "Sampling", "Sessions", "Stage", "Systems", "TUI",
-    ]),
+      "Panels", "Sampling", "Sessions", "Stage", "Systems", "TUI", "TestSupport",
+    ], excluding: longTests),
   tests(
     "Tests/netsplit/EndToEndTests",
     uses: [
       "App", "Checkers", "Conditions", "Console", "Documents", "Engine", "Export", "Lessons", "Maelstrom",
-      "NodeRunner", "Panels", "Sampling", "Sessions", "Stage", "TUI", "TestSupport", "netsplit",
-    ]),
+      "NodeRunner", "Panels", "Sampling", "Sessions", "Stage", "Systems", "TUI", "TestSupport", "netsplit",
+    ], excluding: longTests),
   library("Tests/Benchmarks/Workloads", uses: ["Engine"]),
   executable(
     "Tests/Benchmarks/netsplit-bench",
@@ -227,41 +232,6 @@ package.targets += [
       "Workloads",
     ]),
 ]
-
-// These have only long tests, so the quick run doesn't compile them. Each borrows its namesake's helpers.
-if Context.environment["NETSPLIT_LONG"] != nil {
-  package.targets += [
-    tests(
-      "Tests/Interface/DrillsLongTests",
-      uses: [
-        "App", "Drills", "DrillsTests", "Engine", "Figures", "Incidents", "Interviews", "Lessons", "Panels",
-        "Sampling", "Sessions", "Stage", "Systems", "TUI", "TestSupport",
-      ]),
-    tests(
-      "Tests/Interface/ExportLongTests",
-      uses: [
-        "App", "Engine", "Export", "ExportTests", "Lessons", "Sampling", "Sessions", "Systems", "TUI",
-        "TestSupport",
-      ]),
-    tests(
-      "Tests/Interface/WholeAppLongTests",
-      uses: [
-        "App", "Engine", "Figures", "Lessons", "OnlineShop", "Panels", "Platform", "Sampling", "ServiceParts",
-        "Sessions", "Stage", "Stories", "StoryRuns", "Systems", "TUI", "TestSupport", "WholeAppTests",
-        "Workloads",
-      ]),
-    tests(
-      "Tests/Programs/NodeRunnerLongTests",
-      uses: [
-        "App", "Checkers", "Engine", "Figures", "Incidents", "Interviews", "Labs", "Lessons", "Maelstrom",
-        "NodeRunner", "NodeRunnerTests", "Panels", "Platform", "Sampling", "Sessions", "Stage", "Systems",
-        "TUI", "TestSupport",
-      ]),
-    tests(
-      "Tests/netsplit/EndToEndLongTests",
-      uses: ["EndToEndTests", "Engine", "Lessons", "Sampling", "Sessions", "Systems", "TUI", "TestSupport"]),
-  ]
-}
 
 // MARK: Kinds of target
 
@@ -305,9 +275,9 @@ func plugin(_ path: String, uses names: [String]) -> Target {
   .plugin(name: name(of: path), capability: .buildTool(), dependencies: dependencies(names), path: path)
 }
 
-func tests(_ path: String, uses names: [String]) -> Target {
+func tests(_ path: String, uses names: [String], excluding folders: [String] = []) -> Target {
   .testTarget(
-    name: name(of: path), dependencies: dependencies(names), path: path,
+    name: name(of: path), dependencies: dependencies(names), path: path, exclude: folders,
     swiftSettings: Flags.common + Flags.unoptimized)
 }
 
@@ -316,22 +286,34 @@ func tests(_ path: String, uses names: [String]) -> Target {
 /// These affect only how long a build takes, and how fast the result runs.
 ///
 /// A debug build compiles a module either in one job or, by default, in batches of files. Batches take 15 to
-/// 50% more CPU time, but run side by side. So we use them where cores would otherwise be idle: for the last
-/// three modules, which wait for each other, and on a larger machine, for everything that isn't optimized.
+/// 50% more CPU time, but run side by side. So where we can choose, we use them only if cores would otherwise
+/// be idle: for the last three modules, which wait for each other, and on a larger machine, for everything
+/// that isn't optimized.
 enum Flags {
+  /// Swift Build, the default from Swift 6.4 on, fails if a debug build compiles a module in one job. We
+  /// can't tell which build system is running, so we go by the compiler. With NETSPLIT_SWIFT_BUILD=1, Swift
+  /// 6.3 gets exactly the flags of a later one, for use with `--build-system swiftbuild`.
+  #if compiler(<6.4)
+    static let isNativeBuild: Bool = Context.environment["NETSPLIT_SWIFT_BUILD"] != "1"
+  #else
+    static let isNativeBuild: Bool = false
+  #endif
+
   static let hasManyCores = ProcessInfo.processInfo.activeProcessorCount >= 4
 
-  static let firstBuild = BuildSettingCondition.when(configuration: .debug, traits: ["WholeModule"])
+  static let firstBuild = BuildSettingCondition.when(configuration: .debug, traits: ["QuickBuild"])
 
-  static let oneJob = [
-    "-whole-module-optimization", "-disable-batch-mode", "-num-threads", "2",
-    "-no-emit-module-separately-wmo",
-  ]
+  static let oneJob: [String] =
+    isNativeBuild
+    ? [
+      "-whole-module-optimization", "-disable-batch-mode", "-num-threads", "2",
+      "-no-emit-module-separately-wmo",
+    ] : []
 
-  /// Returns flags that are hidden, and so are limited to the compiler that we've tried them with.
+  /// Returns flags that are hidden, and so are limited to the toolchain that we've tried them with.
   static func hidden(_ flags: String...) -> [String] {
-    #if compiler(<6.4) && os(Linux)
-      flags.flatMap { ["-Xfrontend", $0] }
+    #if os(Linux)
+      isNativeBuild ? flags.flatMap { ["-Xfrontend", $0] } : []
     #else
       []
     #endif
@@ -341,7 +323,7 @@ enum Flags {
   /// checks, since they don't use the default trait.
   static let common: [SwiftSetting] = [
     .unsafeFlags(["-Xfrontend", "-gnone", "-index-ignore-system-modules"], firstBuild),
-    .unsafeFlags(hidden("-disable-llvm-verify", "-sil-verify-none"), .when(traits: ["WholeModule"])),
+    .unsafeFlags(hidden("-disable-llvm-verify", "-sil-verify-none"), .when(traits: ["QuickBuild"])),
   ]
 
   /// Generates a module's code in one piece, instead of repeating what its files have in common. Optimized
@@ -354,7 +336,7 @@ enum Flags {
   /// For the modules in which a simulation or a search spends most of its time. They're optimized even in a
   /// debug build.
   static let optimized: [SwiftSetting] = [
-    .unsafeFlags(oneJob + ["-O"], .when(configuration: .debug, traits: ["Optimized", "WholeModule"]))
+    .unsafeFlags(oneJob + ["-O"], .when(configuration: .debug, traits: ["Optimized", "QuickBuild"]))
   ]
 
   /// Lets other modules specialize and inline a module's code, which makes the generic engine about five
@@ -374,6 +356,6 @@ enum Flags {
   /// also in batches on any machine.
   static let optimizedInPackages: [SwiftSetting] = [
     .unsafeFlags(
-      ["-Onone"] + oneObject, .when(configuration: .release, traits: ["Optimized", "WholeModule"]))
+      ["-Onone"] + oneObject, .when(configuration: .release, traits: ["Optimized", "QuickBuild"]))
   ]
 }

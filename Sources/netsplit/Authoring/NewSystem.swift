@@ -48,7 +48,7 @@ struct SystemScaffold {
     "Sources/Models/Systems/TokenRing/TokenRingStation.swift",
     "Sources/Models/Systems/TokenRing/TokenRingStory.swift",
     "Tests/Models/SystemsTests/TokenRingTests.swift",
-    "Tests/Interface/WholeAppLongTests/Truth/Facts/TokenRingFacts.swift",
+    "Tests/Interface/WholeAppTests/Long/Truth/Facts/TokenRingFacts.swift",
     "Tests/Fixtures/Scenarios/token-ring.txt",
     "Tests/Fixtures/Stories/token-ring.txt",
   ]

@@ -89,9 +89,16 @@ import Testing
     }
   }
 
-  @Test func `the manifest reads the environment only to add the long tests`() throws {
-    let uses = try SourceTree.text("Package.swift").matches(of: #/environment\S*/#).map(\.0)
-    #expect(uses == [#"environment["NETSPLIT_LONG"]"#])
+  @Test func `the manifest reads the environment only for the long tests and for Swift Build`() throws {
+    let uses = try SourceTree.text("Package.swift").matches(of: #/environment\["(\w+)"\]/#).map(\.1)
+    #expect(uses == ["NETSPLIT_LONG", "NETSPLIT_SWIFT_BUILD"])
+  }
+
+  @Test func `no target depends on a test target, which Swift Build forbids`() throws {
+    let targets = try ManifestTarget.all()
+    let testTargets = Set(targets.map(\.name).filter { $0.hasSuffix("Tests") })
+    #expect(testTargets.count > 10)
+    for target in targets { #expect(testTargets.isDisjoint(with: target.dependencies), "\(target.name)") }
   }
 
   @Test func `every Swift file belongs to a target`() throws {
