@@ -12,6 +12,9 @@
 #include <sys/ioctl.h>
 #include <termios.h>
 #include <unistd.h>
+#ifdef __APPLE__
+#include <xlocale.h>
+#endif
 
 static SCREEN *screen;
 static FILE *input_file;
@@ -32,6 +35,16 @@ static int row_capacity;
 // MARK: Locale
 
 static bool is_utf8(void) { return strcmp(nl_langinfo(CODESET), "UTF-8") == 0; }
+
+bool ct_locale_is_utf8(void) {
+  locale_t locale = newlocale(LC_CTYPE_MASK, "", (locale_t)0);
+  if (!locale) return false;
+  locale_t previous = uselocale(locale);
+  bool result = is_utf8();
+  uselocale(previous);
+  freelocale(locale);
+  return result;
+}
 
 /// Selects the locale. Without UTF-8, ncurses draws every non-ASCII character as a blank.
 static void choose_locale(bool wants_unicode) {

@@ -53,6 +53,9 @@ package struct CursesTerminal: Terminal {
   /// Scratch space for passing cells to ncurses.
   private var rowBuffer: [ct_cell] = []
 
+  /// Whether this process's locale is installed, and is UTF-8.
+  package static var isLocaleUTF8: Bool { ct_locale_is_utf8() }
+
   /// Opens the screen.
   ///
   /// - Parameters:
@@ -66,7 +69,8 @@ package struct CursesTerminal: Terminal {
     // Detect the capabilities twice: optimistically to decide how to open the terminal, and then again once
     // we know what it really supports.
     let assumedCapabilities = Capabilities(
-      environment: environment, terminfoColorCount: 256, overrides: overrides)
+      environment: environment, terminfoColorCount: 256, isLocaleUTF8: Self.isLocaleUTF8, overrides: overrides
+    )
     var options = ct_options()
     options.monochrome = assumedCapabilities.colors == .none
     options.unicode = assumedCapabilities.glyphs != .ascii
@@ -92,7 +96,8 @@ package struct CursesTerminal: Terminal {
     default: throw .outOfResources
     }
     var detectedCapabilities = Capabilities(
-      environment: environment, terminfoColorCount: Int(ct_color_count()), overrides: overrides)
+      environment: environment, terminfoColorCount: Int(ct_color_count()), isLocaleUTF8: Self.isLocaleUTF8,
+      overrides: overrides)
     // Double-width box-drawing characters would break the layout.
     if !ct_supports_unicode() || (ct_has_wide_box_characters() && overrides.glyphs == nil) {
       detectedCapabilities.glyphs = .ascii

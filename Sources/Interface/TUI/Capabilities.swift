@@ -28,9 +28,12 @@ package struct Capabilities: Hashable, Sendable {
 
   /// Detects the capabilities from the environment and terminfo. Honors `NO_COLOR`.
   ///
-  /// - Parameter terminfoColorCount: The number of colors that terminfo reports, or 0 for none.
+  /// - Parameters:
+  ///   - terminfoColorCount: The number of colors that terminfo reports, or 0 for none.
+  ///   - isLocaleUTF8: What the C library reports. A name such as `en_IN` doesn't say.
   package init(
-    environment: [String: String], terminfoColorCount: Int, overrides: Overrides = Overrides()
+    environment: [String: String], terminfoColorCount: Int, isLocaleUTF8: Bool,
+    overrides: Overrides = Overrides()
   ) {
     let supportedDepth: ColorDepth =
       switch terminfoColorCount {
@@ -40,12 +43,13 @@ package struct Capabilities: Hashable, Sendable {
       }
     let prefersNoColor = !environment["NO_COLOR", default: ""].isEmpty
     colors = min(supportedDepth, overrides.colors ?? (prefersNoColor ? .none : supportedDepth))
-    let needsASCII =
-      TerminalKind(environment: environment).isLegacy || !Capabilities.localeAllowsUnicode(environment)
+    let allowsUnicode = isLocaleUTF8 || Capabilities.localeAllowsUnicode(environment)
+    let needsASCII = TerminalKind(environment: environment).isLegacy || !allowsUnicode
     glyphs = overrides.glyphs ?? (needsASCII ? .ascii : .braille)
   }
 
-  /// Whether the locale is UTF-8, or is unset, in which case we can try `C.UTF-8`.
+  /// Whether the locale is unset, or names UTF-8, so that we can try `C.UTF-8`. Over ssh, the client's locale
+  /// often isn't installed, and then its name is all that we have.
   private static func localeAllowsUnicode(_ environment: [String: String]) -> Bool {
     let locales = ["LC_ALL", "LC_CTYPE", "LANG"].compactMap { environment[$0] }
     guard let locale = locales.first(where: { !$0.isEmpty })?.lowercased() else { return true }

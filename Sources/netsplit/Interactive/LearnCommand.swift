@@ -151,7 +151,7 @@ struct ScreenOptions: ParsableArguments {
     if let level = glyphs.flatMap(GlyphLevel.init(rawValue:)) { settings.apply(.glyphs(level)) }
     if let theme = theme.flatMap(Palette.Name.init(rawValue:)) { settings.apply(.theme(theme)) }
     let capabilities = Capabilities(
-      environment: environment, terminfoColorCount: 256,
+      environment: environment, terminfoColorCount: 256, isLocaleUTF8: CursesTerminal.isLocaleUTF8,
       overrides: Capabilities.Overrides(glyphs: settings.glyphs))
     let background = Background(reportedColor: nil, environment: environment)
     let library = LessonLibrary(

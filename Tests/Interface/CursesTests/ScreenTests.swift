@@ -1,3 +1,4 @@
+import Sampling
 import TUI
 import TestSupport
 import Testing
@@ -59,6 +60,20 @@ func startProbe(
     #expect(probe.differences(from: ProbeScene.canvas(Size(80, 24), Capabilities()), ignoring: []) == [])
     #expect(String(decoding: probe.received, as: UTF8.self).contains("38:2::255:95:0"))
     #expect(probe.screen.unknownSequences == [])
+  }
+
+  @Test(.long, .enabled(if: isLinux, "needs localedef"), arguments: ["UTF-8", "ISO-8859-1"])
+  func `a locale whose name has no suffix is drawn in its own character set`(characterSet: String) throws {
+    let folder = try TemporaryFolder()
+    let build = try ProcessRun([
+      "/usr/bin/localedef", "-i", "en_NZ", "-f", characterSet, "\(folder.path)/en_NZ",
+    ])
+    try #require(build.status == .exited(0), "\(build.errors)")
+    let probe = try startProbe(["LOCPATH": folder.path, "LANG": "en_NZ"])
+    try probe.settle()
+    let expected = Capabilities(glyphs: characterSet == "UTF-8" ? .braille : .ascii)
+    #expect(probe.differences(from: ProbeScene.canvas(Size(80, 24), expected), ignoring: []) == [])
+    withExtendedLifetime(folder) {}
   }
 
   @Test func `NO_COLOR disables all color`() throws {

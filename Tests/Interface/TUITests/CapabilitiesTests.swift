@@ -68,7 +68,8 @@ import Testing
     _ row: Row
   ) {
     let detected = Capabilities(
-      environment: row.environment, terminfoColorCount: row.colorCount, overrides: row.overrides)
+      environment: row.environment, terminfoColorCount: row.colorCount, isLocaleUTF8: false,
+      overrides: row.overrides)
     #expect(detected == Capabilities(colors: row.colors, glyphs: row.glyphs))
   }
 }

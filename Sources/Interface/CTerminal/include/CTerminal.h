@@ -25,6 +25,9 @@ typedef struct {
   bool query_modes;     // it also supports mode queries (DECRQM)
 } ct_options;
 
+/// Whether the environment's locale is installed, and is UTF-8. The screen doesn't have to be open.
+bool ct_locale_is_utf8(void);
+
 /// Switches the terminal to full-screen mode. Does nothing if the screen is already open.
 ct_open_result ct_open(ct_options options);
 
