@@ -15,7 +15,7 @@ struct ExportCommand: ParsableCommand {
       The formats are:
       \(ExportFormat.allCases.map { "  \($0): \($0.summary)" }.joined(separator: "\n"))
 
-      gif, mp4 and png need ffmpeg, built with librsvg, as Debian's and Ubuntu's are.
+      gif, mp4 and png need ffmpeg. If it can't read SVG, they also need rsvg-convert.
 
       For example:
         netsplit export my.netsplit --to html

@@ -29,8 +29,8 @@ package struct Exporter: Sendable {
   ///
   /// - Throws: `ReplayError` if an attempt can't be played, `FFmpegError`, or `ExportError`.
   package func contents(of excerpt: Excerpt, progress: (any ProgressReporting)? = nil) throws -> [UInt8] {
-    try ffmpeg?.checkDecoder()
-    if let ffmpeg {
+    if var ffmpeg {
+      try ffmpeg.prepare()
       let film = try film(excerpt, progress: progress)
       progress?.start("Making the \(format.rawValue.uppercased())")
       return try ffmpeg.encode(film, as: format) { progress?.report($0) != false }

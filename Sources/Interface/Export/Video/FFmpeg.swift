@@ -18,6 +18,8 @@ package struct FFmpeg: Sendable {
 
   private let path: String
   private let environment: [String: String]
+  /// The path of rsvg-convert, if it has to draw the stills because ffmpeg can't read SVG.
+  private var converter: String?
 
   /// Looks for the program on the environment's `PATH`.
   ///
@@ -29,8 +31,8 @@ package struct FFmpeg: Sendable {
     self.environment = environment.merging(["FFREPORT": "file=\(Self.logName):level=16"]) { $1 }
   }
 
-  /// Makes sure that the program can read SVG, so that nobody waits for a film that it can't use.
-  package func checkDecoder() throws(FFmpegError) {
+  /// Finds a way to draw SVG. Call it first, so that nobody waits for a film that can't be used.
+  package mutating func prepare() throws(FFmpegError) {
     var decoders = ""
     try inTemporaryFolder { folder throws(FFmpegError) in
       try run(["-decoders"], in: folder) {
@@ -38,7 +40,9 @@ package struct FFmpeg: Sendable {
         return true
       }
     }
-    guard decoders.contains("librsvg") else { throw .cannotReadSVG }
+    if decoders.contains("librsvg") { return }
+    guard let found = FilePath.program(named: "rsvg-convert", in: environment) else { throw .cannotReadSVG }
+    converter = found.string
   }
 
   /// Returns the contents of the file. A PNG shows the film's last frame.
@@ -102,6 +106,13 @@ package struct FFmpeg: Sendable {
       image.hasRoundCorners = false
       name = "\(index).svg"
       try write(image.text, to: folder.appending(name))
+      if let converter {
+        let drawing = "\(index).png"
+        guard try succeeds([converter, "--output", drawing, name], in: folder, receive: { _ in true }) else {
+          throw .cannotDraw
+        }
+        name = drawing
+      }
       list += ["file \(name)", "duration \((still.duration * Self.stretch).inMicroseconds)us"]
     }
     // The last duration counts only if a file follows it.
@@ -128,16 +139,26 @@ package struct FFmpeg: Sendable {
     return try work(FilePath(folder))
   }
 
-  /// Runs the program to its end, or until a signal asks us to stop.
+  /// Runs ffmpeg to its end, and reports its first error.
+  private func run(_ arguments: [String], in folder: FilePath, receive: (String) -> Bool) throws(FFmpegError)
+  {
+    if try succeeds([path, "-nostdin", "-hide_banner"] + arguments, in: folder, receive: receive) { return }
+    let log = try? String(contentsOfFile: folder.appending(Self.logName).string, encoding: .utf8)
+    // The log starts with the time, the log level and the command line.
+    let errors = (log ?? "").split(separator: "\n").drop { !$0.contains("-nostdin") }.dropFirst()
+    throw .failed(errors.first.map(String.init) ?? "it gave no reason")
+  }
+
+  /// Runs a program to its end, or until a signal asks us to stop.
   ///
   /// - Parameter receive: Gets any new output, at least ten times a second, and returns false to cancel.
-  private func run(_ arguments: [String], in folder: FilePath, receive: (String) -> Bool) throws(FFmpegError)
+  private func succeeds(_ command: [String], in folder: FilePath, receive: (String) -> Bool)
+    throws(FFmpegError) -> Bool
   {
     let child: Coprocess
     do {
-      child = try Coprocess(
-        [path, "-nostdin", "-hide_banner"] + arguments, environment: environment, directory: folder.string)
-    } catch { throw .failed("\(path) can't be started: \(error)") }
+      child = try Coprocess(command, environment: environment, directory: folder.string)
+    } catch { throw .failed("\(command[0]) can't be started: \(error)") }
     while true {
       let isReadable = child.connection.isReadable(within: .milliseconds(100))
       let bytes = isReadable ? (try? child.connection.read(upTo: 65_536)) ?? [] : []
@@ -147,26 +168,25 @@ package struct FFmpeg: Sendable {
         throw .canceled
       }
     }
-    guard !child.finish() else { return }
-    let log = try? String(contentsOfFile: folder.appending(Self.logName).string, encoding: .utf8)
-    // The log starts with the time, the log level and the command line.
-    let errors = (log ?? "").split(separator: "\n").drop { !$0.contains("-nostdin") }.dropFirst()
-    throw .failed(errors.first.map(String.init) ?? "it gave no reason")
+    return child.finish()
   }
 }
 
 /// Why ffmpeg made no file. The description is one or more sentences.
 package enum FFmpegError: Error, Equatable, Sendable, CustomStringConvertible {
-  case missing, cannotReadSVG, canceled
+  case missing, cannotReadSVG, cannotDraw, canceled
   case noTemporaryFiles(String)
   case failed(String)
 
   package var description: String {
     switch self {
     case .missing:
-      "This format needs ffmpeg, built with librsvg. On Debian or Ubuntu, run: sudo apt install ffmpeg"
+      "This format needs ffmpeg. On Debian or Ubuntu, run: sudo apt install ffmpeg. "
+        + "On macOS, run: brew install ffmpeg librsvg"
     case .cannotReadSVG:
-      "Your ffmpeg can't read SVG. Install one that's built with librsvg, as Debian's and Ubuntu's are."
+      "Your ffmpeg can't read SVG, so this format also needs rsvg-convert. On macOS, run: "
+        + "brew install librsvg. On Debian or Ubuntu, run: sudo apt install librsvg2-bin"
+    case .cannotDraw: "rsvg-convert couldn't draw a frame."
     case .canceled: "The export was canceled."
     case .noTemporaryFiles(let reason):
       "There's no room for the frames: \(reason). Set TMPDIR to another folder."

@@ -32,7 +32,7 @@ import Testing
 
   @Test(
     arguments: [
-      (nil, "apt install ffmpeg"), ("echo png gif", "librsvg"),
+      (nil, "apt install ffmpeg"), ("echo png gif", "brew install librsvg"),
       ("echo librsvg; case $* in *-decoders*) ;; *) echo half >clip.gif; exit 1 ;; esac", "ffmpeg failed"),
       ("echo librsvg", "wrote nothing"),
     ] as [(String?, String)])
@@ -82,15 +82,34 @@ import Testing
     #expect(try run.status == .exited(0) && studio.read("clip.gif") == "new\n", "\(run.errors)")
   }
 
-  @Test(
-    arguments: [(ExportFormat.gif, "gif"), (.mp4, "h264"), (.png, "png")])
+  @Test func `a failing rsvg-convert is named, and replaces nothing`() throws {
+    let run = try export(withFFmpeg: "echo png", after: "mkdir state && ln -s /bin/false state/rsvg-convert")
+    #expect(run.status == .exited(66) && run.errors.contains("rsvg-convert couldn't"), "\(run.errors)")
+    try expectNoTrace()
+  }
+
+  /// Acts like an ffmpeg that was built without librsvg.
+  private static let ffmpegWithoutSVG = """
+    PATH=/usr/bin:/bin
+    case $* in *-decoders*) echo png; exit ;; *.svg*) exit 1 ;; esac
+    ! grep -qs svg stills.txt && exec ffmpeg "$@"
+    """
+
+  @Test(arguments: [(ExportFormat.gif, "gif"), (.mp4, "h264"), (.png, "png")], [true, false])
   func `each format decodes, lasts as long as the film, and shows its text`(
-    format: ExportFormat, codec: String
-  )
-    throws
-  {
+    example: (format: ExportFormat, codec: String), readsSVG: Bool
+  ) throws {
+    let (format, codec) = example
     let name = "clip.\(format.fileExtension)"
-    let run = try studio.export("\(format == .png ? "raft --at 600ms" : Self.clip) -o \(name)")
+    let arguments = "\(format == .png ? "raft --at 600ms" : Self.clip) --force -o \(name)"
+    let run =
+      if readsSVG {
+        try studio.export(arguments)
+      } else {
+        try studio.shell(
+          "mkdir state && ln -s /usr/bin/rsvg-convert state/ && "
+            + "\(command(withFFmpeg: Self.ffmpegWithoutSVG)) export \(arguments)")
+      }
     try #require(run.status == .exited(0), "\(run.errors)")
     let probe = try studio.shell(
       "ffprobe -v error -count_frames -of default=nw=1 "
