@@ -38,13 +38,14 @@ jobs:
     container: swift:6.3-bookworm
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: Tests/Scripts/install-missing libncurses-dev python3
-      - run: swift build -c release --disable-default-traits --product netsplit
-      - run: .build/release/netsplit export --course site --project-url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+      - run: >-
+          swift run -c release --disable-default-traits netsplit
+          export --course site --project-url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       - run: Tests/Scripts/site-links site
       - run: chmod -R a+rX site
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: site
 
@@ -60,4 +61,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

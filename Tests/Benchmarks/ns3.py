@@ -34,9 +34,10 @@ def build_peer(folder):
 
 
 def build_benchmark():
-    command = ["swift", "build", "-c", "release", "--product", "netsplit-bench"]
-    subprocess.run(command, cwd=PROJECT, stdout=sys.stderr, check=True)
-    return PROJECT / ".build/release/netsplit-bench"
+    build = ["swift", "build", "-c", "release"]
+    subprocess.run([*build, "--product", "netsplit-bench"], cwd=PROJECT, stdout=sys.stderr, check=True)
+    folder = subprocess.check_output([*build, "--show-bin-path"], cwd=PROJECT, text=True).strip()
+    return PROJECT / folder / "netsplit-bench"
 
 
 def measure(*command):
