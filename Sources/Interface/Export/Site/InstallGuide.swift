@@ -16,7 +16,7 @@ struct InstallGuide {
     <h2>1. Get the source</h2>
     \(source)
     <h2>2. Build it</h2>
-    <p>You need Debian 12 or Ubuntu, Swift 6.3 from swift.org, and the ncurses headers:</p>
+    <p>You need Debian 12 or Ubuntu, Swift 6.3 or later from swift.org, and the ncurses headers:</p>
     \(HTML(command: "sudo apt-get install libncurses-dev"))
     <p>Then run this in the source folder. It builds netsplit, which takes a few minutes the first time, and
     opens the course:</p>
