@@ -174,6 +174,8 @@ void calls_handle(Thread *thread) {
     trapped_calls[index].handle(thread);
     return;
   }
+  // A seed has to give the same run with and without isolation, so these don't use up the thread's turn.
+  if (refusals_handle(thread)) thread->call_count--;
 }
 
 void calls_time_out(Thread *thread) {

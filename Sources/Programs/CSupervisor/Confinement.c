@@ -1,4 +1,5 @@
-// What a process that grades a student's program does to protect itself, and the machine.
+// The system calls that an isolated node can't make, and what a process that grades a student's program does
+// to protect itself and the machine.
 #include "Supervisor.h"
 #include "CSupervisor.h"
 #include <grp.h>
@@ -75,11 +76,13 @@ static bool filter_grader(void) {
   return install(instructions, COUNT(instructions));
 }
 
-bool confinement_filter_node(void) {
-  // The grader's filter still applies, and refuses the calls of other architectures.
+bool confinement_filter_node(bool traps_sockets) {
+  // This also refuses the calls of other architectures.
+  if (!filter_grader()) return false;
   struct sock_filter instructions[] = {
       LOAD(nr),
-      REFUSE(SYS_socket, EACCES),
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_socket, 0, 1),
+      BPF_STMT(BPF_RET | BPF_K, traps_sockets ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO | EACCES),
       REFUSE(SYS_bind, EACCES),
       // Runtimes need pairs of stream sockets. Half of a datagram pair could send to any address.
       REFUSE_IF(SYS_socketpair, 1, BPF_JSET, SOCK_DGRAM),
@@ -92,10 +95,18 @@ bool confinement_filter_node(void) {
       REFUSE(SYS_lsetxattr, ENOTSUP),
       REFUSE(SYS_fsetxattr, ENOTSUP),
       REFUSE(SYS_setxattrat, ENOTSUP),
+      REFUSE(SYS_removexattr, ENOTSUP),
+      REFUSE(SYS_lremovexattr, ENOTSUP),
+      REFUSE(SYS_fremovexattr, ENOTSUP),
       // A node could pin its judge to one core. Runtimes pin their own threads, so this seems to succeed.
       REFUSE(SYS_sched_setaffinity, 0),
       ALLOW,
   };
+  return install(instructions, COUNT(instructions));
+}
+
+bool confinement_filter_truncation(void) {
+  struct sock_filter instructions[] = {LOAD(nr), REFUSE(SYS_truncate, EACCES), ALLOW};
   return install(instructions, COUNT(instructions));
 }
 #endif

@@ -23,6 +23,8 @@ bool folder_adopt(const char *path) {
   return true;
 }
 
+const char *folder_path(void) { return folder; }
+
 static int measure(const char *path, const struct stat *status, int kind, struct FTW *position) {
   (void)path;
   (void)position;

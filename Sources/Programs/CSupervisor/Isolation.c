@@ -1,4 +1,5 @@
-// Keeps a graded node out of the other nodes' files, so that it has to use the simulated network.
+// Keeps a node from changing its user's files, and out of the other nodes', so that it has to use the
+// simulated network.
 //
 // This uses landlock(7), because a mount namespace for each node would need calls that Confinement.c forbids.
 // Landlock also stops a node from tracing any process but its own, or opening its memory or descriptors.
@@ -77,7 +78,18 @@ static bool move_home(const char *folder) {
   return setenv("HOME", path, true) == 0 && setenv("TMPDIR", path, true) == 0;
 }
 
-bool isolation_enter(const char *folder) {
+/// Closes the gaps that this version of Landlock leaves.
+static bool install_filters(long version, bool is_graded, bool is_traced) {
+  // In grading, the kernel refuses sockets by itself, since a program might find a way around its tracer.
+  if (!confinement_filter_node(is_traced && !is_graded)) return false;
+#if HAS_VIRTUAL_TIME
+  if (is_traced) return refusals_install_filter();
+#endif
+  // In grading, there are no originals to protect.
+  return version >= 3 || is_graded || confinement_filter_truncation();
+}
+
+bool isolation_enter(const char *folder, bool is_graded, bool is_traced) {
   long version = landlock_version();
   Restrictions restrictions = {
       .file_rights = VERSION_2_RIGHTS | (version >= 3 ? TRUNCATE : 0),
@@ -88,17 +100,20 @@ bool isolation_enter(const char *folder) {
   allow(ruleset, AT_FDCWD, "/dev/null", WRITE_FILE);
   allow(ruleset, AT_FDCWD, "/dev/zero", WRITE_FILE);
   bool is_ready = allow(ruleset, AT_FDCWD, folder, restrictions.file_rights) &&
-                  allow_reading_around(ruleset, folder) && move_home(folder);
-  // The filter comes first, since it gives up gaining privileges, as Landlock requires.
-  bool is_isolated = is_ready && confinement_filter_node() && syscall(RESTRICT_SELF, ruleset, 0) == 0;
+                  allow_reading_around(ruleset, folder) && (!is_graded || move_home(folder));
+  // The filters come first, since they give up gaining privileges, as Landlock requires.
+  bool is_isolated = is_ready && install_filters(version, is_graded, is_traced) &&
+                     syscall(RESTRICT_SELF, ruleset, 0) == 0;
   close(ruleset);
   return is_isolated;
 }
 #else
 bool supervisor_can_isolate(void) { return false; }
 
-bool isolation_enter(const char *folder) {
+bool isolation_enter(const char *folder, bool is_graded, bool is_traced) {
   (void)folder;
+  (void)is_graded;
+  (void)is_traced;
   return false;
 }
 #endif

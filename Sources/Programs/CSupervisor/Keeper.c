@@ -46,7 +46,7 @@ static _Noreturn void keep(const Options *options, int connection) {
   // Let go of the supervisor's streams, so that netsplit sees them close when the supervisor dies.
   pipes_attach();
   pid_t program = fork();
-  if (program == 0) launch_become_program(options);
+  if (program == 0) launch_become_program(options, false);
   if (program < 0) _exit(1);
   watch(program, connection);
   tree_signal(getpid(), SIGKILL);

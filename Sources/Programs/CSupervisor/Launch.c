@@ -16,11 +16,12 @@ static char *const fixed_variables[] = {
     "NETSPLIT=1",
     "LANG=C.UTF-8",
     "TZ=UTC",
-    // Python and Java would otherwise leave files behind that make the next run differ from this one.
+    // Python would otherwise leave files behind that make the next run differ from this one.
     "PYTHONDONTWRITEBYTECODE=1",
-    "JAVA_TOOL_OPTIONS=-XX:-UsePerfData",
     // .NET would otherwise map its code through a file that's far beyond the limit on file sizes.
     "DOTNET_EnableWriteXorExecute=0",
+    // Erlang's schedulers would otherwise spin before they sleep, which looks like polling.
+    "ERL_AFLAGS=+sbwt none +sbwtdcpu none +sbwtdio none",
 };
 
 /// The prefixes of the variables that the program inherits, which help it find its tools and libraries, or
@@ -33,7 +34,7 @@ static const char *const inherited_prefixes[] = {
     "NIX_BINTOOLS_WRAPPER_TARGET_",
     "PYTHONPATH=", "PYTHONHOME=", "VIRTUAL_ENV=", "CONDA_PREFIX=", "NODE_PATH=", "VOLTA_HOME=",
     "GOROOT=", "GOPATH=", "GOCACHE=", "GOMODCACHE=", "GOFLAGS=", "GOPROXY=", "GOTOOLCHAIN=",
-    "JAVA_HOME=", "CLASSPATH=", "DOTNET_ROOT=", "CARGO_HOME=", "RUBYLIB=",
+    "JAVA_HOME=", "CLASSPATH=", "DOTNET_ROOT=", "CARGO_HOME=", "RUBYLIB=", "PYTHONUSERBASE=",
     "VERBOSE=", "DEBUG=", "LOG_LEVEL=", "NODE_DEBUG=", "GOTRACEBACK=", "RUST_LOG=", "RUST_BACKTRACE=",
 };
 
@@ -86,9 +87,21 @@ static void inherit(Buffer *list, const char *prefix, bool needs_tool_suffix) {
   }
 }
 
-static char **make_environment(const Options *options) {
+static void add_runtime_options(Buffer *list, bool is_isolated) {
+  // Java would otherwise leave a file behind, and it ignores TMPDIR.
+  char *java = "JAVA_TOOL_OPTIONS=-XX:-UsePerfData";
+  const char *temporary = is_isolated ? getenv("TMPDIR") : NULL;
+  if (temporary && asprintf(&java, "%s -Djava.io.tmpdir=\"%s\"", java, temporary) < 0) _exit(127);
+  buffer_append(list, &java, sizeof java);
+  // Go gives up if it can't add a package to the index in its cache.
+  const char *go = "GODEBUG=goindex=0";
+  if (is_isolated) buffer_append(list, &go, sizeof go);
+}
+
+static char **make_environment(const Options *options, bool is_isolated) {
   Buffer list = {0};
   buffer_append(&list, fixed_variables, sizeof fixed_variables);
+  add_runtime_options(&list, is_isolated);
   for (size_t index = 0; index < COUNT(inherited_prefixes); index++) {
     inherit(&list, inherited_prefixes[index], false);
   }
@@ -147,7 +160,7 @@ static void execute(char **command) {
   }
 }
 
-void launch_become_program(const Options *options) {
+void launch_become_program(const Options *options, bool is_traced) {
   // A new session has no controlling terminal, so not even /dev/tty leads to the user's screen.
   setsid();
   pipes_attach();
@@ -156,11 +169,13 @@ void launch_become_program(const Options *options) {
   rlim_t file_size = (rlim_t)MAX_FILE_MEGABYTES << 20;
   setrlimit(RLIMIT_FSIZE, &(struct rlimit){file_size, file_size});
   volunteer_for_oom_killer();
-  if (options->folder && getenv("NETSPLIT_ISOLATE") && !isolation_enter(options->folder)) {
-    dprintf(failure_pipe[1], "NETSPLIT_ISOLATE needs Linux 5.19 or later, with Landlock");
+  bool is_graded = getenv("NETSPLIT_ISOLATE");
+  bool is_isolated = options->folder && (is_graded || options->wants_isolation);
+  if (is_isolated && !isolation_enter(options->folder, is_graded, is_traced)) {
+    dprintf(failure_pipe[1], "isolating it needs Linux 5.19 or later, with Landlock");
     _exit(127);
   }
-  environ = make_environment(options);
+  environ = make_environment(options, is_isolated);
   execute(options->command);
   _exit(127);
 }

@@ -66,6 +66,7 @@ void protocol_warn(Warning warning, const char *format, ...) {
       [WARN_PREEMPTED] = "preempted",
       [WARN_UNSUPPORTED] = "unsupported",
       [WARN_REAL_TIME] = "real-time",
+      [WARN_REFUSED] = "refused",
   };
   static bool has_warned[COUNT(codes)];
   if (has_warned[warning]) return;

@@ -40,6 +40,10 @@ static bool parse_options(int argc, char **argv, Options *options) {
       options->wants_real_time = true;
       continue;
     }
+    if (strcmp(argv[index], "--isolate") == 0) {
+      options->wants_isolation = true;
+      continue;
+    }
     if (!parse_option(argv[index], argv[index + 1], options)) return false;
     index++;
   }
@@ -58,8 +62,8 @@ static void reset_signals(void) {
 int supervisor_main(int argc, char **argv) {
   Options options = {0};
   if (!parse_options(argc, argv, &options)) {
-    fputs("Usage: netsplit --supervise [--seed N] [--real-time] [--folder DIR] [--clock T] [--last-line N] "
-          "-- COMMAND...\n",
+    fputs("Usage: netsplit --supervise [--seed N] [--real-time] [--folder DIR] [--isolate] [--clock T] "
+          "[--last-line N] -- COMMAND...\n",
           stderr);
     return EX_USAGE;
   }

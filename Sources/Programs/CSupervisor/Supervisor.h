@@ -27,6 +27,7 @@ static inline int64_t max(int64_t a, int64_t b) { return a > b ? a : b; }
 typedef struct {
   uint64_t seed;
   bool wants_real_time;
+  bool wants_isolation;
   /// The node's private folder, or NULL.
   const char *folder;
   Nanoseconds wall_clock_offset;
@@ -75,7 +76,7 @@ ssize_t buffer_line_length(const Buffer *buffer, size_t offset);
 
 // MARK: Protocol.c
 
-typedef enum { WARN_BUSY_POLL, WARN_PREEMPTED, WARN_UNSUPPORTED, WARN_REAL_TIME } Warning;
+typedef enum { WARN_BUSY_POLL, WARN_PREEMPTED, WARN_UNSUPPORTED, WARN_REAL_TIME, WARN_REFUSED } Warning;
 
 /// Starts the program, and answers commands until stdin closes. `obstacle` is why virtual time is off.
 _Noreturn void protocol_serve(const Runner *runner, const Options *options, const char *obstacle);
@@ -124,7 +125,7 @@ void launch_close_inherited_descriptors(void);
 /// Prepares for `launch_become_program`. Call it before forking.
 void launch_prepare(void);
 /// Executes the command in the calling process, in a session of its own and with a fixed environment.
-_Noreturn void launch_become_program(const Options *options);
+_Noreturn void launch_become_program(const Options *options, bool is_traced);
 /// Fails with the code `cannot-start` if the program's process exited because its exec failed.
 void launch_check(void);
 
@@ -138,20 +139,33 @@ typedef struct {
 bool folder_is_node_name(const char *name);
 /// Takes charge of the node's private folder. Returns false if it isn't named like one.
 bool folder_adopt(const char *path);
+const char *folder_path(void);
 FolderUsage folder_usage(void);
 void folder_remove(void);
 
 // MARK: Isolation.c
 
-/// Cuts the calling process off from the other nodes, and moves HOME and TMPDIR into its private folder.
+/// Cuts the calling process off from the other nodes, and from changing anything outside its private folder.
 /// Returns whether that worked.
-bool isolation_enter(const char *folder);
+///
+/// A node that's being graded also gets its HOME and TMPDIR moved there.
+bool isolation_enter(const char *folder, bool is_graded, bool is_traced);
 
 // MARK: Confinement.c
 
 #ifdef __linux__
 /// Forbids the calls that could reach another process despite Landlock. Returns whether that worked.
-bool confinement_filter_node(void);
+/// If `traps_sockets` is true, it's left to Refusals.c to refuse a socket.
+bool confinement_filter_node(bool traps_sockets);
+/// Forbids truncating a file by its path, and returns whether that worked.
+bool confinement_filter_truncation(void);
+#endif
+
+// MARK: Refusals.c
+
+#if HAS_VIRTUAL_TIME
+/// Has the calling process stop at the calls that change a file, and returns whether that worked.
+bool refusals_install_filter(void);
 #endif
 
 // MARK: Limits.c

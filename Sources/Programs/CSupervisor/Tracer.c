@@ -36,7 +36,7 @@ static _Noreturn void become_traced_program(const Options *options, int gate[2])
   if (read(gate[0], &byte, 1) != 1 || !calls_install_filter()) _exit(127);
   // Make rdtsc fault, so that we can emulate it.
   prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
-  launch_become_program(options);
+  launch_become_program(options, true);
 }
 
 void tracer_start(const Options *options) {

@@ -167,6 +167,11 @@ void calls_handle(Thread *thread);
 /// Completes the call of a thread whose deadline has arrived.
 void calls_time_out(Thread *thread);
 
+// MARK: Refusals.c
+
+/// Refuses the thread's call if it reaches outside the node's folder. Returns whether it's that kind of call.
+bool refusals_handle(Thread *thread);
+
 // MARK: Clocks.c
 
 typedef enum { TIMESPEC = 1, TIMEVAL = 1000 } TimeFormat;

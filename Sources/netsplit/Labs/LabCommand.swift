@@ -66,6 +66,7 @@ struct LabCommand: ParsableCommand {
       takes the ones that follow.
       """)
   var seeds: String?
+  @Flag(help: ClusterArguments.noIsolationHelp) var noIsolation: Bool = false
   @OptionGroup var log: LogArguments
   @Argument(
     parsing: .postTerminator, help: "After --, the command that starts one node.", completion: .file())
@@ -81,6 +82,7 @@ struct LabCommand: ParsableCommand {
     if build != nil, !watch { throw ValidationError("--build needs --watch.") }
     let testOptions: KeyValuePairs = [
       "--watch": watch, "--json": json, "--seeds": seeds != nil, "A --log option": log.logsEvents,
+      "--no-isolation": noIsolation,
     ]
     if command.isEmpty, let option = testOptions.first(where: \.value)?.key {
       throw ValidationError("\(option) needs a lab, and then -- and the command that starts your node.")
@@ -96,7 +98,8 @@ struct LabCommand: ParsableCommand {
     let lab = try file.map { try Lab(readingFile: $0, distinctFrom: Lab.all) } ?? find(lab: name)
     let chosenStage = try chosenStage(in: lab)
     let stages = chosenStage.map { [$0] } ?? lab.stages
-    let test = LabTest(lab: lab, command: command, seeds: try self.seeds.map(parseSeeds), log: log)
+    let test = LabTest(
+      lab: lab, command: command, seeds: try self.seeds.map(parseSeeds), log: log, noIsolation: noIsolation)
     if json {
       let report = try LabJSON(running: stages, with: test)
       try printJSON(report)

@@ -11,12 +11,15 @@ struct LabTest {
   let seeds: Range<UInt64>?
   /// Which events to print, if any.
   var log: LogArguments?
+  var noIsolation: Bool = false
 
   /// Runs a stage, as `runTest` does.
   ///
   /// - Parameter configure: Changes the default settings.
   func run(_ stage: Lab.Stage, configure: (inout TestSettings) -> Void) throws -> (TestOutcome, TestPlan) {
     var arguments = try TestArguments.parse(stage.options + ["--"] + command)
+    // A lab's file may be someone else's, so only the learner decides this.
+    arguments.cluster.noIsolation = noIsolation
     var plan = try arguments.plan(for: try find(workload: lab.workload))
     // A stage doesn't get the default delay of `netsplit test`, so the command that reruns it has to say so.
     if plan.cluster.latency == .zero { arguments.cluster.latency = 0 }

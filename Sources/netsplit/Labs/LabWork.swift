@@ -59,7 +59,7 @@ struct LabWork {
       if let status = try attempt(stage, with: test).exitStatus { throw ExitCode(status.rawValue) }
     }
     guard test.seeds == nil else { return printLine("Passed. With --seeds, progress isn't saved.") }
-    printWhatsNext(command: test.command, showsRecap: !wasDone || stages == lab.stages)
+    printWhatsNext(after: test, showsRecap: !wasDone || stages == lab.stages)
   }
 
   /// Reruns a stage after every save until it passes, and then does the same with the ones after it.
@@ -75,7 +75,7 @@ struct LabWork {
         introduced = stage
         if isPassing { remaining.removeFirst() }
       }
-      if remaining.isEmpty { return printWhatsNext(command: test.command, showsRecap: true) }
+      if remaining.isEmpty { return printWhatsNext(after: test, showsRecap: true) }
       watcher.waitForChange()
     }
   }
@@ -103,10 +103,11 @@ struct LabWork {
     return outcome.verdict
   }
 
-  private func printWhatsNext(command: [String], showsRecap: Bool) {
+  private func printWhatsNext(after test: LabTest, showsRecap: Bool) {
     if let next = progress.currentStage {
-      let node = command.map(shellQuoted).joined(separator: " ")
-      printLine("Next is stage \(next.number):\n  netsplit lab \(name) --stage \(next.number) -- \(node)")
+      let words = (test.noIsolation ? ["--no-isolation", "--"] : ["--"]) + test.command
+      let node = words.map(shellQuoted).joined(separator: " ")
+      printLine("Next is stage \(next.number):\n  netsplit lab \(name) --stage \(next.number) \(node)")
     } else if showsRecap {
       printRecap()
       printLine("\nYou've passed every stage of this lab.")

@@ -1,4 +1,5 @@
 import ArgumentParser
+import CSupervisor
 import Console
 import Engine
 import Maelstrom
@@ -22,6 +23,7 @@ struct ClusterArguments: ParsableArguments {
   @Option(help: "How the delay varies. Default: constant, but uniform with a test's default delay of 5 ms.")
   var latencyDist: LatencyDistribution?
   @Flag(help: "Run the nodes on the real clock, which is slower and not repeatable.") var realTime = false
+  @Flag(help: ClusterArguments.noIsolationHelp) var noIsolation: Bool = false
   @Option(help: "The node's executable, if it isn't the first word after --.", completion: .file())
   var bin: String?
 
@@ -30,6 +32,7 @@ struct ClusterArguments: ParsableArguments {
   var command: [String] = []
 
   static let defaultNodeCount = 5
+  static let noIsolationHelp: ArgumentHelp = "Let the nodes open sockets, and change any file that you can."
 
   /// The words of the command that starts a node, or none if the user didn't give one.
   var commandWords: [String] {
@@ -43,7 +46,7 @@ struct ClusterArguments: ParsableArguments {
       "--node-count": nodeCount.map(String.init), "--concurrency": concurrency,
       "--topology": topology?.rawValue, "--latency": latency.map(numberText),
       "--latency-dist": latencyDist?.rawValue,
-    ]) + (realTime ? ["--real-time"] : [])
+    ]) + (realTime ? ["--real-time"] : []) + (noIsolation ? ["--no-isolation"] : [])
   }
 
   func validate() throws {
@@ -71,9 +74,24 @@ struct ClusterArguments: ParsableArguments {
     guard let executable = CurrentProcess.executable else {
       throw ExitStatus.cannotOpen.error("can't find netsplit's own executable, which supervises the nodes")
     }
+    let isolation: Isolation = noIsolation ? .off : supervisor_can_isolate() ? .enforced : .copies
+    if isolation == .enforced { fillGoCache() }
     return NodeProgram(
       command: commandWords, workingDirectory: FileManager.default.currentDirectoryPath,
-      supervisorPath: executable.string, isRealTime: realTime)
+      supervisorPath: executable.string, isRealTime: realTime, isolation: isolation)
+  }
+
+  /// An isolated `go run` can't add to Go's cache, so every node would compile the libraries again. This
+  /// compiles them once, without running the program.
+  private func fillGoCache() {
+    let words = commandWords
+    guard words.count > 2, FilePath(words[0]).lastComponent == "go", words[1] == "run",
+      !words.contains(where: { $0.contains("-exec") })
+    else { return }
+    let command = [words[0], "run", "-exec", "true"] + words.dropFirst(2)
+    _ = Coprocess.run(
+      command.map(shellQuoted).joined(separator: " "), environment: ProcessInfo.processInfo.environment,
+      directory: ".")
   }
 
   private func clientsPerNode() throws -> Int? {

@@ -28,9 +28,8 @@ struct ProgramPlay {
 
   /// Puts the program through a recording's requests and faults, and opens the result at its end.
   func resume(recordingAt path: String) throws {
-    try reject(
-      [arguments.words.first ?? "": !arguments.words.isEmpty && arguments.words != ["--real-time"]],
-      with: "a recording")
+    let clusterWords = arguments.words.filter { !["--real-time", "--no-isolation"].contains($0) }
+    try reject([clusterWords.first ?? "": !clusterWords.isEmpty], with: "a recording")
     let run = try loadRecording(path).lastRun
     guard let system = run.scenario.system.makeWorld(run.scenario.setup).programSystem else {
       throw ExitStatus.usage.error(
@@ -55,6 +54,8 @@ struct ProgramPlay {
     guard let problem = world.nodeProblems.first(where: \.kind.isFatal),
       !world.programNodes[problem.node.index].isInitialized
     else { return }
-    throw (problem.kind == .cannotStart ? ExitStatus.cannotOpen : .checkFailed).error(problem.message)
+    let refusals = world.nodeProblems.filter { $0.kind == .refused }
+    throw (problem.kind == .cannotStart ? ExitStatus.cannotOpen : .checkFailed)
+      .error(([problem] + refusals).map(\.message).joined(separator: "\n"))
   }
 }

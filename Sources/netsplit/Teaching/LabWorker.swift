@@ -108,7 +108,8 @@ enum LabWorker {
       guard build.isSuccess else { return send(.buildFailed(StageResult(buildOutput: build.output))) }
     }
     send(.built)
-    let test = LabTest(lab: lab, command: job.program.command, seeds: job.seeds)
+    // The folder is a copy already, and NETSPLIT_ISOLATE gives the nodes stricter rules than a test's.
+    let test = LabTest(lab: lab, command: job.program.command, seeds: job.seeds, noIsolation: true)
     for stage in lab.stages where job.stages.contains(stage.number) {
       let (outcome, _) = try test.run(stage) {
         $0.isQuiet = true

@@ -29,7 +29,7 @@ struct NodeBenchmark: ParsableCommand {
     }
     let program = NodeProgram(
       command: command, workingDirectory: FileManager.default.currentDirectoryPath,
-      supervisorPath: folder.appending("netsplit").string, isRealTime: false)
+      supervisorPath: folder.appending("netsplit").string, isRealTime: false, isolation: .off)
     let results = try (0..<runs.count).map { try measure(program, seed: UInt64($0)) }
     let stepTimes = results.flatMap(\.stepTimes).map { seconds($0) * 1_000 }
     print(

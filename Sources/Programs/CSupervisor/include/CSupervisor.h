@@ -1,16 +1,18 @@
 // Runs one of the learner's programs in virtual time, so that a run depends only on its seed and its input.
-// This isn't a sandbox: by default, the program can do anything that its user can.
+// This isn't a sandbox: even an isolated program can read whatever its user can.
 //
 // netsplit starts one supervisor per node, by executing itself:
 //
-//     netsplit --supervise [--seed N] [--real-time] [--folder DIR] [--clock T] [--last-line N] -- COMMAND...
+//     netsplit --supervise [--seed N] [--real-time] [--folder DIR] [--isolate] [--clock T] [--last-line N]
+//       -- COMMAND...
 //
 // DIR is the node's private folder, whose name starts with netsplit-node-. The supervisor limits its size and
 // removes it at the end, and the program finds DIR/disk in NETSPLIT_DISK. --clock moves its wall clock T
 // ahead, for a node that starts in the middle of a run. In virtual time, --last-line kills the program as soon
 // as it has written N lines to stdout, before it can make another system call.
 //
-// If NETSPLIT_ISOLATE is set, as it is in grading, the program can write only in DIR. See Isolation.c.
+// With --isolate, the program can write only in DIR, and open no sockets. If NETSPLIT_ISOLATE is set, as it
+// is in grading, the same goes, and its home folder is in DIR too. See Isolation.c.
 //
 // Times are in microseconds and never go back. Time 0 is when the program has started up.
 //
@@ -24,7 +26,7 @@
 //     out T LINE            a line of the program's stdout, which can hold any bytes
 //     err T LINE            a line of its stderr
 //     partial T TEXT        stdout now ends in TEXT, without a newline
-//     warn T CODE DETAIL    busy-poll, preempted, unsupported or real-time, each at most once
+//     warn T CODE DETAIL    busy-poll, preempted, unsupported, real-time or refused, each at most once
 //
 // and then exactly one of these:
 //
@@ -54,7 +56,7 @@ int supervisor_main(int argc, char **argv);
 /// Unless `max_tasks` is 0, it limits how many processes and threads there can be.
 bool supervisor_confine(uint32_t user, int max_tasks);
 
-/// Returns whether this kernel can keep nodes apart. If it can't, no node starts with NETSPLIT_ISOLATE set.
+/// Returns whether this kernel can keep nodes apart. If it can't, an isolated node doesn't start.
 bool supervisor_can_isolate(void);
 
 /// Returns the bytes of memory that this process's descendants use, and counts their threads.

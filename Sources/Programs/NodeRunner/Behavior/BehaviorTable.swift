@@ -82,6 +82,8 @@ final class BehaviorTable: Sendable {
     pool.withLock { ($0?.startCount ?? 0, $0?.runningCount ?? 0) }
   }
 
+  var changedSharedFile: String? { pool.withLock { $0?.spareCopies?.changedOriginal } }
+
   func addRecorded(_ reaction: Reaction, for key: HistoryKey) {
     contents.withLock { $0.recorded[key] = reaction }
   }

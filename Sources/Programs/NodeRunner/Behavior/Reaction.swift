@@ -80,6 +80,12 @@ struct Reaction: Sendable {
     }
   }
 
+  var hasLog: Bool { events.contains { if case .log = $0 { true } else { false } } }
+
+  var withoutLog: Reaction {
+    Reaction(events: events.filter { if case .log = $0 { false } else { true } }, sleep: sleep)
+  }
+
   var output: [OutputLine] { events.compactMap { if case .output(let line) = $0 { line } else { nil } } }
 
   /// What a replay has to reproduce. Logs don't count, since they can't affect the rest of the cluster.

@@ -32,6 +32,10 @@ package struct DiskImage: Codable, Sendable {
   /// The items by their paths within the folder.
   private var items: [String: Item] = [:]
 
+  /// Where a node's temporary files and its tools' caches go, within its folder.
+  static let temporaryPath: String = "/tmp"
+  static let cachePath: String = temporaryPath + "/cache"
+
   static func diskPath(in folder: String) -> String { folder + "/disk" }
 
   /// Returns the path of the stand-in for one of the learner's folders.
@@ -40,6 +44,7 @@ package struct DiskImage: Codable, Sendable {
   /// Creates an empty disk, and a copy of the working directory, whose path must be absolute.
   init(workingDirectory: String) {
     items[Self.diskPath(in: "")] = .folder
+    items[Self.temporaryPath] = .folder
     var directory = FilePath(workingDirectory).lexicallyNormalized()
     guard let names = Self.names(in: directory.string) else { return }
     // Files go first, and hidden things such as .git last, so that the allowance goes to what matters.
@@ -77,6 +82,26 @@ package struct DiskImage: Codable, Sendable {
       where items[Self.path(of: path, in: "")] == nil {
         items[Self.path(of: path, in: "")] = .link(to: path)
       }
+    }
+  }
+
+  /// The originals that the links lead to.
+  var linkTargets: [String] {
+    items.values.compactMap { if case .link(let target) = $0 { target } else { nil } }
+  }
+
+  /// Points every link somewhere else, and leaves out those for which there's nowhere.
+  mutating func redirectLinks(to newTarget: (String) -> String?) {
+    for case (let path, .link(let target)) in items { items[path] = newTarget(target).map(Item.link) }
+  }
+
+  /// - Parameter links: The original for each path within the cache folder.
+  mutating func addCache(linkingTo links: [String: String]) {
+    items[Self.cachePath] = .folder
+    for (name, original) in links {
+      let path = FilePath(Self.cachePath).appending(name)
+      items[path.removingLastComponent().string] = .folder
+      items[path.string] = .link(to: original)
     }
   }
 

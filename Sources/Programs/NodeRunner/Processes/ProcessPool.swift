@@ -1,3 +1,5 @@
+import Platform
+
 /// The live processes of a cluster. It finds or creates one that has been through a given history.
 struct ProcessPool {
   /// With only one, a run and a lookahead on a different path would keep restarting each other's process.
@@ -12,7 +14,8 @@ struct ProcessPool {
   private var stuckStart: Reaction?
 
   /// What a node starts with at first, and after a wipe.
-  private(set) lazy var freshDisk = DiskImage(workingDirectory: program.workingDirectory)
+  private(set) lazy var freshDisk: DiskImage = makeFreshDisk()
+  private(set) var spareCopies: SpareCopies?
 
   init(program: NodeProgram) { self.program = program }
 
@@ -84,6 +87,22 @@ struct ProcessPool {
   mutating func endAll() {
     SupervisedProcess.end(processes.values.flatMap(\.self))
     processes = [:]
+    spareCopies?.remove()
+  }
+
+  private mutating func makeFreshDisk() -> DiskImage {
+    let environment = ProcessInfo.processInfo.environment
+    var disk = DiskImage(workingDirectory: program.workingDirectory)
+    switch program.isolation {
+    case .enforced:
+      disk.addCache(linkingTo: Isolation.cacheLinks(for: program.command, environment: environment))
+    case .copies:
+      let copies = SpareCopies(of: disk.linkTargets, for: program, home: environment["HOME"])
+      disk.redirectLinks(to: copies.path)
+      spareCopies = copies
+    case .off: break
+    }
+    return disk
   }
 
   /// Removes the process that's furthest along a history from the pool, or creates one if none is on it.

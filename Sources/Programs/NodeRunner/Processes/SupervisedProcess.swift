@@ -8,10 +8,13 @@ final class SupervisedProcess: @unchecked Sendable {
   /// The codes of the warnings that say that the program runs in real time, and that a replay differed.
   static let realTimeCode = "real-time"
   static let divergenceCode = "divergence"
+  /// The code of the warning that says what isolation kept the program from doing.
+  static let refusalCode: String = "refused"
 
   /// Keeps one thread from starting a process while another is copying a program. The new process would
   /// briefly hold the copy open for writing, and running the copy would then fail with "Text file busy".
   private static let startLock = Mutex(())
+  private static let home: String = ProcessInfo.processInfo.environment["HOME"] ?? ""
 
   /// Deadlines are rounded up to a multiple of this many microseconds. Go's runtime, for one, sets timers
   /// that are only 20 µs apart, and each one would be an event.
@@ -36,6 +39,7 @@ final class SupervisedProcess: @unchecked Sendable {
   private var time: Int64 = 0
   /// How the program ended, if it has.
   private var ending: Reaction.Event?
+  private var wasRefused: Bool = false
 
   /// Prepares a process, which starts with its first input.
   ///
@@ -105,9 +109,11 @@ final class SupervisedProcess: @unchecked Sendable {
   }
 
   private func start(_ reaction: inout Reaction) throws {
-    let environment = ProcessInfo.processInfo.environment
     let folder = try Self.startLock.withLock { _ in try startingDisk.makeFolder() }
     self.folder = folder
+    let environment = ProcessInfo.processInfo.environment.merging(program.isolation.variables(in: folder)) {
+      $1
+    }
     let arguments = program.supervisorArguments(for: boot, folder: folder, lastLine: lastLine)
     let directory = DiskImage.path(of: program.workingDirectory, in: folder)
     let supervisor = try Self.startLock.withLock { _ in
@@ -142,19 +148,39 @@ final class SupervisedProcess: @unchecked Sendable {
         reaction.sleep = Self.sleep(from: input.time, until: next)
         return
       }
-      let content = keyword == "err" ? withRelativePaths(text) : text
+      let content = keyword == "err" || keyword == "warn" ? withRelativePaths(text) : text
       guard let event = Reaction.Event(keyword: keyword, text: content) else {
         throw LineConnection.Failure.unexpected(line)
       }
       reaction.events.append(event)
+      noteRefusal(in: event, of: &reaction)
     }
+  }
+
+  /// The supervisor doesn't see every refusal, and sees none in real time, so the program's errors count too.
+  private func noteRefusal(in event: Reaction.Event, of reaction: inout Reaction) {
+    guard program.isolation == .enforced, !wasRefused else { return }
+    if case .warning(Self.refusalCode, _) = event { wasRefused = true }
+    guard case .log(let line) = event, ["ermission denied", "AccessDenied"].contains(where: line.contains)
+    else {
+      return
+    }
+    wasRefused = true
+    reaction.events.append(.warning(code: Self.refusalCode, detail: line))
   }
 
   /// Shortens the paths in a stack trace. They lead into a temporary folder, by way of the learner's own
   /// path, which doesn't belong in a recording that they might share.
   private func withRelativePaths(_ text: Substring) -> Substring {
-    guard let folder, text.utf8.count > folder.utf8.count else { return text }
-    return text.replacing(DiskImage.path(of: program.workingDirectory, in: folder) + "/", with: "")
+    guard let folder, text.utf8.contains(UInt8(ascii: "/")) else { return text }
+    let abbreviations = [
+      (DiskImage.path(of: program.workingDirectory, in: folder) + "/", ""),
+      (DiskImage.path(of: "/", in: folder), "/"),
+      (folder + DiskImage.temporaryPath, "$TMPDIR"), (program.workingDirectory + "/", ""),
+      (Self.home + "/", "~/"),
+    ]
+    // The root, or a missing home, would match every slash.
+    return abbreviations.filter { $0.0.utf8.count > 2 }.reduce(text) { $0.replacing($1.0, with: $1.1) }
   }
 
   /// Returns the microseconds until a rounded deadline, or nil if there is none.

@@ -31,10 +31,11 @@ package struct NodeProblem: Equatable, Sendable {
     case unsupported
     case realTime = "real-time"
     case divergence
+    case refused
 
     /// Whether a correct program can have this problem, which only makes it slower or less repeatable.
     package var isWarning: Bool {
-      [.busyPolling, .preempted, .unsupported, .realTime, .divergence].contains(self)
+      [.busyPolling, .preempted, .unsupported, .realTime, .divergence, .refused].contains(self)
     }
 
     /// Whether the problem takes the node down.

@@ -174,8 +174,15 @@ struct ProblemDescription: Error {
       case "busy-poll":
         (
           .busyPolling, "polls in a loop without waiting",
-          "That works, but makes the simulation slow. Block on the read, or give it a timeout that "
-            + "lasts until your next timer is due."
+          "That works, but makes the simulation slow. If the loop is yours, wait for input, with a timeout "
+            + "that lasts until your next timer is due. If it's your runtime's, look for an option that "
+            + "turns off spinning."
+        )
+      case SupervisedProcess.refusalCode:
+        (
+          .refused, "was refused something",
+          "An isolated node can't open sockets, and can write only to NETSPLIT_DISK, TMPDIR and the small "
+            + "files in its copy of this folder. To allow everything, add --no-isolation before the --."
         )
       case "preempted":
         (

@@ -32,6 +32,6 @@ extension Notice {
     self.init(
       problem.title, at: problem.time, text: paragraphs.filter { !$0.isEmpty }.joined(separator: "\n\n"),
       // After a divergence, the screen no longer shows what the program believes.
-      isUrgent: !problem.kind.isWarning || problem.kind == .divergence)
+      isUrgent: !problem.kind.isWarning || [.divergence, .refused].contains(problem.kind))
   }
 }

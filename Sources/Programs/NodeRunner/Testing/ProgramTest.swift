@@ -47,6 +47,11 @@ package final class ProgramTest: Sendable {
     let driver = TrialDriver(trial, of: plan, in: cluster.scenario) { self.isCanceled }
     guard !isCanceled else { return nil }
     var result = TrialResult(driver, of: trial, plan: plan, encoding: encoding)
+    if result.failure == nil, result.unknownReason == nil {
+      result.unknownReason =
+        HiddenChannel.explanation(of: driver.world, workload: plan.workload)
+        ?? cluster.table.changedSharedFile.map(Self.explanation(ofChangeTo:))
+    }
     if plan.keepsTrace { result.trace = (0..<driver.world.traceCount).map(driver.world.traceView) }
     // Someone who asked for real time doesn't need advice on avoiding it.
     if program.isRealTime { result.warnings[.realTime] = nil }
@@ -90,6 +95,11 @@ package final class ProgramTest: Sendable {
       return state.runningClusters
     }
     for cluster in clusters { cluster.stop() }
+  }
+
+  private static func explanation(ofChangeTo path: String) -> String {
+    "A node changed its copy of \(printableExcerpt(of: path)). That's too big to copy for each node, or "
+      + "outside this folder, so the nodes shared it, and the run proves nothing. Write to NETSPLIT_DISK."
   }
 
   private var isCanceled: Bool { state.withLock { $0.isCanceled } }

@@ -21,7 +21,7 @@ package struct TrialResult: Sendable {
   /// The most telling thing that went wrong, or nil if nothing did.
   package private(set) var failure: TestFailure?
   /// Why the run proves nothing either way. It's nil if the run passed or failed.
-  package private(set) var unknownReason: String?
+  package internal(set) var unknownReason: String?
   /// Advice about the program that doesn't fail the test, one for each kind.
   package internal(set) var warnings: [NodeProblem.Kind: String]
   package internal(set) var repeatability = Repeatability.unchecked

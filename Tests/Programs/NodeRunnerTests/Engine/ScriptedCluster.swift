@@ -69,7 +69,7 @@ struct ScriptedCluster {
   static func program(_ script: String) -> NodeProgram {
     NodeProgram(
       command: [python, "-S", "-c", prelude + script], workingDirectory: "/",
-      supervisorPath: BuiltProgram.path("netsplit"))
+      supervisorPath: BuiltProgram.path("netsplit"), isolation: .off)
   }
 
   var world: any World { session.world }

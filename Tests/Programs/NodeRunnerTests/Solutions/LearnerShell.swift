@@ -80,7 +80,7 @@ final class LearnerShell {
     }
     return NodeProgram(
       command: command, workingDirectory: folder.path(percentEncoded: false),
-      supervisorPath: BuiltProgram.path("netsplit"))
+      supervisorPath: BuiltProgram.path("netsplit"), isolation: .off)
   }
 
   private func executable(_ name: String) throws -> String {

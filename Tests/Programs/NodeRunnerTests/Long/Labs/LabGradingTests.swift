@@ -13,7 +13,7 @@ extension Trait where Self == ConditionTrait {
   }
 
   /// Asks the kernel for its version of Landlock.
-  fileprivate static var landlock: Self {
+  static var landlock: Self {
     let probe = "python3 -c 'import ctypes; assert ctypes.CDLL(None).syscall(444, None, 0, 1) >= 2'"
     return .enabled(if: (try? LearnerShell().run(probe))?.status == .exited(0), "there's no Landlock here")
   }

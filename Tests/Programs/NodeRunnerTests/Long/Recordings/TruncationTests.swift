@@ -62,6 +62,22 @@ struct TruncationTests {
     for recording in recordings { #expect(try truncation(of: recording) == nil) }
   }
 
+  @Test(.needsVirtualTime, arguments: [1, 8])
+  func `log lines give way, so that every event is recorded`(seekCount: Int) throws {
+    // Together, these write 1.5 times what fits, and the messages alone 0.8 times.
+    let chatty = Self.node.replacing("200000", with: "12000").replacing(
+      "        reply(", with: "        for _ in range(40): log('y' * 280)\n        reply(")
+    var recorded = try RecordedApp(script: chatty, ClusterOptions(workload: .echo, nodeCount: 1))
+    let interval = try recorded.play.session.scenario.workload.interval
+    for number in 1...seekCount { recorded.type("seek \((interval * (800 * number / seekCount)).text)") }
+    recorded.type("crash n0")
+    let runs = try recorded.quit().compactMap(\.runs.last)
+    let run = try #require(runs.first { !$0.commands.isEmpty })
+    let world = WorldDriver(playing: run).world
+    #expect(run.isInSync(with: world) == true && world.operationCount >= 799)
+    #expect(recorded.app.finishSaving() == nil)
+  }
+
   @Test func `a failed test says that its recording stops early`() throws {
     let shell = try LearnerShell()
     let program = try #require(ScriptedCluster.program(Self.node).command.last)

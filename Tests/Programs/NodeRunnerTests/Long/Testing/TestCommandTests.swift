@@ -66,7 +66,8 @@ import Testing
   @Test func `a node that breaks the protocol is reported once`() throws {
     let node = #"sh -c 'echo >>$HOME/starts; printf "hello\033[2J\n"; exec cat >/dev/null'"#
     let shell = try LearnerShell()
-    let result = try shell.run("netsplit test echo --node-count 1 --jobs 1 --keep-going -- \(node)")
+    let result = try shell.run(
+      "netsplit test echo --node-count 1 --jobs 1 --keep-going --no-isolation -- \(node)")
     #expect(
       result.status == .exited(1) && result.output.contains("hello") && !result.output.contains("\u{1B}"))
     #expect(try shell.require("cat starts").count < 20)
@@ -127,7 +128,8 @@ import Testing
       """
     let shell = try LearnerShell()
     try script.write(to: shell.folder.appending(path: "node.sh"), atomically: false, encoding: .utf8)
-    let output = try shell.require("netsplit test echo --node-count 1 --seeds 0 --json -- sh node.sh")
+    let output = try shell.require(
+      "netsplit test echo --node-count 1 --seeds 0 --json --no-isolation -- sh node.sh")
     #expect(try JSONDecoder().decode(LearnerShell.Report.self, from: Data(output.utf8)).repeatable == false)
   }
 
@@ -139,7 +141,8 @@ import Testing
     let terminal = try Pty(
       [
         "/bin/sh", "-c",
-        "cd && exec '\(BuiltProgram.path("netsplit"))' test echo --time-limit 3600 --rate 100 -- \(node)",
+        "cd && exec '\(BuiltProgram.path("netsplit"))' test echo --time-limit 3600 --rate 100 "
+          + "--no-isolation -- \(node)",
       ], environment: ["HOME": shell.folder.path(percentEncoded: false)])
     try shell.require("for i in $(seq 600); do [ -e started ] && exit; sleep 0.1; done; exit 1")
     terminal.send("\u{3}")
