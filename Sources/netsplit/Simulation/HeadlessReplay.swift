@@ -85,7 +85,8 @@ struct HeadlessReplay {
     } else if let record = (replayed as? ReplayedDrill)?.recorded {
       if let notice = replayed.rerunNotice { printLine(notice) }
       let drill = try withDrillErrors { try drills.caughtUp(with: record) }
-      printLine("\n" + sanitizedForTerminal(drill.report.markdown()), terminator: "")
+      printLine(
+        "\n" + sanitizedForTerminal(drill.report.markdown(escaping: \.asSafeMarkdown)), terminator: "")
     }
   }
 

@@ -64,8 +64,10 @@ struct Writeup {
     if let notice = replayed.rerunNotice { result.insert(Self.escaped(notice), at: 0) }
     if let both = replayed as? ReplayedComparison {
       if let sides = both.outcomes?.sides {
-        let items = sides.map { "- The run \"\($0.name)\" **\($0.verdict)** \($0.detail)" }
-        result.append(items.map(Self.escaped).joined(separator: "\n"))
+        let items = sides.map {
+          "- The run \"\(Self.literal($0.name))\" " + Self.escaped("**\($0.verdict)** \($0.detail)")
+        }
+        result.append(items.joined(separator: "\n"))
       }
       result.append(Self.literal(both.comparison.divergenceSummary))
       for side in both.sides {
@@ -79,7 +81,7 @@ struct Writeup {
       result.append(Self.heading("What happened", level: level))
       result.append(
         Self.list(
-          replayed.narration.filter { range.contains($0.time) }.map { ($0.time, Self.escaped($0.text)) }))
+          replayed.narration.filter { range.contains($0.time) }.map { ($0.time, $0.markdown) }))
     }
     guard range.upperBound == replayed.end else { return result }
     let report = (replayed as? ReplayedDrill)?.report?()
@@ -122,7 +124,7 @@ struct Writeup {
   // MARK: Markdown
 
   private static func heading(_ text: String, level: Int) -> String {
-    String(repeating: "#", count: level) + " " + escaped(text)
+    String(repeating: "#", count: level) + " " + literal(text)
   }
 
   /// - Parameter entries: With text that has already been escaped.
@@ -143,17 +145,11 @@ struct Writeup {
   }
 
   /// Escapes text that isn't Markdown at all, so that a value such as `**a**` keeps its asterisks.
-  fileprivate static func literal(_ text: String) -> String {
-    escaped(text).replacing(#/`[^`]+`|[A-Za-z0-9]+(?:_[A-Za-z0-9]+)+|[*_~&]|^\+/#) {
-      $0.0.count > 1 ? String($0.0) : "\\\($0.0)"
-    }
-  }
+  fileprivate static func literal(_ text: String) -> String { text.asLiteralMarkdown }
 
   /// A story can quote a program or someone else's recording, so nothing outside a code span may turn into
   /// HTML, a link or an image.
-  fileprivate static func escaped(_ text: String) -> String {
-    escapingControls(text).replacing(#/`[^`]+`|[<\[\\`]/#) { $0.0.count > 1 ? String($0.0) : "\\\($0.0)" }
-  }
+  fileprivate static func escaped(_ text: String) -> String { text.asSafeMarkdown }
 }
 
 /// The story of part of a run.
@@ -201,7 +197,7 @@ private struct RunExcerpt {
       let label = story?.problem(on: line)?.isBreach == true ? "**Broken:** " : ""
       return (line.time, label + Writeup.literal(line.text))
     }
-    var entries = (told + announcements.map { ($0.time, Writeup.escaped($0.text)) }).sorted {
+    var entries = (told + announcements.map { ($0.time, $0.markdown) }).sorted {
       $0.time < $1.time
     }
     // A move that was made once the verdict was in mustn't read as its cause.
@@ -232,6 +228,11 @@ private struct RunExcerpt {
       explanation.breach.map { $0.problem.end ?? range.upperBound } ?? explanation.episode.span.upperBound
     return end >= range.lowerBound ? explanation.completed() : nil
   }
+}
+
+extension NarrationLine {
+  /// A move quotes what someone typed, while the other lines are prose.
+  fileprivate var markdown: String { kind == .move ? text.asLiteralMarkdown : text.asSafeMarkdown }
 }
 
 extension ReplayedDrill {
