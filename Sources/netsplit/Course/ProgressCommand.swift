@@ -17,7 +17,7 @@ struct ProgressCommand: ParsableCommand {
 
   func run() throws {
     let files = try UserFiles.current
-    try files.progressFile.requireAccess()
+    try files.progressFile.requireUsable()
     let library = LessonLibrary()
     let progress = SavedProgress(in: library).current
     guard !progress.isEmpty else {
@@ -62,7 +62,7 @@ struct ProgressCommand: ParsableCommand {
       commandName: "export", abstract: "Write your progress to a file or to standard output.")
 
     @Argument(help: "The file to write. Default: standard output.", completion: .file()) var file: String?
-    @Flag(help: "Replace the file even if it isn't an earlier export.") var force = false
+    @Flag(help: "Replace the file even if it isn't an export, or has work that you don't.") var force = false
 
     func validate() throws {
       if force, file == nil { throw ValidationError("--force needs the name of a file.") }
@@ -70,12 +70,21 @@ struct ProgressCommand: ParsableCommand {
 
     func run() throws {
       let files = try UserFiles.current
-      let text = try files.progressFile.readStrictly(to: "export").text
+      let progress = try files.progressFile.readStrictly(to: "export")
+      let text = progress.text(replacingFileAt: files.progressPath)
       guard let file else {
         printLine(text, terminator: "")
         return
       }
-      try OutputKind.progress.file(at: file, force: force, inputs: [files.progressPath]).writeOrFail(text)
+      let output = try OutputKind.progress.file(at: file, force: force, inputs: [files.progressPath])
+      if !force, let backup = try? ProgressFile(file).peek(), !progress.includes(backup, in: LessonLibrary())
+      {
+        let name = printablePath(file)
+        throw ExitStatus.cannotOpen.error(
+          "\(name) has work that your progress doesn't. Merge it in with `netsplit progress import "
+            + "\(shellQuoted(name))`, choose another name, or pass --force to replace it")
+      }
+      try output.writeOrFail(text)
     }
   }
 
@@ -90,7 +99,7 @@ struct ProgressCommand: ParsableCommand {
       let importedProgress = try ProgressFile.read(file)
       let files = try UserFiles.current
       guard files.createFolders() else { throw ExitStatus.cannotOpen.error(files.unavailableReason) }
-      try files.progressFile.requireAccess()
+      try files.progressFile.requireUsable()
       let original = files.progressFile.read()
       if let problem = original.problem { printError("netsplit: \(problem)") }
       let outcome = files.progressFile.apply([.merge(importedProgress)], fallingBackTo: original.progress)
@@ -184,6 +193,12 @@ extension ProgressFile {
   /// - Throws: An exit code, after printing why the file can't be opened and how to fix that.
   func requireAccess() throws {
     if let accessNotice { throw ExitStatus.cannotOpen.error(accessNotice) }
+  }
+
+  /// - Throws: An exit code, after printing why this release can't read or change the file.
+  func requireUsable() throws {
+    try requireAccess()
+    if let upgradeNotice { throw ExitStatus.badInput.error(upgradeNotice) }
   }
 
   /// Reads the saved progress without ever modifying the file. A missing or damaged file is an error.

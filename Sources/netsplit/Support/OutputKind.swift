@@ -22,8 +22,9 @@ enum OutputKind: String {
       return try OutputFile(path, replacing: force ? .anything : .earlierOutput(matches), inputs: inputs)
     } catch {
       guard case .exists = error else { throw ExitStatus.cannotOpen.error(error.description) }
+      let author = self == .recording ? "a test or a model check" : "netsplit"
       throw ExitStatus.cannotOpen.error(
-        "\(printablePath(path)) already exists, and isn't a \(rawValue) that netsplit wrote; "
+        "\(printablePath(path)) already exists, and isn't a \(rawValue) that \(author) wrote; "
           + "choose another name, or pass --force to replace it")
     }
   }
@@ -39,7 +40,9 @@ enum OutputKind: String {
       return HistoryText.lines(of: history).joined(separator: "\n") + "\n" == text
     case .recording:
       let result = try? RecordingText.read(text, systems: .netsplit.readingProgramRecordings)
-      return result?.recording.runs.isEmpty == false
+      // A sitting, or a run with someone's own moves, can't be made again by repeating a command.
+      guard let runs = result?.recording.runs, !runs.isEmpty else { return false }
+      return !text.contains("\nsitting ") && runs.allSatisfy(\.commands.isEmpty)
     case .progress: return (try? CourseProgress(parsing: text)) != nil
     }
   }

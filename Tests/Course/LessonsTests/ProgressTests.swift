@@ -6,6 +6,19 @@ import TestSupport
 import Testing
 
 @Suite struct ProgressTests {
+  @Test func `an older release that lacks the bookmark's step doesn't move it backward`() throws {
+    let text = try SampleLesson.failover.text()
+    let newer = try SampleLesson.failover.lesson()
+    let (id, step) = (newer.header.id, newer.steps[2].id)
+    let older = try #require(parseLesson(text.replacing("## \(step) ", with: "## earlier-name ")).lesson)
+    var progress = CourseProgress().applying([.reach(step: step, lesson: id)])
+    progress = progress.applying(
+      LessonBookmark(in: older, progress: progress).changes(following: LessonRun(older), landing: nil))
+    progress = try CourseProgress(parsing: progress.text)
+    #expect(LessonBookmark(in: older, progress: progress).openingStep == older.steps[0].id)
+    #expect(LessonBookmark(in: newer, progress: progress).openingStep == step)
+  }
+
   static var sample: CourseProgress {
     var progress = CourseProgress()
     progress.reach(step: "see", of: "what-is-a-distributed-system")

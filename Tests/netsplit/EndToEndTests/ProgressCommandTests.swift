@@ -1,6 +1,8 @@
 import Foundation
 import Lessons
+import Panels
 import Sampling
+import Systems
 import TestSupport
 import Testing
 
@@ -15,6 +17,7 @@ import Testing
   ])
   static let sampleProgress = sample.text
   static let newerProgress = #"{"format": "netsplit progress", "version": 9}"#
+  static let damagedProgress = #"{"format": "netsplit progress", "version": 1}"#
 
   private static func answer(
     _ question: String, in lesson: String = firstLesson, option: Int, isCorrect: Bool
@@ -120,11 +123,53 @@ import Testing
   }
 
   @Test func `importing backs up a damaged progress file`() throws {
-    let program = try Self.makeProgram(Self.newerProgress)
+    let program = try Self.makeProgram(Self.damagedProgress)
     let result = try program.run("progress", "import", try program.write("other", Self.sampleProgress))
     #expect(result.exitCode == 0 && result.errors.contains("progress.kept"), "\(result.errors)")
     #expect(Self.readFile(program) == Self.sampleProgress)
-    #expect(Self.readFile(program, "state/netsplit/progress.kept") == Self.newerProgress)
+    #expect(Self.readFile(program, "state/netsplit/progress.kept") == Self.damagedProgress)
+  }
+
+  @Test func `progress from a newer release stays where it is`() throws {
+    let program = try Self.makeProgram(Self.newerProgress)
+    let other = try program.write("other", Self.sampleProgress)
+    for command in [
+      ["progress"], ["progress", "import", other], ["progress", "reset"], ["lab", "echo", "--hint"],
+      ["challenges"],
+    ] {
+      let result = try program.run(command)
+      #expect(result.errors.contains("until you upgrade"), "\(command): \(result.errors)")
+      #expect(Self.readFile(program) == Self.newerProgress, "\(command)")
+    }
+    #expect(Self.readFile(program, "state/netsplit/progress.kept") == nil)
+  }
+
+  @Test func `an export replaces an older backup, but not a fuller one`() throws {
+    let program = try Self.makeProgram()
+    let steps = try LessonLibrary(
+      LessonSearchPaths(folder: Program.lessonsFolder, environment: [:], workingFolder: "/"),
+      systems: .netsplit,
+      panels: PanelInfo.lessonNames
+    ).lesson("split-brain").steps.map(\.id)
+    let backups: [(change: CourseProgress.Change, isFuller: Bool)] = [
+      (.forget(Self.firstLesson), false), (.reach(step: steps[0], lesson: "split-brain"), false),
+      (.reach(step: steps[0], lesson: Self.firstLesson), false),
+      (.reach(step: steps[steps.count - 1], lesson: "split-brain"), true), (.finish("quorums"), true),
+      (Self.answer("new", option: 1, isCorrect: true), true),
+      (.win(.init(challenge: "x", moveCount: 2)), true),
+    ]
+    for (change, isFuller) in backups {
+      let text = Self.sample.applying([change]).text
+      let file = try program.write("backup", text)
+      #expect(try program.run("progress", "export", file).exitCode == (isFuller ? 66 : 0), "\(change)")
+      #expect(Self.readFile(program, "backup") == (isFuller ? text : Self.sampleProgress), "\(change)")
+      #expect(try program.run("progress", "export", file, "--force").exitCode == 0)
+    }
+  }
+
+  @Test func `an export keeps the fields that a later release added`() throws {
+    let program = try Self.makeProgram("{\"streak\": 12," + Self.sampleProgress.dropFirst())
+    #expect(try program.run("progress", "export").output.contains("streak"))
   }
 
   @Test func `reset clears progress and says where the backup is`() throws {
@@ -259,13 +304,14 @@ import Testing
     let home = try Home()
     try FileManager.default.createDirectory(
       atPath: "\(home.folder)/state/netsplit", withIntermediateDirectories: true)
-    let file = try home.write("state/netsplit/progress", ProgressCommandTests.newerProgress)
+    let file = try home.write("state/netsplit/progress", ProgressCommandTests.damagedProgress)
     let pty = try home.launch(size: .init(220, 30))
     try pty.wait(forText: "Your progress couldn't be read")
     pty.send("\r")
     try pty.wait(forText: "Step 1 of")
     #expect(try pty.quitThroughMenu() == .exited(0))
-    #expect(try String(contentsOfFile: file + ".kept", encoding: .utf8) == ProgressCommandTests.newerProgress)
+    #expect(
+      try String(contentsOfFile: file + ".kept", encoding: .utf8) == ProgressCommandTests.damagedProgress)
     #expect(try !CourseProgress(parsing: String(contentsOfFile: file, encoding: .utf8)).isEmpty)
   }
 }

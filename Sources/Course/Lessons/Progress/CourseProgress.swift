@@ -78,6 +78,9 @@ package struct CourseProgress: VersionedJSON, Hashable, Sendable {
     var missedSteps: [String]?
     /// How far the learner has come since going back from the last step. The file omits this until then.
     var rereadStep: String?
+    /// Bookmarks that were replaced by a release whose lesson didn't have their steps. A newer release may.
+    /// The file omits this if there are none.
+    var displacedSteps: [String]?
     var isDone = false
     /// Whether the learner got to the end with goals left to reach.
     var isRead = false
@@ -134,6 +137,12 @@ package struct CourseProgress: VersionedJSON, Hashable, Sendable {
   /// Returns the id of the step that the learner has reached since going back from the lesson's end.
   package func rereadStep(in lesson: String) -> String? { records.first { $0.lesson == lesson }?.rereadStep }
 
+  /// Returns the ids of the lesson's bookmarks: the current one, and any from other versions of the lesson.
+  func bookmarkedSteps(in lesson: String) -> [String] {
+    let record = records.first { $0.lesson == lesson }
+    return (record?.displacedSteps ?? []) + [record?.step].compactMap(\.self)
+  }
+
   /// Returns the ids of the steps that the learner jumped over, and hasn't been back to.
   func missedSteps(in lesson: String) -> [String] { records.first { $0.lesson == lesson }?.missedSteps ?? [] }
 
@@ -186,6 +195,8 @@ package struct CourseProgress: VersionedJSON, Hashable, Sendable {
   /// values are lesson ids, except in the `goal` case, where the value is the goal's id.
   package enum Change: Hashable, Sendable {
     case reach(step: String, lesson: String)
+    /// Keeps a bookmark whose step this version of the lesson doesn't have.
+    case displace(step: String, lesson: String)
     /// Replaces the list of steps that the learner has jumped over.
     case miss(steps: [String], lesson: String)
     /// Sets or clears the place of a learner who has gone back from the end.
@@ -216,6 +227,7 @@ package struct CourseProgress: VersionedJSON, Hashable, Sendable {
   package mutating func apply(_ change: Change) {
     switch change {
     case .reach(let step, let lesson): reach(step: step, of: lesson)
+    case .displace(let step, let lesson): displace(step: step, of: lesson)
     case .miss(let steps, let lesson):
       records[recordIndex(for: lesson)].missedSteps = steps.isEmpty ? nil : steps
     case .reread(let step, let lesson): records[recordIndex(for: lesson)].rereadStep = step
@@ -277,6 +289,12 @@ package struct CourseProgress: VersionedJSON, Hashable, Sendable {
     records[recordIndex(for: lesson)].step = step
   }
 
+  private mutating func displace(step: String, of lesson: String) {
+    let index = recordIndex(for: lesson)
+    let steps = records[index].displacedSteps ?? []
+    if !steps.contains(step) { records[index].displacedSteps = steps + [step] }
+  }
+
   /// Records that the learner has reached a goal.
   package mutating func reach(goal: String, of lesson: String) {
     let index = recordIndex(for: lesson)
@@ -294,6 +312,7 @@ package struct CourseProgress: VersionedJSON, Hashable, Sendable {
     records[index].step = nil
     records[index].missedSteps = nil
     records[index].rereadStep = nil
+    records[index].displacedSteps = nil
     records[index].goals = []
     records[index].isDone = true
     records[index].isRead = false
@@ -338,6 +357,7 @@ package struct CourseProgress: VersionedJSON, Hashable, Sendable {
           records[index].rereadStep = record.rereadStep
         }
         for goal in record.goals { reach(goal: goal, of: record.lesson) }
+        for step in record.displacedSteps ?? [] { displace(step: step, of: record.lesson) }
       }
       records[index].isRead = records[index].isRead || record.isRead
       records[index].isTestedOut = records[index].isTestedOut || record.isTestedOut
@@ -352,6 +372,22 @@ package struct CourseProgress: VersionedJSON, Hashable, Sendable {
         insert(answer)
       }
     }
+  }
+
+  /// Returns whether this has everything that `other` does, so that replacing it would lose no work.
+  package func includes(_ other: CourseProgress, in library: LessonLibrary) -> Bool {
+    let other = other.applying(other.changes(followingRenamesIn: library))
+    let own = applying(changes(followingRenamesIn: library))
+    var merged = own.applying([.merge(other)])
+    for index in merged.records.indices.prefix(own.records.count) {
+      let (record, theirs) = (own.records[index], other.currentStep(in: own.records[index].lesson))
+      // Retaking a finished lesson isn't work that can be lost.
+      if record.isDone { merged.records[index] = record }
+      guard !record.isDone, let theirs, theirs != record.step else { continue }
+      let steps = (try? library.lesson(record.lesson))?.steps.map(\.id) ?? []
+      if steps.firstIndex(of: theirs) ?? 0 > steps.firstIndex(of: record.step ?? "") ?? 0 { return false }
+    }
+    return merged == own
   }
 
   /// Counts the goals reached and the questions answered, as a measure of how far along a lesson is.

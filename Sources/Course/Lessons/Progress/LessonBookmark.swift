@@ -13,8 +13,8 @@ package struct LessonBookmark: Sendable {
 
   /// The step's index, or nil if there's no bookmark or the lesson no longer has its step.
   private var index: Int? {
-    let step = progress.currentStep(in: id)
-    return lesson.steps.firstIndex { $0.id == step }
+    let steps = progress.bookmarkedSteps(in: id)
+    return lesson.steps.lastIndex { steps.contains($0.id) }
   }
 
   /// The index of the furthest step since the learner went back from the end, if they have.
@@ -34,7 +34,7 @@ package struct LessonBookmark: Sendable {
 
   /// The id of the step to open the lesson at.
   package var openingStep: String? {
-    (rereadIndex ?? unfinishedIndex).map { lesson.steps[$0].id } ?? progress.currentStep(in: id)
+    (rereadIndex ?? unfinishedIndex ?? index).map { lesson.steps[$0].id } ?? progress.currentStep(in: id)
   }
 
   /// The index of the first step that the learner jumped over, and hasn't been back to.
@@ -52,8 +52,11 @@ package struct LessonBookmark: Sendable {
     if run.isFinished, wasSolved || run.isSolved {
       changes = [.finish(id)]
     } else {
+      // The step may be one that a newer release added, where the learner should find it after upgrading.
+      let unknown = [progress.currentStep(in: id)].compactMap(\.self).filter { lesson.step($0) == nil }
+      let displacements = unknown.map { CourseProgress.Change.displace(step: $0, lesson: id) }
       changes =
-        [
+        displacements + [
           .reach(step: lesson.steps[max(index ?? 0, run.stepIndex)].id, lesson: id),
           .miss(steps: missedSteps(at: run.stepIndex, landing: landing), lesson: id),
           .reread(step: rereadStep(following: run, hasLanded: landing != nil), lesson: id),

@@ -75,6 +75,14 @@ extension VersionedJSON {
     try validate()
   }
 
+  /// Returns whether the file at a path is in a later version of this format.
+  package static func isFromNewerRelease(at path: String) -> Bool {
+    guard FilePath(path).metadata?.isRegularFile == true, let text = try? TextFile(reading: path).text,
+      let found = try? JSONDecoder().decode(FileFormat.self, from: Data(text.utf8))
+    else { return false }
+    return found.format == format.format && found.version > format.version
+  }
+
   /// The contents of the file. Parsing this text produces an equal value.
   package var text: String { Self.text(of: Document(self)) }
 

@@ -80,16 +80,14 @@ package struct HostedSeat: Sendable {
     }
   }
 
-  /// Deletes the oldest recordings until the rest fit. Each lesson's latest goes last, since it may have
-  /// unfinished moves.
-  ///
-  /// - Parameter recordings: Newest first. That one is always kept.
-  func prune(_ recordings: [UserFiles.RecordingEntry], to quota: Quota = .recordings) {
-    guard !quota.allows(recordings.map(\.byteCount)) else { return }
-    var subjects: Set<Substring> = []
-    let latest = recordings.filter { subjects.insert($0.subject).inserted }
-    var kept = latest + recordings.filter { !latest.contains($0) }
-    while kept.count > 1, !quota.allows(kept.map(\.byteCount)) { try? kept.removeLast().delete() }
+  func requireRoom(forRecordingBeside recordings: [UserFiles.RecordingEntry]) throws(StoreError) {
+    let quota = Quota.recordings
+    guard quota.allows(recordings.map(\.byteCount) + [0]) else {
+      throw StoreError(
+        message:
+          "your recordings are at their limit of \(quota.fileCount) files or \(quota.megabytes) MB, so "
+          + "delete some in the menu's Recordings tab")
+    }
   }
 }
 

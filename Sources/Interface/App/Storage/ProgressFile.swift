@@ -6,7 +6,7 @@ import Sessions
 ///
 /// Each update reads the file, modifies it and replaces it atomically, all under a lock. A crash therefore
 /// leaves either the old version or the new one, and concurrent updates aren't lost. A damaged file is
-/// moved to a backup, and one that can't be opened is left alone. Neither is ever overwritten.
+/// moved to a backup, and one that can't be opened or is from a newer release is left alone.
 package struct ProgressFile: Sendable {
   package let path: String
   package init(_ path: String) { self.path = path }
@@ -63,7 +63,7 @@ package struct ProgressFile: Sendable {
     let result: (Outcome, String?)? = withLock(on: path) {
       guard exists else { return (Outcome(progress: Lessons.CourseProgress(), isWritten: true), nil) }
       var outcome = Outcome(progress: Lessons.CourseProgress())
-      outcome.problem = accessNotice
+      outcome.problem = accessNotice ?? upgradeNotice
       guard outcome.problem == nil else { return (outcome, nil) }
       if let lesson {
         outcome = load(fallingBackTo: Lessons.CourseProgress())
@@ -88,6 +88,11 @@ package struct ProgressFile: Sendable {
   /// Why the file can't be opened, and what to do about it; nil if it can, or there is none.
   package var accessNotice: String? { AccessProblem(path)?.notice(about: "Your progress") }
 
+  /// Says that the file is from a newer release; nil if it isn't.
+  package var upgradeNotice: String? {
+    Lessons.CourseProgress.upgradeNotice(for: path, holding: "Your progress")
+  }
+
   /// Parses the progress file at any path, such as one being imported.
   ///
   /// - Throws: `TextFileError` if the file can't be read, or `StoreError` if it can't be parsed.
@@ -105,6 +110,7 @@ package struct ProgressFile: Sendable {
     do {
       return Outcome(progress: try peek())
     } catch {
+      if let upgradeNotice { return Outcome(progress: fallback, problem: upgradeNotice) }
       let file = UnreadableFile.setAside(path, holding: "Your progress", because: "\(error)")
       return Outcome(progress: fallback, problem: file.notice)
     }

@@ -104,6 +104,10 @@ package struct SubmissionFile {
         if let work { submission.merge(work, for: coursework) }
         targets.append((path, work))
       } catch {
+        if let notice = Submission.upgradeNotice(for: path, holding: subject) {
+          failures.append(notice)
+          continue
+        }
         let file = UnreadableFile.setAside(path, holding: subject, because: error.message)
         if file.backupPath == nil {
           failures.append(file.notice + " Move it away, so that your work can be saved there.")

@@ -1,3 +1,4 @@
+import Lessons
 import Platform
 import Sessions
 
@@ -32,6 +33,17 @@ package struct UnreadableFile: Sendable {
       if case .cannotOpen = error { return true }
     }
     return false
+  }
+}
+
+extension VersionedJSON {
+  /// Says that a file is from a newer release, or returns nil if it isn't. Such a file must stay as it is.
+  ///
+  /// - Parameter subject: What the file holds, as the start of a sentence, such as "Your progress".
+  static func upgradeNotice(for path: String, holding subject: String) -> String? {
+    guard isFromNewerRelease(at: path) else { return nil }
+    return "\(subject) is from a newer netsplit, so it won't be read or changed until you upgrade. "
+      + "It's in \(printablePath(path))."
   }
 }
 

@@ -212,7 +212,7 @@ package struct UserFiles: Sendable {
     -> RecordingFile
   {
     _ = createFolders()  // They may have been deleted since we started.
-    seat?.prune(listRecordings())
+    try seat?.requireRoom(forRecordingBeside: listRecordings())
     let time = LocalTime(Date())
     let name = "\(recordingsPath)/\(subject)-\(time.dateText)-\(time.hour)\(time.minute)\(time.second)"
     for number in 1...99 {

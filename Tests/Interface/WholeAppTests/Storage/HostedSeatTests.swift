@@ -75,18 +75,17 @@ import Testing
     #expect(files.reloadNotice(forSystem: "paxos") == nil)
   }
 
-  @Test func `pruning keeps each lesson's latest recording for as long as it can`() throws {
+  @Test(arguments: [(500, 1), (2, 11 << 20)])
+  func `at the quota, nothing is deleted, and recording waits for room`(count: Int, size: Int) throws {
     try #require(files.createFolders())
-    for (age, name) in ["raft-3", "raft-2", "raft-1", "quorums-2", "quorums-1"].enumerated() {
-      let path = "\(files.recordingsPath)/\(name).netsplit"
-      try Data(count: 300_000).write(to: URL(filePath: path))
-      try FileManager.default.setAttributes(
-        [.modificationDate: Date() - Double(age * 60)], ofItemAtPath: path)
+    for number in 1...count {
+      try Data(count: size).write(to: URL(filePath: "\(files.recordingsPath)/raft-\(number).netsplit"))
     }
-    files.seat?.prune(files.listRecordings(), to: .init(megabytes: 1, fileCount: 9))
-    #expect(files.listRecordings().map(\.name) == ["raft-3", "raft-2", "quorums-2"])
-    files.seat?.prune(files.listRecordings(), to: .init(megabytes: 1, fileCount: 0))
-    #expect(files.listRecordings().map(\.name) == ["raft-3"])
+    var app = try freePlay()
+    #expect(enter("crash n1", in: &app).contains("limit of 500 files or 20 MB"))
+    #expect(files.listRecordings().map(\.byteCount) == Array(repeating: size, count: count))
+    try files.listRecordings()[0].delete()
+    #expect(app.finishSaving() == nil && files.listRecordings().count == count)
   }
 
   @Test func `nothing on offer takes a shell or ffmpeg`() throws {

@@ -98,17 +98,25 @@ import Testing
     }
   }
 
-  @Test func `files from another student, assignment or version are each kept`() throws {
+  @Test func `files from another student or assignment are each kept`() throws {
     let texts = [
       Submission(assignment: "week", student: "bob").text,
       Submission(assignment: "exam", student: "ada").text,
-      empty.text.replacing(#/"version" ?: ?1/#, with: #""version": 2"#),
     ]
-    for (text, suffix) in zip(texts, [".kept", ".kept-2", ".kept-3"]) {
+    for (text, suffix) in zip(texts, [".kept", ".kept-2"]) {
       try write(text.utf8, to: paths[0])
       #expect(try save(expecting: empty)?.contains(paths[0] + suffix) == true)
       #expect(try String(contentsOfFile: paths[0] + suffix, encoding: .utf8) == text)
     }
+  }
+
+  @Test(arguments: [0, 1]) func `a copy from a newer release stays where it is`(_ index: Int) throws {
+    let text = empty.text.replacing(#/"version" ?: ?1/#, with: #""version": 2"#)
+    try write(text.utf8, to: paths[index])
+    var file = SubmissionFile(coursework, files: files)
+    #expect(file.save()?.contains("until you upgrade") == true)
+    #expect(try String(contentsOfFile: paths[index], encoding: .utf8) == text)
+    #expect(try Submission(reading: paths[1 - index]) == empty)
   }
 
   @Test func `damage during a lesson is reported, and the win still counts`() throws {

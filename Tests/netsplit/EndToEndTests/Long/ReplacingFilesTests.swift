@@ -16,6 +16,7 @@ import Testing
     "print('hello')\n", "netsplit recording 2\nimport os\n", "netsplit recording 2\n# to do\n",
     ProgressCommandTests.sampleProgress + "import os\n", "0s n1 start\nDear diary\n", "0s set timer 5\n",
     "{:process 0, :type :invoke, :f :read, :value nil}\n", "no newline",
+    "netsplit recording 2\nrun main\nsystem raft\n1s crash n1\n2s reached\n",
   ]
 
   private let program: Program
