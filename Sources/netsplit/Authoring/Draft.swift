@@ -31,6 +31,7 @@ enum Draft {
     do {
       switch kind {
       case nil where Self.isScenario(path):
+        if FilePath(path).metadata?.isRegularFile == true { _ = try TypedFile.read(path) }
         self = .scenario(try ScenarioFile(at: path, systems: library.systems))
       case .lesson, .challenge, nil:
         self = .lesson(try LessonFile.read(path, systems: library.systems, panels: library.panels))

@@ -85,7 +85,7 @@ struct RunCommand: ParsableCommand {
     }
     var script = try options.loadScript(for: entry, settings: settings)
     script.until = try until.map(parseEnd) ?? script.until ?? ScenarioFile.defaultEnd
-    return report(on: try options.scenarioFile(for: script, of: entry, settings: settings))
+    return try report(on: options.scenarioFile(for: script, of: entry, settings: settings))
   }
 
   /// Plays a scenario file, with the options on top of it.
@@ -93,7 +93,7 @@ struct RunCommand: ParsableCommand {
     var file = original
     file.scenario = try options.overriding(original)
     if let until { file.end = try parseEnd(until) }
-    var report = report(on: file)
+    var report = try report(on: file)
     report.story?.scriptAuthor = .scenario
     // The description is about the run as its author wrote it.
     if file != original { report.file?.description = nil }
@@ -102,8 +102,9 @@ struct RunCommand: ParsableCommand {
     return report
   }
 
-  private func report(on file: ScenarioFile) -> RunReport {
-    let driver = WorldDriver(untilStormOrEndOf: file.run)
+  private func report(on file: ScenarioFile) throws -> RunReport {
+    try LongSimulation.requireFeasible(file.run)
+    let driver = LongSimulation.showingProgress("Simulating") { WorldDriver(untilStormOrEndOf: file.run) }
     let world = driver.world
     return RunReport(
       world: world, verdict: verdict(on: world), unreached: driver.remainingScript,

@@ -18,11 +18,13 @@ struct RunStory {
 
   /// Works out the story, and reruns the run to explain the episode that matters most.
   func told() -> (tracker: StoryTracker, explanation: Explanation?) {
-    let tracker = StoryTracker(
-      telling: run, endingIn: world, scriptBy: scriptAuthor, attribution: attribution)
-    let explanation = Explanation(
-      ofWhole: run, resizedFrom: original, endingIn: world, toldBy: tracker, guarantee: guarantee)
-    return (tracker, explanation?.completed())
+    LongSimulation.showingProgress("Working out the story") {
+      let tracker = StoryTracker(
+        telling: run, endingIn: world, scriptBy: scriptAuthor, attribution: attribution)
+      let explanation = Explanation(
+        ofWhole: run, resizedFrom: original, endingIn: world, toldBy: tracker, guarantee: guarantee)
+      return (tracker, explanation?.completed())
+    }
   }
 
   var lines: [String] { lines(of: told()) }

@@ -154,7 +154,7 @@ extension Assignment {
   }
 
   init(reading path: String, library: LessonLibrary) throws {
-    let lines = try readTextFile(path).lines
+    let lines = try TypedFile.read(path).lines
     do {
       try self.init(
         parsing: lines, from: FilePath(path), library: library, drills: DrillCatalog(library: library))

@@ -42,7 +42,8 @@ struct LabRunner: Sendable {
       }
       throw ExitStatus.cannotOpen.error(
         "the sandbox can't start: \(error.reason)\nIt needs bubblewrap 0.7 or later, and permission to "
-          + "create namespaces, which Docker and Ubuntu 24.04 withhold by default. \(alternative)")
+          + "create namespaces, which Docker withholds by default.\n\(Sandbox.appArmorAdvice)\n\(alternative)"
+      )
     }
   }
 

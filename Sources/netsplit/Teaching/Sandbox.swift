@@ -8,6 +8,15 @@ import Sessions
 struct Sandbox: Sendable {
   static let maxDiskGigabytes = 1
 
+  /// How to let bubblewrap start on Ubuntu 24.04 and later, without lifting the rule for other programs.
+  static let appArmorAdvice: String = """
+    On Ubuntu 24.04 or later, give bubblewrap an AppArmor profile that allows them:
+      echo 'abi <abi/4.0>,
+      profile bwrap /usr/bin/bwrap flags=(unconfined) { userns, }' |
+        sudo tee /etc/apparmor.d/bwrap
+      sudo apparmor_parser --replace /etc/apparmor.d/bwrap
+    """
+
   private static let systemPaths: [FilePath] = [
     "/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/nix/store", "/etc/alternatives",
     "/etc/ld.so.cache", "/etc/ld.so.conf", "/etc/ld.so.conf.d", "/etc/ssl/openssl.cnf",

@@ -247,6 +247,11 @@ class AttackTests(unittest.TestCase):
             stack = re.search("Max stack size.*", Path("/proc/self/limits").read_text())[0]
             self.assertIn(stack, (seat / "limits").read_text())
 
+    def test_a_password_is_stored_only_once(self):
+        for path in (room.folder / "server").rglob("*"):
+            if path.is_file():
+                self.assertNotIn(room.passwords[ADA].encode(), path.read_bytes(), path)
+
     def test_the_server_is_private(self):
         for name in ["passwords.csv", "server", "students", "state"]:
             self.assertEqual((room.folder / name).stat().st_mode & 0o077, 0, name)

@@ -14,6 +14,27 @@ import Testing
       "HostingLog.maxKilobytes": "reaches # KB", "StudentTerminal.maxConnections": "than # connections",
       "StudentTerminal.maxMegabytes": "needs more than # MB",
     ],
+    "limits": [
+      "TextFile.maxBytes": "text file | # MiB", "TypedFile.maxLineBytes": "# bytes in a line",
+      "TimedLineParser.maxNodes": "| # nodes", "TimedLineParser.maxClients": ", # clients",
+      "TimedLineParser.maxGroups": "# regions", "TimedLineParser.maxCommands": "# commands",
+      "ScenarioFileReader.maxExpectations": "# expectations", "ScenarioFileReader.maxCaptions": "# captions",
+      "TokenReader.maxNameLength": "command | names of #", "RequestText.maxRequestWords": "of # words",
+      "RequestText.maxWordLength": "with # characters", "LongSimulation.maxEvents": "| # events",
+      "ConditionLimits.maxSize": "# parts", "ConditionLimits.maxDepth": "# levels",
+      "ConditionLimits.maxPairedEvents": "first # events",
+      "ConditionLimits.maxCombinations": "# combinations",
+      "ConditionLimits.maxStepsPerEvaluation": "rows, # steps", "DocumentSource.maxBytes": "lesson | # MiB",
+      "DocumentSource.maxSteps": "MiB, # steps", "DocumentSource.maxParagraphLength": "# characters in a",
+      "LessonLimits.maxWordsPerPage": "# words on", "LessonLimits.maxEvents": "and # events",
+      "CourseSearch.maxQuestionLength": "| # characters", "RecordingText.maxBytes": "recording | # MiB",
+      "RecordingText.maxLines": "MiB, # lines", "RecordingText.maxRuns": "# runs",
+      "Truncation.maxOutputBytes": "# MiB of their", "RecordedCluster.maxBytesWithLogs": "under # MiB",
+      "ModelCheckCommand.maxRequests": "# requests", "JSONParser.maxDepth": "JSON nested # deep",
+      "Assignment.maxPoints": "# points", "Submission.maxBytes": "submission | # MiB",
+      "Submission.maxItemCount": "# items", "LabWorker.maxGigabytes": "lab | # GB",
+      "LabWorker.maxTasks": "# processes and", "HostedSeat.maxFileMegabytes": "# MB in a file",
+    ],
     "nodes": ["TestPlan.quietPeriod": "get # s of quiet", "TrialShrinker.maxRuns": "up to # runs"],
     "scenarios": ["LessonLimits.maxPauseMessageLength": "up to # characters"],
     "teaching": [
@@ -32,11 +53,13 @@ import Testing
     // A string, a number of seconds, or a plain number, which may be a count of mebibytes.
     let literal = #/ = (?:"(.*)"|Duration\.seconds\((\d+)\)|([\d_]+)(?: << 20)?)$/#
     for (manual, phrases) in Self.quotations {
-      let text = try SourceTree.text("lessons/manual/\(manual).md")
+      let text = try SourceTree.text("lessons/manual/\(manual).md").replacing(#/,(?=\d{3})/#, with: "")
       for (constant, phrase) in phrases {
         let names = constant.split(separator: ".")
         let lines = files.filter { $0.path.hasSuffix("/\(names[0]).swift") }.flatMap(\.lines)
-        let declaration = lines.first { $0.contains(" \(names[1]) = ") }
+        let declaration = lines.first {
+          $0.contains(" \(names[1]) = ") || $0.contains(" \(names[1]): Int = ")
+        }
         let match = try #require(declaration?.firstMatch(of: literal), "can't read \(constant)")
         let value = match.1 ?? match.2 ?? match.3?.filter(\.isNumber) ?? ""
         let expected = phrase.replacing("#", with: value)

@@ -115,7 +115,8 @@ import Testing
   @Test func `the lesson topic covers fences and conditions`() throws {
     let lesson = try Program().run("help", "lesson").output
     for phrase in [
-      "```predict ID", "held(c, 2s)", "concurrent(a, b)", "500000 events", "M4   a timeout detects a crash",
+      "```predict ID", "held(c, 2s)", "concurrent(a, b)", "netsplit help limits",
+      "M4   a timeout detects a crash",
     ] {
       #expect(lesson.contains(phrase))
     }

@@ -23,20 +23,6 @@ package enum LessonLimits {
   package static let maxEvents = 500_000
   /// The maximum number of events across all the random fault scripts tried against one goal.
   package static let maxFaultScriptEvents = 4_000_000
-
-  /// The limits as `netsplit help lesson` prints them.
-  package static let helpLines = [
-    "a lesson: \(DocumentSource.maxBytes >> 20) MiB, \(DocumentSource.maxSteps) steps, "
-      + "\(DocumentSource.maxParagraphLength) characters in a paragraph, "
-      + "\(maxWordsPerPage) words on a page",
-    "a scenario: \(TextLimits.maxNodes) nodes, \(TextLimits.maxClients) clients, "
-      + "\(TextLimits.maxGroups) regions and racks, \(TextLimits.maxCommands) commands",
-    "a run: \(maxRunDuration.text) of simulated time, \(maxEvents) events",
-    "a condition: \(ConditionLimits.maxSize) parts, \(ConditionLimits.maxDepth) levels, "
-      + "pairs of the first \(ConditionLimits.maxPairedEvents) events, "
-      + "\(ConditionLimits.maxCombinations) combinations of rows, "
-      + "\(ConditionLimits.maxStepsPerEvaluation) steps",
-  ]
 }
 
 extension LessonStep {

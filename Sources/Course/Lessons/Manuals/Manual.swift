@@ -23,7 +23,7 @@ package struct Manual: Sendable {
   /// The names of the manuals, in reading order.
   package static let names = [
     "keys", "commands", "terminals", "files", "export", "scenarios", "testing", "histories", "nodes",
-    "teaching", "hosting", "lesson",
+    "teaching", "hosting", "lesson", "limits",
   ]
 
   package static let all = names.compactMap(named)

@@ -16,26 +16,37 @@ struct Account {
 
     // Each hash takes about a second, which would make every restart slow.
     let cache = roster.folder.server.appending("hashes.csv")
-    var hashes = try readPairs(cache).filter { passwords.values.contains($0.key) }
-    let unhashed = roster.students.compactMap { passwords[$0] }.filter { hashes[$0] == nil }
+    var entries = ((try? readPairs(cache)) ?? [:]).filter { student, entry in
+      passwords[student].map { entry == Self.entry(for: $0, hash: hash(in: entry)) } == true
+    }
+    let unhashed = roster.students.filter { entries[$0] == nil }
     if !unhashed.isEmpty { printError("Hashing \(counted(unhashed.count, "new password"))...") }
     // Other users can see a process's arguments, but not its environment.
     let caddy = shellQuoted(try HostingProgram.caddy.path().string)
     let command = #"printf '%s\n' "$password" | \#(caddy) hash-password"#
+    let newPasswords = unhashed.compactMap { passwords[$0] }
     let results = concurrentMap(unhashed.count) {
-      Coprocess.run(command, environment: ["password": unhashed[$0]], directory: "/")
+      Coprocess.run(command, environment: ["password": newPasswords[$0]], directory: "/")
     }
-    for (password, result) in zip(unhashed, results) {
+    for (index, result) in results.enumerated() {
       guard result.isSuccess, let hash = result.output.split(separator: "\n").last else {
         throw ExitStatus.cannotOpen.error("`caddy hash-password` failed: \(result.output)")
       }
-      hashes[password] = String(hash)
+      entries[unhashed[index]] = entry(for: newPasswords[index], hash: String(hash))
     }
-    try write(hashes, to: cache)
+    try write(entries, to: cache)
     return roster.students.compactMap { student in
-      passwords[student].flatMap { hashes[$0] }.map { Account(student: student, passwordHash: $0) }
+      entries[student].map { Account(student: student, passwordHash: hash(in: $0)) }
     }
   }
+
+  /// Returns a hash, after a check that shows whether its password has been edited since. That has only 16
+  /// bits, so that it can't identify the password.
+  private static func entry(for password: String, hash: String) -> String {
+    "\(Digest(lines: [password, hash]).value >> 48) \(hash)"
+  }
+
+  private static func hash(in entry: String) -> String { String(entry.drop { $0 != " " }.dropFirst()) }
 
   /// Returns 79 bits from the system's secure generator, without characters that look alike.
   private static func randomPassword() -> String {

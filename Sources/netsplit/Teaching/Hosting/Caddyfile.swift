@@ -18,6 +18,16 @@ struct Caddyfile {
   let domain: String?
   let port: Int
   let accounts: [Account]
+  /// What `caddy version` prints.
+  let version: String
+
+  /// Caddy 2.8 renamed this, and warns about the old name. Debian 12 and Ubuntu 24.04 have 2.6.
+  private var loginDirective: String {
+    // There may be warnings too, with timestamps.
+    let numbers =
+      version.firstMatch(of: #/(?m)^v?(\d+)\.(\d+)\./#).map { [$0.1, $0.2].compactMap { Int($0) } } ?? []
+    return numbers.lexicographicallyPrecedes([2, 8]) ? "basicauth" : "basic_auth"
+  }
 
   var text: String {
     """
@@ -32,7 +42,7 @@ struct Caddyfile {
     }
     \(domain ?? "http://:\(port)") {
       \(domain == nil ? "bind 127.0.0.1" : "")
-      basicauth {
+      \(loginDirective) {
         \(accounts.map { "\($0.student) \($0.passwordHash)" }.joined(separator: "\n    "))
       }
       header X-Frame-Options DENY

@@ -93,7 +93,7 @@ struct ClassRoster {
       throw ExitStatus.cannotOpen.error("the roster has to be a file, not a pipe")
     }
     var seen: [String: String] = [:]
-    for (index, line) in try readTextFile(file).lines.enumerated() {
+    for (index, line) in try TypedFile.read(file).lines.enumerated() {
       let words = line.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace)
       let id = words.joined(separator: " ").lowercased()
       guard !id.isEmpty else { continue }

@@ -47,7 +47,10 @@ struct HostCommand: ParsableCommand {
     }
     folder.prepare(for: roster)
     let configuration = folder.server.appending("Caddyfile")
-    let caddyfile = Caddyfile(domain: domain, port: listeningPort, accounts: try Account.load(for: roster))
+    let caddy = shellQuoted(try HostingProgram.caddy.path().string)
+    let caddyfile = Caddyfile(
+      domain: domain, port: listeningPort, accounts: try Account.load(for: roster),
+      version: Coprocess.run("\(caddy) version", environment: [:], directory: "/").output)
     try configuration.replaceFile(with: caddyfile.text)
 
     var seat = [sandbox.executable.string, "seat", roster.path.string, "--downloads=\(address)/files/"]

@@ -96,7 +96,7 @@ struct SeatSandbox {
     guard poll(for: .seconds(60), until: { status != nil }), status == 0 else {
       throw ExitStatus.cannotOpen.error(
         "the sandbox can't start here, and it isn't safe to host without one. bubblewrap needs unprivileged "
-          + "user namespaces, which most containers and some AppArmor policies forbid.")
+          + "user namespaces, which most containers forbid.\n\(Sandbox.appArmorAdvice)")
     }
   }
 }

@@ -75,7 +75,7 @@ import Testing
   }
 
   @Test(arguments: [
-    #"{"format": "netsplit progress", "version": 1}"#, #"{"format": "netsplit progress", "version": 1}"#, "{",
+    #"{"format": "netsplit progress", "version": 1}"#, "{",
     "", "\u{0}\u{1}\u{2}", "netsplit recording 2\n",
   ]) func `an unreadable file is backed up and never overwritten`(_ text: String) throws {
     let folder = try Folder()

@@ -103,7 +103,6 @@ enum GeneratedSections {
       "panels": PanelInfo.lessonNames.map(code).joined(separator: ", "),
       "conditions": ConditionKeyword.Group.allCases.map(conditions).joined(separator: "\n\n"),
       "misconceptions": table(["Code", "Belief"], beliefs),
-      "limits": list(LessonLimits.helpLines),
     ]
     for fence in FenceKind.all {
       let example = "```\(fence.synopsis)\n\(fence.exampleLines.joined(separator: "\n"))\n```"

@@ -1,0 +1,22 @@
+import Console
+import Sessions
+
+/// A file that someone wrote by hand, such as a scenario, a script, an assignment or a roster.
+enum TypedFile {
+  static let maxLineBytes: Int = 65_536
+
+  /// Reads one, and refuses an overlong line before any parser spends time on it.
+  ///
+  /// - Throws: An exit code, after printing what's wrong.
+  static func read(_ path: String) throws -> TextFile {
+    let file = try readTextFile(path)
+    // A recording can have longer lines, and the caller has better advice for one.
+    guard file.lines.first?.hasPrefix("netsplit recording") != true,
+      let index = file.lines.firstIndex(where: { $0.utf8.count > maxLineBytes })
+    else { return file }
+    throw ExitStatus.badInput.error(
+      withLocation:
+        "\(printablePath(path)):\(index + 1):1: the line has \(file.lines[index].utf8.count) bytes; "
+        + "the limit is \(maxLineBytes)")
+  }
+}
