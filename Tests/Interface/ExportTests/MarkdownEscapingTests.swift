@@ -19,6 +19,7 @@ import Testing
     ("**bold** and `<code>`", "**bold** and `<code>`"),
     ("https://a.test/`<img src=x>`", #"https\://a.test/`<img src=x>`"#),
     ("`a``<b>[c](d)", #"\`a\`\`\<b>\[c](d)"#),
+    ("@a.test <img src=x>", #"@a.test \<img src=x>"#), (">@a.test <b>", #">@a.test \<b>"#),
   ])
   func `prose keeps its emphasis and code, but gets no links or HTML`(text: String, markdown: String) {
     #expect(text.asSafeMarkdown == markdown)

@@ -37,7 +37,8 @@ extension String {
   private var withoutAutomaticLinks: String {
     escapingSingleScalars(matching: #/:(?=\/\/)/#.matchingSemantics(.unicodeScalar))
       .replacing(#/(?i)(www)\./#.matchingSemantics(.unicodeScalar)) { "\($0.1)\\." }
-      // It finds mail addresses only after the backslashes are gone, so those have to be split in two.
-      .replacing(#/@(?=[\w\\-]+\.\w)/#, with: "<!---->@")
+      // It finds mail addresses only after the backslashes are gone, so those have to be split in two. The
+      // comment must never start a block, or the rest of its line would be HTML.
+      .replacing(#/([^\s>])@(?=[\w\\-]+\.\w)/#) { "\($0.1)<!---->@" }
   }
 }
