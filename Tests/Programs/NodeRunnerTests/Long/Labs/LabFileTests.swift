@@ -71,7 +71,7 @@ import Testing
   func `grading waits only once for a program that hangs as it starts`() throws {
     let shell = try shell(with: Self.lab.replacing("0...1", with: "0"))
     let result = try shell.run(
-      "netsplit lab lab.md --json -- sh -c 'echo >>$HOME/starts; while :; do :; done'")
+      "netsplit lab lab.md --json --no-isolation -- sh -c 'echo >>$HOME/starts; while :; do :; done'")
     let stages = try JSONDecoder().decode(Report.self, from: Data(result.output.utf8)).stages
     #expect(result.status == .exited(1) && stages.map(\.test.verdict) == ["failed"])
     #expect(try shell.require("cat starts") == "\n")
