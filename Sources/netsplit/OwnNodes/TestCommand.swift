@@ -33,7 +33,7 @@ struct TestCommand: ParsableCommand {
   @Flag(help: "Report a failure as it is, without looking for a simpler one.") var noShrink = false
   @Option(help: "Save the failing run to this file instead of the usual folder.", completion: .recording)
   var save: String?
-  @Flag(help: "With --save: replace the file even if it isn't a recording.") var force = false
+  @Flag(help: "With --save: replace the file even if no test or model check wrote it.") var force = false
   @Flag(help: "Print JSON.") var json = false
 
   func validate() throws {

@@ -40,7 +40,7 @@ struct ModelCheckCommand: ParsableCommand {
   @Option(
     help: "Where to save a counterexample. Default: SYSTEM-counterexample.netsplit.", completion: .file())
   var output: String?
-  @Flag(help: "Replace the output file even if it isn't a recording.") var force = false
+  @Flag(help: "Replace the output file even if no test or model check wrote it.") var force = false
 
   private static let maxRequests = 16
 

@@ -40,9 +40,11 @@ enum OutputKind: String {
       return HistoryText.lines(of: history).joined(separator: "\n") + "\n" == text
     case .recording:
       let result = try? RecordingText.read(text, systems: .netsplit.readingProgramRecordings)
-      // A sitting, or a run with someone's own moves, can't be made again by repeating a command.
+      // A sitting, or a run with someone's own moves, can't be made again by repeating a command. A
+      // counterexample's moves are the model checker's.
       guard let runs = result?.recording.runs, !runs.isEmpty else { return false }
-      return !text.contains("\nsitting ") && runs.allSatisfy(\.commands.isEmpty)
+      return !text.contains("\nsitting ")
+        && runs.allSatisfy { $0.commands.isEmpty || $0.name == "counterexample" }
     case .progress: return (try? CourseProgress(parsing: text)) != nil
     }
   }

@@ -61,6 +61,13 @@ import Testing
     for other in Self.writers where other != writer { #expect(try run(other, to: "out").exitCode == 66) }
   }
 
+  @Test func `a model check replaces its earlier counterexample`() throws {
+    for _ in 0..<2 {
+      let result = try shell("netsplit model-check replicated-register --set write_back=off")
+      #expect(result.exitCode == 1 && result.output.contains("To watch it"), "\(result.errors)")
+    }
+  }
+
   @Test(arguments: writers, ["folder", "broken", "missing/out", "out/", "''"])
   func `a path that can't be a file is refused, even with --force`(_ writer: String, path: String) throws {
     let before = try shell("mkdir folder; ln -s nowhere broken; ls -AR").output
