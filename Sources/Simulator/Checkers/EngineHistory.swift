@@ -27,6 +27,10 @@ extension History {
   /// as writes by a process named `start`.
   package init(of world: some HistorySource) {
     let operations = world.history.filter { $0.effect != .none }
+    if world.storesSets {
+      self.init(ofSets: operations, roster: world.roster)
+      return
+    }
     self.init(operations, roster: world.roster)
     guard world.schema.keepsOnlyLastWrite else { return }
     var keys: [String] = []
@@ -190,17 +194,22 @@ extension Linearizability {
     within bounds: Bounds = Bounds()
   ) -> (History, Report) {
     let keepsOnlyLastWrite = world.schema.keepsOnlyLastWrite
+    let storesSets = world.storesSets
     let relevantOperations = operations.filter {
-      $0.effect != .none && $0.key != nil && (key == nil || $0.key == key)
+      let name = storesSets ? $0.words.dropFirst().first?.text : $0.key
+      return $0.effect != .none && name != nil && (key == nil || name == key)
     }
-    let history = History(relevantOperations, roster: world.roster)
+    let history =
+      storesSets
+      ? History(ofSets: relevantOperations, roster: world.roster)
+      : History(relevantOperations, roster: world.roster)
     let initial: (Value?) -> Value = { key in
       guard case .text(let name)? = key else { return .none }
       return world.initialValue(of: name)
     }
     do {
       let register: ModelName = relevantOperations.contains(where: \.isSwap) ? .etcdRegister : .register
-      let model = keepsOnlyLastWrite ? register : .log
+      let model = storesSets ? .set : keepsOnlyLastWrite ? register : .log
       return (history, try check(history, model: model, within: bounds, initial: initial))
     } catch {
       return (history, Report(.unknown, unknownReason: error.description))

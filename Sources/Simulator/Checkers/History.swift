@@ -88,7 +88,7 @@ package struct Call: Equatable, Sendable {
 
 extension Call {
   /// The names of the operations that are meaningless without an argument.
-  package static let functionsRequiringArgument = ["write", "put", "append", "cas", "txn"]
+  package static let functionsRequiringArgument = ["write", "put", "append", "add", "remove", "cas", "txn"]
 
   /// Whether the argument is missing because it would have been recorded with a response that never came.
   package var hasUnknownArgument: Bool {
@@ -104,6 +104,14 @@ extension Call {
   /// A short description without the process, such as `write x 2`, `read x -> 1` or `cas x [1 2] failed`.
   package var summary: String {
     var parts = [function]
+    // A transaction's result repeats its steps, and any one of them could be the wrong answer.
+    if function == "txn", case .list(let steps) = outcome == .ok ? output : input {
+      parts += steps.map { step in
+        guard case .list(let words) = step else { return step.reportText }
+        return "[" + words.map(\.reportText).joined(separator: " ") + "]"
+      }
+      return (parts + (outcome == .fail ? ["failed"] : [])).joined(separator: " ")
+    }
     if let key { parts.append(key.reportText) }
     if input != .none { parts.append(input.reportText) }
     switch outcome {

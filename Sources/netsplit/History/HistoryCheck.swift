@@ -5,9 +5,6 @@ import Engine
 struct HistoryCheck {
   private(set) var history: History
   private(set) var report = Report(.ok)
-  /// What the check inferred from the history, as a phrase that follows the verdict: "with an initial value
-  /// of 0".
-  private(set) var assumption: String?
   /// Remarks for the user, such as which option to try next.
   private(set) var notes: [String] = []
 
@@ -23,7 +20,7 @@ struct HistoryCheck {
   ) throws(Diagnostic) {
     self.history = history
     guard !history.calls.isEmpty else {
-      notes = ["the history has no operations, so there's nothing to check"]
+      report = Report(.unknown, unknownReason: "the history has no operations, so there's nothing to check")
       return
     }
     if !independent, let (keyedHistory, evidenceIndex) = history.withIndependentKeys {
@@ -34,7 +31,8 @@ struct HistoryCheck {
         "each value is read as [key value], as with --independent, because of \(call.summary)\(location)")
     }
     report = try specification.report(on: self.history, initial: initial, within: bounds)
-    if initial == nil, report.verdict == .notOk { try tryInitialValues(specification, within: bounds) }
+    compareWithTimes(specification, initial: initial, within: bounds)
+    if initial == nil, report.verdict == .notOk { tryInitialValues(specification, within: bounds) }
     if report.verdict == .ok, let reason = inconclusiveReason {
       report.verdict = .unknown
       report.unknownReason = reason
@@ -59,24 +57,48 @@ struct HistoryCheck {
     return hasSuccess ? nil : "no operation succeeded, so there is nothing to check"
   }
 
-  /// Retries a failed check with common initial values, in case the keys didn't start out empty.
-  private mutating func tryInitialValues(_ specification: HistorySpecification, within bounds: Bounds)
-    throws(Diagnostic)
-  {
+  /// If the times contradict the order of the lines, withholds any verdict that depends on which is right.
+  private mutating func compareWithTimes(
+    _ specification: HistorySpecification, initial: Value?, within bounds: Bounds
+  ) {
+    guard report.verdict != .unknown, let (sorted, witness) = history.sortedByTime else { return }
+    let problem =
+      "the times contradict the order of the lines, starting with the operation that begins in line "
+      + "\(history.calls[witness].line ?? 0)"
+    guard sorted.isWellFormed else {
+      report = Report(.unknown, unknownReason: problem)
+      return notes.append(
+        "by its times, an operation ends before it begins, or overlaps one of the same process")
+    }
+    let other = try? specification.report(on: sorted, initial: initial, explaining: false, within: bounds)
+    guard other?.verdict != report.verdict else {
+      return notes.append("\(problem), but the verdict is the same either way")
+    }
+    let verdictByTime = other?.verdict ?? .unknown
+    notes.append(
+      "it's \(report.verdict.rawValue) in the order of the lines, but \(verdictByTime.rawValue) in order of "
+        + "time; sort the lines by time if they all share one clock, or else leave the times out")
+    report = Report(.unknown, unknownReason: problem)
+  }
+
+  /// Retries a failed check with common initial values. If one works, the verdict depends on something that
+  /// only the user knows, so it's unknown.
+  private mutating func tryInitialValues(_ specification: HistorySpecification, within bounds: Bounds) {
     guard specification.allowsInitialValue else { return }
     for value in candidateInitialValues {
       // Base the retry's step limit on the first attempt, so that a wrong guess can't dominate the running
       // time.
       var retryBounds = bounds
       retryBounds.steps = min(bounds.steps, 10 * report.steps + 1_000_000)
-      let retryReport = try specification.report(
+      let retryReport = try? specification.report(
         on: history, initial: value, explaining: false, within: retryBounds)
-      guard retryReport.verdict == .ok else { continue }
-      report = retryReport
-      assumption = "with an initial value of \(EDN(value: value))"
+      guard retryReport?.verdict == .ok else { continue }
+      let text = EDN(value: value).description
+      report.verdict = .unknown
+      report.unknownReason =
+        "it's not ok if keys start out empty, and the history doesn't say whether they do"
       notes.append(
-        "it's not ok if keys started out empty; pass --initial nil to check that, or "
-          + "--initial \(shellQuoted(EDN(value: value).description)) to confirm this value")
+        "pass --initial nil if they do, or --initial \(shellQuoted(text)) if every key starts out as \(text)")
       return
     }
     suggestInitialValue()

@@ -49,7 +49,7 @@ struct HistoryCommand: ParsableCommand {
     var model: String
     @Option(help: "What it guarantees. Default: linearizable, or strict-serializable for transactions.")
     var consistency: String?
-    @Option(help: "Each key's initial value, such as 0. Default: nil, or inferred from the reads.")
+    @Option(help: "Each key's initial value, such as 0. Default: nil.")
     var initial: String?
     @Flag(help: "Each value is [key value], as in Jepsen's independent tests. Default: autodetect.")
     var independent = false
@@ -100,7 +100,8 @@ struct HistoryCommand: ParsableCommand {
       let text: String
       // Don't validate the characters, because a Jepsen log also has arbitrary output from other loggers.
       do {
-        text = String(decoding: try TextFile.bytes(of: file, maxBytes: Self.maxFileBytes), as: UTF8.self)
+        let bytes = try TextFile.bytes(of: file, maxBytes: Self.maxFileBytes, waitsForWriter: true)
+        text = String(decoding: bytes, as: UTF8.self)
       } catch { throw .unreadable(error) }
       var bounds = Bounds.timeLimited(seconds: seconds)
       bounds.steps = steps ?? .max

@@ -12,11 +12,15 @@ struct HistoryReport: Encodable {
     /// The operation as text, such as `write x 2`.
     let summary: String
     let line: Int?
+    /// What the findings call a transaction, such as T3.
+    let name: String?
+    /// Where to find the operation: `line 12`, or its 0-based index (`operation 3`) if a line won't tell.
+    let location: String
     /// The model's state after this operation. It's only set for the operations in a linearization.
     var state: String?
 
     private enum CodingKeys: String, CodingKey {
-      case index, process, line, state
+      case index, process, line, name, state
       case summary = "words"
     }
 
@@ -26,13 +30,15 @@ struct HistoryReport: Encodable {
       process = history.processes[call.process]
       summary = call.summary
       line = call.line
+      name = call.function == "txn" ? Transactions.name(ofCall: index) : nil
+      let sharesLine = [index - 1, index + 1].contains { history.calls[ifPresent: $0]?.line == call.line }
+      let place = call.line.map { "line \($0)" }
+      location = (name == nil && sharesLine ? nil : place) ?? "operation \(index)"
       self.state = state
     }
 
-    /// Where to find the operation: `line 12`, or its 0-based index (`operation 3`) if it didn't come from a
-    /// file.
-    var location: String { line.map { "line \($0)" } ?? "operation \(index)" }
-    var text: String { shortened(summary, to: 60) + " by \(process)" }
+    var row: [String] { [name, location, text].compactMap(\.self) }
+    var text: String { "\(summary) by \(process)" }
   }
 
   /// The longest valid order of operations, and the operation that can't follow it.
@@ -74,13 +80,11 @@ struct HistoryReport: Encodable {
   let steps: Int
   /// Why the verdict is unknown, if it is.
   let unknownReason: String?
-  /// What the check inferred from the history, such as "with an initial value of 0".
-  let assumption: String?
   let notes: [String]
   let findings: [Finding]
 
   private enum CodingKeys: String, CodingKey {
-    case file, model, consistency, verdict, steps, assumption, notes, findings
+    case file, model, consistency, verdict, steps, notes, findings
     case unknownReason = "obstacle"
   }
 
@@ -92,20 +96,18 @@ struct HistoryReport: Encodable {
     verdict = report.verdict.rawValue
     steps = report.steps
     unknownReason = report.unknownReason
-    assumption = check.assumption
     notes = check.notes
     findings = report.findings.map { Finding($0, check.history) }
   }
 
   /// The maximum number of findings in the text output. The JSON output has all of them.
   private static let maxFindings = 10
-  /// The maximum number of operations that the text output lists for each finding.
+  /// The maximum number of operations that the text output lists from a valid order.
   private static let maxOperations = 8
 
   /// The text output: the verdict, followed by the notes and the findings.
   var lines: [String] {
     var headline = "\(file): \(verdict)"
-    if let assumption { headline += " \(assumption)" }
     if let unknownReason { headline += ": \(unknownReason)" }
     if steps > 0 { headline += " (\(counted(steps, "step")))" }
 
@@ -119,6 +121,8 @@ struct HistoryReport: Encodable {
 }
 
 extension HistoryReport.Finding {
+  private static let maxCalls: Int = 50
+
   init(_ finding: Finding, _ history: History) {
     name = finding.name
     explanation = finding.explanation
@@ -148,16 +152,21 @@ extension HistoryReport.Finding {
       lines.append("    can't be followed by")
       lines += table([[linearization.stuck.location, linearization.stuck.text]])
     } else {
-      lines += table(calls.prefix(maxOperations).map { [$0.location, $0.text] })
+      // Any of them could be the answer that was wrong, so none is left out lightly.
+      lines += table(calls.prefix(Self.maxCalls).map(\.row))
+      if calls.count > Self.maxCalls {
+        lines.append("      and \(calls.count - Self.maxCalls) more; --json prints all")
+      }
     }
     for edge in cycle {
-      lines.append("    \(edge.from.location) before \(edge.to.location) (\(edge.kind)): \(edge.reason)")
+      let (from, to) = (edge.from.name ?? edge.from.location, edge.to.name ?? edge.to.location)
+      lines.append("    \(from) before \(to) (\(edge.kind)): \(edge.reason)")
     }
     return lines
   }
 
   private func table(_ rows: [[String]]) -> [String] {
-    TextTable(rows, columns: [.left(9)]).lines.map { "      " + $0 }
+    TextTable(rows, columns: [.left(calls.first?.name == nil ? 9 : 0)]).lines.map { "      " + $0 }
   }
 }
 

@@ -35,8 +35,9 @@ enum HistorySpecification {
       throw invalidChoice("--model \(model) --consistency", consistency, among: choices)
     }
     if let kind = Transactions.Kind(rawValue: model) {
-      try requireConsistency(among: Self.isolationLevels)
-      self = .transactions(kind, consistency.flatMap(IsolationLevel.init) ?? .strictSerializable)
+      let level = consistency.flatMap { IsolationLevel(named: $0) }
+      if level == nil { try requireConsistency(among: Self.isolationLevels) }
+      self = .transactions(kind, level ?? .strictSerializable)
     } else if let name = ModelName(rawValue: model) {
       try requireConsistency(among: ["linearizable"] + (name == .register ? Self.registerConsistencies : []))
       self = consistency.flatMap(Consistency.init).map(Self.registers) ?? .object(name)
@@ -68,7 +69,7 @@ enum HistorySpecification {
   /// Whether a key can have a value before the first write.
   var allowsInitialValue: Bool {
     switch self {
-    case .object(let name): name != .log
+    case .object(let name): name.isRegister
     case .registers: true
     case .transactions(let kind, _): kind == .register
     }

@@ -320,6 +320,13 @@ struct Example: CustomTestStringConvertible {
       n1 txn r 1 -> {"txn": [["r", 1, 5]]}
       """),
     Example(
+      "half of each of two writes", .txnRWRegister, .fails("no-valid-order"),
+      """
+      n0 txn w 1 5 w 2 5 -> {"txn": [["w", 1, 5], ["w", 2, 5]]}
+      n1 txn w 1 6 w 2 6 -> timeout
+      n2 txn r 1 r 2 -> {"txn": [["r", 1, 5], ["r", 2, 6]]}
+      """),
+    Example(
       "write skew", .txnRWRegister, .fails("G2-item"),
       """
       n0 txn r 1 w 2 5 -> {"txn": [["r", 1, null], ["w", 2, 5]]}

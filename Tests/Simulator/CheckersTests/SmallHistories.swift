@@ -79,6 +79,9 @@ struct SmallHistories {
     case .register: return registerCalls
     case .casRegister, .etcdRegister:
       return registerCalls + [call("cas", .list([one, two])), call("cas", .list([one, two]), fails: true)]
+    case .set:
+      return [call("add", one), call("add", two), call("remove", one)]
+        + [[], [one], [two, one]].map { call("read", .none, .list($0)) }
     case .log:
       return [call("append", one), call("append", two)]
         + [[], [one], [one, two], [two, one]].map { call("read", .none, .list($0)) }

@@ -11,13 +11,13 @@ private let expectedExplanations:
   [(kind: Transactions.Kind, anomaly: String, timeline: String, expected: String)] = [
     (
       .listAppend, "G0", "a: ax1 ay1; b: ax2 ay2; c: rx12 ry21",
-      "T2 appended 2 to x after T1's 1; T1 appended 1 to y after T2's 2; so each must come "
-        + "before the other."
+      "T2 appended 2 to x after T1's 1, as T3 saw; T1 appended 1 to y after T2's 2, as T3 saw; so each "
+        + "must come before the other."
     ),
     (
       .listAppend, "G0", "a: ax1 ay1; b: ax2 ay2; c: rx12 ry2",
-      "T2 appended 2 to x after T1's 1; y was read with T2's 2, but without T1's 1 before it, so 1 came "
-        + "later or was lost; so each must come before the other."
+      "T2 appended 2 to x after T1's 1, as T3 saw; T3 read y with T2's 2, but without T1's 1 before it, "
+        + "so 1 came later or was lost; so each must come before the other."
     ),
     (
       .listAppend, "G1c", "a: ax1 ry1; b: ay1 rx1",
@@ -26,34 +26,34 @@ private let expectedExplanations:
     ),
     (
       .listAppend, "G-single-process", "a 1-2: ax1; a 3-4: rx",
-      "T1 read x as [], before T2 appended 1; a issued T2 before T1; so each "
+      "T2 read x as [], before T1 appended 1; a issued T1 before T2; so each "
         + "must come before the other."
     ),
     (
       .listAppend, "G-single-realtime", "a 1-2: ax1; b 3-4: rx",
-      "T1 read x as [], before T2 appended 1; T2 had ended before T1 began; so "
+      "T2 read x as [], before T1 appended 1; T1 had ended before T2 began; so "
         + "each must come before the other."
     ),
     (
       .listAppend, "incompatible-order", "a: ax1; b: ax2; c: rx12; d: rx21",
-      "T1 read x as [2 1] and T2 read it as [1 2]: neither list is a prefix of the other, so no single order "
+      "T4 read x as [2 1] and T3 read it as [1 2]: neither list is a prefix of the other, so no single order "
         + "of appends explains both."
     ),
     (
       .listAppend, "dirty-update", "a!: ax1; b: ax2; c: rx12",
-      "T2's append of 2 to x builds on T1's append of 1, though T1 failed."
+      "T3 read x as [1 2], so T2's append of 2 builds on T1's append of 1, though T1 failed."
     ),
     (
       .listAppend, "G1a", "a!: ax1; b: ax2; c: rx12",
-      "T1 read x as [1 2], with T2's append of 1, though T2 failed."
+      "T3 read x as [1 2], with T1's append of 1, though T1 failed."
     ),
     (
       .listAppend, "G1b", "a: ax1 ax2; b: rx1",
-      "T1 read x as [1], an intermediate state of T2, which appended 1 and then 2."
+      "T2 read x as [1], an intermediate state of T1, which appended 1 and then 2."
     ),
     (
       .listAppend, "duplicate-elements", "a: ax1; b: rx11",
-      "T1 read x as [1 1], with 1 twice, though it was appended once."
+      "T2 read x as [1 1], with 1 twice, though it was appended once."
     ),
     (
       .listAppend, "internal", "a: ax1 rx",
@@ -73,7 +73,7 @@ private let expectedExplanations:
     ),
     (
       .register, "G-single", "a: wx1 wy1; b: rx1 ry-",
-      "T1 read y as nil, before T2 wrote 1; T1 read x as 1, which T2 wrote; so each must come "
+      "T2 read y as nil, before T1 wrote 1; T2 read x as 1, which T1 wrote; so each must come "
         + "before the other."
     ),
     (
@@ -83,12 +83,13 @@ private let expectedExplanations:
     ),
     (
       .register, "G0-realtime", "a 1-2: wx1; b 3-4: wx2; c 5-6: rx1",
-      "T1 wrote 1 to x, which was observed before T2's 2 was invoked or observed; T2 wrote 2 to x, which was "
-        + "observed before T1's 1 was invoked or observed; so each must come before the other."
+      "T1 wrote 1 to x before T2 wrote 2, since T1, which wrote 1, had ended before T2, which wrote 2, "
+        + "began; T2 wrote 2 to x before T1 wrote 1, since T2, which wrote 2, had ended before T3, which "
+        + "read 1, began; so each must come before the other."
     ),
     (
       .register, "internal", "a: wx1; b: wx2; c: rx1 rx2",
-      "T1 read x as 2, but given its own earlier operations, it should be 1."
+      "T3 read x as 2, but given its own earlier operations, it should be 1."
     ),
   ]
 

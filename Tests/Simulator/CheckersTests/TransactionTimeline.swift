@@ -62,10 +62,19 @@ extension Report {
   func inconsistencies(in history: History) -> [String] {
     var flaws: [String] = []
     if (verdict == .notOk) != findings.contains(where: { !$0.isAllowed }) { flaws.append("verdict") }
+    for finding in findings {
+      let words: [String] = finding.explanation.split { $0 != "T" && !$0.isNumber }.map { String($0) }
+      let names: [String] = finding.calls.map(Transactions.name)
+      if words.contains(where: { $0.count > 1 && $0.hasPrefix("T") && !names.contains($0) }) {
+        flaws.append("names: \(finding.explanation)")
+      }
+    }
     for finding in findings where !finding.cycle.isEmpty {
       let cycle = finding.cycle
       func add(_ flaw: String) { flaws.append("\(finding.name) \(flaw): \(finding.explanation)") }
-      if finding.calls != cycle.map(\.from) || Set(finding.calls).count != cycle.count { add("calls") }
+      if !finding.calls.starts(with: cycle.map(\.from)) || Set(finding.calls).count != finding.calls.count {
+        add("calls")
+      }
       for (index, edge) in cycle.enumerated() {
         if edge.to != cycle[(index + 1) % cycle.count].from { add("gap") }
         let source = history.calls[edge.from]

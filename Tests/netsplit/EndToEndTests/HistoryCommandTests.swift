@@ -113,7 +113,7 @@ import Testing
       """)
     let strict = try program.run("history", "check", transactions, "--model", "list-append")
     #expect(
-      strict.exitCode == 1 && strict.output.contains(" before line "), "\(strict.output)\(strict.errors)")
+      strict.exitCode == 1 && strict.output.contains("T1 before T2"), "\(strict.output)\(strict.errors)")
     let serializable = try program.run(
       "history", "check", transactions, "--model", "list-append", "--consistency", "serializable")
     #expect(serializable.exitCode == 0, "\(serializable.output)\(serializable.errors)")
@@ -230,15 +230,15 @@ import Testing
   }
 
   @Test(arguments: ["", "; nothing\n", "[]"])
-  func `an empty history is ok, with a note that says why`(_ text: String) throws {
+  func `an empty history is unknown`(_ text: String) throws {
     let program = try Program()
     let result = try program.run(
       "history", "check", try program.write("empty.edn", text), "--model", "register")
     #expect(
-      result.exitCode == 0 && result.output.contains("the history has no operation"), "\(result.errors)")
+      result.exitCode == 2 && result.output.contains("the history has no operation"), "\(result.errors)")
   }
 
-  @Test func `an initial value is inferred, and the note suggests the option`() throws {
+  @Test func `an initial value is suggested, but never assumed`() throws {
     let program = try Program()
     let file = try program.write(
       "zero.log", "0 :invoke :read nil\n0 :ok :read 0\n0 :invoke :cas [0 3]\n0 :ok :cas [0 3]\n")
@@ -246,7 +246,7 @@ import Testing
       try program.run(["history", "check", file, "--model", "etcd-register"] + options)
     }
     let inference = try check()
-    #expect(inference.exitCode == 0 && inference.output.hasPrefix("\(file): ok with an initial value of 0"))
+    #expect(inference.exitCode == 2 && inference.output.hasPrefix("\(file): unknown"))
     #expect(inference.output.contains("--initial 0"), "\(inference.output)")
     #expect(try check("--initial", "0").outputLines.count == 1)
     #expect(try check("--initial", "nil").exitCode == 1)

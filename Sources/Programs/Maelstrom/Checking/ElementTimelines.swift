@@ -50,7 +50,7 @@ struct ElementTimelines {
   private(set) var elements: [Element] = []
   /// Elements that appeared more than once in a single read.
   private(set) var duplicates: [Evidence] = []
-  /// Elements that were read but never added.
+  /// Elements that were read before anyone had tried to add them.
   private(set) var unexpectedElements: [Evidence] = []
 
   /// Builds the timelines for a whole history, which is taken to be about one set.
@@ -87,7 +87,9 @@ struct ElementTimelines {
     for (index, values) in reads {
       var isPresent = Array(repeating: false, count: elements.count)
       for value in values {
-        guard let elementIndex = elementIndices.firstIndex(of: value) else {
+        guard let elementIndex = elementIndices.firstIndex(of: value),
+          elements[elementIndex].firstAttempt <= history.calls[index].returned ?? .max
+        else {
           if reportedUnexpected.append(value).inserted {
             unexpectedElements.append(Evidence(element: value, read: index))
           }

@@ -101,12 +101,12 @@ struct LogChecker {
     var copies: [Int: [Entry]] = [:]
     for entry in log {
       let subject = "Message \(entry.message) is at offset \(entry.offset) of log \(Self.name(key))"
-      let candidates = attempts[entry.message] ?? []
+      let candidates = (attempts[entry.message] ?? []).filter { !entry.witness.precedes($0) }
       let possibleCount = candidates.count { !$0.isRefused }
       copies[entry.message, default: []].append(entry)
       if candidates.isEmpty {
         verdict.fail(
-          "unexpected-message", "\(subject), but no client sent it there.", evidence: [entry.witness],
+          "unexpected-message", "\(subject), but no client had sent it there.", evidence: [entry.witness],
           because: "Check that each pair is [offset, message], in that order, and that logs are kept apart.")
       } else if possibleCount == 0 {
         verdict.fail(

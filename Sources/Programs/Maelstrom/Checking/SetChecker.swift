@@ -113,7 +113,7 @@ struct SetChecker {
   private func checkOrigins(_ timelines: ElementTimelines, _ verdict: inout WorkloadVerdict) {
     if let unexpected = timelines.unexpectedElements.first {
       verdict.fail(
-        "unexpected-element", "A read returned \(noun) \(unexpected.element), which no client ever sent.",
+        "unexpected-element", "A read returned \(noun) \(unexpected.element), which no client had sent.",
         evidence: [exchanges[unexpected.read]],
         because: "Check that the node stores the right field of each message that it receives.")
     }

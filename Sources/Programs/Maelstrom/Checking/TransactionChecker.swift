@@ -17,12 +17,15 @@ struct TransactionChecker {
     history = History(calls, processes: processes)
   }
 
-  func check(against models: [ConsistencyModel], _ verdict: inout WorkloadVerdict) {
+  func check(against models: [ConsistencyModel], maxSteps: Int, _ verdict: inout WorkloadVerdict) {
     verdict.count("committed", exchanges.count(where: \.isAcknowledged))
     verdict.count("aborted", exchanges.count(where: \.isRefused))
+    // This says more than the general anomaly that it would otherwise be reported as.
+    checkOwnWrites(&verdict)
     for model in models.isEmpty ? WorkloadOptions().consistencyModels : models {
       do {
-        let report = try Transactions.check(history, as: kind, isolation: model)
+        let report = try Transactions.check(
+          history, as: kind, isolation: model, within: Bounds(steps: maxSteps))
         if let reason = report.unknownReason { verdict.giveUp(because: reason) }
         for finding in report.findings where !finding.isAllowed { add(finding, model, to: &verdict) }
       } catch {
@@ -30,12 +33,29 @@ struct TransactionChecker {
       }
     }
     // The weak models only forbid seeing the wrong writes, so a node that stores nothing satisfies them.
-    if verdict.failures.isEmpty { checkOwnWrites(&verdict) }
     if verdict.outcome == .valid { checkVisibility(&verdict) }
+    if verdict.outcome == .valid, !hasSharedKey {
+      verdict.unknownReason = "No transaction read a key that another wrote, so there's nothing to check."
+    }
   }
 
   private static func steps(in body: JSON) -> [TransactionStep] {
     body["txn"]?.array?.compactMap(TransactionStep.init) ?? []
+  }
+
+  /// Whether any transaction could have seen another's write.
+  private var hasSharedKey: Bool {
+    var writers: [Int: Set<Int>] = [:]
+    for exchange in exchanges where !exchange.isRefused {
+      for step in Self.steps(in: exchange.request) where step.function != .read {
+        writers[step.key, default: []].insert(exchange.operation.number)
+      }
+    }
+    return exchanges.filter(\.isAcknowledged).contains { reader in
+      Self.steps(in: reader.request).contains { step in
+        step.function == .read && writers[step.key]?.contains { $0 != reader.operation.number } == true
+      }
+    }
   }
 
   private func checkOwnWrites(_ verdict: inout WorkloadVerdict) {
@@ -79,10 +99,10 @@ struct TransactionChecker {
     let evidence = finding.calls.map { exchanges[$0] }
     let meaning = Anomaly(rawValue: finding.name).map { ": \($0.meaning)" } ?? ""
     let headline = "The history has an anomaly that \(model.rawValue) forbids, \(finding.name)\(meaning)."
-    // The finding calls the transactions T1, T2 and so on, in this order.
-    let stories = zip(1..., evidence).map { "T\($0): \($1.story)" }
-    let causes = zip(1..., evidence).compactMap { number, exchange in
-      exchange.staleRead.map { "T\(number): " + $0.explanation(readerName: exchange.node) }
+    let names = finding.calls.map(Transactions.name)
+    let stories = zip(names, evidence).map { "\($0): \($1.story)" }
+    let causes = zip(names, evidence).compactMap { name, exchange in
+      exchange.staleRead.map { "\(name): " + $0.explanation(readerName: exchange.node) }
     }
     let reasons: [String] = [finding.explanation] + advice(for: finding) + causes.prefix(1)
     verdict.failures.append(
@@ -114,7 +134,7 @@ extension Anomaly {
     case .dirtyUpdate: "a committed write builds on an aborted one"
     case .g1a: "a transaction read a write that was aborted"
     case .g1b: "a transaction saw another one halfway through"
-    case .futureRead: "a transaction read its own write before making it"
+    case .futureRead: "a transaction read a write before it was made"
     case .cyclicVersions: "a key's values can't be put in any order"
     case .g1c: "transactions saw each other's writes, in a circle"
     case .internal: "a transaction contradicts its own earlier steps"
@@ -126,6 +146,7 @@ extension Anomaly {
       "the results contradict the order in which one client ran its transactions"
     case .g0Realtime, .g1cRealtime, .gSingleRealtime, .gNonadjacentRealtime, .g2ItemRealtime:
       "a transaction appears to run before one that had already finished"
+    case .noValidOrder: "no order of the writes explains what was read"
     }
   }
 }

@@ -37,7 +37,7 @@ extension Workload {
       RetryChecker(exchanges).check(processes: roster.names, maxSteps: options.maxSearchSteps, &verdict)
     case .txnListAppend, .txnRWRegister:
       TransactionChecker(exchanges, kind: self == .txnListAppend ? .listAppend : .register, roster.names)
-        .check(against: options.consistencyModels, &verdict)
+        .check(against: options.consistencyModels, maxSteps: options.maxSearchSteps, &verdict)
     case .kafka: LogChecker(exchanges).check(&verdict)
     case .election: break
     }

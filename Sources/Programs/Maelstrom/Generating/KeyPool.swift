@@ -2,7 +2,7 @@ import Engine
 
 /// The keys that requests currently use. A key that has had its share of writes makes way for a new one.
 struct KeyPool: Sendable {
-  private(set) var keys: [Int]
+  private var keys: [Int]
   private var writeCounts: [Int]
   private var nextKey: Int
   private let maxWritesPerKey: Int
@@ -15,6 +15,13 @@ struct KeyPool: Sendable {
   }
 
   func keyToRead(_ random: inout Random) -> Int { keys[random.integer(in: 0...keys.count - 1)] }
+
+  /// Returns every key or, if there are too many, a random stretch of them.
+  func keysToRead(atMost limit: Int, _ random: inout Random) -> [Int] {
+    guard keys.count > limit else { return keys }
+    let start = random.integer(in: 0...keys.count - 1)
+    return (start..<start + limit).map { keys[$0 % keys.count] }
+  }
 
   mutating func keyToWrite(_ random: inout Random) -> Int {
     let slot = random.integer(in: 0...keys.count - 1)

@@ -93,7 +93,7 @@ package struct RequestGenerator: Sendable {
     let keys = clients[client].consumer.unfinishedKeys(lastOffsets: lastOffsets)
     // An honest node returns at least one message per poll. A broken one could keep us here forever.
     guard !keys.isEmpty, successCount <= valueCount else { return nil }
-    return Self.words(clients[client].consumer.poll(keys.prefix(WorkloadOptions.keyCounts.upperBound)))
+    return Self.words(clients[client].consumer.poll(keys.prefix(WorkloadOptions.maxLogsPerRequest)))
   }
 
   private static func words(_ request: String) -> [Word] {
@@ -137,7 +137,7 @@ package struct RequestGenerator: Sendable {
 
   private mutating func logRequest(for client: Int) -> String {
     if let commit = clients[client].consumer.commit() { return commit }
-    let keys = pool.keys.map(String.init)
+    let keys = pool.keysToRead(atMost: WorkloadOptions.maxLogsPerRequest, &random).map(String.init)
     switch random.below(20) {
     case 0..<10: return "send \(pool.keyToWrite(&random)) \(newValue())"
     case 10..<13: return "list_committed_offsets " + keys.joined(separator: " ")

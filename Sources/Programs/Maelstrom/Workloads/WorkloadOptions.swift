@@ -15,12 +15,14 @@ package struct WorkloadOptions: Equatable, Sendable {
   package var consistencyModels: [ConsistencyModel] = [.strictSerializable]
   /// Whether most writes of `lin-kv` have IDs, and are sent again until they're served.
   package var retries = false
-  /// How long to search for a linearization. It's in steps, so that a verdict doesn't depend on the machine.
+  /// How long to search for a valid order. It's in steps, so that a verdict doesn't depend on the machine.
   package var maxSearchSteps = 20_000_000
 
-  /// The values of `keyCount` for which every request fits in an `op` command. Others are clamped.
-  package static let keyCounts = 1...30
-  /// The values of `maxTransactionLength` for which the same is true.
+  /// The values that `keyCount` can have. Others are clamped.
+  package static let keyCounts = 1...100_000
+  /// The most logs that one request can name, and still fit in an `op` command.
+  static let maxLogsPerRequest: Int = 30
+  /// The values of `maxTransactionLength` for which every request fits in one.
   package static let transactionLengths = 1...20
 
   package init() {}

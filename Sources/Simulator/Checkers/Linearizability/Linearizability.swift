@@ -36,7 +36,7 @@ package enum Linearizability {
 
 extension ModelName {
   fileprivate func supports(_ function: String) -> Bool {
-    functions.contains(function) || self != .log && ["get", "put"].contains(function)
+    functions.contains(function) || isRegister && ["get", "put"].contains(function)
   }
 }
 

@@ -29,7 +29,7 @@ struct Subhistory: Sendable {
 
   /// Looks for a direct proof, which is a verdict that needs no search. Returns nil if there is none.
   private func directProof(of calls: [Int], in history: History) -> ValueClusters.Proof? {
-    guard unknownEffectCalls.isEmpty else { return nil }
+    guard unknownEffectCalls.isEmpty, model.register.name != .set else { return nil }
     if model.register.name == .log {
       return MembershipCheck(calls, of: history).violation.map { .violation($0) }
     }

@@ -77,7 +77,7 @@ struct ValueClusters: Sendable {
   private mutating func append(_ call: Call, index: Int, _ action: Register.Action?) {
     var access = Access(call: index, process: call.process, invoked: call.invoked, returned: call.returned)
     switch action {
-    case nil, .append: return
+    case nil, .append, .include: return
     case .read(let value): access.readValue = value
     case .write(let value): access.writtenValue = value
     case .cas(let old, let new, let succeeded):

@@ -41,6 +41,7 @@ package enum ModelName: String, CaseIterable, Hashable, Sendable {
   case etcdRegister = "etcd-register"
 
   case log
+  case set
 
   /// The names of the operations that the model supports.
   package var functions: [String] {
@@ -48,8 +49,12 @@ package enum ModelName: String, CaseIterable, Hashable, Sendable {
     case .register: ["read", "write"]
     case .casRegister, .etcdRegister: ["read", "write", "cas"]
     case .log: ["append", "write", "read"]
+    case .set: ["add", "remove", "read"]
     }
   }
+
+  /// Whether it holds a single value. The other models are collections, which start out empty.
+  package var isRegister: Bool { self != .log && self != .set }
 
   /// A one-line description for help text.
   package var summary: String {
@@ -58,6 +63,7 @@ package enum ModelName: String, CaseIterable, Hashable, Sendable {
     case .casRegister: "a register with cas [old new]; a failed cas is ignored"
     case .etcdRegister: "a register with cas [old new]; a failed cas means the value didn't match"
     case .log: "a list that is appended to (append or write); a read sees all of it"
+    case .set: "a set with add and remove; a read sees all of it, in any order"
     }
   }
 }

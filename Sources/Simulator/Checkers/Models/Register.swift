@@ -1,7 +1,7 @@
 import Engine
 
 /// A model of a register that supports `read`, `write` and `cas` (compare-and-set). It also models a log,
-/// which is a register whose writes append.
+/// which is a register whose writes append, and a set.
 ///
 /// This is a sequential specification: how each operation changes the state, and what it may return.
 struct Register: Equatable, Sendable {
@@ -15,6 +15,9 @@ struct Register: Equatable, Sendable {
 
     /// Adds a value to the end of the list. Only a log supports this.
     case append(Value)
+
+    /// Adds an element or, if the flag is false, removes it. Only a set supports this.
+    case include(Value, Bool)
   }
 
   let name: ModelName
@@ -22,12 +25,13 @@ struct Register: Equatable, Sendable {
 
   init(_ name: ModelName, initial: Value = .none) {
     self.name = name
-    self.initial = name == .log ? .list([]) : initial
+    self.initial = name.isRegister ? initial : .list([])
   }
 
   /// Returns the action for a call, or nil if the call doesn't constrain the order (say, because it failed).
   func action(of call: Call) throws(ModelError) -> Action? {
     if name == .log { return try logAction(of: call) }
+    if name == .set { return try setAction(of: call) }
     switch call.function {
     case "read", "get": return call.outcome == .ok ? .read(call.output) : nil
     case "write", "put": return call.outcome == .fail ? nil : .write(call.input)
@@ -55,6 +59,7 @@ struct Register: Equatable, Sendable {
       if let succeeded, succeeded != isMatch { return nil }
       return isMatch ? new : state
     case .append(let value): return appending(value, to: state)
+    case .include(let element, let isIncluded): return including(element, isIncluded, in: state)
     }
   }
 

@@ -20,7 +20,7 @@ package enum Anomaly: String, CaseIterable, Sendable {
   case g1a = "G1a"
   /// Intermediate read: a transaction read a value that wasn't its writer's final write to that key.
   case g1b = "G1b"
-  /// A transaction read its own write before making it.
+  /// A transaction read a write that couldn't have been made yet, such as a later one of its own.
   case futureRead = "future-read"
   /// A register's values overwrote each other in a cycle, so they have no valid version order.
   case cyclicVersions = "cyclic-versions"
@@ -46,6 +46,8 @@ package enum Anomaly: String, CaseIterable, Sendable {
   case gSingleRealtime = "G-single-realtime"
   case gNonadjacentRealtime = "G-nonadjacent-realtime"
   case g2ItemRealtime = "G2-item-realtime"
+  /// The reads leave the order of some writes open, but every way to settle it makes a forbidden cycle.
+  case noValidOrder = "no-valid-order"
 }
 
 /// A transaction isolation level. The cases run roughly from weakest to strongest, but the order is only
@@ -56,31 +58,59 @@ package enum IsolationLevel: String, CaseIterable, Sendable {
   case consistentView = "consistent-view"
   case repeatableRead = "repeatable-read"
   case snapshotIsolation = "snapshot-isolation"
+  case strongSessionSnapshotIsolation = "strong-session-snapshot-isolation"
+  case strongSnapshotIsolation = "strong-snapshot-isolation"
   case serializable
   case strongSessionSerializable = "strong-session-serializable"
   case strictSerializable = "strict-serializable"
 }
 
 extension IsolationLevel {
-  /// Whether this level forbids the anomaly.
-  package func forbids(_ anomaly: Anomaly) -> Bool {
-    switch anomaly {
-    case .garbageRead, .duplicateElements, .g0: true
-    // This cycle is inferred from reads. If dirty reads are allowed, a valid version order may still exist.
-    case .cyclicVersions: self != .readUncommitted
-    case .incompatibleOrder, .dirtyUpdate, .g1a, .g1b, .futureRead, .g1c: self != .readUncommitted
-    case .internal: self == .snapshotIsolation || isSerializable
-    case .lostUpdate, .gSingle: self != .readUncommitted && self != .readCommitted
-    case .gNonadjacent: self == .repeatableRead || self == .snapshotIsolation || isSerializable
-    case .g2Item: self == .repeatableRead || isSerializable
-    case .g0Process, .g1cProcess, .gSingleProcess, .gNonadjacentProcess, .g2ItemProcess:
-      self == .strongSessionSerializable || self == .strictSerializable
-    case .g0Realtime, .g1cRealtime, .gSingleRealtime, .gNonadjacentRealtime, .g2ItemRealtime:
-      self == .strictSerializable
+  /// The other names that Elle has for these levels. Most are Adya's.
+  private static let synonyms: [String: IsolationLevel] = [
+    "strong-serializable": .strictSerializable, "conflict-serializable": .serializable,
+    "PL-1": .readUncommitted, "PL-2": .readCommitted, "PL-2+": .consistentView, "PL-2.99": .repeatableRead,
+    "PL-SI": .snapshotIsolation, "PL-3": .serializable, "PL-SS": .strictSerializable,
+  ]
+
+  /// Returns the level that has this name, here or in Elle.
+  package init?(named name: String) {
+    guard let level = IsolationLevel(rawValue: name) ?? Self.synonyms[name] else { return nil }
+    self = level
+  }
+
+  /// What the order of transactions has to satisfy. It's nil if the level allows any anti-dependency, since
+  /// then it's enough to put the writes in the order that information flowed.
+  var orderRules: OrderRules? {
+    switch self {
+    case .readUncommitted, .readCommitted: nil
+    case .consistentView: OrderRules(cycles: .withOneRW, timing: .none)
+    case .snapshotIsolation: OrderRules(cycles: .withoutAdjacentRW, timing: .none)
+    case .strongSessionSnapshotIsolation: OrderRules(cycles: .withoutAdjacentRW, timing: .session)
+    case .strongSnapshotIsolation: OrderRules(cycles: .withoutAdjacentRW, timing: .realTime)
+    case .repeatableRead, .serializable: OrderRules(cycles: .all, timing: .none)
+    case .strongSessionSerializable: OrderRules(cycles: .all, timing: .session)
+    case .strictSerializable: OrderRules(cycles: .all, timing: .realTime)
     }
   }
 
-  private var isSerializable: Bool {
-    self == .serializable || self == .strongSessionSerializable || self == .strictSerializable
+  /// Whether this level forbids the anomaly.
+  package func forbids(_ anomaly: Anomaly) -> Bool {
+    guard let rules = orderRules else {
+      return switch anomaly {
+      case .garbageRead, .duplicateElements, .g0, .incompatibleOrder, .futureRead, .cyclicVersions: true
+      case .dirtyUpdate, .g1a, .g1b, .g1c: self == .readCommitted
+      default: false
+      }
+    }
+    return switch anomaly {
+    case .gNonadjacent: rules.cycles != .withOneRW
+    case .g2Item: rules.cycles == .all
+    case .g0Process, .g1cProcess, .gSingleProcess, .gNonadjacentProcess: rules.timing != .none
+    case .g2ItemProcess: rules.timing != .none && rules.cycles == .all
+    case .g0Realtime, .g1cRealtime, .gSingleRealtime, .gNonadjacentRealtime: rules.timing == .realTime
+    case .g2ItemRealtime: rules.timing == .realTime && rules.cycles == .all
+    default: true
+    }
   }
 }

@@ -126,6 +126,8 @@ struct CycleSearch {
   private var parentEdges: [Int]
   /// The number of breadth-first searches started so far.
   private var round = 0
+  /// The number of edges that the current call to `shortestCycle` has followed.
+  private var steps: Int = 0
 
   init(_ graph: DependencyGraph) {
     self.graph = graph
@@ -135,13 +137,17 @@ struct CycleSearch {
     parentEdges = [Int](repeating: 0, count: vertexCount)
   }
 
-  mutating func shortestCycle(matching pattern: CyclePattern, within bounds: Bounds) -> Outcome {
+  /// - Parameter maxSteps: How many edges to follow before stopping, as if time had run out.
+  mutating func shortestCycle(matching pattern: CyclePattern, maxSteps: Int = .max, within bounds: Bounds)
+    -> Outcome
+  {
+    steps = 0
     let forbidsAdjacentRW = pattern.shape == .singleRW || pattern.shape == .nonadjacentRW
     let components = StronglyConnectedComponents(
       graph, allowedKinds: pattern.allowedKinds, forbidsAdjacentRW: forbidsAdjacentRW)
     var best: [Hop]?
     for source in 0..<graph.transactionCount where components.mayBeInCycle(source) {
-      if bounds.hasTimedOut() { return .timedOut(best) }
+      if steps > maxSteps || bounds.hasTimedOut() { return .timedOut(best) }
       if let cycle = findCycle(from: source, pattern, components, shorterThan: best?.count ?? .max) {
         best = cycle
       }
@@ -202,6 +208,7 @@ struct CycleSearch {
     _ node: Int, _ state: CyclePattern.MatchState, from parent: Int, by edge: Int, _ sourceComponent: Int,
     _ components: StronglyConnectedComponents, _ queue: inout [Int]
   ) {
+    steps += 1
     let vertex = node * CyclePattern.MatchState.count + Int(state.rawValue)
     guard lastVisitRounds[vertex] != round,
       components.component(of: node, isAfterRW: state.contains(.endsInRW)) == sourceComponent

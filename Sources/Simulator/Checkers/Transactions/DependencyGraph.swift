@@ -41,8 +41,6 @@ struct DependencyGraph {
 
   let transactionCount: Int
   private(set) var nodeCount: Int
-  /// Whether the graph has any ww, wr or rw edges.
-  private(set) var hasDataEdges = false
   private var unsortedEdges: [(from: Int, edge: Edge)] = []
   /// All edges, grouped by source node. Empty until `seal()` is called.
   private(set) var edges: [Edge] = []
@@ -55,7 +53,6 @@ struct DependencyGraph {
   }
 
   mutating func link(_ from: Int, _ to: Int, _ kind: Kind, _ label: Label = Label()) {
-    if !kind.isDisjoint(with: .data) { hasDataEdges = true }
     unsortedEdges.append((from, Edge(to: to, kind: kind, label: label)))
   }
 

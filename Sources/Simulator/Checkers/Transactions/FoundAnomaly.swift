@@ -3,22 +3,24 @@
 struct FoundAnomaly {
   var anomaly: Anomaly
   var key: Int?
-  /// The transactions involved, which the explanation calls T1, T2 and so on.
   var transactions: [Int]
   /// Empty if the explanation should be generated from `cycle`.
   var explanation = ""
   var cycle: [CycleSearch.Hop] = []
-  /// Another anomaly that must also be present, even though we can't identify its edges.
-  var impliedAnomaly: Anomaly?
+  /// Whether no database could do this, even at a level that allows other instances of the anomaly.
+  var isAlwaysForbidden: Bool = false
 }
 
-/// Collects the first instance of each anomaly, in order of discovery.
+/// Collects one instance of each anomaly, in order of discovery: the first, unless a later one is worse.
 struct FoundAnomalies {
   private(set) var all: [FoundAnomaly] = []
 
   func contains(_ anomaly: Anomaly) -> Bool { all.contains { $0.anomaly == anomaly } }
 
   mutating func add(_ instance: FoundAnomaly) {
-    if !contains(instance.anomaly) { all.append(instance) }
+    guard let index = all.firstIndex(where: { $0.anomaly == instance.anomaly }) else {
+      return all.append(instance)
+    }
+    if instance.isAlwaysForbidden, !all[index].isAlwaysForbidden { all[index] = instance }
   }
 }

@@ -8,17 +8,21 @@
 struct ListVersions {
   private let history: TransactionHistory
   /// For each key, the elements whose order is known, oldest first.
-  private var orders: [[Int]]
+  private(set) var orders: [[Int]]
   /// Each element's position in its key's order, or -1 if the position is unknown.
   private var positions: [Int]
   /// The reads of each key.
   private var reads: [[Read]]
+  /// For each key, the transaction whose read revealed the most about its order.
+  private(set) var longestReaders: [Int?]
   private(set) var anomalies = FoundAnomalies()
 
   /// A read, identified by its transaction and its index among that transaction's steps.
   private struct Read {
     var transaction: Int
     var step: Int
+    /// The result. If dirty reads are allowed, it leaves out the appends that may have been rolled back.
+    var elements: [Int]
     /// The length of the longest prefix of the result that contains no duplicates.
     var uniquePrefixLength: Int
   }
@@ -28,17 +32,16 @@ struct ListVersions {
     orders = [[Int]](repeating: [], count: history.keys.count)
     positions = [Int](repeating: -1, count: history.elements.count)
     reads = [[Read]](repeating: [], count: history.keys.count)
+    longestReaders = [Int?](repeating: nil, count: history.keys.count)
     collectReads()
-    for key in history.keys.indices {
-      inferOrder(of: key)
-      findDirtyUpdate(key)
-    }
+    for key in history.keys.indices { inferOrder(of: key) }
   }
 
   func hasKnownPosition(_ element: Int) -> Bool { positions[element] >= 0 }
 
-  private func elements(of read: Read) -> [Int] {
-    history.transactions[read.transaction].steps[read.step].elements
+  private func describe(_ read: Read) -> String {
+    let step = history.transactions[read.transaction].steps[read.step]
+    return "\(history.name(of: read.transaction)) read \(history.describeRead(step))"
   }
 
   /// Groups the reads by key, and reports any that contain duplicate elements.
@@ -59,12 +62,21 @@ struct ListVersions {
           anomalies.add(
             FoundAnomaly(
               anomaly: .duplicateElements, key: step.key, transactions: [transaction],
-              explanation: "T1 read \(history.describeRead(step)), with \(duplicate) twice, "
-                + "though it was appended once."
+              explanation: "\(history.name(of: transaction)) read \(history.describeRead(step)), with "
+                + "\(duplicate) twice, though it was appended once."
             ))
         }
-        reads[step.key].append(
-          Read(transaction: transaction, step: index, uniquePrefixLength: uniquePrefixLength))
+        var read = Read(
+          transaction: transaction, step: index, elements: step.elements,
+          uniquePrefixLength: uniquePrefixLength)
+        findDirtyUpdate(in: read, of: step.key)
+        if history.allowsDirtyReads {
+          read.elements = step.elements.prefix(uniquePrefixLength).filter {
+            history.committedWriter(of: $0) != nil
+          }
+          read.uniquePrefixLength = read.elements.count
+        }
+        reads[step.key].append(read)
         readIndex += 1
       }
     }
@@ -77,22 +89,23 @@ struct ListVersions {
       longest = read
     }
     guard let longest else { return }
-    let longestPrefix = elements(of: longest).prefix(longest.uniquePrefixLength)
+    longestReaders[key] = longest.transaction
+    let longestPrefix = longest.elements.prefix(longest.uniquePrefixLength)
     var commonLength = longestPrefix.count
     for read in reads[key] {
-      let matchLength = zip(elements(of: read).prefix(read.uniquePrefixLength), longestPrefix).prefix {
+      let matchLength = zip(read.elements.prefix(read.uniquePrefixLength), longestPrefix).prefix {
         $0 == $1
       }.count
       guard matchLength < read.uniquePrefixLength else { continue }
       commonLength = min(commonLength, matchLength)
-      let step = history.transactions[read.transaction].steps[read.step]
+      let longestResult = history.transactions[longest.transaction].steps[longest.step].elements
       let isSameReader = read.transaction == longest.transaction
       anomalies.add(
         FoundAnomaly(
           anomaly: .incompatibleOrder, key: key,
           transactions: isSameReader ? [read.transaction] : [read.transaction, longest.transaction],
-          explanation: "T1 read \(history.describeRead(step)) and \(isSameReader ? "T1" : "T2") read it as "
-            + "\(history.describeList(elements(of: longest))): neither list is a prefix of the other, "
+          explanation: "\(describe(read)) and \(history.name(of: longest.transaction)) read it as "
+            + "\(history.describeList(longestResult)): neither list is a prefix of the other, "
             + "so no single order of appends explains both."))
     }
     orders[key] = Array(longestPrefix.prefix(commonLength))
@@ -100,45 +113,41 @@ struct ListVersions {
     findReorderedAppends(key, in: longest)
   }
 
-  /// Reports a list in which one transaction's appends appear out of order.
+  /// Reports a list that has one of a transaction's appends without the one before it.
   private mutating func findReorderedAppends(_ key: Int, in read: Read) {
-    var lastElementByWriter: [Int: Int] = [:]
     for element in orders[key] {
-      guard let writer = history.elements[element].writer else { continue }
-      // A transaction's elements are indexed in the order it appended them.
-      guard let previous = lastElementByWriter.updateValue(element, forKey: writer), element < previous else {
-        continue
-      }
-      let step = history.transactions[read.transaction].steps[read.step]
-      let readerIsWriter = writer == read.transaction
-      anomalies.add(
+      guard let writer = history.elements[element].writer,
+        let previous = history.elements[element].previousWrite,
+        !(0..<positions[element]).contains(positions[previous])
+      else { continue }
+      return anomalies.add(
         FoundAnomaly(
-          anomaly: .internal, key: key, transactions: readerIsWriter ? [writer] : [read.transaction, writer],
-          explanation:
-            "T1 read \(history.describeRead(step)), though \(readerIsWriter ? "T1" : "T2") appended "
-            + "\(history.describeElement(element)) before \(history.describeElement(previous))."
-        ))
-      return
+          anomaly: .internal, key: key,
+          transactions: writer == read.transaction ? [writer] : [read.transaction, writer],
+          explanation: "\(describe(read)), though \(history.name(of: writer)) appended "
+            + "\(history.describeElement(previous)) before \(history.describeElement(element)).",
+          isAlwaysForbidden: true))
     }
   }
 
   /// Reports a successful append that builds on an aborted one.
-  private mutating func findDirtyUpdate(_ key: Int) {
-    var lastAbortedElement: Int?
-    for element in orders[key] {
-      guard let writer = history.elements[element].writer else { continue }
-      if history.isAborted(element) { lastAbortedElement = element }
-      guard let abortedElement = lastAbortedElement,
-        let abortedWriter = history.elements[abortedElement].writer,
-        history.call(of: writer).outcome == .ok
-      else { continue }
-      anomalies.add(
+  private mutating func findDirtyUpdate(in read: Read, of key: Int) {
+    guard let position = read.elements.firstIndex(where: history.isAborted),
+      let abortedWriter = history.elements[read.elements[position]].writer
+    else { return }
+    for element in read.elements[position...] {
+      guard let writer = history.elements[element].writer, history.call(of: writer).outcome == .ok else {
+        continue
+      }
+      let failed = history.name(of: abortedWriter)
+      return anomalies.add(
         FoundAnomaly(
-          anomaly: .dirtyUpdate, key: key, transactions: [abortedWriter, writer],
+          anomaly: .dirtyUpdate, key: key,
+          transactions: [abortedWriter, writer] + (writer == read.transaction ? [] : [read.transaction]),
           explanation:
-            "T2's append of \(history.describeElement(element)) to \(history.describeKey(key)) builds on "
-            + "T1's append of \(history.describeElement(abortedElement)), though T1 failed."))
-      return
+            "\(describe(read)), so \(history.name(of: writer))'s append of "
+            + "\(history.describeElement(element)) builds on \(failed)'s append of "
+            + "\(history.describeElement(read.elements[position])), though \(failed) failed."))
     }
   }
 }
@@ -190,7 +199,7 @@ extension ListVersions {
         .init(key: key, element: previous.element), in: &graph)
     }
     for read in reads[key] {
-      let readElements = elements(of: read)
+      let readElements = read.elements
       let reader = read.transaction
       let label = DependencyGraph.Label(key: key, step: read.step)
       if let element = readElements.last(where: { history.committedWriter(of: $0) != nil }),

@@ -15,16 +15,54 @@ struct ReadChecker {
       }
     }
     findLostUpdates()
+    if history.allowsDirtyReads, !anomalies.contains(.futureRead) { findCircularReads() }
+  }
+
+  /// Finds reads that each saw a write that had to wait for another of them. Even a dirty read can only see
+  /// a write that has been made. At the other levels, this is a case of G1c.
+  private mutating func findCircularReads() {
+    var owners: [Int] = []
+    var writeNodes = [Int?](repeating: nil, count: history.elements.count)
+    for (index, transaction) in history.transactions.enumerated() {
+      for step in transaction.steps {
+        if step.isWrite { writeNodes[step.elements[0]] = owners.count }
+        owners.append(index)
+      }
+    }
+    // The nodes of this graph are steps, rather than transactions.
+    var graph = DependencyGraph(transactionCount: owners.count)
+    let steps = history.transactions.flatMap(\.steps)
+    for (node, step) in steps.enumerated() {
+      if node > 0, owners[node - 1] == owners[node] { graph.link(node - 1, node, .ww) }
+      guard !step.isWrite else { continue }
+      for write in step.elements.compactMap({ writeNodes[$0] }) { graph.link(write, node, .wr) }
+    }
+    graph.seal()
+    let components = StronglyConnectedComponents(graph, allowedKinds: .data, forbidsAdjacentRW: false)
+    guard let first = steps.indices.first(where: components.mayBeInCycle) else { return }
+    let reads = steps.indices.filter {
+      components.componentIDs[$0] == components.componentIDs[first] && !steps[$0].elements.isEmpty
+        && !steps[$0].isWrite
+    }
+    let clauses = reads.prefix(6).map {
+      "\(history.name(of: owners[$0])) read \(history.describeRead(steps[$0]))"
+    }
+    anomalies.add(
+      FoundAnomaly(
+        anomaly: .futureRead, transactions: OrderedSet(reads.map { owners[$0] }).elements,
+        explanation: clauses.joined(separator: "; ")
+          + ". Whichever of these reads came first saw a write that hadn't been made yet."))
   }
 
   /// Finds garbage reads, aborted reads (G1a) and intermediate reads (G1b).
   private mutating func findInvalidReads(_ step: TransactionHistory.Step, by reader: Int) {
     let isList = history.kind == .listAppend
+    var read: String { "\(history.name(of: reader)) read \(history.describeRead(step))" }
     for element in step.elements {
       guard let writer = history.elements[element].writer else {
         if history.hasUnknownWrites { continue }
         let elementText = history.describeElement(element)
-        let explanation = "T1 read \(history.describeRead(step)), but no transaction wrote \(elementText)."
+        let explanation = "\(read), but no transaction wrote \(elementText)."
         anomalies.add(
           FoundAnomaly(anomaly: .garbageRead, key: step.key, transactions: [reader], explanation: explanation)
         )
@@ -32,12 +70,14 @@ struct ReadChecker {
       }
       guard history.isAborted(element) else { continue }
       let elementText = history.describeElement(element)
+      let name = history.name(of: writer)
       anomalies.add(
         FoundAnomaly(
           anomaly: .g1a, key: step.key, transactions: [reader, writer],
-          explanation: "T1 read \(history.describeRead(step)), "
+          explanation: "\(read), "
             + (isList
-              ? "with T2's append of \(elementText), though T2 failed." : "which T2 wrote, though T2 failed.")
+              ? "with \(name)'s append of \(elementText)" : "which \(name) wrote")
+            + ", though \(name) failed."
         ))
     }
     guard let lastElement = step.elements.last, let writer = history.elements[lastElement].writer,
@@ -49,7 +89,7 @@ struct ReadChecker {
     anomalies.add(
       FoundAnomaly(
         anomaly: .g1b, key: step.key, transactions: [reader, writer],
-        explanation: "T1 read \(history.describeRead(step)), an intermediate state of T2, which "
+        explanation: "\(read), an intermediate state of \(history.name(of: writer)), which "
           + (isList
             ? "appended \(elementText) and then \(successorText)."
             : "wrote \(elementText) and then \(successorText).")))
@@ -60,25 +100,29 @@ struct ReadChecker {
     // For each key, the suffix that the next read must have, and whether that's the entire expected value.
     var expectations: [Int: (suffix: [Int], isExact: Bool)] = [:]
     var writtenElements: Set<Int> = []
+    var lastWrites: [Int: Int] = [:]
     for step in history.transactions[transaction].steps {
       if step.isWrite {
         writtenElements.insert(step.elements[0])
+        lastWrites[step.key] = step.elements[0]
         let previous = expectations[step.key] ?? ([], false)
         expectations[step.key] =
           history.kind == .register
           ? (step.elements, true) : (previous.suffix + step.elements, previous.isExact)
         continue
       }
+      var read: String { "\(history.name(of: transaction)) read \(history.describeRead(step))" }
       if let futureElement = step.elements.first(where: {
         history.elements[$0].writer == transaction && !writtenElements.contains($0)
       }) {
         anomalies.add(
           FoundAnomaly(
             anomaly: .futureRead, key: step.key, transactions: [transaction],
-            explanation: "T1 read \(history.describeRead(step)) before it wrote "
+            explanation: "\(read) before it wrote "
               + "\(history.describeElement(futureElement)) itself.")
         )
       }
+      let missesOwnWrite = lastWrites[step.key].map { misses($0, step, by: transaction) } ?? false
       if let (suffix, isExact) = expectations[step.key],
         isExact ? step.elements != suffix : !step.elements.suffix(suffix.count).elementsEqual(suffix)
       {
@@ -88,22 +132,19 @@ struct ReadChecker {
           FoundAnomaly(
             anomaly: .internal, key: step.key, transactions: [transaction],
             explanation:
-              "T1 read \(history.describeRead(step)), but given its own earlier operations, it should "
+              "\(read), but given its own earlier operations, it should "
               + (isExact ? "be \(expectedText)." : "end in \(expectedText)."),
-            impliedAnomaly: isFuzzyRead(suffix, step.elements, by: transaction) ? .gSingle : nil))
+            isAlwaysForbidden: missesOwnWrite))
       }
       expectations[step.key] = (step.elements, true)
     }
   }
 
-  /// Whether this is a fuzzy read: the reader saw two values of a register, written by two other
-  /// transactions. Whichever of the writes came second, one read saw it and the other missed it. That makes a
-  /// cycle with a single anti-dependency (G-single).
-  private func isFuzzyRead(_ firstRead: [Int], _ secondRead: [Int], by reader: Int) -> Bool {
-    guard history.kind == .register, let firstWriter = firstRead.first.flatMap(history.committedWriter),
-      let secondWriter = secondRead.first.flatMap(history.committedWriter)
-    else { return false }
-    return firstWriter != secondWriter && firstWriter != reader && secondWriter != reader
+  /// Whether a read is certainly older than a write that its own transaction had made.
+  private func misses(_ ownWrite: Int, _ read: TransactionHistory.Step, by reader: Int) -> Bool {
+    guard !read.elements.contains(ownWrite) else { return false }
+    // Someone else's value in a register could be newer.
+    return history.kind == .listAppend || read.elements.allSatisfy { history.elements[$0].writer == reader }
   }
 
   /// Finds two transactions that read the same version of a key and then both wrote to the key.
@@ -156,8 +197,8 @@ struct ReadChecker {
       FoundAnomaly(
         anomaly: .lostUpdate, key: key, transactions: [first.transaction, second.transaction],
         explanation:
-          "T1 and T2 both read \(readText) and then wrote to \(history.describeKey(key)), so neither saw the "
-          + "other's write.",
+          "\(history.name(of: first.transaction)) and \(history.name(of: second.transaction)) both read "
+          + "\(readText) and then wrote to \(history.describeKey(key)), so neither saw the other's write.",
         cycle: [hop(first, second.transaction), hop(second, first.transaction)]))
   }
 

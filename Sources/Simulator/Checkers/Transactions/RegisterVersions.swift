@@ -19,6 +19,8 @@ struct RegisterVersions {
   private var overwriters: [[Int]]
   /// For each key, the committed transactions that wrote to it.
   private var writersByKey: [[Int]]
+  /// The reads that found someone else's value in a key that their own transaction had written.
+  private var overwrittenReads: [(read: Read, element: Int)] = []
   private(set) var anomalies = FoundAnomalies()
 
   /// A read, identified by its transaction and its index among that transaction's steps.
@@ -59,7 +61,9 @@ struct RegisterVersions {
           continue
         }
         if history.elements[element].writer != index {
-          readsByElement[element].append(Read(transaction: index, step: stepIndex))
+          let read = Read(transaction: index, step: stepIndex)
+          readsByElement[element].append(read)
+          if writtenKeys.contains(step.key) { overwrittenReads.append((read, element)) }
         }
         if !writtenKeys.contains(step.key) { readsBeforeWrite[step.key, default: []].append(element) }
       }
@@ -79,8 +83,9 @@ struct RegisterVersions {
       FoundAnomaly(
         anomaly: .dirtyUpdate, key: key, transactions: [abortedWriter, writer],
         explanation:
-          "T2 replaced T1's \(history.describeElement(element)) in \(history.describeKey(key)) with "
-          + "\(history.describeElement(newElement)), though T1 failed."))
+          "\(history.name(of: writer)) replaced \(history.name(of: abortedWriter))'s "
+          + "\(history.describeElement(element)) in \(history.describeKey(key)) with "
+          + "\(history.describeElement(newElement)), though \(history.name(of: abortedWriter)) failed."))
   }
 
   /// Finds values that overwrote each other in a cycle.
@@ -105,10 +110,10 @@ struct RegisterVersions {
       return
     }
     let clauses = hops.indices.map { index in
-      let writerNumber = (index + 1) % hops.count + 1
+      let writer = history.name(of: writers[(index + 1) % hops.count])
       let oldValue = history.describeElement(hops[index].from)
       let newValue = history.describeElement(hops[index].to)
-      return "T\(writerNumber) read \(oldValue) and wrote \(newValue)"
+      return "\(writer) read \(oldValue) and wrote \(newValue)"
     }
     anomalies.add(
       FoundAnomaly(
@@ -128,8 +133,14 @@ struct RegisterVersions {
 // MARK: - Dependencies
 
 extension RegisterVersions {
-  /// Adds the wr and rw edges for every key.
+  /// Adds the edges that don't depend on time.
   func addDependencies(to graph: inout DependencyGraph) {
+    for (read, element) in overwrittenReads {
+      guard let writer = history.committedWriter(of: element) else { continue }
+      graph.link(
+        read.transaction, writer, .ww,
+        .init(key: history.elements[element].key, element: element, step: read.step))
+    }
     for (element, reads) in readsByElement.enumerated() {
       let key = history.elements[element].key
       if let writer = history.committedWriter(of: element) {
@@ -199,6 +210,22 @@ extension RegisterVersions {
           read.transaction, newerRange, except: excludedIndices, [.rw, .inferredFromTime], label, in: &graph)
       }
     }
+  }
+
+  /// Returns the transactions whose timing shows that one element is older than another: one that had
+  /// accessed the first and completed, and one that was invoked later and accessed the second.
+  func witnesses(that older: Int, precedes newer: Int) -> (earlier: Int, later: Int)? {
+    func accessors(of element: Int) -> [Int] {
+      [history.elements[element].writer].compactMap(\.self) + readsByElement[element].map(\.transaction)
+    }
+    func completion(of transaction: Int) -> Int {
+      history.call(of: transaction).outcome == .ok ? history.call(of: transaction).returned ?? .max : .max
+    }
+    guard let earlier = accessors(of: older).min(by: { completion(of: $0) < completion(of: $1) }),
+      let later = accessors(of: newer).first(where: { history.call(of: $0).invoked > completion(of: earlier) }
+      )
+    else { return nil }
+    return (earlier, later)
   }
 
   /// A committed transaction's final write to a key, with timing taken from its writer and all its readers.

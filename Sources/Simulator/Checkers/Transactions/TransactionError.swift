@@ -13,6 +13,7 @@ package struct TransactionError: Error, Equatable, Sendable, CustomStringConvert
     case nonListRead(Value)
     case nilWritten(key: Value)
     case writtenTwice(Value, key: Value)
+    case initialValueWritten(Value, key: Value)
   }
 
   /// The call's index in `History.calls`.
@@ -54,6 +55,9 @@ extension TransactionError.Problem {
     case .writtenTwice(let value, let key):
       "\(quoted(value)) was already written to \(quoted(key)); values must be unique, so that each read "
         + "identifies the write it saw"
+    case .initialValueWritten(let value, let key):
+      "\(quoted(value)) is written to \(quoted(key)), but --initial says that every key starts with it, so a "
+        + "read can't show which it saw; write only other values, or leave out --initial"
     }
   }
 }

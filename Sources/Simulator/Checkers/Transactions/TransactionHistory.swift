@@ -36,6 +36,8 @@ struct TransactionHistory {
     var writer: Int?
     /// The next element that the same transaction wrote to this key.
     var nextWrite: Int?
+    /// The element that the same transaction wrote to this key just before.
+    var previousWrite: Int?
   }
 
   let kind: Transactions.Kind
@@ -54,12 +56,17 @@ struct TransactionHistory {
   }
 
   /// A register's value before its first write.
-  private let initialValue: Value
+  let initialValue: Value
   /// Whether some transaction's operations are unknown, so that it could have written anything.
   private(set) var hasUnknownWrites = false
+  /// Whether a transaction may see the writes of one that hasn't committed, and perhaps never will.
+  let allowsDirtyReads: Bool
 
-  init(_ history: History, as kind: Transactions.Kind, initial: Value = .none) throws(TransactionError) {
+  init(_ history: History, as kind: Transactions.Kind, initial: Value, allowsDirtyReads: Bool)
+    throws(TransactionError)
+  {
     self.kind = kind
+    self.allowsDirtyReads = allowsDirtyReads
     base = history
     initialValue = initial
     // Collect all the writes first, so that reads can find their writers anywhere in the history.
@@ -74,6 +81,7 @@ struct TransactionHistory {
       transactions.append(Transaction(call: call, status: status, steps: steps))
     }
     for call in base.calls.indices where base.calls[call].outcome == .ok { try addReads(of: call) }
+    if allowsDirtyReads { return }
     // If a transaction's writes were read, it must have committed, even if its client got no response.
     for index in transactions.indices where base.calls[transactions[index].call].outcome == .ok {
       for step in transactions[index].steps where !step.isWrite {
@@ -166,12 +174,16 @@ extension TransactionHistory {
       }
       guard operation.value != .none else { throw error(call, .nilWritten(key: operation.key)) }
       let element = elementIndex(of: operation.value, key: key)
-      guard elements[element].writer == nil, kind == .listAppend || operation.value != initialValue else {
+      guard kind == .listAppend || operation.value != initialValue else {
+        throw error(call, .initialValueWritten(operation.value, key: operation.key))
+      }
+      guard elements[element].writer == nil else {
         throw error(call, .writtenTwice(operation.value, key: operation.key))
       }
       elements[element].writer = call
       if let previous = lastWriteByKey.updateValue(element, forKey: key) {
         elements[previous].nextWrite = element
+        elements[element].previousWrite = previous
       }
       steps.append(Step(isWrite: true, key: key, elements: [element]))
     }

@@ -1,6 +1,7 @@
 import Engine
 
-/// Checks transaction isolation by searching a history for dependency cycles.
+/// Checks transaction isolation by searching a history for dependency cycles. If there are none, it searches
+/// for an order of the writes that explains every read, since the history may not reveal the real one.
 ///
 /// Every call must be a `txn` whose input is a list of micro-operations: `[r KEY nil]`, and either
 /// `[append KEY VALUE]` or `[w KEY VALUE]`. A successful call's output is the same list with the read values
@@ -15,10 +16,14 @@ package enum Transactions {
     case register = "rw-register"
   }
 
+  /// Returns what every finding calls a transaction, given its index in `History.calls`. The first is T1.
+  package static func name(ofCall index: Int) -> String { "T\(index + 1)" }
+
   /// Finds the anomalies in a history, and marks whether the isolation level allows each one.
   ///
-  /// The report has one example per anomaly: the shortest cycle or, for anomalies that aren't cycles, the
-  /// first instance found. A process or real-time variant is reported only if the base anomaly doesn't occur.
+  /// The report has one example per anomaly: the shortest cycle that it finds or, for anomalies that aren't
+  /// cycles, the first instance. A process or real-time variant is reported only if the base anomaly doesn't
+  /// occur.
   ///
   /// - Parameter initial: A register's value before its first write. Lists always start out empty.
   /// - Throws: `TransactionError` if a call isn't a valid transaction of this kind.
@@ -26,57 +31,73 @@ package enum Transactions {
     _ history: History, as kind: Kind, isolation: IsolationLevel = .strictSerializable,
     initial: Value = .none, within bounds: Bounds = Bounds()
   ) throws(TransactionError) -> Report {
-    let indexedHistory = try TransactionHistory(history, as: kind, initial: initial)
+    let indexedHistory = try TransactionHistory(
+      history, as: kind, initial: initial, allowsDirtyReads: isolation == .readUncommitted)
+    let lists = kind == .listAppend ? ListVersions(indexedHistory) : nil
+    let registers = kind == .register ? RegisterVersions(indexedHistory, within: bounds) : nil
+    var anomalies = ReadChecker(indexedHistory).anomalies
+    for instance in (lists?.anomalies ?? registers?.anomalies)?.all ?? [] { anomalies.add(instance) }
     var graph = DependencyGraph(transactionCount: indexedHistory.transactions.count)
-    var listVersions: ListVersions?
-    var anomalies = FoundAnomalies()
-    for instance in ReadChecker(indexedHistory).anomalies.all { anomalies.add(instance) }
-    switch kind {
-    case .listAppend:
-      let versions = ListVersions(indexedHistory)
-      versions.addDependencies(to: &graph)
-      for instance in versions.anomalies.all { anomalies.add(instance) }
-      listVersions = versions
-    case .register:
-      let versions = RegisterVersions(indexedHistory, within: bounds)
-      versions.addDependencies(to: &graph)
-      for instance in versions.anomalies.all { anomalies.add(instance) }
-      versions.addRealTimeDependencies(to: &graph)
-    }
-    let lacksDependencies = !graph.hasDataEdges && !history.calls.isEmpty
+    lists?.addDependencies(to: &graph)
+    registers?.addDependencies(to: &graph)
+    registers?.addRealTimeDependencies(to: &graph)
     graph.addOrderingEdges(from: indexedHistory)
     graph.seal()
-    let didTimeOut = addCycles(&anomalies, graph, kind, isolation, bounds)
-    let unknownReason: UnknownReason? =
-      if didTimeOut {
-        .timedOut
-      } else if lacksDependencies {
-        .noDependencies
-      } else {
-        nil
+
+    var search = CycleSearch(graph)
+    let forbidden = Anomaly.allCases.filter(isolation.forbids)
+    var unknownReason = missingInformation(in: indexedHistory, for: isolation)
+    if !search.addCycles(of: forbidden, to: &anomalies, kind, bounds) {
+      unknownReason = "The search for cycles timed out."
+    }
+    var steps = 0
+    if let rules = isolation.orderRules, !anomalies.all.contains(where: isolation.forbids) {
+      var check = OrderCheck(indexedHistory, lists: lists, rules: rules, within: bounds)
+      switch check.run() {
+      case .valid: break
+      case .invalid(let instance): anomalies.add(instance)
+      case .gaveUp:
+        unknownReason =
+          unknownReason ?? "There's no cycle, but the search for an order of the writes reached its limit."
       }
-    return report(
-      anomalies.all, isolation, AnomalyExplainer(history: indexedHistory, lists: listVersions),
-      unknownReason: unknownReason)
+      steps = check.steps
+    }
+    // These can't change the verdict, so they come last, and only get a short search.
+    let allowed = Anomaly.allCases.filter { !isolation.forbids($0) }
+    _ = search.addCycles(of: allowed, to: &anomalies, kind, maxSteps: 500_000, bounds)
+    let explainer = AnomalyExplainer(history: indexedHistory, lists: lists, registers: registers)
+    var report = report(anomalies.all, isolation, explainer, unknownReason: unknownReason)
+    report.steps = steps
+    return report
   }
 
-  /// Why a check that found no violations is inconclusive.
-  private enum UnknownReason: String {
-    case timedOut = "The search for cycles timed out."
-    case noDependencies = "No transaction depends on another, so there's nothing to check."
+  /// Returns why the history can't be called ok even if it has no anomaly, or nil if it can.
+  private static func missingInformation(in history: TransactionHistory, for isolation: IsolationLevel)
+    -> String?
+  {
+    if history.hasUnknownWrites, let element = history.elements.firstIndex(where: { $0.writer == nil }) {
+      return "\(history.describeElement(element)) was read, which only a transaction whose operations "
+        + "weren't recorded could have written."
+    }
+    guard let rules = isolation.orderRules, rules.timing != .none,
+      let untimed = history.acknowledgedTransactions.first(where: { history.call(of: $0).returned == nil })
+    else { return nil }
+    let weaker: IsolationLevel = rules.cycles == .all ? .serializable : .snapshotIsolation
+    return
+      "\(history.name(of: untimed)) has no process or invocation, which \(isolation.rawValue) depends on. "
+      + "To check the rest, pass --consistency \(weaker.rawValue)."
   }
 
   /// Builds a report that lists violations before allowed anomalies, each in order of severity.
   private static func report(
     _ instances: [FoundAnomaly], _ isolation: IsolationLevel, _ explainer: AnomalyExplainer,
-    unknownReason: UnknownReason?
+    unknownReason: String?
   ) -> Report {
     var violations: [Finding] = []
     var allowedFindings: [Finding] = []
     for anomaly in Anomaly.allCases {
       for instance in instances where instance.anomaly == anomaly {
-        let impliesViolation = instance.impliedAnomaly.map(isolation.forbids) ?? false
-        if isolation.forbids(anomaly) || impliesViolation {
+        if isolation.forbids(instance) {
           violations.append(explainer.finding(for: instance, isAllowed: false))
         } else {
           allowedFindings.append(explainer.finding(for: instance, isAllowed: true))
@@ -85,36 +106,39 @@ package enum Transactions {
     }
     if !violations.isEmpty { return Report(.notOk, violations + allowedFindings) }
     return Report(
-      unknownReason == nil ? .ok : .unknown, allowedFindings, unknownReason: unknownReason?.rawValue)
+      unknownReason == nil ? .ok : .unknown, allowedFindings, unknownReason: unknownReason)
   }
+}
 
-  /// Searches for every anomaly that takes the form of a cycle.
+extension IsolationLevel {
+  fileprivate func forbids(_ instance: FoundAnomaly) -> Bool {
+    instance.isAlwaysForbidden || forbids(instance.anomaly)
+  }
+}
+
+extension CycleSearch {
+  /// Searches for those of the `wanted` anomalies that take the form of a cycle.
   ///
-  /// - Returns: Whether time ran out before all the forbidden anomalies had been checked.
-  private static func addCycles(
-    _ anomalies: inout FoundAnomalies, _ graph: DependencyGraph, _ kind: Kind, _ isolation: IsolationLevel,
+  /// - Returns: False if time or steps ran out first.
+  fileprivate mutating func addCycles(
+    of wanted: [Anomaly], to anomalies: inout FoundAnomalies, _ kind: Transactions.Kind, maxSteps: Int = .max,
     _ bounds: Bounds
   ) -> Bool {
-    var search = CycleSearch(graph)
-    // Look for forbidden anomalies first, in case time runs out.
-    for isForbidden in [true, false] {
-      for anomaly in Anomaly.allCases where isolation.forbids(anomaly) == isForbidden {
-        guard let (pattern, subsumingAnomalies) = anomaly.cyclePattern(for: kind),
-          !subsumingAnomalies.contains(where: anomalies.contains)
-        else {
-          continue
-        }
-        let hops: [CycleSearch.Hop]
-        switch search.shortestCycle(matching: pattern, within: bounds) {
-        case .found(let cycle): hops = cycle
-        case .notFound: continue
-        case .timedOut(let cycle?): hops = cycle
-        case .timedOut(nil): return isForbidden
-        }
+    var isComplete = true
+    for anomaly in wanted {
+      guard let (pattern, subsumingAnomalies) = anomaly.cyclePattern(for: kind),
+        !subsumingAnomalies.contains(where: anomalies.contains)
+      else { continue }
+      switch shortestCycle(matching: pattern, maxSteps: maxSteps, within: bounds) {
+      case .found(let hops), .timedOut(let hops?):
         anomalies.add(FoundAnomaly(anomaly: anomaly, transactions: hops.map(\.from), cycle: hops))
+      case .notFound: continue
+      case .timedOut(nil):
+        isComplete = false
+        if bounds.hasTimedOut() { return false }
       }
     }
-    return false
+    return isComplete
   }
 }
 

@@ -25,8 +25,11 @@ package struct TextFile: Equatable, Sendable {
   /// - Parameter allowsPartialLastLine: Whether to skip validating an unterminated last line. Use this for
   ///   append-only files, where an interrupted write can end in the middle of a character.
   /// - Throws: `cannotOpen`, `tooLarge`, `empty`, `notUTF8` or `badCharacter`.
-  package init(reading path: String, allowsPartialLastLine: Bool = false) throws(TextFileError) {
-    try self.init(try TextFile.bytes(of: path), path: path, allowsPartialLastLine: allowsPartialLastLine)
+  package init(reading path: String, allowsPartialLastLine: Bool = false, waitsForWriter: Bool = false)
+    throws(TextFileError)
+  {
+    let bytes = try TextFile.bytes(of: path, waitsForWriter: waitsForWriter)
+    try self.init(bytes, path: path, allowsPartialLastLine: allowsPartialLastLine)
   }
 
   /// Checks that `path` is a regular file or doesn't exist. If one of netsplit's own files were replaced by a
@@ -85,25 +88,26 @@ package struct TextFile: Equatable, Sendable {
 
   /// Reads a file's bytes without validating them. The path `-` means standard input.
   ///
+  /// - Parameter waitsForWriter: Whether a named pipe waits until something opens it for writing, which is
+  ///   right for a path that the user typed. Otherwise, it reads as empty.
   /// - Throws: `cannotOpen` or `tooLarge`.
   package static func bytes(
-    of path: String, maxBytes: Int = TextFile.maxBytes
+    of path: String, maxBytes: Int = TextFile.maxBytes, waitsForWriter: Bool = false
   ) throws(TextFileError) -> [UInt8] {
-    let (bytes, reachedEnd) = try readBytes(of: path, maxBytes: maxBytes)
+    let (bytes, reachedEnd) = try readBytes(of: path, maxBytes: maxBytes, waitsForWriter: waitsForWriter)
     guard reachedEnd else { throw .tooLarge(path, maxBytes: maxBytes) }
     return bytes
   }
 
   /// Reads up to `maxBytes` bytes, and reports whether it reached the end of the file.
   private static func readBytes(
-    of path: String, maxBytes: Int
+    of path: String, maxBytes: Int, waitsForWriter: Bool = false
   ) throws(TextFileError) -> (bytes: [UInt8], reachedEnd: Bool) {
     guard !path.utf8.contains(0) else { throw .cannotOpen(path, reason: "its name contains a null byte") }
     do {
-      // Open without blocking, so that a named pipe with no writer doesn't hang. Reads do block.
+      let options: FileDescriptor.OpenOptions = waitsForWriter ? .closeOnExec : [.closeOnExec, .nonBlocking]
       let file: FileDescriptor =
-        path == "-"
-        ? try .standardInput.duplicate() : try .open(path, .readOnly, options: [.closeOnExec, .nonBlocking])
+        path == "-" ? try .standardInput.duplicate() : try .open(path, .readOnly, options: options)
       defer { try? file.close() }
       file.makeBlocking()
       var bytes: [UInt8] = []
