@@ -1,3 +1,4 @@
+import Checkers
 import Engine
 
 /// An always-writable store of shopping carts that merges conflicting versions on read.
@@ -24,7 +25,7 @@ import Engine
 /// the client got its answer. With `late_repair off`, it repairs only the first R.
 ///
 /// The model follows §4.2 to §4.6 of the Dynamo paper, and §5 for read repair.
-struct Dynamo: System {
+struct Dynamo: SetStore {
   var serverCount = 5
   var n = 3
   var r = 2
@@ -254,8 +255,8 @@ extension Dynamo {
     }
 
     var effect: Operation.Effect { if case .read = self { .read } else { .write } }
-    /// The key that the history checks see. It's nil for a read, because they would otherwise expect the read
-    /// to return every item ever added.
+    /// The key that the engine sees. It's nil for a read, because the engine would otherwise expect the read
+    /// to return every item ever added. The checkers judge reads by the rules of a `SetStore`.
     var key: String? { if case .read = self { nil } else { cart } }
 
     var input: Value? {

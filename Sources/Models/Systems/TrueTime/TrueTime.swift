@@ -60,6 +60,9 @@ struct TrueTime: System {
     Invariant<SpannerServer>("every audit adds up to $200") { servers in
       servers.allSatisfy { $0.app?.snapshots.last?.isBalanced ?? true }
     },
+    Invariant<SpannerServer>("every audit sees the transfers that came before it") { servers in
+      servers.allSatisfy { $0.app?.snapshots.last?.isCurrent ?? true }
+    },
   ]
 
   static let eventualInvariants = [
@@ -120,6 +123,7 @@ struct TrueTime: System {
     let regions = Array(nodes.dropFirst())
     guard id != Self.app else {
       if case .restart(let disk) = power { return SpannerServer(app: disk.app) }
+      if case .wiped = power { return SpannerServer(app: App(regions: regions, isWiped: true)) }
       return SpannerServer(app: App(regions: regions))
     }
     let groups = Shard.allCases.map { shard in
@@ -165,7 +169,7 @@ struct TrueTime: System {
       for snapshot in app.snapshots.dropFirst(countsOnDisk.snapshots) {
         if !snapshot.isBalanced {
           unbalancedAudits.insert(snapshot.call)
-        } else if snapshot.missed != nil {
+        } else if !snapshot.isCurrent {
           staleAudits.insert(snapshot.call)
         }
       }

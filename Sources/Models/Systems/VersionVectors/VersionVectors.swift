@@ -117,6 +117,7 @@ struct VersionVectors: System {
         servers.allSatisfy { other in server.id >= other.id || server.disk.agrees(with: other.disk) }
       }
     },
+    Invariant("a write replaces only values that its client has seen", monitor: UnreadValueMonitor()),
   ]
 
   static let historyGuarantees = [HistoryGuarantee.lostAcked]

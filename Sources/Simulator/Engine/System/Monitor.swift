@@ -51,6 +51,14 @@ public struct Step<N: Node> {
   public let process: N
   /// The number of nodes in the run, including those that are down.
   public let nodeCount: Int
+  /// Empty in a model check, which has no clients.
+  var operations: ChunkedArray<Operation> = ChunkedArray()
+
+  /// The number of operations that clients have started.
+  public var operationCount: Int { operations.count }
+
+  /// Returns an operation as its client knows it. A reply from this step hasn't arrived yet.
+  public func operation(_ number: Int) -> Operation { operations[number] }
 }
 
 /// A property that a system guarantees. Its name is a sentence, such as "at most one node is the leader".

@@ -270,7 +270,7 @@ public struct Simulation<S: System>: Sendable {
     let step = Step(
       node: NodeID(node), trigger: trigger(of: handlerCall), sentMessages: sentMessages,
       answeredCalls: answeredCalls, time: core.now, monotonic: io.monotonic, process: processes[node],
-      nodeCount: core.nodeCount)
+      nodeCount: core.nodeCount, operations: core.operations)
     witness?.observe(step)
     for index in invariants.indices { invariants[index].observe(step) }
   }

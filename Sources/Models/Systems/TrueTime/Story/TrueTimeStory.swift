@@ -78,10 +78,11 @@ extension TrueTime: Narrated {
           + reason,
         about: [app])
     }.explaining("bad reads"),
-    .condition(
-      "reads are stale", .degraded,
+    .invariant(
+      "every audit sees the transfers that came before it",
       remedy: Remedy(
-        commitWait, limit: "Spanner's reads are only current while every clock is within its uncertainty.",
+        commitWait, safeTime,
+        limit: "Spanner's reads are only current while every clock is within its uncertainty.",
         lesson: "truetime"), report: staleRead
     ).explaining("bad reads"),
     .condition("row y stays locked", .notable, report: lingeringLock).explaining("longest wait", "delayed"),
@@ -157,10 +158,15 @@ extension TrueTime: Narrated {
   }
 
   @Sendable private static func staleRead(in run: Simulation<Self>) -> Symptom? {
-    guard let snapshot = run.app?.snapshots.suffix(4).last(where: { $0.missed != nil }),
-      let missed = snapshot.missed, let end = run.operation(snapshot.call).returned,
-      run.now - end <= .seconds(1)
-    else { return nil }
+    guard let snapshot = run.app?.snapshots.last else { return nil }
+    guard let missed = snapshot.missed else {
+      return snapshot.outdatedBalance.map {
+        Symptom(
+          fact:
+            "A read found \(dollars($0)) in x, which isn't what the app's transfers had left there by the "
+            + "read's timestamp.", about: [app])
+      }
+    }
     return Symptom(
       fact:
         "A read began after the transfer \(missed.transaction) had returned, but missed it, because "
