@@ -83,7 +83,7 @@ struct Netsplit: ParsableCommand {
         printLine(help)
         return flushStandardOutput()
       }
-      var command = try parseAsRoot(invocation.arguments)
+      var command = try parseAsRoot(TestCommand.movingBinArguments(in: invocation.arguments))
       if let session = HostedSession() { try session.run(&command) } else { try command.run() }
       flushStandardOutput()
     } catch {

@@ -26,6 +26,11 @@ package struct CheckedCondition: Hashable, Sendable {
   /// Whether it depends on the run's history, so that its evaluator must observe every event.
   package var needsTrace: Bool { !temporalTerms.isEmpty }
 
+  /// Whether it asks if a key is linearizable.
+  package var checksLinearizability: Bool {
+    temporalTerms.contains { if case .linearizable = $0.kind { true } else { false } }
+  }
+
   /// Whether it reads `LearnerState`. If so, its value can change even when no event occurs.
   package let readsLearnerState: Bool
 }

@@ -29,7 +29,7 @@ func find(scenario name: String, in folder: String? = nil, defersSlowRoles: Bool
   guard name == "-" || name.contains(where: "./".contains) || path.metadata?.isRegularFile == true else {
     return nil
   }
-  let text = try TypedFile.read(name)
+  let text = try TypedFile.read(name, waitsForWriter: true)
   let firstWords = text.lines.compactMap { $0.split(whereSeparator: \.isWhitespace).first }
   if firstWords.first == RecordingText.header.split(separator: " ").first {
     throw ExitStatus.usage.error("\(printablePath(name)) is a recording; open it with `netsplit replay`")

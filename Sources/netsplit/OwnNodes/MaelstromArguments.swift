@@ -65,3 +65,31 @@ extension TestArguments {
     ]
   }
 }
+
+extension TestCommand {
+  /// Maelstrom passes every word that isn't an option to the `--bin` executable. This moves them behind a
+  /// `--`, because the parser can't have a second list of words.
+  static func movingBinArguments(in arguments: [String]) -> [String] {
+    let words = arguments.prefix { $0 != "--" }
+    func has(_ option: String) -> Bool { words.contains { $0 == option || $0.hasPrefix(option + "=") } }
+    guard words.first == configuration.commandName, has("--bin") else { return arguments }
+    let help = helpMessage(includeHidden: true, columns: 1_000)
+    let workloads = Workload.allCases.map(\.rawValue)
+    var mayNameWorkload = !has("-w") && !has("--workload")
+    var kept = [words[0]]
+    var moved: [String] = []
+    for (previous, word) in zip(words, words.dropFirst()) {
+      let isValue =
+        previous.hasPrefix("-") && help.contains(previous + (previous.hasPrefix("--") ? " <" : ", --"))
+      guard !word.hasPrefix("-"), !isValue else {
+        kept.append(word)
+        continue
+      }
+      // A misspelled workload should get its error.
+      let isWorkload = workloads.contains(word) || !didYouMean(word, among: workloads).isEmpty
+      if mayNameWorkload, isWorkload { kept.append(word) } else { moved.append(word) }
+      mayNameWorkload = false
+    }
+    return moved.isEmpty ? arguments : kept + ["--"] + moved + arguments.dropFirst(words.count + 1)
+  }
+}

@@ -14,6 +14,8 @@ struct TestSettings {
   var keepsGoing = false
   var shrinks = true
   var printsJSON = false
+  /// Whether a pass lists the faults that it didn't try. A lab's stage picks its own, and says which.
+  var namesUntriedFaults: Bool = false
   /// Where to save a failing run, or nil for the usual folder.
   var recordingFile: OutputFile?
   /// Picks the events to print after each run, if the plan keeps the trace.
@@ -54,7 +56,8 @@ func runTest(
   if settings.printsJSON {
     try printJSON(TestJSON(outcome, of: plan))
   } else if !settings.isQuiet, !settings.isObsolete() {
-    printLine(sanitizedForTerminal(TestReport(outcome, of: plan).lines.joined(separator: "\n")))
+    let report = TestReport(outcome, of: plan, namesUntriedFaults: settings.namesUntriedFaults)
+    printLine(sanitizedForTerminal(report.lines.joined(separator: "\n")))
   }
   signal.exitIfReceived()
   return outcome

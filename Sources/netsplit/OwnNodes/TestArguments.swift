@@ -232,9 +232,7 @@ struct RequirementArguments: ParsableArguments {
     let names = ConsistencyModel.allCases.map(\.rawValue)
     return try text.split(separator: ",", omittingEmptySubsequences: false).map { word in
       let name = String(word.filter { $0 != " " })
-      // Elle has two names for this model.
-      if name == "strong-serializable" { return .strictSerializable }
-      guard let model = ConsistencyModel(rawValue: name) else {
+      guard let model = ConsistencyModel(named: name) else {
         throw ValidationError(
           "--consistency-models \(quotedForMessage(name)): expected \(alternatives(names))"
             + didYouMean(name, among: names))

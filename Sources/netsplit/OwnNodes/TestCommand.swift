@@ -72,6 +72,7 @@ struct TestCommand: ParsableCommand {
     let file = try save.map { try OutputKind.recording.file(at: $0, force: force, inputs: program.command) }
     let settings = TestSettings(
       optionWords: arguments.words, jobs: jobs, keepsGoing: keepGoing, shrinks: !noShrink, printsJSON: json,
+      namesUntriedFaults: true,
       recordingFile: file, logs: maelstrom.log.logs)
     let outcome = try runTest(plan, program, try arguments.seedRange(), settings)
     if let status = outcome.verdict.exitStatus { throw ExitCode(status.rawValue) }

@@ -63,6 +63,7 @@ struct TestJSON: Encodable {
   let stableLatency: Percentiles?
   let repeatable: Bool?
   let warnings: [String]
+  let untriedFaults: [String]
   let failure: Failure?
 
   init(_ outcome: TestOutcome, of plan: TestPlan) {
@@ -82,6 +83,7 @@ struct TestJSON: Encodable {
     stableLatency = Percentiles(outcome.statistics.stableLatencies)
     repeatable = outcome.repeatability == .unchecked ? nil : outcome.repeatability == .repeatable
     warnings = outcome.warnings
+    untriedFaults = outcome.untriedNemeses.map(\.rawValue)
     failure = Failure(outcome)
   }
 }

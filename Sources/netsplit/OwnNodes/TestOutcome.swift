@@ -30,6 +30,8 @@ struct TestOutcome {
   private var warningsByKind: [NodeProblem.Kind: String] = [:]
   /// Whether the first seed's run was repeatable.
   private(set) var repeatability = TrialResult.Repeatability.unchecked
+  /// The kinds of random fault that no run has had.
+  private(set) var untriedNemeses: [Nemesis] = Nemesis.allCases
   var shrunk: ProgramTest.ShrunkFailure?
   var recordingPath: String?
   var rerunCommand: String?
@@ -41,6 +43,7 @@ struct TestOutcome {
   mutating func add(_ result: TrialResult) {
     if runCount == 0 { repeatability = result.repeatability }
     runCount += 1
+    untriedNemeses.removeAll(where: result.trial.disruptions.map(\.nemesis).contains)
     statistics.merge(result.statistics)
     warningsByKind.merge(result.warnings) { first, _ in first }
     if result.failure != nil {

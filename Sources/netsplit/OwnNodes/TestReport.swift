@@ -23,7 +23,7 @@ struct TestReport {
     return "\(plan.workload.rawValue): " + parts.joined(separator: ", ")
   }
 
-  init(_ outcome: TestOutcome, of plan: TestPlan) {
+  init(_ outcome: TestOutcome, of plan: TestPlan, namesUntriedFaults: Bool) {
     self.outcome = outcome
     self.plan = plan
     // If a node broke the protocol, the run ended too soon for its numbers to mean anything.
@@ -39,6 +39,9 @@ struct TestReport {
     }
     let caveat = outcome.verdict == .passed ? plan.overlapCaveat(outcome.statistics) : nil
     addParagraph(conclusion + (caveat.map { "\n" + $0 } ?? ""))
+    guard namesUntriedFaults, outcome.verdict == .passed, !outcome.untriedNemeses.isEmpty else { return }
+    let names = outcome.untriedNemeses.map(\.rawValue).joined(separator: ", ")
+    lines.append("\(plan.schedules.isEmpty ? "Faults" : "Random faults") not tried: \(names) (see --nemesis)")
   }
 
   // MARK: Measurements

@@ -79,7 +79,8 @@ struct ChaosCommand: ParsableCommand {
       return
     }
     if schema.guarantees.summaries.isEmpty, !linearizable {
-      printError("netsplit: \(system) makes no guarantees, so there's nothing to violate")
+      printError(
+        "netsplit: \(system) makes no guarantees of its own, so only those of every system are checked")
     }
     if let reason = chaos.unmetAssumption {
       printError("netsplit: these settings can't tolerate faults: \(reason)")
@@ -146,6 +147,8 @@ struct ChaosCommand: ParsableCommand {
     var line = ChaosJSON(seed: seed, of: chaos, settings: settings)
     do {
       guard let failure = try chaos.failure(of: seed, within: .standard(while: shouldContinue)) else {
+        let tried = (try? chaos.plan(seed))?.kinds ?? []
+        line.untriedFaults = FaultKind.allCases.filter { !tried.contains($0) }.map(\.rawValue)
         return line
       }
       line.verdict = .violated
@@ -210,10 +213,23 @@ struct ChaosCommand: ParsableCommand {
       }
     }
     progress.clear()
+    if violationCount == 0, completedCount == total { try printUntriedFaults(of: chaos, on: range) }
     let remark = completedCount < total ? ", ended early" : ""
     printLine("chaos: \(completedCount) of \(total) seeds, \(violationCount) violated\(remark)")
     if violationCount > 0 { throw ExitCode(ExitStatus.checkFailed.rawValue) }
     signal.exitIfReceived()
+  }
+
+  /// Names the kinds of fault that no seed had, since a pass says nothing about them.
+  private func printUntriedFaults(of chaos: Chaos, on range: Range<UInt64>) throws {
+    let candidates = chaos.kinds ?? chaos.entry.schema.guarantees.survives
+    var untried = FaultKind.allCases
+    for seed in range {
+      guard candidates.contains(where: untried.contains) else { break }
+      untried.removeAll(where: try chaos.plan(seed).kinds.contains)
+    }
+    guard !untried.isEmpty else { return }
+    printLine("faults not tried: \(untried.map(\.rawValue).joined(separator: ", ")) (see --kinds)")
   }
 
   /// Runs one seed and returns its failure, or nil if every guarantee held.
@@ -267,7 +283,7 @@ extension Shrinker {
 extension ChaosError {
   fileprivate var exitStatus: ExitStatus {
     switch self {
-    case .tooLarge, .undecided: .unknown
+    case .tooLarge, .undecided, .unchecked: .unknown
     case .tooShort, .unworkableSettings: .usage
     }
   }

@@ -125,7 +125,7 @@ struct HeadlessReplay {
       story: RunStory(
         run: run, world: world, scriptAuthor: author, includesDetails: includesDetails, original: original,
         attribution: attribution)
-    ).print()
+    ).includingPastLoss().print()
     if let truncation = Truncation(of: run, replayedAs: world) { throw failure(.unknown, truncation.summary) }
     if let reason = world.stopReason, testFailure == nil {
       throw failure(.unknown, reason.message(in: world.roster))

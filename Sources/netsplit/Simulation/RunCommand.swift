@@ -62,11 +62,15 @@ struct RunCommand: ParsableCommand {
     let inputs = file == nil ? options.script.map { [$0] } ?? [] : [system]
     let historyFile = try history.map { try OutputKind.history.file(at: $0, force: force, inputs: inputs) }
     let traceFile = try trace.file(force: force, inputs: inputs)
-    var report = try file.map { try play($0) } ?? play(entry)
+    var report = try (file.map { try play($0) } ?? play(entry)).includingPastLoss()
+    report.skipsProgress = !progress && options.faults == nil
     report.tables = shownTables
     report.story?.includesDetails = details
     if !story { report.story = nil }
     let world = report.world
+    if historyFile != nil, world.hasReadsWithoutKeys, let reason = world.reasonReadsAreUnchecked {
+      throw ExitStatus.usage.error("--history: \(reason), so no model could check it; try --table ops")
+    }
     try historyFile?.writeOrFail(HistoryText.lines(of: History(of: world)).joined(separator: "\n") + "\n")
     try trace.write(trace.text(of: world), to: traceFile)
     if json { try printJSON(RunJSON(report)) } else if !trace.replacesReport { report.print() }
@@ -77,10 +81,12 @@ struct RunCommand: ParsableCommand {
   private func play(_ entry: SystemEntry) throws -> RunReport {
     let settings = try parseCompatibleSettings(options.settings, for: entry)
     if let (chaos, plan) = try options.faultPlan(for: entry, until: until, settings: settings) {
-      let played = chaos.play(plan, seed: options.seed)
+      let played = chaos.play(plan, seed: options.seed, findsLoss: true)
+      var verdict = verdict(on: played.world)
+      if let loss = played.loss { verdict.add(loss.violation) }
       let run = chaos.run(Script(commands: played.commands), seed: options.seed)
       return RunReport(
-        world: played.world, verdict: verdict(on: played.world), unreached: [],
+        world: played.world, verdict: verdict, unreached: [],
         story: RunStory(run: run, world: played.world, scriptAuthor: .chaosTest))
     }
     var script = try options.loadScript(for: entry, settings: settings)

@@ -65,7 +65,7 @@ struct RunOptions: ParsableArguments {
   /// Reads and parses the file that `--script` names. Without one, the script is empty.
   func loadScript(for entry: SystemEntry, settings: [Command]) throws -> Script {
     guard let script else { return Script() }
-    let file = try TypedFile.read(script)
+    let file = try TypedFile.read(script, waitsForWriter: true)
     let commandText = CommandText(roster: entry.schema.roster(with: settings), schema: entry.schema)
     do {
       return try ScriptText.read(file.lines, commandText: commandText, acceptsRoles: true)

@@ -3,7 +3,7 @@ import Engine
 import Lessons
 import Sessions
 
-/// The report of `netsplit run --json`. What doesn't apply is left out.
+/// The report of `netsplit run --json`. What doesn't apply, or wasn't checked, is left out.
 struct RunJSON: Encodable {
   /// A script's command that had no effect, and why.
   struct Ignored: Encodable {
@@ -35,8 +35,8 @@ struct RunJSON: Encodable {
   let events: Int
   let messages: RunReport.MessageCounts
   let operations: [String: Int]
-  let lostAcknowledged: Int
-  let staleReads: Int
+  let lostAcknowledged: Int?
+  let staleReads: Int?
   let metrics: [String: JSONValue]
   let ignoredCommands: [Ignored]
   let violations: [ViolationJSON]
@@ -56,8 +56,8 @@ struct RunJSON: Encodable {
     events = world.eventCount
     messages = report.messageCounts
     operations = report.operationCounts
-    lostAcknowledged = world.lostAcknowledgedCount
-    staleReads = report.staleReadCount
+    lostAcknowledged = world.checkedLostWriteCount
+    staleReads = world.checkedStaleReadCount
     metrics = Dictionary(
       uniqueKeysWithValues: world.schema.metrics.map { ($0.name, JSONValue(world.global($0.name) ?? .none)) })
     ignoredCommands = report.ignoredCommands.map {
@@ -105,6 +105,8 @@ struct ChaosJSON: Encodable {
   let seed: UInt64
   var verdict = Verdict.passed
   var violation: ViolationJSON?
+  /// For a pass, the kinds of fault that this seed's plan didn't have.
+  var untriedFaults: [String]?
   /// Why there's no verdict.
   var reason: String?
   /// The command that runs this seed again.

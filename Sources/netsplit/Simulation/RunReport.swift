@@ -10,7 +10,7 @@ import TextLayout
 /// The summary of a headless run.
 struct RunReport {
   let world: any World
-  let verdict: RunVerdict
+  var verdict: RunVerdict
   /// The script's commands that were due after the run ended.
   let unreached: [Timed<Command>]
   /// What the checker found, if the run is a recording of a failed test.
@@ -25,6 +25,8 @@ struct RunReport {
   var missingCaptions: [ProofFinding] = []
   /// The tables to print, as they are at the end of the run.
   var tables: [TableSchema] = []
+  /// Whether the user could have asked for a check of liveness, and didn't.
+  var skipsProgress: Bool = false
 
   struct MessageCounts: Encodable { let sent, received, lost, inFlight: Int }
 
@@ -39,7 +41,6 @@ struct RunReport {
   var operationCounts: [String: Int] {
     Dictionary(grouping: world.history, by: \.status.text).mapValues(\.count)
   }
-  var staleReadCount: Int { world.rows(of: "stale_reads")?.count ?? 0 }
 
   var ignoredCommands: [(time: Instant, command: String, reason: String)] {
     let lateCommands = unreached.map {
@@ -49,6 +50,24 @@ struct RunReport {
     return (world.ignoredCommands + lateCommands).map {
       ($0.time, commandText.print($0.command), $0.explanation(in: world.roster))
     }
+  }
+
+  /// Returns the report with the loss of a write that was overwritten later, which only the story notices.
+  func includingPastLoss() -> RunReport {
+    let guarantee = HistoryGuarantee.lostAcked
+    guard let story, world.schema.keepsOnlyLastWrite, world.checkedLostWriteCount == 0,
+      world.schema.guarantees.historyGuarantees.contains(guarantee),
+      world.rows(of: "faults")?.isEmpty == false,
+      let loss = StoryTracker(telling: story.run, endingIn: world).story.firstBreaches.first(where: {
+        $0.concern.name == guarantee.summary
+      })
+    else { return self }
+    var report = self
+    let sentence = loss.first.text
+    report.verdict.addPastLoss(
+      at: loss.first.time, sentence.hasSuffix(".") ? String(sentence.dropLast()) : sentence,
+      roster: world.roster)
+    return report
   }
 
   func print() {
@@ -114,28 +133,34 @@ struct RunReport {
     if testFailure == nil { printLine("violations: not checked; use `netsplit test` to check your nodes") }
   }
 
-  /// Whether any write was checked for loss. An operation that isn't a write to a key, such as a like or a
-  /// payment order, never is, so a count of zero would say nothing about it.
-  private var checksForLostWrites: Bool {
-    world.lostAcknowledgedCount > 0 || world.schema.metrics.contains { $0.name == "lost_writes" }
-      || world.history.contains { $0.effect == .write && $0.key != nil && $0.isAcknowledged }
-  }
-
   private func printModelFindings(beside story: Story?) {
-    let lostWrites = checksForLostWrites ? "acknowledged writes lost: \(world.lostAcknowledgedCount); " : ""
-    printLine("\(lostWrites)operations that read stale data: \(staleReadCount)")
+    let counts = [world.checkedLostWriteCount, world.checkedStaleReadCount].map {
+      $0.map(String.init) ?? "not checked"
+    }
+    let isHidden =
+      counts[0] == "0" && verdict.violations.contains { $0.guarantee == HistoryGuarantee.lostAcked.summary }
+    printLine(
+      "acknowledged writes lost\(isHidden ? " and not overwritten" : ""): \(counts[0]); "
+        + "operations that read stale data: \(counts[1])")
     let metrics = world.schema.metrics.map(\.name).sorted()
     if !metrics.isEmpty { printLine("metrics:") }
     for name in metrics { printLine("  \(name): \(world.global(name) ?? Value.none)") }
     printIgnoredCommands()
     for conflict in world.settingConflicts(assuming: [:]) { printLine("setting not honored: \(conflict)") }
-    printLine("violations: \(verdict.violations.isEmpty ? "none" : "\(verdict.violations.count)")")
+    printLine("violations: \(violationTally)")
     for violation in verdict.violations { printLine(violation.summary) }
     guard verdict.violations.isEmpty, let breach = story?.firstBreaches.first else { return }
     printLine(
       breach.concern.kind == .condition
         ? "  (what broke below is a guarantee that users might expect, but this system doesn't make)"
         : "  (that's as of the end of the run; the story below tells what broke along the way)")
+  }
+
+  private var violationTally: String {
+    guard verdict.violations.isEmpty else { return "\(verdict.violations.count)" }
+    if let reason = verdict.inconclusiveReasons.first { return "unknown, because \(reason)" }
+    if world.schema.guarantees.summaries.isEmpty { return "none (the system declares no guarantees)" }
+    return skipsProgress ? "none (liveness not checked; add --progress)" : "none"
   }
 
   private func printIgnoredCommands() {

@@ -8,8 +8,8 @@ enum TypedFile {
   /// Reads one, and refuses an overlong line before any parser spends time on it.
   ///
   /// - Throws: An exit code, after printing what's wrong.
-  static func read(_ path: String) throws -> TextFile {
-    let file = try readTextFile(path)
+  static func read(_ path: String, waitsForWriter: Bool = false) throws -> TextFile {
+    let file = try readTextFile(path, waitsForWriter: waitsForWriter)
     // A recording can have longer lines, and the caller has better advice for one.
     guard file.lines.first?.hasPrefix("netsplit recording") != true,
       let index = file.lines.firstIndex(where: { $0.utf8.count > maxLineBytes })

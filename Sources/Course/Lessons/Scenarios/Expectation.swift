@@ -93,6 +93,9 @@ private struct ExpectationCheck {
 
   func result(in world: any World) -> Expectation.Result {
     guard let whole = evaluators.first else { return failure("it names a node that this run doesn't have") }
+    if Self.isVacuous(whole.condition, in: world) {
+      return failure("that can't be checked for these requests, which aren't plain reads and writes of a key")
+    }
     let findings = zip(parts, evaluators.dropFirst()).compactMap { part, evaluator -> String? in
       let value = evaluator.value(in: world)
       // A bare name, such as `leader`, only stands for itself.
@@ -107,6 +110,14 @@ private struct ExpectationCheck {
     }
     return Expectation.Result(
       expectation: expectation, position: position, isMet: whole.holds(in: world), findings: findings)
+  }
+
+  /// Whether the condition relies on a check of the history that leaves this run's requests out.
+  private static func isVacuous(_ condition: CheckedCondition, in world: any World) -> Bool {
+    if condition.checksLinearizability || condition.tables.contains(HistoryGuarantee.staleReads.rawValue) {
+      return world.hasOnlyOtherRequests || world.hasReadsWithoutKeys
+    }
+    return condition.tables.contains(HistoryGuarantee.lostAcked.rawValue) && world.hasOnlyOtherRequests
   }
 
   private static func table(queriedBy part: Subexpression) -> String? {

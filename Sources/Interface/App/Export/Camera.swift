@@ -161,7 +161,7 @@ package struct Camera: Sendable {
     if !lines.isEmpty, spareRows >= Self.storyRows || captions.isEmpty {
       viewfinder.storyRows = Self.storyRows
     }
-    viewfinder.requiresCaption = footage.rerunNotice != nil
+    viewfinder.requiresCaption = footage.rerunNotice != nil || footage.testFailure != nil
     if concealsAnswers { viewfinder.concealedUntil = footage.concealedUntil }
     return Take(
       play: play, viewfinder: viewfinder, highlights: Highlight.all(of: lines, during: range),

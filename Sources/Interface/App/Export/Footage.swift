@@ -28,6 +28,8 @@ package struct Footage: Sendable {
   private(set) var note: String?
   /// When the run reaches its lesson's goal, or misses it.
   private(set) var outcome: NarrationLine?
+  /// Why the run failed, if it's a test's.
+  private(set) var testFailure: Notice?
   /// Who made the moves, or nil if the learner just has.
   private var attribution: Attribution?
   /// Whether the script is a test's, as it is in a failed test's recording or a drill's stress test.
@@ -100,8 +102,11 @@ package struct Footage: Sendable {
     if let text = recording.notes.last, run.name == recording.runs.last?.name {
       note = String(text.unicodeScalars.prefix(Self.maxNoteLength))
     }
-    if let failure = recording.testFailure, note != nil {
-      note = String(failure.text.unicodeScalars.prefix { $0 != "\n" }.prefix(Self.maxNoteLength))
+    if let failure = recording.testFailure, note != nil, rerunNotice == nil {
+      testFailure = failure
+      let headline = String(failure.text.unicodeScalars.prefix { $0 != "\n" }.prefix(Self.maxNoteLength))
+      note = "\(failure.title). \(headline)"
+      outcome = NarrationLine(time: min(failure.time, end), kind: .failure, text: "\(failure.title).")
     }
     note = rerunNotice ?? note
   }

@@ -34,7 +34,8 @@ struct Writeup {
   /// Returns a single diagram, in which a comparison has one run below the other.
   func mermaid(of excerpt: Excerpt) throws -> String {
     let (replayed, heading, extent) = try excerpt.lastAttempt(progress: progress)
-    let title = heading.title + (replayed.rerunNotice == nil ? "" : ", rerun on the current model")
+    let failure = (replayed as? ReplayedRun)?.testFailure.map { ". \($0.title)" } ?? ""
+    let title = heading.title + (replayed.rerunNotice == nil ? failure : ", rerun on the current model")
     let range = try extent.times(to: replayed.end)
     if let drill = replayed as? ReplayedDrill { return drill.diagram(titled: title, during: range).text }
     let caveat = (replayed as? ReplayedComparison)?.comparison.runs.caveat
@@ -60,6 +61,10 @@ struct Writeup {
     if let goal = replayed.goal { result.append("**Goal:** \(Self.escaped(goal))") }
     if let detail = (replayed as? ReplayedRun)?.watchedDetail {
       result.append(Self.escaped("This is \(detail)."))
+    }
+    if let failure = (replayed as? ReplayedRun)?.testFailure {
+      result.append(Self.heading(failure.title, level: level))
+      result += failure.text.split(separator: "\n").map { Self.literal(String($0.drop { $0 == " " })) }
     }
     if let notice = replayed.rerunNotice { result.insert(Self.escaped(notice), at: 0) }
     if let both = replayed as? ReplayedComparison {

@@ -127,6 +127,7 @@ struct ReplayedRun: ReplayedAttempt {
     announcements = cues.map { NarrationLine($0) } + [footage.outcome].compactMap(\.self)
     finalState = play.controller.visibleRun.storyEnding
     rerunNotice = footage.rerunNotice
+    testFailure = footage.testFailure
     page = ReplayedPage(of: play, bookmarks: play.session.bookmarks)
     if footage.play.hidesStory { narrate(hidingStory: true) }
     describeGoal(isWon: footage.outcome?.kind == .success, bookmarks: [])

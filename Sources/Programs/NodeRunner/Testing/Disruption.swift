@@ -28,6 +28,19 @@ package struct Disruption: Equatable, Sendable {
     self.end = end
   }
 
+  /// The kind of fault, or nil if it had no effect.
+  package var nemesis: Nemesis? {
+    switch effect {
+    case .partition, .ring: .partition
+    case .kill: .kill
+    case .pause: .pause
+    case .loss: .loss
+    case .duplicate: .duplicate
+    case .oneWay: .oneWay
+    case .messageType(_, let type): type == nil ? nil : .messageType
+    }
+  }
+
   func delayed(by delay: Duration) -> Disruption { Disruption(effect, from: start + delay, to: end + delay) }
 
   /// Returns the commands that start and repair the fault, in a cluster of this many servers.

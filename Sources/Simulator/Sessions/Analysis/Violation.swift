@@ -24,6 +24,8 @@ package struct Violation: Equatable, Sendable {
     case lostWrite(Engine.Operation, otherCount: Int)
     /// Writes that were acknowledged to the system's simulated users, who aren't in the history, are gone.
     case lostUserWrites(count: Int)
+    /// An acknowledged write was gone for a time, although no longer at the end. Holds a clause that says so.
+    case pastLoss(String)
     /// A read missed a write that was acknowledged before the read started.
     case staleRead(Engine.Operation, missedWrite: Engine.Operation?, otherCount: Int)
     /// A refused operation took effect.
@@ -56,6 +58,8 @@ package struct RunVerdict: Equatable, Sendable {
   package private(set) var inconclusiveReasons: [String] = []
   /// The entry in `inconclusiveReasons` that explains why the linearizability check gave up, if it did.
   package private(set) var linearizabilityUnknownReason: String?
+  /// Whether the caller asked for linearizability, but the run has no reads that could show it.
+  package private(set) var lacksCheckableReads: Bool = false
 
   /// Checks a finished run.
   ///
@@ -78,6 +82,13 @@ package struct RunVerdict: Equatable, Sendable {
     if requiresLinearizability || historyGuarantees.contains(.linearizable) {
       checkLinearizability(world, within: bounds)
     }
+    if requiresLinearizability, linearizabilityUnknownReason == nil,
+      let reason = world.reasonReadsAreUnchecked
+    {
+      lacksCheckableReads = true
+      linearizabilityUnknownReason = reason
+      inconclusiveReasons.append(reason)
+    }
     if let stopReason = world.stopReason { inconclusiveReasons.append(stopReason.message(in: world.roster)) }
     guard requiresProgress, !isStorm, world.stopReason == nil else { return }
     let (healedAt, recoveredAt) = world.recoveryWindow
@@ -94,19 +105,30 @@ package struct RunVerdict: Equatable, Sendable {
     }
   }
 
+  /// Adds the loss of a write that can't be seen at the end of the run, because a later write replaced it.
+  package mutating func addPastLoss(at time: Instant, _ clause: String, roster: Roster) {
+    let guarantee = HistoryGuarantee.lostAcked.summary
+    add(Violation(guarantee: guarantee, time: time, cause: .pastLoss(clause), roster: roster))
+  }
+
+  /// Adds a violation, unless its guarantee already has one.
+  package mutating func add(_ violation: Violation) {
+    if !violations.contains(where: { $0.guarantee == violation.guarantee }) { violations.append(violation) }
+  }
+
   /// Checks that each key is linearizable.
   private mutating func checkLinearizability(_ world: any World, within bounds: Bounds) {
     let (history, report) = Linearizability.check(world.history, of: world, within: bounds)
     linearizabilityUnknownReason = report.unknownReason
     if let reason = linearizabilityUnknownReason { inconclusiveReasons.append(reason) }
-    guard let finding = report.findings.first, let stuckIndex = finding.linearization?.stuckCall else {
-      return
-    }
-    let time = history.calls[stuckIndex].returnedTime.map { Instant(microseconds: $0 / 1_000) } ?? world.now
+    guard report.verdict == .notOk else { return }
+    let finding = report.findings.first
+    let nanoseconds = finding?.linearization.flatMap { history.calls[$0.stuckCall].returnedTime }
+    let time = nanoseconds.map { Instant(microseconds: $0 / 1_000) } ?? world.now
     violations.append(
       Violation(
         guarantee: Violation.linearizabilityGuarantee, time: time,
-        cause: .notLinearizable(finding.explanation), roster: world.roster)
+        cause: .notLinearizable(finding?.explanation ?? "no order fits the responses"), roster: world.roster)
     )
   }
 }
@@ -187,7 +209,7 @@ extension World {
 
   /// Returns a violation for the first operation that breaks `guarantee`, if any. Linearizability is checked
   /// separately.
-  fileprivate func violation(of guarantee: HistoryGuarantee) -> Violation? {
+  func violation(of guarantee: HistoryGuarantee) -> Violation? {
     switch guarantee {
     case .lostAcked:
       let count = lostAcknowledgedCount

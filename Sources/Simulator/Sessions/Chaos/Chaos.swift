@@ -60,11 +60,12 @@ package struct Chaos: Sendable {
   /// Executes `plan` in a new world seeded with `seed`. If `continuesAfterViolation` is false, the run stops
   /// soon after an invariant is violated.
   package func play(
-    _ plan: FaultPlan, seed: UInt64, continuesAfterViolation: Bool = true, within bounds: Bounds = .standard
+    _ plan: FaultPlan, seed: UInt64, continuesAfterViolation: Bool = true, findsLoss: Bool = false,
+    within bounds: Bounds = .standard
   ) -> FaultPlanRun {
     FaultPlanRun(
       plan, of: entry, setup: Setup(seed: seed, roster: roster), settings: settings,
-      continuesAfterViolation: continuesAfterViolation,
+      continuesAfterViolation: continuesAfterViolation, findsLoss: findsLoss,
       within: bounds)
   }
 
@@ -90,16 +91,20 @@ package struct Chaos: Sendable {
     } catch {
       throw .tooShort(error)
     }
-    let run = play(plan, seed: seed, continuesAfterViolation: false, within: bounds)
+    let run = play(plan, seed: seed, continuesAfterViolation: false, findsLoss: true, within: bounds)
     guard !run.didTimeOut else { return nil }
     let requiresProgress = run.world.violations.isEmpty
     let verdict = RunVerdict(
       of: run.world, requiresProgress: requiresProgress, requiresLinearizability: requiresLinearizability,
       within: bounds)
     guard let violation = verdict.violations.first else {
+      if let loss = run.loss {
+        return FailingSeed(seed: seed, violation: loss.violation, commands: loss.commands)
+      }
       if let stopReason = run.world.stopReason { throw .tooLarge(stopReason.message(in: roster)) }
-      if let reason = verdict.linearizabilityUnknownReason, !bounds.hasTimedOut() { throw .undecided(reason) }
-      return nil
+      guard let reason = verdict.inconclusiveReasons.first, !bounds.hasTimedOut() else { return nil }
+      if verdict.linearizabilityUnknownReason == nil { throw .unchecked("progress", reason: reason) }
+      throw verdict.lacksCheckableReads ? .unchecked("linearizability", reason: reason) : .undecided(reason)
     }
     if let guarantee = guaranteeViolatedWithoutFaults(with: seed, violation) {
       throw .unworkableSettings(changedNumericSettings, guarantee: guarantee)
@@ -150,6 +155,8 @@ package enum ChaosError: Error, Equatable, Sendable, CustomStringConvertible {
   case tooLarge(String)
   /// The linearizability check gave up for the given reason.
   case undecided(String)
+  /// The run couldn't show whether the named property holds.
+  case unchecked(String, reason: String)
   /// With these settings, the system violates the guarantee even without faults.
   case unworkableSettings([String], guarantee: String)
 
@@ -159,6 +166,7 @@ package enum ChaosError: Error, Equatable, Sendable, CustomStringConvertible {
     case .tooLarge(let message): message
     case .undecided(let reason):
       "couldn't determine whether the run is linearizable: \(reason); a shorter run is easier to check"
+    case .unchecked(let property, let reason): "inconclusive: \(property) wasn't checked, because \(reason)"
     case .unworkableSettings(let settings, let guarantee):
       listed(settings) + " cannot work " + (settings.count == 1 ? "here" : "together")
         + ": this is violated even without faults: \(guarantee)"
@@ -171,7 +179,8 @@ extension Violation {
   fileprivate var isLivenessViolation: Bool {
     switch cause {
     case .unmetEventualInvariant, .stalled, .unanswered, .refused: true
-    case .event, .messageStorm, .lostWrite, .lostUserWrites, .staleRead, .falseRefusal, .notLinearizable:
+    case .event, .messageStorm, .lostWrite, .lostUserWrites, .pastLoss, .staleRead, .falseRefusal,
+      .notLinearizable:
       false
     }
   }

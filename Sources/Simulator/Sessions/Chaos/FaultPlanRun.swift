@@ -7,6 +7,8 @@ package struct FaultPlanRun: Sendable {
   package private(set) var world: any World
   /// The commands that were applied. Running them as a script reproduces the run.
   package private(set) var commands: [Timed<Command>] = []
+  /// The first loss of a write that a later one might hide, and commands that lead to it and then stop.
+  package private(set) var loss: (violation: Violation, commands: [Timed<Command>])?
 
   /// Returns the event count at which a run of this length is suspected of being a message storm, in which
   /// messages multiply without bound. The threshold is many times what a busy system needs.
@@ -36,23 +38,38 @@ package struct FaultPlanRun: Sendable {
   /// - Parameters:
   ///   - settings: The `set` commands to apply before the first event.
   ///   - continuesAfterViolation: Whether to keep going after an invariant is violated.
+  ///   - findsLoss: Whether to look for `loss`.
   ///   - bounds: Supplies the time limit, after which the run stops early.
   package init(
     _ plan: FaultPlan, of entry: SystemEntry, setup: Setup, settings: [Command],
-    continuesAfterViolation: Bool = true,
+    continuesAfterViolation: Bool = true, findsLoss: Bool = false,
     within bounds: Bounds = .standard
   ) {
     self.bounds = bounds
     world = entry.makeWorld(setup)
     for setting in settings { world.replay(setting, by: .script) }
     remainingSteps = plan.steps.reversed()
+    let canHideLoss =
+      entry.schema.keepsOnlyLastWrite && entry.schema.guarantees.historyGuarantees.contains(.lostAcked)
     while let step = remainingSteps.popLast() {
       advance(to: step.position.instant)
       if hasStopped { return }
       if !continuesAfterViolation, !world.violations.isEmpty { return }
+      if findsLoss, canHideLoss, loss == nil, case .command(.call) = step.content { findLoss() }
       execute(step.content)
     }
     advance(to: plan.phases.end)
+  }
+
+  /// A write can be out of reach during a fault, so it only counts as lost if a copy of the run heals and
+  /// recovers without it.
+  private mutating func findLoss() {
+    guard world.rows(of: HistoryGuarantee.lostAcked.rawValue)?.isEmpty == false else { return }
+    var healed = self
+    healed.execute(.healAll)
+    healed.run(until: world.now + world.recoveryTime)
+    guard !healed.hasStopped, let violation = healed.world.violation(of: .lostAcked) else { return }
+    loss = (violation, healed.commands)
   }
 
   private mutating func advance(to time: Instant) {

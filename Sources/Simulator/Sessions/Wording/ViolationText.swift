@@ -23,7 +23,7 @@ extension Violation {
     case .staleRead(let read, let missedWrite, let otherCount):
       ", " + describe(staleRead: read, missedWrite: missedWrite) + andMore(otherCount)
     case .falseRefusal(let refusal, let otherCount): ", " + describe(refusal) + andMore(otherCount)
-    case .notLinearizable(let finding): ", \(finding)"
+    case .notLinearizable(let finding), .pastLoss(let finding): ", \(finding)"
     case .unmetEventualInvariant(let healedAt), .stalled(_, let healedAt):
       ", \(faultFreePeriod(since: healedAt))"
     case .unanswered(let operation, let otherCount, let healedAt):

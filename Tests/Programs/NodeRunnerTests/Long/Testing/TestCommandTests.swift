@@ -36,6 +36,32 @@ import Testing
     #expect(logged.errors.contains("awake") && logged.errors.contains("hello-1"), "\(logged.errors)")
   }
 
+  @Test(arguments: ["-w kafka", "kafka --seeds 0 --nemesis none"])
+  func `other words go to the program, and a test can have many keys`(workload: String) throws {
+    let shell = try LearnerShell()
+    let script = "#!/bin/sh\n[ \"$*\" = 'one two' ] && exec \(LearnerShell.python("kafka.py"))\n"
+    try script.write(to: shell.folder.appending(path: "node"), atomically: false, encoding: .utf8)
+    try shell.require(
+      "chmod +x node; netsplit test \(workload) --bin node one --node-count 1 --key-count 100 "
+        + "--time-limit 20 --no-shrink two")
+  }
+
+  @Test func `a pass names the faults that no run had`() throws {
+    let output = try LearnerShell().require(
+      "netsplit test echo \(short) --seeds 0 --nemesis pause -- \(LearnerShell.python("echo.py"))")
+    #expect(output.contains("Faults not tried: partition, kill, loss, "), "\(output)")
+  }
+
+  @Test func `every export of a failed test says that it failed`() throws {
+    let shell = try LearnerShell()
+    let node = LearnerShell.mistake("EchoesTheExample")
+    _ = try shell.run("netsplit test echo --node-count 1 --seeds 0 --save a.netsplit -- \(node)")
+    for format in ["markdown", "mermaid", "svg", "cast", "html"] {
+      let text = try shell.require("netsplit export a.netsplit --to \(format) -o -")
+      #expect(text.contains("test failed") && !text.contains("Nothing out of the ordinary"), "\(format)")
+    }
+  }
+
   @Test(.needsVirtualTime, arguments: ["txn-list-append --nemesis none --seeds 0", "-w txn-list-append"])
   func `a race is caught by default, but not without a delay`(workload: String) throws {
     let shell = try LearnerShell()

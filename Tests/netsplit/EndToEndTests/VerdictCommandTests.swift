@@ -1,0 +1,131 @@
+import TestSupport
+import Testing
+
+/// No subcommand reports a pass, or a count of zero, for something that it didn't check.
+@Suite struct VerdictCommandTests {
+  private func check(_ history: String, _ options: String) throws -> ProcessRun {
+    let program = try Program()
+    let file = try program.write("history", history)
+    return try program.run(["history", "check", file] + options.split(separator: " ").map(String.init))
+  }
+
+  private func run(_ system: String, _ script: String, _ options: String...) throws -> ProcessRun {
+    let program = try Program()
+    return try program.run(
+      ["run", system, "--no-story", "--script", program.write("script", script)] + options)
+  }
+
+  /// Each event is a process, a type, a function, a value and a time.
+  private func timed(_ events: String...) -> String {
+    events.map { event in
+      let words = event.split(separator: " ")
+      return
+        "{:process \(words[0]) :type :\(words[1]) :f :\(words[2]) :value \(words[3]) :time \(words[4])}\n"
+    }.joined()
+  }
+
+  // MARK: history check
+
+  @Test func `a failed write's value isn't taken for the initial one`() throws {
+    let history = "0 :invoke :write false\n0 :fail :write false\n1 :invoke :read nil\n1 :ok :read false\n"
+    #expect(try check(history, "--model register").exitCode == 2)
+    #expect(try check(history, "--model register --initial nil").exitCode == 1)
+  }
+
+  @Test func `times that contradict the lines only matter if they change the verdict`() throws {
+    let write = timed("1 invoke write 3 10", "1 ok write 3 20")
+    let stale = try check(timed("2 invoke read nil 30", "2 ok read nil 40") + write, "--model register")
+    #expect(stale.exitCode == 2 && stale.output.contains("line 3"), "\(stale.output)")
+    let harmless = try check(write + timed("2 invoke read nil 19", "2 ok read 3 40"), "--model register")
+    #expect(harmless.exitCode == 0 && harmless.output.contains("contradict"), "\(harmless.output)")
+    #expect(try check(timed("1 invoke write 3 20", "1 ok write 3 10"), "--model register").exitCode == 2)
+  }
+
+  @Test func `a named pipe waits for its writer`() throws {
+    let line = """
+      mkfifo pipe; netsplit history check pipe --model register & check=$!
+      printf '0 :invoke :read nil\\n0 :ok :read 4\\n' >pipe; wait $check
+      """
+    #expect(try OutputTests.shell(line, in: try Program()).exitCode == 1)
+  }
+
+  @Test func `transactions on one line have names of their own, and need times to be strict`() throws {
+    func history(_ read: String) -> String {
+      "[{:type :ok :value [[:append 1 1] [:append 2 1]]} {:type :ok :value [[:r 1 [1]] [:r 2 \(read)]]}]"
+    }
+    let cycle = try check(history("[]"), "--model list-append --consistency serializable")
+    for text in ["T1  line 1", "T2  line 1  txn [r 1 [1]] [r 2 []]", "T2 before T1", "T1 before T2"] {
+      #expect(cycle.output.contains(text), "\(cycle.output)")
+    }
+    #expect(try check(history("[1]"), "--model list-append --consistency PL-3").exitCode == 0)
+    #expect(try check(history("[1]"), "--model list-append --consistency strong-serializable").exitCode == 2)
+  }
+
+  @Test func `a write of the initial value names the option, but only if it was passed`() throws {
+    let history = "0 :invoke :txn [[:r 2 nil] [:w 1 0]]\n0 :ok :txn [[:r 2 0] [:w 1 0]]\n"
+    let result = try check(history, "--model rw-register --initial 0")
+    #expect(result.exitCode == 65 && result.errors.contains("--initial"), "\(result.errors)")
+    #expect(try check(history, "--model rw-register").exitCode == 1)
+  }
+
+  // MARK: run
+
+  @Test(arguments: [("1s partition A E mia | rest", 1), ("", 0)])
+  func `a cart's reads are checked as those of a set`(fault: String, staleCount: Int32) throws {
+    let script = """
+      200ms op mia add cart hat
+      400ms op tom add cart pen
+      600ms op mia remove cart hat
+      \(fault)
+      2s op mia add cart mug
+      3s op tom read cart
+      until 4s
+
+      """
+    let result = try run("dynamo", script, "--linearizable")
+    #expect(
+      result.exitCode == staleCount && result.output.contains("stale data: \(staleCount)"), "\(result.output)"
+    )
+  }
+
+  @Test(arguments: [
+    ("version-vectors", "1s op ann write plan tea\n2s op ben read plan\n"),
+    ("truetime", "1s op app transfer x y\n"), ("replicated-kv", "1s op west write k a\n"),
+  ])
+  func `reads that weren't checked aren't counted, or called linearizable`(system: String, script: String)
+    throws
+  {
+    let result = try run(system, script, "--until", "3s", "--linearizable")
+    #expect(result.exitCode == 2 && result.output.contains("stale data: not checked"), "\(result.output)")
+    #expect(!result.output.contains("violations: none"))
+    #expect(try !run(system, script, "--until", "3s", "--json").output.contains("staleReads"))
+  }
+
+  @Test(arguments: ["no(stale_reads)", #"linearizable("cart")"#])
+  func `a scenario can't expect what nothing checks`(condition: String) throws {
+    let program = try Program()
+    let text = "system dynamo\nat 1s op tom read cart\nuntil 2s\nexpect \(condition)\n"
+    let result = try program.run("run", program.write("cart.scenario", text), "--no-story")
+    #expect(result.exitCode == 1 && result.output.contains("can't be checked"), "\(result.output)")
+  }
+
+  @Test(arguments: [("crash eu wipe", 1), ("crash eu", 0)])
+  func `overwriting a lost write doesn't hide its loss`(crash: String, status: Int32) throws {
+    let script =
+      "1s isolate eu\n1.1s op eu write k a\n1.2s \(crash)\n2s restart eu\n2s heal\n4s op us write k b\n"
+    #expect(try run("forum", script, "--until", "6s").exitCode == status)
+  }
+
+  // MARK: chaos
+
+  @Test func `a pass names the faults that no seed had`() throws {
+    let result = try Program().run("chaos", "token-ring", "--seeds", "0", "--kinds", "loss")
+    let line = try #require(result.outputLines.first { $0.hasPrefix("faults not tried: ") })
+    #expect(result.exitCode == 0 && line.contains("crash, wipe") && !line.contains("loss"))
+  }
+
+  @Test func `chaos is inconclusive about a system that has no reads`() throws {
+    let result = try Program().run("chaos", "token-ring", "--seeds", "0", "--linearizable")
+    #expect(result.exitCode == 2 && result.errors.contains("wasn't checked"), "\(result.errors)")
+  }
+}
