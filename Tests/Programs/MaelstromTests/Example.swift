@@ -322,7 +322,7 @@ struct Example: CustomTestStringConvertible {
     Example(
       "half of each of two writes", .txnRWRegister, .fails("no-valid-order"),
       """
-      n0 txn w 1 5 w 2 5 -> {"txn": [["w", 1, 5], ["w", 2, 5]]}
+      n0 txn w 1 5 w 2 5 -> timeout
       n1 txn w 1 6 w 2 6 -> timeout
       n2 txn r 1 r 2 -> {"txn": [["r", 1, 5], ["r", 2, 6]]}
       """),

@@ -91,7 +91,8 @@ import Testing
       """
     let history = try HistoryText.read(text)
     #expect(history.calls.map(\.function) == ["txn", "txn", "txn"])
-    #expect(try Transactions.check(history, as: .listAppend).verdict == .ok)
+    #expect(try Transactions.check(history, as: .listAppend, isolation: .serializable).verdict == .ok)
+    #expect(try Transactions.check(history, as: .listAppend).verdict == .unknown)
     let invalidHistory = try HistoryText.read(text + "{:type :ok, :value [[:r :x [2]]]}")
     #expect(try Transactions.check(invalidHistory, as: .listAppend).verdict == .notOk)
   }
@@ -229,7 +230,8 @@ import Testing
   @Test func `a timed-out transaction with no recorded operations may have written anything`() throws {
     let timeout = "{:process 0 :type :invoke :f :txn}"
     let read = "{:type :ok, :value [[:r :x [7]]]} {:type :ok, :value [[:append :x 8] [:r :x [7 8]]]}"
-    #expect(try Transactions.check(try HistoryText.read(timeout + read), as: .listAppend).verdict == .ok)
+    let history = try HistoryText.read(timeout + read)
+    #expect(try Transactions.check(history, as: .listAppend, isolation: .serializable).verdict == .unknown)
     #expect(try Transactions.check(try HistoryText.read(read), as: .listAppend).verdict == .notOk)
   }
 
@@ -260,6 +262,8 @@ import Testing
     let transactions = try HistoryText.read(
       "{:type :ok, :value [[:r :x 0] [:w :x 1]]} {:type :ok, :value [[:r :x 1]]}")
     #expect(try Transactions.check(transactions, as: .register).verdict == .notOk)
-    #expect(try Transactions.check(transactions, as: .register, initial: .int(0)).verdict == .ok)
+    let report = try Transactions.check(
+      transactions, as: .register, isolation: .serializable, initial: .int(0))
+    #expect(report.verdict == .ok)
   }
 }

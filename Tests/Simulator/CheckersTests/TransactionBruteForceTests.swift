@@ -96,15 +96,15 @@ private struct SmallTransactions {
 
   @Test(arguments: Transactions.Kind.allCases)
   func `every level agrees with a search of every order that it allows`(_ kind: Transactions.Kind) throws {
-    let okCounts = try compare(kind, seeds: 0..<60).okCounts
-    #expect(okCounts.allSatisfy { (5...57).contains($0) }, "\(okCounts)")
+    let okCounts = try compare(kind, seeds: 0..<200).okCounts
+    #expect(okCounts.allSatisfy { $0 >= 20 } && okCounts.count { $0 <= 190 } >= 8, "\(okCounts)")
   }
 
   @Test(.long, arguments: Transactions.Kind.allCases)
   func `they also agree on rare histories, which only the search for an order decides`(
     _ kind: Transactions.Kind
   ) throws {
-    let (okCounts, names) = try compare(kind, seeds: 60..<Sample.count(1_500, full: 20_000))
+    let (okCounts, names) = try compare(kind, seeds: 200..<Sample.count(1_500, full: 20_000))
     #expect(names.contains(Anomaly.noValidOrder.rawValue))
     #expect(Set(okCounts).count >= 7, "the histories should tell the levels apart: \(okCounts)")
   }

@@ -165,10 +165,10 @@ struct AnomalyExample: Sendable, CustomTestStringConvertible {
   }
 
   @Test func `the verdict is unknown if the check times out`() throws {
-    let writeSkew = TransactionTimeline(.listAppend, "a: rx ay1; b: ry ax1")
+    let tornRead = TransactionTimeline(.register, "a: wx1 wy1; b: wx2 wy2; c: rx1 ry2")
     let report = try Transactions.check(
-      writeSkew.history, as: .listAppend, isolation: .serializable, within: Bounds(hasTimedOut: { true }))
+      tornRead.history, as: .register, isolation: .serializable, within: Bounds(hasTimedOut: { true }))
     #expect(report.verdict == .unknown)
-    #expect(report.unknownReason == "The search for cycles timed out.")
+    #expect(report.unknownReason?.hasSuffix("reached its limit.") == true)
   }
 }

@@ -90,7 +90,7 @@ import Testing
 
   @Test(arguments: [
     ("version-vectors", "1s op ann write plan tea\n2s op ben read plan\n"),
-    ("truetime", "1s op app transfer x y\n"), ("replicated-kv", "1s op west write k a\n"),
+    ("truetime", "1s op app transfer x y\n"), ("replicated-kv", "1s op user write k a\n"),
   ])
   func `reads that weren't checked aren't counted, or called linearizable`(system: String, script: String)
     throws
