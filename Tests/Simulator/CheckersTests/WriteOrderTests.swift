@@ -71,7 +71,8 @@ import Testing
     var random = Random(seed: 2, stream: "shuffle")
     history.calls = random.permutation(of: history.calls)
     for index in history.calls.indices {
-      (history.calls[index].invoked, history.calls[index].returned) = (0, 1)
+      history.calls[index].invoked = 0
+      history.calls[index].returned = 1
     }
     #expect(try Transactions.check(history, as: .register, isolation: level).verdict == .ok)
   }

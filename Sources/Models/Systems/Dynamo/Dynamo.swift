@@ -25,7 +25,7 @@ import Engine
 /// the client got its answer. With `late_repair off`, it repairs only the first R.
 ///
 /// The model follows §4.2 to §4.6 of the Dynamo paper, and §5 for read repair.
-struct Dynamo: SetStore {
+struct Dynamo: System {
   var serverCount = 5
   var n = 3
   var r = 2
@@ -201,6 +201,8 @@ struct Dynamo: SetStore {
     var loggedCall: Int? { callNumber }
   }
 }
+
+extension Dynamo: SetStore {}
 
 extension Dynamo.Server {
   static let fields: [NodeField<Self>] = [
