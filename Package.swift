@@ -93,7 +93,8 @@ package.targets += [
 // MARK: Interface: the screens and the exports
 
 package.targets += [
-  library("Sources/Interface/TUI", uses: ["TextLayout"], settings: Flags.optimized + Flags.inlinable),
+  library(
+    "Sources/Interface/TUI", uses: ["Text", "TextLayout"], settings: Flags.optimized + Flags.inlinable),
   cLibrary(
     "Sources/Interface/CTerminal", uses: ["CPlatform"],
     linking: [
@@ -123,7 +124,8 @@ package.targets += [
   library(
     "Sources/Interface/Drills",
     uses: [
-      "App", "Documents", "Engine", "Figures", "Incidents", "Interviews", "Lessons", "Panels", "Stage", "TUI",
+      "App", "Documents", "Engine", "Figures", "Incidents", "Interviews", "Lessons", "Panels", "Sessions",
+      "Stage", "TUI",
     ],
     settings: Flags.unoptimizedInBatches),
   library(

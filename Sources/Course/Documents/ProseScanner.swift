@@ -1,73 +1,44 @@
 import Conditions
 import Engine
 
-/// Splits a paragraph into plain text and marked-up spans. Line breaks count as spaces.
+/// Splits a document's paragraph into spans, and says where each one is. Line breaks count as spaces.
 package struct ProseScanner: Sequence, IteratorProtocol {
-  package enum Kind: Equatable { case plain, term, code, key, live, unclosed(String) }
-
   package struct Piece {
-    package let kind: Kind
+    package let kind: InlineMarkup.Kind
     package let text: String
     package let location: SourceLocation
   }
 
-  private var characters: [Character] = []
-  /// The source location of each character.
+  private var text: String = ""
+  /// The source location of each byte.
   private var locations: [SourceLocation] = []
-  private var offset = 0
+  private var spans: InlineMarkup
 
   package init(_ lines: [DocumentSource.Line]) {
     for line in lines {
-      if !characters.isEmpty {
-        characters.append(" ")
+      if !text.isEmpty {
+        text.append(" ")
         locations.append(SourceLocation(line.number, 1))
       }
       let indent = line.text.indent
       for (column, character) in line.text.enumerated() where column >= indent {
-        characters.append(character)
-        locations.append(SourceLocation(line.number, column + 1))
+        text.append(character)
+        locations += repeatElement(SourceLocation(line.number, column + 1), count: character.utf8.count)
       }
     }
-  }
-
-  /// Returns the delimiters of the markup that opens at `index`, if any.
-  private func delimiters(at index: Int) -> (open: String, close: [Character], kind: Kind)? {
-    guard index < characters.count else { return nil }
-    switch characters[index] {
-    case "{": return ("{", ["}"], .live)
-    case "`": return ("`", ["`"], .code)
-    case "<" where characters[index...].starts(with: "<kbd>"): return ("<kbd>", Array("</kbd>"), .key)
-    case "*" where index + 1 < characters.count && characters[index + 1] == "*":
-      return ("**", ["*", "*"], .term)
-    default: return nil
-    }
+    spans = InlineMarkup(text[...], as: .lesson)
   }
 
   package mutating func next() -> Piece? {
-    guard offset < characters.count else { return nil }
-    let start = offset
-    guard let markup = delimiters(at: offset) else {
-      while offset < characters.count, delimiters(at: offset) == nil { offset += 1 }
-      return Piece(kind: .plain, text: String(characters[start..<offset]), location: locations[start])
-    }
-    let contentStart = start + markup.open.count
-    var end = contentStart
-    while end + markup.close.count <= characters.count {
-      if Array(characters[end..<(end + markup.close.count)]) == markup.close {
-        offset = end + markup.close.count
-        let location = contentStart < locations.count ? locations[contentStart] : locations[start]
-        return Piece(kind: markup.kind, text: String(characters[contentStart..<end]), location: location)
-      }
-      end += 1
-    }
-    offset = characters.count
-    return Piece(kind: .unclosed(markup.open), text: "", location: locations[start])
+    guard let span = spans.next() else { return nil }
+    let offset = text.utf8.distance(from: text.startIndex, to: span.text.startIndex)
+    return Piece(kind: span.kind, text: String(span.text), location: locations[offset])
   }
 
   /// Returns the terms that a paragraph has in bold.
   package static func boldTerms(in lines: [DocumentSource.Line]) -> [String] {
     guard lines.contains(where: { $0.text.utf8.contains(UInt8(ascii: "*")) }) else { return [] }
-    return ProseScanner(lines).filter { $0.kind == .term }.map(\.text)
+    return ProseScanner(lines).filter { $0.kind == .bold }.map(\.text)
   }
 
   /// Returns a paragraph on one line, without the sentences that need a simulation to fill in a value.

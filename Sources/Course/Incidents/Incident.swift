@@ -150,11 +150,6 @@ package struct Incident: Sendable {
     best.reasonableActions?.contains(action.id) ?? (casualty == truth.origin)
   }
 
-  /// Its documents as release 1.0 would have had them, which is without a `background` fence.
-  package var release1Documents: [String] {
-    documents.map { $0.replacing(#/(?s)```background\n.*?```\n/#, with: "") }
-  }
-
   /// Throws an error if one of the lessons to review isn't in the library.
   package func checkLessons(in library: LessonLibrary) throws(LessonFileError) {
     let known = library.entries.compactMap(\.header?.id)

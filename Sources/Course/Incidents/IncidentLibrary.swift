@@ -145,7 +145,7 @@ package struct IncidentLibrary: Sendable {
     } catch {
       var problem = error
       // The shop has too many settings and metrics for a message to list.
-      if ["expected a setting", "no setting", "unknown name"].contains(where: error.message.hasPrefix) {
+      if error.cause == .unknownSettingOrName {
         problem.message += " (`netsplit inspect shop` lists the choices)"
       }
       throw .invalidLesson(path, [problem])

@@ -34,7 +34,8 @@ extension Canvas {
   /// - Returns: How many of the body's rows it covers.
   @discardableResult
   mutating func drawStatus(
-    _ status: String, or placeholder: String = "", below body: Rect, text: ScrollingText? = nil, theme: Theme
+    _ status: StatusText, or placeholder: StatusText = "", below body: Rect, text: ScrollingText? = nil,
+    theme: Theme
   ) -> Int {
     let count = text?.remainingCount ?? 0
     let more = count > 0 ? "▼ \(count) more " : ""

@@ -1,3 +1,5 @@
+import Text
+
 /// Word-wrapped text, with support for `**strong**`, `` `code` `` and `<kbd>key</kbd>` markup.
 package struct TextFlow: Hashable, Sendable {
   /// The markup that applies to a span of text.
@@ -66,7 +68,7 @@ package struct TextFlow: Hashable, Sendable {
     let indent = preferredIndent < width ? preferredIndent : 0  // drop an indent that leaves no room for text
     var result: [Line] = []
     var currentLine: [StyledScalar] = []
-    for (index, word) in splitIntoWords(parseMarkup(in: paragraph)).enumerated() {
+    for (index, word) in splitIntoWords(parseMarkup(in: paragraph[...])).enumerated() {
       if index == 0, word.first?.scalar == " " {  // the paragraph's leading spaces
         currentLine = Array(word.prefix(width - 1))
         continue
@@ -152,45 +154,13 @@ package struct TextFlow: Hashable, Sendable {
 
   /// Strips the markup, and returns each remaining scalar with its emphasis. An unclosed marker is literal
   /// text.
-  private static func parseMarkup(in text: String) -> [StyledScalar] {
-    let scalars = Array(text.unicodeScalars)
-    var result: [StyledScalar] = []
-    var index = 0
-    var inStrong = false
-    var inCode = false
-    var inKey = false
-    func hasMarker(_ marker: String, at index: Int) -> Bool {
-      scalars[index...].starts(with: marker.unicodeScalars)
+  private static func parseMarkup(in text: Substring, within outer: Emphasis = .none) -> [StyledScalar] {
+    InlineMarkup(text, as: .screen).flatMap { span -> [StyledScalar] in
+      if span.kind == .bold { return parseMarkup(in: span.text, within: .strong) }
+      let emphasis: Emphasis =
+        if span.kind == .key { .key } else if span.kind == .code { .code } else { outer }
+      return span.text.unicodeScalars.map { StyledScalar(scalar: $0, emphasis: emphasis) }
     }
-    func isClosed(by marker: String, after index: Int) -> Bool {
-      index < scalars.count && (index..<scalars.count).contains { hasMarker(marker, at: $0) }
-    }
-    while index < scalars.count {
-      if hasMarker("`", at: index), inCode || isClosed(by: "`", after: index + 1) {
-        inCode.toggle()
-        index += 1
-      } else if !inCode, hasMarker("**", at: index), inStrong || isClosed(by: "**", after: index + 2) {
-        inStrong.toggle()
-        index += 2
-      } else if !inCode, !inKey, hasMarker("<kbd>", at: index), isClosed(by: "</kbd>", after: index) {
-        inKey = true
-        index += "<kbd>".count
-      } else if inKey, hasMarker("</kbd>", at: index) {
-        inKey = false
-        index += "</kbd>".count
-      } else {
-        let emphasis: Emphasis =
-          switch (inKey, inCode, inStrong) {
-          case (true, _, _): .key
-          case (_, true, _): .code
-          case (_, _, true): .strong
-          default: .none
-          }
-        result.append(StyledScalar(scalar: scalars[index], emphasis: emphasis))
-        index += 1
-      }
-    }
-    return result
   }
 
   /// Splits at spaces, except inside code spans. Any leading spaces are returned as the first element.

@@ -61,5 +61,5 @@ extension Catalog {
     SystemEntry(Elections.self),
     SystemEntry(ProofOfWork.self),
     .shop,
-  ]).withRelease1Scopes
+  ])
 }

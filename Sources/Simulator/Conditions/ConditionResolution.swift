@@ -90,10 +90,8 @@ extension ConditionChecker {
     knownNames += scope.schema.globals.map(\.name) + scope.schema.parameters.map(\.name) + scope.goals
     knownNames += ["now", "seed", "tries", "idle"]
     let suggestion = didYouMean(name, among: knownNames)
-    if suggestion.isEmpty, expected == .text {
-      return error(location, "unknown name \"\(name)\"; strings need quotes: \"\(name)\"")
-    }
-    return error(location, "unknown name \"\(name)\"\(suggestion)")
+    let advice = suggestion.isEmpty && expected == .text ? "; strings need quotes: \"\(name)\"" : suggestion
+    return error(location, "unknown name \"\(name)\"\(advice)").caused(by: .unknownSettingOrName)
   }
 
   /// Sets `readsLearnerState` if `term` reads the learner's state. Throws if the term is evaluated in another

@@ -1,5 +1,8 @@
 /// A parse error and its location, printed as `line:column: message`.
 public struct Diagnostic: Error, Equatable, Sendable, CustomStringConvertible {
+  /// The kinds of error that a caller can say more about.
+  public enum Cause: Sendable { case unknownNode, unknownSettingOrName }
+
   /// The 1-based line number.
   public var line: Int
 
@@ -9,10 +12,23 @@ public struct Diagnostic: Error, Equatable, Sendable, CustomStringConvertible {
   /// What the parser expected and what it found instead.
   public var message: String
 
+  public private(set) var cause: Cause?
+
   public init(line: Int, column: Int, _ message: String) {
     self.line = line
     self.column = column
     self.message = message
+  }
+
+  /// The message says as much as the cause does, so that's left out.
+  public static func == (first: Diagnostic, second: Diagnostic) -> Bool {
+    (first.line, first.column, first.message) == (second.line, second.column, second.message)
+  }
+
+  public func caused(by cause: Cause) -> Diagnostic {
+    var diagnostic = self
+    diagnostic.cause = cause
+    return diagnostic
   }
 
   public var description: String { "\(line):\(column): \(message)" }

@@ -63,9 +63,6 @@ struct CheckCommand: ParsableCommand {
     let assignment = AssignmentCheck(path: file)
     if assignment.isAssignment { return try assignment.run(among: files, library: library) }
     let draft = try Draft(at: file, among: files, library: library)
-    if case .lesson(let lesson) = draft {
-      for warning in lesson.oldSyntaxWarnings { printError(locatedMessage(file, warning)) }
-    }
     let warnings: [Diagnostic] =
       switch draft {
       case .lesson(let lesson):

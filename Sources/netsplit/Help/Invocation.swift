@@ -17,7 +17,6 @@ struct Invocation {
     ],
     "review": [Suggestion("review", "Answer what's due"), Suggestion("review --chapter 1", "Take a test")],
     "ask": [.asking("what is a quorum")],
-    "search": [.asking("what is a quorum")],
     "recap": [Suggestion("recap cap-theorem", "Print a lesson's recap")],
     "course": [NameKind.lesson.listing],
     "lessons": [NameKind.lesson.listing],
@@ -37,7 +36,7 @@ struct Invocation {
 
   /// The subcommands whose only argument is a name, which may have several words.
   private static let nameTakers = [
-    "learn", "play", "replay", "recap", "inspect", "run", "chaos", "model-check", "search", "challenges",
+    "learn", "play", "replay", "recap", "inspect", "run", "chaos", "model-check", "challenges",
     "examples", "lab", "on-call", "interview", "export",
   ]
 

@@ -12,7 +12,7 @@ struct UnknownCommand {
       + "introduction quickstart",
     "play": "simulate simulation sim sandbox playground demo explore try break free-play freeplay visualize",
     "replay": "watch playback rewind recording recordings replays record session sessions log logs",
-    "ask": "explain define find lookup glossary term terms question",
+    "ask": "search explain define find lookup glossary term terms question",
     "lessons": "list ls l topics syllabus outline toc contents chapters curriculum tracks track courses",
     "systems": "list ls l models", "examples": "example scenario scenarios",
     "inspect": "describe info system",
@@ -21,7 +21,7 @@ struct UnknownCommand {
     "challenges": "challenge puzzle puzzles exercise exercises practice",
     "lab": "labs", "on-call": "oncall incident incidents outage", "interview": "interviews design",
     "progress": "status stats score", "export": "save share", "host": "serve server", "new": "init create",
-    "model-check": "verify",
+    "model-check": "verify search",
   ]
 
   /// Words that have one answer, whatever follows them.

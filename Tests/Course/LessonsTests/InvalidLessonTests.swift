@@ -179,10 +179,6 @@ private func problems(_ text: String) -> [String] {
       ["11:32: a live value shows the current state; it can't query the trace"]
     ),
     ("**words**", "**words", ["11:6: ** is not closed in this paragraph"]),
-    (
-      "picture: overview", "topology: recieved",
-      ["18:11: \"recieved\" is not a node field; did you mean \"received\"?"]
-    ),
     ("panel: messages", "panel: mesages", ["19:8: \"mesages\" is not a panel; did you mean \"messages\"?"]),
     (
       "Some **words**", "Some\u{1B}[2J **words**",

@@ -85,24 +85,11 @@ import Testing
     #expect(lesson == nil && problems.first?.message.contains(mention) == true, "\(problems)")
   }
 
-  @Test func `an old topology line gets only a warning, which has its replacement`() throws {
-    let lesson = try #require(Self.lesson(["topology: values"]).lesson)
-    #expect(lesson.oldSyntaxWarnings.count { $0.message.contains("picture: overview") } == 1)
-  }
-
-  @Test(arguments: [
-    ("raft", "log term", "log-repair"), ("raft", "term log", "cluster"), ("raft", "clock error", "cluster"),
-    ("raft", "log committed store", "commit-index reads"), ("raft-membership", "log term", "cluster"),
-    ("raft-membership", "voters", "election"), ("kafka", "leads reads", "consumer-lag no-commits"),
-    ("cdn", "episodes", "new-episodes hit-ratio"),
-    ("cdn", "hit_ratio wait", "movies no-episodes hit-ratio wait"),
-    ("truetime", "x y", "regions no-clocks versions"), ("shop", "mean errors", "latency mean-only"),
-  ])
-  func `an old list of fields names the picture that it drew`(system: String, fields: String, picture: String)
-    throws
-  {
-    let scenario = try ScenarioText.read(["system \(system)"], systems: .netsplit)
-    #expect(TopologyList(fields: fields.words.map(\.text)).picture(in: scenario).text == picture)
+  @Test func `a topology line is an error that names its replacement`() {
+    let (lesson, problems) = Self.lesson(["topology: values"])
+    #expect(
+      lesson == nil && problems.first?.message.contains("write picture: with overview") == true, "\(problems)"
+    )
   }
 
   @Test func `pairs of events apply only to their own step`() throws {

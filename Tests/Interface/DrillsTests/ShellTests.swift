@@ -1,4 +1,5 @@
 import Documents
+import Engine
 import Foundation
 import Lessons
 import Panels
@@ -13,7 +14,7 @@ import Testing
 /// A drill that records each digit, and is over after three. It passes if they're all the same.
 private struct Digits: Drill {
   var record: DrillRecord
-  var status = ""
+  var statusText: StatusText = ""
   var length = 3
 
   var result: DrillResult? {

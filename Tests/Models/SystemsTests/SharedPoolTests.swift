@@ -12,29 +12,31 @@ import Testing
   }
 
   /// Returns the shop's highest p99 latency so far, in milliseconds.
-  private func worstP99(_ world: any World) -> Int {
-    if case .time(let time)? = world.global("shop_worst") { Int(time.inMicroseconds / 1_000) } else { -1 }
+  private func worstP99(_ world: any World) throws -> Int {
+    let time =
+      if case .time(let time)? = world.global("shop_worst") { Optional(time) } else { Duration?.none }
+    return Int(try #require(time, "the metric is missing").inMicroseconds / 1_000)
   }
 
   @Test func `with FIFO, one tenant's burst delays all the others`() throws {
-    let calm = try pool("policy fifo", "burst 0")
-    let noisy = try pool("policy fifo")
-    #expect(worstP99(calm) <= 70, "\(worstP99(calm))")
-    #expect(worstP99(noisy) >= 10 * worstP99(calm), "\(worstP99(noisy))")
+    let calm = try worstP99(pool("policy fifo", "burst 0"))
+    let noisy = try worstP99(pool("policy fifo"))
+    #expect(calm <= 70, "\(calm)")
+    #expect(noisy >= 10 * calm, "\(noisy)")
   }
 
   @Test(.long)
   func `quotas also protect the shop, but need more servers because idle ones go unused`() throws {
-    let nineServers = try pool("policy quota")
-    let fifteenServers = try pool("policy quota", "servers 15")
+    let nineServers = try worstP99(pool("policy quota"))
+    let fifteenServers = try worstP99(pool("policy quota", "servers 15"))
     #expect(
-      worstP99(nineServers) > 120 && worstP99(fifteenServers) <= 120,
-      "\(worstP99(nineServers)) \(worstP99(fifteenServers))")
+      nineServers > 120 && fifteenServers <= 120,
+      "\(nineServers) \(fifteenServers)")
   }
 
   @Test(.long) func `oversubscribed quotas leave room for bursts, but reserve nothing`() throws {
-    #expect(worstP99(try pool("policy quota", "cap 5")) < worstP99(try pool("policy quota")))
-    #expect(worstP99(try pool("policy quota", "cap 5", "servers 5")) > 1_000)
+    #expect(try worstP99(pool("policy quota", "cap 5")) < worstP99(pool("policy quota")))
+    #expect(try worstP99(pool("policy quota", "cap 5", "servers 5")) > 1_000)
   }
 
   @Test func `a tenant with three times the weight gets three times as many turns`() {

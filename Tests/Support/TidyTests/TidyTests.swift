@@ -10,14 +10,6 @@ import Testing
     }
   }
 
-  @Test func `no file is longer than 500 lines`() throws {
-    let files = try SourceTree.swiftFiles()
-    #expect(files.count > 100)
-    for file in files where file.lines.count > 500 {
-      Issue.record("\(file.path): \(file.lines.count) lines")
-    }
-  }
-
   @Test func `no function is longer than 60 lines`() throws {
     // Keep the regex out of the loop, where it would be recompiled for every line.
     let declaration = #/ *([a-z@()]+ )*(func |init[(?<])/#

@@ -18,8 +18,6 @@ package struct Lesson: Equatable, Sendable {
   package var withholdsSolutions = false
   /// The runs that have been split off into earlier lessons, which an old recording's fingerprint covers.
   var runSetupBeforeSplit: [String] = []
-  /// Warnings about lines that still work, but have a newer form. They don't make `netsplit check` fail.
-  package internal(set) var oldSyntaxWarnings: [Diagnostic] = []
 
   /// The scenario that the lesson opens with.
   package var scenario: Scenario {

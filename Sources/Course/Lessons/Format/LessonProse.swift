@@ -13,11 +13,11 @@ extension LessonReader {
     var wordCount = 0
     while let piece = scanner.next() {
       switch piece.kind {
-      case .unclosed(let delimiter):
-        report(piece.location, "\(delimiter) is not closed in this paragraph")
+      case .unclosed:
+        report(piece.location, "\(piece.text) is not closed in this paragraph")
         return nil
-      case .plain: spans.append(.plain(piece.text))
-      case .term: spans.append(.term(piece.text))
+      case .plain, .link: spans.append(.plain(piece.text))
+      case .bold: spans.append(.term(piece.text))
       case .code: spans.append(.code(piece.text))
       case .key: spans.append(.key(piece.text))
       case .live:

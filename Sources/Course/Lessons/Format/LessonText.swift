@@ -49,8 +49,7 @@ package enum LessonText {
     reader.checkScenes(steps)
     let problems = reader.sortedProblems
     guard problems.isEmpty, let header else { return (nil, problems) }
-    var lesson = Lesson(header: header, scenarios: reader.parts.compactMap(\.scenario), steps: steps)
-    lesson.oldSyntaxWarnings = reader.oldSyntaxWarnings
+    let lesson = Lesson(header: header, scenarios: reader.parts.compactMap(\.scenario), steps: steps)
     return (lesson, [])
   }
 }
@@ -62,7 +61,6 @@ struct LessonReader: ProblemCollector {
   private let systems: Catalog
   let panelNames: [String]
   var problems: [Diagnostic]
-  var oldSyntaxWarnings: [Diagnostic] = []
   /// Where each part of the lesson begins, and its scenario if that's valid.
   private(set) var parts: [(firstStep: Int, scenario: Scenario?)] = [(0, nil)]
   /// The index of the part being read.

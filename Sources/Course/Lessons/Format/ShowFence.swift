@@ -9,7 +9,6 @@ extension LessonReader {
 
   mutating func layout(_ fence: DocumentSource.Fence) -> Layout? {
     var layout = Layout()
-    var oldFields: [String] = []
     for (text, location) in statements(fence) {
       guard let (key, rest, start) = splitAtColon(text, at: location), Self.showKeys.contains(key) else {
         report(
@@ -23,9 +22,8 @@ extension LessonReader {
         layout.showsCluster = rest.trimmed != "none"
         if rest.trimmed != "none" { layout.picture = picture(rest, at: start) }
       case "topology":
-        layout.showsCluster = rest.trimmed != "none"
-        if rest.trimmed != "none" { oldFields += cardFields(rest, at: start) }
-        translateTopology(oldFields, at: location, into: &layout)
+        let names = (scenario?.pictures.entries.filter(\.canDraw).map(\.name) ?? []) + ["none"]
+        report(location, "topology: is no longer supported; write picture: with \(alternatives(names))")
       case "panel": readPanels(rest, at: start, into: &layout)
       case "pair":
         let names = eventNames(rest, at: start)
@@ -65,17 +63,6 @@ extension LessonReader {
     return choice
   }
 
-  private mutating func translateTopology(
-    _ fields: [String], at location: SourceLocation, into layout: inout Layout
-  ) {
-    guard let scenario else { return }
-    let picture = TopologyList(fields: fields).picture(in: scenario)
-    if !fields.isEmpty { layout.picture = picture }
-    let replacement = layout.showsCluster == false ? "none" : picture.text
-    let message = "warning: topology: is out of date; write \"picture: \(replacement)\" instead"
-    oldSyntaxWarnings.append(Diagnostic(line: location.line, column: location.column, message))
-  }
-
   /// Parses a list of panels, each optionally followed by its arguments, as in `bars nodes balance`.
   private mutating func readPanels(_ text: String, at location: SourceLocation, into layout: inout Layout) {
     for (word, column) in text.words {
@@ -113,13 +100,6 @@ extension LessonReader {
 
   private func numericFieldNames(in fields: [FieldSchema]) -> [String] {
     fields.filter(\.type.isNumeric).map(\.name)
-  }
-
-  private mutating func cardFields(_ text: String, at location: SourceLocation) -> [String] {
-    guard let scope else { return [] }
-    let fields = scope.table(named: "nodes")?.fields.map(\.name) ?? []
-    let validWords = fields + scope.schema.nodeFields.map(\.name)
-    return validatedWords(text, among: validWords, "not a node field", at: location)
   }
 
   /// Returns the words in `text` that are valid, and reports the rest.

@@ -22,7 +22,7 @@ package enum MoveRefusal: Error, Equatable, Sendable {
   case lost
 
   /// One or two sentences for the learner.
-  package var message: String {
+  package var message: StatusText {
     switch self {
     case .awaitingPrediction: "Make your prediction first: press an option's number."
     case .notAllowed([]): "There are no moves to make on this page."
@@ -30,8 +30,8 @@ package enum MoveRefusal: Error, Equatable, Sendable {
       "That move isn't part of this puzzle, which uses \(listed(kinds.map(Self.plainName)))."
     case .fixedSetting(let names): "Here, you can change only \(listed(names))."
     case .settingConflict(let reason): "\(reason)."
-    case .permanent: "In this puzzle, that fault is permanent. Press z to take a move back."
-    case .repairsPuzzle: "That would also repair the puzzle's own fault. Press z to take a move back."
+    case .permanent: "In this puzzle, that fault is permanent. \(press: .undo) to take a move back."
+    case .repairsPuzzle: "That would also repair the puzzle's own fault. \(press: .undo) to take a move back."
     case .offLimits: "That target is off limits in this puzzle."
     case .notATarget(let node, []): "This puzzle has no faults for \(node) right now."
     case .notATarget(let node, let targets):
@@ -42,8 +42,8 @@ package enum MoveRefusal: Error, Equatable, Sendable {
       "Your turn starts at \((start - .zero).text), so you can't change what came before."
     case .outOfMoves(let limit):
       "You've used \(limit == 1 ? "your one move" : "all \(limit) of your moves"). "
-        + "Press Space to run, or z to undo."
-    case .lost: "This attempt is over. Press z to go back."
+        + "\(press: .play) to run, or \(key: .undo) to undo."
+    case .lost: "This attempt is over. \(press: .undo) to go back."
     }
   }
 

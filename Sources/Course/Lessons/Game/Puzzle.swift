@@ -291,11 +291,11 @@ package struct Puzzle: Sendable {
 
   /// Returns what to say after a move that left the clock stopped. Only the learner knows whether they've
   /// finished their turn, so this tells them to run the clock only if there's nothing else to do.
-  package func promptAfterMove(in session: Session) -> String {
-    guard hasChoice(in: session) else { return "Press Space to run the clock." }
+  package func promptAfterMove(in session: Session) -> StatusText {
+    guard hasChoice(in: session) else { return "\(press: .play) to run the clock." }
     // The next step may be a request, in which case running the clock would lead nowhere.
     return activity.permits(.request)
-      ? "It's still your turn." : "Press Space when you're ready to run."
+      ? "It's still your turn." : "\(press: .play) when you're ready to run."
   }
 
   /// Makes a move that `legalMoves(in:)` doesn't refuse.

@@ -3,18 +3,22 @@ import Engine
 
 /// A moment at which a puzzle waits for the learner to decide.
 package struct Turn: Equatable, Sendable {
-  /// The sentence of a turn that came only because time has passed.
-  package static let tickSentence = "The clock has stopped so that you can move. Space runs it again."
-
   /// Why the clock has stopped. It's empty if the picture says it all.
   package var sentence = ""
   /// The message that the turn is about, which the screen selects.
   package var message: MessageName?
+  /// Whether the sentence says only that time has passed.
+  package var isTick: Bool = false
+  package private(set) var offersUndo: Bool = false
+
+  package var status: StatusText {
+    offersUndo ? "\(sentence) \(press: .undo) to go back, or make another move." : StatusText(sentence)
+  }
 
   /// Returns the turn of a learner for whom running the clock won't help. Undo comes first, since it may be
   /// too late by now for the move that was missing.
   package static func offeringUndo(after sentence: String) -> Turn {
-    Turn(sentence: "\(sentence) Press z to go back, or make another move.")
+    Turn(sentence: sentence, offersUndo: true)
   }
 }
 

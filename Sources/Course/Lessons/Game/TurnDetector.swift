@@ -57,13 +57,15 @@ struct TurnDetector {
       response = records.first { world.traceKind($0) == .outcome }
     }
     let tick =
-      nextTick == world.now ? Turn.tickSentence : nil
+      nextTick == world.now ? "The clock has stopped so that you can move. Space runs it again." : nil
     let delivery = arrival == world.now ? "" : nil
     let result = response.flatMap {
       $0 < world.traceCount ? world.traceView($0).responseSentence(label: activity.label) : nil
     }
     guard let sentence = change ?? result ?? send?.sentence ?? tick ?? delivery else { return nil }
-    return (Turn(sentence: sentence, message: send?.message), response != nil || arrival == world.now)
+    let isTick = tick != nil && change == nil && result == nil && send == nil
+    let turn = Turn(sentence: sentence, message: send?.message, isTick: isTick)
+    return (turn, response != nil || arrival == world.now)
   }
 
   /// Returns a turn about the first relevant message in these trace records that's still in flight.

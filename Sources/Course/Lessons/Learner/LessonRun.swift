@@ -188,10 +188,10 @@ package struct LessonRun: Sendable {
   ///
   /// - Parameter skipping: Whether to leave a goal or a replay undone.
   /// - Returns: A message for the learner if the page didn't change, or nil if it did.
-  package mutating func nextPage(in session: inout Session, skipping: Bool = false) -> String? {
+  package mutating func nextPage(in session: inout Session, skipping: Bool = false) -> StatusText? {
     if challenge != nil {
       isFinished = taskState == .done
-      return isFinished ? nil : "Not won yet. Press H for a hint, or q to leave."
+      return isFinished ? nil : "Not won yet. \(press: .hint) for a hint, or \(key: .leave) to leave."
     }
     if taskState == .open, isGoalAlreadyReached {
       // Giving up on another try doesn't undo the win.
@@ -201,13 +201,16 @@ package struct LessonRun: Sendable {
     if taskState == .open, runEnd != nil {
       finishRun(in: &session)
       return hasHitEventLimit(in: session)
-        ? eventLimitMessage : "This is the end of the run. Press Enter to continue, or 0 to start over."
+        ? eventLimitMessage
+        : "This is the end of the run. \(press: .enter) to continue, or \(key: .startOver) to start over."
     }
     if isGoalRequired { return "In this assignment, you have to reach the goal to go on." }
     if taskState == .open, !(page.isSkippable ? skipping : pageState.wasWarned) {
       pageState.wasWarned = true
       return setback(in: session) == nil
-        ? page.reminder : "This attempt is over. Press z to go back, 0 to start over, or G to skip."
+        ? page.reminder
+        : "This attempt is over. \(press: .undo) to go back, \(key: .startOver) to start over, "
+          + "or \(key: .skip) to skip."
     }
     let isSkipping = taskState == .open && page.isSkippable
     var didOmitContent = isSkipping && skipTask()
@@ -347,7 +350,7 @@ package struct LessonRun: Sendable {
   }
 
   /// Submits the selected option. Returns a reminder if nothing is selected.
-  package mutating func submitAnswer(in session: inout Session) -> String? {
+  package mutating func submitAnswer(in session: inout Session) -> StatusText? {
     guard case .question(let question, let isPrediction) = page.task, taskState == .open else { return nil }
     guard let number = selectedOption else { return page.reminder }
     let option = question.options[number - 1]
@@ -477,7 +480,7 @@ package struct LessonRun: Sendable {
   /// learner to watch. Predictions are scored when playback reaches the end.
   ///
   /// - Returns: A message if there's nothing to replay, or nil on success.
-  package mutating func startReplay(in session: inout Session) -> String? {
+  package mutating func startReplay(in session: inout Session) -> StatusText? {
     guard case .replay(let replay) = page.task else { return "Nothing to replay on this page." }
     guard let original = runToReplay(in: session) else { return Self.noRunToReplayMessage }
     let run = Session.makeReplay(of: original, named: replay.name, with: replay.command)

@@ -60,7 +60,8 @@ extension LessonRun {
   /// Whether the run is on hold until the learner makes a prediction.
   package var awaitsPrediction: Bool { isPrediction && taskState == .open && page.activity == nil }
 
-  package static let noRunToReplayMessage = "There's no run to replay yet. Press Backspace to go back."
+  package static let noRunToReplayMessage: StatusText =
+    "There's no run to replay yet. \(press: .previousPage) to go back."
 
   /// Returns the run that this page replays: the learner's own or, if they haven't played it, the author's.
   package func runToReplay(in session: Session) -> Run? {
@@ -265,7 +266,7 @@ extension LessonRun {
 
   /// Whether the run has hit the lesson's event limit.
   package func hasHitEventLimit(in session: Session) -> Bool { session.world.eventCount >= maxEvents }
-  package var eventLimitMessage: String { "This run hit the lesson's limit of \(maxEvents) events." }
+  package var eventLimitMessage: StatusText { "This run hit the lesson's limit of \(maxEvents) events." }
 
   /// The alert that last paused the run on this page, if any.
   package var alert: Alert? { pageState.alert }

@@ -100,13 +100,14 @@ package struct Page: Equatable, Sendable {
   }
 
   /// The message to show if the learner presses Enter before completing the task.
-  var reminder: String {
+  var reminder: StatusText {
     switch task {
     case .read, .run: ""
     case .question: "Pick an option first: press its number."
-    case .experiment: "Press Enter again to continue."
-    case .goal: "You haven't reached the goal yet. Press H for a hint, or G to skip this goal."
-    case .replay: "Press Space to replay with one setting changed, or G to skip it."
+    case .experiment: "\(press: .enter) again to continue."
+    case .goal:
+      "You haven't reached the goal yet. \(press: .hint) for a hint, or \(key: .skip) to skip this goal."
+    case .replay: "\(press: .play) to replay with one setting changed, or \(key: .skip) to skip it."
     }
   }
 

@@ -191,7 +191,8 @@ extension Prover {
         continue
       }
       let text = CommandText(roster: emptyRun.scenario.roster).print(move.content)
-      fail(subject, line: line, "its solution uses \(text), which the step refuses: \(refusal.message)")
+      fail(
+        subject, line: line, "its solution uses \(text), which the step refuses: \(refusal.message.onScreen)")
     }
   }
 

@@ -120,7 +120,7 @@ struct PuzzleProof {
       switch obstacle {
       case .notOffered(let command, let refusal):
         "\(printer.print(command)) isn't offered. "
-          + (refusal?.message ?? "Check the step's offer:, values: and turns: lines.")
+          + (refusal?.message.onScreen ?? "Check the step's offer:, values: and turns: lines.")
       case .rejected(let command, let error):
         "\(printer.print(command)) is offered, but \(error.message(in: game.session.world.roster))"
       }

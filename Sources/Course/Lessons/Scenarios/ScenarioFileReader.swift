@@ -68,9 +68,11 @@ struct ScenarioFileReader {
     guard let (line, choice) = picture else { return nil }
     let pictures = scenario.pictures
     guard let problem = pictures.problem(with: choice) else { return choice }
-    // Before release 1.4, a scenario gave the picture's title.
-    let titled = pictures.entries.first { $0.title.lowercased() == choice.text.lowercased() }
-    if let titled, titled.canDraw { return titled.choice }
+    let titled = pictures.entries.first { UnnamedPictures.line(choice.text, names: $0.title) }
+    if let titled, titled.canDraw {
+      if isRecorded { return titled.choice }
+      throw Diagnostic(line: line, column: 1, "a picture goes by its name; write \"picture \(titled.name)\"")
+    }
     // A recording has to open anyway, and it showed the usual picture.
     if isRecorded, (titled ?? pictures[choice.name])?.canDraw == false { return nil }
     throw Diagnostic(line: line, column: 1, problem)

@@ -1,3 +1,4 @@
+import Engine
 import Lessons
 import Panels
 import Stage
@@ -39,7 +40,7 @@ struct PassageReader {
 
   func draw(on canvas: inout Canvas, theme: Theme) {
     let screen = Rect(canvas.size)
-    var pane = CardPane(card.card, offset: card.offset, status: advice ?? "", theme: theme)
+    var pane = CardPane(card.card, offset: card.offset, status: StatusText(advice ?? ""), theme: theme)
     pane.label = label
     canvas.removeButtons(in: screen)
     pane.draw(on: &canvas, in: screen)

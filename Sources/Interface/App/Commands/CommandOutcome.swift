@@ -1,3 +1,4 @@
+import Engine
 import Lessons
 import Panels
 import Sessions
@@ -10,7 +11,7 @@ indirect enum CommandOutcome: Sendable {
   /// The command had nothing to act on, and any explanation has already been shown.
   case ignored
   /// The command's syntax or arguments were wrong.
-  case invalid(String)
+  case invalid(StatusText)
   /// The current mode doesn't allow the named command.
   case refused(Refusal, command: String)
   /// A key or a help entry can't be used right now.
@@ -21,7 +22,7 @@ indirect enum CommandOutcome: Sendable {
   /// A seek has finished.
   case seekFinished
   /// No more events can happen. The text is shown unless the simulation reports its own `stopReason`.
-  case stalled(String)
+  case stalled(StatusText)
   /// The run paused because a condition that the lesson or the scenario watches for came true.
   case alert(String)
   /// A puzzle is waiting for the learner's decision.
@@ -31,20 +32,20 @@ indirect enum CommandOutcome: Sendable {
   case goalReached(byAnswer: Bool)
 
   /// The command opens an overlay, to ask for more input or to show a long task's progress.
-  case present(Overlay, message: String? = nil)
+  case present(Overlay, message: StatusText? = nil)
   /// The command needs something that only `App` can do.
   case request(Request, confirmation: String? = nil)
   /// The command delegates to another command, which runs in its place.
   case redirect(any UserCommand)
 
   /// An informational message. The hint is dropped first when space is short.
-  static func message(_ text: String, hint: String? = nil) -> CommandOutcome {
+  static func message(_ text: StatusText, hint: StatusText? = nil) -> CommandOutcome {
     .status(StatusLine(text: text, hint: hint))
   }
 
   /// A message about the present, which `text` keeps up to date, or withdraws by returning nil.
   static func message(
-    about session: Session, hint: String? = nil, _ text: @escaping @Sendable (Session) -> String?
+    about session: Session, hint: StatusText? = nil, _ text: @escaping @Sendable (Session) -> StatusText?
   ) -> CommandOutcome {
     // Another run may not have the nodes that the message is about.
     let nodes = session.world.roster.nodes
@@ -56,7 +57,7 @@ indirect enum CommandOutcome: Sendable {
   }
 
   /// A message that the lesson's page also shows, so that plain mode doesn't have to repeat it.
-  static func messageRepeatingPage(_ text: String) -> CommandOutcome {
+  static func messageRepeatingPage(_ text: StatusText) -> CommandOutcome {
     .status(StatusLine(text: text, repeatsPage: true))
   }
 
@@ -71,6 +72,8 @@ indirect enum CommandOutcome: Sendable {
     }
   }
 
+  var isWin: Bool { if case .goalReached = self { true } else { false } }
+
   /// The overlay that this outcome opens, if any.
   var overlay: Overlay? { if case .present(let overlay, _) = self { overlay } else { nil } }
 
@@ -78,27 +81,30 @@ indirect enum CommandOutcome: Sendable {
   func statusLine(in play: PlayScreen) -> StatusLine? {
     var goalMessage: String { play.lesson?.winMessage(in: play.session) ?? "" }
     // As a hint, this never takes a row from the picture.
-    let next = "Press Enter to continue."
+    let next: StatusText = "\(press: .enter) to continue."
     switch self {
     case .status(let line): return line
     case .alert(let text) where play.hasScreen && play.controller.cue?.isClosing == false:
-      return StatusLine(text: text, hint: "Press Space to go on.")
-    case .invalid(let text), .alert(let text): return StatusLine(text: text)
+      return StatusLine(text: StatusText(text), hint: "\(press: .play) to go on.")
+    case .alert(let text): return StatusLine(text: StatusText(text))
+    case .invalid(let text): return StatusLine(text: text)
     case .refused(let refusal, let command): return StatusLine(text: refusal.message(for: command))
     case .unavailable(let refusal, let key): return StatusLine(text: refusal.message(forKey: key, in: play))
-    case .turn(let turn): return StatusLine(text: turn.sentence)
-    case .describeCurrentEvent: return StatusLine(text: play.playhead.lastEvent)
-    case .seekFinished: return StatusLine(text: play.playhead.seekMessage)
+    case .turn(let turn): return StatusLine(text: turn.status)
+    case .describeCurrentEvent: return StatusLine(text: StatusText(play.playhead.lastEvent))
+    case .seekFinished: return StatusLine(text: StatusText(play.playhead.seekMessage))
     case .stalled(let text):
-      let advice = DetourOutlook(play)?.adviceAtRest.map { " \($0)" } ?? ""
-      return StatusLine(text: play.playhead.stopReason ?? text + advice)
+      let advice = DetourOutlook(play)?.adviceAtRest.map { " " + $0 } ?? ""
+      return StatusLine(text: play.playhead.stopReason.map { StatusText($0) } ?? text + advice)
     // The status line explains why the learner's answer is right, so append to it. In plain mode, the
     // page announces the goal.
     case .goalReached(byAnswer: true):
-      guard play.hasScreen else { return StatusLine(text: play.status) }
-      return StatusLine(text: "\(play.status) \(goalMessage)", hint: next)
-    case .goalReached(byAnswer: false): return StatusLine(text: goalMessage, hint: next, repeatsPage: true)
-    case .present(_, let text), .request(_, let text): return text.map { StatusLine(text: $0) }
+      guard play.hasScreen else { return StatusLine(text: play.statusText) }
+      return StatusLine(text: "\(play.statusText) \(goalMessage)", hint: next)
+    case .goalReached(byAnswer: false):
+      return StatusLine(text: StatusText(goalMessage), hint: next, repeatsPage: true)
+    case .present(_, let text): return text.map { StatusLine(text: $0) }
+    case .request(_, let text): return text.map { StatusLine(text: StatusText($0)) }
     case .ignored, .redirect: return nil
     }
   }

@@ -153,8 +153,8 @@ package struct Camera: Sendable {
     if concealsAnswers, footage.concealedUntil != nil { lines.removeAll { $0.command == nil } }
     let captions =
       footage.pauses.map(\.message)
-      + [footage.note ?? play.controller.experiment?.prediction].compactMap(\.self)
-    let rows = captions.map { StatusBar(text: $0, theme: theme).preferredRows(width: size.width) }
+      + [footage.note ?? play.controller.experiment?.prediction.onScreen].compactMap(\.self)
+    let rows = captions.map { StatusBar(text: StatusText($0), theme: theme).preferredRows(width: size.width) }
     var viewfinder = Viewfinder(
       size: size, theme: theme, framing: framing, captionRows: min(rows.max() ?? 0, Self.maxCaptionRows))
     let spareRows = size.height - Self.minRowsBesidesText - viewfinder.captionRows
@@ -177,15 +177,15 @@ private struct Take {
   let note: String?
 
   mutating func move(to instant: Instant) {
-    play.controller.session.seek(to: instant)
-    if instant >= play.session.end { play.controller.finishScene() }
+    play.movePlayhead(to: instant)
+    if instant >= play.session.end { play.finishScene() }
     repeat { play.refreshPanels() } while play.isLoadingPanels
   }
 
   func screen(at pause: Footage.Pause?, isMoving: Bool) -> Canvas {
     // An experiment may go on to suggest a key, which the viewer of an export can't press.
-    let prediction = play.controller.experiment?.caption(at: play.session)?.split(separator: " Press ").first
-    let caption = pause?.message ?? note ?? prediction.map(String.init) ?? ""
+    let prediction = play.controller.experiment?.caption(at: play.session)?.withoutAdvice
+    let caption = pause?.message ?? note ?? prediction ?? ""
     return viewfinder.screen(of: play, spotlit: pause?.play, caption: caption, isMoving: isMoving)
   }
 }

@@ -71,8 +71,8 @@ struct ClipOrigin {
   private mutating func describe(_ run: LessonRun, attemptedIn attempt: ReplayedRun, of course: LessonLibrary)
   {
     let header = run.lesson.header
-    if let detail = attempt.watchedDetail {
-      premise = ["This is \(detail.replacing(RunOrigin.learner.rawValue, with: "the same attempt"))."]
+    if let watched = attempt.watched {
+      premise = ["This is \(watched.phrase(callingOwnRun: "the same attempt"))."]
     } else if attempt.goal != nil,
       let introduction = GoalAccount(of: run, attemptedIn: attempt.finished)?.introduction
     {

@@ -63,7 +63,7 @@ package struct Exporter: Sendable {
     case .sitting, .attempt:
       var (replayed, heading, extent) = try excerpt.lastAttempt(progress: progress)
       // The viewer won't see the other attempts.
-      heading.place = "Replay"
+      heading.count = nil
       let range = try extent.times(from: replayed.opening, to: replayed.end)
       guard showsOneMoment else { return try replay.film(replayed, heading, during: range) }
       return replay.still(of: replayed, heading, at: extent == .still(nil) ? nil : range.upperBound)

@@ -43,18 +43,13 @@ package struct Footage: Sendable {
     isTest = play.isPartOfDrill
     if play.context.isPredictionOpen { concealedUntil = play.session.end }
     self.play = play
-    self.play.overlay = nil
-    self.play.controller.mode.comparison = nil
+    self.play.prepareForFilming()
     outcome = play.lesson.flatMap { NarrationLine(outcomeOf: play.session, in: $0) }
-    // Filming moves through the run many times, and must not trigger a lesson's goals or pauses.
-    self.play.controller.session.removeObserver()
-    // A callout needs its sentence, which only a pause shows.
-    if self.play.shownCaption != nil { self.play.clearOutcome() }
     findCaptions()
   }
 
   private mutating func findCaptions() {
-    play.controller.findCaptions(upTo: end)
+    play.findCaptions(upTo: end)
     pauses = play.controller.cues.filter { $0.time <= end }.map(play.paused)
   }
 
@@ -62,12 +57,11 @@ package struct Footage: Sendable {
   package init(_ clip: Clip) {
     var page = PlayScreen(clip.end.session, mode: .lesson(clip.end.lesson))
     page.showPage()
-    if let node = clip.viewedNode { page.controller.audience = .node(node) }
+    if let node = clip.viewedNode { page.show(to: .node(node)) }
     while page.isLoadingPanels { page.refreshPanels() }
     self.init(page)
     pauses = clip.pauses.map { moment in
-      var paused = page
-      paused.controller = RunController(moment.session, mode: .lesson(moment.lesson))
+      var paused = page.showing(RunController(moment.session, mode: .lesson(moment.lesson)))
       repeat { paused.refreshPanels() } while paused.isLoadingPanels
       return Pause(message: moment.lesson.alert?.message ?? "", play: paused)
     }
@@ -90,15 +84,15 @@ package struct Footage: Sendable {
     var (session, mismatch) = Session.replaying(run)
     let world = session.world
     session.seek(to: .zero)
-    self.init(PlayScreen(session))
+    var recorded = RunController(session, mode: .free)
+    recorded.source = RunSource(of: run, in: recording)
+    recorded.chosenPicture = recording.picture(of: run, among: world.pictures)
+    recorded.script = OpenScenario(in: recording, of: run.scenario.system)
+    self.init(PlayScreen(controller: recorded))
     stopReason = world.stopReason?.message(in: world.roster)
     self.mismatch = mismatch
     attribution = .all(to: .someone)
     isTest = recording.testFailure != nil
-    play.controller.source = RunSource(of: run, in: recording)
-    play.controller.chosenPicture = recording.picture(of: run, among: world.pictures)
-    play.controller.script = OpenScenario(in: recording, of: run.scenario.system)
-    findCaptions()
     if let text = recording.notes.last, run.name == recording.runs.last?.name {
       note = String(text.unicodeScalars.prefix(Self.maxNoteLength))
     }
@@ -128,13 +122,12 @@ package struct Footage: Sendable {
       guard number > 0, let experiment = experiments[ifPresent: number - 1] else {
         throw .unknownExperiment(number, titles: experiments.map(\.title))
       }
-      guard !play.controller.run(experiment).isFailure else { throw .failedExperiment(number, seed: seed) }
+      guard !play.run(experiment).isFailure else { throw .failedExperiment(number, seed: seed) }
     }
     let watchingTime = play.world.playground.simulatedTime(in: Self.freePlayTime)
     let end = end ?? self.end + (play.session.scenario.workload.restartDelay ?? watchingTime)
     progress?.start("Simulating")
-    while play.controller.session.advance(to: end, maxEvents: RunController.maxEventsPerUpdate) == .inProgress
-    {
+    while play.extendRun(to: end) {
       let fraction = Double(play.session.now.microseconds) / Double(max(1, end.microseconds))
       if progress?.report(fraction) == false { throw .canceled }
     }
@@ -161,7 +154,7 @@ package struct Footage: Sendable {
   /// - Returns: The run, ready to show its story at any moment, and the lines that a film should mark.
   func narrated() -> (play: PlayScreen, lines: [NarrationLine]) {
     var play = play
-    play.controller.tellWholeStory(scriptBy: isTest ? .chaosTest : nil, attribution: attribution)
+    play.tellWholeStory(scriptBy: isTest ? .chaosTest : nil, attribution: attribution)
     let lines = play.controller.narration(upTo: play.session.worldAtEnd) + [outcome].compactMap(\.self)
     return (play, lines.sorted { $0.time < $1.time })
   }
@@ -170,7 +163,7 @@ package struct Footage: Sendable {
   mutating func pause(at instant: Instant) {
     guard !pauses.contains(where: { $0.instant == instant }) else { return }
     var paused = play
-    paused.controller.session.seek(to: instant)
+    paused.movePlayhead(to: instant)
     repeat { paused.refreshPanels() } while paused.isLoadingPanels
     pauses.insert(Pause(message: "", play: paused), at: pauses.count { $0.instant < instant })
   }

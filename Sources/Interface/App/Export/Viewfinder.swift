@@ -50,11 +50,11 @@ struct Viewfinder {
       NarrationPane(lines: play.controller.latestNarration, end: play.session.end, theme: theme)
         .draw(on: &canvas, in: story.inset(left: 1, right: 1))
       titleBar(of: play, now: context.now).draw(on: &canvas, in: title)
-      StatusBar(text: caption, theme: theme).draw(on: &canvas, in: status)
+      StatusBar(text: StatusText(caption), theme: theme).draw(on: &canvas, in: status)
       stage = rest
     } else if requiresCaption {
       let (rest, status) = stage.split(bottom: captionRows)
-      StatusBar(text: caption, theme: theme).draw(on: &canvas, in: status)
+      StatusBar(text: StatusText(caption), theme: theme).draw(on: &canvas, in: status)
       stage = rest
     }
     if let spotlit {

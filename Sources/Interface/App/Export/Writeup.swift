@@ -59,7 +59,7 @@ struct Writeup {
     }.map(Self.escaped)
     result += replayed.premise?.paragraphs.map(Self.escaped) ?? []
     if let goal = replayed.goal { result.append("**Goal:** \(Self.escaped(goal))") }
-    if let detail = (replayed as? ReplayedRun)?.watchedDetail {
+    if let detail = (replayed as? ReplayedRun)?.watched?.phrase {
       result.append(Self.escaped("This is \(detail)."))
     }
     if let failure = (replayed as? ReplayedRun)?.testFailure {

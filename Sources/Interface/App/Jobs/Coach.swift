@@ -16,8 +16,8 @@ struct Coach: Sendable {
     init?(in play: PlayScreen) {
       let session = play.session
       guard let lesson = play.lesson, lesson.taskState == .open, let puzzle = lesson.guidedPuzzle,
-        !play.controller.isReplay, !play.isShowingSolution, play.controller.audience == .everyone,
-        play.controller.hasSetback || play.isAtTurn, puzzle.mayDiagnose(session)
+        play.abilities.takesLesson, !play.isShowingSolution, play.controller.audience == .everyone,
+        play.controller.isGoalOutOfReach || play.isAtTurn, puzzle.mayDiagnose(session)
       else { return nil }
       generation = session.generation
       moves = session.movesSoFar
@@ -38,6 +38,9 @@ struct Coach: Sendable {
   /// The latest turn from which waiting was shown to lose. Showing that again at every turn would be slow.
   private var lostByWaiting: Moment?
 
+  /// Whether there's an attempt for `follow` to forget.
+  var isAttending: Bool { moment != nil }
+
   /// Returns whether there's a diagnosis to start, or to wait for.
   func isDue(in play: PlayScreen) -> Bool {
     guard let current = Moment(in: play) else { return false }
@@ -48,35 +51,28 @@ struct Coach: Sendable {
   func advice(in play: PlayScreen) -> String? { advice != nil && moment == Moment(in: play) ? advice : nil }
 
   /// Forgets an attempt that the learner has left behind, which cancels its job.
-  static func refresh(_ play: inout PlayScreen) {
-    if let moment = play.coach.moment, moment != Moment(in: play) {
-      play.coach = Coach(lostByWaiting: play.coach.lostByWaiting)
-    }
+  mutating func follow(_ play: PlayScreen) {
+    if let moment, moment != Moment(in: play) { self = Coach(lostByWaiting: lostByWaiting) }
   }
 
   /// Starts the diagnosis if it's due, and waits for it for up to `timeout`.
-  static func poll(_ play: inout PlayScreen, waiting timeout: Duration) {
-    guard play.coach.isDue(in: play), let moment = Moment(in: play), let puzzle = play.lesson?.puzzle else {
-      return
-    }
-    if moment != play.coach.moment {
-      let isKnown = play.coach.lostByWaiting.map(moment.isLaterTurn) == true
+  mutating func poll(_ play: PlayScreen, waiting timeout: Duration) -> [PlayEffect] {
+    guard isDue(in: play), let current = Moment(in: play), let puzzle = play.lesson?.puzzle else { return [] }
+    if current != moment {
+      let isKnown = lostByWaiting.map(current.isLaterTurn) == true
       let job = Job { [session = play.session] _ in isKnown ? .waitingLoses : puzzle.diagnosis(of: session) }
-      play.coach = Coach(job: job, moment: moment)
+      self = Coach(job: job, moment: current)
     }
-    guard let result = play.coach.job?.output(within: timeout) else { return }
-    play.coach.job = nil
-    guard let diagnosis = result else { return }
-    if diagnosis == .waitingLoses { play.coach.lostByWaiting = moment }
+    guard let result = job?.output(within: timeout) else { return [] }
+    job = nil
+    guard let diagnosis = result else { return [] }
+    if diagnosis == .waitingLoses { lostByWaiting = current }
     let advice = diagnosis.sentence { $0.predicate(in: play.world, activity: play.lesson?.page.activity) }
-    play.coach.advice = advice
+    self.advice = advice
     // An attempt that can go on has no loss on the page, so the advice joins the turn's sentence.
-    guard play.isAtTurn, case .turn(let turn) = play.lastOutcome else { return }
-    if case .lost(let setback) = puzzle.verdict(in: play.session) {
-      play.show(.turn(.offeringUndo(after: "\(setback.reason) \(advice)")))
-    } else {
-      let news = [turn.sentence].filter { !$0.isEmpty && $0 != Turn.tickSentence }
-      play.show(.turn(.offeringUndo(after: (news + [advice]).joined(separator: " "))))
-    }
+    guard play.isAtTurn, case .turn(let turn) = play.lastOutcome else { return [] }
+    var news = turn.isTick ? "" : turn.sentence
+    if case .lost(let setback) = puzzle.verdict(in: play.session) { news = setback.reason }
+    return [.show(.turn(.offeringUndo(after: news.isEmpty ? advice : "\(news) \(advice)")))]
   }
 }

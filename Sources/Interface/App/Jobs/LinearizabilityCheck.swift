@@ -30,25 +30,12 @@ struct LinearizabilityCheck: Sendable {
   private var playTime = Duration.zero
 
   /// Returns whether a paused run's history has yet to be checked. Playback looks after that by itself.
-  static func isDue(in play: PlayScreen) -> Bool {
+  func isDue(in play: PlayScreen) -> Bool {
     guard !play.isAnimating, !play.controller.mode.isComparing, let tracker = play.controller.storyTracker
     else {
       return false
     }
-    let check = play.linearizability
-    return check.job != nil || tracker.needsLinearizabilityCheck && check.unchecked(in: play.session) != nil
-  }
-
-  /// Keeps a screen's checks going, and adds any breach that they find to its story.
-  static func poll(_ play: inout PlayScreen, after elapsed: Duration?, waiting timeout: Duration) {
-    let session = play.session
-    guard let tracker = play.controller.storyTracker,
-      let breach = play.linearizability.poll(session, toldBy: tracker, after: elapsed, waiting: timeout)
-    else { return }
-    let watch = BreachWatch(play, since: .zero)
-    play.controller.storyTracker?.add(breach)
-    play.refreshPanels()
-    watch?.pauseIfBroken(&play, rewinds: play.controller.isPlaying)
+    return job != nil || tracker.needsLinearizabilityCheck && unchecked(in: play.session) != nil
   }
 
   private func unchecked(in session: Session) -> Version? {
@@ -57,26 +44,28 @@ struct LinearizabilityCheck: Sendable {
     return current.lastResponse > version.lastResponse ? current : nil
   }
 
-  /// Starts a check if one is due, and returns the breach that the last one found, if any.
+  /// Starts a check if one is due, and passes on any breach that the last one found.
   ///
   /// - Parameter elapsed: The wall-clock time that has been played since the last call, or nil if the run is
   ///   paused. Playback rests between checks, so that a long history doesn't keep a core busy.
-  mutating func poll(
-    _ session: Session, toldBy tracker: StoryTracker, after elapsed: Duration?, waiting timeout: Duration
-  ) -> StoryEntry? {
+  mutating func poll(_ run: RunController, after elapsed: Duration?, waiting timeout: Duration)
+    -> [PlayEffect]
+  {
+    guard let tracker = run.storyTracker else { return [] }
+    let session = run.session
     if version?.generation != session.generation { job = nil }
     if job == nil {
       playTime = elapsed.map { max(.zero, playTime - $0) } ?? .zero
       guard playTime == .zero, tracker.needsLinearizabilityCheck, let next = unchecked(in: session) else {
-        return nil
+        return []
       }
       version = next
       job = Job { [world = session.world] _ in tracker.linearizabilityBreach(in: world) }
     }
     playTime += elapsed ?? .zero
-    guard let result = job?.output(within: timeout) else { return nil }
+    guard let result = job?.output(within: timeout) else { return [] }
     job = nil
     playTime = max(Self.minRest, playTime * 4)
-    return result
+    return result.map { [.addBreach($0)] } ?? []
   }
 }

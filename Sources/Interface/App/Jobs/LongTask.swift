@@ -56,8 +56,8 @@ struct LongSeek: LongTask {
 
   func advance(in play: inout PlayScreen) -> LongTaskState {
     let maxEvents = min(Self.eventsPerSlice, play.controller.eventBudget)
-    let outcome = play.controller.simulate(to: end, maxEvents: maxEvents)
-    return outcome.map { .finished(caption.map { .message($0) } ?? $0) } ?? .unfinished
+    let outcome = play.simulate(to: end, maxEvents: maxEvents)
+    return outcome.map { .finished(caption.map { .message(StatusText($0)) } ?? $0) } ?? .unfinished
   }
 
   func outcomeIfStopped(in play: PlayScreen) -> CommandOutcome? {

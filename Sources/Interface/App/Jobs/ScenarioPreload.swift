@@ -18,6 +18,8 @@ struct ScenarioPreload: Sendable {
   private let run: Run
   /// How far the screen has taken on the job's work.
   private(set) var time = Instant.zero
+  /// What the job ended with, once the screen has taken that on.
+  private var result: (notes: [Notice], verdict: String?)?
 
   /// Starts the job. Fails unless the screen has a scenario with an end.
   init?(_ play: PlayScreen) {
@@ -62,59 +64,30 @@ struct ScenarioPreload: Sendable {
     session.scenario == run.scenario && session.branches.commands == run.commands
   }
 
-  /// Gives a screen whatever is ready and, once that's everything, says how the run turns out.
-  static func collect(in play: inout PlayScreen) {
-    guard let output = adopt(in: &play) else { return }
-    play.scenarioPreload = nil
-    // The verdict is about the whole of this run, and isn't worth interrupting anything for.
-    guard play.controller.audience == .everyone, !play.controller.mode.isComparing,
+  var isComplete: Bool { result != nil }
+
+  /// Passes on whatever has become ready.
+  mutating func poll() -> [PlayEffect] {
+    let output = job.output(within: .zero)
+    result = output.map { ($0.notes, $0.verdict) }
+    guard let preparation = (output ?? job.partialOutput)?.preparation, isComplete || preparation.time > time
+    else { return [] }
+    time = preparation.time
+    return [.adoptFuture(preparation, isComplete: isComplete)]
+  }
+
+  /// Says how the run turns out. That's about the whole of it, and isn't worth interrupting anything for.
+  func conclusion(in play: PlayScreen) -> [PlayEffect] {
+    guard let result, play.controller.audience == .everyone, !play.controller.mode.isComparing,
       !play.visibleStatusLine.isPause || play.overlay != nil
-    else { return }
-    announce(output, in: &play)
-  }
-
-  /// Gives a screen whatever is ready, and returns the output if that's everything.
-  private static func adopt(in play: inout PlayScreen) -> Output? {
-    guard let preload = play.activePreload else { return nil }
-    let output = preload.job.output(within: .zero)
-    if let preparation = (output ?? preload.job.partialOutput)?.preparation,
-      output != nil || preparation.time > preload.time
-    {
-      play.scenarioPreload?.time = preparation.time
-      play.controller.adoptFuture(of: preparation)
-    }
-    if output != nil { play.controller.recordPosition() }
-    return output
-  }
-
-  private static func announce(_ output: Output, in play: inout PlayScreen) {
-    if let verdict = output.verdict {
+    else { return [] }
+    if let verdict = result.verdict {
       let isUntouched = play.session.now == .zero && !play.controller.isPlaying
-      play.status = isUntouched ? "\(OpenScenario.scriptInstructions) \(verdict)" : verdict
+      return [.show(.message(isUntouched ? "\(OpenScenario.scriptInstructions) \(verdict)" : "\(verdict)"))]
     }
-    guard let failure = output.notes.first(where: \.isUrgent) else { return }
-    let warning = "\(failure.title). Press \(AboutCommand.key) to see them."
-    if case .openingCard(var card) = play.overlay {
-      card.warning = warning
-      play.overlay = .openingCard(card)
-    } else if play.controller.scenarioFile?.opensWithNotes == true {
-      play.status = warning
-    }
-  }
-
-  /// Waits, with a progress bar, until a screen has what it needs, or has it all, or the wait is canceled.
-  static func wait(in play: inout PlayScreen, until isReady: (inout PlayScreen) -> Bool = { _ in false }) {
-    if play.activePreload != nil { play.progress.start("Preparing the scenario") }
-    while adopt(in: &play) == nil, let preload = play.activePreload, !isReady(&play),
-      !Cancellation.isRequested
-    {
-      _ = play.progress.report(preload.fraction)
-      preload.rest(for: .milliseconds(20))
-    }
-  }
-
-  /// Does the same until the run is ready beyond a time.
-  static func wait(in play: inout PlayScreen, for time: Instant) {
-    wait(in: &play) { ($0.scenarioPreload?.time ?? .zero) > time }
+    guard let failure = result.notes.first(where: \.isUrgent) else { return [] }
+    let warning: StatusText = "\(failure.title). \(press: .about) to see them."
+    if case .openingCard = play.overlay { return [.warnOnOpeningCard(warning)] }
+    return play.controller.scenarioFile?.opensWithNotes == true ? [.show(.message(warning))] : []
   }
 }

@@ -1,3 +1,4 @@
+import Engine
 import Panels
 import TUI
 
@@ -37,7 +38,7 @@ package struct KeyBinding<Action: Sendable>: Sendable {
   package var request: Request? { if case .request(let request) = effect { request } else { nil } }
 
   /// Returns a binding that only gives the reason, a complete sentence, unless that's nil.
-  package func disabled(_ reason: String?) -> Self {
+  package func disabled(_ reason: StatusText?) -> Self {
     modified { $0.refusal = reason.map(Refusal.explained) ?? refusal }
   }
 
@@ -80,7 +81,7 @@ extension KeyBinding {
   }
 
   /// Returns a key that only says why it doesn't do here what it does elsewhere.
-  package static func unavailable(_ keys: String, because reason: String) -> Self {
+  package static func unavailable(_ keys: String, because reason: StatusText) -> Self {
     Self(keys: Key.list(keys), label: "", effect: .input).disabled(reason)
   }
 

@@ -1,3 +1,4 @@
+import Engine
 import Lessons
 import Panels
 import Stage
@@ -8,12 +9,12 @@ package struct CardPane: Pane {
   package var card: ReferenceCard
   /// The number of rows scrolled past.
   package var offset: Int
-  package var status: String
+  package var status: StatusText
   package var theme: Theme
   /// The word before the card's title.
   package var label = "Recap"
 
-  package init(_ card: ReferenceCard, offset: Int, status: String, theme: Theme) {
+  package init(_ card: ReferenceCard, offset: Int, status: StatusText, theme: Theme) {
     self.card = card
     self.offset = offset
     self.status = status

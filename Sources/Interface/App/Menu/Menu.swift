@@ -66,8 +66,7 @@ package struct Menu: Screen {
   private(set) var tab = MenuPage.Tab.learn
   /// The title of the page that each tab was left on.
   private var openTitles: [MenuPage.Tab: String] = [:]
-  /// The text of the status line.
-  package var status = ""
+  package var statusText: StatusText = ""
   /// Nil unless the learner is searching.
   private var searchField: TextField?
   package var query: String? { searchField?.text }
@@ -164,7 +163,7 @@ package struct Menu: Screen {
   /// The contents of the screen, for `MenuPane` to draw.
   package var view: MenuView {
     let sections = page.sections.map { MenuView.Section($0.title, $0.rows.map(\.view)) }
-    var view = MenuView(sections, selectedIndex: selectedIndex, status: status)
+    var view = MenuView(sections, selectedIndex: selectedIndex, status: statusText)
     view.collapsesSections = page.collapsesSections
     view.tabs.titles = tabs.map(\.rawValue)
     if let searchField {
@@ -207,7 +206,7 @@ package struct Menu: Screen {
       select(selectedIndex)
     case .toggleLabRecap:
       lab?.showsRecap.toggle()
-      status = lab?.instructions ?? ""
+      statusText = lab?.instructions ?? ""
     case .renameRecording:
       recordings?.startRenaming()
       status = ""
@@ -229,14 +228,14 @@ package struct Menu: Screen {
     } else if lab != nil {
       let hints = keymap.footerBar(theme: Theme()).items
       let advice = lab?.card.scroll(with: input, offering: hints)
-      if !input.isMouse { status = advice ?? lab?.instructions ?? "" }
+      if !input.isMouse { statusText = advice.map { StatusText($0) } ?? lab?.instructions ?? "" }
     } else if case .mouse(let mouse) = input, !isRenaming {
       return handle(mouse, on: size)
     } else if let query {
       edit(query, with: input)
     } else {
       guard tab == .recordings, let message = recordings?.handle(input) else { return nil }
-      status = message
+      statusText = message
     }
     return []
   }
@@ -371,13 +370,13 @@ package struct Menu: Screen {
     // Someone who searches from Free play is after a system, even if a lesson has the same name.
     let nearby = (tab == .recordings ? recorded.rows : pages[pageIndex(of: tab)].rows).map(\.item)
     select(tab == .learn ? 0 : rows.firstIndex { nearby.contains($0.item) } ?? 0)
-    status =
+    statusText =
       if tab == .recordings, rows.isEmpty {
         text.isEmpty
           ? "Type part of a recording's title, or an attempt's."
-          : "No title matches. To search a recording's story, watch it and press /."
+          : "No title matches. To search a recording's story, watch it and \(press: .key("/"))."
       } else if tab != .recordings, let notice = results.notice {
-        notice
+        StatusText(notice)
       } else if showsOnlyPassages {
         ""
       } else {
@@ -423,7 +422,8 @@ package struct Menu: Screen {
     lab.resize(to: size, theme: theme)
     if update.showsHint { lab.scrollToLatestHint(on: size, theme: theme) }
     self.lab = lab
-    status = update.problem ?? (update.showsHint ? lab.hintStatus : lab.instructions)
+    statusText =
+      update.problem.map { StatusText($0) } ?? (update.showsHint ? lab.hintStatus : lab.instructions)
     guard update.library.coursework == nil else { return }
     addPracticePages()
     let labs = Self.labRows(update.progress, update.library)
@@ -484,9 +484,9 @@ package struct Menu: Screen {
   package func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
     let rect = Rect(canvas.size)
     if let card {
-      CardPane(card.card, offset: card.offset, status: status, theme: theme).draw(on: &canvas, in: rect)
+      CardPane(card.card, offset: card.offset, status: statusText, theme: theme).draw(on: &canvas, in: rect)
     } else if let lab {
-      lab.pane(status: status, theme: theme).draw(on: &canvas, in: rect)
+      lab.pane(status: statusText, theme: theme).draw(on: &canvas, in: rect)
     } else {
       pane(theme: theme).draw(on: &canvas, in: rect)
     }

@@ -367,6 +367,6 @@ extension Menu {
   private mutating func offerResume(_ row: Row) {
     offer(row)
     select(0)
-    status = "Press Enter to resume where you left off, or n to dismiss."
+    statusText = "\(press: .enter) to resume where you left off, or \(key: .key("n")) to dismiss."
   }
 }

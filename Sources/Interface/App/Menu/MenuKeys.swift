@@ -99,7 +99,8 @@ struct MenuKeys {
   private var unlisted: [Binding] {
     lessonKeys + [
       review, Binding("shift-tab", "previous section", .switchTab(by: -1)),
-      .unavailable("esc", because: menu.returnsToClass ? "Press q to go back." : "Press q to quit."),
+      .unavailable(
+        "esc", because: menu.returnsToClass ? "\(press: .leave) to go back." : "\(press: .leave) to quit."),
     ]
   }
 

@@ -19,8 +19,8 @@ struct MenuPreview: Sendable {
 
   private enum State {
     case waiting
-    case loading(Job<PlayScreen?>)
-    case ready(PlayScreen)
+    case loading(Job<RunController?>)
+    case ready(RunController)
     case failed
   }
 
@@ -42,7 +42,7 @@ struct MenuPreview: Sendable {
   var isAnimating: Bool {
     switch state {
     case .waiting, .loading: true
-    case .ready(let play): play.controller.isPlaying
+    case .ready(let run): run.isPlaying
     case .failed: false
     }
   }
@@ -55,23 +55,23 @@ struct MenuPreview: Sendable {
       state = .loading(Job { [subject] _ in Self.load(subject, from: library) })
     case .loading(let job):
       guard var loaded = job.takeOutput(within: .zero) else { return }
-      loaded?.controller.playback.setPlaying(isMotionSmooth)
+      loaded?.playback.setPlaying(isMotionSmooth)
       state = loaded.map(State.ready) ?? .failed
       age = .zero
-    case .ready(var play):
+    case .ready(var run):
       // Give up the other reference first, or every frame would copy the run.
       state = .waiting
-      play.controller.restartIfFinished()
-      if let span = play.controller.simulatedTime(for: elapsed) {
-        _ = play.controller.advance(by: span, maxEvents: Self.maxEventsPerFrame)
+      run.restartIfFinished()
+      if let span = run.simulatedTime(for: elapsed) {
+        _ = run.advance(by: span, maxEvents: Self.maxEventsPerFrame)
       }
-      if age >= Self.playTime { play.controller.playback.pause() }
-      state = .ready(play)
+      if age >= Self.playTime { run.playback.pause() }
+      state = .ready(run)
     case .waiting, .failed: break
     }
   }
 
-  private static func load(_ subject: Subject, from library: LessonLibrary) -> PlayScreen? {
+  private static func load(_ subject: Subject, from library: LessonLibrary) -> RunController? {
     let scenario: Scenario?
     var file: ScenarioFile?
     switch subject {
@@ -81,11 +81,11 @@ struct MenuPreview: Sendable {
       file = try? ScenarioFile(at: path, systems: library.systems)
       scenario = file?.scenario
     }
-    guard var play = scenario.map(PlayScreen.init(playground:)) else { return nil }
-    let span = play.world.playground.simulatedTime(in: headStart)
-    _ = play.controller.session.advance(
+    guard var run = scenario.map({ RunController(Session($0), mode: .free) }) else { return nil }
+    let span = run.session.world.playground.simulatedTime(in: headStart)
+    _ = run.session.advance(
       to: file?.opening?.instant ?? .zero + span, maxEvents: LessonLimits.maxEvents)
-    return play
+    return run
   }
 
   /// Returns a lesson's scenario under its system's workload. The lesson's own runs would give away the
@@ -106,18 +106,18 @@ struct MenuPreview: Sendable {
   }
 
   func pane(theme: Theme) -> any Pane {
-    guard case .ready(let play) = state else { return PreviewPane(play: nil, theme: theme) }
-    return PreviewPane(play: play, theme: theme)
+    guard case .ready(let run) = state else { return PreviewPane(run: nil, theme: theme) }
+    return PreviewPane(run: run, theme: theme)
   }
 }
 
 /// Draws a run's stage, or leaves its place empty while the run is loading.
 private struct PreviewPane: Pane {
-  let play: PlayScreen?
+  let run: RunController?
   let theme: Theme
 
   func draw(on canvas: inout Canvas, in rect: Rect) {
-    guard let play else { return }
-    StagePane(previewOf: play.world, theme: theme).draw(on: &canvas, in: rect)
+    guard let run else { return }
+    StagePane(previewOf: run.session.world, theme: theme).draw(on: &canvas, in: rect)
   }
 }

@@ -1,3 +1,5 @@
+import Engine
+
 /// What the menu shows: sections of rows, one of which is selected.
 package struct MenuView: Equatable, Sendable {
   /// A lesson's progress, drawn as a symbol before its title. Other rows have `none`.
@@ -58,11 +60,11 @@ package struct MenuView: Equatable, Sendable {
   var pages = MenuTabs()
   /// The learner's progress, such as `2 of 44 lessons done`.
   package var progressSummary: String
-  package var status: String
+  package var status: StatusText
 
   package init(
     _ sections: [Section], selectedIndex: Int = 0, progressSummary: String = "",
-    status: String = ""
+    status: StatusText = ""
   ) {
     self.sections = sections
     self.selectedIndex = selectedIndex

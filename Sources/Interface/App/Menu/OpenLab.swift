@@ -41,10 +41,10 @@ struct OpenLab: Sendable {
   }
 
   /// What to do next, for the status line.
-  var instructions: String {
-    if showsRecap { return "Press r to go back to the brief." }
+  var instructions: StatusText {
+    if showsRecap { return "\(press: .key("r")) to go back to the brief." }
     guard let stage = progress.currentStage else {
-      return "You've passed every stage. Press r for the recap."
+      return "You've passed every stage. \(press: .key("r")) for the recap."
     }
     guard progress.passedCount > 0 || progress.lab.continues != nil || file != nil else {
       return "To start, run this in a shell: netsplit new node \(progress.lab.id)"
@@ -54,12 +54,12 @@ struct OpenLab: Sendable {
   }
 
   /// Says which hint was just revealed, for the status line.
-  var hintStatus: String {
+  var hintStatus: StatusText {
     guard let stage = progress.currentStage else { return instructions }
     let isLast = progress.hintCount(in: stage) == stage.hints.count
     return isLast
       ? "That's the last hint for stage \(stage.number)."
-      : "Here's a hint for stage \(stage.number). Press H for another."
+      : "Here's a hint for stage \(stage.number). \(press: .key("H")) for another."
   }
 
   mutating func scrollToLatestHint(on size: Size, theme: Theme) {
@@ -72,7 +72,7 @@ struct OpenLab: Sendable {
     recap.resize(to: size, theme: theme)
   }
 
-  func pane(status: String, theme: Theme) -> CardPane {
+  func pane(status: StatusText, theme: Theme) -> CardPane {
     var pane = CardPane(card.card, offset: card.offset, status: status, theme: theme)
     if !showsRecap { pane.label = "Lab" }
     return pane

@@ -106,13 +106,13 @@ struct MoveMenu: Sendable {
       guard let index = key == .enter ? cursor : pages.index(of: key, near: cursor) else {
         let hints = footer(in: play).filter { $0.key != "." }
         let advice = pages.move(&cursor, with: key, offering: hints)
-        return [.show(.message(advice ?? question))]
+        return [.show(.message(StatusText(advice ?? question)))]
       }
       let moves = choices[index].moves
       if moves.count == 1 { return [.close, .run(SubmitCommand(moves[0].command, startsClock: true))] }
       path.append(index)
       cursor = 0
     }
-    return [.show(.message(question))]
+    return [.show(.message(StatusText(question)))]
   }
 }

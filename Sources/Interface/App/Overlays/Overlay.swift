@@ -28,7 +28,7 @@ indirect enum Overlay: Sendable {
   }
 
   /// The text that replaces the status line, if any.
-  var statusText: String? {
+  var statusText: StatusText? {
     switch self {
     case .picker(let picker): picker.statusText
     case .notices, .openingCard, .task: ""
@@ -55,7 +55,7 @@ indirect enum Overlay: Sendable {
       return prompt.handle(key, in: play)
     case _ where key.opensPalette && !play.hasLongTask:
       var underneath = play
-      underneath.overlay = nil
+      underneath.closeOverlay()
       var prompt = Prompt(openedBy: key, in: underneath)
       prompt.covered = self
       self = .prompt(prompt)

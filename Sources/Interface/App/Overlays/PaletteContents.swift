@@ -59,7 +59,7 @@ struct PaletteContents {
   /// The action bar's buttons, including those that it has no room for.
   private var offeredMoves: [Entry] {
     var underneath = play
-    underneath.overlay = nil
+    underneath.closeOverlay()
     let keymap = underneath.keymap
     return RunKeys(play).groups.flatMap { group in
       group.bindings.compactMap { binding -> Entry? in

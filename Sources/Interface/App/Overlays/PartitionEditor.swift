@@ -8,7 +8,8 @@ import TUI
 /// Lets the learner sort nodes and clients into two sides, and then partitions the network between them.
 struct PartitionEditor: Sendable {
   static let footer = Checklist.footer(verb: "partition")
-  private static let howToCheck = "Move with the arrows, and press Space to check a node."
+  private static let howToCheck: StatusText =
+    "Move with the arrows, and \(press: .key("Space")) to check a node."
 
   /// The side of each node, and of each client that has been picked. The other clients follow their servers.
   private var pinnedSides: [NodeID: Int] = [:]
@@ -55,14 +56,14 @@ struct PartitionEditor: Sendable {
   private var hasTwoSides: Bool { !picked.isEmpty && picked != choices }
 
   /// What Enter would do, or what it still needs.
-  var summary: String {
+  var summary: StatusText {
     if isFromPage, !hasPicked {
-      return "Press Space to check a node to cut off, or Esc to go back to the page."
+      return "\(press: .key("Space")) to check a node to cut off, or \(key: .escape) to go back to the page."
     }
     let picked = picked
     guard hasTwoSides else {
       return picked.isEmpty
-        ? "Press Space to check each node that you want to cut off, and then press Enter."
+        ? "\(press: .key("Space")) to check each node that you want to cut off, and then \(press: .enter)."
         : "Leave at least one node on the other side."
     }
     let effect = "Enter cuts off \(roster.list(picked))"
@@ -96,7 +97,7 @@ struct PartitionEditor: Sendable {
     case .toggled: return current.map { put($0, onSide: 1 - sides[$0, default: 0]) } ?? []
     case .picked: return current.map { switchSide(of: $0) } ?? []
     case .moved: return [.show(.message(summary))]
-    case .unused(let advice): return [.show(.message(advice))]
+    case .unused(let advice): return [.show(.message(StatusText(advice)))]
     }
   }
 
@@ -121,7 +122,7 @@ struct PartitionEditor: Sendable {
       return [.close, .show(.message("The partition is unchanged."))]
     }
     guard hasTwoSides else {
-      return [.show(.message("Everything is checked. Press Space to uncheck a node."))]
+      return [.show(.message("Everything is checked. \(press: .key("Space")) to uncheck a node."))]
     }
     return [.close, .run(SubmitCommand(.fault(.partition(groups))))]
   }

@@ -19,10 +19,12 @@ struct Picker: NumberedList, Sendable {
   let rows: [Row]
   var selectedIndex = 0
   /// What Enter does, for the status line.
-  var hint = ""
+  var hint: StatusText = ""
   var advice = ""
 
-  var statusText: String { rows[ifPresent: selectedIndex]?.summary?.capitalizedFirst ?? hint }
+  var statusText: StatusText {
+    rows[ifPresent: selectedIndex]?.summary.map { StatusText($0.capitalizedFirst) } ?? hint
+  }
 
   mutating func handle(_ key: Key) -> [OverlayIntent] {
     if key == .escape || key == .character("q") { return [.close] }

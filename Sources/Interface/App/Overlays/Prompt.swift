@@ -254,7 +254,8 @@ struct Prompt: Sendable {
     palette.rows = [Entry(fullLine, detail: detail ?? "", action: .submit(line))] + others
     let setting = context.shownRun?.world.parameters.first { text.contains("set \($0.name) ") }
     palette.note =
-      refusal?.message(for: name) ?? setting.map { "\($0.summary.capitalizedFirst) (\($0.rangeText))" }
+      refusal?.message(for: name).onScreen
+      ?? setting.map { "\($0.summary.capitalizedFirst) (\($0.rangeText))" }
   }
 
   // MARK: Completion

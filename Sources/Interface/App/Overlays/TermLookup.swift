@@ -29,7 +29,7 @@ struct TermLookup: Sendable {
   func applied(to play: PlayScreen) -> TermLookup {
     var terms = self
     terms.lesson = play.lesson?.lesson.header
-    terms.opensLessons = play.lesson != nil && play.authoring == nil && !play.controller.isReplay
+    terms.opensLessons = play.lesson != nil && play.authoring == nil && play.abilities.takesLesson
     if let lesson = play.lesson, lesson.isAwaitingAnswer { terms.withholdPassages() }
     return terms
   }

@@ -46,19 +46,19 @@ struct AdvanceFreePlayCommand: UserCommand {
     let minSlice = play.world.playground.simulatedTime(in: Self.sliceTime)
     let eventLimit = play.world.eventCount + play.controller.maxEventsPerLine
     // Plain mode never replaces a run by itself, so the clock mustn't wait for that.
-    play.controller.isTouched = true
+    play.keepThisRun()
     while play.controller.isPlaying {
       // A look costs as much as a frame, so we look less often the longer it's been quiet.
       let slice = max(minSlice, minSlice * Int((play.session.now - start) / minSlice / 5))
       let sliceEnd = min(play.session.now + slice, end)
-      let breach = play.controller.nextBreach(by: sliceEnd, maxEvents: play.controller.maxEventsPerLine)
+      let breach = play.nextBreach(by: sliceEnd, maxEvents: play.controller.maxEventsPerLine)
       play.advance(by: (breach?.time ?? sliceEnd) - play.session.now, maxEvents: play.controller.eventBudget)
       guard play.controller.isPlaying else { break }
       let isNotable =
         play.lastOutcome != nil || breach?.hasHappened(in: play.world) == true
         || milestones?.haveChanged(in: play) == true
       if isNotable || play.session.now >= end || play.world.eventCount >= eventLimit {
-        return play.controller.pause(with: play.lastOutcome ?? .stoppedInPlainMode(at: play.visibleWorld.now))
+        return play.pause(with: play.lastOutcome ?? .stoppedInPlainMode(at: play.visibleWorld.now))
       }
     }
     // An experiment that has run its course would only repeat its prediction.

@@ -143,7 +143,7 @@ struct PageNarration: Sendable {
   private var goalReachedMessage: String {
     let credit =
       view.hasOwnWin
-      ? "Your own win still counts." : "This run doesn't count as yours: type 0 to try it yourself."
+      ? "Your own win still counts." : "This run doesn't count as yours: type reset to try it yourself."
     let notice = view.isSolution ? " \(credit)" : ""
     return "\(winMessage)\(notice) Press Enter to continue."
   }
@@ -156,7 +156,7 @@ struct PageNarration: Sendable {
     if view.isChallenge {
       if let next = view.nextLessonTitle { output.append("Next challenge: \(next)") }
       let solution = view.withholdsSolution ? "" : "hint to watch our solution, or "
-      return output + ["Type \(solution)0 to start over. Press Enter to leave."]
+      return output + ["Type \(solution)reset to start over. Press Enter to leave."]
     }
     output += ReferenceCard(title: "", lines: view.recap).paragraphs.dropFirst()
     if !view.recap.isEmpty { output.append("") }
@@ -191,7 +191,7 @@ struct PageNarration: Sendable {
       }
       if justFinished { output.append(goalReachedMessage) }
       if let setback = view.setback, oldView.setback == nil {
-        output.append("This attempt is over. \(setback) Type undo to go back, or 0 to start over.")
+        output.append("This attempt is over. \(setback) Type undo to go back, or reset to start over.")
         if hasMoves { output.append("Type why to see what your moves led to.") }
       }
     }

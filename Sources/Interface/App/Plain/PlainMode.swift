@@ -79,7 +79,7 @@ package struct PlainMode {
 
   /// Turns `exit`, `:q`, `:help` and the like into the words that every screen takes.
   private static func resolvingHabit(_ line: String) -> String {
-    let word = Transcript.normalize(line)
+    let word = PlainInput.normalize(line)
     // Without a colon, a single letter is a key, and `q` goes back one screen at a time.
     let isKey = word.count == 1 && !line.contains(":")
     let command = isKey ? word : CommandTable.resolvingAlias(word)

@@ -56,7 +56,7 @@ package struct PlainRun {
     transcript = Transcript(commands: commands)
     recordingPath = nil
     let opening = output + start()
-    let isFaultKey = MoveKey.faults.contains { String($0.rawValue) == Transcript.normalize(line) }
+    let isFaultKey = MoveKey.faults.contains { String($0.rawValue) == PlainInput.normalize(line) }
     return isDetour && isFaultKey ? opening + respond(to: line) : opening
   }
 

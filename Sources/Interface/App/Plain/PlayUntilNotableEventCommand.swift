@@ -15,14 +15,14 @@ struct PlayUntilNotableEventCommand: UserCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if case .lost = play.lesson?.puzzle?.verdict(in: play.session) {
-      return play.controller.pause(with: play.controller.requestForMove ?? .message(MoveRefusal.lost.message))
+      return play.pause(with: play.controller.requestForMove ?? .message(MoveRefusal.lost.message))
     }
-    while play.controller.isPlaying, play.controller.openPuzzle != nil {
+    while play.controller.isPlaying, play.controller.undecidedPuzzle != nil {
       play.advance(by: Self.maxWait)
       if play.controller.isAtRemark { return nil }
     }
     if play.controller.sceneStretch != nil {
-      play.controller.finishScene()
+      play.finishScene()
       return .message("That's the moment that this page describes. Type page to read it again.")
     }
     // A scripted run stops only where its lesson says to.
@@ -44,14 +44,14 @@ struct PlayUntilNotableEventCommand: UserCommand {
           || satisfiedPartCount(in: play) > initialPartCount
           || hasNotableEvent(in: world, since: traceCount)
         if shouldStop, play.awaitedRequest == nil {
-          return play.controller.pause(with: .stoppedInPlainMode(at: world.now))
+          return play.pause(with: .stoppedInPlainMode(at: world.now))
         }
         if now >= end {
-          return play.controller.pause(
+          return play.pause(
             with: .message("Nothing else of note up to \(stopwatchText(world.now))."))
         }
       }
-      if now == start, play.world.eventCount == eventCount { play.controller.playback.pause() }
+      if now == start, play.world.eventCount == eventCount { play.pause() }
     }
     return nil
   }

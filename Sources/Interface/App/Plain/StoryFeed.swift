@@ -116,9 +116,7 @@ struct StoryFeed: Sendable {
 
   /// Finishes the work that the screen would spread over several frames.
   private mutating func bringUpToDate(_ play: inout PlayScreen) {
-    repeat {
-      play.controller.updateStory(isWanted: StoryAccess(play).isWanted)
-    } while play.controller.storyTracker?.isBehind(play.world) == true
+    play.catchUpStory()
     guard play.isFreePlay, let tracker = play.controller.storyTracker, tracker.needsLinearizabilityCheck
     else {
       return
@@ -132,8 +130,7 @@ struct StoryFeed: Sendable {
       }),
       let breach = tracker.linearizabilityBreach(in: play.world)
     else { return }
-    play.controller.storyTracker?.add(breach)
-    play.controller.updateStory(isWanted: true)
+    play.catchUpStory(adding: breach)
   }
 
   /// Words a line for someone who can't see its color.

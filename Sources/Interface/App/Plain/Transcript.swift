@@ -5,12 +5,9 @@ import Panels
 import Sessions
 import TUI
 
-/// Runs the learner's input lines in plain mode and describes the results. It remembers what it has already
-/// printed, so that it only adds what's new.
+/// Describes what comes of each line in plain mode, which `PlainInput` carries out. It remembers what it has
+/// already printed, so that it only adds what's new.
 struct Transcript: Sendable {
-  /// A menu with more moves than this isn't read out.
-  private static let maxMenuLength = 16
-
   private let commands: SuggestedCommands
   private var feed = StoryFeed()
   @Boxed private var page: PageNarration?
@@ -46,7 +43,7 @@ struct Transcript: Sendable {
     if lesson.stepIndex > 0, !lesson.hasJustJumped {
       output.append("Resuming where you left off. Type previous to go back.")
     }
-    if let notice = play.resumeNotice.take() { output.append(notice) }
+    if let notice = play.resumeNotice.take() { output.append(notice.inPlainMode) }
     if lesson.hasJustJumped, play.course.nextLesson?.request == .leave {
       output.append("Type q to go back to where you were.")
     }
@@ -55,10 +52,10 @@ struct Transcript: Sendable {
 
   /// Runs a line, and describes its outcome, the events that follow, and any change to the page.
   mutating func handle(_ rawLine: String, in play: inout PlayScreen) -> [Request] {
-    let line = Self.normalize(rawLine)
+    let line = PlainInput.normalize(rawLine)
     guard !line.hasPrefix("#") else { return [] }
     play.clearOutcome()
-    play.workspace.focus = Self.focus(for: line, in: play)
+    play.focus(on: PlainInput.focus(for: line, in: play))
     let commandCount = play.session.branches.commands.count
     let start = play.session.now
     let generation = play.session.generation
@@ -66,21 +63,21 @@ struct Transcript: Sendable {
       ["space", PlayPauseCommand.name].contains(line)
       || ["", "enter", NextCommand.name].contains(line)
         && play.lesson?.goalAwaitsClock(in: play.session) == true
-    let requests = run(line, in: &play)
+    let requests = interpret { $0.run(line, in: &play) }
     let didSubmit = play.session.branches.commands.count > commandCount
     narrateDemonstration(in: &play)
     if !asksToPlay, !didSubmit { Self.cancelAutoplay(in: &play) }
-    replaceOverlayWithText(in: &play)
+    interpret { $0.replaceOverlayWithText(in: &play) }
     if play.showsRestOfRecap {
       output += page?.restOfRecap ?? []
-      play.showsRestOfRecap = false
+      play.toggleRestOfRecap()
     }
     if let comparison = play.controller.mode.comparison {
       output += comparison.paragraphs
-      play.controller.mode.comparison = nil
+      _ = play.endComparison()
       play.clearOutcome()
     }
-    if Self.needsScreen(line) { play.show(.message("That only affects the full-screen interface.")) }
+    if PlainInput.needsScreen(line) { play.show(.message("That only affects the full-screen interface.")) }
     if play.isPartOfDrill {
       summarize(&play, since: start)
       return requests
@@ -102,7 +99,7 @@ struct Transcript: Sendable {
   /// Adds the diagnosis of an attempt, if it has one. That can take seconds, so print the verdict first.
   mutating func coach(_ play: inout PlayScreen) {
     guard play.coach.isDue(in: play) else { return }
-    while play.coach.isDue(in: play) { Coach.poll(&play, waiting: .seconds(1)) }
+    while play.coach.isDue(in: play) { play.pollCoach(waiting: .seconds(1)) }
     if let advice = play.coach.advice(in: play) { output.append(advice) }
   }
 
@@ -129,7 +126,7 @@ struct Transcript: Sendable {
       output += feed.news(in: &play, detail: StoryFeed.Detail(for: play))
       guard play.controller.isAtRemark else { break }
       output.append(play.status)
-      play.controller.playback.stopLingering()
+      play.skipRemark()
     }
     describePage(in: play)
   }
@@ -142,19 +139,19 @@ struct Transcript: Sendable {
     let detourOpening =
       play.controller.isPlaying
       ? "\(play.status) Type play to see what follows" : "\(rewind)You can make any move here"
-    play.controller.playback.pause()
+    play.pause()
     // The nodes have no state to describe until they've booted.
     if play.session.now == .zero { play.advance(by: .zero, maxEvents: play.controller.eventBudget) }
     feed.skip(in: &play)
     output += FreePlayNarration.introduction(to: play)
     if play.isDetour { output.append("\(detourOpening), and type q to go back to the lesson.") }
     // The introduction includes the notes that the screen opens with.
-    if play.controller.scenarioFile != nil { play.overlay = nil }
+    if play.controller.scenarioFile != nil { play.closeOverlay() }
     if let end = play.controller.script?.end {
       output.append(
         "Type mark next to jump to each event on the timeline, or seek end for \(stopwatchText(end)).")
     }
-    replaceOverlayWithText(in: &play)
+    interpret { $0.replaceOverlayWithText(in: &play) }
     describeChanges(in: play, mentionsTraffic: false)
     if let caption = play.shownCaption { output.append(caption.message) }
   }
@@ -163,7 +160,7 @@ struct Transcript: Sendable {
   ///
   /// - Parameter didEdit: Whether the line changed the run, as opposed to moving through it or looking at it.
   private mutating func continueFreePlay(_ play: inout PlayScreen, didSubmit: Bool, didEdit: Bool) {
-    if play.workspace.focus == .settings { run(.settings, argument: nil, in: &play) }
+    if play.workspace.focus == .settings { interpret { $0.run(.settings, argument: nil, in: &play) } }
     let experiment = didEdit && play.controller.isPlaying ? play.controller.experiment : nil
     let startedExperiment = experiment?.caption(at: play.session) != nil
     let madeMove = didSubmit && !startedExperiment
@@ -177,7 +174,7 @@ struct Transcript: Sendable {
       play.clearOutcome()
       play.perform(AdvanceFreePlayCommand())
     }
-    replaceOverlayWithText(in: &play)
+    interpret { $0.replaceOverlayWithText(in: &play) }
     let news = feed.news(in: &play, detail: StoryFeed.Detail(for: play))
     output += news
     if case .describeCurrentEvent = play.lastOutcome, !news.isEmpty { play.show(.seekFinished) }
@@ -207,143 +204,20 @@ struct Transcript: Sendable {
 
   // MARK: Input
 
-  /// Collapses whitespace and drops the prompt's colon. A single non-Latin letter becomes the letter on the
-  /// same key of a Latin keyboard, and a line of only whitespace becomes `space`.
-  static func normalize(_ rawLine: String) -> String {
-    let line = rawLine.split { $0 == " " || $0 == "\t" || $0 == "\r" }.joined(separator: " ")
-    if line.isEmpty, !rawLine.isEmpty { return "space" }
-    var keyboard = Keyboard()
-    if line.unicodeScalars.count == 1, let letter = line.unicodeScalars.first,
-      case .character(let latinLetter) = keyboard.translate(.character(letter))
-    {
-      return String(Character(latinLetter))
-    }
-    guard line.hasPrefix(":"), line.count > 1 else { return line }
-    return String(line.dropFirst().drop { $0 == " " })
-  }
-
-  /// Returns the panel that a line is meant for, since the learner has no way to move the focus.
-  private static func focus(for line: String, in play: PlayScreen) -> PanelID {
-    if play.lesson?.isQuestionOpen == true { return .lesson }
-    return Int(line) != nil && play.workspace.actionPanel(in: play.context) == .deliveries
-      ? .deliveries : .diagram
+  private mutating func interpret<Result>(_ use: (inout PlainInput) -> Result) -> Result {
+    var input = PlainInput(commands: commands, page: page)
+    let result = use(&input)
+    output += input.output
+    if input.hasRepeatedPage { turn = nil }
+    return result
   }
 
   /// Pauses the run if its page starts it automatically. In plain mode, a run waits until the learner types
   /// `play`.
   private static func cancelAutoplay(in play: inout PlayScreen) {
     if play.lesson?.page.activity?.startsPlaying == true, play.awaitedRequest == nil {
-      play.controller.playback.pause()
+      play.pause()
     }
-  }
-
-  private static func needsScreen(_ line: String) -> Bool {
-    guard PlainCommand(rawValue: line) == nil else { return false }
-    let binding = Key(line).flatMap { CommandTable.binding(for: $0, in: nil) }
-    let traits = binding?.traits ?? (try? CommandParser.parseNamed(line))?.traits
-    return traits?.contains(.needsScreen) == true
-  }
-
-  private mutating func run(_ line: String, in play: inout PlayScreen) -> [Request] {
-    if case .picker(let picker) = play.overlay {
-      play.closeOverlay()
-      if let number = Int(line), number > 0, number <= picker.rows.count {
-        return play.perform(picker.rows[number - 1].command)
-      }
-      if ["", "enter", "esc"].contains(line) { return [] }
-    }
-    let line = PlainCommand.expandingShorthand(line, in: &play)
-    if line.isEmpty { return press(.enter, in: &play) }
-    let words = line.split(separator: " ", maxSplits: 1).map(String.init)
-    if let command = PlainCommand(key: line) ?? PlainCommand(rawValue: words[0]) {
-      run(command, argument: words[ifPresent: 1], in: &play)
-      return []
-    }
-    if let key = Key(line) { return press(key, in: &play) }
-    if let message = PlainCommand.unknownCommandMessage(for: line) {
-      play.show(.invalid(message))
-      return []
-    }
-    // As in a shell, a trailing & doesn't wait. That's how requests can overlap.
-    let waits = !line.hasSuffix(" &")
-    let requests = play.run(line: waits ? line : String(line.dropLast(2)), isTyped: waits)
-    if !waits { play.controller.playback.pause() }
-    if case .picker(let picker) = play.overlay { list(picker) }
-    if words[0] == FollowCommand.name, play.lastOutcome?.isFailure != true {
-      output += play.workspace.describe([.spaceTime], in: play.context)
-      // Only the choice stays, for `follow next`.
-      play.workspace.show(.cluster, in: play.context)
-    }
-    return requests
-  }
-
-  private mutating func run(_ command: PlainCommand, argument: String?, in play: inout PlayScreen) {
-    if command.needsFreePlay, !play.isFreePlay {
-      let command = commands.isHosted ? "type systems in the class menu" : "netsplit play SYSTEM --plain"
-      return play.show(.invalid("That only works in free play: \(command)."))
-    }
-    if command.isHiddenInNodeView, play.controller.audience != .everyone {
-      return play.show(.invalid("That's hidden in a node's view. Type node-view off to exit."))
-    }
-    switch (command, argument) {
-    case (.help, nil): output += PlainHelp(play: play).overview
-    case (.help, let name?): output += PlainHelp(play: play).entries(for: name)
-    case (.story, nil), (.story, "details"):
-      output += StoryReport(play: play).story(includesDetails: argument != nil)
-    case (.story, _): play.show(.invalid("Type story for the main lines, or story details for all of them."))
-    case (.why, _): output += StoryReport(play: play).explanation
-    case (.settings, _): output += StatusReport(play).settings(named: argument)
-    case (.messages, _): output += StatusReport(play).messages(of: argument)
-    case (.history, _): output += StatusReport(play).history
-    case (.guarantees, _): output += GuaranteeReport(play.world).paragraphs
-    case (.traffic, _):
-      output.append(StatusReport(play).traffic ?? "This run has no traffic to switch on or off.")
-    case (.page, _) where play.isFreePlay: output += FreePlayNarration.introduction(to: play)
-    case (.status, nil) where play.isFreePlay: output += StatusReport(play).summary
-    case (.moves, nil) where play.isFreePlay: output += MoveList(play: play).overview
-    case (.moves, let words?):
-      output += MoveList(play: play).lines(matching: words.split(separator: " ").map(String.init))
-    case (.moves, nil):
-      let lines = MoveList(play: play, limit: .max).lines
-      output += lines.isEmpty ? ["There are no moves to make now."] : lines
-    case (.page, _):
-      output += page?.paragraphs() ?? []
-      turn = nil
-    case (.events, nil): output += StatusReport(play).recentEvents
-    case (.events, let name?):
-      output += StatusReport(play).recentEvents(of: String(name.prefix { $0 != " " }))
-    case (.status, nil): output += StatusReport(play).overview
-    case (.status, let name?):
-      let target = name == "message" ? SelectCommand.nextMessage : .named(name)
-      _ = play.perform(target)
-      let didSelect =
-        target == .nextMessage ? play.visibleWorld.hasInFlightMessages : play.lastOutcome?.isFailure == false
-      guard didSelect else { return }
-      play.clearOutcome()
-      output += StatusReport(play).selectionDetails
-    }
-  }
-
-  /// Presses a key. If the key opens an overlay, this explains how to give the same input as a line of text.
-  private mutating func press(_ key: Key, in play: inout PlayScreen) -> [Request] {
-    let requests = play.update(key)
-    switch play.overlay {
-    case .picker(let picker): list(picker)
-    case .moveMenu(let menu) where play.isFreePlay && menu.moves.count <= Self.maxMenuLength:
-      let rows = menu.moves.map {
-        Picker.Row(
-          title: $0.label, detail: play.commandText.print($0.command),
-          command: SubmitCommand($0.command, startsClock: true))
-      }
-      let picker = Picker(title: menu.title, rows: rows)
-      play.overlay = .picker(picker)
-      list(picker)
-    case .moveMenu, .partitionEditor:
-      play.closeOverlay()
-      play.show(.message("Type the whole command. To list them, type moves."))
-    case .prompt, .notices, .openingCard, .task, nil: break
-    }
-    return requests
   }
 
   // MARK: Output
@@ -352,7 +226,7 @@ struct Transcript: Sendable {
   private mutating func summarize(_ play: inout PlayScreen, since start: Instant) {
     if play.controller.isPlaying {
       play.advance(by: .seconds(2))
-      play.show(play.controller.pause(with: .stoppedInPlainMode(at: play.session.now)))
+      play.show(play.pause(with: .stoppedInPlainMode(at: play.session.now)))
     }
     if play.session.now != start { output += diagram(of: play) }
     if play.lastOutcome != nil { output.append(play.status) }
@@ -371,42 +245,6 @@ struct Transcript: Sendable {
       output.append("Show me: \(caption)")
       play.skipDemonstrationStep()
       output += feed.news(in: &play, detail: StoryFeed.Detail(for: play))
-    }
-  }
-
-  private mutating func list(_ picker: Picker) {
-    output.append("\(picker.title). Type a number to choose, or press Enter to cancel.")
-    output += numberedList(picker.rows.map { $0.detail.isEmpty ? $0.title : "\($0.title), \($0.detail)" })
-  }
-
-  /// Replaces an overlay with text. Only a picker stays open, so that the next line can choose a row by
-  /// number.
-  private mutating func replaceOverlayWithText(in play: inout PlayScreen) {
-    switch play.overlay {
-    case .prompt(let prompt) where !prompt.definedTerms.isEmpty:
-      play.closeOverlay()
-      for entry in prompt.definedTerms {
-        let command = play.terms.otherLesson(teaching: entry).map { " (\(commands.lesson($0.id)))" } ?? ""
-        output.append("- \(entry.term): \(entry.definition) \(play.terms.source(of: entry))\(command)")
-      }
-    case .prompt(let prompt):
-      play.closeOverlay()
-      play.show(.message("Type the whole command, starting with: \(prompt.text)"))
-    case .notices(let dialog):
-      play.closeOverlay()
-      for notice in dialog.notices {
-        output.append(notice.title + (dialog.showsTimes ? ", at \(timestampText(notice.time))s:" : ":"))
-        output += notice.text.split(separator: "\n").map(String.init)
-      }
-    case .task where play.isFreePlay:
-      let eventLimit = play.world.eventCount + play.controller.maxEventsPerLine
-      while play.hasLongTask, play.world.eventCount < eventLimit { play.advanceLongTask() }
-      guard play.hasLongTask else { return }
-      play.closeOverlay()
-      play.status =
-        "Stopped early, at \(stopwatchText(play.visibleWorld.now)): that's a lot to simulate at once."
-    case .task: play.finishLongTask()
-    default: break
     }
   }
 
@@ -442,7 +280,7 @@ struct Transcript: Sendable {
 
   /// Says that it's the learner's turn if time has passed, and lists the moves if they've changed.
   private mutating func announceTurn(in play: PlayScreen) {
-    guard play.controller.openPuzzle != nil else {
+    guard play.controller.undecidedPuzzle != nil else {
       turn = nil
       return
     }
@@ -466,9 +304,10 @@ struct Transcript: Sendable {
     switch play.lastOutcome {
     case nil: nil
     // Plain mode announces the turn itself, and has no Space key.
-    case .turn(let turn) where turn.sentence == Turn.tickSentence: nil
+    case .turn(let turn) where turn.isTick: nil
+    case .turn(let turn) where turn.offersUndo: play.status
     case .turn(let turn) where turn.sentence.isEmpty || output.contains { $0.contains(turn.sentence) }: nil
-    case .turn: play.status.replacing("Press z", with: "Type undo")
+    case .turn: play.status
     case .describeCurrentEvent where feed.endedWithLatestEvent && play.controller.audience == .everyone:
       nil
     case .describeCurrentEvent: "At \(timestampText(play.visibleWorld.now))s: \(play.status)"

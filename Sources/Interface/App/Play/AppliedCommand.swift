@@ -14,16 +14,21 @@ struct AppliedCommand {
   /// What the puzzle does next. It keeps this default unless the command ends a move in a puzzle.
   var sequel = Puzzle.Sequel.wait(nil)
   /// What to say if background traffic was stopped to make way for the command.
-  var trafficNotice: String?
+  var trafficNotice: StatusText?
+
+  /// The turn that the puzzle now waits at, if it's a new one.
+  var turn: Turn? { if case .wait(let turn) = sequel { turn } else { nil } }
 
   /// Returns a status that describes the command, and that expires once the description is no longer true.
   ///
   /// - Parameter sentence: Says what the command itself did.
-  func status(saying sentence: String, to audience: Audience) -> StatusLine {
-    let description = if let trafficNotice { "\(sentence) \(trafficNotice)" } else { sentence }
+  func status(saying sentence: StatusText, in world: any World, to audience: Audience) -> StatusLine {
+    let description = trafficNotice.map { sentence + " " + $0 } ?? sentence
+    let wasHeld =
+      if case .call(let sender, _) = command { world.condition(of: sender) == .frozen } else { false }
     let text = prefix + description
     var line = StatusLine(text: text) { [command] session in
-      StatusSentence.stillHolds(description, of: command, in: session.world) ? text : nil
+      StatusSentence.stillHolds(of: command, wasHeld: wasHeld, in: session.world) ? text : nil
     }
     // If the story is on screen and already describes the command, only the side effects need reporting.
     let isCoveredByStory = audience == .everyone && !command.hasEffectToDescribe
@@ -31,20 +36,20 @@ struct AppliedCommand {
     return line
   }
 
-  private var prefix: String {
+  private var prefix: StatusText {
     switch sequel {
     case .startedOver: "Back at the start: "
     case .wentBack: "Keeping the part that you won: "
-    case .wait, .run: announcesBranch ? Self.branchNotice : ""
+    case .wait, .run: announcesBranch ? StatusText(Self.branchNotice) : ""
     }
   }
 }
 
 extension CommandError {
   /// Returns the message as a sentence. A node's name keeps its case, even at the start.
-  func statusSentence(in roster: Roster) -> String {
+  func statusSentence(in roster: Roster) -> StatusText {
     let text = message(in: roster)
     let firstWord = String(text.prefix { $0.isLetter || $0.isNumber || $0 == "_" })
-    return (roster.names.contains(firstWord) ? text : text.capitalizedFirst) + "."
+    return "\(roster.names.contains(firstWord) ? text : text.capitalizedFirst)."
   }
 }

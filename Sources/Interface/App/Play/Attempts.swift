@@ -189,12 +189,24 @@ extension RunController {
     return lesson?.setback(in: session) == nil ? .played : .lost
   }
 
+  /// Starts counting attempts for a new recording, or goes back to counting those of an earlier one.
+  mutating func startSitting(resuming earlier: Attempts?) {
+    attempts = earlier ?? Attempts()
+    if earlier == nil { didOpenRun() }
+  }
+
+  /// Notes that the run's moves were made before this sitting, by the learner or by someone else.
+  mutating func inheritMoves(areOwn: Bool) {
+    if lesson == nil { attempts.carryOn(from: session.branches.commands) }
+    attempts.inheritedMoves = areOwn ? [] : session.branches.commands
+  }
+
   /// Ends any attempt. Call it after replacing the run or turning the page.
   mutating func didOpenRun() {
     attempts.open(hasVerdict: resultSoFar != .played)
     guard let lesson else { return }
     // A puzzle opens at its first turn. If we're killed before a move, that's where it has to resume.
-    if openPuzzle != nil, session.end > .zero { recordPosition() }
+    if undecidedPuzzle != nil, session.end > .zero { recordPosition() }
     // A page without a run of its own goes on with the last one, which may be the author's.
     let moves = runSoFar.commands
     let isOwn = lesson.page.activity?.newRunName != nil || attempts.latestMoves.starts(with: moves)
@@ -202,7 +214,7 @@ extension RunController {
   }
 
   /// Starts or continues an attempt. Call it after the learner has made a move or let time pass.
-  mutating func didPlay() {
+  mutating func continueAttempt() {
     let (run, result) = (runSoFar, resultSoFar)
     if result == .played { attempts.rewindPastVerdict() }
     // A setting may still be on its way to another value.
@@ -228,7 +240,7 @@ extension RunController {
 
   /// Ends the attempt if it has a verdict, which an answer or a look at a view can bring about too.
   mutating func didCheckGoal() {
-    if resultSoFar == .played { attempts.rewindPastVerdict() } else { didPlay() }
+    if resultSoFar == .played { attempts.rewindPastVerdict() } else { continueAttempt() }
   }
 
   private func isAttempt(_ run: Run, _ result: AttemptSummary.Result) -> Bool {
@@ -278,12 +290,13 @@ extension RunController {
   mutating func takeWatchedLine(title: String) -> String {
     let run = runSoFar
     let origin = lesson?.origin(in: session) ?? .example
-    var detail = origin.rawValue
+    var watched = WatchedRun(origin: origin)
     if case .replay(let replay) = lesson?.page.task {
-      detail += ", with \(replay.change(printedBy: session.commandText))"
+      watched.change = replay.change(printedBy: session.commandText)
     }
     let summary = AttemptSummary(
-      number: attempts.takeNumber(), result: .played, title: title, detail: detail, isWatched: true)
+      number: attempts.takeNumber(), result: .played, title: title, detail: watched.recordedDetail,
+      isWatched: true)
     return summary.line(
       end: run.end, inheritedCount: origin == .solution ? run.commands.count : 0,
       digest: RunDigest(of: session.world, sampleSize: Self.digestSampleSize))

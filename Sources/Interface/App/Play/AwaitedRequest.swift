@@ -30,6 +30,16 @@ struct AwaitedRequest: Sendable {
     return max(.zero, later.world.traceEvent(index).time - session.now) + .microseconds(1)
   }
 
+  /// Returns what to say now that the clock has stopped for it. The story has to be up to date.
+  func outcome(in play: PlayScreen) -> CommandOutcome {
+    guard play.abilities.playsInRealTime else { return .stoppedInPlainMode(at: play.visibleWorld.now) }
+    let run = play.controller
+    let result = run.audience == .everyone ? result(in: play.world, label: run.label) : nil
+    var line = StatusLine(text: StatusText(result ?? ""), hint: "\(press: .play) to keep playing.")
+    if case .response? = run.storyTracker?.story.lines.newest?.kind { line.textBesideStory = "" }
+    return .status(line)
+  }
+
   /// Returns a sentence about how the request ended, or nil if the trace has none.
   func result(in world: any World, label: (Command) -> String?) -> String? {
     guard arrival == nil, number < world.operationCount, let index = world.operation(number).endTraceIndex,
@@ -39,14 +49,41 @@ struct AwaitedRequest: Sendable {
   }
 }
 
-/// Putting the learner's requests into the words of the buttons that sent them.
+/// Waiting for the learner's requests, and putting them into the words of the buttons that sent them.
 extension RunController {
+  /// Starts the clock for a request that was just sent, unless it's running already or time can't help.
+  ///
+  /// - Parameter earlierMessages: The messages that were in flight before the request.
+  mutating func awaitRequest(number: Int, earlierMessages: [MessageName]) {
+    let world = session.world
+    var request = AwaitedRequest(number: number)
+    if request.isOver(in: world) {
+      let messages = world.inFlightMessages.filter { !earlierMessages.contains($0.name) }
+      request.arrival = messages.compactMap(\.due).max()
+    }
+    guard !isPlaying || playback.awaitedRequest != nil, !request.isOver(in: world), !isAtEndOfPageRun,
+      !world.isManualScheduling
+    else { return }
+    playback.play(until: request)
+  }
+
+  /// Stops the clock once the request is over, and returns it. If the clock has already stopped, forgets it.
+  mutating func pauseIfRequestIsOver() -> AwaitedRequest? {
+    guard let request = playback.awaitedRequest, !isPlaying || request.isOver(in: session.world) else {
+      return nil
+    }
+    playback.forgetRequest()
+    guard isPlaying else { return nil }
+    playback.pause()
+    return request
+  }
+
   func label(ofRequest command: Command) -> String? {
     command.requestLabel(in: session.world, activity: lesson?.page.activity)
   }
 
   /// Returns what the status says about a request that has a button and goes out at once, or else nil.
-  func sentence(forRequest command: Command) -> String? {
+  func sentence(forRequest command: Command) -> StatusText? {
     guard case .call(let sender, _) = command, session.world.condition(of: sender) != .frozen else {
       return nil
     }
@@ -54,52 +91,15 @@ extension RunController {
   }
 
   /// How the learner's last move in free play ended, if it was a request.
-  var lastResponse: String? {
+  var lastResponse: StatusText? {
     let world = session.world
     guard lesson == nil, audience == .everyone, !world.isWorkloadOn, world.operationCount > 0,
       session.branches.commands.last?.content.kind == .request
     else { return nil }
-    let advice = session.scenario.workload.restartDelay == nil ? "" : " \(TrafficStops.freshRunAdvice)"
+    let advice: StatusText =
+      session.scenario.workload.restartDelay == nil ? "" : " \(TrafficStops.freshRunAdvice)"
     return AwaitedRequest(number: world.operationCount - 1).result(in: world, label: label).map {
-      $0 + advice
-    }
-  }
-}
-
-extension PlayScreen {
-  /// Starts the clock for a request that was just sent, unless it's running already or time can't help.
-  ///
-  /// - Parameter earlierMessages: The messages that were in flight before the request.
-  mutating func awaitRequest(number: Int, earlierMessages: [MessageName]) {
-    var request = AwaitedRequest(number: number)
-    if request.isOver(in: world) {
-      let messages = world.inFlightMessages.filter { !earlierMessages.contains($0.name) }
-      request.arrival = messages.compactMap(\.due).max()
-    }
-    guard !controller.isPlaying || awaitedRequest != nil, !request.isOver(in: world), !controller.isAtPlayEnd,
-      !world.isManualScheduling
-    else { return }
-    controller.playback.play(until: request)
-  }
-
-  /// Stops the clock again once the request is over. If the clock is already stopped, forgets the request.
-  mutating func pauseIfRequestIsOver() {
-    guard let request = awaitedRequest, !controller.isPlaying || request.isOver(in: world) else { return }
-    controller.playback.forgetRequest()
-    guard controller.isPlaying else { return }
-    controller.playback.pause()
-    if case .goalReached = lastOutcome { return }
-    if hasScreen {
-      let result =
-        controller.audience == .everyone ? request.result(in: world, label: controller.label) : nil
-      var line = StatusLine(text: result ?? "", hint: "Press Space to keep playing.")
-      controller.updateStory(isWanted: StoryAccess(self).isWanted)
-      if case .response? = controller.storyTracker?.story.lines.newest?.kind {
-        line.textBesideStory = ""
-      }
-      show(.status(line))
-    } else {
-      show(.stoppedInPlainMode(at: visibleWorld.now))
+      StatusText($0) + advice
     }
   }
 }

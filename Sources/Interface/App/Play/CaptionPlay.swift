@@ -25,6 +25,15 @@ extension RunController {
     cue.time > session.now || cue.time == session.now && session.nextTime == session.now
   }
 
+  /// Pauses at the scenario's first caption.
+  mutating func goToFirstCaption() -> CommandOutcome? {
+    if cues.isEmpty, let end = scenarioFile?.end { findCaptions(upTo: end) }
+    guard let first = cues.first else { return .message("None of the captions describes this run.") }
+    playback.pause()
+    let outcome = seek(toTime: first.time)
+    return captionOutcome ?? outcome
+  }
+
   /// Brings `cues` up to date, as far as a time.
   mutating func findCaptions(upTo time: Instant) {
     guard let file = scenarioFile?.file, !file.captions.isEmpty else { return }
@@ -46,8 +55,8 @@ extension PlayScreen {
   /// Returns the screen as it is when playback pauses at a caption.
   func paused(at cue: CaptionTrack.Cue) -> Footage.Pause {
     var play = self
-    play.controller.playback.pause()
-    play.controller.session.seek(to: cue.time)
+    play.pause()
+    play.movePlayhead(to: cue.time)
     play.refresh()
     play.show(play.controller.captionOutcome)
     return Footage.Pause(message: cue.message, play: play)

@@ -19,7 +19,7 @@ struct ClockAccess {
     if play.isPartOfDrill || play.course.glossary.isWithheld || play.hidesStory {
       return .explained("The clocks could give the answer away.")
     }
-    guard play.lesson?.isQuestionOpen == true, !play.controller.isReplay else { return nil }
+    guard play.lesson?.isQuestionOpen == true, play.abilities.takesLesson else { return nil }
     return .explained("Answer first, since the clocks could give it away.")
   }
 
@@ -59,7 +59,7 @@ struct ClockAccess {
 
   /// Whether the strip is on the screen.
   var isVisible: Bool {
-    guard play.controller.isReplay else { return play.layout[.clocks] != nil }
+    guard !play.abilities.ownsBars else { return play.layout[.clocks] != nil }
     return play.workspace.replayHasClockRow && (shown ?? .off) != .off
   }
 

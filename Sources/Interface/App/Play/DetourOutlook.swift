@@ -16,17 +16,18 @@ struct DetourOutlook {
   }
 
   /// Returns what to add about a fault that was just made, if anything.
-  func remark(on fault: Fault) -> String? { offeringOtherMoment(after: warning(about: fault)) }
+  func remark(on fault: Fault) -> StatusText? { offeringOtherMoment(after: warning(about: fault)) }
 
   /// What to try once nothing more is going to happen.
-  var adviceAtRest: String? { offeringOtherMoment(after: requestAdvice) }
+  var adviceAtRest: StatusText? { offeringOtherMoment(after: requestAdvice) }
 
-  private func offeringOtherMoment(after text: String?) -> String? {
-    joinedNotices(text, RetimeCommand.Offer(in: play)?.sentence)
+  private func offeringOtherMoment(after text: StatusText?) -> StatusText? {
+    guard let offer = RetimeCommand.Offer(in: play)?.sentence else { return text }
+    return text.map { $0 + " " + offer } ?? offer
   }
 
   /// Returns why a fault may come to nothing, if there's a reason.
-  private func warning(about fault: Fault) -> String? {
+  private func warning(about fault: Fault) -> StatusText? {
     if let time = cancellation(of: fault) {
       return "The page's script overrides your move at \(timestampText(time)) s."
     }
@@ -34,9 +35,9 @@ struct DetourOutlook {
   }
 
   /// Names the key that sends a request, if there is one.
-  private var requestAdvice: String? {
+  private var requestAdvice: StatusText? {
     RequestRow(play, legalMoves: play.controller.legalMoves).moves.first.map {
-      "\(play.hasScreen ? "Press" : "Type") \($0.key) to send a request."
+      "\(press: .key(String($0.key))) to send a request."
     }
   }
 

@@ -92,15 +92,13 @@ struct DetourStart {
 
   private static func justBefore(_ time: Instant) -> Instant { max(.zero, time - .milliseconds(1)) }
 
-  /// Unless the learner has made a choice, selects a running server: if possible, the one that the page
-  /// points at, and not one that the script is about to take down anyway.
-  func selectServer(in play: inout PlayScreen) {
-    guard page.selectionState.isDefault else { return }
+  /// Unless the learner has made a choice, returns a running server to select: if possible, the one that the
+  /// page points at, and not one that the script is about to take down anyway.
+  func server(in play: PlayScreen) -> NodeID? {
+    guard page.selectionState.isDefault else { return nil }
     let pointedAt = page.lesson?.page.scene?.callout?.target.nodes.compactMap(play.roster.id(named:)) ?? []
     let servers = Servers(in: play).running(among: pointedAt + play.visibleNodes)
     let survivors = servers.filter { page.world.condition(of: $0) == .up }
-    if let node = (survivors + servers).first(where: play.isInPicture) ?? servers.first {
-      play.selection = .node(node)
-    }
+    return (survivors + servers).first(where: play.isInPicture) ?? servers.first
   }
 }

@@ -59,7 +59,7 @@ struct EventStepper {
       }
     }
     let name = session.world.roster.name(node)
-    return .message("\(name) has no event coming up soon. Press Space to run the clock.")
+    return .message("\(name) has no event coming up soon. \(press: .play) to run the clock.")
   }
 
   private func hasEvent(by time: Instant, in session: Session) -> Bool {

@@ -24,7 +24,7 @@ struct ExperimentRun: Sendable {
   /// Whether that run had moves of the learner's own, which shouldn't vanish without a word.
   var replacedMoves = false
   /// What the experiment should show. It's worded as a prediction, because it appears before the result.
-  private(set) var prediction = ""
+  private(set) var prediction: StatusText = ""
   private var captionPeriod = Instant.zero...Instant.zero
   private var targetNames: [(target: String, name: String)] = []
 
@@ -45,6 +45,7 @@ struct ExperimentRun: Sendable {
     scenario = scratch.scenario
     let preface = Self.isAsOpened(session) ? "What to expect" : "Your changes may alter this"
     prediction = "\(preface): \(fillingTargets(in: experiment.watch))"
+    if let advice = experiment.advice { prediction = "\(prediction) \(advice)" }
     let start = commands.first?.position.instant ?? session.now
     let readingTime = scratch.world.playground.simulatedTime(in: Self.captionTime)
     captionPeriod = start...scratch.now + readingTime
@@ -53,7 +54,7 @@ struct ExperimentRun: Sendable {
   }
 
   /// Returns the prediction if the playhead is in the experiment, and nothing else has been done since.
-  @Sendable func caption(at session: Session) -> String? {
+  @Sendable func caption(at session: Session) -> StatusText? {
     guard isLatestAction(in: session), captionPeriod.contains(session.now) else { return nil }
     return replacedMoves ? "New run (z brings yours back). \(prediction)" : prediction
   }

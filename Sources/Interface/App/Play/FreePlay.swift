@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import Panels
 import Sessions
 
 extension Scenario {
@@ -46,18 +47,14 @@ extension PlayScreen {
     self.init(playground: Scenario(playground: system, seed: seed))
   }
 
-  init(playground scenario: Scenario) {
-    self.init(Session(scenario))
-    controller.playback.play()
-    status = experimentTip ?? status
-    refreshPanels()
-  }
-
   /// The system's experiments, unless they're withheld.
   var experiments: [Experiment] { course.withholdsExperiments ? [] : world.playground.experiments }
 
-  var experimentTip: String? {
-    experiments.first.map { "Press E for experiments, such as \"\($0.title)\"." }
+  var experimentTip: StatusLine? {
+    guard let first = experiments.first else { return nil }
+    var tip = StatusLine(text: "\(press: .experiments) for experiments, such as \"\(first.title)\".")
+    tip.topic = .experiments
+    return tip
   }
 }
 
@@ -93,7 +90,7 @@ extension RunController {
       }
       session = controller.session
       if run.replacedRun { didOpenRun() }
-      didPlay()
+      continueAttempt()
       self.experiment = run
       playback.play()
       return .message(about: session, run.caption)
@@ -115,7 +112,7 @@ extension RunController {
     didOpenRun()
     let report =
       skipped.sentence(about: "The new run") ?? "Started a new run with \(counted(nodeCount, "node"))."
-    return .message("\(report) Press z to undo.")
+    return .message("\(report) \(press: .undo) to undo.")
   }
 
   /// Starts the next run if the workload asks for one, and the learner has only been watching.
@@ -129,7 +126,7 @@ extension RunController {
 
   /// Whether playback should carry on although nothing is scheduled, because a new run is coming.
   var awaitsRestart: Bool {
-    session.scenario.workload.restartDelay != nil && session.world.isWorkloadOn && !isTouched
+    session.scenario.workload.restartDelay != nil && session.world.isWorkloadOn && !isKeptByLearner
       && session.branches.commands.isEmpty && session.bookmarks.isEmpty
   }
 
@@ -151,7 +148,7 @@ extension RunController {
     session.start(settings.reduce(session.scenarioForNewRun) { $0.starting(with: $1) }, name: session.name)
     let kept = settings.isEmpty ? "the same seed" : "your settings"
     let traffic = session.world.isWorkloadOn ? "" : ", and the traffic still off"
-    return .message("Started over with \(kept)\(traffic). Press z to undo.")
+    return .message("Started over with \(kept)\(traffic). \(press: .undo) to undo.")
   }
 
   /// The learner's own changes to the system's settings, oldest first.

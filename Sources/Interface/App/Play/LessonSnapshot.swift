@@ -57,22 +57,19 @@ struct LessonSnapshot {
 
 /// Flipping between reading and watching, on a screen that's too small for both.
 extension LessonSnapshot {
-  /// Switches to watching if a command has acted on the picture since this snapshot, and to reading if it has
-  /// moved focus to the text.
-  func flipToWhatChanged(in play: inout PlayScreen) {
+  /// Returns false if a command has acted on the picture since this snapshot, true if it has moved focus to
+  /// the text, and nil if it gives no reason to flip.
+  func shouldRead(afterChangeTo play: PlayScreen) -> Bool? {
     // A new page, a verdict and a hint have already chosen what to show.
     guard let after = LessonSnapshot(play), after.text.isSamePage(as: text),
       after.verdictCount == verdictCount,
       after.hintLevel == hintLevel, after.picture != picture || after.focus != focus
-    else { return }
+    else { return nil }
     let hasClosedView = after.picture.stage != picture.stage && after.focus != focus
-    if after.picture == picture || hasClosedView, after.focus == .lesson {
-      play.workspace.isReading = true
-    } else if play.workspace.isReading {
-      // There's nothing to watch on a page of text, so it stays as long as it doesn't hide anything.
-      play.workspace.isReading =
-        play.lesson?.isTextPage == true && play.showsPicture && play.layout[play.workspace.focus] != nil
-    }
+    if after.picture == picture || hasClosedView, after.focus == .lesson { return true }
+    guard play.workspace.isReading else { return nil }
+    // There's nothing to watch on a page of text, so it stays as long as it doesn't hide anything.
+    return play.lesson?.isTextPage == true && play.showsPicture && play.layout[play.workspace.focus] != nil
   }
 }
 
@@ -82,8 +79,6 @@ extension PlayScreen {
     let layout = layout
     return layout[.diagram] != nil || layout[workspace.stage] != nil
   }
-
-  mutating func showText() { workspace.isReading = true }
 }
 
 extension LessonRun {

@@ -6,7 +6,7 @@ import Sessions
 ///
 /// The run can't tell them from moves that were made one by one with the clock stopped, so this remembers.
 struct MoveBatches: Sendable {
-  private struct Batch {
+  struct Batch {
     /// The index of its first move among the run's commands.
     let start: Int
     let moves: [Timed<Command>]
@@ -24,7 +24,7 @@ struct MoveBatches: Sendable {
     }
   }
 
-  private var batches: [Batch] = []
+  fileprivate var batches: [Batch] = []
 
   init() {}
 
@@ -42,52 +42,42 @@ struct MoveBatches: Sendable {
       .map { $0.start..<$0.start + $0.moves.count }
   }
 
+  /// Returns the batch that undo or redo has stopped in the middle of, if any.
+  func unfinished(in session: Session) -> Batch? { batches.last { $0.isUnfinished(in: session) } }
+}
+
+extension RunController {
   /// Makes each move under the usual rules. If any is refused, none is made.
-  mutating func submit(_ commands: [Command], to controller: inout RunController) -> CommandOutcome {
-    let outcome = commands.count == 1 ? controller.submit(commands[0]) : submitAll(commands, to: &controller)
+  mutating func submit(all commands: [Command]) -> PlayReport {
+    let report = commands.count == 1 ? submit(commands[0]) : submitBatch(commands)
     // Having undone a batch, the learner may be making its moves by hand.
-    batches.removeAll { $0.isUnfinished(in: controller.session) }
-    return outcome
+    batches.batches.removeAll { [session] in $0.isUnfinished(in: session) }
+    return report
   }
 
-  private mutating func submitAll(_ commands: [Command], to controller: inout RunController) -> CommandOutcome
-  {
-    var trial = controller
-    var news: CommandOutcome?
+  private mutating func submitBatch(_ commands: [Command]) -> PlayReport {
+    var trial = self
+    var news = PlayReport(nil)
     var count = 0
     for command in commands {
       // Once a move has lost the goal, that stands, and it's too late for the rest.
       if count > 0, trial.legalMoves.refusal(of: command) == .lost { break }
       count += 1
-      let outcome = trial.submit(command, endsMove: count == commands.count)
-      if outcome.isFailure { return outcome }
-      switch (news, outcome) {
-      case (.goalReached?, _), (_, .status): break
-      default: news = outcome
+      let report = trial.submit(command, endsMove: count == commands.count)
+      if report.outcome?.isFailure == true { return report }
+      news.subject = report.subject
+      switch (news.outcome, report.outcome) {
+      case (.goalReached?, _), (_, .status?): break
+      default: news.outcome = report.outcome
       }
     }
-    let isNewBranch = !controller.session.isAtLatest && controller.lesson?.puzzle == nil
-    controller = trial
-    let made = trial.session.branches.commands
-    let batch = Batch(start: made.count - count, moves: Array(made.suffix(count)))
-    batches.append(batch)
+    let isNewBranch = !session.isAtLatest && lesson?.puzzle == nil
+    self = trial
+    let made = session.branches.commands
+    let batch = MoveBatches.Batch(start: made.count - count, moves: Array(made.suffix(count)))
+    batches.batches.append(batch)
     let prefix = isNewBranch ? AppliedCommand.branchNotice : ""
-    return news ?? .message("\(prefix)Made \(batch.text(in: trial.session)).")
-  }
-
-  /// Takes back the rest of a batch, if undo has stopped in the middle of one.
-  func finishUndo(in controller: inout RunController) -> CommandOutcome? {
-    guard let batch = batches.last(where: { $0.isUnfinished(in: controller.session) }) else { return nil }
-    for _ in batch.start..<controller.session.branches.commands.count { _ = controller.undo() }
-    return .message("Back to before \(batch.text(in: controller.session)).")
-  }
-
-  /// Makes the rest of a batch again, if redo has stopped in the middle of one.
-  func finishRedo(in controller: inout RunController) {
-    while controller.session.branches.canRedo,
-      batches.contains(where: { $0.isUnfinished(in: controller.session) })
-    {
-      _ = controller.redo()
-    }
+    news.outcome = news.outcome ?? .message("\(prefix)Made \(batch.text(in: session)).")
+    return news
   }
 }

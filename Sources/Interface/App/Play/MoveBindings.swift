@@ -75,7 +75,7 @@ struct MoveBindings {
       }
     }
     guard groups.isEmpty, !play.controller.isPlaying, play.demonstration == nil,
-      play.controller.openPuzzle != nil, !play.context.hasSettingsBar
+      play.controller.undecidedPuzzle != nil, !play.context.hasSettingsBar
     else { return groups }
     return [Group(subject: "No move to make now", bindings: keys.bindings(for: ("space", "Run the clock")))]
   }
@@ -124,11 +124,12 @@ struct MoveBindings {
   }
 
   /// Returns why a move's key, or any letter on a page, does nothing right now. It's nil for other keys.
-  func explanation(of key: Key) -> String? {
+  func explanation(of key: Key) -> StatusText? {
     if play.isOnPage, !play.takesMoves, case .character(let letter) = key, ("a"..."z").contains(letter) {
-      let next = play.lesson?.isQuestionOpen == true ? "a number to answer" : "Enter to continue"
-      let detour = DetourCommand.refusal(in: play) == nil ? ", \(DetourCommand.key) to break it" : ""
-      return "\(key) does nothing here. Press \(next)\(detour), or ? for help."
+      let next: StatusText =
+        play.lesson?.isQuestionOpen == true ? "Press a number to answer" : "\(press: .enter) to continue"
+      let detour: StatusText = DetourCommand.refusal(in: play) == nil ? ", \(key: .detour) to break it" : ""
+      return "\(key) does nothing here. \(next)\(detour), or \(key: .help) for help."
     }
     guard let moveKey = MoveKey.allCases.first(where: { Key($0) == key }) else {
       return presetExplanation(of: key)
@@ -141,18 +142,21 @@ struct MoveBindings {
     if moveKey == .settings, play.workspace.focus == .settings {
       return "The settings are open. Use the arrows."
     }
-    guard play.controller.audience == .everyone else { return "Press Esc to leave this node's view first." }
+    guard play.controller.audience == .everyone else {
+      return "\(press: .closeNodeView) to leave this node's view first."
+    }
     // In vim, this key is undo.
     if moveKey == .duplicate {
       let isAllowed = legalMoves.refusal(ofAny: moveKey.kinds) == nil
-      let problem = isAllowed ? "To duplicate a message, select it with m." : "\(key) does nothing here."
-      return "\(problem) To undo, press z."
+      let problem: StatusText =
+        isAllowed ? "To duplicate a message, select it with m." : "\(key) does nothing here."
+      return "\(problem) To undo, \(press: .undo)."
     }
     switch legalMoves.all.first(where: { Key(letter: $0.key) == key })?.subject {
     case .node:
       return play.selection?.node.flatMap(legalMoves.refusal(ofMovesOn:))?.message
         ?? "That doesn't apply to \(selectionName). Select a node with its number or the arrows."
-    case .message: return "Select a message first: press m."
+    case .message: return "Select a message first: \(press: .selectMessage)."
     default: break
     }
     if moveKey == .wipe, let refusal = legalMoves.refusal(of: .fault(.crash(NodeID(0), .wipe))) {
@@ -163,7 +167,7 @@ struct MoveBindings {
   }
 
   /// Returns why the key of one of the system's own requests or timers does nothing right now.
-  private func presetExplanation(of key: Key) -> String? {
+  private func presetExplanation(of key: Key) -> StatusText? {
     guard play.takesMoves, play.lesson == nil, play.controller.audience == .everyone else { return nil }
     let playground = play.world.playground
     if let preset = playground.timers.first(where: { Key(letter: $0.key) == key }) {
@@ -262,7 +266,7 @@ extension Command.Kind {
 extension PlayScreen {
   /// Whether the learner is in control of the run, as opposed to reading, watching or comparing.
   var takesMoves: Bool {
-    if controller.isReplay { return false }
+    guard abilities.changesRun else { return false }
     return switch controller.mode {
     case .free: true
     case .compare: false
@@ -273,9 +277,11 @@ extension PlayScreen {
   }
 
   /// Whether the digits select nodes, because nothing else on the screen is numbered.
-  var numbersNodes: Bool {
+  var numbersNodes: Bool { numbersNodes(withFocusOn: workspace.focus) }
+
+  func numbersNodes(withFocusOn focus: PanelID) -> Bool {
     if lesson?.isFinished == true, !course.deeperLessons.isEmpty { return false }
-    return overlay?.partitionEditor != nil || lesson?.isQuestionOpen != true && workspace.focus != .deliveries
+    return overlay?.partitionEditor != nil || lesson?.isQuestionOpen != true && focus != .deliveries
   }
 
   /// The moves that the action bar lists, including those in its menus and those that don't fit.

@@ -5,7 +5,8 @@ import Sessions
 
 /// A scenario file, or a script, that's on the screen.
 struct OpenScenario: Sendable {
-  static let scriptInstructions = "Press Space to play, ] for the next marker."
+  static let scriptInstructions: StatusText =
+    "\(press: .play) to play, \(key: .nextMarker) for the next marker."
   static let changeNotice = "You've changed this run. These notes are about the original."
 
   /// The file as its author wrote it, which is the run that its description is about.
@@ -58,16 +59,31 @@ struct OpenScenario: Sendable {
     return isChanged ? [verdict, introduction] : [introduction, verdict]
   }
 
+  var instructions: StatusText {
+    guard hasNotes else { return Self.scriptInstructions }
+    return "\(press: .play) to play, or make a move. \(press: .about) to read about this scenario."
+  }
+
+  /// Returns what to say once the scenario has started over.
+  func restartOutcome(in session: Session) -> CommandOutcome {
+    if isChanged(in: session) {
+      return .message(
+        "Back at the opening, with your settings in effect from the start. \(press: .undo) to undo.")
+    }
+    let suggestion = file.suggestion.map { " Try this: \($0)" } ?? ""
+    return .message("Back at the opening.\(suggestion)", hint: "\(press: .undo) to undo.")
+  }
+
   /// Returns what to say when playback gets to the end, if no closing sentence is true.
-  func closingRemark(in session: Session) -> String {
+  func closingRemark(in session: Session) -> StatusText {
     let results = file.results(in: session.run)
     if isChanged(in: session), !results.isEmpty {
       let difference = results.allSatisfy(\.isMet) ? "" : ", and your run turned out differently"
-      return "The scenario ends here\(difference). Press \(AboutCommand.key) to compare it with the original."
+      return "The scenario ends here\(difference). \(press: .about) to compare it with the original."
     }
     return results.isEmpty
-      ? "The scenario ends here. Press Space to keep going, or 0 to start over."
-      : "The scenario ends here. Expectations: \(results.tally). Press \(AboutCommand.key) to see them."
+      ? "The scenario ends here. \(press: .play) to keep going, or \(key: .startOver) to start over."
+      : "The scenario ends here. Expectations: \(results.tally). \(press: .about) to see them."
   }
 }
 
@@ -98,49 +114,5 @@ extension RunController {
     guard let end = scenarioFile?.end, session.now <= end else { return false }
     return session.now == end || cue != nil
       || !session.world.inFlightMessages.contains(where: \.isAwaitingDelivery)
-  }
-}
-
-extension PlayScreen {
-  /// Plays a file's run, so that the timeline shows its markers, and goes to where it opens.
-  ///
-  /// - Parameter waitsForEnd: If false, a long run's future is left to be prepared in the background.
-  mutating func preload(_ file: ScenarioFile, waitsForEnd: Bool = true) {
-    controller.chosenPicture = file.picture
-    // Free play would move on to another seed.
-    if session.scenario.workload.restartDelay != nil { controller.isTouched = true }
-    controller.script = OpenScenario(file)
-    guard let script = controller.script else { return }
-    status =
-      script.hasNotes
-      ? "Press Space to play, or make a move. Press \(AboutCommand.key) to read about this scenario."
-      : OpenScenario.scriptInstructions
-    goToOpening(of: script, waitsForEnd: waitsForEnd)
-    if script.hasNotes, script.opensWithNotes || controller.hasEarlierCaptions {
-      overlay = .openingCard(OpeningCard(of: script, in: controller))
-    }
-    ScenarioPreload.collect(in: &self)
-    show(controller.captionOutcome)
-    refresh()
-  }
-
-  /// Starts a scenario over, at the moment at which it opens. As in free play, the learner's settings stay.
-  mutating func restart(_ script: OpenScenario) -> CommandOutcome {
-    _ = controller.restart()
-    goToOpening(of: script, waitsForEnd: !hasScreen)
-    if script.isChanged(in: session) {
-      return .message("Back at the opening, with your settings in effect from the start. Press z to undo.")
-    }
-    let suggestion = script.file.suggestion.map { " Try this: \($0)" } ?? ""
-    return .message("Back at the opening.\(suggestion)", hint: "Press z to undo.")
-  }
-
-  private mutating func goToOpening(of script: OpenScenario, waitsForEnd: Bool) {
-    StoryController.refresh(&self)
-    let opening = script.file.opening ?? Position(.zero)
-    scenarioPreload = ScenarioPreload(self)
-    ScenarioPreload.wait(in: &self, for: waitsForEnd ? script.end : opening.instant)
-    controller.session.seek(to: min(opening, Position(session.end)))
-    controller.findCaptions(upTo: session.now)
   }
 }

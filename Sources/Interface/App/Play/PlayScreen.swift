@@ -7,226 +7,94 @@ import Stage
 import Stories
 import TUI
 
-/// The screen that shows a run. It ties the player to the selection, the panels and any overlay.
+/// The screen that shows a run, and the only thing that changes it.
 ///
-/// Keys, clicks and typed lines all become commands, and every command goes through `perform(_:)`.
+/// ```text
+/// a key or a line ──▶ a command ── calls an action ──▶ ┌────────────┐
+/// a click ──────────▶ a panel ──── returns Intents ──▶ │ PlayScreen │ ──▶ refresh() ──▶ PlayView draws
+/// a tick ───────────▶ a part ───── returns effects ──▶ └────────────┘
+/// ```
+/// Its state can only be set in this file, which has every change: the loop first, and then the actions by
+/// subject. What can be read is in `PlayQueries`, and who gets a key is in `PlayInput`.
 package struct PlayScreen: Sendable {
-  @Boxed var controller: RunController
-  var selectionState: SelectionState
-  var workspace = Workspace()
-  var overlay: Overlay?
-  var search = PanelSearch()
-  var promptHistory = PromptHistory()
-  var batches = MoveBatches()
-  var demonstration: Demonstration?
-  @Boxed var storyController = StoryController()
-  var linearizability = LinearizabilityCheck()
-  @Boxed var coach = Coach()
-  var scenarioPreload: ScenarioPreload?
-  var activePreload: ScenarioPreload? { scenarioPreload.flatMap { $0.applies(to: session) ? $0 : nil } }
+  // The run, and how it's shown
+  @Boxed private(set) var controller: RunController
+  private(set) var workspace = Workspace()
+  private(set) var selectionState: SelectionState
+  private(set) var overlay: Overlay?
+  private(set) var search = PanelSearch()
+  private(set) var promptHistory = PromptHistory()
+  /// Whether a page's scene plays by itself. It's false until the user's settings are known to allow motion.
+  private(set) var playsScenes = false
+  /// Whether the lesson's last page shows the rest of the recap, in place of its summary.
+  private(set) var showsRestOfRecap = false
   /// What the picture had under the pointer at the last mouse event.
   private(set) var pointer: (target: Selection?, loss: Loss?)
 
+  // The parts. Each changes only itself, and returns `PlayEffect`s for anything else.
+  @Boxed private(set) var storyController = StoryController()
+  @Boxed private(set) var coach = Coach()
+  private(set) var breachWatch: BreachWatch = BreachWatch()
+  private(set) var linearizability = LinearizabilityCheck()
+  @Boxed private(set) var scenarioPreload: ScenarioPreload? = nil
+  @Boxed private(set) var demonstration: Demonstration? = nil
+
+  // The status line
+  /// The outcome that it describes.
+  private(set) var lastOutcome: CommandOutcome?
+  private(set) var statusLine = StatusLine(text: "")
+  /// Where the playhead was when it was set.
+  private(set) var statusTime = Instant.zero
+
+  // What the app tells the screen about its surroundings
   var size = Size(80, 24) {
     didSet { if size != oldValue { refreshPanels() } }
   }
   /// False in plain mode, where nothing is drawn and the story is read out.
   var hasScreen = true { didSet { if !hasScreen { controller.finishScene() } } }
-  /// Whether a page's scene plays by itself. It's false until the user's settings are known to allow motion.
-  var playsScenes = false
   /// Where a slow command reports its progress and learns that it was canceled.
   var progress = JobProgress()
-
   @Boxed var course = CoursePlace()
-  /// Whether the lesson's last page shows the rest of the recap, in place of its summary.
-  var showsRestOfRecap = false
   /// Whether a drill is waiting under this run. Only the drill can build its system, so it's never recorded.
-  var isPartOfDrill = false { didSet { StoryController.refresh(&self) } }
+  var isPartOfDrill = false { didSet { refreshStory() } }
   /// Set while an author is previewing the lesson's file.
   var authoring: Authoring?
   /// If this run was resumed in a changed lesson or system, a message that says what has changed since then.
-  var resumeNotice: String?
+  var resumeNotice: StatusText?
   var isAutosaveFailing = false
 
-  /// The outcome that the status line describes.
-  private(set) var lastOutcome: CommandOutcome?
-  private(set) var statusLine = StatusLine(text: "")
-  /// Where the playhead was when the status line was set.
-  private(set) var statusTime = Instant.zero
+  // What the last refresh saw
   /// The index of the lesson step that `stagePanels(of:)` last handled.
   private var stagedStepIndex: Int?
-  /// Whether the page had a verdict on a prediction at the last refresh.
+  /// Whether the page had a verdict on a prediction.
   private var hadVerdict = false
-  /// Whether the goal was out of reach at the last refresh.
-  private var hadSetback = false
-
-  // MARK: Opening
-
-  init(_ session: Session, mode: Mode = .free) { self.init(controller: RunController(session, mode: mode)) }
+  private var wasGoalOutOfReach: Bool = false
 
   init(controller: RunController) {
     self.controller = controller
     selectionState = SelectionState(in: controller.session.world.roster)
-    status = "Press Space to play, or make a move."
+    statusText = "\(press: .play) to play, or make a move."
     updateSelection(isNewPage: true)
     if lesson == nil { selectionState.selection = Servers(in: self).openingSelection }
     refreshPanels()
   }
+}
 
-  /// Opens a lesson at a step, or at its first step if `step` is nil.
-  init(_ lesson: LessonRun, _ session: Session, step: String?) {
-    self.init(session, mode: .lesson(lesson))
-    workspace.focus = .lesson
-    turnPage { $0.open(step: step, in: &$1) }
-  }
+// MARK: - The loop: a command or a tick, and then a refresh
 
-  /// Applies the user's preferred speed and kind of logical timestamps. A lesson's choice of timestamps takes
-  /// precedence. With reduced motion, free play opens paused, and a scene opens on its still.
-  mutating func applyDefaults(from settings: Settings) {
-    controller.clock.chosenSpeed = settings.speed
-    if !settings.isMotionSmooth, lesson == nil { controller.playback.pause() }
-    if settings.isMotionSmooth, !playsScenes, hasScreen { controller.playSceneIfNew() }
-    playsScenes = settings.isMotionSmooth
-    if let kind = settings.timestampKind, lesson?.layout.timestamps == nil {
-      send(.timestampKindChanged(kind), to: .spaceTime)
+extension PlayScreen {
+  /// Lets `handle` respond to the learner's input, and then records how far the run has come.
+  mutating func takeInput(_ handle: (inout PlayScreen) -> [Request]) -> [Request] {
+    let previousEnd = session.end
+    if controller.source.detour?.isDeliberate(in: session) == true {
+      controller.source.detour?.wasDeliberate = true
     }
+    let requests = handle(&self)
+    openNextPastedLine()
+    // Only playback records the position periodically, so a step or a seek has to record it here.
+    if session.end > previousEnd { controller.recordPosition() }
+    return requests
   }
-
-  /// Switches to an edited version of the lesson. It stays on the same page if that still exists, restarts
-  /// the page's run, and forgets all answers and goals.
-  mutating func reload(_ editedLesson: Lesson) {
-    let step = lesson?.step.id
-    let page = lesson?.pageIndex ?? 0
-    var play = PlayScreen(
-      LessonRun(editedLesson, isPreview: true), LessonRun.makeSession(for: editedLesson), step: step)
-    if let reloaded = play.lesson, reloaded.step.id == step, page > 0, page < reloaded.pages.count {
-      play.turnPage { $0.open(page: page, in: &$1) }
-    }
-    var view = ViewState(of: self)
-    // The edit may have changed which view the step opens.
-    if play.lesson?.layout != lesson?.layout { view.stage = play.workspace.stage }
-    view.apply(to: &play)
-    play.course = course
-    play.authoring = Authoring()
-    play.status = "The file changed, so the lesson was reloaded."
-    self = play
-  }
-
-  // MARK: State
-
-  var session: Session { controller.session }
-  var world: any World { controller.session.world }
-  /// The world as the audience knows it.
-  var visibleWorld: any WorldView { controller.visibleRun.world }
-  var roster: Roster { controller.session.world.roster }
-  /// Parses and prints simulation commands with this run's names.
-  var commandText: CommandText { controller.session.commandText }
-  var lesson: LessonRun? { controller.mode.lesson }
-  var awaitedRequest: AwaitedRequest? { controller.playback.awaitedRequest }
-  var isFreePlay: Bool { lesson == nil && !isPartOfDrill }
-  /// Whether it's free play with a lesson waiting for the learner to come back.
-  var isDetour: Bool { isFreePlay && course.nextLesson != nil }
-
-  var selection: Selection? {
-    get { selectionState.selection }
-    set {
-      selectionState.selection = newValue
-      selectionState.isDefault = false
-    }
-  }
-
-  /// The text of the status line.
-  package var status: String {
-    get { statusLine.fullText }
-    set { show(.message(newValue)) }
-  }
-
-  /// Whether simulated time is advancing, so that frames have to be drawn even without input.
-  package var isAnimating: Bool {
-    overlay == nil && (demonstration.map { !$0.isPaused } ?? controller.isPlaying)
-  }
-  /// Whether a long task is in progress.
-  var hasLongTask: Bool { if case .task = overlay { true } else { false } }
-  /// Whether a panel is still catching up with a long run.
-  var isLoadingPanels: Bool {
-    !controller.mode.isComparing
-      && (storyController.isWorking || controller.isStoryBehind || workspace.isLoading(in: context))
-  }
-  /// Whether the screen shows an explanation, and the keys act on it.
-  var isExplaining: Bool {
-    workspace.focus == .story && storyController.state.explanation != nil && !controller.mode.isComparing
-  }
-  /// Whether the page would offer a hint if the learner stayed idle.
-  var mayOfferHint: Bool { overlay == nil && !controller.isPlaying && lesson?.hasUnopenedHints == true }
-  /// Whether Enter advances the lesson, because the focused panel has no use for it.
-  var advancesLessonOnEnter: Bool {
-    lesson != nil && !workspace.status(of: workspace.focus, in: context).handlesEnter
-  }
-
-  /// The read-only state that panels see. Keeping it alive while the session is mutated forces a
-  /// copy-on-write.
-  var context: ViewContext {
-    var context = ViewContext(
-      run: controller.visibleRun, lesson: lesson, workspace: workspace, size: size, progress: progress)
-    context.selection = overlay?.partitionEditor?.current.map(Selection.node) ?? selection
-    context.isSelectionDefault = selectionState.isDefault
-    if numbersNodes { context.nodeNumbers = nodeNumbers }
-    context.hasActionBar = takesMoves
-    context.hasScreen = hasScreen
-    context.isMenuOpen = overlay?.isDialog == false
-    context.isPlaying = controller.isPlaying
-    context.isBeforeRun = controller.isBeforeScriptedRun
-    context.picture = controller.picture
-    context.otherPictures = controller.otherPictures.map(\.title)
-    context.isReplay = controller.isReplay
-    context.isComparing = controller.mode.isComparing
-    if controller.isReplay { context.isPredictionOpen = false }
-    context.clocks = ClockAccess(self).shown
-    context.searchText = search.text
-    context.storyTab = storyController.state
-    context.mayFollowRequests = FollowCommand.refusal(in: self) == nil
-    context.status = overlay?.isDialog == true ? nil : visibleStatusLine.prefixed(with: statusWarning)
-    context.partitionSides = overlay?.partitionEditor?.sides
-    context.solutionCaption = demonstration?.caption
-    context.advice = coach.advice(in: self)
-    context.caption = shownCaption
-    context.nextLessonTitle = course.nextLesson?.title
-    context.deeperTitles = course.deeperLessons.map(\.title)
-    context.offersReplay = course.hasReplay != false
-    context.showsRestOfRecap = showsRestOfRecap
-    context.challengeTitles = course.challenges.map(\.challenge.title)
-    context.authoringProblems = authoring?.problems
-    return context
-  }
-
-  /// What goes in front of every status, which is usually nothing.
-  var statusWarning: String { isAutosaveFailing ? "Autosave is failing. " : "" }
-
-  /// The status line, without anything that's out of date or that the lesson's page already shows.
-  var visibleStatusLine: StatusLine {
-    var line = statusLine.updated(for: session)
-    switch lastOutcome {
-    case .alert where isAlertOnPage: return StatusLine(text: "")
-    case .alert, .turn:
-      guard session.now == statusTime else { return StatusLine(text: "") }
-      line.isPause = !line.text.isEmpty
-    case .goalReached: line.isWin = !isShowingSolution
-    default: break
-    }
-    return line
-  }
-
-  private var isAlertOnPage: Bool {
-    guard !ScreenLayout.fitsOnlyOnePanel(size), let lesson else { return false }
-    if lesson.setback(in: session) != nil { return true }
-    return !takesMoves && lesson.pauseMessage(in: session) != nil
-      && (controller.isWatchingRun || ScreenLayout.isCompact(size) && !workspace.isReading)
-  }
-
-  var layout: ScreenLayout { workspace.layout(in: context) }
-  var playhead: PlayheadSummary { PlayheadSummary(context, isBrief: !hasScreen) }
-
-  // MARK: Commands
 
   /// Runs a command unless the mode rules it out, shows its outcome, and updates the lesson and the panels.
   @discardableResult
@@ -236,12 +104,12 @@ package struct PlayScreen: Sendable {
       return []
     }
     if isPartOfDrill, command.traits.contains(.needsRecording) {
-      show(.invalid("This run isn't recorded. To keep or share it, press X to export it."))
+      show(.invalid("This run isn't recorded. To keep or share it, \(press: .export) to export it."))
       return []
     }
     let before = LessonSnapshot(self)
     let shownMoment = demonstration == nil ? nil : (session.generation, session.now, controller.claims.count)
-    let watch = BreachWatch(self)
+    let mark = BreachWatch.Mark(self)
     let outcome = command.run(in: &self)
     // The solution's remaining steps don't apply to a run that the learner has changed.
     if let shownMoment, shownMoment != (session.generation, session.now, controller.claims.count) {
@@ -254,12 +122,123 @@ package struct PlayScreen: Sendable {
     } else {
       refresh()
     }
-    watch?.pauseIfBroken(&self, by: command)
-    before?.flipToWhatChanged(in: &self)
-    RunSurvey.refresh(&self)
+    if let mark, mark.isPassed(by: command, in: session) {
+      carryOut(breachWatch.check(self, since: mark, rewinds: false))
+    }
+    if let isReading = before?.shouldRead(afterChangeTo: self) { workspace.isReading = isReading }
+    surveyRun()
     return if case .request(let request, _) = outcome { [request] } else { [] }
   }
 
+  /// Advances a playing run by the given wall-clock time.
+  package mutating func tick(_ elapsed: Duration) {
+    guard isAnimating else { return }
+    advanceDemonstration(by: elapsed)
+    guard controller.isPlaying else { return }
+    controller.playback.advanceMoveTimer(by: elapsed)
+    controller.attempts.watch(for: elapsed)
+    controller.restartIfFinished()
+    guard let span = controller.simulatedTime(for: elapsed) else { return }
+    let maxEvents = controller.eventBudget
+    guard let mark = BreachWatch.Mark(self) else { return advance(by: span, maxEvents: maxEvents) }
+    let breach = nextBreach(by: session.now + span, maxEvents: RunController.maxEventsPerUpdate)
+    advance(by: breachWatch.shorten(span, from: mark, before: breach), maxEvents: maxEvents)
+    carryOut(breachWatch.check(self, since: mark, rewinds: true))
+    if controller.isPlaying { carryOut(linearizability.poll(controller, after: elapsed, waiting: .zero)) }
+  }
+
+  /// Plays a span of simulated time.
+  mutating func advance(by span: Duration, maxEvents: Int = .max) {
+    var span = awaitedRequest?.shorten(span, in: session, maxEvents: maxEvents) ?? span
+    if let time = demonstration?.stopTime { span = min(span, max(.zero, time - session.now)) }
+    show(accept(controller.advance(by: span, maxEvents: maxEvents)))
+    refreshSelectionAndPanels()
+  }
+
+  /// Gives a moment to the most urgent of what's going on in the background, so that keys still get a turn.
+  package mutating func doPendingWork() {
+    if hasLongTask {
+      advanceLongTask()
+      openNextPastedLine()
+      if !hasLongTask { controller.recordPosition() }
+      return
+    }
+    let wait = Duration.milliseconds(25)
+    pollCoach(waiting: wait)
+    if storyController.isWorking {
+      storyController.collectExplanation(within: wait)
+    } else if controller.isStoryBehind {
+      let deadline = ContinuousClock.now + wait
+      while controller.isStoryBehind, .now < deadline { controller.updateStory(isWanted: true) }
+    } else if linearizability.isDue(in: self) {
+      carryOut(linearizability.poll(controller, after: nil, waiting: wait))
+    } else if !isLoadingPanels {
+      activePreload?.rest(for: controller.isPlaying ? wait / 5 : wait)
+    }
+    collectScenario()
+    refreshPanels()
+  }
+
+  /// Updates the lesson, the selection and the panels after the run has changed.
+  ///
+  /// - Parameter commandName: The command that caused the change, for `did(...)` conditions.
+  mutating func refresh(afterCommand commandName: String? = nil) {
+    show(controller.updateLesson(afterCommand: commandName))
+    refreshSelectionAndPanels()
+  }
+
+  private mutating func refreshSelectionAndPanels() {
+    if let node = controller.audience.node, node.index >= roster.count { controller.audience = .everyone }
+    if overlay == nil, abilities.changesRun { show(controller.reportNewProblems()) }
+    // A command or a seek can lose the goal, too.
+    let isGoalOutOfReach = controller.isGoalOutOfReach
+    if isGoalOutOfReach, !wasGoalOutOfReach { pause() }
+    wasGoalOutOfReach = isGoalOutOfReach
+    if coach.isAttending { coach.follow(self) }
+    if let request = controller.pauseIfRequestIsOver(), lastOutcome?.isWin != true {
+      if abilities.playsInRealTime { controller.updateStory(isWanted: StoryAccess(self).isWanted) }
+      show(request.outcome(in: self))
+    }
+    if !controller.isPlaying { controller.playback.cancelMoveTimer() }
+    updateSelection()
+    let hasVerdict = lesson?.scoredPredictions.isEmpty == false
+    if hasVerdict, !hadVerdict { showText() }
+    hadVerdict = hasVerdict
+    refreshPanels()
+  }
+
+  mutating func refreshPanels() {
+    controller.updateKnownRecords()
+    refreshStory()
+    surveyRun()
+    workspace.refresh(in: context)
+  }
+
+  private mutating func refreshStory() {
+    controller.updateStory(isWanted: StoryAccess(self).isWanted)
+    breachWatch.follow(controller)
+    carryOut(storyController.follow(controller))
+    storyController.updateEpisodes(of: controller, areShown: controller.storyTracker != nil && showsEpisodes)
+  }
+
+  /// Selects what the last pause or undo was about. In a puzzle, it prefers something that has moves.
+  private mutating func updateSelection(isNewPage: Bool = false) {
+    selectionState.updateCast(of: self, isNewPage: isNewPage)
+    let previous = selection
+    selectionState.replaceIfMissing(in: world)
+    defer { selectionState.subject = nil }
+    guard takesMoves, !controller.isPlaying, controller.audience == .everyone else { return }
+    selectionState.follow(self, vanished: selection == previous ? nil : previous, isNewPage: isNewPage)
+  }
+
+  private mutating func surveyRun() {
+    if let isTall = RunSurvey.needsTallPicture(in: self) { workspace.runNeedsTallPicture = isTall }
+  }
+}
+
+// MARK: - Doing what the controller, the panels, the overlays and the parts ask
+
+extension PlayScreen {
   /// Shows an outcome's message and opens its overlay. Every status message goes through this method.
   mutating func show(_ outcome: CommandOutcome?) {
     guard let outcome else { return }
@@ -283,67 +262,321 @@ package struct PlayScreen: Sendable {
     statusLine = StatusLine(text: "")
   }
 
-  /// Updates the lesson, the selection and the panels after the run has changed.
-  ///
-  /// - Parameter commandName: The command that caused the change, for `did(...)` conditions.
-  mutating func refresh(afterCommand commandName: String? = nil) {
-    show(controller.updateLesson(afterCommand: commandName))
-    refreshSelectionAndPanels()
+  package var statusText: StatusText {
+    get { statusLine.fullText }
+    set { show(.message(newValue)) }
   }
 
-  private mutating func refreshSelectionAndPanels() {
-    if let node = controller.audience.node, node.index >= roster.count { controller.audience = .everyone }
-    if overlay == nil, !controller.isReplay { show(controller.reportNewProblems()) }
-    // A command or a seek can lose the goal, too.
-    let hasSetback = lesson?.setback(in: session) != nil
-    if hasSetback, !hadSetback { controller.playback.pause() }
-    hadSetback = hasSetback
-    Coach.refresh(&self)
-    pauseIfRequestIsOver()
-    if !controller.isPlaying { controller.playback.cancelMoveTimer() }
-    updateSelection()
-    let hasVerdict = lesson?.scoredPredictions.isEmpty == false
-    if hasVerdict, !hadVerdict { workspace.isReading = true }
-    hadVerdict = hasVerdict
-    refreshPanels()
+  /// The status line, in words that suit the screen or plain mode.
+  package var status: String {
+    get { hasScreen ? statusText.onScreen : statusText.inPlainMode }
+    set { statusText = StatusText(newValue) }
   }
 
-  mutating func refreshPanels() {
-    controller.updateKnownRecords()
-    StoryController.refresh(&self)
-    RunSurvey.refresh(&self)
-    workspace.refresh(in: context)
+  /// Has the next refresh select what a report is about, and returns what there is to say.
+  private mutating func accept(_ report: PlayReport) -> CommandOutcome? {
+    if let subject = report.subject { selectionState.subject = subject }
+    return report.outcome
   }
 
-  // MARK: Time
-
-  /// Advances a playing run by the given wall-clock time.
-  package mutating func tick(_ elapsed: Duration) {
-    guard isAnimating else { return }
-    advanceDemonstration(by: elapsed)
-    guard controller.isPlaying else { return }
-    controller.playback.advanceMoveTimer(by: elapsed)
-    controller.attempts.watch(for: elapsed)
-    controller.restartIfFinished()
-    guard let span = controller.simulatedTime(for: elapsed) else { return }
-    BreachWatch.advance(&self, by: span, elapsed: elapsed)
-  }
-
-  /// Plays a span of simulated time.
-  mutating func advance(by span: Duration, maxEvents: Int = .max) {
-    var span = awaitedRequest?.shorten(span, in: session, maxEvents: maxEvents) ?? span
-    if let time = demonstration?.stopTime { span = min(span, max(.zero, time - session.now)) }
-    show(controller.advance(by: span, maxEvents: maxEvents))
-    refreshSelectionAndPanels()
-  }
-
-  /// Reports how long it's been since the last key, so that the lesson can offer a hint.
-  package mutating func record(idleTime: Duration) {
-    controller.mode.lesson?.record(idleTime: idleTime)
-    if lesson?.shouldSuggestHint(in: session) == true {
-      status = "Stuck? Press H for a hint. There's no penalty."
+  /// Does what a part asks.
+  private mutating func carryOut(_ effects: [PlayEffect]) {
+    for effect in effects {
+      switch effect {
+      case .show(let outcome): show(outcome)
+      case .warnOnOpeningCard(let warning):
+        guard case .openingCard(var card) = overlay else { break }
+        card.warning = warning.onScreen
+        overlay = .openingCard(card)
+      case .intent(let intent): apply(intent)
+      case .send(let event, let panel): send(event, to: panel)
+      case .perform(let command): perform(command)
+      case .type(let line): _ = run(line: line)
+      case .move(let command):
+        show(accept(controller.submit(command)))
+        refresh()
+      case .credit(let command): refresh(afterCommand: command)
+      case .play: controller.playback.play()
+      case .stop:
+        pause()
+        controller.playback.forgetRequest()
+      case .rewind(let time):
+        controller.session.seek(to: time)
+        refresh()
+      case .adoptFuture(let preparation, let isComplete):
+        controller.adoptFuture(of: preparation)
+        if isComplete { controller.recordPosition() }
+      case .addBreach(let breach):
+        let mark = BreachWatch.Mark(self, since: .zero)
+        controller.storyTracker?.add(breach)
+        refreshPanels()
+        if let mark { carryOut(breachWatch.check(self, since: mark, rewinds: controller.isPlaying)) }
+      case .announceBreach(let breach, let yieldsToCaption):
+        let caption = yieldsToCaption ? controller.captionOutcome : nil
+        show(caption ?? BreachWatch.announcement(of: breach, in: controller))
+      case .forgetStoryLine: workspace.storyCursor = nil
+      case .forgetChosenRequest: workspace.chosenRequest = nil
+      case .uncover(let panels): if workspace.stage == .story { workspace.openPanels = panels }
+      }
     }
   }
+
+  /// Sends an event to a panel and applies its intents. Returns them, or nil if the event wasn't handled.
+  @discardableResult
+  mutating func send(_ event: PanelEvent, to panel: PanelID) -> [Intent]? {
+    let intents = workspace.send(event, to: panel, in: context)
+    // A page that fills the screen makes way for a panel that the learner is using.
+    if intents != nil, event.needsContent, workspace.isReading, lesson != nil, layout[panel] == nil,
+      panel != .lesson
+    {
+      workspace.isReading = false
+    }
+    for intent in intents ?? [] { apply(intent) }
+    refreshPanels()
+    return intents
+  }
+
+  /// Does what a panel asks.
+  mutating func apply(_ intent: Intent) {
+    switch intent {
+    case .status(let line): show(.status(line))
+    case .focus(let panel): workspace.focus = panel
+    case .open(let panel): perform(OpenTabCommand(panel: panel))
+    case .closeView where RunLayer(topOf: self) == .view: show(close(.view))
+    case .closeView: putOnStage(.cluster)
+    case .prompt(let text): overlay = .prompt(Prompt(text, in: self))
+    case .run(let command): perform(ForwardToPanelCommand(payload: command))
+    case .select(let target): perform(SelectTargetCommand(target: target))
+    case .highlight(let target): selection = target
+    case .pause: controller.playback.pause()
+    case .seek(let time): perform(SeekCommand(target: .time(min(time, session.end) - .zero)))
+    case .jump(let index): perform(JumpCommand(index: index))
+    case .selectStoryLine(let entry):
+      workspace.storyCursor = entry
+      workspace.chosenRequest = nil
+    case .chooseRequest(let request): workspace.chosenRequest = request
+    case .follow(let request): perform(request.map(FollowCommand.request) ?? .suggested)
+    case .jumpInStory(let line): perform(JumpInStoryCommand(line: line))
+    case .searchStory: _ = searchStory(isNewSearch: true)
+    case .closeExplanation:
+      storyController.closeExplanation()
+      carryOut(storyController.uncoverView())
+    case .set(let parameter, let value): perform(SubmitCommand(.set(parameter: parameter, to: value)))
+    case .submit(let command): perform(SubmitCommand(command, startsClock: true))
+    case .deliver(let messages): perform(DeliverCommand(messages: messages))
+    case .switchSide(let node): _ = apply(overlay?.partitionEditor?.switchSide(of: node) ?? [])
+    case .record(let claim): controller.record(claim)
+    case .showText: showText()
+    case .pick(let option): controller.mode.lesson?.selectOption(option)
+    }
+  }
+
+  /// Does what an overlay asks.
+  mutating func apply(_ intents: [OverlayIntent]) -> [Request] {
+    var requests: [Request] = []
+    for intent in intents {
+      switch intent {
+      case .close: closeOverlay()
+      case .show(let outcome): show(outcome)
+      case .run(let command): requests += perform(command)
+      case .press(let binding): requests += binding.key.map { update($0) } ?? []
+      case .addToHistory(let line): promptHistory.add(line)
+      case .discardPastedLines: promptHistory.discardPastedLines()
+      }
+    }
+    return requests
+  }
+
+  mutating func closeOverlay() {
+    let hadLongTask = hasLongTask
+    overlay = nil
+    if hadLongTask { refresh() }
+  }
+
+  mutating func passToOverlay(_ key: Key) -> [Request] {
+    guard var overlay else { return [] }
+    let intents = overlay.handle(key, in: self)
+    self.overlay = overlay
+    return apply(intents)
+  }
+
+  mutating func passToOverlay(_ mouse: Mouse) -> [Request] {
+    guard var overlay else { return [] }
+    let intents = overlay.handle(mouse, in: self)
+    self.overlay = overlay
+    return apply(intents)
+  }
+
+  /// Puts the first line of pasted text in the prompt, and queues the others to follow one by one.
+  mutating func paste(_ text: String) {
+    let play = self
+    switch overlay {
+    case nil: show(promptHistory.paste(text, into: Prompt(in: play), in: play))
+    case .prompt(let prompt): show(promptHistory.paste(text, into: prompt, in: play))
+    default: status = "Close this first, then paste at the prompt."
+    }
+  }
+
+  /// Opens the prompt with the next pasted line, unless an overlay is open.
+  mutating func openNextPastedLine() {
+    if overlay == nil, let prompt = promptHistory.takeNextPasted(in: self) { overlay = .prompt(prompt) }
+  }
+}
+
+// MARK: - Actions: moves
+
+extension PlayScreen {
+  /// Makes one move, or several that are undone together.
+  ///
+  /// - Parameter startsClock: Whether a request runs the clock until it has its response.
+  mutating func submit(_ commands: [Command], startsClock: Bool) -> CommandOutcome? {
+    let command = commands[0]
+    let number = world.operationCount
+    let messages = startsClock ? world.inFlightMessages.map(\.name) : []
+    let wasPlaying = controller.isPlaying
+    let wasIdle = controller.playback.isIdle && session.isAtLatest
+    let outcome = accept(controller.submit(all: commands))
+    let isMade = outcome?.isFailure != true
+    // Space-time goes back to the last move, unless that's a fault for the request that it's showing.
+    if isMade, command.kind == .request || workspace.stage != .spaceTime { workspace.chosenRequest = nil }
+    // Without its traffic, free play often comes to rest. Nobody paused it, so it carries on once it can.
+    let isWatchingFreePlay = lesson == nil && abilities.playsInRealTime
+    if wasIdle, isWatchingFreePlay, session.scenario.hasWorkload, session.nextTime != nil {
+      controller.playback.play()
+    }
+    if startsClock, controller.undecidedPuzzle == nil, case .call = command, case .status(var line) = outcome
+    {
+      if controller.playback.isStepping, !wasPlaying, isWatchingFreePlay {
+        line.hint = "\(press: .step) to step, or \(key: .play) to run."
+        return .status(line)
+      }
+      controller.awaitRequest(number: number, earlierMessages: messages)
+    }
+    // The timer is only due so far, but the status says that it fires now.
+    if startsClock, command.kind == .fire, lesson == nil, isMade { advance(by: .microseconds(1)) }
+    if !wasPlaying, controller.isPlaying { controller.playback.startMoveTimer() }
+    return outcome
+  }
+
+  mutating func deliver(_ messages: [MessageName]) -> CommandOutcome? { accept(controller.deliver(messages)) }
+  mutating func run(_ experiment: Experiment) -> CommandOutcome { controller.run(experiment) }
+
+  /// Runs the events of the first instant, if they're still waiting.
+  mutating func bootNodes() {
+    if world.eventCount == 0 { controller.session.advance(by: .zero) }
+  }
+
+  /// - Parameter recovers: Whether a lost attempt goes as far back as it takes to be winnable again.
+  mutating func undo(recovering recovers: Bool) -> CommandOutcome? {
+    isShowingSolution ? leaveSolution() : accept(controller.undo(recovering: recovers))
+  }
+
+  /// Takes a lost attempt back, as undo would. Returns nil if that's not on offer.
+  mutating func recover() -> (retreat: Retreat, place: String, outcome: CommandOutcome?)? {
+    let checkedParts = controller.checkedGoalParts
+    guard let (retreat, report) = controller.recover() else { return nil }
+    let place = controller.sentence(for: retreat, from: checkedParts)
+    return (retreat, place, accept(controller.finishUndo(report)))
+  }
+
+  mutating func redo() -> CommandOutcome { controller.redo() }
+
+  /// Starts the lesson's step, the scenario or free play over. The learner's settings stay.
+  mutating func startOver() -> CommandOutcome {
+    guard let scenario = controller.scenarioFile else {
+      return isShowingSolution ? leaveSolution() : controller.restart()
+    }
+    _ = controller.restart()
+    goToOpening(of: scenario, waitsForEnd: !abilities.playsInRealTime)
+    return scenario.restartOutcome(in: session)
+  }
+
+  mutating func bookmark(as name: String) { controller.session.bookmark(name) }
+  mutating func reopen(as run: Run, isOwn: Bool) { controller.reopen(as: run, isOwn: isOwn) }
+  mutating func startLessonReplay() -> CommandOutcome { controller.startLessonReplay() }
+
+  mutating func rerun(_ run: Run, as name: String, with command: Command) {
+    controller.rerun(run, as: name, with: command)
+  }
+
+  mutating func start(_ comparison: RunComparison, isPlaying: Bool) {
+    controller.start(comparison, isPlaying: isPlaying)
+  }
+
+  mutating func highlightOtherRun() -> CommandOutcome? { controller.mode.comparison?.highlightOtherRun() }
+  mutating func endComparison() -> CommandOutcome? { controller.endComparison() }
+}
+
+// MARK: - Actions: time
+
+extension PlayScreen {
+  /// Starts the clock. If the lesson's page is waiting for a replay, this starts it. If the next page tests
+  /// the learner's prediction, this turns to that page first.
+  mutating func startPlaying() -> CommandOutcome? {
+    controller.playback.stopStepping()
+    // An explanation doesn't change as the run plays, so there would be nothing to watch.
+    if isExplaining, layout[.diagram] == nil { bringForward(.cluster) }
+    if lesson?.awaitsReplay == true { return startLessonReplay() }
+    if lesson?.nextPageScoresPrediction == true {
+      turnPage(.next)
+      return lesson?.awaitsReplay == true || controller.isAtEndOfPageRun ? nil : controller.play()
+    }
+    // A status would take a row from the text that goes with the scene.
+    if controller.playScene() { return .message("") }
+    return controller.isAtEndOfPageRun ? pause(with: controller.endOfRunOutcome) : controller.play()
+  }
+
+  /// Lets a clock that a move has only just started run on, as if the learner had started it.
+  mutating func keepClockRunning() -> [Request] {
+    controller.playback.cancelMoveTimer()
+    return perform(PlayPauseCommand())
+  }
+
+  mutating func pause() { controller.playback.pause() }
+
+  /// Pauses, and passes `reason` through so that callers can return it.
+  mutating func pause(with reason: CommandOutcome?) -> CommandOutcome? { controller.pause(with: reason) }
+
+  /// Pauses, and keeps requests from starting the clock until the learner does.
+  mutating func startStepping() { controller.playback.startStepping() }
+  mutating func step(isForward: Bool) -> CommandOutcome? { controller.step(isForward: isForward) }
+  mutating func setSpeed(_ speed: Speed?) { controller.speed.chosenSpeed = speed }
+
+  mutating func seek(to target: SeekTarget) -> CommandOutcome? {
+    if !controller.mode.isComparing, let end = activePreload?.end {
+      awaitScenario(beyond: target.time(now: session.now, end: end))
+    }
+    return controller.seek(to: target)
+  }
+
+  /// Pauses at the timeline's next or previous marker. Returns false if there's none.
+  mutating func jumpToMarker(isNext: Bool) -> Bool {
+    pause()
+    if isNext { awaitScenario { $0.controller.marker(isNext: true) != nil } }
+    guard let time = controller.marker(isNext: isNext) else { return false }
+    controller.jump(to: time)
+    return true
+  }
+
+  /// Pauses at the event with this index in the trace that's on the screen.
+  mutating func jump(toEvent index: Int) {
+    controller.jump(toRecord: controller.visibleRun.indexInWholeTrace(index))
+  }
+
+  mutating func goToFirstCaption() -> CommandOutcome? { controller.goToFirstCaption() }
+  mutating func finishScene() { controller.finishScene() }
+  mutating func skipRemark() { controller.playback.stopLingering() }
+
+  /// Runs the clock until it waits for the learner, without lingering on any remarks.
+  mutating func skipToNextStop() {
+    repeat {
+      controller.playback.stopLingering()
+      advance(by: LessonLimits.maxRunDuration, maxEvents: LessonLimits.maxEvents)
+    } while controller.isAtRemark
+  }
+
+  /// Keeps free play from moving on to another seed by itself.
+  mutating func keepThisRun() { controller.isKeptByLearner = true }
 
   /// Does one slice of the long task.
   mutating func advanceLongTask() {
@@ -362,17 +595,25 @@ package struct PlayScreen: Sendable {
     while hasLongTask { advanceLongTask() }
   }
 
-  /// Adds wall-clock time to the long task's running time.
-  package mutating func record(workTime: Duration) {
-    if case .task(let task, let elapsed) = overlay { overlay = .task(task, elapsed: elapsed + workTime) }
+  /// Simulates toward a time. Returns nil if `maxEvents` wasn't enough to get there.
+  mutating func simulate(to end: Instant, maxEvents: Int) -> CommandOutcome? {
+    controller.simulate(to: end, maxEvents: maxEvents)
+  }
+}
+
+// MARK: - Actions: the lesson
+
+extension PlayScreen {
+  mutating func turnPage(_ turn: PageTurn) {
+    controller.changeLesson { turn.apply(to: &$0, in: &$1) }
+    showPage()
   }
 
-  // MARK: Pages and the stage
-
-  /// Lets `navigate` move the lesson to another page, and shows that page.
-  mutating func turnPage(_ navigate: (inout LessonRun, inout Session) -> Void) {
-    controller.changeLesson(navigate)
-    showPage()
+  /// Turns the page if its task allows that, and otherwise returns a reminder.
+  mutating func finishPage(skipping: Bool) -> StatusText? {
+    let reminder = controller.changeLesson { $0.nextPage(in: &$1, skipping: skipping) }
+    if reminder == nil { showPage() }
+    return reminder
   }
 
   /// Sets up playback, the panels and the status line for the lesson's current page.
@@ -380,9 +621,9 @@ package struct PlayScreen: Sendable {
     guard let lesson else { return }
     // The page may show another system, so let go of the old nodes before any panel looks.
     controller.startPage(of: lesson)
-    if playsScenes, hasScreen { controller.playSceneIfNew() }
+    if playsScenes, abilities.playsInRealTime { controller.playSceneIfNew() }
     showsRestOfRecap = false
-    storyController.isRequested = false
+    storyController.turnPage()
     if workspace.stage == .story { workspace.stage = .diagram }
     selectionState.replaceIfMissing(in: world)
     workspace.pageDidChange(in: context)
@@ -405,7 +646,7 @@ package struct PlayScreen: Sendable {
     let instructions = PageInstructions(
       lesson: lesson, session: session,
       panelInstructions: workspace.status(of: actionPanel, in: context).actionPrompt)
-    status = instructions.text
+    statusText = instructions.text
     selectionState.returnToNode(in: roster)
     selectionState.isDefault = true
     updateSelection(isNewPage: true)
@@ -422,35 +663,430 @@ package struct PlayScreen: Sendable {
     workspace.stage = workspace.lessonStage(in: context)
   }
 
-  /// Opens a view, which shares the stage with the diagram.
+  /// Submits the selected option. Returns a reminder if there's none.
+  mutating func submitAnswer() -> StatusText? {
+    focus(on: .lesson)
+    showText()
+    return controller.changeLesson { $0.submitAnswer(in: &$1) }
+  }
+
+  mutating func clearAnswer() { controller.mode.lesson?.clearSelection() }
+
+  mutating func revealHint() {
+    let isRepeat = lesson?.hasMoreHints != true
+    // The next turn would replace the hint before anyone could read it.
+    pause()
+    controller.mode.lesson?.revealHint()
+    show(isRepeat ? .message("That was the last hint.") : .messageRepeatingPage(""))
+    refreshPanels()
+    send(.hintRevealed, to: .lesson)
+  }
+
+  mutating func toggleRestOfRecap() { showsRestOfRecap.toggle() }
+
+  /// Takes on the answers and wins of another visit to the same lesson.
+  mutating func adoptWork(of visit: LessonRun) { controller.mode.lesson?.adoptWork(of: visit) }
+
+  mutating func noteActivity() { controller.mode.lesson?.record(idleTime: .zero) }
+
+  /// Reports how long it's been since the last key, so that the lesson can offer a hint.
+  package mutating func record(idleTime: Duration) {
+    controller.mode.lesson?.record(idleTime: idleTime)
+    if lesson?.shouldSuggestHint(in: session) == true {
+      statusText = "Stuck? \(press: .hint) for a hint. There's no penalty."
+    }
+  }
+
+  /// Starts diagnosing a lost attempt if that's due, and waits for it for up to `timeout`.
+  mutating func pollCoach(waiting timeout: Duration) { carryOut(coach.poll(self, waiting: timeout)) }
+}
+
+// MARK: - Actions: showing the solution
+
+extension PlayScreen {
+  mutating func startDemonstration() {
+    let steps = controller.changeLesson { $0.startSolution(in: &$1) } ?? []
+    showPage()
+    pause()
+    status = keptMovesPhrase.map { "Keeping \($0)." } ?? ""
+    demonstration = Demonstration(steps: steps)
+    announceStep()
+  }
+
+  mutating func toggleDemonstrationPause() { demonstration?.togglePause() }
+
+  /// Takes the next step at once, lets the clock run until it stops, and announces the step after that.
+  mutating func skipDemonstrationStep() {
+    if demonstration?.isStepAnnounced == true { takeStep() }
+    if controller.isPlaying { skipToNextStop() }
+    pause()
+    announceStep()
+  }
+
+  mutating func finishDemonstration() {
+    while demonstration != nil { skipDemonstrationStep() }
+  }
+
+  /// Leaves the solution's run as it is, for the learner to explore.
+  mutating func stopDemonstration() {
+    demonstration = nil
+    pause()
+  }
+
+  /// Gives the puzzle back, at its start.
+  mutating func leaveSolution() -> CommandOutcome {
+    turnPage(.restartStep)
+    return .message("Your turn.")
+  }
+
+  /// Lets wall-clock time pass for the demonstration, which waits while the run is playing.
+  private mutating func advanceDemonstration(by elapsed: Duration) {
+    if let time = demonstration?.stopTime, session.now >= time { pause() }
+    guard !controller.isPlaying, demonstration?.wait(for: elapsed) == true else { return }
+    if demonstration?.isStepAnnounced == true { takeStep() } else { announceStep() }
+  }
+
+  private mutating func announceStep() {
+    guard var next = demonstration else { return }
+    guard let effects = next.announceStep(in: self) else { return stopDemonstration() }
+    carryOut(effects)
+    demonstration = next
+    refreshPanels()
+  }
+
+  private mutating func takeStep() {
+    // Unlike the learner's moves, its own mustn't end it.
+    guard var next = demonstration else { return }
+    carryOut(next.takeStep(in: self))
+    next.noteResult(in: lesson)
+    demonstration = next
+  }
+}
+
+// MARK: - Actions: the story
+
+extension PlayScreen {
+  /// Starts telling the story, even in a lesson.
+  mutating func tellStory() {
+    storyController.request()
+    refreshStory()
+  }
+
+  /// Finishes the story that a screen would spread over several frames, and adds any breach that's found.
+  mutating func catchUpStory(adding breach: StoryEntry? = nil) {
+    if let breach { controller.storyTracker?.add(breach) }
+    repeat { controller.updateStory(isWanted: StoryAccess(self).isWanted) } while controller.isStoryBehind
+  }
+
+  /// Works out the story ahead of the playhead, and returns the entry in which a guarantee will first break.
+  mutating func nextBreach(by end: Instant, maxEvents: Int) -> StoryEntry? {
+    controller.nextBreach(by: end, maxEvents: maxEvents)
+  }
+
+  /// Opens an explanation, which free play goes on to complete in the background.
+  mutating func open(_ explanation: Explanation, askedAt time: Instant, offering request: RequestChoice?) {
+    storyController.open(explanation, askedAt: time, offering: request, covering: workspace.openPanels)
+    if isFreePlay { storyController.startReruns() }
+    workspace.storyCursor = explanation.breach?.problem.worst ?? explanation.steps.first?.entry
+  }
+
+  /// Pauses at one of the story's entries, and remembers the way back.
+  mutating func jump(to entry: StoryEntry) {
+    storyController.addBookmark(controller.visibleRun, at: world)
+    controller.jump(to: entry)
+  }
+
+  /// Pauses at the moment from which the reader first jumped.
+  mutating func returnFromJump() -> CommandOutcome? {
+    pause()
+    guard let bookmark = storyController.state.bookmark else { return nil }
+    return controller.seek(toTime: bookmark.time)
+  }
+
+  /// Pauses, and opens Space-time on a request.
+  mutating func follow(_ request: RequestChoice) {
+    tellStory()
+    pause()
+    workspace.follow(request, in: context)
+  }
+
+  mutating func startSearch(for text: String) { search = PanelSearch(text: text) }
+
+  /// Opens the story at a match, or returns false if it has none. A replay skips ahead to its last match.
+  mutating func searchStory(isNewSearch: Bool) -> Bool {
+    let looksAhead = abilities.knowsEnding && controller.audience == .everyone
+    guard let time = search.lastMatch(inStoryOf: controller, looksAhead: looksAhead) else { return false }
+    if looksAhead, time > session.now { controller.session.seek(to: time) }
+    storyController.closeExplanation()
+    putOnStage(StagedView(panel: .story))
+    send(.find(isNewSearch: isNewSearch), to: .story)
+    return true
+  }
+}
+
+// MARK: - Actions: what's shown
+
+extension PlayScreen {
+  var selection: Selection? {
+    get { selectionState.selection }
+    set {
+      selectionState.selection = newValue
+      selectionState.isDefault = false
+    }
+  }
+
+  /// Keeps the next refresh from selecting what was just undone.
+  mutating func keepSelection() { selectionState.subject = nil }
+
+  /// Lets another digit complete the number of the node that was just selected.
+  mutating func awaitDigit() { selectionState.isTypingNumber = true }
+  package mutating func endKeySequence() { selectionState.isTypingNumber = false }
+
+  mutating func focus(on panel: PanelID) { workspace.focus = panel }
+  mutating func drag(_ panel: PanelID?) { workspace.draggedPanel = panel }
+  mutating func showText() { workspace.isReading = true }
+  mutating func showClocks(_ kind: ClockKind?) { workspace.clocks.own = kind }
+
+  /// Limits the screen to what one node knows, or shows everything again.
+  mutating func show(to audience: Audience) { controller.audience = audience }
+
+  /// Opens a view, which shares the stage with the diagram, and lets it introduce itself.
   mutating func putOnStage(_ view: StagedView) {
     workspace.show(view, in: context)
-    if view.panel == .story { StoryController.request(in: &self) }
+    if view.panel == .story { tellStory() }
     if send(.show(argument: view.argument), to: view.panel) == nil {
       status = "\(workspace.title(of: view.panel, in: context))."
     }
   }
+
+  /// Opens a view just as it was left.
+  mutating func bringForward(_ view: StagedView) { workspace.show(view, in: context) }
+
+  /// Shows one of the views, or the lesson's text.
+  mutating func openTab(_ panel: PanelID) {
+    if panel == .lesson {
+      showText()
+      if !takesMoves { focus(on: .lesson) }
+      return
+    }
+    if layout.tabs.current == .lesson { workspace.isReading = false }
+    bringForward(StagedView(panel: panel))
+    if panel == .diagram, takesMoves, context.lessonPanels.contains(.settings) { focus(on: .settings) }
+  }
+
+  mutating func switchPicture(to picture: PictureChoice) {
+    controller.chosenPicture = picture
+    putOnStage(.cluster)
+    // Another picture may have other nodes for the digits to select.
+    updateSelection(isNewPage: true)
+  }
+
+  /// Scrolls the lesson's page, and returns false if it can't go any further.
+  mutating func scrollPage(by step: Int) -> Bool {
+    workspace.send(.scroll(step), to: .lesson, in: context)?.isEmpty == true
+  }
+
+  /// Closes a layer, and restores what was under it.
+  mutating func close(_ layer: RunLayer) -> CommandOutcome? {
+    switch layer {
+    case .comparison: return endComparison()
+    case .demonstration: return .redirect(SolutionCommand.stop)
+    case .restOfRecap: return .redirect(RestOfRecapCommand())
+    case .nodeView:
+      show(to: .everyone)
+      return .message("Showing everything again.")
+    case .explanation: apply(.closeExplanation)
+    case .request: workspace.stopFollowing()
+    case .detail:
+      closeDetail()
+      focus(on: restingFocus)
+    case .view:
+      putOnStage(
+        StagedView(panel: controller.source.detour?.panels.first ?? workspace.lessonStage(in: context)))
+      focus(on: restingFocus)
+    }
+    return .message("")
+  }
+
+  /// Puts away the panel that's beside the picture.
+  mutating func closeDetail() { workspace.detail = nil }
+
+  /// Applies the user's preferred speed and kind of logical timestamps. A lesson's choice of timestamps takes
+  /// precedence. With reduced motion, free play opens paused, and a scene opens on its still.
+  mutating func applyDefaults(from settings: Settings) {
+    controller.speed.chosenSpeed = settings.speed
+    if !settings.isMotionSmooth, lesson == nil { controller.playback.pause() }
+    if settings.isMotionSmooth, !playsScenes, abilities.playsInRealTime { controller.playSceneIfNew() }
+    playsScenes = settings.isMotionSmooth
+    if let kind = settings.timestampKind, lesson?.layout.timestamps == nil {
+      send(.timestampKindChanged(kind), to: .spaceTime)
+    }
+  }
+
+  mutating func allowMotion(_ isAllowed: Bool) {
+    playsScenes = isAllowed
+    if !isAllowed, controller.isPlaying { finishScene() }
+  }
 }
 
-extension PlayScreen: BackgroundScreen {
-  package var keymap: Keymap<RunAction> { RunKeys(self).keymap }
-  package var shownKeys: Keymap<Void> { RunKeys(self).bars.map { _ in } }
-  package var drawsOwnKeys: Bool { true }
-  package var pageID: AnyHashable? { LessonSnapshot(self).map { AnyHashable($0.text) } }
-  /// Checking a lesson's or a scenario's conditions can be slow, and a program can hang.
-  var ticksInBackground: Bool {
-    lesson != nil || controller.scenarioFile?.hasConditions == true
-      || world.programs?.areAvailable == true
-  }
-  var isAlwaysWorking: Bool { isAnimating && lesson == nil }
-  package var hasPendingWork: Bool {
-    hasLongTask || isLoadingPanels || activePreload != nil || LinearizabilityCheck.isDue(in: self)
-      || coach.isDue(in: self)
-  }
-  package var isEditingText: Bool { overlay?.prompt != nil }
-  package var hasTypedText: Bool { overlay?.prompt?.text.isEmpty == false }
-  package var menuItem: Menu.Item? { lesson.map { Menu.Item($0.lesson) } }
+// MARK: - Opening, leaving and coming back
 
+extension PlayScreen {
+  init(_ session: Session, mode: Mode = .free) { self.init(controller: RunController(session, mode: mode)) }
+
+  /// Opens a lesson at a step, or at its first step if `step` is nil.
+  init(_ lesson: LessonRun, _ session: Session, step: String?) {
+    self.init(session, mode: .lesson(lesson))
+    focus(on: .lesson)
+    turnPage(.toStep(step))
+  }
+
+  init(playground scenario: Scenario) {
+    self.init(Session(scenario))
+    controller.playback.play()
+    show(experimentTip.map(CommandOutcome.status))
+    refreshPanels()
+  }
+
+  /// Continues a recording that `session` has already replayed. Without a lesson, it continues in free play.
+  ///
+  /// - Parameter story: What has already been told of the run, if anything.
+  init(resuming recording: Recording, _ session: Session, _ lesson: LessonRun?, story: StoryTracker? = nil) {
+    self.init(
+      controller: RunController(resuming: recording, session, isFreePlay: lesson == nil, story: story))
+    controller.restore(ResumeNote(in: recording))
+    if let lesson, let step = recording.lesson?.step {
+      controller.mode = .lesson(lesson)
+      focus(on: .lesson)
+      turnPage(.resume(step: step, from: recording))
+      // While a task is open, Enter doesn't turn the page.
+      statusText =
+        self.lesson?.taskState == .done ? "Welcome back. \(press: .enter) to continue." : "Welcome back."
+    }
+    showClocks(recording.view?.clocks.flatMap(ClockKind.init))
+    guard let name = recording.viewedNode, let node = roster.id(named: name) else { return }
+    show(to: .node(node))
+    selection = .node(node)
+    refreshPanels()
+  }
+
+  /// Switches to an edited version of the lesson. It stays on the same page if that still exists, restarts
+  /// the page's run, and forgets all answers and goals.
+  mutating func reload(_ editedLesson: Lesson) {
+    let step = lesson?.step.id
+    let page = lesson?.pageIndex ?? 0
+    var play = PlayScreen(
+      LessonRun(editedLesson, isPreview: true), LessonRun.makeSession(for: editedLesson), step: step)
+    if let reloaded = play.lesson, reloaded.step.id == step, page > 0, page < reloaded.pages.count {
+      play.turnPage(.to(page: page))
+    }
+    var view = ViewState(of: self)
+    // The edit may have changed which view the step opens.
+    if play.lesson?.layout != lesson?.layout { view.stage = play.workspace.stage }
+    play.adopt(view)
+    play.course = course
+    play.authoring = Authoring()
+    play.status = "The file changed, so the lesson was reloaded."
+    self = play
+  }
+
+  /// Makes this screen look like another, as far as its lesson and its nodes allow.
+  mutating func adopt(_ view: ViewState) {
+    if lesson == nil { controller.chosenPicture = view.picture }
+    if view.audience.node.map(roster.ids.contains) != false { show(to: view.audience) }
+    workspace.stage = view.stage
+    workspace.detail = view.detail
+    showClocks(view.clocks)
+    // Otherwise the keys stay where this screen wants them, such as on a puzzle's settings.
+    if ![.diagram, .lesson].contains(view.focus) { focus(on: view.focus) }
+    setSpeed(view.speed)
+    playsScenes = view.playsScenes
+    promptHistory = view.promptHistory
+    size = view.size
+    updateSelection(isNewPage: true)
+    if !view.selection.isDefault || lesson == nil { selection = view.selection.selection }
+    selectionState.replaceIfMissing(in: world)
+    if view.stage == .story { tellStory() }
+    refreshPanels()
+  }
+
+  /// Sets up free play that began on a lesson's page.
+  mutating func prepareDetour(from start: DetourStart, isPlaying: Bool) {
+    if let server = start.server(in: self) { selection = .node(server) }
+    controller.source.rewindNotice = start.notice
+    controller.source.moments = start.moments
+    controller.playback.setPlaying(isPlaying)
+  }
+
+  /// Notes what a detour opens with, to tell that apart from what the learner does.
+  mutating func markStartOfDetour() { controller.source.detour = Detour(openingOn: self) }
+
+  /// Stops everything, so that the learner can come back to it.
+  mutating func setAside() {
+    // A scene that was left halfway would come back without the picture that its page explains.
+    if controller.isPlaying { finishScene() }
+    stopDemonstration()
+  }
+
+  /// Plays a file's run, so that the timeline shows its markers, and goes to where it opens.
+  ///
+  /// - Parameter waitsForEnd: If false, a long run's future is left to be prepared in the background.
+  mutating func preload(_ file: ScenarioFile, waitsForEnd: Bool = true) {
+    controller.chosenPicture = file.picture
+    if session.scenario.workload.restartDelay != nil { keepThisRun() }
+    controller.script = OpenScenario(file)
+    guard let scenario = controller.script else { return }
+    statusText = scenario.instructions
+    goToOpening(of: scenario, waitsForEnd: waitsForEnd)
+    if scenario.hasNotes, scenario.opensWithNotes || controller.hasEarlierCaptions {
+      overlay = .openingCard(OpeningCard(of: scenario, in: controller))
+    }
+    collectScenario()
+    show(controller.captionOutcome)
+    refresh()
+  }
+
+  private mutating func goToOpening(of scenario: OpenScenario, waitsForEnd: Bool) {
+    refreshStory()
+    let opening = scenario.file.opening ?? Position(.zero)
+    scenarioPreload = ScenarioPreload(self)
+    awaitScenario(beyond: waitsForEnd ? scenario.end : opening.instant)
+    controller.session.seek(to: min(opening, Position(session.end)))
+    controller.findCaptions(upTo: session.now)
+  }
+
+  /// Takes on whatever is ready of a scenario and, once that's everything, says how it turns out.
+  mutating func collectScenario() {
+    guard pollScenario(), let preload = scenarioPreload.take() else { return }
+    carryOut(preload.conclusion(in: self))
+  }
+
+  /// Waits, with a progress bar, until all of a scenario has been simulated, or the wait is canceled.
+  mutating func awaitScenario() { awaitScenario { _ in false } }
+
+  private mutating func awaitScenario(beyond time: Instant) {
+    awaitScenario { ($0.scenarioPreload?.time ?? .zero) > time }
+  }
+
+  private mutating func awaitScenario(until isReady: (inout PlayScreen) -> Bool) {
+    if activePreload != nil { progress.start("Preparing the scenario") }
+    while !pollScenario(), let preload = activePreload, !isReady(&self), !Cancellation.isRequested {
+      _ = progress.report(preload.fraction)
+      preload.rest(for: .milliseconds(20))
+    }
+  }
+
+  /// Takes on whatever is ready, and returns whether that's everything.
+  private mutating func pollScenario() -> Bool {
+    guard activePreload != nil else { return false }
+    carryOut(scenarioPreload?.poll() ?? [])
+    return scenarioPreload?.isComplete == true
+  }
+}
+
+// MARK: - For the app and its recorder
+
+extension PlayScreen {
   mutating func beginJob(_ progress: JobProgress) {
     self.progress = progress
     progress.willWait(for: world.programs)
@@ -459,7 +1095,7 @@ extension PlayScreen: BackgroundScreen {
   mutating func endJob() { controller.changeLesson { $0.cacheLiveValues(in: $1) } }
 
   mutating func jobWasCanceled() {
-    controller.playback.pause()
+    pause()
     // Only the job's copy of the screen has closed the palette.
     guard isEditingText else { return }
     overlay = nil
@@ -470,28 +1106,141 @@ extension PlayScreen: BackgroundScreen {
     pointer = (picture.target(at: point, in: visibleWorld), picture.loss(at: point))
   }
 
-  package mutating func record(_ timing: FrameTiming) { controller.record(timing) }
-  package mutating func endKeySequence() { selectionState.isTypingNumber = false }
-
-  package mutating func doPendingWork() {
-    guard hasLongTask else {
-      Coach.poll(&self, waiting: .milliseconds(25))
-      StoryController.awaitJobs(in: &self)
-      ScenarioPreload.collect(in: &self)
-      return refreshPanels()
-    }
-    advanceLongTask()
-    openNextPastedLine()
-    if !hasLongTask { controller.recordPosition() }
-  }
-
   package mutating func resize(to size: Size, theme: Theme) { self.size = size }
+  package mutating func record(_ timing: FrameTiming) { controller.record(timing) }
 
-  package func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
-    PlayView(self, theme: theme, cache: cache).draw(on: &canvas)
+  /// Adds wall-clock time to the long task's running time.
+  package mutating func record(workTime: Duration) {
+    if case .task(let task, let elapsed) = overlay { overlay = .task(task, elapsed: elapsed + workTime) }
   }
 
-  package func draw(with keys: Keymap<Void>, on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
-    PlayView(self, theme: theme, cache: cache).draw(on: &canvas, keys: keys)
+  mutating func startSitting(resuming earlier: Attempts? = nil) { controller.startSitting(resuming: earlier) }
+  mutating func inheritMoves(areOwn: Bool) { controller.inheritMoves(areOwn: areOwn) }
+  mutating func recordPosition() { controller.recordPosition() }
+  mutating func finishRecording() { controller.finishRecording() }
+  mutating func takeLines() -> [String] { controller.session.takeLines() }
+  mutating func takeAttemptLines() -> [String] { controller.takeAttemptLines() }
+  mutating func takeWatchedLine(title: String) -> String { controller.takeWatchedLine(title: title) }
+  mutating func takeFullRecording() -> [String] { controller.takeFullRecording() }
+}
+
+// MARK: - For the player and the exports, which keep time themselves
+
+extension PlayScreen {
+  /// Stops taking moves, and goes to the end of the run.
+  mutating func becomeReplay() {
+    controller.isReplay = true
+    stopDemonstration()
+    movePlayhead(to: session.end)
+    refresh()
+  }
+
+  /// Stops taking moves, and shows just the picture of a recorded run.
+  mutating func becomeReplay(of recorded: Session) {
+    cut(to: recorded)
+    controller.isReplay = true
+    overlay = nil
+    clearOutcome()
+    workspace.openPanels = (workspace.stage, detail: nil, focus: .diagram)
+  }
+
+  /// Puts away whatever a film mustn't show, and stops the lesson from reacting as the playhead moves.
+  mutating func prepareForFilming() {
+    overlay = nil
+    controller.mode.comparison = nil
+    controller.session.removeObserver()
+    // A callout needs its sentence, which only a pause shows.
+    if shownCaption != nil { clearOutcome() }
+  }
+
+  // These have none of the consequences that the learner's own seeking has, and leave refreshing for later.
+  mutating func cut(to session: Session) { controller.session = session }
+  mutating func movePlayhead(to time: Instant) { controller.session.seek(to: time) }
+  mutating func setPlaying(_ isPlaying: Bool) { controller.playback.setPlaying(isPlaying) }
+  mutating func findCaptions(upTo time: Instant) { controller.findCaptions(upTo: time) }
+
+  mutating func stepPlayhead(isForward: Bool) {
+    _ = isForward ? controller.session.step() : controller.session.stepBack()
+  }
+
+  /// Simulates toward a time, and returns whether there's more to do.
+  mutating func extendRun(to end: Instant) -> Bool {
+    controller.session.advance(to: end, maxEvents: RunController.maxEventsPerUpdate) == .inProgress
+  }
+
+  /// Returns how much of a finished run to play in some wall-clock time, at the automatic speed.
+  mutating func simulatedTime(for elapsed: Duration, until end: Instant) -> Duration? {
+    let plan = Pacer.Plan(length: end - .zero, end: end, picture: controller.picture)
+    return controller.speed.simulatedTime(for: elapsed, in: session, plan: plan)
+  }
+
+  /// Replaces the story with one that was told elsewhere or, with nil, withholds it.
+  mutating func adoptStory(_ story: StoryTracker?) { controller.storyTracker = story }
+
+  mutating func tellWholeStory(
+    scriptBy author: StoryTracker.ScriptAuthor?, attribution: Attribution?,
+    progress: (Double) -> Void = { _ in }
+  ) {
+    controller.tellWholeStory(scriptBy: author, attribution: attribution, progress: progress)
+  }
+
+  /// Takes on more of the same replay, and keeps the viewer's place and views.
+  mutating func adoptFuture(of replay: PlayScreen, finished: Session) {
+    controller.adoptFuture(of: replay.controller, finished: finished)
+    workspace.testEvidence = replay.workspace.testEvidence
+    refreshPanels()
+  }
+
+  /// Shows a page's scene in place of the run, with no story.
+  mutating func showScene(_ scene: Session) {
+    cut(to: scene)
+    adoptStory(nil)
+    updateSelection(isNewPage: true)
+    refresh()
+  }
+
+  mutating func showEvidence(_ evidence: TestEvidence) { workspace.testEvidence = evidence }
+
+  /// Shows what the learner was looking at.
+  mutating func open(_ view: OpenedView) {
+    workspace.clocks.recorded = view.clocks.flatMap(ClockKind.init)
+    if let node = view.inspectedNode.flatMap(roster.id(named:)) { selection = .node(node) }
+    // An explanation is about the moment at which it was asked for, and then leaves the story open.
+    let isOver = view.name == OpenedView.explanationName && view.time != session.now
+    let name = isOver ? PanelID.story.rawValue : view.name
+    let picture = view.picture(among: world.pictures) ?? lesson?.layout.picture
+    var wanted = OpenedView(name, node: view.node, picture: picture?.words ?? [], at: session.now)
+    wanted.request = view.request
+    guard !wanted.looksLike(OpenedView(in: self)) else { return }
+    storyController.closeExplanation()
+    show(to: view.node.flatMap(roster.id(named:)).map { .node($0) } ?? .everyone)
+    controller.chosenPicture = picture
+    updateSelection(isNewPage: true)
+    if name == OpenedView.explanationName {
+      perform(WhyCommand.explain)
+    } else if let panel = PanelID(named: name) {
+      putOnStage(StagedView(panel: panel))
+    }
+    clearOutcome()
+    refresh()
+    workspace.chosenRequest = view.request.flatMap(RequestChoice.init)
+    refreshPanels()
+  }
+
+  /// Confines the tabs and the stage to the part of the screen that the player gives them.
+  mutating func place(in area: Rect, hasClockRow: Bool) {
+    workspace.replayArea = area
+    workspace.replayHasClockRow = hasClockRow
+  }
+
+  /// Puts the panels where the learner had them or, with nil, wherever they fit.
+  mutating func arrange(as stage: RecordedStage?) { workspace.recordedStage = stage }
+
+  /// Returns a copy that's only for looking at, with another moment of the same run, or other panels.
+  func showing(_ moment: RunController, in panels: Workspace? = nil) -> PlayScreen {
+    var copy = self
+    copy.controller = moment
+    if let panels { copy.workspace = panels }
+    return copy
   }
 }

@@ -37,13 +37,13 @@ struct PlayView {
     if let block = layout.block { LessonPane.drawRule(on: &canvas, beside: block.column, theme: theme) }
     if let rect = layout[.tabs], comparison == nil {
       layout.tabs.draw(
-        on: &canvas, in: rect, theme: theme, offersKeys: play.controller.isReplay && play.lesson == nil)
+        on: &canvas, in: rect, theme: theme, offersKeys: !play.abilities.ownsBars && play.lesson == nil)
     }
     if let rect = layout.headlines, comparison == nil { draw(.diagram, on: &canvas, in: rect) }
     // An overlay takes every key, so the ones behind it would no longer do what they say.
     if play.overlay != nil { canvas.removeButtons(in: Rect(canvas.size)) }
     // The player has keys of its own.
-    if !play.controller.isReplay { drawKeys(keys ?? play.shownKeys, on: &canvas, in: layout) }
+    if play.abilities.ownsBars { drawKeys(keys ?? play.shownKeys, on: &canvas, in: layout) }
     if let overlay = play.overlay, let bottom = layout.barsBottom {
       overlay.draw(on: &canvas, above: bottom, in: play, theme: theme)
     }
@@ -84,7 +84,7 @@ struct PlayView {
     case .title:
       var bar = RunTitle(controller: play.controller).bar(now: context.now, theme: theme)
       bar.isPlaying = play.isAnimating
-      if !play.controller.isReplay, ContentsCommand.refusal(in: play) == nil {
+      if play.abilities.takesLesson, ContentsCommand.refusal(in: play) == nil {
         bar.stepKey = Key(ContentsCommand.key)
       }
       if let preload = play.activePreload { bar.notices.append(preparationNotice(preload.fraction)) }
@@ -116,7 +116,7 @@ struct PlayView {
     } else if case .status = play.lastOutcome,
       play.session.movesSoFar.last?.position.instant == play.session.now
     {
-      line.hint = play.controller.openPuzzle?.promptAfterMove(in: play.session)
+      line.hint = play.controller.undecidedPuzzle?.promptAfterMove(in: play.session)
     }
     return line
   }

@@ -26,10 +26,10 @@ extension RunController {
     // Rewinding forgets a problem, so playback stops there again.
     reportedProblems = Set(problems.map(\.title))
     guard let first = newProblems.first(where: \.isUrgent) ?? newProblems.first else { return nil }
-    guard first.isUrgent else { return .message("\(first.title). Press ! to read more.") }
+    guard first.isUrgent else { return .message("\(first.title). \(press: .problems) to read more.") }
     return pause(
       with: .present(
-        .notices(NoticeDialog(newProblems)), message: "\(first.title). Press ! to read it again.")
+        .notices(NoticeDialog(newProblems)), message: "\(first.title). \(press: .problems) to read it again.")
     )
   }
 }

@@ -57,7 +57,7 @@ struct RunComparison: Sendable {
     runs.seek(to: start + span)
     if let divergence = runs.firstDifference?.instant, start < divergence, runs.now >= divergence {
       runs.seek(to: divergence)
-      return .message("The runs diverge here. Press Space to continue.")
+      return .message("The runs diverge here. \(press: .play) to continue.")
     }
     return runs.now >= runs.end ? .message("The comparison ends here.") : nil
   }
@@ -79,11 +79,11 @@ struct RunComparison: Sendable {
   private var positionReport: CommandOutcome {
     let time = "Both at \(stopwatchText(runs.now))."
     if runs.now == runs.firstDifference?.instant { return .message("\(time) The runs diverge here.") }
-    return .message(runs.now == runs.end ? "\(time) The comparison ends here." : time)
+    return .message(runs.now == runs.end ? "\(time) The comparison ends here." : "\(time)")
   }
 
   /// A message about the first marker that lies beyond the end of the shorter run; nil if there's none.
-  var unreachableMarkerMessage: String? {
+  var unreachableMarkerMessage: StatusText? {
     let markers = [runs.left, runs.right].flatMap { run in
       run.markers.all.filter { $0.instant > runs.end }.map { (time: $0.instant, run: run.name) }
     }

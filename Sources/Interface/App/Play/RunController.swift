@@ -5,22 +5,12 @@ import Panels
 import Sessions
 import Stories
 
-/// Plays and edits a run within the limits of its mode. It knows nothing about the screen.
+/// Plays and edits a run within the limits of its mode. It knows nothing about the screen, which owns it.
 ///
 /// The `session` holds the run and its playhead. This type adds the rules around it: when playback pauses,
 /// which commands are allowed, and when the lesson checks its goal. The main entry points are `advance(by:)`,
-/// which plays one frame, and `submit(_:)`, which makes a move.
-///
-/// A lesson can interrupt playback in two ways, both of which raise an *alert*. A *watch* is a condition that
-/// the page wants to point out. A *setback* means that the page's goal can no longer be reached.
-///
-/// A page's *task* is what it asks of the learner, and is *open* until it's done. A page may have a *scene*
-/// (a stretch of the run to show), a *puzzle* (a goal played in turns), or a scripted run that lasts until
-/// `runEnd`. Playback stops at `playbackEnd`, the end of the run that the page shows or discusses.
-/// *Free play* has no lesson. There, an *experiment* is a prepared series of commands.
-///
-/// `didPlay()` starts or continues the learner's attempt, so call it after a move or after time passes.
-/// Methods that return an optional outcome return nil if there's nothing to report.
+/// which plays one frame, and `submit(_:)`, which makes a move. A method returns whatever there is to report,
+/// and leaves nothing behind for the screen to collect.
 struct RunController: Sendable {
   /// The most events that one frame or one command simulates before it lets the screen catch up.
   static let maxEventsPerUpdate = 40_000
@@ -32,11 +22,11 @@ struct RunController: Sendable {
   /// Whether the run is a recording in the player, which can be looked at but not changed.
   var isReplay = false
   /// Whether the learner has changed, annotated or rewound a run. If so, it never restarts by itself.
-  var isTouched = false
+  var isKeptByLearner = false
 
   /// Whether the learner has started the clock since the lesson's page opened.
   private(set) var hasPlayedOnPage = false
-  @Boxed var clock = SpeedControl()
+  @Boxed var speed = SpeedControl()
   /// The scenario that's playing outside a lesson. The automatic speed takes its length into account.
   @Boxed var script: OpenScenario?
   /// Where the run came from, if it was taken from a recording or a page.
@@ -53,14 +43,11 @@ struct RunController: Sendable {
   @Boxed var storyTracker: StoryTracker?
   /// Whether the story has been worked out to the end of a run that won't change, as for a replay or a film.
   var hasWholeStory = false
-  /// The message that the puzzle's latest turn is about. It's cleared once the screen has selected it.
-  var turnMessage: MessageName?
-  /// The move that was just undone. It's cleared once the screen has selected what the move acted on.
-  var undoneMove: Command?
   /// The last experiment, whose commands undo and redo treat as one action.
   @Boxed var experiment: ExperimentRun?
   /// The commands that stopped background traffic ahead of a learner's request, and are undone with it.
   var trafficStops = TrafficStops()
+  var batches: MoveBatches = MoveBatches()
   /// The notes and answers so far, for saving a run that has no lesson to keep track of them.
   var claims: [Claim] = []
   /// When nodes are the learner's own programs, the titles of the problems that have already been reported.
@@ -100,8 +87,11 @@ struct RunController: Sendable {
     playback.play()
     // The title says that it's playing, and the footer how to pause.
     if case .free = mode { return .message("") }
-    let speed = constantSpeed.map { " at x\($0.text)" } ?? ""
-    return .message("Playing\(speed). Press Space to pause, or + and - to change the speed.")
+    let rate = constantSpeed.map { " at x\($0.text)" } ?? ""
+    return .message(
+      "Playing\(rate). \(press: .play) to pause, "
+        + "or \(key: .key("+")) and \(key: .key("-")) to change the speed."
+    )
   }
 
   /// Pauses, and passes `reason` through so that callers can return it.
@@ -130,7 +120,7 @@ struct RunController: Sendable {
   /// The speed of playback, or nil while it's paced by events.
   var constantSpeed: Speed? {
     if isBoundToRealTime { return .realTime }
-    if let chosenSpeed = clock.chosenSpeed { return chosenSpeed }
+    if let chosenSpeed = speed.chosenSpeed { return chosenSpeed }
     // In a node's view, slowing down would give away events elsewhere. A comparison has two runs to follow.
     let canPaceByEvents = audience == .everyone && !mode.isComparing
     if canPaceByEvents { return nil }
@@ -140,74 +130,74 @@ struct RunController: Sendable {
   private var playhead: Instant { mode.comparison?.runs.now ?? session.now }
 
   /// Notes how long the last frame took, so that a high speed can't freeze the screen.
-  mutating func record(_ timing: FrameTiming) { clock.governor.record(timing, reaching: playhead) }
+  mutating func record(_ timing: FrameTiming) { speed.governor.record(timing, reaching: playhead) }
 
   /// Converts elapsed wall-clock time to the simulated time to play; nil if there's nothing to play yet.
   mutating func simulatedTime(for elapsed: Duration) -> Duration? {
     if linger(for: elapsed) { return nil }
     if let constantSpeed {
-      guard let span = clock.simulatedTime(for: elapsed, at: constantSpeed) else { return nil }
-      return clock.governor.limit(span, from: playhead)
+      guard let span = speed.simulatedTime(for: elapsed, at: constantSpeed) else { return nil }
+      return speed.governor.limit(span, from: playhead)
     }
-    return clock.simulatedTime(for: elapsed, in: session, plan: plan).map { slowedForScene($0, in: elapsed) }
+    return speed.simulatedTime(for: elapsed, in: session, plan: plan).map { slowedForScene($0, in: elapsed) }
   }
 
   /// Plays a span of simulated time, pausing early at the end of the run or at an alert.
-  mutating func advance(by span: Duration, maxEvents: Int = .max) -> CommandOutcome? {
+  mutating func advance(by span: Duration, maxEvents: Int = .max) -> PlayReport {
     if mode.isComparing {
-      guard let reason = mode.comparison?.advance(by: span) else { return nil }
-      return pause(with: reason)
+      guard let reason = mode.comparison?.advance(by: span) else { return PlayReport(nil) }
+      return PlayReport(pause(with: reason))
     }
-    if advanceScene(by: span) { return nil }
-    defer { didPlay() }
-    if let openPuzzle { return advance(openPuzzle, by: span, maxEvents: maxEvents) }
+    if advanceScene(by: span) { return PlayReport(nil) }
+    defer { continueAttempt() }
+    if let undecidedPuzzle { return advance(undecidedPuzzle, by: span, maxEvents: maxEvents) }
     // The puzzle's clock has run out, but the learner may carry on by making a move.
-    if let requestForMove { return pause(with: requestForMove) }
-    return advanceRun(by: span, maxEvents: maxEvents)
+    if let requestForMove { return PlayReport(pause(with: requestForMove)) }
+    return PlayReport(advanceRun(by: span, maxEvents: maxEvents))
   }
 
   /// Plays an ordinary run, as opposed to a comparison, a scene or a puzzle in progress.
   private mutating func advanceRun(by requestedSpan: Duration, maxEvents: Int) -> CommandOutcome? {
     var span = requestedSpan
     if let end = lesson?.playbackEnd { span = min(span, max(.zero, end - session.now)) }
-    let plannedPause = nextRest(within: span)
+    let plannedPause = nextPlannedPause(within: span)
     if let plannedPause { span = min(span, plannedPause - session.now) }
     // Discard any stale alert that fired during a seek.
-    _ = takeAlert()
+    _ = takeLessonPause()
     if let lesson, lesson.hasHitEventLimit(in: session) {
       return pause(with: .message(lesson.eventLimitMessage))
     }
-    let hadSetback = hasSetback
+    let wasOutOfReach = isGoalOutOfReach
     var outcome: CommandOutcome?
     if session.advance(to: session.now + span, maxEvents: maxEvents) == .paused {
-      outcome = pause(with: takeAlert())
+      outcome = pause(with: takeLessonPause())
     }
     let wasTaskOpen = lesson?.taskState == .open
     outcome = updateLesson() ?? outcome
     if wasTaskOpen, let lesson, lesson.taskState == .done {
       let runOver = CommandOutcome.messageRepeatingPage(
-        "The run is over. Press Enter to continue, or 0 to start over.")
+        "The run is over. \(press: .enter) to continue, or \(key: .startOver) to start over.")
       return pause(with: lesson.runEnd == nil ? outcome : runOver)
     }
     // A setback can also come between events, when a deadline passes.
-    if !hadSetback, hasSetback { return pause(with: outcome ?? takeAlert()) }
+    if !wasOutOfReach, isGoalOutOfReach { return pause(with: outcome ?? takeLessonPause()) }
     return stopIfDue(plannedPause: plannedPause) ?? outcome
   }
 
-  var hasSetback: Bool { lesson?.setback(in: session) != nil }
+  var isGoalOutOfReach: Bool { lesson?.setback(in: session) != nil }
 
   /// Stops playback if it can't continue or has reached the planned pause, and returns the reason.
   private mutating func stopIfDue(plannedPause: Instant?) -> CommandOutcome? {
     guard isPlaying else { return nil }
     var reason = reasonToStop
-    if reason == nil, session.now == plannedPause { reason = restOutcome }
+    if reason == nil, session.now == plannedPause { reason = plannedPauseOutcome }
     guard let reason else { return nil }
     if session.nextTime == nil { playback.runOutOfEvents() } else { playback.pause() }
     return reason
   }
 
   private var reasonToStop: CommandOutcome? {
-    if isAtPlayEnd { return endOfRunOutcome }
+    if isAtEndOfPageRun { return endOfRunOutcome }
     if world.hasPrograms, world.stopReason != nil { return .stalled("The run has stopped.") }
     // Even with nothing scheduled, play on toward an automatic restart or the end of a scenario file.
     if awaitsRestart || isFinishingScenario { return nil }
@@ -221,7 +211,8 @@ struct RunController: Sendable {
       return .stalled(MoveRefusal.lost.message)
     }
     return world.inFlightMessages.contains(where: \.isAwaitingDelivery)
-      ? .stalled("Messages are waiting. Press m to select one, then g to deliver it.")
+      ? .stalled(
+        "Messages are waiting. \(press: .selectMessage) to select one, then \(key: .key("g")) to deliver it.")
       : .stalled(lastResponse ?? "Nothing else is scheduled, so the clock waits for a move.")
   }
 
@@ -230,35 +221,41 @@ struct RunController: Sendable {
   /// Applies a command to the simulation and records it.
   ///
   /// - Parameter endsMove: False if more commands follow as part of the same move.
-  mutating func submit(_ command: Command, endsMove: Bool = true) -> CommandOutcome {
+  mutating func submit(_ command: Command, endsMove: Bool = true) -> PlayReport {
     if let refusal = legalMoves.refusal(of: command) {
-      return .refused(.move(refusal), command: command.name)
+      return PlayReport(.refused(.move(refusal), command: command.name))
     }
-    if let nodeCount = newNodeCount(after: command) { return restart(with: command, nodeCount: nodeCount) }
+    if let nodeCount = newNodeCount(after: command) {
+      return PlayReport(restart(with: command, nodeCount: nodeCount))
+    }
     let earlierWatch = lesson?.pendingWatch(in: session)
     let applied: AppliedCommand
     do {
       applied = try apply(command, endsMove: endsMove)
     } catch {
-      return .invalid(error.statusSentence(in: world.roster))
+      return PlayReport(.invalid(error.statusSentence(in: world.roster)))
     }
-    isTouched = true
+    isKeptByLearner = true
     updatePlayback(for: applied.sequel)
-    didPlay()
-    let description = sentence(forRequest: command) ?? StatusSentence.describe(command, in: world)
-    let status = CommandOutcome.status(applied.status(saying: description, to: audience))
+    continueAttempt()
+    return PlayReport(news(of: applied, since: earlierWatch), about: applied.turn?.message.map { .turn($0) })
+  }
 
-    // Report the most important result: a reached goal, then a newly triggered watch, then a new turn.
+  /// Checks the goal, and returns a move's most important result: a win, or else a new reason for the lesson
+  /// to pause, or else a new turn.
+  private mutating func news(of applied: AppliedCommand, since earlierWatch: Pause?) -> CommandOutcome {
+    let command = applied.command
+    let description = sentence(forRequest: command) ?? StatusSentence.describe(command, in: world)
+    let status = CommandOutcome.status(applied.status(saying: description, in: world, to: audience))
     if let goalReached = updateLesson(afterCommand: command.name) {
-      // The win's message includes that of a watch that the same move has set off.
-      _ = takeAlert()
+      // The win's message includes that of a pause that the same move has set off.
+      _ = takeLessonPause()
       return goalReached
     }
     if let watch = lesson?.pendingWatch(in: session), watch != earlierWatch {
-      return pause(with: takeAlert()) ?? status
+      return pause(with: takeLessonPause()) ?? status
     }
-    if case .wait(let turn?) = applied.sequel { return .turn(turn) }
-    return status
+    return applied.turn.map(CommandOutcome.turn) ?? status
   }
 
   /// Returns the number of nodes if a command resizes the cluster in free play, which requires a new run.
@@ -285,11 +282,11 @@ struct RunController: Sendable {
     return applied
   }
 
-  /// Acts on a move's *sequel*, which says whether a puzzle waits for another move, runs on or has rewound.
+  /// Follows a puzzle that waits for another move, runs on or has rewound.
   private mutating func updatePlayback(for sequel: Puzzle.Sequel) {
     switch sequel {
-    case .wait(let turn): turnMessage = turn?.message
-    case .run: if openPuzzle != nil { playback.play() }
+    case .wait: break
+    case .run: if undecidedPuzzle != nil { playback.play() }
     case .startedOver, .wentBack:
       playback.pause()
       didOpenRun()
@@ -297,80 +294,20 @@ struct RunController: Sendable {
   }
 
   /// Delivers messages in order and lets their receivers respond. One undo reverts all of them.
-  mutating func deliver(_ messages: [MessageName]) -> CommandOutcome {
+  mutating func deliver(_ messages: [MessageName]) -> PlayReport {
     var goalOutcome: CommandOutcome?
+    var report = PlayReport(nil)
     for message in messages {
-      let outcome = submit(.fault(.deliver(message)), endsMove: message == messages.last)
-      if outcome.isFailure { return outcome }
-      if case .goalReached = outcome { goalOutcome = outcome }
+      report = submit(.fault(.deliver(message)), endsMove: message == messages.last)
+      if report.outcome?.isFailure == true { return report }
+      if case .goalReached = report.outcome { goalOutcome = report.outcome }
     }
     playback.pause()
     let wasInterrupted = !session.advance(by: .zero)
-    let alert = wasInterrupted ? takeAlert() : nil
-    didPlay()
-    return updateLesson() ?? goalOutcome ?? alert ?? .describeCurrentEvent
-  }
-
-  // MARK: Undoing and restarting
-
-  private var actions: ActionGrouping { ActionGrouping(trafficStops: trafficStops, experiment: experiment) }
-
-  var canUndo: Bool {
-    let hasMoveToUndo = lesson?.puzzle?.canUndo(in: session) ?? session.branches.canUndo
-    return hasMoveToUndo || beforeRestart != nil
-  }
-
-  /// Undoes the last command. If there is none, it undoes the last restart.
-  mutating func undo() -> CommandOutcome {
-    if canUndo { playback.pause() }
-    undoneMove = session.branches.commands.last?.content
-    let ticks = ticks
-    if let retreat = lesson?.puzzle?.undo(in: &session) {
-      beforeRestart = nil
-      let sentence = sentence(for: retreat, from: ticks)
-      return .message(canUndo ? "\(sentence) Press z to go back further." : sentence)
-    }
-    // An experiment that needed a new run is undone by going back to the old one.
-    if let experiment, experiment.isUndoneByRestoring(in: session), beforeRestart != nil {
-      return restoreRun(fromBefore: "the experiment")
-    }
-    if let undoneCommand = actions.undo(in: &session) {
-      if isPartOfExperiment(undoneCommand) { return .message("Back to before the experiment.") }
-      let retreat = Retreat.beforeMove(undoneCommand.content)
-      return .message(retreat.sentence(in: session.world, activity: lesson?.page.activity))
-    }
-    return restoreRun(fromBefore: "you started over")
-  }
-
-  private mutating func restoreRun(fromBefore cause: String) -> CommandOutcome {
-    guard let (run, earlierLesson) = beforeRestart else { return .message("Nothing to undo.") }
-    beforeRestart = nil
-    session.open(run)
-    if let earlierLesson { mode.lesson?.undoRestart(from: earlierLesson, in: &session) }
-    didOpenRun()
-    return .message("Restored the run from before \(cause).")
-  }
-
-  mutating func redo() -> CommandOutcome {
-    guard actions.redo(in: &session) else { return .message("Nothing to redo.") }
-    didPlay()
-    return .message("Redone.")
-  }
-
-  /// Restarts the lesson's current step, or in free play the whole run, with the same seed.
-  mutating func restart() -> CommandOutcome {
-    settleAttempt()
-    saveForUndo()
-    defer { didOpenRun() }
-    guard lesson != nil else { return restartFreePlay() }
-    mode.lesson?.restart(in: &session)
-    return .message("Started this step over with the same seed. Press z to undo.")
-  }
-
-  mutating func saveForUndo() {
-    isTouched = true
-    beforeRestart = (session.run, lesson)
-    experiment?.replacedRun = false
+    let alert = wasInterrupted ? takeLessonPause() : nil
+    continueAttempt()
+    report.outcome = updateLesson() ?? goalOutcome ?? alert ?? .describeCurrentEvent
+    return report
   }
 
   // MARK: The lesson
@@ -394,7 +331,7 @@ struct RunController: Sendable {
   }
 
   /// Returns the alert that paused the run, and clears it.
-  mutating func takeAlert() -> CommandOutcome? {
+  mutating func takeLessonPause() -> CommandOutcome? {
     mode.lesson?.takeAlert(in: &session).map(CommandOutcome.alert)
   }
 
@@ -402,7 +339,7 @@ struct RunController: Sendable {
   /// to the lesson.
   mutating func record(_ claim: Claim) {
     if let checkedClaim = claim.checked(in: world) { mode.lesson?.record(checkedClaim) }
-    isTouched = true
+    isKeptByLearner = true
     claims.append(claim)
     session.record(claim)
   }
@@ -442,7 +379,7 @@ struct RunController: Sendable {
   }
 
   /// Whether the page's run has reached its end and can't be played any further.
-  var isAtPlayEnd: Bool {
+  var isAtEndOfPageRun: Bool {
     guard !mode.isComparing, let end = lesson?.playbackEnd else { return false }
     return session.now >= end && !isWatchingRun
   }
@@ -450,9 +387,11 @@ struct RunController: Sendable {
   /// The response to an attempt to play past the end of the page's run.
   var endOfRunOutcome: CommandOutcome {
     guard let lesson, lesson.playbackEnd == .zero else {
-      return .message("This run ends here. Press Enter to continue, or 0 to start over.")
+      return .message(
+        "This run ends here. \(press: .enter) to continue, or \(key: .startOver) to start over.")
     }
-    let advice = lesson.isQuestionOpen ? "Make your prediction first." : "Press Enter to continue."
+    let advice: StatusText =
+      lesson.isQuestionOpen ? "Make your prediction first." : "\(press: .enter) to continue."
     return .message("Nothing to play yet. \(advice)")
   }
 }

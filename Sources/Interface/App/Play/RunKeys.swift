@@ -1,3 +1,4 @@
+import Engine
 import Lessons
 import Panels
 import Stage
@@ -23,7 +24,7 @@ struct RunKeys {
   var keymap: Keymap<RunAction> {
     var keymap = bars
     guard play.overlay == nil else { return keymap }
-    if play.hasScreen, play.isInList || play.isOnPage || !play.takesMoves {
+    if play.abilities.hasPanels, play.isInList || play.isOnPage || !play.takesMoves {
       keymap.addUnlessShown(MoveCommand.vimBindings.map { $0.resolved(in: play) })
     }
     keymap.others += commands.map { $0.resolved(in: play) }
@@ -43,7 +44,7 @@ struct RunKeys {
     keymap.groups = groups
     if play.workspace.focus == .story, play.lesson == nil || play.isExplaining, play.takesMoves {
       // The selection's moves make way. Their keys still work in the story, which shows what they do.
-      let reason = play.isExplaining ? "To make a move, close this explanation with Esc." : nil
+      let reason: StatusText? = play.isExplaining ? "To make a move, close this explanation with Esc." : nil
       keymap.others = keymap.moves.map { $0.action?.moves == nil ? $0 : $0.disabled(reason) }
       keymap.groups = [storyGroup] + (play.isExplaining ? [] : keymap.groups.dropFirst())
     } else if play.lesson != nil, play.takesMoves, play.workspace.focus != .story, play.mayExplain {
@@ -109,7 +110,8 @@ struct RunKeys {
     }
     let pageItems = play.workspace.pageKeys(in: play.context)
     let define: [KeyHint] = play.course.glossary.isWithheld ? [] : [(DefineCommand.key, "define")]
-    let canJump = play.hasScreen && !play.controller.isReplay && ContentsCommand.refusal(in: play) == nil
+    let canJump =
+      play.abilities.hasPanels && play.abilities.takesLesson && ContentsCommand.refusal(in: play) == nil
     let jump: [KeyHint] = canJump ? [(ContentsCommand.key, "jump")] : []
     if play.takesMoves, !lesson.isQuestionOpen {
       let controls = [settingsHint ?? select, run] + retry

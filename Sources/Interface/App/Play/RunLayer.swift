@@ -46,35 +46,13 @@ enum RunLayer {
     }
     return !ownPanels.contains(detail)
   }
+}
 
-  /// Closes the layer, and restores what was under it.
-  func close(in play: inout PlayScreen) -> CommandOutcome? {
-    switch self {
-    case .comparison: return CompareCommand.endComparison(in: &play.controller)
-    case .demonstration: return .redirect(SolutionCommand.stop)
-    case .restOfRecap: return .redirect(RestOfRecapCommand())
-    case .nodeView:
-      play.controller.audience = .everyone
-      return .message("Showing everything again.")
-    case .explanation: play.apply(.closeExplanation)
-    case .request: play.workspace.stopFollowing()
-    case .detail:
-      play.workspace.detail = nil
-      Self.returnFocus(in: &play)
-    case .view:
-      let stage = play.controller.source.detour?.panels.first ?? play.workspace.lessonStage(in: play.context)
-      play.putOnStage(StagedView(panel: stage))
-      Self.returnFocus(in: &play)
-    }
-    return .message("")
-  }
-
-  private static func returnFocus(in play: inout PlayScreen) {
-    guard let lesson = play.lesson, !play.controller.isReplay else {
-      play.workspace.focus = play.context.homePanel
-      return
-    }
-    let hasTask = play.takesMoves && !lesson.isQuestionOpen && lesson.taskState == .open
-    play.workspace.focus = hasTask ? play.workspace.actionPanel(in: play.context) : .lesson
+extension PlayScreen {
+  /// The panel that gets the keys back when a layer closes.
+  var restingFocus: PanelID {
+    guard let lesson, abilities.takesLesson else { return context.homePanel }
+    let hasTask = takesMoves && !lesson.isQuestionOpen && lesson.taskState == .open
+    return hasTask ? workspace.actionPanel(in: context) : .lesson
   }
 }

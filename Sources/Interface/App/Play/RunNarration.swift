@@ -46,8 +46,11 @@ extension RunController {
     return storyTracker?.nextBreach(in: session, by: end, maxEvents: maxEvents)
   }
 
+  /// Returns the time of the timeline's next or previous marker.
+  mutating func marker(isNext: Bool) -> Instant? { markerTimes().nearest(to: session.now, isNext: isNext) }
+
   /// Returns the times of the timeline's markers, after working out the story up to the latest moment.
-  mutating func markerTimes() -> [Instant] {
+  private mutating func markerTimes() -> [Instant] {
     _ = nextBreach(by: session.end, maxEvents: .max)
     guard let storyTracker else { return session.markers.all.map(\.instant) }
     let problems = TimelinePane.Marker.problems(toldBy: storyTracker, until: session.end)
@@ -59,6 +62,14 @@ extension RunController {
   mutating func adoptFuture(of preparation: RunPreparation) {
     session.adoptFuture(of: preparation.session)
     storyTracker?.adoptFuture(of: preparation.tracker)
+  }
+
+  /// Takes on what a replay of the same run has worked out, and leaves the playhead and the audience alone.
+  mutating func adoptFuture(of replay: RunController, finished: Session) {
+    session.adoptFuture(of: finished)
+    storyTracker = replay.storyTracker
+    mode = replay.mode
+    script = replay.script
   }
 
   /// Works out the story of a run that will only be looked at from now on.
@@ -114,4 +125,9 @@ extension RunController {
       NarrationLine($0, in: world, concerns: storyTracker.concerns)
     }
   }
+}
+
+extension [Instant] {
+  /// Returns the first of these sorted times that's after another, or the last that's before it.
+  func nearest(to now: Instant, isNext: Bool) -> Instant? { isNext ? first { $0 > now } : last { $0 < now } }
 }

@@ -11,29 +11,28 @@ enum RunSurvey {
   /// The most events to simulate. A busier run is judged by its beginning, so that it starts promptly.
   private static let maxEvents = 5_000
 
-  /// Decides whether the text makes way for the picture, if that matters and hasn't been decided yet.
-  static func refresh(_ play: inout PlayScreen) {
-    guard play.workspace.runNeedsTallPicture == nil, !play.workspace.isReading, play.hasScreen,
-      ScreenLayout.isCompact(play.size), !play.controller.isReplay, !play.takesMoves,
+  /// Returns whether the text has to make way for the picture, or nil if that's decided or doesn't matter.
+  static func needsTallPicture(in play: PlayScreen) -> Bool? {
+    guard play.workspace.runNeedsTallPicture == nil, !play.workspace.isReading, play.abilities.hasPanels,
+      ScreenLayout.isCompact(play.size), play.abilities.takesLesson, !play.takesMoves,
       let lesson = play.lesson, let end = lesson.runEnd
-    else { return }
-    play.workspace.runNeedsTallPicture = needsTallPicture(from: lesson.page.runStart, to: end, in: play)
+    else { return nil }
+    return needsTallPicture(from: lesson.page.runStart, to: end, in: play)
   }
 
-  private static func needsTallPicture(from start: Instant, to end: Instant, in original: PlayScreen) -> Bool
-  {
-    var play = original
-    play.controller.playback.pause()
-    if play.session.now > start { play.controller.session.seek(to: start) }
+  private static func needsTallPicture(from start: Instant, to end: Instant, in play: PlayScreen) -> Bool {
+    var run = play.controller
+    run.playback.pause()
+    if run.session.now > start { run.session.seek(to: start) }
     let interval = max(.milliseconds(1), (end - start) / sampleCount)
-    let lastEvent = play.world.eventCount + maxEvents
+    let lastEvent = run.session.world.eventCount + maxEvents
 
-    while !play.context.needsTallPicture {
-      let (now, eventCount) = (play.session.now, play.world.eventCount)
+    while !play.showing(run).context.needsTallPicture {
+      let (now, eventCount) = (run.session.now, run.session.world.eventCount)
       guard now < end, eventCount < lastEvent else { return false }
-      _ = play.controller.advance(by: interval, maxEvents: lastEvent - eventCount)
+      _ = run.advance(by: interval, maxEvents: lastEvent - eventCount)
       // The run may have been canceled, or have hit the lesson's limit.
-      guard play.session.now > now || play.world.eventCount > eventCount else { return false }
+      guard run.session.now > now || run.session.world.eventCount > eventCount else { return false }
     }
     return true
   }

@@ -21,7 +21,7 @@ struct RunTitle {
       now: controller.mode.comparison?.runs.now ?? now, theme: theme)
     if lesson?.challenge == nil { bar.step = lesson.map { ($0.stepIndex + 1, $0.lesson.steps.count) } }
     bar.isLearnersTurn =
-      !controller.isPlaying && controller.openPuzzle?.hasChoice(in: controller.session) == true
+      !controller.isPlaying && controller.undecidedPuzzle?.hasChoice(in: controller.session) == true
       && lesson?.isShowingSolution(in: controller.session) == false
     bar.notices = notices
     bar.details = details
@@ -62,7 +62,7 @@ struct RunTitle {
   private var scene: KeyHint? {
     guard controller.sceneStretch != nil else { return nil }
     if controller.isPlaying { return ("space", "pause ") }
-    return ("space", controller.isAtPlayEnd ? "replay" : "play  ")
+    return ("space", controller.isAtEndOfPageRun ? "replay" : "play  ")
   }
 
   private var about: KeyHint? {
@@ -90,7 +90,7 @@ struct RunTitle {
   /// The speed, if the run is playing at a constant one that isn't simply real time.
   private var speed: String? {
     guard controller.isPlaying, let speed = controller.constantSpeed else { return nil }
-    if speed == .realTime, controller.clock.chosenSpeed == nil { return nil }
-    return "\(controller.clock.governor.label(for: speed)) speed"
+    if speed == .realTime, controller.speed.chosenSpeed == nil { return nil }
+    return "\(controller.speed.governor.label(for: speed)) speed"
   }
 }

@@ -15,10 +15,12 @@ struct SelectionState: Sendable {
   var isDefault = true
   /// Whether a digit has only just selected a node, so that another could complete a longer number.
   var isTypingNumber = false
+  /// What the last move, undo or pause was about, until the selection has followed it.
+  var subject: PlayReport.Subject?
   /// The time at which the selection last followed the run.
   private var lastStop: Instant?
   /// The nodes and clients worth selecting, and the settings under which they were found.
-  fileprivate var cast: (ids: [NodeID], settings: [Value], rosterCount: Int) = ([], [], 0)
+  private(set) var cast: (ids: [NodeID], settings: [Value], rosterCount: Int) = ([], [], 0)
   /// The nodes and clients that have been selected, most recent first.
   private(set) var recentNodes: [NodeID] = []
 
@@ -49,7 +51,7 @@ struct SelectionState: Sendable {
   }
 
   /// If there are more nodes than digits, leaves out those that even a large picture wouldn't show.
-  fileprivate mutating func updateCast(of play: PlayScreen, isNewPage: Bool) {
+  mutating func updateCast(of play: PlayScreen, isNewPage: Bool) {
     let settings = play.world.parameters.map(\.value)
     let old = cast
     guard isNewPage || old.settings != settings || old.rosterCount != play.roster.count else { return }
@@ -62,9 +64,9 @@ struct SelectionState: Sendable {
   /// Selects the most relevant thing that has moves, now that the clock has stopped.
   ///
   /// - Parameter vanished: The previous selection, if it has just ceased to exist.
-  fileprivate mutating func follow(
-    _ play: PlayScreen, undone: Selection?, turnMessage: MessageName?, vanished: Selection?, isNewPage: Bool
-  ) {
+  mutating func follow(_ play: PlayScreen, vanished: Selection?, isNewPage: Bool) {
+    let undone = if case .undone(let move) = subject { move.subject } else { Selection?.none }
+    let turnMessage = if case .turn(let message) = subject { Optional(message) } else { MessageName?.none }
     let isNewStop = isNewPage || lastStop != play.session.now
     lastStop = play.session.now
     let hasVanished = vanished != nil
@@ -76,13 +78,13 @@ struct SelectionState: Sendable {
       isNewStop ? play.lesson.flatMap { play.controller.visibleRun.spotlight(of: $0).message } : nil
     candidates += [callout, turnMessage].map { $0.map(Selection.message) }
     // Someone who has dropped one of two acks may want to drop the other.
-    if case .message(let gone) = vanished, !isNewStop, play.controller.openPuzzle != nil {
+    if case .message(let gone) = vanished, !isNewStop, play.controller.undecidedPuzzle != nil {
       let sibling = play.world.inFlightMessages.first { $0.name.kind == gone.kind && $0.name.to == gone.to }
       if !play.world.isManualScheduling { candidates.append(sibling.map { .message($0.name) }) }
     }
     if hasVanished, play.world.isManualScheduling { candidates.append(play.actionableMessages.first) }
-    if isNewPage || (isNewStop || hasVanished) && play.controller.openPuzzle != nil {
-      let isNewTurn = isNewStop && play.controller.openPuzzle != nil
+    if isNewPage || (isNewStop || hasVanished) && play.controller.undecidedPuzzle != nil {
+      let isNewTurn = isNewStop && play.controller.undecidedPuzzle != nil
       let justSent = play.world.inFlightMessages.first { $0.sentAt == play.session.now && isNewTurn }
       candidates += [
         justSent.map { .message($0.name) }, selection, play.actionableNode, play.actionableMessages.first,
@@ -90,7 +92,8 @@ struct SelectionState: Sendable {
     }
     selection = candidates.compactMap(\.self).first { !play.moves(on: $0).isEmpty } ?? selection
     // A puzzle shouldn't open on the moves of a node that the learner can't see.
-    guard isNewPage, play.controller.openPuzzle != nil, case .node(let id) = selection, !play.isInPicture(id)
+    guard isNewPage, play.controller.undecidedPuzzle != nil, case .node(let id) = selection,
+      !play.isInPicture(id)
     else { return }
     let drawn = play.selectableNodes.first { !play.moves(on: .node($0)).isEmpty && play.isInPicture($0) }
     selection = .node(drawn ?? id)
@@ -102,7 +105,7 @@ struct SelectionState: Sendable {
   }
 }
 
-/// Keeping the selection on whatever the learner is about to act on.
+/// What there is to select.
 extension PlayScreen {
   /// The nodes and clients that the arrows and the digits select.
   var selectableNodes: [NodeID] {
@@ -146,20 +149,7 @@ extension PlayScreen {
   var actionableNode: Selection? { selectableNodes.map(Selection.node).first { !moves(on: $0).isEmpty } }
 
   func isInPicture(_ node: NodeID) -> Bool {
-    !hasScreen || workspace.stageMap(in: context).map { $0.places[node] != nil } ?? true
-  }
-
-  /// Selects what the last pause or undo was about. In a puzzle, it prefers something that has moves.
-  mutating func updateSelection(isNewPage: Bool = false) {
-    selectionState.updateCast(of: self, isNewPage: isNewPage)
-    let previous = selection
-    selectionState.replaceIfMissing(in: world)
-    let undone = controller.undoneMove.take()?.subject
-    let turnMessage = controller.turnMessage.take()
-    guard takesMoves, !controller.isPlaying, controller.audience == .everyone else { return }
-    let vanished = selection == previous ? nil : previous
-    selectionState.follow(
-      self, undone: undone, turnMessage: turnMessage, vanished: vanished, isNewPage: isNewPage)
+    !abilities.hasPanels || workspace.stageMap(in: context).map { $0.places[node] != nil } ?? true
   }
 }
 

@@ -11,8 +11,9 @@ struct StoryAccess {
   let isWanted: Bool
 
   init(_ play: PlayScreen) {
-    let isReplay = play.controller.isReplay
-    let isPredicting = !isReplay && play.lesson.map { $0.isPrediction && $0.isQuestionOpen } == true
+    let abilities = play.abilities
+    let isPredicting =
+      abilities.takesLesson && play.lesson.map { $0.isPrediction && $0.isQuestionOpen } == true
     if play.isPartOfDrill {
       refusal = .other("isn't available here, because it could give the answer away")
       isWanted = false
@@ -23,8 +24,8 @@ struct StoryAccess {
       refusal = isPredicting ? .move(.awaitingPrediction) : nil
       // Plain mode has nothing else to say as time passes, and holds the story back by itself.
       isWanted =
-        !play.hasScreen
-        || !isPredicting && (play.lesson == nil || isReplay || play.storyController.isRequested)
+        !abilities.hasPanels
+        || !isPredicting && (play.lesson == nil || abilities.knowsEnding || play.storyController.isRequested)
     }
   }
 }
@@ -32,13 +33,13 @@ struct StoryAccess {
 extension PlayScreen {
   /// Whether the story would name a fault that has yet to be found. A replay of such a run has no tracker.
   var hidesStory: Bool {
-    lesson?.hidesStory == true && (!controller.isReplay || controller.storyTracker == nil)
+    lesson?.hidesStory == true && (!abilities.knowsEnding || controller.storyTracker == nil)
   }
 
   /// Whether the learner may ask why. A lesson only answers once an attempt is lost, and no node can know.
   var mayExplain: Bool {
     controller.audience == .everyone && StoryAccess(self).refusal == nil
-      && (lesson == nil || controller.hasSetback || controller.requestForMove != nil)
+      && (lesson == nil || controller.isGoalOutOfReach || controller.requestForMove != nil)
   }
 
   /// Whether the story may say what a move cost and why it mattered, which would be hints for an open task.
@@ -49,8 +50,8 @@ extension PlayScreen {
 
   /// Whether anything on the screen shows episodes.
   var showsEpisodes: Bool {
-    guard hasScreen, controller.audience == .everyone else { return false }
-    if controller.isReplay { return [workspace.stage, workspace.focus].contains(.story) }
+    guard abilities.hasPanels, controller.audience == .everyone else { return false }
+    if abilities.knowsEnding { return [workspace.stage, workspace.focus].contains(.story) }
     return mayTellEpisodes
   }
 }

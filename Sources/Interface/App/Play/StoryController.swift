@@ -10,11 +10,9 @@ struct StoryController: Sendable {
 
   private(set) var state = StoryTabState()
   /// Whether the learner has asked for the story of a lesson's page.
-  var isRequested = false
-  /// The breaches that have already paused the run.
-  var announcedBreaches: [StoryEntry] = []
+  private(set) var isRequested = false
   /// What was on the screen when the explanation opened.
-  var coveredView: Workspace.OpenPanels?
+  private var coveredView: Workspace.OpenPanels?
 
   /// The reruns.
   private var job: Job<Explanation>?
@@ -24,72 +22,50 @@ struct StoryController: Sendable {
 
   var isWorking: Bool { job != nil }
 
-  /// Brings a screen's story to its playhead, and lets go of whatever the reader has left behind.
-  static func refresh(_ play: inout PlayScreen) {
-    play.controller.updateStory(isWanted: StoryAccess(play).isWanted)
-    let controller = play.controller
-    let hadExplanation = play.storyController.state.explanation != nil
-    let hasChanged = play.storyController.follow(
-      controller.session, for: controller.audience, toldBy: controller.storyTracker)
-    let state = play.storyController.state
-    if hasChanged || controller.isPlaying && state.bookmark == nil && state.explanation == nil {
-      play.workspace.storyCursor = nil
+  /// Starts telling the story, even in a lesson.
+  mutating func request() { isRequested = true }
+
+  /// Goes back to telling a lesson's story only if it's asked for.
+  mutating func turnPage() { isRequested = false }
+
+  /// Lets go of whatever the reader has left behind, now that the run's story has reached the playhead.
+  mutating func follow(_ run: RunController) -> [PlayEffect] {
+    let hadExplanation = state.explanation != nil
+    let hasChanged =
+      generation != run.session.generation || audience != run.audience || run.storyTracker == nil
+    generation = run.session.generation
+    audience = run.audience
+    if hasChanged || run.session.now > askedAt { closeExplanation() }
+    if hasChanged || state.bookmark?.isReached(in: run.session.world) == true { state.bookmark = nil }
+    collectExplanation(within: .zero)
+
+    var effects: [PlayEffect] = hasChanged ? [.forgetChosenRequest] : []
+    if hasChanged || run.isPlaying && state.bookmark == nil && state.explanation == nil {
+      effects.append(.forgetStoryLine)
     }
-    if hasChanged { play.workspace.chosenRequest = nil }
-    if hadExplanation, state.explanation == nil { uncoverView(in: &play) }
-    if let tracker = controller.storyTracker, play.showsEpisodes {
-      play.storyController.state.cache.update(
-        with: controller.session, toldBy: tracker, isPlaying: controller.isPlaying)
-    } else {
-      play.storyController.state.cache = EpisodeCache()
-    }
+    return hadExplanation && state.explanation == nil ? effects + uncoverView() : effects
   }
 
-  /// Starts telling the story, even in a lesson.
-  static func request(in play: inout PlayScreen) {
-    play.storyController.isRequested = true
-    refresh(&play)
+  /// Keeps the episodes up to date for as long as something shows them.
+  mutating func updateEpisodes(of run: RunController, areShown: Bool) {
+    if let tracker = run.storyTracker, areShown {
+      state.cache.update(with: run.session, toldBy: tracker, isPlaying: run.isPlaying)
+    } else {
+      state.cache = EpisodeCache()
+    }
   }
 
   /// Brings back the view and the controls that an explanation covered.
-  static func uncoverView(in play: inout PlayScreen) {
-    guard let view = play.storyController.coveredView.take(), play.workspace.stage == .story else { return }
-    play.workspace.openPanels = view
-  }
-
-  /// Gives a moment to the most urgent of what the story is waiting for, so that keys still get their turn.
-  static func awaitJobs(in play: inout PlayScreen) {
-    let wait = Duration.milliseconds(25)
-    if play.storyController.isWorking {
-      play.storyController.collectExplanation(within: wait)
-    } else if play.controller.isStoryBehind {
-      let deadline = ContinuousClock.now + wait
-      while play.controller.isStoryBehind, .now < deadline { play.controller.updateStory(isWanted: true) }
-    } else if LinearizabilityCheck.isDue(in: play) {
-      LinearizabilityCheck.poll(&play, after: nil, waiting: wait)
-    } else if !play.isLoadingPanels {
-      play.activePreload?.rest(for: play.controller.isPlaying ? wait / 5 : wait)
-    }
-  }
-
-  /// Forgets whatever the run has left behind. Returns whether it's another run now, or has another audience.
-  mutating func follow(_ session: Session, for audience: Audience, toldBy tracker: StoryTracker?) -> Bool {
-    let hasChanged = generation != session.generation || self.audience != audience || tracker == nil
-    if generation != session.generation {
-      announcedBreaches.removeAll { tracker?.entries.contains($0) != true }
-    }
-    generation = session.generation
-    self.audience = audience
-    if hasChanged || session.now > askedAt { closeExplanation() }
-    if hasChanged || state.bookmark?.isReached(in: session.world) == true { state.bookmark = nil }
-    collectExplanation(within: .zero)
-    return hasChanged
-  }
+  mutating func uncoverView() -> [PlayEffect] { coveredView.take().map { [.uncover($0)] } ?? [] }
 
   mutating func addBookmark(_ run: VisibleRun, at world: any World) { state.addBookmark(run, at: world) }
 
   /// Opens the part of an explanation that takes no reruns, and so names no safeguard.
-  mutating func open(_ explanation: Explanation, askedAt time: Instant, offering request: RequestChoice?) {
+  mutating func open(
+    _ explanation: Explanation, askedAt time: Instant, offering request: RequestChoice?,
+    covering view: Workspace.OpenPanels
+  ) {
+    coveredView = view
     state.explanation = explanation
     state.failedRequest = request
     state.progress = .withheld

@@ -9,7 +9,7 @@ import Sessions
 /// it. This type remembers which stops were its own, since undo and redo treat those as part of the request.
 struct TrafficStops: Sendable {
   /// A system that finishes its work has probably done so already, and left the request nothing to decide.
-  static let freshRunAdvice = "Press 0 for a fresh run."
+  static let freshRunAdvice: StatusText = "\(press: .startOver) for a fresh run."
 
   private var stops: [Timed<Command>] = []
 
@@ -28,7 +28,7 @@ struct TrafficStops: Sendable {
   /// - Returns: What to tell the learner if the traffic stopped.
   /// - Throws: If the world rejects the command, in which case the traffic carries on.
   mutating func submit(_ command: Command, to session: inout Session, during experiment: ExperimentRun?)
-    throws(CommandError) -> String?
+    throws(CommandError) -> StatusText?
   {
     guard case .call(_, let words) = command, Self.givesWay(in: session, experiment: experiment),
       !session.world.playground.operatorRequests.contains(words.first?.text ?? "")
@@ -48,7 +48,7 @@ struct TrafficStops: Sendable {
     session = stopped
     if session.scenario.workload.restartDelay != nil { return "Traffic stopped. \(Self.freshRunAdvice)" }
     return pendingCount == 0
-      ? "Traffic stopped. Press T to resume it."
+      ? "Traffic stopped. \(press: .resumeTraffic) to resume it."
       : "Traffic stopped, with \(counted(pendingCount, "request")) already sent."
   }
 

@@ -98,7 +98,7 @@ struct RecordingsList: Sendable {
   mutating func startRenaming() { newTitle = TextField(selection?.title ?? "") }
 
   /// Types or scrolls, and returns the new status line. Returns nil if the key means nothing here.
-  mutating func handle(_ key: Key) -> String? {
+  mutating func handle(_ key: Key) -> StatusText? {
     if newTitle != nil { return edit(with: key) }
     let previous = selectedIndex
     switch key {
@@ -110,10 +110,10 @@ struct RecordingsList: Sendable {
       select(entries.count - 1)
     default: return nil
     }
-    return selectedIndex == previous ? KeyAdvice.atEdge : ""
+    return selectedIndex == previous ? StatusText(KeyAdvice.atEdge) : ""
   }
 
-  private mutating func edit(with key: Key) -> String {
+  private mutating func edit(with key: Key) -> StatusText {
     switch key {
     case .escape: newTitle = nil
     case .enter: return renameSelection(to: escapingControls(newTitle?.text.trimmed ?? ""))
@@ -124,9 +124,10 @@ struct RecordingsList: Sendable {
     return ""
   }
 
-  private mutating func renameSelection(to title: String) -> String {
+  private mutating func renameSelection(to title: String) -> StatusText {
     guard let file = selection?.file, (1...Self.maxTitleLength).contains(title.count) else {
-      return "Type a name of up to \(Self.maxTitleLength) characters, or press Esc to keep the old one."
+      return
+        "Type a name of up to \(Self.maxTitleLength) characters, or \(press: .escape) to keep the old one."
     }
     do { try file.rename(to: title) } catch { return "\(error.description.capitalizedFirst)." }
     index?.entries[selectedIndex].title = title

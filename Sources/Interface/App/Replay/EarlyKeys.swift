@@ -11,17 +11,17 @@ struct EarlyKeys: Sendable {
   var isEmpty: Bool { keys.isEmpty }
 
   /// What the status line says while any are waiting.
-  var notice: String? {
+  var notice: StatusText? {
     guard !keys.isEmpty else { return nil }
     let names = keys.map(\.description).uniqued().map { $0.count > 1 ? $0.capitalizedFirst : $0 }
     return "\(listed(names)) will take effect once the replay is ready."
   }
 
   /// Keeps a key for later, or returns why it can't wait.
-  mutating func add(_ key: Key) -> String? {
+  mutating func add(_ key: Key) -> StatusText? {
     // Anything after R would go to its list of settings.
     guard Self.allowed.contains(key), keys.last != .character("R") else {
-      return "The replay isn't ready for that yet. Wait a moment, or press q to go back."
+      return "The replay isn't ready for that yet. Wait a moment, or \(press: .leave) to go back."
     }
     keys.append(key)
     return nil

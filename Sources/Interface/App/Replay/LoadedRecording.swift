@@ -126,7 +126,7 @@ package struct LoadedRecording: Sendable {
   /// Returns what the title bar says during an attempt.
   package func heading(ofAttempt index: Int) -> ReplayHeading {
     ReplayHeading(
-      title: title, place: attempts.count > 1 ? "Replay \(index + 1) of \(attempts.count)" : "Replay",
+      title: title, count: attempts.count > 1 ? "\(index + 1) of \(attempts.count)" : nil,
       attemptTitle: attempts[index].summary.title, damage: damage)
   }
 
@@ -135,12 +135,9 @@ package struct LoadedRecording: Sendable {
     "\(attempts[index].summary.isWatched ? "Run" : "Attempt") \(index + 1)"
   }
 
-  /// Returns a phrase such as `your run, with Mode set to majority`, or nil unless the run was only watched.
-  func watchedDetail(of attempt: RecordedAttempt) -> String? {
-    guard attempt.summary.isWatched else { return nil }
-    return isOwn
-      ? attempt.summary.detail
-      : attempt.summary.detail.replacing(RunOrigin.learner.rawValue, with: "their run")
+  /// Returns nil unless the run was only watched.
+  func watchedRun(of attempt: RecordedAttempt) -> WatchedRun? {
+    attempt.summary.isWatched ? WatchedRun(recordedDetail: attempt.summary.detail, isOwn: isOwn) : nil
   }
 
   /// Returns who made an attempt's moves.
@@ -161,7 +158,7 @@ package struct LoadedRecording: Sendable {
     contents.predictions.filter { $0.attempt == attempt.summary.number }.map { recorded in
       let page = lesson.flatMap { PageAccount(of: $0, asking: recorded, bookmarks: contents.bookmarks) }
       var prediction = ReplayedPrediction(recorded, isOwn: isOwn, askedOn: page)
-      prediction.testedOn = watchedDetail(of: attempt)
+      prediction.testedOn = watchedRun(of: attempt)?.phrase
       return prediction
     }
   }

@@ -16,7 +16,7 @@ package struct ReplayScreen: CommandScreen {
 
   @Boxed package private(set) var recording: LoadedRecording
   /// What the player itself has to say.
-  private var message = ""
+  private var message: StatusText = ""
   private(set) var attemptIndex = 0
   private(set) var autoplay: Autoplay?
   /// Nil once the whole attempt is ready.
@@ -64,7 +64,7 @@ package struct ReplayScreen: CommandScreen {
   private var hasNextAttempt: Bool { !isComparing && attemptIndex + 1 < recording.attempts.count }
 
   /// The run keeps what it says about a node or a message up to date as it plays.
-  package var status: String {
+  package var statusText: StatusText {
     get { message.isEmpty ? earlyKeys.notice ?? shownRun?.visibleStatusLine.fullText ?? "" : message }
     set {
       message = newValue
@@ -166,7 +166,7 @@ package struct ReplayScreen: CommandScreen {
       failure = error
     }
     notices = isLooping ? nil : run?.testFailure.map { NoticeDialog([$0]) }
-    _ = autoplay?.look { [clocks] in $0.workspace.clocks.own = clocks }
+    _ = autoplay?.look { [clocks] in $0.showClocks(clocks) }
     placeRun()
     if shownRun?.lesson?.layout.timestamps == nil { showTimestamps() }
     if !isPlaying { pauseToRead() }
@@ -283,7 +283,7 @@ package struct ReplayScreen: CommandScreen {
         return look(on: size) { $0.update(input, on: size) }
       }
     } else if isPreparing {
-      status = earlyKeys.add(input) ?? ""
+      statusText = earlyKeys.add(input) ?? ""
     } else if !navigateDrill(input, on: size) {
       return nil
     }
@@ -386,7 +386,7 @@ package struct ReplayScreen: CommandScreen {
     guard SittingSearch.isNeeded(for: find.arguments, in: recording, showing: run) else {
       return searchAttempt(with: find)
     }
-    _ = autoplay?.look { $0.search.text = find.arguments }
+    _ = autoplay?.look { $0.startSearch(for: find.arguments) }
     search = SittingSearch(for: find.arguments, in: recording)
     finishSearch(within: .milliseconds(100))
     return []
@@ -459,9 +459,8 @@ package struct ReplayScreen: CommandScreen {
   private mutating func placeRun() {
     let layout = view(theme: Theme()).layout(in: area(on: size))
     _ = autoplay?.look { [size] play in
-      play.workspace.replayArea = layout.stage
-      play.workspace.recordedStage = layout.recorded
-      play.workspace.replayHasClockRow = layout.hasClockRow
+      play.place(in: layout.stage, hasClockRow: layout.hasClockRow)
+      play.arrange(as: layout.recorded)
       play.size = size
     }
   }
@@ -472,7 +471,7 @@ package struct ReplayScreen: CommandScreen {
     view.isPlaying = isAnimating
     view.window = size
     view.speed = speed
-    view.status = status
+    view.status = statusText
     view.cache = cache
     return view
   }

@@ -8,11 +8,13 @@ import TUI
 /// The text that identifies a replay on screen.
 package struct ReplayHeading: Sendable {
   let title: String
-  /// Such as `Replay 2 of 3`.
-  var place = "Replay"
+  /// Such as `2 of 3`, or nil if there's only one attempt.
+  var count: String?
   var attemptTitle = ""
   /// If the recording is damaged, says where and how.
   var damage: String?
+
+  var place: String { count.map { "Replay \($0)" } ?? "Replay" }
 }
 
 /// One frame of a replay, in the player or in an export.
@@ -53,7 +55,7 @@ struct ReplayView: Pane {
   /// False in an export, which can't know whether its viewer has paused it.
   var showsPlayState = true
   var speed = Speed.realTime
-  var status = ""
+  var status: StatusText = ""
   /// The size of the whole window. If the learner's was the same, the stage is arranged as theirs was.
   var window: Size?
   /// Remembers what can be clicked. It's nil in an export, which has no tabs or selection either.
@@ -74,10 +76,10 @@ struct ReplayView: Pane {
   }
 
   /// The status or, if there's none, what the viewer should know about the recording.
-  private var statusText: String {
+  private var statusText: StatusText {
     guard status.isEmpty else { return status }
     let remark = replayed?.rerunNotice ?? joinedNotices(verdictForStatus, replayedRun?.remark)
-    return joinedNotices(heading.damage, remark) ?? ""
+    return StatusText(joinedNotices(heading.damage, remark) ?? "")
   }
 
   /// The verdict normally ends the story, so it goes in the status only while the story is hidden.
@@ -99,7 +101,7 @@ struct ReplayView: Pane {
       // An export has just shown the guess on a card.
       return ("Question", isInteractive ? "\(prediction.question) \(prediction.guess)" : prediction.question)
     }
-    return replayedRun?.watchedDetail.map { ("Watching", $0.capitalizedFirst) }
+    return replayedRun?.watched.map { ("Watching", $0.phrase.capitalizedFirst) }
   }
 
   private func goalRows(width: Int) -> TextRows {
@@ -402,7 +404,7 @@ struct ReplayView: Pane {
 
   /// A card takes the status line's rows, so its border has to answer keys too.
   private var cardNote: String {
-    guard status.isEmpty, isInteractive else { return status }
+    guard status.isEmpty, isInteractive else { return status.onScreen }
     if autoplay?.hasMoreOfPage == true { return "Esc reads on" }
     return isPlaying ? "Esc continues" : ""
   }
@@ -459,7 +461,7 @@ struct ReplayView: Pane {
     guard hasRoomForName, !name.isEmpty, name != heading.title else { return heading.place }
     let detail = "\(heading.place): \(name)"
     guard detail.columns > width else { return detail }
-    return String(detail.trimmingPrefix("Replay ")).truncated(to: width)
+    return (heading.count.map { "\($0): \(name)" } ?? detail).truncated(to: width)
   }
 
   private func drawStory(of replayed: any ReplayedAttempt, on canvas: inout Canvas, in rect: Rect) {

@@ -26,8 +26,8 @@ struct ReplayedRun: ReplayedAttempt {
   private(set) var goal: String?
   private(set) var debrief: ReferenceCard?
   private(set) var predictions: [ReplayedPrediction] = []
-  /// For a run that was only watched, whose it was and what had changed.
-  private(set) var watchedDetail: String?
+  /// Nil unless the run was only watched.
+  private(set) var watched: WatchedRun?
   private(set) var viewTrack = ViewTrack()
   /// The run at its end, which can be between two events of one instant. A preview has only come part way.
   @Boxed private(set) var finished: Session
@@ -46,7 +46,7 @@ struct ReplayedRun: ReplayedAttempt {
     if testFailure == nil { remark = recorded.recording.contents.notes.last.map { "Note: \($0)" } }
     predictions = recorded.predictions
     page = recorded.page
-    watchedDetail = recorded.recording.watchedDetail(of: recorded.attempt)
+    watched = recorded.recording.watchedRun(of: recorded.attempt)
     let views = recorded.attempt.views
     viewTrack = ViewTrack(views.first?.time == .zero ? views : [OpenedView(atStartOf: play)] + views)
   }
@@ -79,7 +79,7 @@ struct ReplayedRun: ReplayedAttempt {
     if testFailure != nil, let note = recording.contents.notes.first,
       let evidence = TestEvidence(note: note, in: session.world)
     {
-      self.play.workspace.testEvidence = evidence
+      self.play.showEvidence(evidence)
       remark = "Space-time shows the failure's evidence from \(timestampText(evidence.start)) s on."
     }
     finalState = play.controller.visibleRun.storyEnding
@@ -88,7 +88,7 @@ struct ReplayedRun: ReplayedAttempt {
     announcements = notices.map {
       NarrationLine(time: min($0.time, end), kind: .failure, text: "\($0.title).")
     }
-    self.play.controller.findCaptions(upTo: end)
+    self.play.findCaptions(upTo: end)
     announcements += cues.map { NarrationLine($0) }
     let decided = verdictMark?.position.instant ?? end
     if let verdict {
@@ -113,11 +113,7 @@ struct ReplayedRun: ReplayedAttempt {
     if play.isExplaining {
       viewTrack = ViewTrack([OpenedView(atStartOf: play), OpenedView(in: play)])
     }
-    play.controller.isReplay = true
-    play.controller.playback.pause()
-    play.demonstration = nil
-    play.controller.session.seek(to: play.session.end)
-    play.refresh()
+    play.becomeReplay()
     lines.removeAll { $0.time > play.session.now }
     lessonStep = nil
     self.play = play
@@ -136,12 +132,7 @@ struct ReplayedRun: ReplayedAttempt {
   /// Replaces a preview with a longer one, or with the whole run, and keeps the viewer's place and views.
   mutating func extend(to longer: ReplayedRun) {
     var shown = play
-    shown.controller.session.adoptFuture(of: longer.finished)
-    shown.controller.storyTracker = longer.play.controller.storyTracker
-    shown.controller.mode = longer.play.controller.mode
-    shown.controller.script = longer.play.controller.script
-    shown.workspace.testEvidence = longer.play.workspace.testEvidence
-    shown.refreshPanels()
+    shown.adoptFuture(of: longer.play, finished: longer.finished)
     let shownViews = viewTrack
     self = longer
     play = shown
@@ -156,7 +147,7 @@ struct ReplayedRun: ReplayedAttempt {
     if hidingStory {
       lines.removeAll { $0.kind != .move }
       finalState = []
-      play.controller.storyTracker = nil
+      play.adoptStory(nil)
       remark = remark ?? "The story is hidden, because it could give the answer away."
     }
     narration = merging(announcements, into: lines)
@@ -182,7 +173,7 @@ struct ReplayedRun: ReplayedAttempt {
   private mutating func describeGoal(isWon: Bool, bookmarks: [Run]) {
     var session = finished.judged(at: verdictMark)
     for run in bookmarks { session.addBookmark(run) }
-    guard watchedDetail == nil, let lesson = play.lesson,
+    guard watched == nil, let lesson = play.lesson,
       let account = GoalAccount(of: lesson, attemptedIn: session)
     else {
       return
@@ -222,13 +213,13 @@ struct ReplayedRun: ReplayedAttempt {
     part.scenarioFileLines = recording.contents.scenarioFileLines
     var session = play.session
     // A puzzle allows no moves while it's being set up.
-    if watchedDetail == nil, now < start || now == start && !keepsOpeningMoves {
+    if watched == nil, now < start || now == start && !keepsOpeningMoves {
       // A first move that changed the number of nodes is part of the recorded scenario.
       session = play.lesson?.puzzle?.makeSession() ?? Session(finished.scenario)
       if session.now < start { session.advance(by: start - session.now) }
     }
     part.runs = [session.runUpToPlayhead(named: play.session.name)]
-    guard recording.isOwn, play.lesson != nil, watchedDetail == nil else {
+    guard recording.isOwn, play.lesson != nil, watched == nil else {
       part.origin = PageOrigin(leaving: play)
       return part
     }
@@ -266,7 +257,7 @@ struct ReplayedRun: ReplayedAttempt {
 
   func forkTime(from earlier: any ReplayedAttempt) -> Instant? {
     guard let earlier = earlier as? ReplayedRun, earlier.finished.scenario == finished.scenario,
-      earlier.lessonStep == lessonStep, watchedDetail == nil, earlier.watchedDetail == nil
+      earlier.lessonStep == lessonStep, watched == nil, earlier.watched == nil
     else { return nil }
     let moves = [finished, earlier.finished].map(\.branches.commands)
     let sharedCount = zip(moves[0], moves[1]).prefix { $0 == $1 }.count
@@ -285,29 +276,7 @@ struct ReplayedRun: ReplayedAttempt {
   /// Brings the screen up to date with the playhead, and with the view that the track is at.
   private mutating func showView() {
     play.refresh()
-    guard let view = viewTrack.current else { return }
-    play.workspace.clocks.recorded = view.clocks.flatMap(ClockKind.init)
-    if let node = view.inspectedNode.flatMap(play.roster.id(named:)) { play.selection = .node(node) }
-    // An explanation is about the moment at which it was asked for, and then leaves the story open.
-    let name =
-      view.name == OpenedView.explanationName && view.time != now ? PanelID.story.rawValue : view.name
-    let picture = view.picture(among: play.world.pictures) ?? play.lesson?.layout.picture
-    var wanted = OpenedView(name, node: view.node, picture: picture?.words ?? [], at: now)
-    wanted.request = view.request
-    guard !wanted.looksLike(OpenedView(in: play)) else { return }
-    play.storyController.closeExplanation()
-    play.controller.audience = view.node.flatMap(play.roster.id(named:)).map { .node($0) } ?? .everyone
-    play.controller.chosenPicture = picture
-    play.updateSelection(isNewPage: true)
-    if name == OpenedView.explanationName {
-      play.perform(WhyCommand.explain)
-    } else if let panel = PanelID(named: name) {
-      play.putOnStage(StagedView(panel: panel))
-    }
-    play.clearOutcome()
-    play.refresh()
-    play.workspace.chosenRequest = view.request.flatMap(RequestChoice.init)
-    play.refreshPanels()
+    if let view = viewTrack.current { play.open(view) }
   }
 
   /// Returns how the learner's stage was arranged, unless the window or the viewer's choices rule that out.
@@ -319,7 +288,7 @@ struct ReplayedRun: ReplayedAttempt {
   /// Returns a copy to draw with its panels where they were, or with nil, wherever they fit.
   func arranged(as stage: RecordedStage?) -> ReplayedRun {
     var copy = self
-    copy.play.workspace.recordedStage = stage
+    copy.play.arrange(as: stage)
     return copy
   }
 
@@ -328,10 +297,7 @@ struct ReplayedRun: ReplayedAttempt {
     var copy = self
     copy.finished = scene
     copy.preview = nil
-    copy.play.controller.session = scene
-    copy.play.controller.storyTracker = nil
-    copy.play.updateSelection(isNewPage: true)
-    copy.play.refresh()
+    copy.play.showScene(scene)
     return copy
   }
 
@@ -347,8 +313,8 @@ struct ReplayedRun: ReplayedAttempt {
     }
     if let panel = PanelID(named: opening.name) { play.putOnStage(StagedView(panel: panel)) }
     play.clearOutcome()
-    play.workspace.recordedStage = nil
-    play.workspace.clocks.own = nil
+    play.arrange(as: nil)
+    play.showClocks(nil)
     viewTrack = ViewTrack(views)
     viewTrack.move(to: now)
     showView()
@@ -356,12 +322,12 @@ struct ReplayedRun: ReplayedAttempt {
 
   /// Puts away everything but the picture, and retells the story for a viewer who made none of the moves.
   mutating func prepareForClip() {
-    play.search = PanelSearch()
+    play.startSearch(for: "")
     // A lesson may be about what one node can see.
     showOnlyPictures(seenBy: play.lesson == nil ? nil : OpenedView(in: play).node)
     seek(to: end)
     let (author, hidesStory) = (play.controller.storyTracker?.scriptAuthor, play.hidesStory)
-    play.controller.tellWholeStory(scriptBy: author, attribution: .all(to: .authors))
+    play.tellWholeStory(scriptBy: author, attribution: .all(to: .authors))
     narrate(hidingStory: hidesStory)
   }
 
@@ -392,9 +358,8 @@ struct ReplayedRun: ReplayedAttempt {
       return showView()
     }
     let branches = Branches(commands: Array(moves[..<index]), end: next)
-    play.controller.session = Session(
-      resuming: Run(name: finished.name, scenario: finished.scenario, branches: branches),
-      reusing: finished)
+    let run = Run(name: finished.name, scenario: finished.scenario, branches: branches)
+    play.cut(to: Session(resuming: run, reusing: finished))
     play.refresh()
   }
 
@@ -412,11 +377,11 @@ struct ReplayedRun: ReplayedAttempt {
 
   private mutating func movePlayhead(to time: Instant) {
     let time = min(time, preview?.ready ?? time)
-    if isBetweenMoves { play.controller.session = finished }
+    if isBetweenMoves { play.cut(to: finished) }
     if time >= end {
-      play.controller.session = finished
+      play.cut(to: finished)
     } else {
-      play.controller.session.seek(to: max(.zero, time))
+      play.movePlayhead(to: max(.zero, time))
     }
   }
 
@@ -430,19 +395,17 @@ struct ReplayedRun: ReplayedAttempt {
       }
       return
     }
-    _ = isForward ? play.controller.session.step() : play.controller.session.stepBack()
+    play.stepPlayhead(isForward: isForward)
     if let preview, now > preview.ready { return seek(to: now) }
     if isForward, preview == nil, play.session.isAtLatest || play.session.nextTime == nil {
-      play.controller.session = finished
+      play.cut(to: finished)
     }
     viewTrack.move(to: now)
     showView()
   }
 
   mutating func simulatedTime(for elapsed: Duration) -> Duration {
-    let plan = Pacer.Plan(length: end - .zero, end: end, picture: play.controller.picture)
-    let session = play.session
-    return play.controller.clock.simulatedTime(for: elapsed, in: session, plan: plan) ?? .zero
+    play.simulatedTime(for: elapsed, until: end) ?? .zero
   }
 
   /// Lets `change` switch views, select, scroll or move the playhead, as it would in a live run.
@@ -487,8 +450,8 @@ struct ReplayedRun: ReplayedAttempt {
     on canvas: inout Canvas, in rect: Rect, theme: Theme, isPlaying: Bool, cache: DiagramCache
   ) {
     var play = play
-    play.workspace.replayArea = rect
-    play.controller.playback.setPlaying(isPlaying)
+    play.place(in: rect, hasClockRow: play.workspace.replayHasClockRow)
+    play.setPlaying(isPlaying)
     PlayView(play, theme: theme, cache: cache).draw(on: &canvas)
   }
 }

@@ -59,8 +59,8 @@ struct SittingSearch: Sendable {
     guard let run, run.preview == nil else { return false }
     guard !matches(for: text, in: run, at: 0, of: recording).isEmpty else { return false }
     var play = run.play
-    play.search.text = text
-    return !FindCommand.searchStory(in: &play, isNewSearch: true) && !hasEvent(matching: text, in: run)
+    play.startSearch(for: text)
+    return !play.searchStory(isNewSearch: true) && !hasEvent(matching: text, in: run)
   }
 
   /// Searches the stories, titles, goals and cards. The raw events count only if none of those match.

@@ -7,7 +7,7 @@ struct ViewerInput {
   let keepsPlaying: Bool
 
   init(_ change: (inout PlayScreen) -> [Request], to play: inout PlayScreen, isPlaying: Bool) {
-    play.controller.playback.setPlaying(isPlaying)
+    play.setPlaying(isPlaying)
     requests = change(&play)
     keepsPlaying = play.controller.isPlaying
     switch play.overlay {
@@ -15,6 +15,6 @@ struct ViewerInput {
     case .prompt(let prompt): requests = [.openPalette(prompt.text)]
     default: return
     }
-    play.overlay = nil
+    play.closeOverlay()
   }
 }

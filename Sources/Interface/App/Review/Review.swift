@@ -82,7 +82,7 @@ package struct Review: Screen {
   private var hasWonChallenge = false
   /// Where the learner has chosen to go from the ending.
   private var destination: NextStep?
-  package var status = ""
+  package var statusText: StatusText = ""
   var size = Size(80, 24) {
     didSet { resizePicture(to: size) }
   }
@@ -95,7 +95,7 @@ package struct Review: Screen {
     isResumable = savedScore != nil
     score = savedScore ?? ReviewScore(questionCount: items.count, challengeCount: challenges.count)
     if case .practice = purpose { enter(.question(0)) }
-    status = instructions
+    statusText = instructions
   }
 
   var item: Item? { if case .question(let index) = stage { items[index] } else { nil } }
@@ -168,7 +168,7 @@ package struct Review: Screen {
 
   package mutating func perform(_ action: Action, on size: Size) -> [Request] {
     status = ""
-    defer { if status.isEmpty { status = instructions } }
+    defer { if status.isEmpty { statusText = instructions } }
     switch action {
     case .answer(let index):
       selectedOption = index + 1
@@ -198,7 +198,8 @@ package struct Review: Screen {
       guard let step = input.scrollDistance(pageHeight: 1) else { return nil }
       scroll(by: step)
     }
-    status = before == (sheet, selectedOption) && !input.isMouse ? KeyAdvice.atEdge : instructions
+    statusText =
+      before == (sheet, selectedOption) && !input.isMouse ? StatusText(KeyAdvice.atEdge) : instructions
     return []
   }
 
@@ -263,7 +264,7 @@ package struct Review: Screen {
     case .results where hasJustPassedTrack: enter(.ending)
     case .results, .ending: return [.leave]
     }
-    status = instructions
+    statusText = instructions
     guard stage == .results, score.isPassing else { return [] }
     switch purpose {
     case .chapterTest(_, let lessons): return [.record(lessons.map(CourseProgress.Change.testOut))]
@@ -284,7 +285,7 @@ package struct Review: Screen {
     let lesson = source.lesson
     picture = PlayScreen(
       LessonRun(lesson, isPreview: true), LessonRun.makeSession(for: lesson), step: source.step)
-    picture?.turnPage { $0.open(page: source.page, in: &$1) }
+    picture?.turnPage(.to(page: source.page))
     resizePicture(to: size)
   }
 
@@ -293,21 +294,23 @@ package struct Review: Screen {
   // MARK: Instructions
 
   /// Whether the status line says more than which keys to press.
-  var hasNews: Bool { !status.isEmpty && status != instructions }
+  var hasNews: Bool { !status.isEmpty && statusText != instructions }
 
-  private var instructions: String {
+  private var instructions: StatusText {
     switch stage {
     case .introduction where !nextSteps.isEmpty:
-      "Press a number to go there, or Enter to take the test again."
-    case .introduction: "Press Enter to start, or q to go back."
-    case .question where isScored: "Press Enter to continue."
-    case .question where selectedOption != nil: "Press Enter to submit your answer."
+      "Press a number to go there, or \(key: .enter) to take the test again."
+    case .introduction: "\(press: .enter) to start, or \(key: .leave) to go back."
+    case .question where isScored: "\(press: .enter) to continue."
+    case .question where selectedOption != nil: "\(press: .enter) to submit your answer."
     case .question: "Press an option's number."
-    case .challenge: "Press Enter to start the challenge, or s to skip it."
+    case .challenge: "\(press: .enter) to start the challenge, or \(key: .key("s")) to skip it."
+    case .results where score.lessonsToRevisit.isEmpty:
+      "\(press: .enter) to \(hasJustPassedTrack ? "continue" : "finish")."
     case .results:
-      (score.lessonsToRevisit.isEmpty ? "Press Enter" : "Press a lesson's number to open it, or Enter")
-        + (hasJustPassedTrack ? " to continue." : " to finish.")
-    case .ending: "Press a number to go there, or Enter to finish."
+      "Press a lesson's number to open it, or \(key: .enter) "
+        + (hasJustPassedTrack ? "to continue." : "to finish.")
+    case .ending: "Press a number to go there, or \(key: .enter) to finish."
     }
   }
 
@@ -327,14 +330,14 @@ package struct Review: Screen {
 
   package mutating func respond(to line: String) -> Reply {
     guard let key = Self.key(for: line.split { $0 == " " || $0 == ":" }.map(String.init)) else {
-      return ([.text(isQuestionOpen ? "Type an option's number." : instructions)], [])
+      return ([.text(isQuestionOpen ? "Type an option's number." : instructions.inPlainMode)], [])
     }
     if let step = key.digit.flatMap({ nextSteps[ifPresent: $0 - 1] }) {
       return ([.text("To go there, quit and run:"), .code(step.command)], [])
     }
     let old = self
     let requests = update(key, on: size)
-    var output = requests.isEmpty ? [status] : []
+    var output = requests.isEmpty ? [statusText.inPlainMode] : []
     if stage != old.stage {
       output = paragraphs
     } else if isScored, !old.isScored {
@@ -359,10 +362,12 @@ package struct Review: Screen {
     guard let quiz = view.quiz else {
       let lists = ReferenceCard(title: "", lines: view.recap).paragraphs.dropFirst()
       let heading = view.linksHeading.map { ["", $0] } ?? []
-      return ["", view.title] + view.prose + lists + heading + numberedList(view.links) + [status]
+      return ["", view.title] + view.prose + lists + heading + numberedList(view.links) + [
+        statusText.inPlainMode
+      ]
     }
     let scene = picture.map { StatusReport($0).overview + [""] } ?? []
     return ["", "\(position).", ""] + scene + [quiz.prompt] + numberedList(quiz.options.map(\.text))
-      + [isScored ? "You've answered this one. \(instructions)" : "Type an option's number."]
+      + [isScored ? "You've answered this one. \(instructions.inPlainMode)" : "Type an option's number."]
   }
 }

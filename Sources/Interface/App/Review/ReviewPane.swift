@@ -53,7 +53,7 @@ struct ReviewPane: Pane {
       page.draw(on: &canvas, in: area)
       // Below a picture, the page needs the status line's row, and the footer has the same instructions.
       if area.maxY <= regions.status.y {
-        StatusBar(text: review.status, theme: theme).draw(on: &canvas, in: regions.status)
+        StatusBar(text: review.statusText, theme: theme).draw(on: &canvas, in: regions.status)
       }
       theme.applyASCIIFallback(&canvas, in: rect)
     }

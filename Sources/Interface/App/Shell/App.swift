@@ -180,7 +180,7 @@ package struct App {
   package mutating func close() {
     jobs.cancel()
     recordPosition()
-    screens.update(PlayScreen.self) { $0.controller.finishRecording() }
+    screens.update(PlayScreen.self) { $0.finishRecording() }
     save()
     autosaver.recorder.close()
   }
@@ -351,7 +351,7 @@ package struct App {
   /// Records how far a playing run has come, before anything that could end the attempt.
   private mutating func recordPosition() {
     guard play?.isAnimating == true else { return }
-    screens.update(PlayScreen.self) { $0.controller.recordPosition() }
+    screens.update(PlayScreen.self) { $0.recordPosition() }
     save()
   }
 

@@ -63,8 +63,8 @@ package struct EventLoop {
   package static func finishOpening(in app: inout App) {
     while app.jobs.isRunning { _ = app.finishJob(within: .seconds(1)) }
     _ = app.updatePlay { play in
-      ScenarioPreload.wait(in: &play)
-      ScenarioPreload.collect(in: &play)
+      play.awaitScenario()
+      play.collectScenario()
       return []
     }
   }

@@ -25,10 +25,7 @@ extension Launch {
     let isOwn = play.controller.attempts.inheritedMoves.isEmpty
     let destination = autosaver.recorder.destinationOnReturn(named: name, isOwn: isOwn)
     self.init(play: play, destination: destination, isTakeover: holdsPlace)
-    // A scene that was left halfway would come back without the picture that its page explains.
-    if play.controller.isPlaying { self.play.controller.finishScene() }
-    self.play.controller.playback.pause()
-    self.play.demonstration = nil
+    self.play.setAside()
   }
 
   /// Keeps a lesson's run, and its recording, apart from the learner's place.
@@ -65,7 +62,7 @@ package struct ProgramLaunch {
       job.willWait(for: WorldDriver(repeated.scenario).world.programs)
       job.start("Putting your program through the same run")
       var play = PlayScreen(Session(resuming: repeated) { _ = job.report($0) })
-      play.status = "Your program has been through the same run. Press Space to go on."
+      play.statusText = "Your program has been through the same run. \(press: .play) to go on."
       play.refresh()
       return Launch(play: play, destination: .continuation(named: system.name))
     }
@@ -110,7 +107,7 @@ struct Launcher {
     }
     if let classwork = files.loadClasswork?() {
       if classwork.page.rows.isEmpty {
-        menu.status = "Logged in as \(classwork.student). \(menu.status)"
+        menu.statusText = "Logged in as \(classwork.student). \(menu.statusText)"
       } else {
         menu.open(.classwork)
       }
@@ -148,7 +145,7 @@ struct Launcher {
     play.course.challenges = ChallengeStanding.all(for: play, in: library, progress: progress)
     play.course.examples = library.examples(ofSystem: play.session.scenario.system.name)
     if withholdsGoal(in: play.session.scenario.system) {
-      if play.status == play.experimentTip { play.status = "" }
+      if play.statusLine.topic == .experiments { play.status = "" }
       play.course.withholdsExperiments = true
     }
     let deeperIDs = play.lesson?.lesson.header.deeperLessons ?? []
@@ -186,7 +183,7 @@ struct Launcher {
     let offer = bookmark.firstMissedStep.flatMap { index in
       lesson.steps[index].id == startStep ? nil : ContentsCommand.offer(ofMissedStep: index)
     }
-    let notice = step == nil ? progress.revisionNotice(resuming: lesson) ?? offer : nil
+    let notice = step == nil ? progress.revisionNotice(resuming: lesson).map { StatusText($0) } ?? offer : nil
     let continues = keepsMoves && step == nil && (savedStep != nil || lesson.challenge != nil)
     let sittings = LessonSittings(lesson: id, files: files, library: library)
     return { [lesson, run, library, progress] job in
@@ -246,7 +243,8 @@ struct Launcher {
       launch.wayBack = wayBack
       if isTakeover == true { launch.markAsTakeover(isOwn: recording.endsWithOwnMoves) }
       if text.hasPartialLastLine {
-        launch.play.status += " The last line of \(printablePath(path)) was cut off."
+        launch.play.statusText =
+          "\(launch.play.statusText) The last line of \(printablePath(path)) was cut off."
       }
       return launch
     }
@@ -266,7 +264,7 @@ struct Launcher {
       if let lesson = launch.play.lesson, lesson.step.id == origin.step, lesson.pageIndex != origin.page,
         lesson.canOpen(page: origin.page)
       {
-        launch.play.turnPage { $0.open(page: origin.page, in: &$1) }
+        launch.play.turnPage(.to(page: origin.page))
       }
       return launch
     }
@@ -287,7 +285,7 @@ struct Launcher {
         progress: progress, job: job
       )
       .launch(isOwn: isOwn)
-      if let watched { ViewState(of: watched).apply(to: &launch.play) }
+      if let watched { launch.play.adopt(ViewState(of: watched)) }
       launch.markAsTakeover(isOwn: isOwn)
       launch.play.status =
         isOwn && watched?.lesson == nil || launch.play.lesson != nil
@@ -312,11 +310,8 @@ struct Launcher {
         of: start.run, in: recording, watched: watched, library: library, progress: progress, job: job
       )
       .launch(isOwn: start.isOwn)
-      ViewState(of: page).apply(to: &launch.play)
-      start.selectServer(in: &launch.play)
-      launch.play.controller.source.rewindNotice = start.notice
-      launch.play.controller.source.moments = start.moments
-      launch.play.controller.playback.setPlaying(move?.isMadeAtOnce == true)
+      launch.play.adopt(ViewState(of: page))
+      launch.play.prepareDetour(from: start, isPlaying: move?.isMadeAtOnce == true)
       return launch
     }
   }
@@ -369,7 +364,7 @@ struct Launcher {
     play.isPartOfDrill = true
     play.course = CoursePlace(in: library, files: files)
     play.applyDefaults(from: settings)
-    play.overlay = .task(LongSeek(start: .zero, end: time, caption: caption))
+    play.show(.present(.task(LongSeek(start: .zero, end: time, caption: caption))))
     return play
   }
 

@@ -1,4 +1,5 @@
 import Documents
+import Engine
 import Stage
 import TUI
 
@@ -6,15 +7,13 @@ import TUI
 ///
 /// A screen lists its keys, and gets the rest from `ScreenStack`: the action bar, the footer, the palette,
 /// and a question before anything irreversible. A click on any key that it draws arrives as that key.
-package protocol Screen: Sendable {
+package protocol Screen: StatusShowing, Sendable {
   /// What its keys can do.
   associatedtype Action: Sendable
   typealias Binding = KeyBinding<Action>
   /// What plain mode prints in response to a line, and what the app should then do.
   typealias Reply = (lines: [ProseLine], requests: [Request])
 
-  /// The text of the status line.
-  var status: String { get set }
   /// What can be done now.
   var keymap: Keymap<Action> { get }
   /// The part of the keymap that the bars show, which can be quicker to work out.
@@ -86,7 +85,7 @@ extension Screen {
     let key = isEditingText || keymap[pressed] != nil ? pressed : pressed.resolvingVimKeys
     let binding = keymap[key]
     if let refusal = binding?.refusal {
-      status = refusal.message(for: key.description)
+      statusText = refusal.message(for: key.description)
       return []
     }
     switch binding?.effect {
@@ -96,7 +95,8 @@ extension Screen {
       let requests = handle(binding?.key ?? key, on: size)
       if requests == nil, !key.isMouse {
         let isAtEdge = binding != nil && (key == .up || key == .down)
-        status = isAtEdge ? KeyAdvice.atEdge : Refusal.message(forUnbound: pressed, in: keymap)
+        statusText =
+          isAtEdge ? StatusText(KeyAdvice.atEdge) : Refusal.message(forUnbound: pressed, in: keymap)
       }
       return requests ?? []
     }
@@ -133,4 +133,17 @@ extension Screen {
 
 extension Key {
   package var isMouse: Bool { if case .mouse = self { true } else { false } }
+}
+
+/// Something that has a status line.
+package protocol StatusShowing {
+  var statusText: StatusText { get set }
+}
+
+extension StatusShowing {
+  /// The status line as it's drawn. Setting this gives it a message that advises no keys.
+  package var status: String {
+    get { statusText.onScreen }
+    set { statusText = StatusText(newValue) }
+  }
 }

@@ -102,7 +102,7 @@ struct ScreenStack {
     }
     let notice = jobs.cancelWithQueuedKeys()
     if key != .escape, (top as? any BackgroundScreen)?.isAlwaysWorking == true { jobs.enqueue(key) }
-    defer { if let notice { top.status += " \(notice)" } }
+    defer { if let notice { top.statusText = "\(top.statusText) \(notice)" } }
     if hasLongTask { return top.update(key, on: size) }
     jobWasCanceled()
     return nil
@@ -270,7 +270,7 @@ struct ScreenStack {
           return activate(leave).map(ScreenInput.key)
         }
         guard let refusal = commands.refusal(of: command) else { return .command(command) }
-        top.status = refusal.message(for: prompt.text.trimmed)
+        top.statusText = refusal.message(for: prompt.text.trimmed)
       case .show, .discardPastedLines: break
       }
     }
@@ -305,7 +305,7 @@ struct ScreenStack {
     update(PlayScreen.self) { play in
       guard case .prompt(var prompt) = play.overlay else { return }
       prompt.addPassages(from: search)
-      play.overlay = .prompt(prompt)
+      play.show(.present(.prompt(prompt)))
     }
   }
 
@@ -336,7 +336,8 @@ struct ScreenStack {
     func draw(_ question: AppQuestion) {
       ConfirmationPane(question: question, theme: theme).draw(on: &canvas, in: area)
       if let strayKey {
-        StatusBar(text: question.advice(for: strayKey), theme: theme).draw(on: &canvas, in: footer)
+        StatusBar(text: StatusText(question.advice(for: strayKey)), theme: theme).draw(
+          on: &canvas, in: footer)
       }
     }
     if let question {

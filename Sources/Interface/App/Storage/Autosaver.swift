@@ -86,7 +86,7 @@ struct Autosaver {
   /// - Parameter isPreview: Whether an author is previewing the lesson, in which case nothing is saved.
   mutating func save(_ play: inout PlayScreen, isPreview: Bool) {
     // Take the lines even in a preview, so that they don't pile up.
-    let lines = play.controller.session.takeLines()
+    let lines = play.takeLines()
     guard !isPreview, !play.isPartOfDrill else { return }
     recorder.append(lines, of: &play)
     guard let lesson = play.lesson else { return }

@@ -82,16 +82,16 @@ struct NoteTaker {
   static func startsRun(_ lines: [String]) -> Bool { lines.contains { $0.hasPrefix("run ") } }
 
   /// Returns the lines for a run that has just tested a prediction, or tried the learner's moves on a fix.
-  mutating func resultLines(in controller: inout RunController) -> [String] {
-    guard !hasNotedResult, let lesson = controller.lesson, lesson.taskState == .done else { return [] }
-    let isOwn = lesson.origin(in: controller.session) == .learner
+  mutating func resultLines(in play: inout PlayScreen) -> [String] {
+    guard !hasNotedResult, let lesson = play.lesson, lesson.taskState == .done else { return [] }
+    let isOwn = lesson.origin(in: play.session) == .learner
     let isRerun = lesson.isReplayPage && !lesson.wasDoneOnOpen && isOwn
     guard isRerun || !lesson.scoredPredictions.isEmpty else { return [] }
     hasNotedResult = true
     var lines: [String] = []
-    if controller.attempts.current == nil {
+    if play.controller.attempts.current == nil {
       let kind = lesson.scoredPredictions.isEmpty ? "Rerun" : "Prediction"
-      lines.append(controller.takeWatchedLine(title: "\(kind): \(lesson.step.title)"))
+      lines.append(play.takeWatchedLine(title: "\(kind): \(lesson.step.title)"))
     }
     for question in lesson.scoredPredictions.compactMap(lesson.question) {
       guard
@@ -100,7 +100,7 @@ struct NoteTaker {
       else { continue }
       let prediction = RecordedPrediction(
         question: question.prompt, answer: answer.text, rightAnswer: rightAnswer.text,
-        attempt: controller.attempts.count)
+        attempt: play.controller.attempts.count)
       lines.append(prediction.line)
     }
     return lines
@@ -139,14 +139,14 @@ extension OpenedView {
 
   /// Does nothing while a menu or a comparison has rearranged the screen.
   fileprivate mutating func addArrangement(of play: PlayScreen) {
-    guard play.hasScreen, play.overlay == nil, !play.controller.mode.isComparing else { return }
+    guard play.abilities.hasPanels, play.overlay == nil, !play.controller.mode.isComparing else { return }
     let layout = play.layout
     arrangement = RecordedStage.arrangement(of: layout)
     if layout[.inspector] != nil { inspectedNode = play.selection?.node.map(play.roster.name) }
   }
 
   func picture(among pictures: PictureList) -> PictureChoice? {
-    guard let pictureNumber else { return PictureChoice(words: picture) }
-    return pictures.menu[ifPresent: pictureNumber - 1]?.choice
+    guard pictureNumber != nil else { return PictureChoice(words: picture) }
+    return UnnamedPictures.picture(of: self, in: pictures.menu)?.choice
   }
 }

@@ -73,22 +73,20 @@ struct Recorder {
     let subject = origin.flatMap { play.course.lessonTitle($0.lesson) } ?? play.world.schema.description.title
     let title = play.lesson?.lesson.header.title ?? file?.title ?? "\(subject), free play"
     let earlierAttempts = play.controller.attempts
-    play.controller.attempts = Attempts()
-    play.controller.didOpenRun()
+    play.startSitting()
     switch destination {
     case .newFile(let name): start(named: name, title: title, from: file)
     case .continuation(let name, let isOwn):
-      start(named: name, title: title, from: file, lines: play.controller.takeFullRecording().dropFirst())
-      if play.lesson == nil { play.controller.attempts.carryOn(from: play.session.branches.commands) }
+      start(named: name, title: title, from: file, lines: play.takeFullRecording().dropFirst())
       beganWithMoves = !play.session.branches.commands.isEmpty
-      play.controller.attempts.inheritedMoves = isOwn ? [] : play.session.branches.commands
+      play.inheritMoves(areOwn: isOwn)
     case .sameFile(let path, let notes, let name, let isOwn):
       start(.continuation(named: name, isOwn: isOwn), for: &play)
       // A file that's behind may end in the middle of a line.
       guard !endedWriters.contains(where: { $0.file?.path == path }),
         writer?.continueFile(at: path, skipping: openingLines.count) == true
       else { return }
-      play.controller.attempts = earlierAttempts
+      play.startSitting(resuming: earlierAttempts)
       noteTaker = notes
       noteTaker.forgetView()
     }
@@ -139,12 +137,12 @@ struct Recorder {
     var notes = noteTaker.lines(for: play, after: lines)
     var attemptLines: [String] = []
     if !isBetweenCheckpoints {
-      attemptLines = play.controller.takeAttemptLines() + noteTaker.resultLines(in: &play.controller)
+      attemptLines = play.takeAttemptLines() + noteTaker.resultLines(in: &play)
     }
     if !attemptLines.isEmpty, lines.isEmpty {
       // This also writes out what the learner's programs have done.
-      play.controller.recordPosition()
-      lines = play.controller.session.takeLines()
+      play.recordPosition()
+      lines = play.takeLines()
     }
     defer { if !isBetweenCheckpoints { writeResumeNote(of: play, after: lines) } }
     guard !lines.isEmpty else { return write(notes: notes) }
@@ -153,7 +151,7 @@ struct Recorder {
       if writer?.file?.truncation != nil { truncationNotice = nil }
       close()
       writer = RecordingWriter(named: name, in: files, startingWith: openingLines)
-      lines = Array(play.controller.takeFullRecording().dropFirst())
+      lines = Array(play.takeFullRecording().dropFirst())
       notes = noteTaker.lines(for: play, after: lines)
     }
     lines += notes + attemptLines
@@ -194,7 +192,7 @@ struct Recorder {
     timeSinceCheckpoint += elapsed
     guard timeSinceCheckpoint >= Self.checkpointInterval || !play.isAnimating else { return }
     timeSinceCheckpoint = .zero
-    play.controller.recordPosition()
+    play.recordPosition()
   }
 
   /// Ends the recording. If it's behind, it stays open until a retry succeeds.
@@ -255,7 +253,7 @@ extension RunController {
     guard hasActivity else { return }
     // Undoing a wait only moves the playhead, so without this, continuing would bring the loss back.
     let run = session.runUpToPlayhead(named: session.name)
-    if openPuzzle != nil, lesson?.taskState == .open, !session.isAtLatest, !run.commands.isEmpty,
+    if undecidedPuzzle != nil, lesson?.taskState == .open, !session.isAtLatest, !run.commands.isEmpty,
       run.commands == session.branches.commands
     {
       session.open(run)

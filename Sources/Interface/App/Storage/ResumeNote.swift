@@ -22,21 +22,21 @@ struct ResumeNote: Codable, Equatable, Sendable {
   private static let maxActions = 32
 
   /// Where an open puzzle is waiting, if that's in the past. Undoing a wait only moves the playhead.
-  private var playhead: String?
+  fileprivate var playhead: String?
   /// The indices of the commands that one undo takes back together.
-  private var batches: [Range<Int>]?
+  fileprivate var batches: [Range<Int>]?
   /// The indices of the commands that stopped the traffic to make way for a request.
-  private var trafficStops: [Int]?
+  fileprivate var trafficStops: [Int]?
   private var moments: Moments?
 
   init() {}
 
   init(of play: PlayScreen) {
     let session = play.session
-    if play.controller.openPuzzle != nil, play.lesson?.taskState == .open, !session.isAtLatest {
+    if play.controller.undecidedPuzzle != nil, play.lesson?.taskState == .open, !session.isAtLatest {
       playhead = session.runUpToPlayhead(named: session.name).end.text
     }
-    var ranges = play.batches.ranges(in: session)
+    var ranges = play.controller.batches.ranges(in: session)
     if let steps = play.controller.experiment?.commands, steps.count > 1 {
       ranges += session.branches.commands.ranges(of: steps)
     }
@@ -66,17 +66,7 @@ struct ResumeNote: Codable, Equatable, Sendable {
     return RecordingText.resumePrefix + String(decoding: json, as: UTF8.self)
   }
 
-  /// Restores all of this to a run that has just been replayed to its end.
-  func apply(to play: inout PlayScreen) {
-    if let position = playhead.flatMap(Self.position), position.precedes(play.session.branches.end) {
-      play.controller.session.seek(to: position)
-    }
-    play.batches = MoveBatches(at: batches ?? [], in: play.session)
-    play.controller.trafficStops = TrafficStops(at: trafficStops ?? [], in: play.session)
-    play.controller.source.moments = detourMoments(in: play.session)
-  }
-
-  private func detourMoments(in session: Session) -> DetourMoments? {
+  fileprivate func detourMoments(in session: Session) -> DetourMoments? {
     guard let moments, let end = Self.position(moments.shownEnd), let early = Self.position(moments.earlyEnd)
     else { return nil }
     var moves: [Timed<Command>] = []
@@ -95,8 +85,20 @@ struct ResumeNote: Codable, Equatable, Sendable {
     return DetourMoments(shown: shown, rewoundTo: early.instant, isOwn: moments.isOwn)
   }
 
-  private static func position(_ text: String) -> Position? {
+  fileprivate static func position(_ text: String) -> Position? {
     guard var reader = try? TokenReader(text) else { return nil }
     return try? reader.position()
+  }
+}
+
+extension RunController {
+  /// Restores what a note says to a run that has just been replayed to its end.
+  mutating func restore(_ note: ResumeNote) {
+    if let position = note.playhead.flatMap(ResumeNote.position), position.precedes(session.branches.end) {
+      session.seek(to: position)
+    }
+    batches = MoveBatches(at: note.batches ?? [], in: session)
+    trafficStops = TrafficStops(at: note.trafficStops ?? [], in: session)
+    source.moments = note.detourMoments(in: session)
   }
 }

@@ -51,8 +51,10 @@ struct Resumption: Sendable {
     else { return nil }
     self.init(of: run, in: recording, library: library, progress: progress, job: job)
     guard play.lesson?.win == nil else { return nil }
-    play.controller.playback.pause()
-    if play.resumeNotice == nil { play.announce("Your moves are as you left them. Press 0 to start over.") }
+    play.pause()
+    if play.resumeNotice == nil {
+      play.announce("Your moves are as you left them. \(press: .startOver) to start over.")
+    }
   }
 
   /// - Parameter isOwn: Whether the learner made all of the run's moves.
@@ -75,7 +77,7 @@ struct Resumption: Sendable {
   private init(_ play: PlayScreen, changes: [String]) {
     self.play = play
     guard !changes.isEmpty else { return }
-    self.play.announce(changes.joined(separator: ". ") + ".", hint: "The original recording is kept.")
+    self.play.announce("\(changes.joined(separator: ". ")).", hint: "The original recording is kept.")
   }
 
   private init(
@@ -88,43 +90,28 @@ struct Resumption: Sendable {
   }
 }
 
-extension PlayScreen {
-  /// Continues a recording that `session` has already replayed. Without a lesson, it continues in free play.
-  ///
-  /// - Parameter story: What has already been told of the run, if anything.
-  init(
-    resuming recording: Recording, _ session: Session, _ lesson: LessonRun?,
-    story: StoryTracker? = nil
-  ) {
-    var resumed = RunController(session, mode: .free)
-    resumed.claims = recording.claims
-    if lesson == nil { resumed.script = OpenScenario(in: recording, of: session.scenario.system) }
-    resumed.source = RunSource(of: session.run, in: recording)
-    if lesson == nil { resumed.chosenPicture = recording.view?.picture(among: session.world.pictures) }
-    resumed.isTouched = true
-    resumed.storyTracker = story
+extension RunController {
+  /// Takes up a recording's run in free play. A lesson has yet to be opened on it.
+  init(resuming recording: Recording, _ session: Session, isFreePlay: Bool, story: StoryTracker?) {
+    self.init(session, mode: .free)
+    claims = recording.claims
+    source = RunSource(of: session.run, in: recording)
+    if isFreePlay {
+      script = OpenScenario(in: recording, of: session.scenario.system)
+      chosenPicture = recording.view?.picture(among: session.world.pictures)
+    }
+    isKeptByLearner = true
+    storyTracker = story
     // With a different attribution, the story would start over.
     let inheritedCount = story?.attribution.inheritedCount ?? 0
-    resumed.attempts.inheritedMoves = Array(session.branches.commands.prefix(inheritedCount))
-    resumed.startCatchingUp()
-    self.init(controller: resumed)
-    ResumeNote(in: recording).apply(to: &self)
-    if let lesson, let step = recording.lesson?.step {
-      controller.mode = .lesson(lesson)
-      workspace.focus = .lesson
-      turnPage { $0.resume(step: step, from: recording, in: &$1) }
-      // While a task is open, Enter doesn't turn the page.
-      status = self.lesson?.taskState == .done ? "Welcome back. Press Enter to continue." : "Welcome back."
-    }
-    workspace.clocks.own = recording.view?.clocks.flatMap(ClockKind.init)
-    guard let name = recording.viewedNode, let node = roster.id(named: name) else { return }
-    controller.audience = .node(node)
-    selection = .node(node)
-    refreshPanels()
+    attempts.inheritedMoves = Array(session.branches.commands.prefix(inheritedCount))
+    startCatchingUp()
   }
+}
 
+extension PlayScreen {
   /// Tells a learner who resumes what has changed since they left.
-  mutating func announce(_ message: String, hint: String? = nil) {
+  mutating func announce(_ message: StatusText, hint: StatusText? = nil) {
     show(.message(message, hint: hint))
     resumeNotice = message
   }

@@ -1,6 +1,7 @@
 import App
 import Engine
 import Interviews
+import Sessions
 import Stage
 
 /// The state of a design interview, which follows from its brief, its seed and the candidate's moves.
@@ -110,7 +111,9 @@ struct Interview: Sendable {
   var digestsSoFar: [UInt64] { digests { "\($0.eventCount)" } }
 
   /// The same, as release 1.0 computed them. They depend on the wording of the measurements.
-  var release1Digests: [UInt64] { digests { $0.findings.map { "\($0.passes) \($0.measured)" }.joined() } }
+  var release1Digests: [UInt64] {
+    digests { $0.findings.map { Release1.digestText(passes: $0.passes, measured: $0.measured) }.joined() }
+  }
 
   private func digests(describingTestsBy describe: (DesignReport) -> String) -> [UInt64] {
     var lines = ["\(blueprint.totalCost)"]

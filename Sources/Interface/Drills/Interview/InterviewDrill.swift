@@ -13,7 +13,7 @@ struct InterviewDrill: Drill {
   static let symptomDelay = Duration.milliseconds(1_500)
   private static let maxTypedCount = 40
 
-  var status = ""
+  var statusText: StatusText = ""
   /// Whether it has to be finished before the candidate can start over.
   var isAssigned = false
   private(set) var interview: Interview
@@ -201,7 +201,7 @@ struct InterviewDrill: Drill {
       select(index)
     } else if let number = key.digit, interview.stage == .test, options.contains(number - 1) {
       select(number - 1)
-      status = "Press w to watch failure \(number)."
+      statusText = "\(press: .key("w")) to watch failure \(number)."
     } else if let distance = key.scrollDistance(pageHeight: options.count / 2) {
       let before = (focus.selection, focus.answer, focus.scroll)
       // A report goes on below its last failure.
@@ -257,7 +257,7 @@ struct InterviewDrill: Drill {
         .draw(on: &canvas, in: Rect(canvas.size))
     }
     InterviewScreen(interview, focus: focus, size: canvas.size, theme: theme)
-      .draw(on: &canvas, status: status, guidance: guidance)
+      .draw(on: &canvas, status: statusText, guidance: guidance)
   }
 
   /// What's going on, or what to do next.

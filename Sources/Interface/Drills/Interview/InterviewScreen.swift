@@ -143,7 +143,7 @@ struct InterviewScreen {
 
   // MARK: Drawing
 
-  func draw(on canvas: inout Canvas, status: String, guidance: String) {
+  func draw(on canvas: inout Canvas, status: StatusText, guidance: String) {
     drawTitle(on: &canvas)
     tabBar.draw(on: &canvas, in: tabRow)
     let text = text
@@ -153,7 +153,7 @@ struct InterviewScreen {
     }
     if isWide || text == nil { drawPicture(on: &canvas, in: pictureArea) }
     text?.draw(on: &canvas)
-    canvas.drawStatus(status, or: guidance, below: body, text: text, theme: theme)
+    canvas.drawStatus(status, or: StatusText(guidance), below: body, text: text, theme: theme)
   }
 
   private func drawTitle(on canvas: inout Canvas) {

@@ -3,6 +3,7 @@ import Documents
 import Engine
 import Interviews
 import Lessons
+import Sessions
 import Stage
 import TUI
 
@@ -76,14 +77,12 @@ package struct InterviewSeries: DrillSeries {
     return interview.digestsSoFar + interview.release1Digests
   }
 
-  /// Release 1.0 kept no copy of a brief from the course, and two of them have since gained failures.
   package func interpretations(of record: DrillRecord) -> [DrillRecord] {
-    let additions = ["news-feed": ["queue-crash"], "payments-ledger": ["cache-crash", "replica-crash"]]
-    guard record.documents.isEmpty, let names = additions[record.subject],
-      let brief = try? brief(record.subject)
+    guard record.documents.isEmpty, let brief = try? brief(record.subject),
+      let source = Release1.brief(record.subject, current: brief.source)
     else { return [record] }
     var original = record
-    original.documents = [names.reduce(brief.source) { $0.replacing("failure \($1)\n", with: "") }]
+    original.documents = [source]
     return [record, original]
   }
 

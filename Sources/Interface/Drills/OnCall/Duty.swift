@@ -9,11 +9,12 @@ import Stage
 import TUI
 
 /// A learner at the console, from the page until the shift is over: their clock, their orders and their view.
-struct Duty: Sendable {
+struct Duty: StatusShowing, Sendable {
   private static let speeds = [1, 2, 5]
   private static let repeatNotice = "You've seen this seed before, so your result will be marked as a repeat."
 
-  var status = "You've been paged. Time is stopped, so look around. Or press l to go live."
+  var statusText: StatusText =
+    "You've been paged. Time is stopped, so look around. Or \(press: .key("l")) to go live."
   /// Whether the last key came while it was catching up.
   private var wasHurried = false
   private(set) var shift: Shift
@@ -151,10 +152,10 @@ struct Duty: Sendable {
     guard shift.phase != .quiet else { return }
     while let move = attempt.moves.dropFirst(performedCount).first, move.second <= shift.second {
       performedCount += 1
-      let previous = status
+      let previous = statusText
       start(move.action)
       // Someone who's resuming has seen this already.
-      status = previous
+      statusText = previous
     }
     if attempt.hasGivenUp, shift.second >= attempt.second { shift.giveUp() }
     attempt.second = max(attempt.second, shift.second)
@@ -310,7 +311,7 @@ struct Duty: Sendable {
     }
     var screen = ConsoleScreen(console: console, situation: situation, size: canvas.size, theme: theme)
     if isAnimating { screen.clockState = (isLive ? "► Live " : "► ") + "\(Self.speeds[speedIndex])×" }
-    screen.status = status
+    screen.status = statusText
     screen.draw(on: &canvas)
   }
 

@@ -48,9 +48,9 @@ struct OnCallDrill: Drill {
       modelVersion: duty.shift.world.schema.description.version, rewindCount: duty.rewindCount)
   }
 
-  var status: String {
-    get { duty.status }
-    set { duty.status = newValue }
+  var statusText: StatusText {
+    get { duty.statusText }
+    set { duty.statusText = newValue }
   }
 
   var result: DrillResult? { result(of: countedDebrief) }
@@ -198,12 +198,12 @@ struct OnCallDrill: Drill {
 
   func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
     if let bareResult {
-      var pane = CardPane(bareResult, offset: 0, status: status, theme: theme)
+      var pane = CardPane(bareResult, offset: 0, status: statusText, theme: theme)
       pane.label = "On call"
       return pane.draw(on: &canvas, in: Rect(canvas.size))
     }
     if debrief?.isDiagnosed != true { duty.draw(on: &canvas, theme: theme) }
-    visibleDebrief?.draw(on: &canvas, theme: theme, status: status)
+    visibleDebrief?.draw(on: &canvas, theme: theme, status: statusText)
   }
 
   // MARK: Plain mode

@@ -3,6 +3,7 @@ import Documents
 import Engine
 import Incidents
 import Lessons
+import Sessions
 
 /// The alerts that a learner can be paged for.
 package struct OnCallSeries: DrillSeries {
@@ -35,8 +36,7 @@ package struct OnCallSeries: DrillSeries {
     return duty.digest.map { [$0] } ?? []
   }
 
-  /// Release 1.0 recorded only the seed, which picks another cause once the alert's list has changed. Its
-  /// incidents also had nothing going on in the background.
+  /// A record without documents has only the seed, which picks another cause if the list has changed.
   package func interpretations(of record: DrillRecord) -> [DrillRecord] {
     guard record.documents.isEmpty, let alert = incidents.alert(record.subject) else { return [record] }
     let causes = ([alert.cause(seed: record.seed)] + alert.causes).uniqued()
@@ -46,7 +46,7 @@ package struct OnCallSeries: DrillSeries {
           return nil
         }
         var other = record
-        other.documents = incident.release1Documents
+        other.documents = Release1.incidentDocuments(incident.documents)
         return other
       }
   }

@@ -1,3 +1,4 @@
+import Engine
 import Lessons
 import Platform
 
@@ -88,23 +89,23 @@ struct SiteManuals: Sendable {
     }
   }
 
-  private func plain(_ markup: String) -> String {
-    ManualSpan.all(in: markup).map { span in
-      switch span {
-      case .text(let text), .code(let text): text
-      case .bold(let content), .link(let content, _): plain(content)
+  private func plain(_ markup: some StringProtocol) -> String {
+    InlineMarkup(Substring(markup), as: .manual).map { span in
+      switch span.kind {
+      case .bold, .link: plain(span.text)
+      default: String(span.text)
       }
     }.joined()
   }
 
-  private func inline(_ markup: String) -> HTML {
-    let fragments = ManualSpan.all(in: markup).map { span -> HTML in
-      switch span {
-      case .text(let text): "\(text)"
-      case .code(let text): "<code>\(text)</code>"
-      case .bold(let content): "<strong>\(inline(content))</strong>"
-      case .link(let content, let target):
-        address(of: target).map { "<a href=\"\($0)\">\(inline(content))</a>" } ?? inline(content)
+  private func inline(_ markup: some StringProtocol) -> HTML {
+    let fragments = InlineMarkup(Substring(markup), as: .manual).map { span -> HTML in
+      switch span.kind {
+      case .code: "<code>\(String(span.text))</code>"
+      case .bold: "<strong>\(inline(span.text))</strong>"
+      case .link(let target):
+        address(of: String(target)).map { "<a href=\"\($0)\">\(inline(span.text))</a>" } ?? inline(span.text)
+      default: "\(String(span.text))"
       }
     }
     return HTML(joining: fragments)
@@ -121,50 +122,5 @@ struct SiteManuals: Sendable {
     guard let repository = projectURL?.wholeMatch(of: #/(https://github\.com/[^/]+/[^#?/]+?)(?:\.git)?/?/#)?.1
     else { return nil }
     return "\(repository)/blob/HEAD/\(FilePath("lessons/\(Manual.folder)/\(target)").lexicallyNormalized())"
-  }
-}
-
-/// A piece of a manual's text. The content of bold text or a link can have markup of its own.
-private enum ManualSpan {
-  case text(String)
-  case code(String)
-  case bold(String)
-  case link(String, target: String)
-
-  static func all(in markup: String) -> [ManualSpan] {
-    var spans: [ManualSpan] = []
-    var rest = markup[...]
-    while !rest.isEmpty { spans.append(ManualSpan(consuming: &rest)) }
-    return spans
-  }
-
-  private init(consuming rest: inout Substring) {
-    let ticks = String(rest.prefix { $0 == "`" })
-    var link = rest
-    if !ticks.isEmpty, let code = Self.take(from: ticks, to: ticks, in: &rest) {
-      self = .code(code)
-    } else if let content = Self.take(from: "**", to: "**", in: &rest) {
-      self = .bold(content)
-    } else if let content = Self.take(from: "[", to: "]", in: &link),
-      let target = Self.take(from: "(", to: ")", in: &link)
-    {
-      self = .link(content, target: target)
-      rest = link
-    } else {
-      if rest.first == "\\", let next = rest.dropFirst().first, next.isPunctuation || next.isSymbol {
-        rest.removeFirst()
-      }
-      let end = rest.dropFirst().firstIndex { "`*[\\".contains($0) } ?? rest.endIndex
-      self = .text(String(rest[..<end]))
-      rest = rest[end...]
-    }
-  }
-
-  /// If the text starts with something between two delimiters, removes all that and returns the inside.
-  private static func take(from opening: String, to closing: String, in text: inout Substring) -> String? {
-    let inside = text.dropFirst(opening.count)
-    guard text.hasPrefix(opening), let end = inside.firstRange(of: closing) else { return nil }
-    text = inside[end.upperBound...]
-    return String(inside[..<end.lowerBound])
   }
 }

@@ -109,11 +109,16 @@ struct BarsPanel: Panel {
     let words = argument.split(separator: " ").map(String.init)
     if let name = words.first {
       guard let table = tables.first(where: { $0.name == name }) else {
-        return [.showMessage(unknownNameMessage("No table with numbers", name, among: tables.map(\.name)))]
+        return [
+          .showMessage(
+            StatusText(unknownNameMessage("No table with numbers", name, among: tables.map(\.name))))
+        ]
       }
       let fields = Self.numericFields(of: table).map(\.name)
       if words.count > 1, !fields.contains(words[1]) {
-        return [.showMessage(unknownNameMessage("No column with numbers", words[1], among: fields))]
+        return [
+          .showMessage(StatusText(unknownNameMessage("No column with numbers", words[1], among: fields)))
+        ]
       }
       requestedColumn = argument
       offset = 0

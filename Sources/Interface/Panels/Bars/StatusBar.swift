@@ -1,19 +1,22 @@
+import Engine
 import Stage
 import TUI
 
 /// The bar that describes what just happened. It grows to fit a long message.
 package struct StatusBar: Pane {
+  private let status: StatusText
   private let text: String
   private let textWithoutHint: String
   /// What goes in front of each row, or only the first row of a win.
   private let margin: String
   private let isWin: Bool
   package var theme: Theme
-  package init(text: String, theme: Theme) { self.init(StatusLine(text: text), theme: theme) }
+  package init(text: StatusText, theme: Theme) { self.init(StatusLine(text: text), theme: theme) }
 
   package init(_ line: StatusLine, theme: Theme) {
-    text = Self.withoutCodeMarkers(line.fullText)
-    textWithoutHint = Self.withoutCodeMarkers(line.text)
+    status = line.fullText
+    text = Self.withoutCodeMarkers(status.onScreen)
+    textWithoutHint = Self.withoutCodeMarkers(line.text.onScreen)
     isWin = line.isWin
     margin = if isWin { "■ " } else if line.isPause && !line.text.isEmpty { "▌ " } else { "" }
     self.theme = theme
@@ -32,7 +35,7 @@ package struct StatusBar: Pane {
       if isWin { canvas.fill(rect.split(top: lines.count).0, with: Cell(" ", theme.winStyle)) }
       let style: Style =
         if isWin { theme.winStyle } else if margin.isEmpty { theme.style(.muted) } else { .plain }
-      let rows = KeyMentions.spans(of: lines, style: style)
+      let rows = status.spans(of: lines, style: style)
       for (y, spans) in zip(rect.y..., rows) {
         let margin = isWin && y > rect.y ? String(repeating: " ", count: margin.columns) : margin
         canvas.write(

@@ -1,11 +1,17 @@
+import Engine
 import Sessions
 
 /// A message for the status bar, such as what just happened or why a command was refused.
 package struct StatusLine: Sendable {
-  package var text: String
+  /// The messages that are taken back once their subject has gone.
+  package enum Topic: Sendable { case clocks, experiments }
+
+  package var text: StatusText
+
+  package var topic: Topic?
 
   /// A hint about which keys to press next. It's dropped first when space is tight.
-  package var hint: String?
+  package var hint: StatusText?
 
   /// Whether the lesson page already says the same thing, in which case plain (line-by-line) mode skips the
   /// message.
@@ -18,14 +24,14 @@ package struct StatusLine: Sendable {
   package var isWin = false
 
   /// What's left to say while the story's newest line says the rest, or nil if that line says nothing of it.
-  package var textBesideStory: String?
+  package var textBesideStory: StatusText?
 
   /// For a message about the present: returns what it says at the playhead, or nil if it's no longer true.
-  private var currentText: (@Sendable (Session) -> String?)?
+  private var currentText: (@Sendable (Session) -> StatusText?)?
 
   package init(
-    text: String, hint: String? = nil, repeatsPage: Bool = false,
-    currentText: (@Sendable (Session) -> String?)? = nil
+    text: StatusText, hint: StatusText? = nil, repeatsPage: Bool = false,
+    currentText: (@Sendable (Session) -> StatusText?)? = nil
   ) {
     self.text = text
     self.hint = hint
@@ -51,7 +57,7 @@ package struct StatusLine: Sendable {
   }
 
   /// Returns the line with the same change to each of its wordings, now and as the playhead moves.
-  package func reworded(_ change: @escaping @Sendable (String) -> String) -> StatusLine {
+  package func reworded(_ change: @escaping @Sendable (StatusText) -> StatusText) -> StatusLine {
     var line = self
     line.text = change(text)
     line.textBesideStory = textBesideStory.map(change)
@@ -60,7 +66,7 @@ package struct StatusLine: Sendable {
   }
 
   /// Returns the line with a warning in front, which stays even if the story says the rest.
-  package func prefixed(with warning: String) -> StatusLine {
+  package func prefixed(with warning: StatusText) -> StatusLine {
     var line = self
     line.text = warning + text
     line.textBesideStory = textBesideStory.map { warning + $0 }
@@ -68,14 +74,14 @@ package struct StatusLine: Sendable {
   }
 
   /// The text followed by the hint.
-  package var fullText: String { hint.map { text.isEmpty ? $0 : "\(text) \($0)" } ?? text }
+  package var fullText: StatusText { hint.map { text.isEmpty ? $0 : text + " " + $0 } ?? text }
 }
 
 /// The key hints that can follow a status message.
 package enum StatusHint {
-  package static let jumpToCause = "Enter jumps there."
-  static let follow = "Enter follows it."
-  package static let labelAgain = "Try again: 1, 2 or 3."
-  package static let playFromHere = "Space plays from here."
-  package static let findEarlier = "/ then Enter finds another."
+  package static let jumpToCause: StatusText = "Enter jumps there."
+  static let follow: StatusText = "Enter follows it."
+  package static let labelAgain: StatusText = "Try again: 1, 2 or 3."
+  package static let playFromHere: StatusText = "Space plays from here."
+  package static let findEarlier: StatusText = "/ then Enter finds another."
 }

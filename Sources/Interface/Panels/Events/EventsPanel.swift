@@ -181,7 +181,8 @@ struct EventsPanel: Panel {
     return [
       .pause,
       .showMessage(
-        prefix + Self.summary(of: context.world.traceView(list[next])), hint: StatusHint.jumpToCause),
+        StatusText(prefix + Self.summary(of: context.world.traceView(list[next]))),
+        hint: StatusHint.jumpToCause),
     ]
   }
 
@@ -232,7 +233,7 @@ struct EventsPanel: Panel {
 
   private mutating func apply(_ filter: EventFilter, in context: ViewContext) -> Intent {
     if let node = filter.node, context.roster.id(named: node) == nil {
-      return .showMessage(unknownNameMessage("No node", node, among: context.roster.names))
+      return .showMessage(StatusText(unknownNameMessage("No node", node, among: context.roster.names)))
     }
     self.filter = filter
     cursor = nil
@@ -263,7 +264,7 @@ struct EventsPanel: Panel {
     }
     cursor = row
     return (row < world.traceCount ? [] : [.seek(record.time)])
-      + [.showMessage(Self.summary(of: record), hint: StatusHint.findEarlier)]
+      + [.showMessage(StatusText(Self.summary(of: record)), hint: StatusHint.findEarlier)]
   }
 
   private func lastMatch(among rows: Range<Int>, of world: any WorldView, in context: ViewContext)

@@ -146,7 +146,7 @@ struct HistoryPanel: Panel {
     case .key(.character("O")): return [.run(.order(.order([])))]
     case .key(.character("!")):
       guard let index = orderingIndex(in: context) else {
-        let start = exercise.isActive(in: context) ? "Select" : "Press O, and select"
+        let start: StatusText = exercise.isActive(in: context) ? "Select" : "\(press: .key("O")), and select"
         return [.showMessage("\(start) an operation with up and down first.")]
       }
       return [.run(.order(.impossible(index)))]
@@ -233,10 +233,12 @@ struct HistoryPanel: Panel {
   private mutating func select(_ number: Int, in context: ViewContext) -> StatusLine {
     cursor = number
     let operation = context.world.interpreted(context.world.operation(number))
-    if let violation = violationMessage(for: operation, in: context) { return StatusLine(text: violation) }
+    if let violation = violationMessage(for: operation, in: context) {
+      return StatusLine(text: StatusText(violation))
+    }
     let hint = context.mayFollowRequests ? StatusHint.follow : StatusHint.jumpToCause
     return StatusLine(
-      text: summary(operation, in: context), hint: exercise.isActive(in: context) ? nil : hint)
+      text: StatusText(summary(operation, in: context)), hint: exercise.isActive(in: context) ? nil : hint)
   }
 
   // MARK: Explaining

@@ -35,7 +35,7 @@ struct OrderingExercise: Sendable {
   /// order is checked only once it's complete.
   mutating func submit(_ claim: OrderClaim, in context: ViewContext) -> [Intent] {
     guard context.audience == .everyone else {
-      return [.showMessage("One node can't judge this. Press v to leave its view.")]
+      return [.showMessage("One node can't judge this. \(press: .leaveNodeView) to leave its view.")]
     }
     let checker = OrderChecker(context.world)
     let count = checker.operations.count
@@ -44,7 +44,7 @@ struct OrderingExercise: Sendable {
     }
     guard count > 0 else { return [.showMessage("No reads or writes yet. Send a request first.")] }
     if case .order(let steps) = claim, let unknown = steps.first(where: { $0 >= count }) {
-      return [.showMessage(Self.message(for: .noSuchOperation(unknown), checker))]
+      return [.showMessage(StatusText(Self.message(for: .noSuchOperation(unknown), checker)))]
     }
     mistake = nil
     isSolved = false
@@ -56,18 +56,18 @@ struct OrderingExercise: Sendable {
     if case .order(let steps) = claim {
       order = steps
       if steps.isEmpty {
-        return [.showMessage("Which operation took effect first? Select it, and press Enter.")]
+        return [.showMessage("Which operation took effect first? Select it, and \(press: .enter).")]
       }
       let missing = checker.missingOperations(in: steps)
       if !missing.isEmpty {
         guard let message = Self.progressMessage(steps, missing: missing, checker) else { return [] }
-        return [.showMessage(message)]
+        return [.showMessage(StatusText(message))]
       }
     } else if order == nil {
       order = []
     }
     if let flaw = checker.flaw(of: claim) {
-      let feedback = Intent.showMessage(Self.message(for: flaw, checker))
+      let feedback = Intent.showMessage(StatusText(Self.message(for: flaw, checker)))
       if case .noSuchOperation = flaw { return [feedback] }
       mistake = flaw.operation
       return [.record(.order(claim)), feedback]
@@ -77,7 +77,7 @@ struct OrderingExercise: Sendable {
     if case .impossible(let index) = claim {
       feedback = "Right: there's a valid order without \(OrderClaim.letter(index)), but none with it."
     }
-    return [.record(.order(claim)), .showMessage(feedback)]
+    return [.record(.order(claim)), .showMessage(StatusText(feedback))]
   }
 
   /// Describes the last step of a partial order, and lists the operations that remain.

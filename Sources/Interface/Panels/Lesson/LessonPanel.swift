@@ -38,7 +38,7 @@ struct LessonPanel: Panel {
       current.isPlaying = context.isPlaying
       current.isLost = context.run.hasSetback(in: lesson)
       // Working on an exercise leaves the run as it is.
-      if lesson.puzzle == nil { current.status = context.status?.fullText }
+      if lesson.puzzle == nil { current.status = context.status?.fullText.onScreen }
     }
     guard current != phase, let view = pane(in: context)?.view else { return }
     // A hint that has taken the clue's place gives it back once the learner acts.
@@ -114,7 +114,7 @@ struct LessonPanel: Panel {
     sheet = (previous + step).clamped(toLast: last)
     guard sheet == previous else { return [] }
     guard step > 0 else { return [.showMessage("Top of the page.")] }
-    let hint = context.lesson?.taskState == .done ? "Press Enter to continue." : nil
+    let hint: StatusText? = context.lesson?.taskState == .done ? "\(press: .enter) to continue." : nil
     return [.showMessage("End of the page.", hint: hint)]
   }
 

@@ -62,7 +62,7 @@ package enum Intent: Sendable {
   case pick(option: Int)
 
   /// Shows a message in the status line. The hint is dropped first when space is tight.
-  static func showMessage(_ message: String, hint: String? = nil) -> Intent {
+  static func showMessage(_ message: StatusText, hint: StatusText? = nil) -> Intent {
     .status(StatusLine(text: message, hint: hint))
   }
 }

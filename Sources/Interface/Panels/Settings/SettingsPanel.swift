@@ -76,7 +76,7 @@ struct SettingsPanel: Panel {
   }
 
   private func showHelp(in context: ViewContext) -> [Intent] {
-    help(in: context).map { [.showMessage($0)] } ?? []
+    help(in: context).map { [.showMessage(StatusText($0))] } ?? []
   }
 
   private static func control(for setting: ParameterSchema, in context: ViewContext) -> SettingControl {

@@ -51,7 +51,7 @@ struct CausalityExercise: Sendable {
   mutating func askNext(in context: ViewContext) -> Intent {
     picks = []
     guard let pair = Self.openPairs(in: context).first else {
-      return .showMessage("You've answered every pair. Press 0 to start over.")
+      return .showMessage("You've answered every pair. \(press: .startOver) to start over.")
     }
     return .showMessage("Is A (\(pair[0].text)) before B (\(pair[1].text)), after it, or concurrent with it?")
   }
@@ -74,14 +74,15 @@ struct CausalityExercise: Sendable {
   }
 
   /// Picks the two events that a `label` command names. Returns an error message if that isn't possible.
-  mutating func pick(_ label: EventLabel, in context: ViewContext) -> String? {
+  mutating func pick(_ label: EventLabel, in context: ViewContext) -> StatusText? {
     let names = [label.first, label.second]
     for name in names {
       guard let node = context.roster.id(named: name.node) else {
-        return unknownNameMessage("No node or client is named", name.node, among: context.roster.names)
+        return StatusText(
+          unknownNameMessage("No node or client is named", name.node, among: context.roster.names))
       }
       guard context.audience.canSee(node) else {
-        return "\(name.node) is hidden in this node's view. Press v to switch."
+        return "\(name.node) is hidden in this node's view. \(press: .key("v")) to switch."
       }
     }
     guard label.first != label.second else { return "Name two different events." }
@@ -95,7 +96,7 @@ struct CausalityExercise: Sendable {
     guard !Self.isQuiz(in: context) || Self.openPairs(in: context).contains(where: { Set($0) == Set(names) })
     else {
       let next = Self.openPairs(in: context).first.map { " Try \($0[0].text) and \($0[1].text)." }
-      return "That isn't one of the page's open questions." + (next ?? "")
+      return "That isn't one of the page's open questions.\(next ?? "")"
     }
     picks = events
     return nil

@@ -47,11 +47,13 @@ struct SnapshotExercise: Sendable {
   /// Draws a snapshot, and reports whether it's consistent.
   mutating func draw(_ snapshot: GlobalSnapshot, in context: ViewContext) -> [Intent] {
     guard let content = snapshot.content(in: context.world) else {
-      return [.showMessage(Self.errorMessage(snapshot, in: context.world))]
+      return [.showMessage(StatusText(Self.errorMessage(snapshot, in: context.world)))]
     }
     let events = snapshot.events.compactMap(context.world.event)
     drawnSnapshot = DrawnSnapshot(snapshot: snapshot, content: content, events: events)
-    return [.pause, .record(.snapshot(snapshot)), .showMessage(Self.feedback(content, in: context))]
+    return [
+      .pause, .record(.snapshot(snapshot)), .showMessage(StatusText(Self.feedback(content, in: context))),
+    ]
   }
 
   /// Moves the line to just after an event on that event's node. A new line starts out straight.

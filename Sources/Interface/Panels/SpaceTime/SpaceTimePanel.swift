@@ -230,7 +230,7 @@ struct SpaceTimePanel: Panel {
     case .show(let argument):
       isTurned = argument == "turned"
       if isTurned { showsEverything = true }
-      return [.showMessage(introduction(in: context))]
+      return [.showMessage(StatusText(introduction(in: context)))]
     case .move(let direction): return move(direction, in: context)
     case .click(let click):
       let target = context.rect.flatMap { pane(in: context, Theme()).event(at: click.point, in: $0) }
@@ -298,7 +298,7 @@ struct SpaceTimePanel: Panel {
       playheadAtSelection = Playhead(context.world)
       return [.pause] + causalityExercise.answer(label.order, stamps: clocks(in: context).kind, in: context)
     case .snapshot where context.audience != .everyone:
-      return [.showMessage("A snapshot needs all nodes. Press v to see them.")]
+      return [.showMessage("A snapshot needs all nodes. \(press: .leaveNodeView) to see them.")]
     case .snapshot(let requested?): return snapshotExercise.draw(requested, in: context)
     case .snapshot(nil):
       guard let event = selectedEvent(in: context) else { return selectLatest(in: context) }
@@ -312,7 +312,7 @@ struct SpaceTimePanel: Panel {
   private mutating func close(in context: ViewContext) -> Intent {
     if !causalityExercise.picks.isEmpty {
       causalityExercise = CausalityExercise()
-      return .showMessage("Picks cleared. Press Enter to pick the selected event.")
+      return .showMessage("Picks cleared. \(press: .enter) to pick the selected event.")
     }
     if snapshotExercise.validSnapshot(in: context.world) != nil {
       snapshotExercise = SnapshotExercise()
@@ -390,10 +390,14 @@ struct SpaceTimePanel: Panel {
       return select(event, in: context)
     }
     guard let viewer = context.audience.node else {
-      return [.showMessage("Nothing has happened yet. Press Space to play, or . for the first event.")]
+      return [
+        .showMessage(
+          "Nothing has happened yet. \(press: .play) to play, or \(key: .step) for the first event.")
+      ]
     }
     return [
-      .showMessage("\(context.roster.name(viewer)) hasn't seen any events. Press v to leave its view.")
+      .showMessage(
+        "\(context.roster.name(viewer)) hasn't seen any events. \(press: .leaveNodeView) to leave its view.")
     ]
   }
 

@@ -54,10 +54,11 @@ package struct LatestLines: Pane {
       return [StoryItem(text: "The story is catching up…", state: .muted)]
     }
     guard context.run.storyLines?.isEmpty == false else { return [] }
-    let harms = context.episodes.last.flatMap { $0.isOver || !$0.hasMoves ? nil : $0.impact.harms } ?? []
+    let impact = context.episodes.last.flatMap { $0.isOver || !$0.hasMoves ? nil : $0.impact }
+    let harms = impact?.harms ?? []
     let sentences = harms.isEmpty ? context.run.storyEnding : harms
     // "So far" and the color already say that it's still going on.
-    let brief = sentences.reversed().map { $0.replacing(" and counting", with: "") }
+    let brief = (harms.isEmpty ? sentences : impact?.briefHarms ?? []).reversed()
     let full = sentences.indices.map { sentences[...$0].joined(separator: " ") }
     return (brief + full).map {
       StoryItem(

@@ -280,7 +280,7 @@ struct StoryPanel: Panel {
     let match =
       matches.last { includingCursor && $0.entry.command?.isFault(named: needle) == true } ?? matches.last
     guard let entry = match?.entry else {
-      let advice = "Press \(Self.eventsKey) for all the events."
+      let advice: StatusText = "\(press: .key("\(Self.eventsKey)")) for all the events."
       return [.showMessage("No line matches \(quotedForMessage(context.searchText)). \(advice)")]
     }
     overscroll = 0

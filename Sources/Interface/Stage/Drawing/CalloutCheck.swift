@@ -11,7 +11,7 @@ package enum CalloutCheck {
 
   /// Returns why a callout has nothing to point at, or nil if it has.
   ///
-  /// - Parameter picture: The names on the lesson's `topology:` line.
+  /// - Parameter picture: What the lesson's `picture:` line names.
   package static func problem(with callout: Pause.Callout, in world: any World, picture: PictureChoice?)
     -> String?
   {

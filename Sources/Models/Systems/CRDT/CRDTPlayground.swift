@@ -22,7 +22,8 @@ extension CRDT: Playable {
     experiments: [
       Experiment(
         "Partition the replicas",
-        watch: "The counts diverge. Press h to heal, and they merge with nothing lost.",
+        watch: "The counts diverge.",
+        advice: "\(press: .heal) to heal, and they merge with nothing lost.",
         steps: ["partition n1 ann | rest"]),
       Experiment(
         "Duplicate an update to a plain counter",

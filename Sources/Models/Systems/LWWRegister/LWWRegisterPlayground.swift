@@ -22,7 +22,8 @@ extension LWWRegister: Playable {
         steps: ["set stamp hybrid", "clock A +1200ms"]),
       Experiment(
         "Partition the replicas",
-        watch: "Both sides accept writes. Press h to heal, and one side's are lost.",
+        watch: "Both sides accept writes.",
+        advice: "\(press: .heal) to heal, and one side's are lost.",
         steps: ["partition A ann | B ben"]),
     ])
 }

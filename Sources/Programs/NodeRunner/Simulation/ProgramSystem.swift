@@ -106,7 +106,6 @@ extension SystemEntry {
     self.init(schema: ProgramSystem.schema(of: options), outputLog: outputLog) { setup in
       Simulation(ProgramSystem(options, setup: setup, table: table), setup: setup)
     }
-    release1Scope = .release1(fields: ["role", "term", "state", "log", "sent", "replies"], invariantCount: 0)
   }
 }
 

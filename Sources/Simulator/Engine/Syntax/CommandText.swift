@@ -124,6 +124,7 @@ extension CommandText {
     -> Diagnostic
   {
     reader.unexpected("a node (\(truncatedList(candidates)))", at: token, suggesting: candidates)
+      .caused(by: .unknownNode)
   }
 
   /// Parses the name of one node or client.
@@ -151,7 +152,9 @@ extension CommandText {
       let suggestion = didYouMean(name, among: nodeAndGroupNames)
       let found = quotedForMessage(token.text)
       throw reader.diagnostic(
-        "expected a node (\(truncatedList(nodeAndGroupNames))), found \(found)\(suggestion)", at: token)
+        "expected a node (\(truncatedList(nodeAndGroupNames))), found \(found)\(suggestion)", at: token
+      )
+      .caused(by: .unknownNode)
     }
     return members
   }

@@ -63,12 +63,17 @@ extension CommandText {
     }
     let parameterNames = schema?.parameters.map(\.name) ?? []
     let expected = parameterNames.isEmpty ? "a setting" : "a setting (\(truncatedList(parameterNames)))"
-    let name = try reader.name(expected, suggesting: parameterNames)
+    let name: Token
+    do { name = try reader.name(expected, suggesting: parameterNames) } catch {
+      throw error.caused(by: .unknownSettingOrName)
+    }
     let parameter = schema?.parameters.first { $0.name == name.text }
     if let schema, parameter == nil {
       let noneAvailable = "no setting: \(schema.description.name) has none"
       throw reader.unexpected(
-        parameterNames.isEmpty ? noneAvailable : expected, at: name, suggesting: parameterNames)
+        parameterNames.isEmpty ? noneAvailable : expected, at: name, suggesting: parameterNames
+      )
+      .caused(by: .unknownSettingOrName)
     }
     let value = try value(&reader, of: parameter)
     try reader.expectEnd()

@@ -7,8 +7,6 @@ public struct SystemEntry: Sendable {
   public let makeWorld: @Sendable (Setup) -> any World
   /// The output of the system's programs, or nil unless the system is external.
   public let outputLog: (any OutputLog)?
-  /// What the digests in files from release 1.0 cover.
-  public var release1Scope = DigestScope.everything
 
   public init<S: System>(_ type: S.Type) {
     description = S.description

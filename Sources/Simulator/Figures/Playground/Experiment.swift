@@ -10,20 +10,25 @@ public struct Experiment: Sendable {
   public let title: String
   /// A sentence that says what to watch. It can use the steps' targets.
   public let watch: String
+  /// What to do once that has happened, if anything.
+  public let advice: StatusText?
   public let steps: [String]
   /// Whether the steps count on the run being at time zero, so that a new run has to be started for them.
   public let needsNewRun: Bool
 
-  public init(_ title: String, watch: String, needsNewRun: Bool = false, steps: [String]) {
+  public init(
+    _ title: String, watch: String, advice: StatusText? = nil, needsNewRun: Bool = false, steps: [String]
+  ) {
     self.title = title
     self.watch = watch
+    self.advice = advice
     self.steps = steps
     self.needsNewRun = needsNewRun
   }
 
   func applying(_ renaming: Renaming) -> Experiment {
     Experiment(
-      renaming.prose(title), watch: renaming.prose(watch), needsNewRun: needsNewRun,
+      renaming.prose(title), watch: renaming.prose(watch), advice: advice, needsNewRun: needsNewRun,
       steps: steps.map(renaming.command))
   }
 

@@ -14,12 +14,21 @@ public struct Cost: Equatable, Sendable {
   /// Whether it was still growing at the end of the span.
   public package(set) var isOngoing = false
 
+  /// Whether `forHowLong` should hedge, because the indicator flickered between samples.
+  package var isRough: Bool = false
+
+  /// Whether `forHowLong` should leave it to its context to say that it's still going on.
+  package var isBrief: Bool = false
+
   package init() {}
 
   public var duration: Duration { .microseconds(count) }
 
   /// Words such as `for 1.3 s`, or `for 1.3 s and counting`.
-  public var forHowLong: String { "for \(abbreviated(duration))\(isOngoing ? " and counting" : "")" }
+  public var forHowLong: String {
+    let length = isRough ? roughly(duration) : abbreviated(duration)
+    return "for \(length)\(isOngoing && !isBrief ? " and counting" : "")"
+  }
 }
 
 /// An indicator without the code that measures it.

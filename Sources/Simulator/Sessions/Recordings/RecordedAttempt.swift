@@ -64,6 +64,7 @@ package struct AttemptSummary: Equatable, Sendable {
     end: Position?, inheritedCount: Int = 0, modelVersion: Int? = nil, verdictMark: VerdictMark? = nil,
     digest: RunDigest?
   ) -> String {
+    assert(verdictMark == nil || result != .played, "Only a verdict has a mark.")
     let words: [String?] = [
       "\(Self.keyword) \(number) \(result.rawValue)", RecordingText.quoted(title),
       RecordingText.quoted(detail),

@@ -9,7 +9,7 @@ package struct RunDigest: Equatable, Sendable {
   package enum Kind: String, CaseIterable, Sendable {
     /// See `DigestScope.events`.
     case events
-    /// The kind that release 1.0 wrote. See `DigestScope.release1`.
+    /// The kind that release 1.0 wrote. See `Release1`.
     case release1 = "digest"
   }
 
@@ -50,7 +50,7 @@ extension Run {
   /// Returns whether a replay that ended in `world` matches the run's digest, or nil if it has none.
   package func isInSync(with world: any World) -> Bool? {
     guard let digest else { return nil }
-    let scope = digest.kind == .events ? .events : scenario.system.release1Scope
+    let scope = digest.kind == .events ? .events : Release1.digestScope(of: scenario.system)
     return world.digest(of: scope, stride: digest.stride) == digest.bits
   }
 }

@@ -42,7 +42,7 @@ struct TimedLineParser {
     var rest = reader
     do { return try commandText.parse(&reader) } catch {
       while let token = rest.take() {
-        guard token.column == error.column, namesRole(token), error.message.hasPrefix("expected a node")
+        guard token.column == error.column, namesRole(token), error.cause == .unknownNode
         else { continue }
         let advice = "a role works in a scenario file or a typed command, but here you have to name the node"
         throw rest.diagnostic("\(error.message.prefix { $0 != ";" }); \(advice)", at: token)

@@ -75,6 +75,7 @@ package struct Branches: Equatable, Sendable {
         isFork: wouldFork(at: position)))
     redoStack = []
     commands.removeSubrange(sharedCount...)
+    assert(commands.last.map { !position.precedes($0.position) } != false, "Commands replay in order.")
     commands.append(Timed(position, command))
     end = position
   }
@@ -105,6 +106,7 @@ package struct Branches: Equatable, Sendable {
 
   /// Makes `alternative` the current version and returns the one it replaces.
   private mutating func exchange(with alternative: Alternative) -> Alternative {
+    assert(alternative.sharedCount <= commands.count, "Undo and redo have to retrace their steps.")
     let previous = Alternative(
       sharedCount: alternative.sharedCount, commands: Array(commands[alternative.sharedCount...]), end: end,
       commandPosition: alternative.commandPosition, isFork: alternative.isFork)

@@ -102,6 +102,7 @@ package struct Session: Sendable {
     driver.run([], to: Position(.zero))
     initialEventCount = driver.world.eventCount
     extendToPlayhead()
+    assert(now == .zero && snapshots.first.world.eventCount == 0, "Rewinding has to reach the very start.")
   }
 
   /// Replaces the observer, or removes it if `observer` is nil. The run is replayed from the start so that a
@@ -152,6 +153,7 @@ package struct Session: Sendable {
     generation += 1
     snapshots.park(branches) { !playhead.precedes($0.position) }
     if branches.wouldFork(at: commandPosition) { markers = TimelineMarkers() }
+    assert(!playhead.precedes(snapshots.last.position), "A snapshot of the old future would outlive it.")
     branches.submit(command, at: commandPosition)
     driver.applyDueCommands(branches.commands)
     pendingLines.append(format(.command(Timed(commandPosition, command))))
@@ -192,6 +194,7 @@ package struct Session: Sendable {
 
   /// Replays from the last snapshot to the latest moment, and rebuilds the markers.
   private mutating func replayToEnd(maxEvents: Int = .max, didReach: (Instant) -> Void = { _ in }) {
+    assert(snapshots.last.world.now <= branches.end.instant, "A snapshot is beyond the end of its branch.")
     generation += 1
     driver = snapshots.last
     run(to: branches.end, maxEvents: maxEvents, didReach: didReach)
@@ -205,6 +208,7 @@ package struct Session: Sendable {
   ///
   /// - Precondition: The session is at its latest moment, and up to there, it's the same as the run.
   package mutating func replayMore(of whole: Run, maxEvents: Int) -> Bool {
+    assert(whole.scenario.seed == scenario.seed && now <= whole.end.instant, "That's some other run.")
     let limit = world.eventCount + maxEvents
     branches = whole.branches
     run(to: whole.end, maxEvents: limit)
@@ -219,6 +223,7 @@ package struct Session: Sendable {
     guard other.scenario == scenario, other.branches.commands == branches.commands,
       !other.branches.end.precedes(branches.end)
     else { return }
+    assert(other.observer == nil, "Its snapshots would bring their observer along.")
     snapshots = other.snapshots
     markers = other.markers
     branches.extend(to: other.branches.end)
@@ -276,6 +281,7 @@ package struct Session: Sendable {
     guard targetCount > initialEventCount || now > .zero else { return false }
     let position = driver.position
     driver = snapshots.last { $0.world.eventCount <= targetCount && $0.position < position }
+    assert(driver.world.eventCount <= max(targetCount, 0), "The snapshot is already past the event.")
     run(to: nil, maxEvents: max(targetCount, initialEventCount))
     // Reapply any commands that came after that event but before the old playhead.
     var next = driver
@@ -323,6 +329,7 @@ package struct Session: Sendable {
     if target.precedes(driver.position) || nearest.world.eventCount > skipAheadThreshold {
       driver = nearest
     }
+    assert(now <= target.instant, "A run only goes forward, so a seek has to start before its target.")
     run(to: target)
   }
 
@@ -337,6 +344,7 @@ package struct Session: Sendable {
       copy = nearest
       copy?.observer = nil
     }
+    assert(copy?.world.now ?? .zero <= instant, "A copy can't be rewound.")
     let startCount = copy?.world.eventCount ?? 0
     copy?.run(branches.commands, to: Position(instant))
     return (copy?.world.eventCount ?? 0) - startCount
@@ -451,11 +459,15 @@ package struct Session: Sendable {
   /// Records the end of the run, along with the digest of its final state.
   package mutating func finish() {
     let finalPlayback = playbackAtEnd
+    assert(finalPlayback.world.now <= end, "The digest would be of a moment that a replay never reaches.")
     pendingLines.append(format(.end(finalPlayback.position, digest: RunDigest(of: finalPlayback.world))))
   }
 
   package mutating func record(lesson step: StepReference) { pendingLines.append(format(.lesson(step))) }
-  package mutating func record(lines: [String]) { pendingLines += lines }
+  package mutating func record(lines: [String]) {
+    assert(!lines.contains { $0.utf8.contains(UInt8(ascii: "\n")) }, "A recording is read line by line.")
+    pendingLines += lines
+  }
   package mutating func record(_ claim: Claim) { pendingLines.append(format(.claim(claim))) }
   package mutating func record(_ audience: Audience) {
     pendingLines.append(format(.nodeView(audience.node.map(commandText.print))))

@@ -36,8 +36,8 @@ struct SnapshotStore: Sendable {
   private var bytes: Int
   private var parked: [ParkedBranch] = []
 
-  /// - Precondition: There's at least one snapshot, and they're in order.
   init(_ snapshots: [WorldDriver]) {
+    assert(!snapshots.isEmpty && snapshots.areInOrder, "Seeking is a binary search from the first snapshot.")
     all = snapshots
     bytes = snapshots.bytes
   }
@@ -111,6 +111,7 @@ struct SnapshotStore: Sendable {
     guard let end = leaving.last else { return }
     all.removeLast(leaving.count)
     bytes -= leaving.bytes
+    assert(!all.isEmpty, "Every branch needs the first snapshot.")
     // A parked observer would miss the updates that come from outside the world.
     guard end.observer == nil else { return }
     let traceBytes = end.world.traceBytes - last.world.traceBytes
@@ -126,6 +127,7 @@ struct SnapshotStore: Sendable {
       $0.world.eventCount > eventCount && $0.position.precedes(branch.end)
     }
     all += returning
+    assert(all.areInOrder, "A parked branch has to continue the one that it was left for.")
     bytes += returning.bytes
   }
 
@@ -144,4 +146,7 @@ extension WorldDriver {
 
 extension [WorldDriver] {
   fileprivate var bytes: Int { reduce(0) { $0 + $1.bytes } }
+  fileprivate var areInOrder: Bool {
+    zip(self, dropFirst()).allSatisfy { $0.world.eventCount <= $1.world.eventCount }
+  }
 }

@@ -2,21 +2,20 @@ import Engine
 
 /// Sentences for the status line that describe a command's effect or a node's state.
 package enum StatusSentence {
-  private static let heldRequest = "is frozen, so the request has to wait until it thaws."
-
   /// Describes the effect of a command that has just been applied to `world`.
-  package static func describe(_ command: Command, in world: any World) -> String {
+  package static func describe(_ command: Command, in world: any World) -> StatusText {
     let roster = world.roster
     func name(_ id: NodeID) -> String { roster.name(id) }
     switch command {
     case .set("scheduling", .text("manual")):
-      return "Manual delivery: press m to select a message, then g to deliver it."
+      return
+        "Manual delivery: \(press: .selectMessage) to select a message, then \(key: .key("g")) to deliver it."
     case .set("scheduling", _): return "Messages are delivered automatically again."
     case .set("workload", .bool(true)): return "The background traffic is running again."
     case .set("workload", _): return "The background traffic is off."
-    case .set(let parameter, let value): return world.labels.change(ofSetting: parameter, to: value) + "."
+    case .set(let parameter, let value): return "\(world.labels.change(ofSetting: parameter, to: value))."
     case .call(let id, _) where world.condition(of: id) == .frozen:
-      return "\(name(id)) \(heldRequest)"
+      return "\(name(id)) is frozen, so the request has to wait until it thaws."
     case .call(let id, let request):
       return "\(name(id)) requests: \(request.map(\.text).joined(separator: " "))."
     case .fault(let fault):
@@ -35,8 +34,8 @@ package enum StatusSentence {
       case .slow(let id, 1): return "\(name(id)) is back to normal speed."
       case .slow(let id, _): return "\(name(id)) is slowed: it takes longer to handle each message and timer."
       case .fire(let id, let timer, _): return "The \(timer) timer on \(name(id)) fires now."
-      case .partition(let sides): return partitionSentence(sides, roster)
-      case .isolate: return partitionSentence(world.partitionSides, roster)
+      case .partition(let sides): return StatusText(partitionSentence(sides, roster))
+      case .isolate: return StatusText(partitionSentence(world.partitionSides, roster))
       case .cut(let links, let kind):
         return "\(kind.map { "No \($0)" } ?? "Nothing") gets through \(linksText(links, roster)) anymore."
       case .restore(let links, _) where isPartitioned(links, in: world):
@@ -48,9 +47,8 @@ package enum StatusSentence {
         return "\(kind.map { "Every \($0)" } ?? "Everything") gets through \(linksText(links, roster)) again."
       case .clog(let links, let duration):
         return "Messages on \(linksText(links, roster)) queue up for \(abbreviated(duration)). "
-          + "Press h to clear the clog."
-      case .heal:
-        return "The network is healed and all links are back to normal. Nodes are unchanged."
+          + "\(press: .heal) to clear the clog."
+      case .heal: return "The network is healed and all links are back to normal. Nodes are unchanged."
       case .link(let links, let change):
         return "From now on \(linksText(links, roster)) \(verbPhrase(for: change, plural: links == .all))."
       case .drop(let message): return "\(message.phrase(in: roster)) will never arrive."
@@ -58,7 +56,7 @@ package enum StatusSentence {
       case .hold(let message): return "\(message.phrase(in: roster)) is on hold until you release it."
       case .release(let message): return "\(message.phrase(in: roster)) is released."
       case .deliver(let message): return "\(message.phrase(in: roster)) arrives now."
-      case .corrupt(let message): return corruptionSentence(message, in: world)
+      case .corrupt(let message): return StatusText(corruptionSentence(message, in: world))
       case .clock(let id, let jump, let drift):
         let changes = [jump.map(clockJump), drift.map(clockRate)].compactMap(\.self)
         return "The clock of \(name(id)) \(changes.joined(separator: ", and "))."
@@ -78,7 +76,9 @@ package enum StatusSentence {
   /// Returns whether a command's description is still true of a later `world`.
   ///
   /// A timed fault ends by itself, and a script or a chaos monkey can undo one too.
-  package static func stillHolds(_ description: String, of command: Command, in world: any World) -> Bool {
+  ///
+  /// - Parameter wasHeld: Whether it was a request from a frozen sender.
+  package static func stillHolds(of command: Command, wasHeld: Bool, in world: any World) -> Bool {
     func isTrue(of links: LinkSet, _ predicate: (LinkSnapshot) -> Bool) -> Bool {
       links.directions(in: world.roster).allSatisfy { predicate(world.link(from: $0.from, to: $0.to)) }
     }
@@ -91,7 +91,7 @@ package enum StatusSentence {
     case .fault(.heal): return world.partitionSides.isEmpty
     case .fault(.cut(let links, _)): return isTrue(of: links) { $0.isCut || !$0.cutKinds.isEmpty }
     case .fault(.clog(let links, _)): return isTrue(of: links) { $0.cloggedUntil != nil }
-    case .call(let id, _): return world.condition(of: id) == .frozen || !description.hasSuffix(heldRequest)
+    case .call(let id, _): return world.condition(of: id) == .frozen || !wasHeld
     case .fault(.clock(let id, _, let drift?)): return world.node(id).driftPPM == drift
     default: return true
     }

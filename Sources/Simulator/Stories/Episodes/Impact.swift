@@ -14,6 +14,9 @@ package struct Impact: Equatable, Sendable {
   /// A sentence for each indicator that went beyond its noise, by the indicator's index.
   private var sentences: [Int: String] = [:]
 
+  /// For those that are still growing, the same without saying so.
+  private var briefSentences: [Int: String] = [:]
+
   /// The indices of the indicators that were about as bad without the moves, or else before them.
   private var usual: [Int] = []
 
@@ -58,12 +61,11 @@ package struct Impact: Equatable, Sendable {
     for (index, (indicator, cost)) in zip(indicators, costs).enumerated() {
       let isLevel = [.peak, .slowestRequest].contains(indicator.kind)
       if cost.count > indicator.noise, let narrated = world.narrated {
-        let sentence = narrated.sentence(for: cost, ofIndicator: index)
-        let isRough = measurements.flickers(index, over: span, sampledEvery: narrated.sampleInterval)
-        sentences[index] =
-          isRough
-          ? sentence.replacing("for \(abbreviated(cost.duration))", with: "for \(roughly(cost.duration))")
-          : sentence
+        var told = cost
+        told.isRough = measurements.flickers(index, over: span, sampledEvery: narrated.sampleInterval)
+        sentences[index] = narrated.sentence(for: told, ofIndicator: index)
+        told.isBrief = true
+        if cost.isOngoing { briefSentences[index] = narrated.sentence(for: told, ofIndicator: index) }
       } else if cost.count == 0 || isLevel, !cost.isOngoing, hasOnlyAnswers || !indicator.readsRequests {
         reassurances += [indicator.reassurance].compactMap(\.self)
       }
@@ -76,8 +78,13 @@ package struct Impact: Equatable, Sendable {
   }
 
   /// The sentences on what went badly, which make the headline.
-  package var harms: [String] {
-    [loss].compactMap(\.self) + indicators.indices.filter { !usual.contains($0) }.compactMap { sentences[$0] }
+  package var harms: [String] { harms { sentences[$0] } }
+
+  /// The same, for a place that already says that they're still going on.
+  package var briefHarms: [String] { harms { briefSentences[$0] ?? sentences[$0] } }
+
+  private func harms(wordedBy sentence: (Int) -> String?) -> [String] {
+    [loss].compactMap(\.self) + indicators.indices.filter { !usual.contains($0) }.compactMap(sentence)
       + [silence, sentences.count > 1 ? nil : waiting].compactMap(\.self)
   }
 

@@ -174,9 +174,9 @@ extension IndicatorSchema {
   }
 
   /// Returns a cost as it's shown in a table, with a plus sign if it hadn't stopped growing.
-  package func text(of cost: Cost) -> String {
+  package func text(of cost: Cost, ifGrowing suffix: String = "+") -> String {
     let amount = isDuration && cost.count > 0 ? abbreviated(cost.duration) : String(cost.count)
-    return amount + (isStillGrowing(cost) ? "+" : "")
+    return amount + (isStillGrowing(cost) ? suffix : "")
   }
 
   func isStillGrowing(_ cost: Cost) -> Bool { cost.isOngoing && kind != .peak && cost.count > noise }

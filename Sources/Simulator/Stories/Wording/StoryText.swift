@@ -141,7 +141,7 @@ extension WhatIfTable {
   /// Returns a row's costs with their labels, for use away from the table.
   package func summary(of row: WhatIf) -> String {
     let costs = columns.map { column in
-      let amount = indicators[column].text(of: row.costs[column]).replacing("+", with: " and counting")
+      let amount = indicators[column].text(of: row.costs[column], ifGrowing: " and counting")
       return "\(indicators[column].label.capitalizedFirst): \(amount)."
     }
     let guarantee = hasBreaches ? "Guarantee: \(guaranteeText(of: row))." : nil

@@ -78,7 +78,7 @@ struct KeyAudit {
     let binding = app.screens.hasDialog ? nil : app.screen.keys[key]
     if result.didQuit { return binding?.label == "quit" ? nil : "quits" }
     var new = result.app
-    if new.screen.status == Refusal.message(forUnbound: key, in: app.screen.keys) { return "isn't bound" }
+    if new.screen.statusText == Refusal.message(forUnbound: key, in: app.screen.keys) { return "isn't bound" }
     let isAtEdge = result.frame.rows.contains { $0.contains(KeyAdvice.atEdge) }
     guard result.frame != frame, !isAtEdge else {
       // The reason may be on the screen already, from the key that led here.

@@ -145,7 +145,7 @@ struct KeyPromise {
   }
 
   private func isSpeedChanged(_ label: String, _ before: PlayScreen, _ after: PlayScreen) -> Bool {
-    let (from, to) = (before.controller.clock.chosenSpeed, after.controller.clock.chosenSpeed)
+    let (from, to) = (before.controller.speed.chosenSpeed, after.controller.speed.chosenSpeed)
     // The automatic speed is a range, so there's nothing to compare it with.
     guard let from, let to else { return from != to }
     return label == "faster" ? to.rate > from.rate : to.rate < from.rate

@@ -78,7 +78,7 @@ import Testing
     let start = experiment.commands[0].position.instant
     let showsCaption = [start - .milliseconds(1), start, footage.end].map { instant in
       let screen = Camera(size: Size(200, 30)).still(of: footage, at: instant).lastScreen
-      return screen.rows.contains { $0.contains(experiment.prediction) }
+      return screen.rows.contains { $0.contains(experiment.prediction.onScreen) }
     }
     #expect(showsCaption == [false, true, false])
   }

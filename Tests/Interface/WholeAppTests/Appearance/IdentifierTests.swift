@@ -71,7 +71,7 @@ import Testing
     }
     var lines = moves.map(\.label) + schema.parameters.map(\.summary) + [schema.description.omissions]
     for command in moves.map(\.command) + faults.map(Command.fault) {
-      lines.append(StatusSentence.describe(command, in: play.world))
+      lines.append(StatusSentence.describe(command, in: play.world).onScreen)
       lines.append(MoveSentence.predicate(of: command, in: play.world))
     }
     #expect(Self.linesWithIdentifiers(lines) == [])

@@ -110,7 +110,8 @@ import Testing
   private static let hintLength = " Enter jumps there.".count
 
   private func lines(_ text: String, _ width: Int, _ rows: Int) -> [String] {
-    let status = StatusLine(text: String(text.dropLast(Self.hintLength)), hint: StatusHint.jumpToCause)
+    let status = StatusLine(
+      text: StatusText(String(text.dropLast(Self.hintLength))), hint: StatusHint.jumpToCause)
     return StatusBar(status, theme: Theme()).lines(width: width, rows: rows)
   }
 
@@ -132,7 +133,7 @@ import Testing
 
   @Test func `a long status takes a second row`() throws {
     var play = try PlayScreen.free("heartbeat-failover")
-    play.show(.message(String(repeating: "word ", count: 20) + "end"))
+    play.show(.message("\(String(repeating: "word ", count: 20))end"))
     let rows = play.renderScreen().rows
     let y = try #require(play.layout[.status]).y
     #expect(rows[y].hasPrefix(" word") && rows[y + 1].contains("end"), "\(rows)")

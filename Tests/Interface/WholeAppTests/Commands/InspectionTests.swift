@@ -39,7 +39,7 @@ import Testing
 
   @Test func `find searches backward through the events and highlights matches in reverse video`() throws {
     var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
-    play.workspace.focus = .events
+    play.focus(on: .events)
     _ = play.run(line: "find promote")
     let first = try #require(play[EventsPanel.self].eventUnderCursor(in: play.context))
     #expect(play.world.traceView(first).text.contains("promote"))
@@ -64,13 +64,13 @@ import Testing
         [(1_000, "crash n1"), (1_200, "clock n2 +40ms drift 50ppm")], until: 1_400)
       play.size = size
       play.selection = .node(NodeID(1))
-      play.workspace.focus = .inspector
+      play.focus(on: .inspector)
       return play
     }
     try Golden.checkScene(named: "inspector") { try inspector($0).renderScreen($1) }
     try Golden.checkScene(named: "events") { size, theme in
       var play = try inspector(size)
-      play.workspace.focus = .events
+      play.focus(on: .events)
       for _ in 0..<3 { _ = play.update(.up) }
       return play.renderScreen(theme)
     }

@@ -66,8 +66,14 @@ import Testing
 
   @Test func `each key in a status can be clicked`() {
     var canvas = Canvas(Size(80, 1))
-    StatusBar(text: "Press Space to pause, or + and - to go on, then g to stop.", theme: Theme())
-      .draw(on: &canvas, in: Rect(canvas.size))
+    let (faster, slower) = (Advice.key("+"), Advice.key("-"))
+    StatusBar(
+      text:
+        "\(press: .play) to pause, or \(key: faster) and \(key: slower) to go on, "
+        + "then \(key: .key("g")) to stop.",
+      theme: Theme()
+    )
+    .draw(on: &canvas, in: Rect(canvas.size))
     #expect(Set((0..<80).compactMap { canvas.key(at: Point($0, 0)) }) == Set(Key.list("space + - g")))
   }
 }

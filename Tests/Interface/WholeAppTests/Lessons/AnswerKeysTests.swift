@@ -22,9 +22,9 @@ import Testing
     _ = play.update(.enter)
     #expect(play.status == "Pick an option first: press its number.")
     // The same holds when another panel has the focus, where digits select nodes.
-    play.workspace.focus = .diagram
+    play.focus(on: .diagram)
     #expect(!offersSubmit())
-    play.workspace.focus = .lesson
+    play.focus(on: .lesson)
     _ = play.update(.down)
     #expect(play.lesson?.isQuestionOpen == true)
     #expect(offersSubmit())

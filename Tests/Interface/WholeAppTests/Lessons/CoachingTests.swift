@@ -26,7 +26,7 @@ import Testing
   }
 
   private func finish(_ play: inout PlayScreen) {
-    for _ in 0..<100 where play.controller.openPuzzle != nil { press("space", in: &play) }
+    for _ in 0..<100 where play.controller.undecidedPuzzle != nil { press("space", in: &play) }
   }
 
   private func spaces(_ count: Int) -> String {
@@ -57,7 +57,7 @@ import Testing
   @Test(arguments: [true, false])
   func `after a loss, the move that was missing works`(isTyped: Bool) throws {
     var play = try play("electing-a-leader", "crash", "space")
-    try #require(play.controller.hasSetback)
+    try #require(play.controller.isGoalOutOfReach)
     if isTyped { _ = play.run(line: "crash n1") } else { press("c", in: &play) }
     #expect(play.session.movesSoFar.map(\.position.instant) == [.zero + .milliseconds(500)])
     #expect(play.status.hasPrefix("You're back at the start."), "\(play.status)")
@@ -81,12 +81,12 @@ import Testing
   @Test func `the move that an author's sentence blames isn't called a right one`() throws {
     var play = try play("heterogeneity", "upgrade", "j")
     finish(&play)
-    #expect(play.controller.hasSetback && play.lesson?.puzzle?.diagnosis(of: play.session) == nil)
+    #expect(play.controller.isGoalOutOfReach && play.lesson?.puzzle?.diagnosis(of: play.session) == nil)
   }
 
   @Test func `after a loss that a move caused, another move only goes back`() throws {
     var play = try play("electing-a-leader", "crash", "2 c 3 c 4 c")
-    try #require(play.controller.hasSetback)
+    try #require(play.controller.isGoalOutOfReach)
     var undone = play
     press("z", in: &undone)
     press("1 c", in: &play)
@@ -95,16 +95,16 @@ import Testing
 
   @Test func `where solutions are withheld, a loss takes no more moves`() throws {
     let play = try play("electing-a-leader", "crash", "space c", withholdsSolutions: true)
-    #expect(play.controller.hasSetback && play.session.movesSoFar.isEmpty)
+    #expect(play.controller.isGoalOutOfReach && play.session.movesSoFar.isEmpty)
   }
 
   @Test func `the same settings get the same verdict, however they were reached`() throws {
     var direct = try play("tail-latency", "tame", "")
     var roundabout = direct
     _ = roundabout.run(line: "set hedge 5ms")
-    roundabout.controller.playback.play()
+    roundabout.setPlaying(true)
     roundabout.advance(by: .milliseconds(300))
-    try #require(roundabout.controller.openPuzzle != nil && roundabout.session.now > .zero)
+    try #require(roundabout.controller.undecidedPuzzle != nil && roundabout.session.now > .zero)
     _ = direct.run(line: "set hedge 30ms")
     _ = roundabout.run(line: "set hedge 30ms")
     finish(&direct)
@@ -151,7 +151,7 @@ import Testing
     var transcript = Transcript()
     transcript.start(&play)
     _ = transcript.handle("k", in: &play)
-    for _ in 0..<20 where play.controller.openPuzzle != nil { _ = transcript.handle("play", in: &play) }
+    for _ in 0..<20 where play.controller.undecidedPuzzle != nil { _ = transcript.handle("play", in: &play) }
     #expect(transcript.takeOutput().last?.contains("Type undo") == true)
     transcript.coach(&play)
     #expect(transcript.takeOutput() == [AttemptDiagnosis.missingMoves(count: 1).sentence { _ in "" }])
@@ -161,7 +161,7 @@ import Testing
     var play = try play("tail-latency", "index", "1 c")
     _ = play.update(.character("s"))
     _ = play.update(.character("s"))
-    #expect(play.controller.hasSetback)
+    #expect(play.controller.isGoalOutOfReach)
   }
 
   @Test func `where solutions are withheld, there's no diagnosis`() throws {
@@ -175,11 +175,12 @@ import Testing
   @Test func `waiting for nothing is pointed out, but only after longer than the solution waits`() throws {
     var play = try play("unreliable-networks", "reconnect", "x a")
     var passCount = 0
-    while awaitAdvice(in: &play) == nil, play.controller.openPuzzle != nil {
+    while awaitAdvice(in: &play) == nil, play.controller.undecidedPuzzle != nil {
       press("space", in: &play)
       passCount += 1
     }
-    #expect(passCount > 4 && play.controller.openPuzzle != nil, "after \(passCount) turns: \(play.status)")
+    #expect(
+      passCount > 4 && play.controller.undecidedPuzzle != nil, "after \(passCount) turns: \(play.status)")
     press("h", in: &play)
     finish(&play)
     #expect(play.controller.isSolved)
@@ -187,9 +188,9 @@ import Testing
 
   @Test func `undo says when it takes back a tick`() throws {
     var play = try play("what-is-a-distributed-system", "act", "3 c w")
-    let tick = try #require(play.controller.ticks.first)
+    let tick = try #require(play.controller.checkedGoalParts.first)
     press("z", in: &play)
-    #expect(play.controller.ticks.isEmpty && play.status.contains(tick), "\(play.status)")
+    #expect(play.controller.checkedGoalParts.isEmpty && play.status.contains(tick), "\(play.status)")
   }
 
   @Test func `dropping one of two acks selects the other`() throws {

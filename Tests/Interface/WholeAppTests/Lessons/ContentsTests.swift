@@ -118,10 +118,10 @@ import Testing
     #expect(later.play?.lesson?.step.id == "pull" && later.play?.session.movesSoFar.count == 1)
     let offer = ContentsCommand.offer(ofMissedStep: 0)
     try later.open(lesson: "plug")
-    #expect(later.play?.status.contains(offer) == true)
+    #expect(later.play?.status.contains(offer.onScreen) == true)
     try later.press(keys: "J 1 enter")
     try later.open(lesson: "plug")
-    #expect(later.play?.status.contains(offer) == false)
+    #expect(later.play?.status.contains(offer.onScreen) == false)
   }
 
   @Test func `paging back to a puzzle finds its moves`() throws {

@@ -60,7 +60,7 @@ import Testing
     var app = home.app()
     try app.open(lesson: id, step: step)
     _ = app.updatePlay { play in
-      play.controller.finishScene()
+      play.finishScene()
       return []
     }
     return app

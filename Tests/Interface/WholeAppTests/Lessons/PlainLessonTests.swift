@@ -49,7 +49,7 @@ import Testing
     var transcript = Transcript()
     transcript.start(&play)
     for line in ["crash n1", key] { _ = transcript.handle(line, in: &play) }
-    #expect(play.status.contains("press z") && play.session.movesSoFar.count == 1, "\(play.status)")
+    #expect(play.status.contains("type undo") && play.session.movesSoFar.count == 1, "\(play.status)")
   }
 
   @Test func `a lesson takes free play's words for running and starting over`() throws {
@@ -219,7 +219,7 @@ import Testing
     for move in play.controller.legalMoves.all where move.command.kind != .set {
       #expect(listing.contains(play.commandText.print(move.command)))
     }
-    let puzzle = try #require(play.controller.openPuzzle)
+    let puzzle = try #require(play.controller.undecidedPuzzle)
     var session = play.session
     while let stop = puzzle.advance(&session) {
       let output = learner.type("play")

@@ -118,7 +118,7 @@ import Testing
     var app = try open()
     for isOn in [false, true] {
       _ = app.updatePlay { $0.run(line: "set motion \(isOn ? "on" : "off")") }
-      #expect(!app.isAnimating && app.play?.controller.isAtPlayEnd == true)
+      #expect(!app.isAnimating && app.play?.controller.isAtEndOfPageRun == true)
       try app.press(keys: "enter backspace")
       #expect(app.play?.lesson?.step.id == "intro" && app.isAnimating == isOn)
     }
@@ -129,20 +129,20 @@ import Testing
     try app.press(keys: "c")
     #expect(app.play?.isDetour == true && app.play?.session.now == .zero + .milliseconds(500))
     try app.press(keys: "q")
-    #expect(app.play?.controller.isAtPlayEnd == true && !app.isAnimating)
+    #expect(app.play?.controller.isAtEndOfPageRun == true && !app.isAnimating)
   }
 
   @Test func `plain mode keeps pseudocode's lines, and reads a scene out on request`() throws {
     var plain = PlainRun(try open())
     #expect(plain.start().contains(["  on write:", "    store it"]))
-    #expect(plain.app.play?.controller.isAtPlayEnd == true)
+    #expect(plain.app.play?.controller.isAtEndOfPageRun == true)
     #expect(plain.respond(to: "play").contains { $0.contains("n3") && $0.contains("crash") })
-    #expect(plain.app.play?.controller.isAtPlayEnd == true)
+    #expect(plain.app.play?.controller.isAtEndOfPageRun == true)
   }
 
   @Test func `a scene of the run that just ended opens on its still, and offers a replay`() throws {
     let play = try #require(try openDebrief().play)
-    #expect(!play.isAnimating && play.controller.isAtPlayEnd)
+    #expect(!play.isAnimating && play.controller.isAtEndOfPageRun)
     #expect(Golden.text(play.renderScreen()).contains("replay"))
   }
 
@@ -236,7 +236,7 @@ import Testing
     _ = play.run(line: "seek 1s")
     _ = play.update(.character(" "))
     play.advance(by: .seconds(1))
-    try #require(play.controller.isAtPlayEnd && !play.isAnimating)
+    try #require(play.controller.isAtEndOfPageRun && !play.isAnimating)
     _ = play.update(.character(" "))
     #expect(play.lesson?.step.id == "intro")
   }

@@ -32,7 +32,7 @@ import Testing
       client user near n2 timeout 500ms tries 2
       ```
       ```show
-      topology: values
+      picture: overview
       panel: \(panels)
       \(show)
       ```

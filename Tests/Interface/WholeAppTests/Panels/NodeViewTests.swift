@@ -60,9 +60,9 @@ import Testing
       for panel in Self.panels {
         for isSpaceTime in [false, true] {
           func arrange(_ play: inout PlayScreen) {
-            play.workspace.focus = panel
-            play.workspace.stage = isSpaceTime ? .spaceTime : .diagram
-            if isSpaceTime, panel == .diagram { play.workspace.focus = .spaceTime }
+            play.focus(on: panel)
+            play.staged.workspace.stage = isSpaceTime ? .spaceTime : .diagram
+            if isSpaceTime, panel == .diagram { play.focus(on: .spaceTime) }
           }
           arrange(&baseline)
           arrange(&variant)
@@ -96,8 +96,8 @@ import Testing
       for key in keys {
         var baseline = initialBaseline
         var variant = initialVariant
-        baseline.workspace.focus = panel
-        variant.workspace.focus = panel
+        baseline.focus(on: panel)
+        variant.focus(on: panel)
         for _ in 0..<2 {
           _ = baseline.update(key)
           _ = variant.update(key)
@@ -189,14 +189,14 @@ import Testing
   @Test func `the event list has the node's own events, and no others`() throws {
     var play = try Self.play(
       "heartbeat-failover", isolating: "n3", at: 2345, then: ["op west write cart book"])
-    play.workspace.focus = .events
+    play.focus(on: .events)
     let text = Self.screen(play, Size(140, 400)).rows.joined()
     #expect(text.contains("n3→n1") && !text.contains("n1→n2") && !text.contains("write cart book"))
   }
 
   @Test func `a message in flight can't be selected in a node's view`() throws {
     var play = try Self.play("heartbeat-failover", isolating: "n3", at: 1200, then: [])
-    while !play.world.hasInFlightMessages { _ = play.controller.session.step() }
+    while !play.world.hasInFlightMessages { _ = play.staged.controller.session.step() }
     _ = play.run(line: "select message")
     #expect(play.selection == .node(NodeID(2)))
   }
@@ -279,7 +279,7 @@ import Testing
     let last = try #require(play[EventsPanel.self].eventUnderCursor(in: play.context))
     let record = play.controller.visibleRun.indexInWholeTrace(last)
     let time = timestampText(play.world.traceEvent(record).time + .milliseconds(400))
-    play.workspace.focus = .events
+    play.focus(on: .events)
     #expect(Self.screen(play, Size(100, 30)).rows.contains { $0.contains(time) })
   }
 }

@@ -18,7 +18,7 @@ import Testing
       for (index, page) in Page.pages(of: step).enumerated() {
         guard let activity = page.activity, activity.listedKinds.contains(.set) else { continue }
         var play = PlayScreen(lesson, step: step.id, isPreview: true)
-        if index != play.lesson?.pageIndex { play.turnPage { $0.open(page: index, in: &$1) } }
+        if index != play.lesson?.pageIndex { play.turnPage(.to(page: index)) }
         play.perform(OpenSettingsCommand())
         for size in PageProof.sizes {
           play.size = size

@@ -106,14 +106,14 @@ import Testing
     }
   }
 
-  @Test(arguments: [
-    ("Press Space to run, or z to undo.", "space z"), ("Press a number, or 2 more arrive.", ""),
-    ("Select a message first: press m.", "m"), ("n1 sent 3, 4 to n2.", ""),
-  ])
-  func `the keys in a status message can be clicked`(_ text: String, _ keys: String) {
-    var canvas = Canvas(Size(80, 1))
-    StatusBar(text: text, theme: Theme()).draw(on: &canvas, in: Rect(canvas.size))
-    #expect(canvas.buttons.map(\.key) == Key.list(keys))
+  @Test func `only the keys that a status advises can be clicked, wherever it wraps`() {
+    let status: StatusText =
+      "Press z is what n1 said about z. \(press: .play) to run, or \(key: .undo) to undo."
+    for width in [24, 40, 80] {
+      var canvas = Canvas(Size(width, 4))
+      StatusBar(text: status, theme: Theme()).draw(on: &canvas, in: Rect(canvas.size))
+      #expect(canvas.buttons.map(\.key) == Key.list("space z"))
+    }
   }
 
   @Test func `a sender isn't named if none of its requests fit`() {

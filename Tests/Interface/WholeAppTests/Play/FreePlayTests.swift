@@ -53,7 +53,7 @@ import Testing
 
       var control = original.session
       let hasEffect = (1...12).contains { _ in
-        play.controller.session.advance(by: original.world.playground.simulatedTime(in: .seconds(1)))
+        play.staged.controller.session.advance(by: original.world.playground.simulatedTime(in: .seconds(1)))
         control.advance(by: play.session.now - control.now)
         return observations(of: play.world) != observations(of: control.world)
       }
@@ -70,7 +70,7 @@ import Testing
     for key in Key.list(keys) { _ = play.update(key) }
     let run = play.session.run
     play.advance(by: run.end.instant - .zero + (try #require(run.scenario.workload.restartDelay)))
-    play.controller.playback.play()
+    play.setPlaying(true)
     play.tick(.milliseconds(30))
     #expect((play.session.scenario == run.scenario) == !keys.isEmpty)
     #expect(play.session.branches.commands == run.commands)
@@ -110,13 +110,13 @@ import Testing
     let digest = play.world.digest
     let end = play.session.now
 
-    play.controller.session.seek(to: .zero)
+    play.movePlayhead(to: .zero)
     play.advance(by: end - .zero)
     #expect(play.world.digest == digest)
     #expect(play.session.branches.count == 1)
 
-    play.controller.session.finish()
-    let text = ([RecordingText.header] + play.controller.session.takeLines()).joined(separator: "\n") + "\n"
+    play.staged.controller.session.finish()
+    let text = ([RecordingText.header] + play.takeLines()).joined(separator: "\n") + "\n"
     let run = try #require(try RecordingText.read(text, systems: .netsplit).recording.runs.last)
     #expect(WorldDriver(playing: run).world.digest == digest)
   }
@@ -164,7 +164,7 @@ import Testing
     play.perform(ExperimentCommand(number: number))
     var values: [Quantity?] = []
     while play.controller.experiment?.caption(at: play.session) != nil {
-      play.controller.session.advance(by: .milliseconds(50))
+      play.staged.controller.session.advance(by: .milliseconds(50))
       values.append(play.world.declaredDiagram()?.headlines[headline].value)
     }
     #expect(values.contains(.count(count)))
@@ -173,7 +173,7 @@ import Testing
   @Test func `an experiment doesn't inherit the previous one's number of nodes`() throws {
     var play = try open("byzantine-generals")
     let roster = play.roster
-    _ = play.controller.run(
+    _ = play.run(
       Experiment("Remove a general", watch: "Three are left.", needsNewRun: true, steps: ["set generals 3"]))
     #expect(play.roster != roster)
     play.perform(ExperimentCommand(number: 2))
@@ -189,8 +189,8 @@ import Testing
     for (time, isShown) in [
       (.milliseconds(-1), false), (.milliseconds(1), true), (Duration.seconds(9), false),
     ] {
-      play.controller.session.seek(to: start + time)
-      play.controller.session.advance(by: start + time - play.session.now)
+      play.movePlayhead(to: start + time)
+      play.staged.controller.session.advance(by: start + time - play.session.now)
       #expect((play.visibleStatusLine.text == caption) == isShown, "\(time) after the crash")
     }
   }

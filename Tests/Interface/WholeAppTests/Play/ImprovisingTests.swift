@@ -14,7 +14,7 @@ import Testing
   private func play(_ system: String, _ lines: [String], hasTraffic: Bool = false) throws -> PlayScreen {
     var opening = PlayScreen(playground: try Catalog.netsplit.entry(named: system), seed: 1)
     opening.size = Size(80, 24)
-    opening.controller.playback.pause()
+    opening.pause()
     let script = Disturbance(lines: (hasTraffic ? [] : ["set workload off"]) + lines)
     var play = try #require(script.moments(from: opening).last).play
     play.refreshPanels()

@@ -304,7 +304,7 @@ import Testing
     #expect(play.renderScreen().rows != screen)
     press("F", &play)
     #expect(play.renderScreen().rows == screen)
-    play.search.text = detail.text
+    play.startSearch(for: detail.text)
     play.send(.find(isNewSearch: true), to: .story)
     #expect(count(of: detail.text, in: play) > 0, play.report(detail.text))
     press("F", &play)

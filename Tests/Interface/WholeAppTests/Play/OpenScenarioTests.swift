@@ -86,7 +86,7 @@ import Testing
     play.perform(SubmitCommand(try play.commandText.parse("cut X>Y")))
     let changed = scenario.notes(in: play.session).map(\.text)
     #expect(!changed.contains(original[0]) && changed[0].contains("[0,1,1]"), "\(changed)")
-    play.controller.playback.play()
+    play.setPlaying(true)
     play.advance(by: .seconds(10))
     #expect(play.session.now == file.end?.instant && !play.controller.isPlaying)
     #expect(play.status.contains("turned out differently"))
@@ -97,11 +97,18 @@ import Testing
   }
 
   @Test func `a file opens on its picture, and keeps it when it's saved`() throws {
-    let file = try read("system raft\npicture Logs\nuntil 10ms")
+    let file = try read("system raft\npicture logs\nuntil 10ms")
     var play = PlayScreen(Session(file.scenario))
     play.preload(file)
     #expect(play.controller.picture == PictureChoice("logs"))
     #expect(ScenarioFile(saving: file.run, opening: .start, original: file).picture?.name == "logs")
+  }
+
+  @Test func `only a recording may still name a picture by its title`() throws {
+    let text = "system raft\npicture Logs\nuntil 10ms"
+    #expect(try ScenarioFile.read(text, systems: .netsplit, isRecorded: true).picture?.name == "logs")
+    let error = #expect(throws: Diagnostic.self) { try ScenarioFile.read(text, systems: .netsplit) }
+    #expect(error?.message.contains("picture logs") == true)
   }
 
   @Test func `a recording keeps the notes`() throws {

@@ -98,7 +98,7 @@ import Testing
   @Test(.long) func `routine heartbeats go by faster than a node's view shows them`() throws {
     var play = try PlayScreen.free("raft")
     play.advance(by: .seconds(1))
-    play.controller.playback.play()
+    play.setPlaying(true)
     _ = spans(of: &play, frames: 150)
     #expect(play.session.now - .zero > .seconds(1) + play.world.playground.simulatedTime(in: .seconds(15)))
   }
@@ -106,8 +106,8 @@ import Testing
   @Test func `a rewound election is shown slowly again`() throws {
     var play = try PlayScreen.free("raft")
     let counts = (0..<2).map { _ in
-      play.controller.session.seek(to: .zero)
-      play.controller.playback.play()
+      play.movePlayhead(to: .zero)
+      play.setPlaying(true)
       return (0..<120).count { _ in
         play.tick(Self.frame)
         return play.world.inFlightMessages.contains { $0.name.kind == "requestVote" }
@@ -137,7 +137,7 @@ import Testing
   @Test func `a chosen speed outlasts the lesson's page`() throws {
     var play = try PlayScreen.reaching("predict", of: .sample(.retry)) { $0.isQuestionOpen }
     _ = play.run(line: "speed 2")
-    play.turnPage { $0.open(step: "naive", in: &$1) }
+    play.turnPage(.toStep("naive"))
     #expect(play.controller.constantSpeed == Speed("2"))
   }
 
@@ -148,7 +148,7 @@ import Testing
       for line in ["isolate n5"] + crashes.map({ "crash \($0)" }) + ["node-view n5"] {
         _ = play.run(line: line)
       }
-      play.controller.playback.play()
+      play.setPlaying(true)
       spansByRun.append(spans(of: &play, frames: 200))
     }
     #expect(spansByRun[0].count == 1 && spansByRun[0] == spansByRun[1])

@@ -177,7 +177,7 @@ import Testing
     let output = learner.type("1").joined()
     let play = try #require(learner.play)
     let experiment = try #require(play.controller.experiment)
-    #expect(output.contains(experiment.prediction))
+    #expect(output.contains(experiment.prediction.inPlainMode))
     #expect(experiment.commands.allSatisfy { output.contains(play.commandText.print($0.content)) })
     learner.type("undo")
     #expect(learner.play?.session.branches.commands.isEmpty == true)

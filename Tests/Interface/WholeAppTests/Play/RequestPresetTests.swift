@@ -144,7 +144,7 @@ import Testing
   @Test func `a request from a menu starts the clock, with a fresh value each time`() throws {
     var lecture = try Lecture("quorum-kv")
     for _ in 0..<3 {
-      lecture.play.controller.playback.pause()
+      lecture.play.pause()
       lecture.press("w enter")
       #expect(lecture.play.controller.isPlaying)
     }

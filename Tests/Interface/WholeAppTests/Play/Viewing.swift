@@ -39,7 +39,7 @@ struct Viewing {
     }
     opening = play
     // The viewer carries on after a broken guarantee, which the experiment's first moves can cause.
-    if play.visibleStatusLine.isPause { play.controller.playback.play() }
+    if play.visibleStatusLine.isPause { play.setPlaying(true) }
     while play.controller.isPlaying, play.controller.experiment?.caption(at: play.session) != nil,
       frames.count < Self.maxFrameCount
     {
@@ -53,7 +53,7 @@ struct Viewing {
           headlines: diagram.headlines))
       if frames.count % 10 == 1 { samples.append(play.world) }
       play.tick(Self.frameLength)
-      if play.visibleStatusLine.isPause { play.controller.playback.play() }
+      if play.visibleStatusLine.isPause { play.setPlaying(true) }
     }
   }
 

@@ -93,7 +93,7 @@ import Testing
     var play = try open("race-conditions", step: "regions")
     _ = play.run(line: fault)
     for _ in 0..<10 where !play.controller.isSolved {
-      play.controller.playback.play()
+      play.setPlaying(true)
       play.advance(by: .seconds(5))
     }
     let text = Golden.text(try board(of: play).canvas)
@@ -108,7 +108,7 @@ import Testing
     var play = try open(id, step: step)
     for move in moves.split(separator: "; ") {
       _ = play.run(line: String(move))
-      play.controller.playback.play()
+      play.setPlaying(true)
       play.advance(by: .seconds(5))
     }
     let text = Golden.text(play.renderScreen())
@@ -119,7 +119,7 @@ import Testing
     var play = try open("cap-theorem", step: "theft")
     _ = play.run(line: "partition n3 shop | rest")
     for _ in 0..<10 where !play.controller.isSolved {
-      play.controller.playback.play()
+      play.setPlaying(true)
       play.advance(by: .seconds(5))
     }
     let pause = try #require(play.lesson?.pause(in: play.session))
@@ -128,7 +128,7 @@ import Testing
 
   @Test func `a scene with only routine messages lasts long enough to watch`() throws {
     var play = try open("caching", step: "pattern")
-    play.controller.playScene()
+    play.staged.controller.playScene()
     for _ in 0..<50 { play.tick(.milliseconds(50)) }
     #expect(play.controller.isPlaying)
     for _ in 0..<50 { play.tick(.milliseconds(50)) }

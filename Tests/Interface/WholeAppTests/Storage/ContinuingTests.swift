@@ -64,7 +64,7 @@ import Testing
 
   @Test func `the point that undo found survives leaving, and a win from there counts`() throws {
     var app = try launch("plug", pressing: "1 c 3 c space z q enter")
-    #expect(moves(in: app) == ["crash"] && app.play?.controller.openPuzzle != nil)
+    #expect(moves(in: app) == ["crash"] && app.play?.controller.undecidedPuzzle != nil)
     press("2 c space", in: &app)
     #expect(app.autosaver.progress.reachedGoals(in: "plug").count == 1)
   }
@@ -82,7 +82,7 @@ import Testing
     var app = try launch("plug", pressing: "1 c space")
     _ = app.updatePlay { $0.run(line: "seek 100ms") }
     press("q enter", in: &app)
-    #expect(moves(in: app) == ["crash"] && app.play?.controller.openPuzzle != nil)
+    #expect(moves(in: app) == ["crash"] && app.play?.controller.undecidedPuzzle != nil)
   }
 
   @Test func `a won challenge, our solution and a named step all start afresh`() throws {
@@ -98,7 +98,7 @@ import Testing
   func `taking over at the start leaves the first move to make`(keys: String, moveCount: Int) throws {
     var app = try launch("plug", pressing: "2 c space q")
     try takeOver(after: keys, in: &app)
-    #expect(moves(in: app)?.count == moveCount && app.play?.controller.openPuzzle != nil)
+    #expect(moves(in: app)?.count == moveCount && app.play?.controller.undecidedPuzzle != nil)
   }
 
   @Test func `taking over changes neither the original nor the saved step`() throws {

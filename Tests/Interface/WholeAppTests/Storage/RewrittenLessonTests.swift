@@ -74,7 +74,7 @@ import Testing
     #expect(app.notice == nil)
     try app.open(lesson: "failover")
     let play = try #require(app.play)
-    #expect(play.status.contains(notice) && play.resumeNotice == play.status)
+    #expect(play.status.contains(notice) && play.resumeNotice == play.statusText)
     #expect(play.lesson?.step.id == stepID && play.lesson?.isQuestionOpen == true)
     #expect(play.lesson?.answers == [] && course.progress.state(of: "greeting") == .done)
 
@@ -92,7 +92,8 @@ import Testing
     var app = course.app()
     try app.resume(path)
     let play = try #require(app.play, "\(app.menu.status)")
-    #expect(play.resumeNotice?.hasSuffix("starts over.") == true && play.lesson?.isQuestionOpen == true)
+    #expect(
+      play.resumeNotice?.onScreen.hasSuffix("starts over.") == true && play.lesson?.isQuestionOpen == true)
     #expect(course.progress.state(of: "greeting") == .done)
   }
 

@@ -24,10 +24,11 @@ private enum Slower: Edition {
   static let period = Duration.milliseconds(101)
 }
 
+/// It borrows the name of a system that had one invariant and a `balance` in release 1.0.
 private struct Ticker<E: Edition>: System {
   static var description: SystemDescription {
     SystemDescription(
-      name: "ticker", version: 1, title: "Ticker", summary: "Counts.", sources: [], omissions: "",
+      name: "bank-broadcast", version: 1, title: "Ticker", summary: "Counts.", sources: [], omissions: "",
       nodes: ["n1"])
   }
 
@@ -50,7 +51,7 @@ private struct Ticker<E: Edition>: System {
     var count = 0
 
     static var fields: [NodeField<Counter>] {
-      (E.isAnnotated ? ["ticks", "count"] : ["count"]).map { name in
+      (E.isAnnotated ? ["ticks", "balance"] : ["balance"]).map { name in
         NodeField(name, .int, "how often it has ticked") { .int($0.count) }
       }
     }
@@ -68,9 +69,8 @@ private struct Ticker<E: Edition>: System {
 
 @Suite struct EditedModelTests {
   private func replay<E: Edition>(with edition: E.Type, endingIn line: String) throws -> (Run, any World) {
-    var system = SystemEntry(Ticker<E>.self)
-    system.release1Scope = .release1(fields: ["count"], invariantCount: 1)
-    let text = "\(RecordingText.header)\nrun a\nsystem ticker\n1s \(line)\n"
+    let system = SystemEntry(Ticker<E>.self)
+    let text = "\(RecordingText.header)\nrun a\nsystem bank-broadcast\n1s \(line)\n"
     let run = try #require(try RecordingText.read(text, systems: Catalog([system])).recording.runs.last)
     return (run, WorldDriver(playing: run).world)
   }

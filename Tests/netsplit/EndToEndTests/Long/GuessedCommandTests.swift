@@ -55,11 +55,11 @@ import Testing
     #expect(try run("continue").output.contains("Design interview"))
   }
 
-  @Test func `search is still the model checker, with its exit status`() throws {
-    let old = try run("search --steps 5 paxos")
-    let new = try run("model-check paxos --steps 5")
-    #expect(old.exitCode == 2 && old.output == new.output && old.errors == new.errors)
-    #expect(try run("search paxos --steps 0").exitCode == 64)
+  @Test func `search names the commands that replace it`() throws {
+    let result = try run("search paxos")
+    #expect(
+      result.exitCode == 64 && result.errors.contains("model-check paxos")
+        && result.errors.contains("ask paxos"))
   }
 
   @Test func `a recording has names, but a file with the same name comes first`() throws {

@@ -14,15 +14,9 @@ struct CaptionsCommand: SimpleCommand {
   var traits: CommandTraits { [.omittedFromPlainHelp, .hiddenInNodeView] }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    guard let scenario = play.controller.scenarioFile, !scenario.file.captions.isEmpty else {
+    guard play.controller.scenarioFile?.file.captions.isEmpty == false else {
       return .refused(Self.needsCaptions, command: Self.name)
     }
-    if play.controller.cues.isEmpty { play.controller.findCaptions(upTo: scenario.end) }
-    guard let first = play.controller.cues.first else {
-      return .message("None of the captions describes this run.")
-    }
-    play.controller.playback.pause()
-    let outcome = play.controller.seek(to: first.time)
-    return play.controller.captionOutcome ?? outcome
+    return play.goToFirstCaption()
   }
 }

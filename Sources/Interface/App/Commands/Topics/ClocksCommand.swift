@@ -26,51 +26,52 @@ struct ClocksCommand: NamedCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     let access = ClockAccess(play)
-    let kind = kind ?? (play.hasScreen ? access.next : access.first)
+    let kind = kind ?? (play.abilities.hasPanels ? access.next : access.first)
     if kind != .off, let refusal = access.refusal ?? access.refusal(of: kind) {
       return .refused(refusal, command: Self.name)
     }
-    guard play.hasScreen else {
+    guard play.abilities.hasPanels else {
       let strip = ClockStrip(kind, of: play.selectableNodes, in: play.context, theme: Theme())
       guard let caption = kind.caption(in: play.world.schema) else {
         return .message("Plain mode lists the clocks only when you ask.")
       }
       return .message("\(strip.sentence) \(caption)")
     }
-    var note = kind.caption(in: play.world.schema)
+    var note = kind.caption(in: play.world.schema).map { StatusLine(text: StatusText($0)) }
+    note?.topic = .clocks
     if play.isExplaining, kind != .off {
       // The clocks go under the picture.
-      play.workspace.show(.cluster, in: play.context)
-      note = "Press Tab to go back to the explanation."
+      play.bringForward(.cluster)
+      note = StatusLine(text: "\(press: .key("Tab")) to go back to the explanation.")
     }
     if let shown = Self.showing(kind, noting: note, in: play) {
       play = shown
     } else if play.layout[.diagram] == nil || play.workspace.stage == .story {
-      return .invalid("The clocks are on the Picture tab. Press Tab to get there.")
-    } else if play.controller.isReplay {
+      return .invalid("The clocks are on the Picture tab. \(press: .key("Tab")) to get there.")
+    } else if !play.abilities.ownsBars {
       return .invalid("There's no room for the clocks. Try a taller window.")
     } else {
       // The title says that there's no room, since on so full a screen, a message would squeeze the picture.
-      play.workspace.clocks.own = self.kind == nil && access.isWaitingForRoom ? .off : kind
+      play.showClocks(self.kind == nil && access.isWaitingForRoom ? .off : kind)
     }
     return nil
   }
 
   /// Returns the screen with those clocks on it, or nil if there's no room for them. The note is left out if
   /// it would move the picture, take the clocks' row, or replace the reason for a pause.
-  private static func showing(_ kind: ClockKind, noting note: String?, in original: PlayScreen) -> PlayScreen?
+  private static func showing(_ kind: ClockKind, noting note: StatusLine?, in original: PlayScreen)
+    -> PlayScreen?
   {
     func hasRoom(_ play: PlayScreen) -> Bool {
       RecordedStage.arrangement(of: play.layout) == RecordedStage.arrangement(of: original.layout)
         && play.layout[.diagram] == original.layout[.diagram] && ClockAccess(play).isVisible
     }
     var play = original
-    play.workspace.clocks.own = kind
-    let captions = ClockKind.allCases.compactMap { $0.caption(in: original.world.schema) }
-    if captions.contains(play.status) { play.clearOutcome() }
+    play.showClocks(kind)
+    if play.statusLine.topic == .clocks { play.clearOutcome() }
     if let note, !play.visibleStatusLine.isPause, !play.visibleStatusLine.isWin {
       var noted = play
-      noted.status = note
+      noted.show(.status(note))
       if hasRoom(noted) { return noted }
     }
     if kind == .off || ClockAccess(play).isVisible { return play }

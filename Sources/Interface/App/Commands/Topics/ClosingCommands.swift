@@ -16,9 +16,9 @@ struct RestOfRecapCommand: SimpleCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if let refusal = Self.refusal(in: play) { return .refused(refusal, command: Self.name) }
-    play.showsRestOfRecap.toggle()
+    play.toggleRestOfRecap()
     play.showText()
-    play.workspace.focus = .lesson
+    play.focus(on: .lesson)
     play.send(.pageChanged, to: .lesson)
     return .message("")
   }

@@ -8,14 +8,14 @@ struct ContentsCommand: NamedCommand {
   static let bindings = [
     RunBinding(key, "jump to any step of this lesson", ContentsCommand(number: nil)).refused(refusal)
   ]
-  static let closedNotice = "That step comes after a goal that this assignment requires."
+  static let closedNotice: StatusText = "That step comes after a goal that this assignment requires."
 
   /// The step's number, counting from 1.
   let number: Int?
   var arguments: String { number.map { "\($0)" } ?? "" }
 
-  static func offer(ofMissedStep index: Int) -> String {
-    "You jumped over step \(index + 1). Press \(key) to go back to it."
+  static func offer(ofMissedStep index: Int) -> StatusText {
+    "You jumped over step \(index + 1). \(press: .contents) to go back to it."
   }
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
@@ -48,7 +48,7 @@ struct ContentsCommand: NamedCommand {
         row.detail = "you're here"
       } else if index > lastOpenStep {
         row.detail = "locked"
-        row.summary = closedNotice
+        row.summary = closedNotice.onScreen
       } else if Page.pages(of: step).contains(where: { $0.goal != nil }) {
         row.detail = "goal"
       }

@@ -26,7 +26,7 @@ package enum DetourMove: Equatable, Sendable {
 extension PlayScreen {
   /// Makes the move that the learner came for, or else tells them the way back.
   mutating func beginVisit(with move: DetourMove?) -> [Request] {
-    if isDetour { controller.source.detour = Detour(openingOn: self) }
+    if isDetour { markStartOfDetour() }
     let requests: [Request]
     switch move {
     case .key(Key(MoveKey.partition)) where controller.legalMoves.canPartition:
@@ -34,8 +34,11 @@ extension PlayScreen {
     case .key(let key): requests = update(key)
     case .typed(let commands): requests = perform(SubmitCommand(all: commands, startsClock: true))
     case .plainKey, nil:
-      let notice = lesson?.hasJustJumped == true ? resumeNotice : controller.source.rewindNotice
-      status = notice.map { "\($0) Press q to go back." } ?? "Press q to go back to where you were."
+      let notice =
+        lesson?.hasJustJumped == true ? resumeNotice : controller.source.rewindNotice.map { StatusText($0) }
+      statusText =
+        notice.map { "\($0) \(press: .leave) to go back." }
+        ?? "\(press: .leave) to go back to where you were."
       return []
     }
     if let notice = controller.source.rewindNotice {

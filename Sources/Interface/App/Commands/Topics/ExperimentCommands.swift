@@ -51,7 +51,7 @@ struct ExperimentCommand: NamedCommand {
       let rows = experiments.enumerated().map { index, experiment in
         Picker.Row(title: experiment.title, detail: "", command: ExperimentCommand(number: index + 1))
       }
-      let hint = "Press Enter or a number to run one. Afterward, z undoes it."
+      let hint: StatusText = "\(press: .enter) or a number to run one. Afterward, z undoes it."
       let exampleRows = play.course.examples.map { example in
         Picker.Row(
           title: example.title, detail: "example", command: OpenExampleCommand(example: example),
@@ -62,9 +62,9 @@ struct ExperimentCommand: NamedCommand {
       return .present(.picker(Picker(title: title, rows: kinds.flatMap(\.1), hint: hint)))
     }
     guard let experiment = experiments[ifPresent: number - 1] else {
-      return .invalid("There's no experiment \(number). Press E to see the list.")
+      return .invalid("There's no experiment \(number). \(press: .experiments) to see the list.")
     }
-    return play.controller.run(experiment)
+    return play.run(experiment)
   }
 }
 

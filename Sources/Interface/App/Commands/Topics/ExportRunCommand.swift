@@ -92,11 +92,11 @@ struct ExportRunCommand: NamedCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard choices != nil || play.hasScreen else { return .present(.picker(Self.picker)) }
-    ScenarioPreload.wait(in: &play)
+    play.awaitScenario()
     guard choices?.extent != .whole || choices?.format == .scenario || play.session.end > .zero else {
       return .invalid("There's nothing to export yet. Play the run first, or use :export still.")
     }
-    play.controller.playback.pause()
+    play.pause()
     return .request(.export(choices))
   }
 

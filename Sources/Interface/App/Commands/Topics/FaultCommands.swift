@@ -37,36 +37,7 @@ struct SubmitCommand: UserCommand {
     if startsClock, case .fault(.deliver(let name)) = command, play.lesson?.puzzle == nil {
       return .redirect(DeliverCommand(messages: [name]))
     }
-    let number = play.world.operationCount
-    let messages = startsClock ? play.world.inFlightMessages.map(\.name) : []
-    let wasPlaying = play.controller.isPlaying
-    let wasIdle = play.controller.playback.isIdle && play.session.isAtLatest
-    var batches = play.batches
-    let outcome = batches.submit(commands, to: &play.controller)
-    play.batches = batches
-    // Space-time goes back to the last move, unless that's a fault for the request that it's showing.
-    if !outcome.isFailure, command.kind == .request || play.workspace.stage != .spaceTime {
-      play.workspace.chosenRequest = nil
-    }
-    // Without its traffic, free play often comes to rest. Nobody paused it, so it carries on once it can.
-    if wasIdle, play.lesson == nil, play.hasScreen, play.session.scenario.hasWorkload,
-      play.session.nextTime != nil
-    {
-      play.controller.playback.play()
-    }
-    if startsClock, play.controller.openPuzzle == nil, case .call = command, case .status(var line) = outcome
-    {
-      if play.controller.playback.isStepping, !wasPlaying, play.lesson == nil, play.hasScreen {
-        line.hint = "Press . to step, or Space to run."
-        return .status(line)
-      }
-      play.awaitRequest(number: number, earlierMessages: messages)
-    }
-    // The timer is only due so far, but the status says that it fires now.
-    if startsClock, command.kind == .fire, play.lesson == nil, !outcome.isFailure {
-      play.advance(by: .microseconds(1))
-    }
-    if !wasPlaying, play.controller.isPlaying { play.controller.playback.startMoveTimer() }
+    let outcome = play.submit(commands, startsClock: startsClock)
     guard case .fault(let fault) = command, case .status(let line) = outcome,
       let remark = DetourOutlook(play)?.remark(on: fault)
     else { return outcome }
@@ -81,7 +52,7 @@ struct SendPausedCommand: UserCommand {
   let request: Command
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    play.controller.playback.startStepping()
+    play.startStepping()
     return .redirect(SubmitCommand(request, startsClock: true))
   }
 }
@@ -95,7 +66,7 @@ struct DeliverCommand: UserCommand {
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    play.controller.deliver(messages)
+    play.deliver(messages)
   }
 }
 
@@ -137,13 +108,13 @@ struct OpenMoveMenuCommand: UserCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     let linkChanges = self.menu.moves.flatMap(play.controller.legalMoves.linkChanges)
     // Before the first event, a change to a link would count as the scenario's, and nothing would heal it.
-    if !linkChanges.isEmpty, play.world.eventCount == 0 { _ = play.controller.session.advance(by: .zero) }
+    if !linkChanges.isEmpty { play.bootNodes() }
     var menu = MoveMenu(title: self.menu.title, moves: self.menu.moves + linkChanges)
     menu.fixLetters(by: MenuPlaces(in: play.world))
     if let move = play.controller.legalMoves.suggestion(among: menu.moves) {
       menu.cursor = menu.choices.firstIndex { $0.moves.contains(move) } ?? 0
     }
-    return .present(.moveMenu(menu), message: play.hasScreen ? menu.question : "")
+    return .present(.moveMenu(menu), message: play.hasScreen ? StatusText(menu.question) : "")
   }
 }
 

@@ -75,11 +75,10 @@ enum FollowCommand: NamedCommand {
     guard let choice = choice(in: play), choice.exists(in: play.world) else {
       return .invalid(problem(in: play))
     }
-    StoryController.request(in: &play)
-    play.controller.playback.pause()
-    play.workspace.follow(choice, in: play.context)
+    play.follow(choice)
     let finder = RequestFinder(play.world)
-    return .message(self == .suggested && finder.last(.failed) == nil ? finder.lackOfFailures : "")
+    return .message(
+      self == .suggested && finder.last(.failed) == nil ? StatusText(finder.lackOfFailures) : "")
   }
 
   private func choice(in play: PlayScreen) -> RequestChoice? {
@@ -93,7 +92,7 @@ enum FollowCommand: NamedCommand {
     }
   }
 
-  private func problem(in play: PlayScreen) -> String {
+  private func problem(in play: PlayScreen) -> StatusText {
     guard let latest = RequestFinder(play.world).latest else { return "No request has been sent yet." }
     return switch self {
     case .next: "That's the latest request."

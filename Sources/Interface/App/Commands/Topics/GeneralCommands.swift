@@ -47,14 +47,14 @@ struct CloseCommand: UserCommand {
     let focus = play.workspace.focus
     let layer = RunLayer(topOf: play)
     if layer != .comparison, play.send(.close, to: focus) != nil { return nil }
-    if let layer { return layer.close(in: &play) }
-    if play.hasScreen, play.controller.source.detour?.isDeliberate(in: play.session) == false {
+    if let layer { return play.close(layer) }
+    if play.abilities.hasPanels, play.controller.source.detour?.isDeliberate(in: play.session) == false {
       return .request(.leave)
     }
     // What's left are the lesson's own panels, which Esc can put away too.
     if play.workspace.detail != nil {
-      play.workspace.detail = nil
-      play.workspace.focus = play.context.homePanel
+      play.closeDetail()
+      play.focus(on: play.context.homePanel)
       return .message("")
     }
     let stage = play.workspace.stage
@@ -65,13 +65,14 @@ struct CloseCommand: UserCommand {
       return nil
     }
     if let lesson = play.lesson, lesson.isQuestionOpen, lesson.selectedOption != nil {
-      play.controller.mode.lesson?.clearSelection()
+      play.clearAnswer()
       return .message("Selection cleared.")
     }
     guard focus != play.context.homePanel, focus != .lesson else {
-      return .message("Nothing to close. Press q to \(play.isDetour ? "go back to the lesson" : "leave").")
+      return .message(
+        "Nothing to close. \(press: .leave) to \(play.isDetour ? "go back to the lesson" : "leave").")
     }
-    play.workspace.focus = play.context.homePanel
+    play.focus(on: play.context.homePanel)
     return .message("")
   }
 }
@@ -116,10 +117,7 @@ struct PreferenceCommand: NamedCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if case .speed(let speed) = setting { return SpeedCommand(speed: speed).run(in: &play) }
     if case .stamps(let kind) = setting { play.send(.timestampKindChanged(kind), to: .spaceTime) }
-    if case .motion(let isOn) = setting {
-      play.playsScenes = isOn
-      if !isOn, play.controller.isPlaying { play.controller.finishScene() }
-    }
+    if case .motion(let isOn) = setting { play.allowMotion(isOn) }
     return .request(.set(setting), confirmation: setting.confirmation)
   }
 }

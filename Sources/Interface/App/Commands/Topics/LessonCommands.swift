@@ -26,7 +26,7 @@ struct ConfirmCommand: UserCommand {
     if play.controller.startsRunOnEnter { return .redirect(PlayPauseCommand()) }
     guard play.controller.isWatchingRun else { return .redirect(NextCommand()) }
     // Plain mode always plays at full speed.
-    return .redirect(play.hasScreen ? SkipToPauseCommand() : PlayPauseCommand())
+    return .redirect(play.abilities.playsInRealTime ? SkipToPauseCommand() : PlayPauseCommand())
   }
 
 }
@@ -68,20 +68,20 @@ struct NextCommand: SimpleCommand {
   }
 
   fileprivate static func turnPage(in play: inout PlayScreen, skipping: Bool) -> CommandOutcome? {
-    if let reminder = play.controller.changeLesson({ $0.nextPage(in: &$1, skipping: skipping) }) {
+    if let reminder = play.finishPage(skipping: skipping) {
       return play.lesson?.taskState == .done
-        ? play.controller.pause(with: .messageRepeatingPage(reminder)) : .message(reminder)
+        ? play.pause(with: .messageRepeatingPage(reminder)) : .message(reminder)
     }
-    play.showPage()
     guard let updatedLesson = play.lesson, updatedLesson.isFinished, !updatedLesson.step.isRecap else {
       return nil
     }
     if updatedLesson.challenge != nil {
-      play.workspace.focus = .lesson
+      play.focus(on: .lesson)
       return .message("")
     }
     // Enter may show more of the results first, since this message takes a row from them.
-    return .message("\(updatedLesson.verdict). Press Enter to continue, or Backspace to go back.")
+    return .message(
+      "\(updatedLesson.verdict). \(press: .enter) to continue, or \(key: .previousPage) to go back.")
   }
 }
 
@@ -95,7 +95,7 @@ struct SkipCommand: SimpleCommand {
     guard let lesson = play.lesson else { return .needsLesson }
     if lesson.canSkip { return nil }
     return lesson.goal != nil && lesson.taskState == .open && !lesson.isFinished
-      ? .explained("This goal can't be skipped. Press q to leave.")
+      ? .explained("This goal can't be skipped. \(press: .leave) to leave.")
       : .explained("There's nothing to skip on this page.")
   }
 
@@ -115,9 +115,9 @@ struct PreviousCommand: SimpleCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     let isAtStart = play.lesson.map { $0.stepIndex == 0 && $0.pageIndex == 0 && !$0.isFinished } ?? false
-    play.turnPage { $0.previousPage(in: &$1) }
+    play.turnPage(.previous)
     let exit = play.course.nextLesson?.request == .leave ? "to go back" : "to leave"
-    return isAtStart ? .message("This is the first page. Press q \(exit).") : nil
+    return isAtStart ? .message("This is the first page. \(press: .leave) \(exit).") : nil
   }
 }
 
@@ -145,7 +145,7 @@ struct AnswerCommand: NamedCommand {
       return .message("There's no question to answer here.")
     }
     guard option <= lesson.optionCount else { return .invalid(lesson.optionCountMessage) }
-    play.controller.mode.lesson?.selectOption(option)
+    play.apply(.pick(option: option))
     return .redirect(SubmitAnswerCommand())
   }
 }
@@ -153,14 +153,13 @@ struct AnswerCommand: NamedCommand {
 /// Submits the selected option.
 struct SubmitAnswerCommand: UserCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    play.workspace.focus = .lesson
-    play.showText()
-    if let problem = play.controller.changeLesson({ $0.submitAnswer(in: &$1) }) { return .message(problem) }
+    if let problem = play.submitAnswer() { return .message(problem) }
     play.show(.message(play.hasScreen ? "" : "Answered."))
     guard play.lesson?.isPrediction == true else { return nil }
     // A prediction has no feedback yet, so go straight to the run that tests it.
-    play.turnPage { _ = $0.nextPage(in: &$1) }
-    let startsByItself = play.hasScreen && play.lesson?.isBareRun == true && play.controller.startsRunOnEnter
+    play.turnPage(.next)
+    let startsByItself =
+      play.abilities.playsInRealTime && play.lesson?.isBareRun == true && play.controller.startsRunOnEnter
     return startsByItself ? .redirect(PlayPauseCommand()) : nil
   }
 }
@@ -185,15 +184,10 @@ struct HintCommand: SimpleCommand {
       return nil
     }
     guard lesson.isHintUseful else {
-      return .message("There's nothing left to solve on this page. Press Enter to continue.")
+      return .message("There's nothing left to solve on this page. \(press: .enter) to continue.")
     }
-    guard !play.hasScreen || play.layout.tooSmallMessage == nil else { return nil }
-    // The next turn would replace the hint before anyone could read it.
-    play.controller.playback.pause()
-    play.controller.mode.lesson?.revealHint()
-    play.show(lesson.hasMoreHints ? .messageRepeatingPage("") : .message("That was the last hint."))
-    play.refreshPanels()
-    play.send(.hintRevealed, to: .lesson)
+    guard !play.abilities.hasPanels || play.layout.tooSmallMessage == nil else { return nil }
+    play.revealHint()
     return nil
   }
 }
@@ -213,8 +207,10 @@ struct LeaveCommand: UserCommand {
   var traits: CommandTraits { .worksWhileComparing }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    guard closesLayer, play.hasScreen, let layer = RunLayer(topOf: play) else { return .request(.leave) }
-    return layer.close(in: &play)
+    guard closesLayer, play.abilities.hasPanels, let layer = RunLayer(topOf: play) else {
+      return .request(.leave)
+    }
+    return play.close(layer)
   }
 }
 
@@ -230,7 +226,7 @@ struct OpenMenuCommand: SimpleCommand {
 extension PlayScreen {
   /// Turns to the next sheet of a page that doesn't fit, and returns whether there was one.
   mutating func turnSheet() -> Bool {
-    hasScreen && lesson != nil && send(.advance, to: .lesson) != nil
+    abilities.hasPanels && lesson != nil && send(.advance, to: .lesson) != nil
   }
 }
 
@@ -241,5 +237,5 @@ extension LessonRun {
   }
 
   /// The response to a number that isn't one of the options.
-  var optionCountMessage: String { "There are \(optionCount) options here." }
+  var optionCountMessage: StatusText { "There are \(optionCount) options here." }
 }

@@ -15,7 +15,7 @@ struct ModelCommand: SimpleCommand {
   /// What a model lacks is often the very weakness that a question or a goal is about.
   static func refusal(in play: PlayScreen) -> Refusal? {
     if play.course.glossary.isWithheld { return .explained("A test has no notes on the model.") }
-    guard let lesson = play.lesson, !lesson.isFinished, !play.controller.isReplay,
+    guard let lesson = play.lesson, !lesson.isFinished, play.abilities.takesLesson,
       lesson.isQuestionOpen || lesson.goal != nil && lesson.taskState == .open
     else { return nil }
     return .explained("What the model leaves out could give away the answer, so finish this page first.")

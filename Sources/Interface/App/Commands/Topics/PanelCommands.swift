@@ -23,7 +23,7 @@ enum PanelBindings {
       .modifyingAction { $0.panel = panel }
       .refused { play in
         guard let requirement = key.requirement, command.preview(in: play) == nil else { return nil }
-        return .other(requirement)
+        return .other(StatusText(requirement))
       }
   }
 }

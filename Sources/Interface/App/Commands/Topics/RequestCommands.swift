@@ -24,7 +24,7 @@ enum TypedRequests: CommandDefinition {
 /// Opens the system's settings, and gives them the arrow keys.
 struct OpenSettingsCommand: UserCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    play.workspace.focus = .settings
+    play.focus(on: .settings)
     if play.context.hasSettingsBar { play.send(.show(argument: ""), to: .settings) }
     return nil
   }

@@ -18,7 +18,6 @@ struct RetimeCommand: SimpleCommand {
     fileprivate let fault: Command
     fileprivate let moments: DetourMoments
     fileprivate let isEarlier: Bool
-    private let hasScreen: Bool
 
     /// Fails unless the learner has made just one move since the page, and it makes sense at another time.
     init?(in play: PlayScreen) {
@@ -29,14 +28,13 @@ struct RetimeCommand: SimpleCommand {
       self.moments = moments
       fault = move.content
       isEarlier = move.position.instant >= moments.shown.end.instant
-      hasScreen = play.hasScreen
     }
 
     var hint: KeyHint { (RetimeCommand.key, isEarlier ? "try earlier" : "try later") }
 
-    var sentence: String {
+    var sentence: StatusText {
       let moment = isEarlier ? "before the action" : "where the page left off"
-      return "\(hasScreen ? "Press" : "Type") \(RetimeCommand.key) to try that fault \(moment)."
+      return "\(press: .retime) to try that fault \(moment)."
     }
   }
 
@@ -52,12 +50,7 @@ struct RetimeCommand: SimpleCommand {
     let run = offer.isEarlier ? offer.moments.early : offer.moments.shown
     let time = timestampText(run.end.instant)
     var moved = play
-    moved.controller.session.open(run)
-    moved.controller.didOpenRun()
-    moved.controller.beforeRestart = nil
-    moved.controller.attempts.carryOn(from: run.commands)
-    moved.controller.attempts.inheritedMoves = offer.moments.isOwn ? [] : run.commands
-    moved.controller.playback.play()
+    moved.reopen(as: run, isOwn: offer.moments.isOwn)
     switch SubmitCommand(offer.fault).run(in: &moved) {
     case .status(let line):
       play = moved

@@ -13,7 +13,7 @@ struct RetryCommand: UserCommand {
   /// Where that is.
   private let place: String
   /// What `z` would have said.
-  private let undoOutcome: CommandOutcome
+  private let undoOutcome: CommandOutcome?
   /// Whether every move was kept, and there's no need to wait before the next.
   private let isReadyForMove: Bool
   /// The move to make after going back, or nil to only go back.
@@ -52,14 +52,14 @@ struct RetryCommand: UserCommand {
   }
 
   private init?(lost play: PlayScreen) {
-    guard play.controller.hasSetback, play.controller.refusal(traits: []) == nil, !play.isShowingSolution,
+    guard play.controller.isGoalOutOfReach, play.controller.refusal(traits: []) == nil,
+      !play.isShowingSolution,
       let lesson = play.lesson, lesson.page.activity?.permittedKinds != [.set]
     else { return nil }
     var recovered = play
-    guard let (retreat, outcome) = recovered.controller.recover() else { return nil }
-    place = recovered.controller.sentence(for: retreat, from: play.controller.ticks)
-    undoOutcome = recovered.batches.finishUndo(in: &recovered.controller) ?? outcome
-    recovered.controller.didUndo()
+    guard let (retreat, place, outcome) = recovered.recover() else { return nil }
+    self.place = place
+    undoOutcome = outcome
     self.recovered = recovered
     isReadyForMove =
       recovered.session.movesSoFar == play.session.movesSoFar
@@ -75,14 +75,15 @@ struct RetryCommand: UserCommand {
       return .message("That move wasn't made, since the attempt was over. \(line.text)", hint: line.hint)
     }
     // The selection stays on this move's target.
-    play.controller.undoneMove = nil
+    play.keepSelection()
     switch move.run(in: &play) {
     case .status(let line): return .message("\(place) \(line.text)")
     case .alert(let text): return .alert("\(place) \(text)")
     case .turn(var turn):
       turn.sentence = "\(place) \(turn.sentence)"
+      turn.isTick = false
       return .turn(turn)
-    case .present(let overlay, nil): return .present(overlay, message: place)
+    case .present(let overlay, nil): return .present(overlay, message: StatusText(place))
     case let outcome: return outcome
     }
   }

@@ -28,7 +28,7 @@ struct BookmarkCommand: NamedCommand {
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    play.controller.session.bookmark(runName)
+    play.bookmark(as: runName)
     return .message("Bookmarked the run so far as \(runName).")
   }
 }
@@ -94,38 +94,21 @@ struct RerunCommand: NamedCommand {
     do {
       command = try play.commandText.parse(change)
     } catch {
-      return .invalid(error.message)
+      return .invalid(StatusText(error.message))
     }
     if case .replay(let replay) = play.lesson?.page.task, replay.originalName == originalName,
       replay.name == newName, replay.command == command
     {
-      return Self.startLessonReplay(with: &play.controller)
+      return play.startLessonReplay()
     }
-    ScenarioPreload.wait(in: &play)
+    play.awaitScenario()
     guard let run = play.session.run(named: originalName) else {
       return .unknownRun(originalName, among: play.session.bookmarks.map(\.name))
     }
-    if play.session.bookmark(named: originalName) == nil { play.controller.session.bookmark(originalName) }
-    play.controller.session.open(Session.makeReplay(of: run, named: newName, with: command))
-    play.controller.session.bookmark(newName)
-    play.controller.changeLesson { $0.resetObserver(in: &$1) }
-    play.controller.didOpenRun()
+    play.rerun(run, as: newName, with: command)
     let skipped = SkippedMoves(of: run, inRerun: play.world)
     let report = skipped.sentence(about: "This run") ?? "This run is \(newName), with \(change)."
     return .message("\(report) Try :compare \(originalName) \(newName).")
-  }
-
-  /// Starts playing the replay that the lesson's page asks for.
-  static func startLessonReplay(with controller: inout RunController) -> CommandOutcome {
-    if let problem = controller.changeLesson({ $0.startReplay(in: &$1) }) { return .message(problem) }
-    controller.playback.play()
-    guard case .replay(let replay) = controller.lesson?.page.task else { return .ignored }
-    let original = controller.lesson?.origin(in: controller.session)?.rawValue ?? "the run"
-    let change = replay.change(printedBy: controller.session.commandText).replacing("`", with: "")
-    let skipped = controller.session.bookmark(named: replay.originalName).map {
-      SkippedMoves(among: $0.allMoves, from: $0.scenario.roster, to: controller.session.scenario.roster)
-    }
-    return .message(skipped?.sentence(about: "The replay") ?? "Replaying \(original) with \(change).")
   }
 }
 
@@ -154,9 +137,9 @@ enum CompareCommand: NamedCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard case .runs(let leftName, let rightName) = self else {
-      return Self.endComparison(in: &play.controller)
+      return play.endComparison()
     }
-    ScenarioPreload.wait(in: &play)
+    play.awaitScenario()
     let runNames = play.session.runNames
     guard let left = play.session.run(named: leftName) else {
       return .unknownRun(leftName, among: runNames)
@@ -169,24 +152,14 @@ enum CompareCommand: NamedCommand {
         "\(leftName) is a run of \(left.scenario.system.name), \(rightName) of \(right.scenario.system.name)."
       )
     }
-    play.controller.playback.pause()
-    // A comparison shows every node of both runs.
-    play.controller.audience = .everyone
     let title = "Comparing \(leftName) and \(rightName)"
     let progress = play.progress
     progress.start(title)
-    play.controller.mode.comparison = RunComparison(
+    let comparison = RunComparison(
       Comparison(left, right, at: play.session.now) { progress.report($0) },
       reusing: play.controller.storyTracker, progress: progress)
-    return .message("\(title). Playback keys move both. Press Esc to exit.")
-  }
-
-  static func endComparison(in controller: inout RunController) -> CommandOutcome? {
-    guard controller.mode.isComparing else {
-      return .message("No comparison is open. Use :compare with the names of two runs.")
-    }
-    controller.mode.comparison = nil
-    return controller.pause(with: .message("Back in the run \(controller.session.name)."))
+    play.start(comparison, isPlaying: false)
+    return .message("\(title). Playback keys move both. \(press: .escape) to exit.")
   }
 }
 

@@ -29,7 +29,7 @@ struct DigitCommand: UserCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if play.send(.digit(digit), to: play.workspace.focus) != nil { return nil }
-    if let lesson = play.lesson, lesson.isQuestionOpen, !play.controller.isReplay {
+    if let lesson = play.lesson, lesson.isQuestionOpen, play.abilities.takesLesson {
       guard (1...lesson.optionCount).contains(digit) else { return .message(lesson.optionCountMessage) }
       // Nobody means to answer a question that's on a later sheet.
       if play.turnSheet() { return nil }
@@ -37,17 +37,17 @@ struct DigitCommand: UserCommand {
     }
     // A second number is a change of mind, and not a wish to inspect a node.
     if let page = play.lesson?.page, case .question = page.task, page.activity == nil,
-      !play.controller.isReplay
+      play.abilities.takesLesson
     {
-      return .message("You've answered this one. Press Enter to continue.")
+      return .message("You've answered this one. \(press: .enter) to continue.")
     }
     let continued = play.node(completing: digit)
     guard let id = continued ?? play.nodeNumbers.first(where: { $0.value == digit })?.key,
       play.isInPicture(id) || !play.moves(on: .node(id)).isEmpty
     else { return .message("Nothing in the picture has the number \(digit).") }
     play.perform(SelectTargetCommand(target: .node(id)))
-    play.selectionState.isTypingNumber = continued == nil
-    play.workspace.focus = play.context.homePanel
+    if continued == nil { play.awaitDigit() } else { play.endKeySequence() }
+    play.focus(on: play.context.homePanel)
     return nil
   }
 }
@@ -83,7 +83,7 @@ struct MoveCommand: UserCommand {
   private func destination(in play: PlayScreen) -> NodeID {
     let current = if case .message(let name) = play.selection { name.from } else { play.selection?.node }
     let ids = play.selectableNodes
-    guard play.hasScreen, let current, let map = play.workspace.stageMap(in: play.context),
+    guard play.abilities.hasPanels, let current, let map = play.workspace.stageMap(in: play.context),
       let neighbor = map.neighbor(of: current, toward: move)
     else { return ids.cycle(from: current, by: move.step) ?? NodeID(0) }
     guard neighbor == current, move == .right else { return neighbor }
@@ -103,10 +103,10 @@ struct CycleTabsCommand: UserCommand {
   var traits: CommandTraits { [.worksWhileComparing, .needsScreen, .onlyLooks] }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    if let outcome = play.controller.mode.comparison?.highlightOtherRun() { return outcome }
+    if let outcome = play.highlightOtherRun() { return outcome }
     let tabs = play.layout.tabs
     guard tabs.panels.count > 1 else {
-      return .message("This page has one view. Press ? and type view for others.")
+      return .message("This page has one view. \(press: .help) and type view for others.")
     }
     return .redirect(OpenTabCommand(panel: tabs.panel(after: step)))
   }
@@ -118,16 +118,8 @@ struct OpenTabCommand: UserCommand {
   var traits: CommandTraits { .onlyLooks }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    if panel == .lesson {
-      play.workspace.isReading = true
-      if !play.takesMoves { play.workspace.focus = .lesson }
-      return nil
-    }
-    if play.layout.tabs.current == .lesson { play.workspace.isReading = false }
-    play.workspace.show(StagedView(panel: panel), in: play.context)
-    if panel == .diagram, play.takesMoves, play.context.lessonPanels.contains(.settings) {
-      play.workspace.focus = .settings
-    }
+    play.openTab(panel)
+    guard panel != .lesson else { return nil }
     // After a jump, or a look at the clocks, the status line says how to get back here.
     let hasReturned = panel == .story && play.storyController.state.bookmark != nil || play.isExplaining
     return hasReturned ? .message("") : nil
@@ -153,9 +145,9 @@ struct FocusCommand: NamedCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     let focusable = play.workspace.focusablePanels(in: play.context)
     guard let panel = PanelID(named: panelName), focusable.contains(panel) else {
-      return .invalid(unknownNameMessage("No panel", panelName, among: focusable.map(\.rawValue)))
+      return .invalid(StatusText(unknownNameMessage("No panel", panelName, among: focusable.map(\.rawValue))))
     }
-    play.workspace.focus = panel
+    play.focus(on: panel)
     return nil
   }
 }
@@ -197,7 +189,8 @@ enum SelectCommand: NamedCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard case .named(let name) = self else { return CycleMessagesCommand(step: 1).run(in: &play) }
     guard let target = Self.target(named: name, in: play.roster) else {
-      return .invalid(unknownNameMessage("No node or client named", name, among: play.roster.names))
+      return .invalid(
+        StatusText(unknownNameMessage("No node or client named", name, among: play.roster.names)))
     }
     return .redirect(SelectTargetCommand(target: target))
   }
@@ -212,7 +205,7 @@ struct CycleMessagesCommand: UserCommand {
 
   /// Returns whether the clock may run until there's a message. Catching one would otherwise take reflexes.
   static func mayRunAhead(in play: PlayScreen) -> Bool {
-    play.lesson == nil && play.takesMoves && play.hasScreen && !play.world.hasPrograms
+    play.lesson == nil && play.takesMoves && play.abilities.playsInRealTime && !play.world.hasPrograms
       && play.session.nextTime != nil
   }
 
@@ -236,7 +229,8 @@ struct CycleMessagesCommand: UserCommand {
     let actionable = play.actionableMessages
     let messages = actionable.isEmpty ? all : actionable
     guard let next = messages.cycle(from: play.selection, by: step) else {
-      return .message("No messages are in flight. Press Space to play, or . for the next event.")
+      return .message(
+        "No messages are in flight. \(press: .play) to play, or \(key: .step) for the next event.")
     }
     guard next != play.selection else { return .message("There's no other message to select.") }
     return SelectTargetCommand(target: next).run(in: &play)
@@ -255,27 +249,29 @@ struct SelectTargetCommand: UserCommand {
     case .node(let id):
       let audience = play.controller.audience
       guard audience.canSee(id) else {
-        return .message("\(play.roster.name(id)) is hidden. Press v to switch to its view.")
+        let name = play.roster.name(id)
+        let advice = Advice("v", command: "node-view \(name)")
+        return .message("\(name) is hidden. \(press: advice) to switch to its view.")
       }
       // The action bar has no room to say why it offers nothing.
-      if play.takesMoves, play.hasScreen, audience == .everyone,
+      if play.takesMoves, play.abilities.hasPanels, audience == .everyone,
         play.offeredMoves.allSatisfy({ $0.subject != .request(from: id) }),
         let refusal = play.controller.legalMoves.refusal(ofMovesOn: id)
       {
         return .message(refusal.message)
       }
       // Why the puzzle has stopped matters more, and the action bar names the selection.
-      if play.visibleStatusLine.isPause, play.hasScreen { return nil }
+      if play.visibleStatusLine.isPause, play.abilities.hasPanels { return nil }
       // A lesson's picture already shows what matters about a node, in the lesson's own words.
-      if play.lesson != nil, play.hasScreen, audience == .everyone {
+      if play.lesson != nil, play.abilities.hasPanels, audience == .everyone {
         return .message("\(play.roster.name(id)) is selected.")
       }
       return .message(about: play.session) {
-        StatusSentence.describe(audience.view(of: id, in: $0.world), in: $0.world.schema)
+        StatusText(StatusSentence.describe(audience.view(of: id, in: $0.world), in: $0.world.schema))
       }
     case .link(let link): return describe(link, in: play)
     case .message(let name):
-      play.controller.playback.pause()
+      play.pause()
       return play.world.inFlightMessages.first { $0.name == name }.map { describe($0, in: play) }
     }
   }
@@ -283,7 +279,7 @@ struct SelectTargetCommand: UserCommand {
   private func describe(_ direction: Direction, in play: PlayScreen) -> CommandOutcome {
     let name = play.commandText.print(direction.oneWay)
     guard play.controller.audience == .everyone else {
-      return .message("\(name) is hidden, because nodes can't see links. Press Esc to exit.")
+      return .message("\(name) is hidden, because nodes can't see links. \(press: .closeNodeView) to exit.")
     }
     return .message(about: play.session) { "\(name) \(Self.state(of: direction, in: $0.world))." }
   }
@@ -305,7 +301,7 @@ struct SelectTargetCommand: UserCommand {
       subject += " (\(field.label.map { "\($0)=" } ?? "")\(field.roundedText))"
     }
     let now = play.world.now
-    let text = "\(subject) \(message.deliveryState(at: now))."
+    let text: StatusText = "\(subject) \(message.deliveryState(at: now))."
     return .message(about: play.session) { $0.now == now ? text : nil }
   }
 }

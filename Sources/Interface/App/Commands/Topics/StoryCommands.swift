@@ -100,24 +100,22 @@ enum WhyCommand: NamedCommand {
     if play.storyController.state.explanation == nil {
       let showStory = CommandOutcome.redirect(ShowViewCommand(view: StagedView(panel: .story)))
       guard play.mayExplain else { return showStory }
-      StoryController.request(in: &play)
+      play.tellStory()
       let answer = makeExplanation(in: play)
       if answer?.explanation.breach == nil, !play.world.programProblems.isEmpty {
         return .redirect(ProblemsCommand())
       }
       guard let (explanation, time) = answer else {
-        let advice = play.controller.isReplay ? "Ask again after a move has been made." : "Make a move first."
+        let advice =
+          play.abilities.changesRun ? "Make a move first." : "Ask again after a move has been made."
         return play.isFreePlay ? .message("There's nothing to explain yet. \(advice)") : showStory
       }
       let failure =
         play.context.mayFollowRequests ? RequestFinder(play.world).firstFailure(in: explanation.episode) : nil
-      play.storyController.open(explanation, askedAt: time, offering: failure)
-      play.storyController.coveredView = play.workspace.openPanels
-      if play.isFreePlay { play.storyController.startReruns() }
-      play.workspace.storyCursor = explanation.breach?.problem.worst ?? explanation.steps.first?.entry
+      play.open(explanation, askedAt: time, offering: failure)
     }
-    play.controller.playback.pause()
-    play.workspace.show(StagedView(panel: .story), in: play.context)
+    play.pause()
+    play.bringForward(StagedView(panel: .story))
     return .message("")
   }
 
@@ -131,7 +129,7 @@ enum WhyCommand: NamedCommand {
     let story = tracker.story
     let episodes = EpisodeList(tracker, in: session.world)
     // A slow check can announce a breach after its episode is over.
-    let announced = play.visibleStatusLine.isPause ? play.storyController.announcedBreaches.last : nil
+    let announced = play.visibleStatusLine.isPause ? play.breachWatch.announced.last : nil
     let line = story.lines.first { $0.entry.isSame(as: announced ?? play.workspace.storyCursor) }
     let selected = line.map { episodes.episode(at: $0.time) }
     let episode = selected.flatMap { $0.needsExplaining ? $0 : nil } ?? episodes.latest
@@ -179,11 +177,10 @@ private struct Alternative: UserCommand {
     let runs = Comparison(original.copy(named: "as played"), run.copy(named: name), at: start) {
       progress.report($0)
     }
-    play.controller.mode.comparison = RunComparison(
-      runs, reusing: play.controller.storyTracker, progress: progress)
-    play.controller.mode.comparison?.skipSharedPast()
-    play.controller.playback.play()
-    return .message("\(introduction) Press Esc to go back.")
+    var comparison = RunComparison(runs, reusing: play.controller.storyTracker, progress: progress)
+    comparison.skipSharedPast()
+    play.start(comparison, isPlaying: true)
+    return .message("\(introduction) \(press: .escape) to go back.")
   }
 }
 
@@ -220,36 +217,20 @@ struct JumpInStoryCommand: UserCommand {
   var traits: CommandTraits { .onlyLooks }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    play.controller.playback.pause()
-    guard let line else {
-      return play.storyController.state.bookmark.flatMap { play.controller.seek(to: $0.time) }
-    }
-    play.storyController.addBookmark(play.controller.visibleRun, at: play.world)
+    guard let line else { return play.returnFromJump() }
     // Several nodes' steps, or moves that were made together, are shown once they've all happened.
     let isGroup = line.count == 1 && (line.kind == .turningPoint || line.last.time == line.time)
     let origin = (play.session.now, play.world.traceCount)
-    seek(to: isGroup ? line.last : line.entry, in: &play.controller)
+    play.jump(to: isGroup ? line.last : line.entry)
     guard play.layout[.diagram] == nil else {
       let hasMoved = origin != (play.session.now, play.world.traceCount)
       return .message(hasMoved ? "" : "You're already at that moment.")
     }
     let subject = play.isExplaining ? "explanation" : "story"
-    play.workspace.show(.cluster, in: play.context)
+    play.bringForward(.cluster)
     let now = play.session.now
-    let text = "At \(storyTimeText(line.time)). Press Tab to go back to the \(subject)."
+    let text: StatusText =
+      "At \(storyTimeText(line.time)). \(press: .key("Tab")) to go back to the \(subject)."
     return .message(about: play.session) { $0.now == now ? text : nil }
-  }
-
-  private func seek(to entry: StoryEntry, in controller: inout RunController) {
-    // A node's story is timed by its own clock.
-    let original =
-      controller.audience == .everyone ? nil : controller.storyTracker?.entries.first(where: entry.isSame)
-    let time = (original ?? entry).time
-    controller.jump(to: time)
-    // More can happen in the same instant, which belongs to later lines.
-    let world = controller.session.world
-    if entry.record + 1 < world.traceCount, entry.record >= 0, world.traceEvent(entry.record).time == time {
-      controller.jump(toRecord: entry.record)
-    }
   }
 }

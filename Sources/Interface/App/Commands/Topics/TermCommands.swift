@@ -76,7 +76,7 @@ struct TermsInView {
 
   private var pictureLines: [String] {
     let layout = play.layout
-    guard play.hasScreen, let rect = layout[.diagram] ?? layout.headlines else { return [] }
+    guard play.abilities.hasPanels, let rect = layout[.diagram] ?? layout.headlines else { return [] }
     var canvas = Canvas(play.size)
     PlayView(play, theme: Theme()).draw(.diagram, on: &canvas, in: rect)
     return canvas.rows

@@ -14,8 +14,7 @@ extension CommandTopic {
   ])
 }
 
-/// Starts playing. If the lesson's page is waiting for a replay, this starts it. If the next page tests the
-/// learner's prediction, this turns to that page first.
+/// Starts playing.
 struct PlayPauseCommand: SimpleCommand {
   static let name = "play"
   static let bindings = [
@@ -28,18 +27,7 @@ struct PlayPauseCommand: SimpleCommand {
   var traits: CommandTraits { .worksWhileComparing }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    play.controller.playback.stopStepping()
-    // An explanation doesn't change as the run plays, so there would be nothing to watch.
-    if play.isExplaining, play.layout[.diagram] == nil { play.workspace.show(.cluster, in: play.context) }
-    if play.lesson?.awaitsReplay == true { return RerunCommand.startLessonReplay(with: &play.controller) }
-    if play.lesson?.nextPageScoresPrediction == true {
-      play.turnPage { _ = $0.nextPage(in: &$1) }
-      return play.lesson?.awaitsReplay == true || play.controller.isAtPlayEnd ? nil : play.controller.play()
-    }
-    // A status would take a row from the text that goes with the scene.
-    if play.controller.playScene() { return .message("") }
-    return play.controller.isAtPlayEnd
-      ? play.controller.pause(with: play.controller.endOfRunOutcome) : play.controller.play()
+    play.startPlaying()
   }
 }
 
@@ -55,7 +43,7 @@ struct PauseCommand: SimpleCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     // On a screen, the title says so.
-    play.controller.pause(with: .message(play.hasScreen ? "" : "Paused."))
+    play.pause(with: .message(play.hasScreen ? "" : "Paused."))
   }
 }
 
@@ -77,11 +65,7 @@ struct StepCommand: NamedCommand {
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    if let outcome = play.controller.mode.comparison?.step(isForward: isForward) {
-      return play.controller.pause(with: outcome)
-    }
-    play.controller.playback.startStepping()
-    return isForward ? play.controller.step() : play.controller.stepBack()
+    play.step(isForward: isForward)
   }
 }
 
@@ -102,32 +86,17 @@ struct MarkerCommand: NamedCommand {
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    let noMarkerMessage = isNext ? "No later markers." : "No earlier markers."
+    let noMarkerMessage: StatusText = isNext ? "No later markers." : "No earlier markers."
     if let comparison = play.controller.mode.comparison {
-      guard let time = nearest(of: comparison.runs.markerTimes, from: comparison.runs.now) else {
+      guard let time = comparison.runs.markerTimes.nearest(to: comparison.runs.now, isNext: isNext) else {
         return .message((isNext ? comparison.unreachableMarkerMessage : nil) ?? noMarkerMessage)
       }
-      play.controller.playback.pause()
-      return play.controller.mode.comparison?.seek(to: time)
+      return play.seek(to: .time(time - .zero))
     }
     guard play.controller.audience == .everyone else {
-      return .message("Markers are hidden in a node's view. Press v to see everything.")
+      return .message("Markers are hidden in a node's view. \(press: .leaveNodeView) to see everything.")
     }
-    play.controller.playback.pause()
-    if isNext {
-      ScenarioPreload.wait(in: &play) {
-        nearest(of: $0.controller.markerTimes(), from: $0.session.now) != nil
-      }
-    }
-    guard let time = nearest(of: play.controller.markerTimes(), from: play.session.now) else {
-      return .message(noMarkerMessage)
-    }
-    play.controller.jump(to: time)
-    return .describeCurrentEvent
-  }
-
-  private func nearest(of times: [Instant], from now: Instant) -> Instant? {
-    isNext ? times.first { $0 > now } : times.last { $0 < now }
+    return play.jumpToMarker(isNext: isNext) ? .describeCurrentEvent : .message(noMarkerMessage)
   }
 }
 
@@ -153,7 +122,7 @@ struct SpeedCommand: NamedCommand {
     guard !play.controller.isBoundToRealTime else {
       return .invalid("Your program is running in real time, so it can only play at x1.")
     }
-    play.controller.clock.chosenSpeed = speed
+    play.setSpeed(speed)
     guard let speed else { return .message("Automatic speed: playback slows down for whatever matters.") }
     let time = abbreviated(speed.realTimePerSecond)
     let pace =
@@ -175,7 +144,7 @@ extension SpeedCommand {
       Speed.all.filter { $0.rate < automaticRate && $0.rate <= steadyRate } + [nil]
       + Speed.all.filter { $0.rate > automaticRate }
     func rate(of speed: Speed?) -> Double { speed?.rate ?? automaticRate }
-    let current = controller.clock.chosenSpeed
+    let current = controller.speed.chosenSpeed
     let next =
       isUp
       ? speeds.firstIndex { rate(of: $0) > rate(of: current) }
@@ -238,19 +207,7 @@ struct SeekCommand: NamedCommand {
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    if let runs = play.controller.mode.comparison?.runs {
-      play.controller.playback.pause()
-      return play.controller.mode.comparison?.seek(to: target.time(now: runs.now, end: runs.end))
-    }
-    if target == .start { play.controller.playback.pause() }
-    if let end = play.activePreload?.end {
-      ScenarioPreload.wait(in: &play, for: target.time(now: play.session.now, end: end))
-    }
-    let time = target.time(now: play.session.now, end: play.session.end)
-    let isSimulated = time <= play.session.end
-    let outcome = play.controller.seek(to: time)
-    if isSimulated, play.controller.isStoryBehind { play.controller.startCatchingUp() }
-    return outcome
+    play.seek(to: target)
   }
 }
 
@@ -261,9 +218,8 @@ struct JumpCommand: UserCommand {
   var traits: CommandTraits { .onlyLooks }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    let record = play.controller.visibleRun.indexInWholeTrace(index)
-    play.controller.jump(toRecord: record)
-    return .message(play.playhead.lastEvent, hint: StatusHint.playFromHere)
+    play.jump(toEvent: index)
+    return .message(StatusText(play.playhead.lastEvent), hint: StatusHint.playFromHere)
   }
 }
 
@@ -289,22 +245,16 @@ struct ResetCommand: NamedCommand {
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    play.controller.playback.pause()
+    play.pause()
     switch scope {
     case .lesson where play.lesson != nil && !isConfirmed:
       return .message("You can't undo this. To confirm, type :\(text) yes")
     case .lesson where play.lesson != nil:
-      play.turnPage { lesson, session in
-        session.start(lesson.lesson.scenario, name: session.name)
-        lesson = LessonRun(lesson.lesson, isPreview: lesson.isPreview)
-        lesson.open(step: nil, in: &session)
-      }
+      play.turnPage(.restartLesson)
       return .message("Started the lesson over.")
     case .step where play.lesson?.isReplayPage == true && play.lesson?.taskState == .done:
-      return RerunCommand.startLessonReplay(with: &play.controller)
-    case .step, .lesson:
-      if let script = play.controller.scenarioFile { return play.restart(script) }
-      return play.isShowingSolution ? play.leaveSolution() : play.controller.restart()
+      return play.startLessonReplay()
+    case .step, .lesson: return play.startOver()
     }
   }
 }
@@ -328,10 +278,7 @@ struct UndoCommand: SimpleCommand {
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    guard !play.isShowingSolution else { return play.leaveSolution() }
-    defer { play.controller.didUndo() }
-    let outcome = play.controller.recover()?.outcome ?? play.controller.undo()
-    return play.batches.finishUndo(in: &play.controller) ?? outcome
+    play.undo(recovering: true)
   }
 }
 
@@ -342,17 +289,14 @@ struct UndoMoveCommand: SimpleCommand {
     RunBinding.keyless("after a loss, undo just one move", UndoMoveCommand()).suggested()
       .refused { play in
         guard case .lost = play.lesson?.puzzle?.verdict(in: play.session) else {
-          return .other("is for an attempt that's over: press z to undo")
+          return .other("is for an attempt that's over: \(press: .undo) to undo")
         }
         return play.session.movesSoFar.isEmpty ? .nothingToUndo : nil
       }
   ]
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    guard !play.isShowingSolution else { return play.leaveSolution() }
-    defer { play.controller.didUndo() }
-    let outcome = play.controller.undo()
-    return play.batches.finishUndo(in: &play.controller) ?? outcome
+    play.undo(recovering: false)
   }
 }
 
@@ -365,7 +309,6 @@ struct RedoCommand: SimpleCommand {
   ]
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    defer { play.batches.finishRedo(in: &play.controller) }
-    return play.controller.redo()
+    play.redo()
   }
 }

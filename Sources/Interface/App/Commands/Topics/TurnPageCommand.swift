@@ -1,3 +1,4 @@
+import Engine
 import Lessons
 import Panels
 import Sessions
@@ -15,25 +16,24 @@ struct TurnPageCommand: UserCommand {
   var traits: CommandTraits { .needsScreen }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    guard play.hasScreen, let lesson = play.lesson else { return nil }
-    // The panel has something to say only if it can't scroll any further.
-    let context = play.context
-    if play.workspace.send(.scroll(step), to: .lesson, in: context)?.isEmpty == true { return nil }
+    guard play.abilities.hasPanels, let lesson = play.lesson else { return nil }
+    if play.scrollPage(by: step) { return nil }
     return step > 0 ? forward(in: lesson) : back(in: lesson, on: play)
   }
 
   private func forward(in lesson: LessonRun) -> CommandOutcome {
-    if lesson.isFinished { return .message("This is the last page. Press Enter to continue.") }
+    if lesson.isFinished { return .message("This is the last page. \(press: .enter) to continue.") }
     if lesson.isQuestionOpen { return .message("Answer the question first: press an option's number.") }
     guard lesson.goal != nil, lesson.taskState == .open else { return .redirect(ConfirmCommand()) }
-    return .message("Reach the goal to go on\(lesson.canSkip ? ", or press G to skip it" : "").")
+    let offer: StatusText = lesson.canSkip ? ", or \(press: .skip) to skip it" : ""
+    return .message("Reach the goal to go on\(offer).")
   }
 
   private func back(in lesson: LessonRun, on play: PlayScreen) -> CommandOutcome {
     if lesson.challenge != nil || play.showsRestOfRecap { return .message("Top of the page.") }
     // Someone who scrolls up to reread the goal doesn't mean to abandon their attempt.
     if play.takesMoves, lesson.taskState == .open, !play.session.movesSoFar.isEmpty {
-      return .message("Top of the page. Press Backspace for the previous one.")
+      return .message("Top of the page. \(press: .previousPage) for the previous one.")
     }
     return .redirect(PreviousCommand())
   }
@@ -42,7 +42,9 @@ struct TurnPageCommand: UserCommand {
 extension PlayScreen {
   /// Whether the keys act on a lesson's page, as opposed to a puzzle or a view that's open beside the page.
   var isOnPage: Bool {
-    guard hasScreen, !controller.isReplay, !controller.mode.isComparing, let lesson else { return false }
+    guard abilities.hasPanels, abilities.takesLesson, !controller.mode.isComparing, let lesson else {
+      return false
+    }
     if takesMoves { return lesson.isQuestionOpen && workspace.focus == .lesson }
     return [.lesson, .diagram].contains(workspace.focus)
   }
@@ -51,7 +53,7 @@ extension PlayScreen {
   var isOnStillPage: Bool {
     guard isOnPage, !takesMoves, let lesson, lesson.isTextPage else { return false }
     if lesson.step.isRecap { return workspace.isReading }
-    return controller.isAtPlayEnd && controller.sceneStretch == nil && !controller.hasPlayedOnPage
+    return controller.isAtEndOfPageRun && controller.sceneStretch == nil && !controller.hasPlayedOnPage
       && !lesson.nextPageScoresPrediction
   }
 

@@ -78,10 +78,7 @@ struct PictureCommand: NamedCommand {
   private func show(_ picture: PictureChoice, in play: inout PlayScreen) -> CommandOutcome {
     let pictures = play.world.pictures
     if let problem = pictures.problem(with: picture) { return .invalid("\(problem.capitalizedFirst).") }
-    play.controller.chosenPicture = picture
-    play.putOnStage(.cluster)
-    // Another picture may have other nodes for the digits to select.
-    play.updateSelection(isNewPage: true)
+    play.switchPicture(to: picture)
     return .message("Picture: \(pictures[picture.name]?.title ?? picture.name).")
   }
 }
@@ -93,6 +90,17 @@ struct PanelSearch: Sendable {
   /// Returns the panel to search: the focused one if it's searchable, and otherwise the events.
   func panel(forFocus focus: PanelID) -> PanelID {
     focus.info?.traits.contains(.searchable) == true ? focus : .events
+  }
+
+  /// Returns when the story's last match is told, up to the playhead or up to the end of the run.
+  func lastMatch(inStoryOf run: RunController, looksAhead: Bool) -> Instant? {
+    guard var tracker = run.storyTracker else { return nil }
+    if looksAhead { tracker.show(run.session.worldAtEnd) }
+    let needle = text.lowercased()
+    // A line's first words are there before its repeats have been counted.
+    return tracker.story.lines.filter { $0.matches(needle) }.map {
+      ($0.count > 1 && $0.entry.text.lowercased().contains(needle) ? $0.entry : $0.last).timeTold
+    }.max()
   }
 }
 
@@ -114,33 +122,16 @@ struct FindCommand: NamedCommand {
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? { Self(arguments: "") }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    if !arguments.isEmpty { play.search.text = arguments }
-    guard !play.search.text.isEmpty else { return .message("No search yet. Press / and type what to find.") }
+    if !arguments.isEmpty { play.startSearch(for: arguments) }
+    guard !play.search.text.isEmpty else {
+      return .message("No search yet. \(press: .key("/")) and type what to find.")
+    }
     let panel = play.search.panel(forFocus: play.workspace.focus)
     let prefersStory = panel != play.workspace.focus || panel == .story && !play.isExplaining
-    if prefersStory, Self.searchStory(in: &play, isNewSearch: !arguments.isEmpty) { return nil }
-    play.workspace.focus = panel
+    if prefersStory, play.searchStory(isNewSearch: !arguments.isEmpty) { return nil }
+    play.focus(on: panel)
     play.send(.find(isNewSearch: !arguments.isEmpty), to: panel)
     return nil
-  }
-
-  /// Opens the story at a match, or returns false if it has none. A replay skips ahead to its last match.
-  static func searchStory(in play: inout PlayScreen, isNewSearch: Bool) -> Bool {
-    guard var tracker = play.controller.storyTracker else { return false }
-    let looksAhead = play.controller.isReplay && play.controller.audience == .everyone
-    if looksAhead { tracker.show(play.session.worldAtEnd) }
-    let needle = play.search.text.lowercased()
-    let matches = tracker.story.lines.filter { $0.matches(needle) }
-    // A line's first words are there before its repeats have been counted.
-    let times = matches.map {
-      ($0.count > 1 && $0.entry.text.lowercased().contains(needle) ? $0.entry : $0.last).timeTold
-    }
-    guard let time = times.max() else { return false }
-    if looksAhead, time > play.session.now { play.controller.session.seek(to: time) }
-    play.storyController.closeExplanation()
-    play.putOnStage(StagedView(panel: .story))
-    play.send(.find(isNewSearch: isNewSearch), to: .story)
-    return true
   }
 }
 
@@ -192,7 +183,7 @@ struct FilterCommand: NamedCommand {
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    play.workspace.focus = .events
+    play.focus(on: .events)
     play.send(.filter(filter), to: .events)
     return nil
   }
@@ -226,15 +217,18 @@ struct NodeViewCommand: NamedCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard let node else {
-      play.controller.audience = .everyone
+      play.show(to: .everyone)
       return .message("Showing everything again. No node in the system has this view.")
     }
     guard let id = play.roster.id(named: node) else {
-      play.show(.invalid(unknownNameMessage("No node", node, among: play.roster.names)))
+      play.show(.invalid(StatusText(unknownNameMessage("No node", node, among: play.roster.names))))
       return .ignored
     }
-    play.controller.audience = .node(id)
+    play.show(to: .node(id))
     play.selection = .node(id)
-    return .message("Showing only what \(node) knows. Press v to exit, or v on another node to switch.")
+    let other = play.hasScreen ? "v on" : "node-view with"
+    return .message(
+      "Showing only what \(node) knows. \(press: .leaveNodeView) to exit, or \(other) another node to switch."
+    )
   }
 }

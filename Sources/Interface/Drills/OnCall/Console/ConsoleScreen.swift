@@ -15,7 +15,7 @@ struct ConsoleScreen {
   let theme: Theme
   /// What the clock is doing.
   var clockState = "Paused"
-  var status = ""
+  var status: StatusText = ""
 
   private var muted: Style { theme.style(.muted) }
   /// Everything above the status line.
@@ -45,9 +45,11 @@ struct ConsoleScreen {
     guard console.tab != .diagnosis else { return }
     if console.tab == .overview { alertText.draw(on: &canvas, in: bounds.inset(top: 2 + gap)) }
     pane.draw(on: &canvas, in: pageArea)
-    if console.searchField == nil, status.columns > bounds.width { return drawLongStatus(on: &canvas) }
+    if console.searchField == nil, status.onScreen.columns > bounds.width {
+      return drawLongStatus(on: &canvas)
+    }
     actionsUnderWay.draw(on: &canvas, in: bounds.inset(top: pageArea.maxY))
-    var line = [status.isEmpty ? Span(situation.warning ?? "", theme.style(.waiting)) : Span(status)]
+    var line = [status.isEmpty ? Span(situation.warning ?? "", theme.style(.waiting)) : Span(status.onScreen)]
     if let field = console.searchField {
       let hint = field.text.isEmpty ? " words to find, or -word to leave lines out" : ""
       line = [Span("/" + field.text), Span(hint, muted)]

@@ -107,7 +107,7 @@ struct Debrief: Sendable {
 
   // MARK: The screen
 
-  func draw(on canvas: inout Canvas, theme: Theme, status: String) {
+  func draw(on canvas: inout Canvas, theme: Theme, status: StatusText) {
     if isDiagnosed {
       PostmortemScreen(self, size: canvas.size, theme: theme).draw(on: &canvas, status: status)
     } else {

@@ -1,5 +1,6 @@
 import App
 import Documents
+import Engine
 import Incidents
 import Lessons
 import Stage
@@ -81,10 +82,10 @@ struct DiagnosisForm: Sendable {
   }
 
   /// Draws the form below the console's title and tabs.
-  func draw(on canvas: inout Canvas, heading: String, status: String, theme: Theme) {
+  func draw(on canvas: inout Canvas, heading: String, status: StatusText, theme: Theme) {
     let page = layout(heading: heading, on: canvas.size, theme: theme).page
     page.text.drawMarkingOverflow(on: &canvas, in: page.area, offset: page.offset, theme: theme)
-    let advice = "Press an option's key. The other tabs have the evidence."
+    let advice: StatusText = "Press an option's key. The other tabs have the evidence."
     canvas.drawStatus(
       status, or: advice, below: Rect(canvas.size).inset(bottom: 2), theme: theme)
   }

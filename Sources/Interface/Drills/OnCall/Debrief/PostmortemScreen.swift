@@ -111,7 +111,7 @@ struct PostmortemScreen {
 
   // MARK: Drawing
 
-  func draw(on canvas: inout Canvas, status: String) {
+  func draw(on canvas: inout Canvas, status: StatusText) {
     drawTitle(on: &canvas)
     let picture = pageAreas.picture
     let chart = SignalChart(
@@ -135,7 +135,7 @@ struct PostmortemScreen {
     let text = text
     text.draw(on: &canvas)
     let work = debrief.postmortem.isComplete ? "" : "Replaying the incident with other responses…"
-    canvas.drawStatus(status, or: work, below: body, text: text, theme: theme)
+    canvas.drawStatus(status, or: StatusText(work), below: body, text: text, theme: theme)
   }
 
   private func drawTitle(on canvas: inout Canvas) {

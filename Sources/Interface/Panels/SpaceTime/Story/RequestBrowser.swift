@@ -63,13 +63,13 @@ struct RequestBrowser {
     let ended = RequestFinder.Filter.endedInFailure(since: .zero)
     let filter = finder.first(ended) == nil ? .failed : ended
     if let next = finder.first(filter, after: choice) { return [.follow(next)] }
-    guard let first = finder.first(filter) else { return [.showMessage(finder.lackOfFailures)] }
+    guard let first = finder.first(filter) else { return [.showMessage(StatusText(finder.lackOfFailures))] }
     guard first != choice else { return [.showMessage("This is the only failure in the trace.")] }
     return [.follow(first), .showMessage("No later request has failed, so this is the first that did.")]
   }
 
   private func follow(_ request: RequestChoice?, orSay message: String) -> [Intent] {
-    request == nil || request == choice ? [.showMessage(message)] : [.follow(request)]
+    request == nil || request == choice ? [.showMessage(StatusText(message))] : [.follow(request)]
   }
 }
 

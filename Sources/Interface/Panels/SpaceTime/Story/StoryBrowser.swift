@@ -132,7 +132,7 @@ struct StoryBrowser: Sendable {
       return [isSampled ? .seek(line.time) : .jump(toEvent: line.record)]
     case .close:
       guard Self.selectedLine(in: context) != nil else { return [.closeView] }
-      return [.selectStoryLine(nil), .showMessage(Self.followingMessage)]
+      return [.selectStoryLine(nil), .showMessage(StatusText(Self.followingMessage))]
     default: return nil
     }
   }
@@ -160,7 +160,7 @@ struct StoryBrowser: Sendable {
     }
     if let line = lines[ifPresent: current + step] { return Self.select(line) }
     if step < 0 { return [.showMessage("This is where the story starts.")] }
-    return [.selectStoryLine(nil), .showMessage(Self.followingMessage)]
+    return [.selectStoryLine(nil), .showMessage(StatusText(Self.followingMessage))]
   }
 
   private mutating func scroll(by step: Int, isPaging: Bool, _ clocks: Clocks, in context: ViewContext)
@@ -184,12 +184,13 @@ struct StoryBrowser: Sendable {
   /// - Parameter step: 1 to zoom in, or -1 to zoom out.
   mutating func zoom(by step: Int, in context: ViewContext) -> Intent {
     guard context.followedRequest == nil else {
-      return .showMessage("A request is always drawn whole. Press A to show every message.")
+      return .showMessage("A request is always drawn whole. \(press: .key("A")) to show every message.")
     }
     guard let next = StoryFraming.Zoom(rawValue: framing(in: context).zoom.rawValue + step) else {
       return .showMessage(
         step > 0
-          ? "This is as close as it gets. Press A to show everything." : "This is as far out as it goes.")
+          ? "This is as close as it gets. \(press: .key("A")) to show everything."
+          : "This is as far out as it goes.")
     }
     zoom = next
     let message =
@@ -200,6 +201,6 @@ struct StoryBrowser: Sendable {
       case .line: "Showing one line of the story, and the messages behind it."
       case .detail: "Showing the routine messages around it too."
       }
-    return .showMessage(message)
+    return .showMessage(StatusText(message))
   }
 }

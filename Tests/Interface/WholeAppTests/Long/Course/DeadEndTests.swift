@@ -39,7 +39,7 @@ import Testing
     try player.press("Run the clock")
     var play = try player.play
     for _ in 0..<1000 where play.isAnimating { play.tick(.seconds(1)) }
-    let hasMove = play.controller.openPuzzle != nil && !play.offeredMoves.isEmpty
+    let hasMove = play.controller.undecidedPuzzle != nil && !play.offeredMoves.isEmpty
     #expect(hasMove, play.report("netsplit learn unreliable-networks --step act, then press space"))
   }
 

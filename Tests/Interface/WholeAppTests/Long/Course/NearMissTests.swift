@@ -40,19 +40,19 @@ import Testing
   private func recover(from miss: NearMiss, with player: ScreenPlayer, usesButtons: Bool) throws {
     let puzzle = miss.game.puzzle
     for step in miss.game.steps { player.update { $0.type(step.content) } }
-    while try player.play.controller.openPuzzle != nil { player.update { $0.type(.run) } }
+    while try player.play.controller.undecidedPuzzle != nil { player.update { $0.type(.run) } }
     var lost = try player.play
     let place = try #require(lost.lesson?.stepReference)
     let lines = miss.game.steps.map { lost.line(for: $0.content) }.joined(separator: "; ")
     let report: Comment = "netsplit learn \(place.lesson) --step \(place.step) --plain: \(lines); undo"
-    #expect(lost.controller.openPuzzle == nil && lost.lesson?.taskState == .open, report)
+    #expect(lost.controller.undecidedPuzzle == nil && lost.lesson?.taskState == .open, report)
 
     if Foul(ending: lost.session, in: puzzle) != nil {
       // Only the foul goes. If an earlier move was wrong too, the next loss finds it.
       player.update { _ = $0.update(.character("z")) }
       let kept = try player.play.session.movesSoFar
       #expect(kept[...] == lost.session.movesSoFar.dropLast(), report)
-      while try player.play.controller.openPuzzle != nil { player.update { $0.type(.run) } }
+      while try player.play.controller.undecidedPuzzle != nil { player.update { $0.type(.run) } }
       lost = try player.play
       if lost.controller.isSolved { return }
     }
@@ -82,7 +82,9 @@ import Testing
     transcript.start(&play)
     for line in lines.split(separator: "; ") {
       if line == "wait" {
-        for _ in 0..<50 where play.controller.openPuzzle != nil { _ = transcript.handle("play", in: &play) }
+        for _ in 0..<50 where play.controller.undecidedPuzzle != nil {
+          _ = transcript.handle("play", in: &play)
+        }
       } else if line == "show me" {
         for _ in 0..<10 where !play.isShowingSolution { _ = transcript.handle("hint", in: &play) }
       } else {
@@ -109,7 +111,7 @@ import Testing
     let open = play(try lesson(id), step, moves)
     let lost = typing("wait", in: open)
     let undone = typing("undo", in: lost)
-    #expect(undone.session.movesSoFar.count == kept && undone.controller.openPuzzle != nil, report)
+    #expect(undone.session.movesSoFar.count == kept && undone.controller.undecidedPuzzle != nil, report)
     for attempt in [open, lost] {
       let shown = typing("show me", in: attempt)
       let run = try #require(shown.lesson)

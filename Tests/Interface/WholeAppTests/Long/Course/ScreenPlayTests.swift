@@ -148,8 +148,8 @@ import Testing
       _ = hinted.update(.character("H"))
       try expect(hint, in: hinted)
     }
-    for _ in 0..<100 where lost.controller.openPuzzle != nil {
-      lost.controller.playback.play()
+    for _ in 0..<100 where lost.controller.undecidedPuzzle != nil {
+      lost.setPlaying(true)
       lost.advance(by: .seconds(600))
     }
     if let setback = lost.lesson?.setback(in: lost.session) { try expect(setback.reason, in: lost) }

@@ -58,8 +58,8 @@ private final class SceneViewer {
   func startScene(of lesson: String, step: String, page: Int) throws -> Bool {
     try app.open(lesson: lesson, step: step)
     _ = app.updatePlay { play in
-      if page != play.lesson?.pageIndex { play.turnPage { $0.open(page: page, in: &$1) } }
-      play.controller.playScene()
+      if page != play.lesson?.pageIndex { play.turnPage(.to(page: page)) }
+      play.staged.controller.playScene()
       return []
     }
     return app.play?.controller.sceneStretch != nil
@@ -67,7 +67,7 @@ private final class SceneViewer {
 
   func setSpeed(_ speed: Speed?) {
     _ = app.updatePlay { play in
-      play.controller.clock.chosenSpeed = speed
+      play.staged.controller.speed.chosenSpeed = speed
       return []
     }
   }

@@ -55,7 +55,7 @@ import Testing
     for kind in [ClockKind.wall, .lamport, .vector] where !allowed.contains(kind) {
       var play = start
       play.size = Size(120, 35)
-      play.workspace.clocks.own = kind
+      play.showClocks(kind)
       #expect(play.layout[.clocks] == nil || play.context.clocks.map(allowed.contains) == true, place)
       for hasScreen in [true, false] {
         play.hasScreen = hasScreen
@@ -129,7 +129,7 @@ import Testing
     expectOnly([], in: try #require(app.play), "the attempt")
     let move = try #require(app.play?.controller.legalMoves.all.first)
     _ = app.updatePlay {
-      $0.workspace.clocks.own = .lamport
+      $0.showClocks(.lamport)
       return $0.perform(SubmitCommand(move.command))
     }
     _ = app.updatePlay { $0.run(line: "seek +10ms") }

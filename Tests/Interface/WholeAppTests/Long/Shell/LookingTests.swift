@@ -125,7 +125,9 @@ import Testing
     let original = try shownRun(in: app).session.run
     for input in ["c", "z", "E", ":crash n1", ":undo", ":bookmark mine"] {
       try give(["end", input], to: &app)
-      #expect(app.screen.status.contains(Refusal.replaying.reason), "\(input): \(app.screen.status)")
+      #expect(
+        app.screen.status.contains(Refusal.replaying.message(for: "").onScreen.dropLast()),
+        "\(input): \(app.screen.status)")
     }
     try give([":seek 10s", ":step"], to: &app)
     _ = app.update(.mouse(Mouse(.wheelDown, Point(40, 8))))

@@ -45,7 +45,7 @@ struct GoalVisibilityTests {
       for (index, page) in Page.pages(of: step).enumerated() {
         guard case .goal = page.task else { continue }
         var play = PlayScreen(lesson, step: step.id, isPreview: true)
-        if index != play.lesson?.pageIndex { play.turnPage { $0.open(page: index, in: &$1) } }
+        if index != play.lesson?.pageIndex { play.turnPage(.to(page: index)) }
         let reproduction = "netsplit learn \(id) --step \(step.id), page \(index + 1)"
         losses += self.losses(in: play, reproduction)
         losses += self.losses(in: HintedSolution(from: play).play, "\(reproduction), solved")

@@ -28,7 +28,7 @@ import Testing
 
     @discardableResult
     mutating func advance() -> Canvas {
-      play.controller.playback.play()
+      play.setPlaying(true)
       play.tick(Self.frameLength)
       cache.age(by: Self.frameLength)
       return cache.updatedFrame(of: play, size: play.size, theme: Theme()) ?? redraw()
@@ -53,11 +53,11 @@ import Testing
     for frameNumber in 1...30 {
       screening.advance()
       guard frameNumber.isMultiple(of: 3) else { continue }
-      screening.play.controller.playback.pause()
+      screening.play.pause()
       let played = try screening.picture(in: screening.redraw())
       let seek = "seek \((screening.play.session.now - .zero).text)"
       var seeker = try Screening(system, "seek 1s", fault, seek)
-      seeker.play.controller.playback.pause()
+      seeker.play.pause()
       let sought = try seeker.picture(in: seeker.redraw())
       let reproduction = "netsplit play \(system), and then :seek 1s, :\(fault) and :\(seek)"
       #expect(played.cells == sought.cells, "\(reproduction)\n\(Golden.text(played))\(Golden.text(sought))")

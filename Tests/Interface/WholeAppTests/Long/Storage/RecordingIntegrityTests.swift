@@ -143,7 +143,7 @@ import Testing
     }
     var app = home.app()
     try app.resume(path)
-    #expect(app.play?.resumeNotice?.contains(new) == true)
+    #expect(app.play?.resumeNotice?.onScreen.contains(new) == true)
     type("seek 3s", in: &app)
     app.close()
     #expect(try isInSync(#require(home.files.listRecordings().first { $0.path != path }).path) == true)

@@ -36,8 +36,8 @@ import Testing
   {
     var app = home.app()
     try app.open(lesson: "flp", step: "stall")
-    for _ in 0..<20 where app.play?.controller.hasSetback == false { try app.press(keys: "g") }
-    try #require(app.play?.controller.hasSetback == true)
+    for _ in 0..<20 where app.play?.controller.isGoalOutOfReach == false { try app.press(keys: "g") }
+    try #require(app.play?.controller.isGoalOutOfReach == true)
     try app.press(keys: "z")
     try expectSameOnResuming(app, quits: quits, keys: ["z"])
   }
@@ -47,7 +47,7 @@ import Testing
     var app = home.app()
     try app.open(lesson: "cap-theorem", step: "theft")
     type(moves + ["seek 4s"], in: &app)
-    try #require(app.play?.controller.hasSetback == true)
+    try #require(app.play?.controller.isGoalOutOfReach == true)
     try app.press(keys: "z")
     try expectSameOnResuming(app, quits: quits, keys: [])
   }
@@ -84,7 +84,7 @@ import Testing
     var play = try #require(app.play)
     var recording = Recording()
     recording.resumeNote = note
-    ResumeNote(in: recording).apply(to: &play)
+    play.staged.controller.restore(ResumeNote(in: recording))
     #expect(ResumeNote(of: play) == ResumeNote() && play.session.now == app.play?.session.now)
   }
 }

@@ -98,7 +98,7 @@ private final class Witness {
 
   private func runClock() {
     _ = app.updatePlay { play in
-      play.controller.playback.play()
+      play.setPlaying(true)
       for _ in 0..<100 where play.controller.isPlaying { play.advance(by: .seconds(3_600)) }
       return []
     }
@@ -149,7 +149,7 @@ private final class Witness {
 
   private func solve(_ puzzle: Puzzle) throws {
     if !kindsSeen.contains(.loss) {
-      for _ in 0..<100 where try play.controller.openPuzzle != nil { runClock() }
+      for _ in 0..<100 where try play.controller.undecidedPuzzle != nil { runClock() }
       if try play.controller.attempts.current?.result == .lost { try remember(.loss) }
       run("reset step")
     }

@@ -23,8 +23,8 @@ final class ScreenPlayer {
     try app.open(lesson: lessonID, step: step)
     app.resize(to: Self.size)
     _ = app.updatePlay { play in
-      if page != play.lesson?.pageIndex { play.turnPage { $0.open(page: page, in: &$1) } }
-      play.controller.playback.pause()
+      if page != play.lesson?.pageIndex { play.turnPage(.to(page: page)) }
+      play.pause()
       return []
     }
   }

@@ -204,7 +204,8 @@ struct Wanderer {
     }
     let wins = !isOne(in: 4)
     try terminal.press(wins ? "2 c" : "3 c")
-    for _ in 0..<100 where terminal.run?.taskState == .open && app.play?.controller.hasSetback == false {
+    for _ in 0..<100 where terminal.run?.taskState == .open && app.play?.controller.isGoalOutOfReach == false
+    {
       if app.isAnimating { terminal.app.tick(.seconds(1)) } else { try terminal.press("space") }
     }
     if wins {

@@ -130,7 +130,7 @@ struct ReadBackTests {
     recorded.type("seek 100ms")
     let note = Claim.note(#""é" \\ | #1 truncated"#)
     _ = recorded.app.updatePlay { play in
-      play.controller.record(note)
+      play.apply(.record(note))
       return []
     }
     for _ in 0..<40 { try act(in: &recorded, &random) }

@@ -1,21 +1,40 @@
 import Engine
 
-extension Catalog {
-  /// The catalog, with what it takes to verify each system's recordings from release 1.0.
-  var withRelease1Scopes: Catalog {
-    Catalog(
-      all.map { system in
-        guard let (invariantCount, fields) = Self.release1Schemas[system.name] else { return system }
-        var system = system
-        system.release1Scope = .release1(
-          fields: fields.split(separator: " ").map(String.init), invariantCount: invariantCount)
-        return system
-      })
+/// What it takes to replay the files of release 1.0, which recorded less than later ones do.
+///
+/// These are facts about that release, so never update them.
+package enum Release1 {
+  /// Returns what a run's digest covered. It hashed every field and every invariant that there was.
+  static func digestScope(of system: SystemEntry) -> DigestScope {
+    guard let (invariantCount, fields) = system.schema.isExternal ? programSchema : schemas[system.name]
+    else {
+      return .everything
+    }
+    return .release1(fields: fields.split(separator: " ").map(String.init), invariantCount: invariantCount)
   }
 
-  /// How many invariants each system had in release 1.0, and its nodes' fields. That release hashed all of
-  /// them, so this tells us which ones are newer and must be left out. Never update it.
-  private static let release1Schemas: [String: (Int, String)] = [
+  /// Returns an incident's documents as they were. Nothing went on in the background yet.
+  package static func incidentDocuments(_ current: [String]) -> [String] {
+    current.map { $0.replacing(#/(?s)```background\n.*?```\n/#, with: "") }
+  }
+
+  /// Returns one of the course's briefs as it was, or nil if it has gained no failures. An interview's record
+  /// kept no copy of it.
+  package static func brief(_ id: String, current source: String) -> String? {
+    laterFailures[id]?.reduce(source) { $0.replacing("failure \($1)\n", with: "") }
+  }
+
+  /// Returns what an interview's digest had for one of a test's findings.
+  package static func digestText(passes: Bool, measured: String) -> String { "\(passes) \(measured)" }
+
+  private static let laterFailures: [String: [String]] = [
+    "news-feed": ["queue-crash"], "payments-ledger": ["cache-crash", "replica-crash"],
+  ]
+
+  private static let programSchema: (Int, String) = (0, "role term state log sent replies")
+
+  /// How many invariants each system had, and its nodes' fields.
+  private static let schemas: [String: (Int, String)] = [
     "api-gateway": (1, "pool plays circuit busy"),
     "bank-broadcast": (1, "balance delivered waiting log"),
     "bigtable": (1, "serves sstables locked"),

@@ -1,0 +1,139 @@
+import Engine
+import Figures
+import Lessons
+import Panels
+import Sessions
+import Stage
+import Stories
+import TUI
+
+/// What anyone may read from a run's screen. Nothing here changes it.
+extension PlayScreen {
+  var session: Session { controller.session }
+  var world: any World { controller.session.world }
+  /// The world as the audience knows it.
+  var visibleWorld: any WorldView { controller.visibleRun.world }
+  var roster: Roster { controller.session.world.roster }
+  /// Parses and prints simulation commands with this run's names.
+  var commandText: CommandText { controller.session.commandText }
+  var lesson: LessonRun? { controller.mode.lesson }
+  var awaitedRequest: AwaitedRequest? { controller.playback.awaitedRequest }
+  var abilities: Abilities { Abilities(hasScreen: hasScreen, isReplay: controller.isReplay) }
+  var activePreload: ScenarioPreload? { scenarioPreload.flatMap { $0.applies(to: session) ? $0 : nil } }
+  var isFreePlay: Bool { lesson == nil && !isPartOfDrill }
+  /// Whether it's free play with a lesson waiting for the learner to come back.
+  var isDetour: Bool { isFreePlay && course.nextLesson != nil }
+
+  /// Whether simulated time is advancing, so that frames have to be drawn even without input.
+  package var isAnimating: Bool {
+    overlay == nil && (demonstration.map { !$0.isPaused } ?? controller.isPlaying)
+  }
+  /// Whether a long task is in progress.
+  var hasLongTask: Bool { if case .task = overlay { true } else { false } }
+  /// Whether a panel is still catching up with a long run.
+  var isLoadingPanels: Bool {
+    !controller.mode.isComparing
+      && (storyController.isWorking || controller.isStoryBehind || workspace.isLoading(in: context))
+  }
+  /// Whether the screen shows an explanation, and the keys act on it.
+  var isExplaining: Bool {
+    workspace.focus == .story && storyController.state.explanation != nil && !controller.mode.isComparing
+  }
+  /// Whether the page would offer a hint if the learner stayed idle.
+  var mayOfferHint: Bool { overlay == nil && !controller.isPlaying && lesson?.hasUnopenedHints == true }
+  /// Whether Enter advances the lesson, because the focused panel has no use for it.
+  var advancesLessonOnEnter: Bool {
+    lesson != nil && !workspace.status(of: workspace.focus, in: context).handlesEnter
+  }
+
+  /// The read-only state that panels see. Keeping it alive while the session is mutated forces a
+  /// copy-on-write.
+  var context: ViewContext {
+    var context = ViewContext(
+      run: controller.visibleRun, lesson: lesson, workspace: workspace, size: size, progress: progress)
+    context.selection = overlay?.partitionEditor?.current.map(Selection.node) ?? selection
+    context.isSelectionDefault = selectionState.isDefault
+    if numbersNodes { context.nodeNumbers = nodeNumbers }
+    context.hasActionBar = takesMoves
+    context.hasScreen = hasScreen
+    context.isMenuOpen = overlay?.isDialog == false
+    context.isPlaying = controller.isPlaying
+    context.isBeforeRun = controller.isBeforeScriptedRun
+    context.picture = controller.picture
+    context.otherPictures = controller.otherPictures.map(\.title)
+    context.isReplay = controller.isReplay
+    context.isComparing = controller.mode.isComparing
+    if !abilities.takesLesson { context.isPredictionOpen = false }
+    context.clocks = ClockAccess(self).shown
+    context.searchText = search.text
+    context.storyTab = storyController.state
+    context.mayFollowRequests = FollowCommand.refusal(in: self) == nil
+    context.status = overlay?.isDialog == true ? nil : visibleStatusLine.prefixed(with: statusWarning)
+    context.partitionSides = overlay?.partitionEditor?.sides
+    context.solutionCaption = demonstration?.caption
+    context.advice = coach.advice(in: self)
+    context.caption = shownCaption
+    context.nextLessonTitle = course.nextLesson?.title
+    context.deeperTitles = course.deeperLessons.map(\.title)
+    context.offersReplay = course.hasReplay != false
+    context.showsRestOfRecap = showsRestOfRecap
+    context.challengeTitles = course.challenges.map(\.challenge.title)
+    context.authoringProblems = authoring?.problems
+    return context
+  }
+
+  /// What goes in front of every status, which is usually nothing.
+  var statusWarning: StatusText { isAutosaveFailing ? "Autosave is failing. " : "" }
+
+  /// The status line, without anything that's out of date or that the lesson's page already shows.
+  var visibleStatusLine: StatusLine {
+    var line = statusLine.updated(for: session)
+    switch lastOutcome {
+    case .alert where isAlertOnPage: return StatusLine(text: "")
+    case .alert, .turn:
+      guard session.now == statusTime else { return StatusLine(text: "") }
+      line.isPause = !line.text.isEmpty
+    case .goalReached: line.isWin = !isShowingSolution
+    default: break
+    }
+    return line
+  }
+
+  private var isAlertOnPage: Bool {
+    guard !ScreenLayout.fitsOnlyOnePanel(size), let lesson else { return false }
+    if lesson.setback(in: session) != nil { return true }
+    return !takesMoves && lesson.pauseMessage(in: session) != nil
+      && (controller.isWatchingRun || ScreenLayout.isCompact(size) && !workspace.isReading)
+  }
+
+  var layout: ScreenLayout { workspace.layout(in: context) }
+  var playhead: PlayheadSummary { PlayheadSummary(context, isBrief: !hasScreen) }
+}
+
+extension PlayScreen: BackgroundScreen {
+  package var keymap: Keymap<RunAction> { RunKeys(self).keymap }
+  package var shownKeys: Keymap<Void> { RunKeys(self).bars.map { _ in } }
+  package var drawsOwnKeys: Bool { true }
+  package var pageID: AnyHashable? { LessonSnapshot(self).map { AnyHashable($0.text) } }
+  /// Checking a lesson's or a scenario's conditions can be slow, and a program can hang.
+  var ticksInBackground: Bool {
+    lesson != nil || controller.scenarioFile?.hasConditions == true
+      || world.programs?.areAvailable == true
+  }
+  var isAlwaysWorking: Bool { isAnimating && lesson == nil }
+  package var hasPendingWork: Bool {
+    hasLongTask || isLoadingPanels || activePreload != nil || linearizability.isDue(in: self)
+      || coach.isDue(in: self)
+  }
+  package var isEditingText: Bool { overlay?.prompt != nil }
+  package var hasTypedText: Bool { overlay?.prompt?.text.isEmpty == false }
+  package var menuItem: Menu.Item? { lesson.map { Menu.Item($0.lesson) } }
+
+  package func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
+    PlayView(self, theme: theme, cache: cache).draw(on: &canvas)
+  }
+
+  package func draw(with keys: Keymap<Void>, on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
+    PlayView(self, theme: theme, cache: cache).draw(on: &canvas, keys: keys)
+  }
+}
