@@ -57,13 +57,12 @@ package struct TextFile: Equatable, Sendable {
     var lines: [String] = []
     var isPartial = false
     while !rest.isEmpty {
-      let lineEnd = rest.firstIndex(of: Self.newline)
+      let lineEnd = rest.firstNewline
       var line = rest[..<(lineEnd ?? rest.endIndex)]
       isPartial = lineEnd == nil
       rest = rest[(lineEnd.map { $0 + 1 } ?? rest.endIndex)...]
       if !isPartial, line.last == Self.carriageReturn { line = line.dropLast() }
-      let isPrintableASCII = line.allSatisfy { $0 >= UInt8(ascii: " ") && $0 <= UInt8(ascii: "~") }
-      let shouldValidate = !isPrintableASCII && !(isPartial && allowsPartialLastLine)
+      let shouldValidate = !line.isPrintableASCII && !(isPartial && allowsPartialLastLine)
       if shouldValidate, let invalidIndex = firstInvalidByte(line) {
         let column = String(decoding: line[..<invalidIndex], as: UTF8.self).count + 1
         throw .notUTF8(path, line: lines.count + 1, column: column, byte: line[invalidIndex])
