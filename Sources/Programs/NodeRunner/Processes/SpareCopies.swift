@@ -106,8 +106,8 @@ final class SpareCopies: Sendable {
     if source.starts(with: root), source != root {
       let target = copy.dropLast(path.count - original.count) + source.string.dropFirst(root.string.count)
       try files.createSymbolicLink(atPath: copy, withDestinationPath: String(target))
-    } else if source.removingLastComponent().lastComponent == "bin" {
-      // It's installed, as a virtual environment's Python is.
+    } else if root.appending("pyvenv.cfg").metadata != nil {
+      // A virtual environment links to the Python that's installed.
       try files.createSymbolicLink(atPath: copy, withDestinationPath: source.string)
     } else {
       try files.copyItem(atPath: source.string, toPath: copy)

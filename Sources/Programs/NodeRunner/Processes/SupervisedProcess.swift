@@ -8,6 +8,9 @@ final class SupervisedProcess: @unchecked Sendable {
   /// The codes of the warnings that say that the program runs in real time, and that a replay differed.
   static let realTimeCode = "real-time"
   static let divergenceCode = "divergence"
+  /// The code of the warning that quotes a program's own error, which isolation may or may not have caused.
+  static let permissionErrorCode: String = "permission-error"
+
   /// The code of the warning that says what isolation kept the program from doing.
   static let refusalCode: String = "refused"
 
@@ -166,7 +169,7 @@ final class SupervisedProcess: @unchecked Sendable {
       return
     }
     wasRefused = true
-    reaction.events.append(.warning(code: Self.refusalCode, detail: line))
+    reaction.events.append(.warning(code: Self.permissionErrorCode, detail: line))
   }
 
   /// Shortens the paths in a stack trace. They lead into a temporary folder, by way of the learner's own

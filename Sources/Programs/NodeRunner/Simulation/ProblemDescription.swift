@@ -178,9 +178,10 @@ struct ProblemDescription: Error {
             + "that lasts until your next timer is due. If it's your runtime's, look for an option that "
             + "turns off spinning."
         )
-      case SupervisedProcess.refusalCode:
+      case SupervisedProcess.refusalCode, SupervisedProcess.permissionErrorCode:
         (
-          .refused, "was refused something",
+          .refused,
+          code == SupervisedProcess.refusalCode ? "was refused something" : "reported a permission error",
           "An isolated node can't open sockets, and can write only to NETSPLIT_DISK, TMPDIR and the small "
             + "files in its copy of this folder. To allow everything, add --no-isolation before the --."
         )
