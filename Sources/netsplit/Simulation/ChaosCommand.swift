@@ -249,16 +249,16 @@ struct ChaosCommand: ParsableCommand {
       return
     }
     let script = shrinker.script
-    let description = shrinker.chaos.entry.schema.description
+    let description = shrinker.base.system.description
     let size = "\(script.commands.count) of \(shrinker.originalCommandCount) commands"
-    let file = "\(description.name)-\(shrinker.seed).script"
+    let file = "\(description.name)-\(shrinker.base.seed).script"
     let remark = script.commands.isEmpty ? ", so it fails without any faults" : ""
     printLine("shrunk to \(size) in \(counted(shrinker.runCount, "run"))\(remark):")
     printLine("cat >\(file) <<'END'")
     for line in shrinker.scriptLines { printLine(line) }
     printLine("END")
     let commands = reproductionCommands(
-      seed: shrinker.seed, faultOptions: "--script \(file)",
+      seed: shrinker.base.seed, faultOptions: "--script \(file)",
       checkOptions: shrinker.requiresProgress ? ["--progress"] : [])
     printLine(commands.run)
     printLine(commands.play)
@@ -271,12 +271,11 @@ struct ChaosCommand: ParsableCommand {
 
 extension Shrinker {
   fileprivate var scriptLines: [String] {
-    ScriptText.print(script, commandText: CommandText(roster: chaos.roster))
+    ScriptText.print(script, commandText: CommandText(roster: base.roster))
   }
 
   fileprivate var story: RunStory {
-    let run = chaos.run(script, seed: seed)
-    return RunStory(run: run, world: WorldDriver(untilStormOrEndOf: run).world, guarantee: guarantee)
+    RunStory(run: run, world: WorldDriver(untilStormOrEndOf: run).world, guarantee: guarantee)
   }
 }
 

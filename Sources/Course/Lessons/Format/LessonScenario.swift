@@ -56,13 +56,6 @@ extension Lesson {
 }
 
 extension Scenario {
-  /// The world once it has been set up, before any event.
-  var initialWorld: any World {
-    var driver = WorldDriver(self)
-    driver.applyDueCommands([])
-    return driver.world
-  }
-
   /// Returns the scenario that a learner's commands run in, and the commands for it.
   ///
   /// If they change the number of nodes at time zero, the scenario is rebuilt with that many nodes, as it is

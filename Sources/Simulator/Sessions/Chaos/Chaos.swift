@@ -141,10 +141,21 @@ package struct Chaos: Sendable {
 
   /// Builds a run of `script` with this test's settings and the given seed.
   package func run(_ script: Script, seed: UInt64) -> Run {
-    let initialCommands = settings.map { Timed(Position.start, $0) }
-    let scenario = Scenario(
-      system: entry, seed: seed, roster: roster, script: initialCommands + script.commands)
-    return Run(name: "script", scenario: scenario, branches: Branches(end: script.until ?? Position(end)))
+    scenario(seed: seed).run(of: Script(commands: script.commands, until: script.until ?? Position(end)))
+  }
+
+  /// Returns the scenario with this test's settings, and no faults or requests.
+  func scenario(seed: UInt64) -> Scenario {
+    Scenario(system: entry, seed: seed, roster: roster, script: settings.map { Timed(.start, $0) })
+  }
+}
+
+extension Scenario {
+  /// Returns the run in which a script follows the scenario's own commands.
+  package func run(of script: Script) -> Run {
+    var scenario = self
+    scenario.script += script.commands
+    return Run(name: "script", scenario: scenario, branches: Branches(end: script.until ?? .start))
   }
 }
 
@@ -176,7 +187,7 @@ package enum ChaosError: Error, Equatable, Sendable, CustomStringConvertible {
 
 extension Violation {
   /// Whether the system failed to make progress after all faults had healed.
-  fileprivate var isLivenessViolation: Bool {
+  package var isLivenessViolation: Bool {
     switch cause {
     case .unmetEventualInvariant, .stalled, .unanswered, .refused: true
     case .event, .messageStorm, .lostWrite, .lostUserWrites, .pastLoss, .staleRead, .falseRefusal,

@@ -3,6 +3,8 @@ import Engine
 /// Generates the random faults of one kind for a fault plan. Times are in whole milliseconds unless a name
 /// says otherwise.
 struct FaultGenerator {
+  static let maxReimageTime: Duration = .milliseconds(500)
+
   var random: Random
   let roster: Roster
   let schema: Schema
@@ -61,7 +63,8 @@ struct FaultGenerator {
     let victim = NodeID(randomBelow(min(nodes.count, schema.description.replicaCount ?? nodes.count)))
     for episode in randomEpisodes() {
       addFault(.crash(victim, .wipe), at: episode.start)
-      addFault(.restart(victim), at: min(episode.end, episode.start + logUniform(1, 500)))
+      let length = logUniform(1, Self.maxReimageTime.inMicroseconds / 1_000)
+      addFault(.restart(victim), at: min(episode.end, episode.start + length))
     }
   }
 

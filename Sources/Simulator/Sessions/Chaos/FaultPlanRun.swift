@@ -184,7 +184,7 @@ extension World {
 
   /// The commands that undo ongoing faults: holds, network faults, crashes, freezes, slowdowns and clock
   /// drift. Clock jumps and corrupted messages aren't undone.
-  var healingCommands: [Command] {
+  package var healingCommands: [Command] {
     var faults: [Fault] = inFlightMessages.filter(\.isHeld).map { .release($0.name) }
     if firstUnhealedNetworkFault != nil { faults.append(.heal) }
     for node in nodes {

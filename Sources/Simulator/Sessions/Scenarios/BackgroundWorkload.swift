@@ -37,7 +37,7 @@ package struct BackgroundWorkload: Equatable, Sendable {
     max(0, Int((time.microseconds - startDelay.inMicroseconds - 1) / interval.inMicroseconds))
   }
 
-  func request(_ number: Int) -> Command {
+  package func request(_ number: Int) -> Command {
     let template = requests[number % requests.count]
     guard case .call(let sender, let words) = template else { return template }
     let turn = number / requests.count + 1

@@ -30,6 +30,13 @@ package struct Scenario: Equatable, Sendable {
     return setup
   }
 
+  /// The world once it has been set up, before any event.
+  package var initialWorld: any World {
+    var driver = WorldDriver(self)
+    driver.applyDueCommands([])
+    return driver.world
+  }
+
   package var hasWorkload: Bool { workload != BackgroundWorkload() }
 
   /// A copy of the scenario with `version` set to the system's current version.

@@ -13,8 +13,8 @@ import Testing
   }
 
   private func verdict(_ shrinker: Shrinker, _ lines: [String]) throws -> RunVerdict {
-    let text = CommandText(roster: shrinker.chaos.roster, schema: shrinker.chaos.entry.schema)
-    let run = shrinker.chaos.run(try ScriptText.read(lines, commandText: text), seed: shrinker.seed)
+    let text = CommandText(roster: shrinker.base.roster, schema: shrinker.base.system.schema)
+    let run = shrinker.base.run(of: try ScriptText.read(lines, commandText: text))
     return RunVerdict(of: WorldDriver(playing: run).world, requiresProgress: shrinker.requiresProgress)
   }
 
@@ -32,7 +32,10 @@ import Testing
         try verdict(shrinker, lines).violations.contains { $0.guarantee == failure.violation.guarantee },
         "seed \(failure.seed): \(lines)")
       // The last line is `until`.
+      // A write only counts as lost once everything is repaired, so the repairs have to stay.
+      let losesWrite = failure.violation.guarantee == HistoryGuarantee.lostAcked.summary
       for index in lines.indices.dropLast() {
+        if losesWrite, shrinker.script.commands[index].content.kind.isRepair { continue }
         var shorterScript = lines
         shorterScript.remove(at: index)
         #expect(
@@ -75,6 +78,30 @@ import Testing
     #expect(
       unhealedVerdict.violations == []
         && unhealedVerdict.inconclusiveReasons.first?.hasSuffix("is down") == true)
+  }
+
+  @Test func `several faults are merged into one, and a lost write stays lost after its repair`() throws {
+    let chaos = try chaos("heartbeat-failover", [aloneRule])
+    let lines = [
+      "1s cut n1>n2", "1s cut n1>n3", "1s cut n2>n1", "1s cut n3>n1", "1100ms op west write k a",
+      "2500ms op east read k", "5s heal", "until 16s",
+    ]
+    let text = CommandText(roster: chaos.roster, schema: chaos.entry.schema)
+    let script = try ScriptText.read(lines, commandText: text)
+    let world = WorldDriver(playing: chaos.run(script, seed: 1)).world
+    let violations = RunVerdict(of: world, requiresProgress: false).violations
+    let lost = try #require(violations.first { $0.guarantee == HistoryGuarantee.lostAcked.summary })
+    func shrink(kinds: [FaultKind]) throws -> Shrinker {
+      try #require(Shrinker(script, causing: lost, in: chaos.scenario(seed: 1), kinds: kinds))
+    }
+    let merged = try shrink(kinds: [.cut, .partition])
+    #expect(
+      merged.script.commands.map(\.content.kind).sorted { $0.rawValue < $1.rawValue } == [
+        .heal, .isolate, .request,
+      ])
+    let end = WorldDriver(playing: merged.run).world
+    #expect(end.unhealedFaults == [] && end.lostAcknowledgedCount == 1)
+    #expect(try !shrink(kinds: [.cut]).script.commands.contains { $0.content.kind == .isolate })
   }
 
   @Test func `shrinking respects its run limit and can be canceled`() throws {
