@@ -45,6 +45,9 @@ package.targets += [
     settings: Flags.optimized),
   library("Sources/Simulator/Figures", uses: ["Engine"]),
   library("Sources/Simulator/Stories", uses: ["Checkers", "Engine", "Figures", "Sessions", "TextLayout"]),
+  library(
+    "Sources/Simulator/ManyRuns",
+    uses: ["Engine", "Figures", "Platform", "Sessions", "Stories", "TextLayout"]),
 ]
 
 // MARK: Models: the systems that we simulate
@@ -118,8 +121,8 @@ package.targets += [
   library(
     "Sources/Interface/App",
     uses: [
-      "Checkers", "Conditions", "Documents", "Engine", "Export", "Figures", "Labs", "Lessons", "Panels",
-      "Platform", "Sessions", "Stage", "Stories", "TUI",
+      "Checkers", "Conditions", "Documents", "Engine", "Export", "Figures", "Labs", "Lessons", "ManyRuns",
+      "Panels", "Platform", "Sessions", "Stage", "Stories", "TUI",
     ], settings: Flags.optimizedInPackages),
   library(
     "Sources/Interface/Drills",
@@ -141,8 +144,8 @@ package.targets += [
     uses: [
       "App", "ArgumentParser", "CSupervisor", "Checkers", "Console", "Curses", "Documents", "Drills",
       "Engine", "Export", "Figures", "Incidents", "Interviews", "Labs", "LessonTexts", "Lessons", "Maelstrom",
-      "ModelChecking", "NodeRunner", "Panels", "Platform", "Sessions", "Stage", "Stories", "Systems", "TUI",
-      "TextLayout",
+      "ManyRuns", "ModelChecking", "NodeRunner", "Panels", "Platform", "Sessions", "Stage", "Stories",
+      "Systems", "TUI", "TextLayout",
     ], settings: Flags.unoptimizedInBatches)
 ]
 
@@ -163,6 +166,9 @@ package.targets += [
   tests(
     "Tests/Simulator/ModelCheckingTests",
     uses: ["Engine", "Lessons", "ModelChecking", "Sampling", "Sessions", "Systems", "TestSupport"]),
+  tests(
+    "Tests/Simulator/ManyRunsTests",
+    uses: ["App", "Engine", "Lessons", "ManyRuns", "Sampling", "Sessions", "Systems"]),
   tests(
     "Tests/Models/SystemsTests",
     uses: [
@@ -228,10 +234,9 @@ package.targets += [
   executable(
     "Tests/Benchmarks/netsplit-bench",
     uses: [
-      "App", "ArgumentParser", "Checkers", "Console", "Curses", "Engine", "Export", "Incidents", "Lessons",
-      "Maelstrom", "ModelChecking", "NodeRunner", "Panels", "Platform", "Sessions", "Stage", "Stories",
-      "Systems", "TUI",
-      "Workloads",
+      "App", "ArgumentParser", "Checkers", "Console", "Curses", "Engine", "Export", "Figures", "Incidents",
+      "Lessons", "Maelstrom", "ManyRuns", "ModelChecking", "NodeRunner", "Panels", "Platform", "Sessions",
+      "Stage", "Stories", "Systems", "TUI", "Workloads",
     ]),
 ]
 

@@ -41,7 +41,7 @@ struct Netsplit: ParsableCommand {
       CommandGroup(
         name: "Testing",
         subcommands: [
-          TestCommand.self, RunCommand.self, ChaosCommand.self, ModelCheckCommand.self,
+          TestCommand.self, RunCommand.self, HuntCommand.self, ChaosCommand.self, ModelCheckCommand.self,
           HistoryCommand.self,
         ]),
       CommandGroup(

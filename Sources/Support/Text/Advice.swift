@@ -37,6 +37,7 @@ public struct Advice: Equatable, Sendable {
   public static let resumeTraffic: Advice = Advice("T", command: "traffic on")
   public static let experiments: Advice = Advice("E", command: "experiments")
 
+  public static let hunt: Advice = Advice("E", command: "hunt")
   public static let why: Advice = Advice("W", command: "why")
   public static let about: Advice = Advice("B", command: "about")
   public static let problems: Advice = Advice("!", command: "problems")

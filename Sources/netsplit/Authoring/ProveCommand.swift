@@ -6,6 +6,7 @@ import Engine
 import Incidents
 import Interviews
 import Lessons
+import Platform
 import Sessions
 import Stage
 import TextLayout

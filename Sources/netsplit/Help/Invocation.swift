@@ -27,6 +27,7 @@ struct Invocation {
     "inspect": [Suggestion("inspect raft", "Describe a system")],
     "run": [Suggestion("run raft", "Print a run's results"), Suggestion("play raft", "Watch it live")],
     "chaos": [Suggestion("chaos raft", "Try random faults"), Suggestion("learn chaos", "Take the lesson")],
+    "hunt": [Suggestion("hunt raft --set reads=local", "Look for a break")],
     "model-check": [Suggestion("model-check two-phase-commit", "Try every schedule")],
     "progress": [
       Suggestion("progress", "Show your progress"), Suggestion("progress reset --help", "Start over"),

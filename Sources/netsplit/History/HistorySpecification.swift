@@ -1,6 +1,7 @@
 import Checkers
 import Console
 import Engine
+import Platform
 
 /// What a history is checked against: a data model and the consistency that it should provide.
 enum HistorySpecification {

@@ -104,7 +104,7 @@ import Testing
   private static let deterministicModules = [
     "Engine", "Checkers", "Text", "Systems", "Sessions", "Conditions", "Lessons", "Stage", "Panels", "TUI",
     "Figures", "ServiceParts", "Maelstrom", "OnlineShop", "Incidents", "Interviews", "ModelChecking",
-    "Documents", "Stories", "TextLayout",
+    "Documents", "Stories", "TextLayout", "ManyRuns",
   ]
 
   /// The files of the modules that hold systems, or are built on one.
@@ -137,11 +137,12 @@ import Testing
     }
   }
 
-  /// The only files in the deterministic modules that may use the file system or Foundation's JSON.
+  /// The only files in the deterministic modules that may use the file system, Foundation's JSON or the cores.
   private static let filesWithDiskAccess: Set = [
     "Sources/Course/Lessons/Course/LessonLibrary.swift", "Sources/Course/Lessons/Course/LessonOrder.swift",
     "Sources/Course/Lessons/Progress/VersionedJSON.swift", "Sources/Simulator/Sessions/Files/TextFile.swift",
     "Sources/Simulator/Sessions/Recordings/RecordingSummary.swift",
+    "Sources/Simulator/ManyRuns/Hunt/Hunt.swift",
   ]
 
   @Test func `deterministic modules import Platform only for file access`() throws {

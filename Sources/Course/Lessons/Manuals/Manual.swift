@@ -22,7 +22,8 @@ package struct Manual: Sendable {
 
   /// The names of the manuals, in reading order.
   package static let names = [
-    "keys", "commands", "terminals", "files", "export", "scenarios", "testing", "histories", "nodes",
+    "keys", "commands", "terminals", "files", "export", "scenarios", "hunting", "testing", "histories",
+    "nodes",
     "teaching", "hosting", "lesson", "limits",
   ]
 

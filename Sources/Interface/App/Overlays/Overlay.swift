@@ -12,6 +12,7 @@ indirect enum Overlay: Sendable {
   case picker(Picker)
   case notices(NoticeDialog)
   case openingCard(OpeningCard)
+  case hunt(HuntDialog)
   case moveMenu(MoveMenu)
   case partitionEditor(PartitionEditor)
   /// A long task, with the wall-clock time spent on it so far.
@@ -31,7 +32,7 @@ indirect enum Overlay: Sendable {
   var statusText: StatusText? {
     switch self {
     case .picker(let picker): picker.statusText
-    case .notices, .openingCard, .task: ""
+    case .notices, .openingCard, .hunt, .task: ""
     case .prompt, .moveMenu, .partitionEditor: nil
     }
   }
@@ -42,6 +43,7 @@ indirect enum Overlay: Sendable {
     case .picker: Picker.footer
     case .notices: NoticeDialog.footer
     case .openingCard(let card): card.footer(in: play)
+    case .hunt(let dialog): play.huntSearch.map(dialog.footer) ?? []
     case .moveMenu(let menu): menu.footer(in: play)
     case .partitionEditor: PartitionEditor.footer
     case .task: [("esc", "stop")]
@@ -69,6 +71,9 @@ indirect enum Overlay: Sendable {
     case .openingCard(var card):
       defer { self = .openingCard(card) }
       return card.handle(key, in: play)
+    case .hunt(var dialog):
+      defer { self = .hunt(dialog) }
+      return play.huntSearch.map { dialog.handle(key, for: $0, on: play.size) } ?? [.close]
     case .moveMenu(var menu):
       defer { self = .moveMenu(menu) }
       return menu.handle(key, in: play)
@@ -84,8 +89,9 @@ indirect enum Overlay: Sendable {
   mutating func handle(_ mouse: Mouse, in play: PlayScreen) -> [OverlayIntent] {
     switch (mouse.action, self) {
     case (_, .prompt): return handle(.mouse(mouse), in: play)
-    case (.wheelUp, .picker), (.wheelUp, .notices), (.wheelUp, .openingCard): return handle(.up, in: play)
-    case (.wheelDown, .picker), (.wheelDown, .notices), (.wheelDown, .openingCard):
+    case (.wheelUp, .picker), (.wheelUp, .notices), (.wheelUp, .openingCard), (.wheelUp, .hunt):
+      return handle(.up, in: play)
+    case (.wheelDown, .picker), (.wheelDown, .notices), (.wheelDown, .openingCard), (.wheelDown, .hunt):
       return handle(.down, in: play)
     case (.press, .picker(let picker)):
       guard let index = picker.pane(theme: Theme()).row(at: mouse.point, in: Rect(play.size)) else {
@@ -117,6 +123,8 @@ indirect enum Overlay: Sendable {
       dialog.pane(theme: theme).draw(on: &canvas, in: aboveTimeline)
     case .openingCard(let card):
       card.draw(on: &canvas, in: play.workspace.layout(for: canvas.size, in: play.context), theme: theme)
+    case .hunt(let dialog):
+      if let search = play.huntSearch { dialog.draw(search, on: &canvas, theme: theme) }
     case .task(let task, let elapsed):
       let progress = task.progress(in: play)
       ProgressNotice(

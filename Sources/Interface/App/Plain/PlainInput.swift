@@ -142,7 +142,7 @@ struct PlainInput {
     case .moveMenu, .partitionEditor:
       play.closeOverlay()
       play.show(.message("Type the whole command. To list them, type moves."))
-    case .prompt, .notices, .openingCard, .task, nil: break
+    case .prompt, .notices, .openingCard, .hunt, .task, nil: break
     }
     return requests
   }
@@ -170,6 +170,15 @@ struct PlainInput {
       for notice in dialog.notices {
         output.append(notice.title + (dialog.showsTimes ? ", at \(timestampText(notice.time))s:" : ":"))
         output += notice.text.split(separator: "\n").map(String.init)
+      }
+    case .hunt:
+      play.closeOverlay()
+      while play.huntSearch?.isRunning == true { play.pollHunt(waiting: .seconds(1)) }
+      guard let hunt = play.huntSearch?.hunt else { return }
+      output += hunt.paragraphs
+      if hunt.found != nil { output.append("Type hunt watch to open that run.") }
+      if hunt.found?.safeguard != nil {
+        output.append("Type hunt safeguard to hunt again with the safeguard.")
       }
     case .task where play.isFreePlay:
       let eventLimit = play.world.eventCount + play.controller.maxEventsPerLine

@@ -145,7 +145,7 @@ extension Request {
   /// Whether it can put another run on the screen, which then has to be introduced.
   fileprivate var switchesRun: Bool {
     switch self {
-    case .detour, .jump, .leave: true
+    case .detour, .jump, .visitScenario, .leave: true
     default: false
     }
   }

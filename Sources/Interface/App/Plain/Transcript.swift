@@ -144,7 +144,11 @@ struct Transcript: Sendable {
     if play.session.now == .zero { play.advance(by: .zero, maxEvents: play.controller.eventBudget) }
     feed.skip(in: &play)
     output += FreePlayNarration.introduction(to: play)
-    if play.isDetour { output.append("\(detourOpening), and type q to go back to the lesson.") }
+    if play.isDetour {
+      output.append("\(detourOpening), and type q to go back to the lesson.")
+    } else if play.hasWayBack {
+      output.append("Type q to go back to your own run.")
+    }
     // The introduction includes the notes that the screen opens with.
     if play.controller.scenarioFile != nil { play.closeOverlay() }
     if let end = play.controller.script?.end {
@@ -191,7 +195,7 @@ struct Transcript: Sendable {
 
   /// There's no menu to go back to, so leaving quits, and choosing a challenge mustn't cost the run.
   private mutating func adapt(_ request: Request, toFreePlay play: PlayScreen) -> Request? {
-    if request == .leave, !play.isDetour { return .quit }
+    if request == .leave, !play.hasWayBack { return .quit }
     guard case .openLesson(let id, _) = request else { return request }
     if play.isDetour, id == play.controller.source.page?.lesson { return .leave }
     if play.course.challenges.contains(where: { $0.challenge.id == id }) {

@@ -4,6 +4,8 @@ import Lessons
 struct CoursePlace: Sendable {
   /// What the learner is offered after this lesson.
   var nextLesson: (request: Request, title: String)?
+  /// Whether that's the way back to free play that was set aside.
+  var returnsToFreePlay: Bool = false
   /// The lessons that go deeper into this one's topic.
   var deeperLessons: [(id: String, title: String)] = []
   /// The challenges that go with this lesson, or in free play, with this system.

@@ -26,7 +26,7 @@ extension Scenario {
 
   /// Returns the scenario with some initial settings changed. If they resize it, and it has the playground's
   /// traffic, then it gets the traffic for the new size, so that new nodes take part.
-  func startingFreePlay(with settings: [Command]) -> Scenario {
+  package func startingFreePlay(with settings: [Command]) -> Scenario {
     var result = settings.reduce(self) { $0.starting(with: $1) }
     guard result.roster != roster, result.settingConflict == nil, !workload.requests.isEmpty,
       workload.requests == playgroundRequests

@@ -22,7 +22,9 @@ extension PlayScreen {
   var activePreload: ScenarioPreload? { scenarioPreload.flatMap { $0.applies(to: session) ? $0 : nil } }
   var isFreePlay: Bool { lesson == nil && !isPartOfDrill }
   /// Whether it's free play with a lesson waiting for the learner to come back.
-  var isDetour: Bool { isFreePlay && course.nextLesson != nil }
+  var isDetour: Bool { hasWayBack && !course.returnsToFreePlay }
+  /// Whether this is free play, and leaving it returns to another run.
+  var hasWayBack: Bool { isFreePlay && course.nextLesson != nil }
 
   /// Whether simulated time is advancing, so that frames have to be drawn even without input.
   package var isAnimating: Bool {
@@ -123,7 +125,7 @@ extension PlayScreen: BackgroundScreen {
   var isAlwaysWorking: Bool { isAnimating && lesson == nil }
   package var hasPendingWork: Bool {
     hasLongTask || isLoadingPanels || activePreload != nil || linearizability.isDue(in: self)
-      || coach.isDue(in: self)
+      || coach.isDue(in: self) || huntSearch?.isRunning == true
   }
   package var isEditingText: Bool { overlay?.prompt != nil }
   package var hasTypedText: Bool { overlay?.prompt?.text.isEmpty == false }

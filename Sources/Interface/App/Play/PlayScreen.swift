@@ -38,6 +38,7 @@ package struct PlayScreen: Sendable {
   private(set) var linearizability = LinearizabilityCheck()
   @Boxed private(set) var scenarioPreload: ScenarioPreload? = nil
   @Boxed private(set) var demonstration: Demonstration? = nil
+  @Boxed private(set) var huntSearch: HuntSearch? = nil
 
   // The status line
   /// The outcome that it describes.
@@ -164,6 +165,7 @@ extension PlayScreen {
       return
     }
     let wait = Duration.milliseconds(25)
+    if huntSearch?.isRunning == true { return pollHunt(waiting: wait) }
     pollCoach(waiting: wait)
     if storyController.isWorking {
       storyController.collectExplanation(within: wait)
@@ -505,6 +507,20 @@ extension PlayScreen {
 
   mutating func highlightOtherRun() -> CommandOutcome? { controller.mode.comparison?.highlightOtherRun() }
   mutating func endComparison() -> CommandOutcome? { controller.endComparison() }
+}
+
+// MARK: - Actions: hunting
+
+extension PlayScreen {
+  mutating func startHunt(in scenario: Scenario) -> CommandOutcome {
+    stopHunt()
+    pause()
+    huntSearch = HuntSearch(scenario)
+    return .present(.hunt(HuntDialog()), message: "")
+  }
+
+  mutating func pollHunt(waiting timeout: Duration) { huntSearch?.poll(waiting: timeout) }
+  mutating func stopHunt() { huntSearch?.stop() }
 }
 
 // MARK: - Actions: time

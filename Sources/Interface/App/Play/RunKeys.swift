@@ -88,7 +88,7 @@ struct RunKeys {
     if let lesson = play.lesson, lesson.challenge == nil, play.course.nextLesson?.request == .leave {
       return "return"
     }
-    return play.isDetour ? "lesson" : "leave"
+    return play.isDetour ? "lesson" : play.hasWayBack ? "back" : "leave"
   }
 
   /// Returns the core keys, most important first.

@@ -228,6 +228,7 @@ package struct App {
     var play = launcher.screen(for: launch, on: menu.track, notice: notice)
     autosaver.start(&play, recordingTo: launch.destination, isTakeover: launch.isTakeover)
     play.course.nextLesson = waitingLessons.wayBack ?? play.course.nextLesson
+    play.course.returnsToFreePlay = waitingLessons.launches.last?.play.isFreePlay == true
     screens.show(run: play)
     if launch.destination != nil { save() }
   }
@@ -444,6 +445,7 @@ package struct App {
     case .jump(let id, let step): try jump(to: id, step: step)
     case .visitLesson(let id): try visit(lesson: id)
     case .detour(let move): if let play { visit(launcher.detour(from: play, for: move), making: move) }
+    case .visitScenario(let file, let explains): visit(launcher.visit(to: file, explains: explains))
     case .openRecap(let id):
       guard let recap = ReferenceCard(recapOf: try library.lesson(id)) else { break }
       screens.update(Menu.self) { [size, theme] in $0.show(recap, of: id, on: size, theme: theme) }

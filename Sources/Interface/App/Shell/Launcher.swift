@@ -337,6 +337,23 @@ struct Launcher {
     }
   }
 
+  /// Prepares a scenario that's already playing, or else one that's at its end, with its explanation open.
+  func visit(to file: ScenarioFile, explains: Bool) -> Loader {
+    { job in
+      var play = PlayScreen(Session(file.scenario))
+      play.progress = job
+      play.preload(file)
+      if explains {
+        play.perform(SeekCommand(target: .time(file.run.end.instant - .zero)))
+        play.finishLongTask()
+        play.perform(WhyCommand.explain)
+      } else {
+        _ = play.startPlaying()
+      }
+      return Launch(play: play, destination: .newFile(named: file.scenario.system.name))
+    }
+  }
+
   /// Returns a job that also prepares the lesson that a run leads back to, if it has one.
   static func addingWayBack(to job: @escaping @Sendable (JobProgress) -> Launch?)
     -> @Sendable (JobProgress) -> (run: Launch, origin: Launch?)?

@@ -26,6 +26,8 @@ package enum Request: Equatable, Sendable {
   case jump(lesson: String, step: String)
   /// Open the lesson's run in free play, make a move there, and return when the learner leaves.
   case detour(move: DetourMove?)
+  /// Play a scenario, or explain how it ends, and return to the run on the screen when the learner leaves it.
+  indirect case visitScenario(ScenarioFile, explains: Bool)
   /// Show the recap of the lesson with this ID.
   case openRecap(String)
   /// Go to something that a search has found, and return when the learner leaves it.

@@ -401,7 +401,7 @@ struct WhatIfPlan {
 }
 
 extension Safeguard {
-  fileprivate func fitsSize(of world: any World) -> Bool {
+  package func fitsSize(of world: any World) -> Bool {
     sizes.allSatisfy { name, range in
       if case .int(let count)? = world.global(name) { range.contains(count) } else { false }
     }
@@ -428,7 +428,7 @@ extension World {
   }
 
   /// Returns the value that a setting has when free play opens.
-  func usualValue(of name: String) -> Value? {
+  package func usualValue(of name: String) -> Value? {
     if case .set(_, let value)? = setupCommands.last(where: { $0.settingName == name }) { return value }
     return schema.parameters.first { $0.name == name }?.value
   }

@@ -32,7 +32,7 @@ import Testing
   @Test(.long, arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
   func `every first experiment can be followed, and holds still`(_ system: String) throws {
     let viewing = try Viewing(system)
-    #expect(viewing.tooBrief == [], "netsplit play \(system), E 1")
+    #expect(viewing.tooBrief == [], "netsplit play \(system), experiment 1")
     #expect(viewing.meanings.count == 1, "\(viewing.meanings)")
     #expect(viewing.restlessNodes(on: Size(80, 19)) == [])
     // The shop's count of charges has no shorter wording, so its box widens when it gains a digit.

@@ -59,7 +59,8 @@ struct ExperimentCommand: NamedCommand {
       }
       let kinds = [("an experiment", rows), ("an example", exampleRows), ("a challenge", challengeRows)]
       let title = "Try \(alternatives(kinds.filter { !$0.1.isEmpty }.map(\.0)))"
-      return .present(.picker(Picker(title: title, rows: kinds.flatMap(\.1), hint: hint)))
+      let questions = FindBreakCommand.isOffered(in: play) ? [FindBreakCommand.row] : []
+      return .present(.picker(Picker(title: title, rows: questions + kinds.flatMap(\.1), hint: hint)))
     }
     guard let experiment = experiments[ifPresent: number - 1] else {
       return .invalid("There's no experiment \(number). \(press: .experiments) to see the list.")

@@ -5,8 +5,8 @@ import Sessions
 import Stories
 
 extension CommandTopic {
-  /// Asking what a move cost, why, and where a request ended.
-  static let story = CommandTopic([WhyCommand.self, FollowCommand.self])
+  /// Asking what a move cost, why, where a request ended, and whether the system can break at all.
+  static let story = CommandTopic([WhyCommand.self, FollowCommand.self, FindBreakCommand.self])
 }
 
 /// Explains an episode, or follows up on its explanation.
@@ -60,6 +60,10 @@ enum WhyCommand: NamedCommand {
       let fits = title.count + (bindings.isEmpty ? 42 : 66) + (offersRequest ? 21 : 0) <= play.size.width
       let shortLabel = offersRequest ? "Lesson" : "Open the lesson"
       bindings.append(RunBinding("O", fits ? "Lesson: \(title)" : shortLabel, WhyCommand.openLesson))
+    }
+    // Whoever has failed to break a system wants to know whether it can be done.
+    if explanation.breach == nil, FindBreakCommand.isOffered(in: play) {
+      bindings.append(RunBinding("E", "Find a break…", ExperimentCommand(number: nil)))
     }
     return bindings.map { $0.resolved(in: play) }
   }

@@ -1,0 +1,115 @@
+import Engine
+import Sessions
+
+/// The requests of one run in a hunt, and the moments at which a fault is worth aiming.
+///
+/// Free play's traffic often can't expose a break, because it never reads, or only one client writes.
+struct Probe: Sendable {
+  var seed: UInt64 = 1
+  var requests: [Timed<Command>] = []
+  /// When the requests to aim at are made, oldest first. With no request, the aim is whatever happens then.
+  var targets: [Instant]
+  /// The earliest time at which every fault is repaired.
+  var repairTime: Instant
+  /// The reads that follow the repair.
+  var closingReads: [Command] = []
+}
+
+/// Writes the probes for a system, from the requests that it declares.
+struct ProbeWriter: Sendable {
+  /// Reading from more clients than this shows nothing new.
+  private static let maxReaders: Int = 3
+
+  let scope: HuntScope
+
+  /// The requests that change something, with one of each kind.
+  var updates: [RequestForm] {
+    let forms = scope.forms.filter { $0.effect != .read && !$0.isOperators }
+    return forms.filter { form in forms.first { $0.usage == form.usage }?.words == form.words }
+  }
+
+  /// One client writes twice, everyone reads, a rival writes, and everyone reads again.
+  ///
+  /// - Parameter sender: The index of the first client among those that can send the update.
+  func rivalry(_ update: RequestForm?, sender: Int = 0) -> Probe {
+    var probe = Probe(targets: [scope.time(100), scope.time(250)], repairTime: scope.time(450))
+    guard let update else { return probe }
+    probe.requests = [
+      request(update.command(from: sender, serial: 1), at: 60),
+      request(update.command(from: sender, serial: 2), at: 100),
+      request(update.command(from: sender + 1, serial: 3), at: 250),
+    ]
+    addReads(to: &probe, of: update, sender: sender)
+    return probe
+  }
+
+  /// Two clients make their first requests so close together that the messages cross.
+  func race(_ first: RequestForm, _ second: RequestForm) -> Probe {
+    let start = scope.time(100)
+    let lag = max(.milliseconds(1), scope.linkDelay / 2)
+    var probe = Probe(targets: [start, scope.time(250)], repairTime: scope.time(450))
+    probe.requests = [
+      Timed(Position(start), first.command(from: 0, serial: 1)),
+      Timed(Position(start + lag), second.command(from: 1, serial: 2, about: first)),
+      request(first.command(from: 1, serial: 3), at: 250),
+    ]
+    addReads(to: &probe, of: first, sender: 0)
+    return probe
+  }
+
+  /// Nobody makes a request, and the aim is at what the nodes do as they start, such as an election.
+  func startup(seed: UInt64) -> Probe { Probe(seed: seed, targets: [.zero], repairTime: scope.time(100)) }
+
+  /// Random requests of every kind, some of them in bursts.
+  func mixture(using random: inout Random) -> Probe {
+    var probe = rivalry(nil)
+    let forms = scope.forms.filter { !$0.isOperators }
+    guard !forms.isEmpty else { return probe }
+    var time = scope.time(60)
+    while time < scope.time(400), probe.requests.count < 24 {
+      let command = random.element(of: forms).command(
+        from: random.integer(below: 12), serial: probe.requests.count + 1,
+        about: random.flipCoin() ? updates.first : nil)
+      probe.requests.append(Timed(Position(time), command))
+      let longest = random.integer(below: 3) == 0 ? scope.linkDelay * 2 : scope.beat / 2
+      time = time + .milliseconds(1 + random.below(max(1, longest.inMicroseconds / 1_000)))
+    }
+    probe.targets = probe.requests.map(\.position.instant)
+    probe.closingReads = updates.first.map { reads(of: $0, sender: 0) } ?? []
+    return probe
+  }
+
+  /// Free play's own traffic, or nil if it has no requests.
+  var traffic: Probe? {
+    let workload = scope.traffic
+    guard !workload.requests.isEmpty else { return nil }
+    var probe = rivalry(nil)
+    let gap = min(workload.interval, scope.beat / 2)
+    let count = min(24, Int((scope.time(400) - scope.time(60)) / gap))
+    probe.requests = (0..<count).map { Timed(Position(scope.time(60) + gap * $0), workload.request($0)) }
+    probe.targets = probe.requests.map(\.position.instant)
+    return probe
+  }
+
+  private func addReads(to probe: inout Probe, of update: RequestForm, sender: Int) {
+    probe.closingReads = reads(of: update, sender: sender)
+    for start in [130, 320] {
+      probe.requests += probe.closingReads.enumerated().map { request($1, at: start + 20 * $0) }
+    }
+    probe.requests = sortedByPosition(probe.requests)
+  }
+
+  /// Returns a read of an update's key from each client, starting with the one that wrote.
+  private func reads(of update: RequestForm, sender: Int) -> [Command] {
+    guard let read = scope.forms.first(where: { $0.effect == .read }) else { return [] }
+    let writer = update.senders[sender % update.senders.count]
+    let first = read.senders.firstIndex(of: writer) ?? 0
+    return read.senders.indices.prefix(Self.maxReaders).map {
+      read.command(from: first + $0, serial: 0, about: update)
+    }
+  }
+
+  private func request(_ command: Command, at hundredths: Int) -> Timed<Command> {
+    Timed(Position(scope.time(hundredths)), command)
+  }
+}

@@ -1,0 +1,65 @@
+import Engine
+import Figures
+
+/// One of a system's example requests, with who can send it and what it does.
+struct RequestForm: Sendable {
+  let usage: Usage
+  let words: [Word]
+  /// Never empty.
+  let senders: [NodeID]
+  let effect: Operation.Effect
+  /// Whether it manages the system, as a promotion does, instead of using it.
+  let isOperators: Bool
+
+  /// The arguments that hold what's stored, as opposed to where.
+  private static let valueArguments: Set<String> = ["VALUE", "ITEM"]
+
+  /// Returns the examples that a world accepts, with those that write first.
+  static func all(in world: any World) -> [RequestForm] {
+    let forms = world.schema.description.examples.compactMap { RequestForm($0, in: world) }
+    return forms.filter { $0.effect == .write } + forms.filter { $0.effect != .write }
+  }
+
+  private init?(_ example: String, in world: any World) {
+    let words = example.split(separator: " ").map { Word(String($0)) }
+    guard let usage = world.schema.requests.first(where: { $0.kind == words.first?.text }) else { return nil }
+    let playground = world.playground
+    let presets = playground.requests.filter { preset in
+      preset.allChoices(among: world.roster.nodes).contains { $0.words.first == words.first }
+    }
+    let offered = presets.flatMap { $0.senders(in: world.roster) }.uniqued()
+    let candidates = offered.isEmpty ? world.roster.usualSenders : offered
+    // A guarantee is about what clients see, and a request that's made at a node can't time out.
+    let clients = candidates.filter(world.roster.isClient)
+    let senders = clients.isEmpty ? candidates : clients
+    var scratch = world
+    guard let sender = senders.first, (try? scratch.apply(.call(sender, words), by: .script)) != nil else {
+      return nil
+    }
+    self.usage = usage
+    self.words = words
+    self.senders = senders
+    effect = scratch.operation(scratch.operationCount - 1).effect
+    isOperators = playground.operatorRequests.contains(usage.kind)
+  }
+
+  /// Returns the request from one of its senders, with a value that no other request has.
+  ///
+  /// - Parameters:
+  ///   - sender: An index into `senders`, which wraps around.
+  ///   - serial: A number that's different for each request in a run.
+  ///   - other: The request whose key to use, if this one takes the same kind of key.
+  func command(from sender: Int, serial: Int, about other: RequestForm? = nil) -> Command {
+    var words = words
+    for (index, argument) in zip(words.indices.dropFirst(), usage.arguments) {
+      if Self.valueArguments.contains(argument) {
+        words[index] = Word(Int(words[index].text) == nil ? "v\(serial)" : "\(serial)")
+      } else if let other, let shared = other.usage.arguments.firstIndex(of: argument),
+        other.words.indices.contains(shared + 1)
+      {
+        words[index] = other.words[shared + 1]
+      }
+    }
+    return .call(senders[sender % senders.count], words)
+  }
+}

@@ -1,0 +1,50 @@
+import Engine
+import Sessions
+
+/// One fault, or a few that only make sense together. It lasts until the run repairs everything.
+struct Strike: Equatable, Sendable {
+  private(set) var kinds: Set<FaultKind> = []
+  private(set) var commands: [Timed<Command>] = []
+
+  init() {}
+
+  init(_ kind: FaultKind, _ fault: Fault, at time: Instant) {
+    kinds = [kind]
+    commands = [Timed(Position(time), .fault(fault))]
+  }
+
+  init(_ parts: [Strike]) {
+    kinds = Set(parts.flatMap(\.kinds))
+    commands = parts.flatMap(\.commands)
+  }
+
+  /// Returns a copy in which each fault is repaired after some time.
+  func lasting(_ length: Duration) -> Strike {
+    var copy = self
+    for timed in commands {
+      guard case .fault(let fault) = timed.content, let repair = fault.repair else { continue }
+      copy.commands.append(Timed(Position(timed.position.instant + length), .fault(repair)))
+    }
+    return copy
+  }
+
+  /// Returns a copy in which an operator responds with a request.
+  func followed(by request: Command, at time: Instant) -> Strike {
+    var copy = self
+    copy.commands.append(Timed(Position(time), request))
+    return copy
+  }
+}
+
+extension FaultKind {
+  /// How a node crashes in this kind of fault, if it does.
+  var crashKind: CrashKind? {
+    switch self {
+    case .crash: .plain
+    case .wipe, .reimage: .wipe
+    case .unsynced: .unsynced
+    case .torn: .torn
+    default: nil
+    }
+  }
+}

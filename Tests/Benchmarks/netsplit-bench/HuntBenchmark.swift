@@ -1,0 +1,123 @@
+import App
+import ArgumentParser
+import Engine
+import Figures
+import ManyRuns
+import Platform
+import Sessions
+import Stories
+import Systems
+import TUI
+
+/// Times hunts, and counts how many of the bugs that we can switch on they find.
+struct HuntBenchmark: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "hunt", abstract: "Measure how long hunts take, and how many known breaks they find.")
+
+  enum Subject: String, ExpressibleByArgument, CaseIterable {
+    /// Every system as free play opens it, which usually spends the whole budget.
+    case defaults
+    /// Every setting that undoes a safeguard or a defense of a guarantee.
+    case safeguards
+    /// The designs that are known to break.
+    case flaws
+    /// The slowest key while the screen shows a hunt.
+    case keys
+  }
+
+  @Argument(help: "What to hunt in.") var subject: Subject = .defaults
+  @Option(help: "The only system to use.") var system: String?
+
+  private static let flaws: [(system: String, settings: [String], kinds: [FaultKind]?)] = [
+    ("kafka", ["acks one"], nil), ("primary-backup", ["mode async"], nil),
+    ("quorum-kv", ["w 1", "r 1"], nil),
+    ("quorum-kv", [], [.wipe, .partition]), ("lease-lock", ["fencing off"], nil),
+    ("heartbeat-failover", [], nil), ("rpc", ["dedupe off"], nil), ("two-phase-commit", ["wait off"], nil),
+    ("raft", ["reads local"], nil), ("kafka", ["unclean on"], nil),
+    ("raft", ["servers 3"], [.wipe, .partition]), ("raft", [], [.wipe, .partition]),
+    ("replicated-register", ["write_back off"], nil), ("paxos", ["persists accepted"], nil),
+    ("raft", ["servers 3", "persist_votes off"], nil),
+  ]
+
+  func run() throws {
+    switch subject {
+    case .defaults, .safeguards: measureSystems()
+    case .keys: try measureKeys()
+    case .flaws:
+      for flaw in Self.flaws where system ?? flaw.system == flaw.system {
+        let opening = Scenario(playground: try Catalog.netsplit.entry(named: flaw.system), seed: 1)
+        _ = measure(opening, with: opening.initialWorld.settings(flaw.settings), kinds: flaw.kinds)
+      }
+    }
+  }
+
+  /// A key may arrive just as a slice of pending work begins, so each time includes one of those.
+  private func measureKeys() throws {
+    var app = App(size: Size(80, 24))
+    try app.open(system: system ?? "raft")
+    app.enter("hunt")
+    var times: [Duration] = []
+    repeat {
+      times.append(
+        ContinuousClock().measure {
+          app.doPendingWork()
+          _ = app.update(times.count.isMultiple(of: 2) ? .down : .up)
+          _ = app.frame(Size(80, 24))
+        })
+    } while app.hasPendingWork
+    let milliseconds = [median(times), times.max() ?? .zero].map {
+      formatDecimals(0, of: seconds($0) * 1_000)
+    }
+    print("keys=\(times.count) median_ms=\(milliseconds[0]) max_ms=\(milliseconds[1])")
+  }
+
+  private func measureSystems() {
+    var total = 0
+    var foundCount = 0
+    for entry in Catalog.netsplit.all where system ?? entry.name == entry.name {
+      let opening = Scenario(playground: entry, seed: 1)
+      for settings in subject == .defaults ? [[]] : Self.unguardedSettings(of: opening) {
+        total += 1
+        if measure(opening, with: settings) { foundCount += 1 }
+      }
+    }
+    print("hunts=\(total) found=\(foundCount) peak_MB=\(peakResidentMegabytes())")
+  }
+
+  /// Returns whether the faults that the system tolerates broke it.
+  private func measure(_ opening: Scenario, with settings: [Command], kinds: [FaultKind]? = nil) -> Bool {
+    let start = ContinuousClock.now
+    let startCPU = CurrentProcess.cpuTime
+    var hunt = Hunt(opening.startingFreePlay(with: settings), kinds: kinds)
+    while !hunt.isFinished { hunt.advance() }
+    let text = CommandText(roster: opening.roster)
+    let results = hunt.rows.map { "runs=\($0.runCount) result=\"\($0.result)\"" }
+    print(
+      "system=\(opening.system.name) settings=\"\(settings.map(text.print).joined(separator: ", "))\" "
+        + "seconds=\(formatDecimals(1, of: seconds(ContinuousClock.now - start))) "
+        + "cpu_s=\(formatDecimals(1, of: seconds(CurrentProcess.cpuTime - startCPU))) "
+        + results.joined(separator: " "))
+    return hunt.rows.first?.found != nil
+  }
+
+  /// Returns the ways to turn off what a system declares for its guarantees. A safeguard is undone by every
+  /// other choice of its setting, though some of those are safe too.
+  private static func unguardedSettings(of opening: Scenario) -> [[Command]] {
+    let world = opening.initialWorld
+    guard let narrated = world.narrated else { return [] }
+    let guarantees = world.schema.guarantees.summaries
+    let defenses = narrated.defenses.filter { $0.measures.contains(where: guarantees.contains) }
+    let safeguards = narrated.concerns.filter { guarantees.contains($0.name) }.flatMap(\.remedy.safeguards)
+    let undone = safeguards.flatMap { $0.commands(in: world) }.flatMap { command -> [[Command]] in
+      guard case .set(let name, let value) = command, world.global(name) == value else { return [] }
+      let values: [Value] =
+        switch world.parameters.first(where: { $0.name == name })?.type {
+        case .bool: [.bool(true), .bool(false)]
+        case .symbol(let names): names.map(Value.text)
+        default: []
+        }
+      return values.filter { $0 != value }.map { [.set(parameter: name, to: $0)] }
+    }
+    return (defenses.map { world.settings($0.settings) } + undone).uniqued()
+  }
+}

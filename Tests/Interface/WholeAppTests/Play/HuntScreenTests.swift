@@ -1,0 +1,87 @@
+import Engine
+import Lessons
+import Sessions
+import Systems
+import TUI
+import TestSupport
+import Testing
+
+@testable import App
+
+@Suite struct HuntScreenTests {
+  private let home = AppFlowTests.Home()
+
+  private func open(_ system: String) throws -> App {
+    var app = home.app()
+    try app.open(system: system)
+    return app
+  }
+
+  private func press(_ keys: String, in app: inout App) {
+    for key in Key.list(keys) {
+      _ = app.update(key)
+      while app.hasPendingWork { app.doPendingWork() }
+    }
+  }
+
+  private func screen(of app: inout App) -> String { app.frame(Size(80, 24)).rows.joined(separator: "\n") }
+
+  @Test func `three keys play a break, which is recorded, and q comes back to an untouched run`() throws {
+    var app = try open("heartbeat-failover")
+    let own = try #require(app.play).session.run
+    let ownPath = app.autosaver.recorder.path
+    press("E enter", in: &app)
+    #expect(screen(of: &app).contains("with 1 fault"))
+    press("enter", in: &app)
+    let watched = try #require(app.play)
+    #expect(watched.isAnimating && watched.session.scenario.script.contains { $0.content.kind == .isolate })
+    #expect(app.autosaver.recorder.path != nil && app.autosaver.recorder.path != ownPath)
+    press("q", in: &app)
+    #expect(screen(of: &app).contains("with 1 fault"))
+    press("q", in: &app)
+    #expect(app.play?.overlay == nil && app.play?.session.run == own)
+  }
+
+  @Test func `it uses the settings on the screen, and the safeguard changes only the hunt's`() throws {
+    var app = try open("lease-lock")
+    _ = app.updatePlay { $0.run(line: "seek 1s") + $0.run(line: "set fencing off") }
+    press("E enter", in: &app)
+    #expect(app.play?.huntSearch?.hunt.rows[0].found != nil)
+    press("s", in: &app)
+    let hunt = try #require(app.play?.huntSearch?.hunt)
+    #expect(hunt.isFinished && hunt.rows[0].found == nil)
+    #expect(app.play?.world.global("fencing") == .text("off"))
+  }
+
+  @Test func `W opens the break's explanation`() throws {
+    var app = try open("heartbeat-failover")
+    press("E enter W", in: &app)
+    #expect(app.play?.storyController.state.explanation?.breach != nil)
+  }
+
+  @Test func `Esc stops the search, and then closes it`() throws {
+    var app = try open("raft")
+    for key in Key.list("E enter esc") { _ = app.update(key) }
+    #expect(app.play?.huntSearch?.isRunning == false && app.play?.overlay != nil)
+    _ = app.update(.escape)
+    #expect(app.play?.overlay == nil)
+  }
+
+  @Test func `plain mode reads the result, opens the break, and comes back`() throws {
+    let learner = PlainLearner(try open("heartbeat-failover"), width: 10_000)
+    #expect(learner.type("hunt watch").contains("There's no break yet. Type hunt to look for one."))
+    #expect(learner.type("hunt").contains { $0.hasSuffix("with 1 fault.") })
+    #expect(learner.type("hunt watch").contains("Type q to go back to your own run."))
+    _ = learner.type("q")
+    #expect(learner.play?.controller.scenarioFile == nil && learner.play?.huntSearch != nil)
+  }
+
+  @Test func `there's no hunt in a lesson, or where solutions are withheld`() throws {
+    var lesson = PlayScreen(try .parse(SampleLesson.greeting.text()))
+    var withheld = try PlayScreen.free("heartbeat-failover")
+    withheld.course.withholdsExperiments = true
+    _ = lesson.run(line: "hunt")
+    _ = withheld.run(line: "hunt")
+    #expect(lesson.huntSearch == nil && withheld.huntSearch == nil)
+  }
+}

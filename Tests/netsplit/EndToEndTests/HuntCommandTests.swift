@@ -1,0 +1,38 @@
+import Foundation
+import TestSupport
+import Testing
+
+@Suite struct HuntCommandTests {
+  private let flawed = ["hunt", "rpc", "--set", "dedupe=off"]
+
+  @Test func `a saved break fails in a run, and never replaces a file unasked`() throws {
+    let program = try Program()
+    let folder = try TemporaryFolder()
+    let path = folder.path + "/break.scenario"
+    #expect(try program.run(flawed + ["--save", path]).exitCode == 1)
+    let run = try program.run("run", path)
+    #expect(run.exitCode == 1 && run.output.contains("no request is charged twice"), "\(run.output)")
+    try folder.write("break.scenario", "mine")
+    #expect(try program.run(flawed + ["--save", path]).exitCode == 66)
+    #expect(try String(contentsOfFile: path, encoding: .utf8) == "mine")
+  }
+
+  @Test func `the status and the JSON are about the first set of faults`() throws {
+    struct Row: Decodable {
+      let found: Bool
+      let faults: Int?
+      let runs: Int
+      let events: Int
+    }
+    struct Extra: Decodable { let beyond: Row? }
+    let program = try Program()
+    let broken = try program.run(flawed + ["--json"])
+    let row = try JSONDecoder().decode(Row.self, from: Data(broken.output.utf8))
+    #expect(broken.exitCode == 1 && row.found && row.faults == 1 && row.runs > 0 && row.events > row.runs)
+    let sound = try program.run("hunt", "rpc", "--budget", "5000", "--json")
+    let data = Data(sound.output.utf8)
+    #expect(try sound.exitCode == 0 && !JSONDecoder().decode(Row.self, from: data).found)
+    #expect(try JSONDecoder().decode(Extra.self, from: data).beyond?.found == true)
+    #expect(try program.run("hunt", "lamport-clocks").exitCode == 2)
+  }
+}
