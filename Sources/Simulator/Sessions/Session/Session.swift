@@ -329,7 +329,8 @@ package struct Session: Sendable {
     if target.precedes(driver.position) || nearest.world.eventCount > skipAheadThreshold {
       driver = nearest
     }
-    assert(now <= target.instant, "A run only goes forward, so a seek has to start before its target.")
+    // A time that was read from a node's own clock can be before the start.
+    assert(now <= max(target.instant, .zero), "A run only goes forward, so start before the target.")
     run(to: target)
   }
 
