@@ -6,7 +6,7 @@ import Stories
 
 /// A command that the simulation has accepted, with the side effects that the learner should hear about.
 struct AppliedCommand {
-  static let branchNotice = "New branch (z to undo). "
+  static let branchNotice: StatusText = "New branch (\(key: .undo) to undo). "
 
   let command: Command
   /// Whether to report that the command was made in the past, and so started a new branch of the run.
@@ -40,7 +40,7 @@ struct AppliedCommand {
     switch sequel {
     case .startedOver: "Back at the start: "
     case .wentBack: "Keeping the part that you won: "
-    case .wait, .run: announcesBranch ? StatusText(Self.branchNotice) : ""
+    case .wait, .run: announcesBranch ? Self.branchNotice : ""
     }
   }
 }

@@ -76,7 +76,7 @@ extension RunController {
     let made = session.branches.commands
     let batch = MoveBatches.Batch(start: made.count - count, moves: Array(made.suffix(count)))
     batches.batches.append(batch)
-    let prefix = isNewBranch ? AppliedCommand.branchNotice : ""
+    let prefix: StatusText = isNewBranch ? AppliedCommand.branchNotice : ""
     news.outcome = news.outcome ?? .message("\(prefix)Made \(batch.text(in: session)).")
     return news
   }

@@ -6,7 +6,8 @@ extension StatusText {
   /// Returns the spans of each of its wrapped lines, with the keys that it advises in bold and clickable.
   func spans(of lines: [String], style: Style) -> [[Span]] {
     // Wrapping drops markup and spaces, so a key is found by how many of the same word come before it.
-    var places = keys.map { key in
+    // One that doesn't begin a word, as in "(z to undo)", would be mistaken for a later word.
+    var places = keys.filter { $0.after.isEmpty || $0.after.last == " " }.map { key in
       (name: key.name, skips: key.after.split(separator: " ").count { Self.name(in: $0) == key.name })
     }
     guard !places.isEmpty else { return lines.map { [Span($0, style)] } }
