@@ -479,6 +479,12 @@ package struct App {
   /// Shows a message in the status line of the current screen.
   package mutating func report(_ message: String) { screens.top.status = message }
 
+  /// Adds a sentence to the status line, whose keys can still be clicked.
+  mutating func addToStatus(_ sentence: String) {
+    let status: StatusText = screens.top.statusText
+    screens.top.statusText = status.isEmpty ? StatusText(sentence) : "\(status) \(sentence)"
+  }
+
   // MARK: Drawing
 
   package mutating func resize(to size: Size) {

@@ -203,8 +203,7 @@ package struct EventLoop {
     while !app.isBusy, let key = app.jobs.queuedKeys.first {
       guard typeAhead.allows(key, in: app.screens) else {
         // The keys after it counted on it.
-        let notice = app.jobs.cancelWithQueuedKeys() ?? ""
-        app.report("\(app.screen.status) \(notice)".trimmed)
+        if let notice = app.jobs.cancelWithQueuedKeys() { app.addToStatus(notice) }
         redrawEverything(&app)
         break
       }
