@@ -34,6 +34,7 @@ struct ReplayedRun: ReplayedAttempt {
   private let lessonStep: StepReference?
   /// Where the learner had stepped to, if that was between two events of one instant.
   private var steppedPosition: Position?
+
   /// While the run is being prepared, how far it can be watched, and where it will end.
   private(set) var preview: (ready: Instant, end: Instant)?
 
