@@ -58,8 +58,7 @@ import Testing
         }
       }
     }
-    // An author needn't mark a sentence about keys or pages, and a syntax error doesn't say whether it
-    // already has an example.
-    #expect(paths == ["GoalAccount.swift", "PlayInput.swift"])
+    // An author needn't mark a sentence about keys or pages.
+    #expect(paths == ["GoalAccount.swift"])
   }
 }

@@ -81,12 +81,16 @@ extension PlayScreen {
   ///
   /// - Parameter isTyped: Whether a person typed the line. If so, a request starts the clock.
   mutating func run(line: String, isTyped: Bool = false) -> [Request] {
+    let parser = CommandParser(self, isTyped: isTyped)
     do {
-      return perform(try CommandParser(self, isTyped: isTyped).parse(line))
+      return perform(try parser.parse(line))
     } catch {
-      let needsExample = error.message.hasPrefix("expected") && !error.message.contains(/such as|as in|\?/)
-      let advice = needsExample ? example(like: line).map { ". For example: \($0)" } : nil
+      // A node's name keeps its case, and a mistake that's about one node isn't a matter of syntax.
       let startsWithName = roster.names.contains { error.message.hasPrefix($0 + " ") }
+      let needsExample =
+        !startsWithName
+        && commandText.needsExample(forMistakeAt: error.column, in: parser.insertingSelection(into: line))
+      let advice = needsExample ? example(like: line).map { ". For example: \($0)" } : nil
       show(.invalid("\(startsWithName ? error.message : error.message.capitalizedFirst)\(advice ?? "")"))
       return []
     }
