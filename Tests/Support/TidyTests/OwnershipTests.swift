@@ -58,7 +58,6 @@ import Testing
         }
       }
     }
-    // An author needn't mark a sentence about keys or pages.
-    #expect(paths == ["GoalAccount.swift"])
+    #expect(paths.isEmpty)
   }
 }

@@ -62,12 +62,7 @@ extension Page {
 
 /// Returns prose without its sentences about the terminal's keys and pages, or nil if that leaves nothing.
 package func withoutKeyAdvice(_ markup: String) -> String? {
-  var sentences = [""]
-  for word in markup.split(separator: " ") {
-    sentences[sentences.count - 1] += "\(word) "
-    if let last = word.last, ".?!".contains(last) { sentences.append("") }
-  }
-  sentences.removeAll { $0.contains("<kbd>") || $0.hasPrefix("Press ") || $0.hasPrefix("The next page ") }
-  let text = sentences.joined().trimmed
+  let text = ProseSentence.all(in: markup).filter { !$0.isInstruction }.map(\.markup).joined(separator: " ")
+    .trimmed
   return text.isEmpty ? nil : text
 }
