@@ -49,7 +49,7 @@ extension CourseProgress {
 
   /// Returns what to tell a learner who resumes a lesson that no longer has their step, or the answer and
   /// goal that they saved last. Otherwise, returns nil.
-  package func revisionNotice(resuming lesson: Lesson) -> String? {
+  package func revisionNotice(resuming lesson: Lesson) -> StatusText? {
     let id = lesson.header.id
     guard let step = currentStep(in: id) else { return nil }
     guard lesson.step(step) != nil else { return "This lesson has been rewritten, so it starts over." }
@@ -57,6 +57,6 @@ extension CourseProgress {
     let lastAnswer = answers.last { $0.lesson == id && $0.isFromLesson }
     let lastKeys = [lastAnswer?.key, reachedGoals(in: id).last].compactMap(\.self)
     guard !lastKeys.isEmpty, !lastKeys.contains(where: currentKeys.contains) else { return nil }
-    return "This lesson has been updated. You're at the same step; Backspace goes back."
+    return "This lesson has been updated. You're at the same step; \(key: .previousPage.asSubject) goes back."
   }
 }

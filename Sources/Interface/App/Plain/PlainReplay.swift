@@ -8,7 +8,8 @@ enum PlainReplay {
 
   /// Retells the learner's last win in a lesson, or else their last attempt, or says why it can't.
   static func paragraphs(ofLesson id: String, in app: App) -> [String] {
-    guard app.play?.course.hasReplay == true else {
+    let sittings = LessonSittings(lesson: id, files: app.files, library: app.library)
+    guard app.play?.course.hasReplay == true, sittings.pathToReplay != nil else {
       return [
         app.autosaver.recorder.failure ?? "There's nothing to replay yet. Type previous, and try a goal."
       ]

@@ -56,7 +56,7 @@ struct ExperimentRun: Sendable {
   /// Returns the prediction if the playhead is in the experiment, and nothing else has been done since.
   @Sendable func caption(at session: Session) -> StatusText? {
     guard isLatestAction(in: session), captionPeriod.contains(session.now) else { return nil }
-    return replacedMoves ? "New run (z brings yours back). \(prediction)" : prediction
+    return replacedMoves ? "New run (\(key: .undo.asSubject) brings yours back). \(prediction)" : prediction
   }
 
   /// Returns whether undoing the experiment means going back to the run that it replaced.

@@ -148,8 +148,9 @@ struct MoveBindings {
     // In vim, this key is undo.
     if moveKey == .duplicate {
       let isAllowed = legalMoves.refusal(ofAny: moveKey.kinds) == nil
+      let selecting: StatusText = play.hasScreen ? "select it with m" : "first \(key: .selectMessage)"
       let problem: StatusText =
-        isAllowed ? "To duplicate a message, select it with m." : "\(key) does nothing here."
+        isAllowed ? "To duplicate a message, \(selecting)." : "\(key) does nothing here."
       return "\(problem) To undo, \(press: .undo)."
     }
     switch legalMoves.all.first(where: { Key(letter: $0.key) == key })?.subject {

@@ -183,7 +183,7 @@ struct Launcher {
     let offer = bookmark.firstMissedStep.flatMap { index in
       lesson.steps[index].id == startStep ? nil : ContentsCommand.offer(ofMissedStep: index)
     }
-    let notice = step == nil ? progress.revisionNotice(resuming: lesson).map { StatusText($0) } ?? offer : nil
+    let notice = step == nil ? progress.revisionNotice(resuming: lesson) ?? offer : nil
     let continues = keepsMoves && step == nil && (savedStep != nil || lesson.challenge != nil)
     let sittings = LessonSittings(lesson: id, files: files, library: library)
     return { [lesson, run, library, progress] job in

@@ -39,8 +39,8 @@ package enum StatusSentence {
       case .cut(let links, let kind):
         return "\(kind.map { "No \($0)" } ?? "Nothing") gets through \(linksText(links, roster)) anymore."
       case .restore(let links, _) where isPartitioned(links, in: world):
-        return
-          "The partition still blocks \(links == .all ? "some links" : linksText(links, roster)); h heals it."
+        let blocked: String = links == .all ? "some links" : linksText(links, roster)
+        return "The partition still blocks \(blocked); \(key: .heal.asSubject) heals it."
       case .restore(let links, _) where isLossy(links, in: world):
         return "The cut is gone, but some messages are still lost on \(linksText(links, roster))."
       case .restore(let links, let kind):

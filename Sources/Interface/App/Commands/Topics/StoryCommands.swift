@@ -233,8 +233,9 @@ struct JumpInStoryCommand: UserCommand {
     let subject = play.isExplaining ? "explanation" : "story"
     play.bringForward(.cluster)
     let now = play.session.now
-    let text: StatusText =
-      "At \(storyTimeText(line.time)). \(press: .key("Tab")) to go back to the \(subject)."
+    // Plain mode has no tabs.
+    let wayBack: StatusText = play.hasScreen ? " \(press: .key("Tab")) to go back to the \(subject)." : ""
+    let text: StatusText = "At \(storyTimeText(line.time)).\(wayBack)"
     return .message(about: play.session) { $0.now == now ? text : nil }
   }
 }
