@@ -24,8 +24,8 @@ struct BreachWatch: Sendable {
       breaches = story.distinctBreaches.map(\.first)
     }
 
-    /// Returns whether a command was a step or a move. Seeking past a breach doesn't count as breaking it.
-    func isPassed(by command: any UserCommand, in session: Session) -> Bool {
+    /// Returns whether to look for a new breach, which is so after a step or a move, but not after a seek.
+    func needsCheck(after command: any UserCommand, in session: Session) -> Bool {
       command is StepCommand || session.generation != generation && session.now == start
     }
   }
@@ -59,7 +59,8 @@ struct BreachWatch: Sendable {
     let now = play.session.now
     let lastMove = play.session.branches.commands.map(\.position.instant).last { $0 <= now } ?? .zero
     let goesBack = rewinds && breach.time < now && !play.world.hasPrograms && lastMove <= breach.time
-    // The story still reports the breach, but nothing else would show a caption.
+    // If a caption is due at the same moment, it gets the status line. It has nowhere else to appear, whereas
+    // the breach is also in the story.
     return [.stop] + (goesBack ? [.rewind(to: breach.time)] : []) + [
       .announceBreach(breach, yieldsToCaption: rewinds)
     ]

@@ -14,8 +14,9 @@ import TUI
 /// a click ──────────▶ a panel ──── returns Intents ──▶ │ PlayScreen │ ──▶ refresh() ──▶ PlayView draws
 /// a tick ───────────▶ a part ───── returns effects ──▶ └────────────┘
 /// ```
-/// Its state can only be set in this file, which has every change: the loop first, and then the actions by
-/// subject. What can be read is in `PlayQueries`, and who gets a key is in `PlayInput`.
+/// Apart from what the app tells it about its surroundings, its state can only be set in this file, which has
+/// the loop first, and then the actions by subject. What can be read is in `PlayQueries`, and who gets a key
+/// is in `PlayInput`.
 package struct PlayScreen: Sendable {
   // The run, and how it's shown
   @Boxed private(set) var controller: RunController
@@ -123,7 +124,7 @@ extension PlayScreen {
     } else {
       refresh()
     }
-    if let mark, mark.isPassed(by: command, in: session) {
+    if let mark, mark.needsCheck(after: command, in: session) {
       carryOut(breachWatch.check(self, since: mark, rewinds: false))
     }
     if let isReading = before?.shouldRead(afterChangeTo: self) { workspace.isReading = isReading }
@@ -439,7 +440,8 @@ extension PlayScreen {
     let wasIdle = controller.playback.isIdle && session.isAtLatest
     let outcome = accept(controller.submit(all: commands))
     let isMade = outcome?.isFailure != true
-    // Space-time goes back to the last move, unless that's a fault for the request that it's showing.
+    // A new move ends the following of a request, so that Space-time draws the move instead. The exception is
+    // a fault or a setting made while Space-time is open, where the learner is watching for its effect.
     if isMade, command.kind == .request || workspace.stage != .spaceTime { workspace.chosenRequest = nil }
     // Without its traffic, free play often comes to rest. Nobody paused it, so it carries on once it can.
     let isWatchingFreePlay = lesson == nil && abilities.playsInRealTime
@@ -454,7 +456,7 @@ extension PlayScreen {
       }
       controller.awaitRequest(number: number, earlierMessages: messages)
     }
-    // The timer is only due so far, but the status says that it fires now.
+    // The command only makes the timer due. Run the clock a moment, so that it fires, as the status says.
     if startsClock, command.kind == .fire, lesson == nil, isMade { advance(by: .microseconds(1)) }
     if !wasPlaying, controller.isPlaying { controller.playback.startMoveTimer() }
     return outcome
@@ -771,7 +773,7 @@ extension PlayScreen {
   }
 
   private mutating func takeStep() {
-    // Unlike the learner's moves, its own mustn't end it.
+    // A move ends the demonstration, so work on a copy, and put that back after the demonstration's own move.
     guard var next = demonstration else { return }
     carryOut(next.takeStep(in: self))
     next.noteResult(in: lesson)
