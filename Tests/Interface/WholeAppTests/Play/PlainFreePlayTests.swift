@@ -18,6 +18,17 @@ import Testing
     return PlainLearner(app, width: 10_000)
   }
 
+  @Test func `a mistake gets an example only if its error has none, and no suggestion`() throws {
+    let learner = try open("raft")
+    for line in ["fire n1", "heal zz", "set zz", "clog n1>n2", "partition n1"] {
+      #expect(learner.type(line).joined().contains(". For example: "), "\(line)")
+    }
+    for line in ["drop", "clog n1>n2 for", "crash n9", "set timeuot 1s", "thaw all", "partition n1 | n1"] {
+      #expect(!learner.type(line).joined().contains("For example"), "\(line)")
+      #expect(learner.play?.lastOutcome?.isFailure == true, "\(line)")
+    }
+  }
+
   @Test(.long, arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
   func `every system answers each line briefly, and waits for the next`(_ system: String) throws {
     let learner = try open(system)
