@@ -31,8 +31,6 @@ extension TrueTime {
       let region: NodeID
       /// The timestamp to read at, or nil for the present.
       fileprivate let time: Instant?
-      /// For a read of the present, the last transfer that it has to see.
-      fileprivate let predecessor: Receipt?
     }
 
     /// What an audit returned.
@@ -40,14 +38,8 @@ extension TrueTime {
       let call: Int
       let stamp: Instant
       let total: Int
-      /// A transfer that had returned before the audit began, but has a later timestamp.
-      let missed: Receipt?
-      /// What it found in x, if the transfers up to its timestamp can't have left that there.
-      let outdatedBalance: Int?
 
       var isBalanced: Bool { total == 2 * openingBalance }
-      /// An audit that doesn't add up is wrong in a way that has its own guarantee.
-      var isCurrent: Bool { missed == nil && (outdatedBalance == nil || !isBalanced) }
     }
 
     /// A request for one or more transactions.
@@ -70,13 +62,9 @@ extension TrueTime {
     private var leaders: [NodeID] = []
     private var calls: [Int: Call] = [:]
     private var highestReceipt: Receipt?
-    private var highestTransfer: Receipt?
-    /// The sum of the transfers that have returned, or nil if the app has lost track of them.
-    private var totalPaid: Int?
 
-    init(regions: [NodeID], isWiped: Bool = false) {
+    init(regions: [NodeID]) {
       self.regions = regions
-      totalPaid = isWiped ? nil : 0
       guard !regions.isEmpty else { return }
       leaders = Shard.allCases.map { regions[$0.firstLeaderIndex(among: regions.count)] }
       lastRegion = leaders.last
@@ -95,8 +83,7 @@ extension TrueTime {
         guard let region = io.node(named: name), regions.contains(region) else {
           return io.reply(.text("there's no region named \(name)"), to: call, .refused)
         }
-        audits.append(
-          Audit(call: call, region: region, time: time, predecessor: time == nil ? highestTransfer : nil))
+        audits.append(Audit(call: call, region: region, time: time))
         return send(.read(call.number, at: time), to: region, &io)
       }
       calls[call.number] = Call(id: call, request: request, start: io.monotonic)
@@ -123,27 +110,12 @@ extension TrueTime {
         finish(Receipt(transaction: transaction, stamp: stamp, at: io.monotonic), &io)
       case .snapshot(let number, let stamp, let x, let y):
         guard let index = audits.firstIndex(where: { $0.call.number == number }) else { return }
-        let missed = audits[index].predecessor.flatMap { $0.stamp > stamp ? $0 : nil }
-        let isPossible = possibleBalances(at: stamp)?.contains(x) ?? true
-        snapshots.append(
-          Snapshot(
-            call: number, stamp: stamp, total: x + y, missed: missed, outdatedBalance: isPossible ? nil : x))
+        snapshots.append(Snapshot(call: number, stamp: stamp, total: x + y))
         let text = "x has \(dollars(x)) and y has \(dollars(y)) at timestamp \(stampText(stamp))"
         io.reply(.text(text), to: audits.remove(at: index).call)
       default: break
       }
       if isIdle { io.cancel(.retry) }
-    }
-
-    /// Returns what x can hold at a timestamp. A transfer that hasn't returned may or may not be included.
-    private func possibleBalances(at stamp: Instant) -> ClosedRange<Int>? {
-      guard var paid = totalPaid else { return nil }
-      if let highestTransfer, highestTransfer.stamp > stamp {
-        for receipt in receipts where receipt.stamp > stamp { paid -= receipt.transaction.payment ?? 0 }
-      }
-      let payments = pending.compactMap(\.transaction.payment)
-      let balance = openingBalance - paid
-      return payments.reduce(balance) { $0 - max(0, $1) }...payments.reduce(balance) { $0 - min(0, $1) }
     }
 
     private mutating func send(_ message: Message, to region: NodeID, _ io: inout Effects<SpannerServer>) {
@@ -163,15 +135,11 @@ extension TrueTime {
       guard let index = pending.firstIndex(where: { $0.transaction == receipt.transaction }) else { return }
       let finished = pending.remove(at: index)
       receipts.append(receipt)
-      totalPaid? += receipt.transaction.payment ?? 0
       if let first = finished.predecessor, receipt.stamp <= first.stamp {
         violations.append(OrderViolation(first: first, second: receipt))
         io.report(TrueTimeDecision.noticeMisordering(first: first.transaction, second: receipt.transaction))
       }
       if highestReceipt.map({ $0.stamp < receipt.stamp }) ?? true { highestReceipt = receipt }
-      if receipt.transaction.payment != nil, highestTransfer.map({ $0.stamp < receipt.stamp }) ?? true {
-        highestTransfer = receipt
-      }
       calls[finished.call]?.stamps.append(receipt.stamp)
       if let call = calls[finished.call] { resume(call, &io) }
     }

@@ -60,9 +60,7 @@ struct TrueTime: System {
     Invariant<SpannerServer>("every audit adds up to $200") { servers in
       servers.allSatisfy { $0.app?.snapshots.last?.isBalanced ?? true }
     },
-    Invariant<SpannerServer>("every audit sees the transfers that came before it") { servers in
-      servers.allSatisfy { $0.app?.snapshots.last?.isCurrent ?? true }
-    },
+    Invariant<SpannerServer>("every audit sees the transfers that came before it", monitor: AuditMonitor()),
   ]
 
   static let eventualInvariants = [
@@ -123,7 +121,6 @@ struct TrueTime: System {
     let regions = Array(nodes.dropFirst())
     guard id != Self.app else {
       if case .restart(let disk) = power { return SpannerServer(app: disk.app) }
-      if case .wiped = power { return SpannerServer(app: App(regions: regions, isWiped: true)) }
       return SpannerServer(app: App(regions: regions))
     }
     let groups = Shard.allCases.map { shard in
@@ -155,6 +152,7 @@ struct TrueTime: System {
     private(set) var earlyAudits = CallSet()
     private(set) var receipts: [App.Receipt] = []
     private(set) var clocks = CommitClocks()
+    private(set) var auditMonitor: AuditMonitor = AuditMonitor()
     private var countsOnDisk = (violations: 0, snapshots: 0, receipts: 0)
 
     var unbalancedCount: Int { unbalancedAudits.count }
@@ -165,11 +163,12 @@ struct TrueTime: System {
       }
       clocks.observe(step)
       guard let app = step.process.app else { return }
+      let isCurrent = auditMonitor.accepts(step)
       misorderedCount += app.violations.dropFirst(countsOnDisk.violations).count
       for snapshot in app.snapshots.dropFirst(countsOnDisk.snapshots) {
         if !snapshot.isBalanced {
           unbalancedAudits.insert(snapshot.call)
-        } else if !snapshot.isCurrent {
+        } else if !isCurrent {
           staleAudits.insert(snapshot.call)
         }
       }

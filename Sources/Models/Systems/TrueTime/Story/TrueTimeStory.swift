@@ -158,19 +158,19 @@ extension TrueTime: Narrated {
   }
 
   @Sendable private static func staleRead(in run: Simulation<Self>) -> Symptom? {
-    guard let snapshot = run.app?.snapshots.last else { return nil }
-    guard let missed = snapshot.missed else {
-      return snapshot.outdatedBalance.map {
-        Symptom(
-          fact:
-            "A read found \(dollars($0)) in x, which isn't what the app's transfers had left there by the "
-            + "read's timestamp.", about: [app])
-      }
+    guard let staleness = run.witness(Anomalies.self).auditMonitor.latestStaleness else { return nil }
+    switch staleness {
+    case .balance(let balance):
+      return Symptom(
+        fact:
+          "A read found \(dollars(balance)) in x, which isn't what the app's transfers had left there by the "
+          + "read's timestamp.", about: [app])
+    case .missed(let transaction, let gap):
+      return Symptom(
+        fact:
+          "A read began after the transfer \(transaction) had returned, but missed it, because "
+          + "the read's timestamp was \(abbreviated(gap)) earlier.", about: [app])
     }
-    return Symptom(
-      fact:
-        "A read began after the transfer \(missed.transaction) had returned, but missed it, because "
-        + "the read's timestamp was \(abbreviated(missed.stamp - snapshot.stamp)) earlier.", about: [app])
   }
 
   /// Says what was wrong with the clocks when they put a transaction's timestamp before an earlier commit's.
