@@ -31,6 +31,14 @@ package struct CheckedCondition: Hashable, Sendable {
     temporalTerms.contains { if case .linearizable = $0.kind { true } else { false } }
   }
 
+  /// Whether it reads the named column of a table.
+  package func reads(_ column: String, of table: TableSchema) -> Bool {
+    guard let tableIndex = tables.firstIndex(of: table.name), let index = table.index(of: column) else {
+      return false
+    }
+    return columns[tableIndex].contains(index)
+  }
+
   /// Whether it reads `LearnerState`. If so, its value can change even when no event occurs.
   package let readsLearnerState: Bool
 }

@@ -101,12 +101,27 @@ import Testing
     #expect(try !run(system, script, "--until", "3s", "--json").output.contains("staleReads"))
   }
 
-  @Test(arguments: ["no(stale_reads)", #"linearizable("cart")"#])
+  @Test(arguments: [
+    "no(stale_reads)", #"linearizable("cart")"#, "no(ops where stale)", "no(ops where survives == false)",
+  ])
   func `a scenario can't expect what nothing checks`(condition: String) throws {
     let program = try Program()
     let text = "system dynamo\nat 1s op tom read cart\nuntil 2s\nexpect \(condition)\n"
     let result = try program.run("run", program.write("cart.scenario", text), "--no-story")
     #expect(result.exitCode == 1 && result.output.contains("can't be checked"), "\(result.output)")
+  }
+
+  @Test(arguments: [
+    ("any(ops where acked)", 0), ("no(ops where survives == false)", 0), ("no(ops where stale)", 1),
+  ])
+  func `only the column that leaves out a cart's reads can't be expected`(condition: String, status: Int32)
+    throws
+  {
+    let program = try Program()
+    let text =
+      "system dynamo\nat 1s op mia add cart mug\nat 2s op tom read cart\nuntil 3s\nexpect \(condition)\n"
+    let result = try program.run("run", program.write("cart.scenario", text), "--no-story")
+    #expect(result.exitCode == status, "\(result.output)")
   }
 
   @Test(arguments: [("crash eu wipe", 1), ("crash eu", 0)])

@@ -114,10 +114,12 @@ private struct ExpectationCheck {
 
   /// Whether the condition relies on a check of the history that leaves this run's requests out.
   private static func isVacuous(_ condition: CheckedCondition, in world: any World) -> Bool {
-    if condition.checksLinearizability || condition.tables.contains(HistoryGuarantee.staleReads.rawValue) {
-      return world.hasOnlyOtherRequests || world.hasReadsWithoutKeys
+    if condition.checksLinearizability, world.hasOnlyOtherRequests || world.hasReadsWithoutKeys {
+      return true
     }
-    return condition.tables.contains(HistoryGuarantee.lostAcked.rawValue) && world.hasOnlyOtherRequests
+    if world.uncheckedTables.contains(where: { condition.tables.contains($0) }) { return true }
+    guard let operations = world.schema.tables.first(where: { $0.name == "ops" }) else { return false }
+    return world.uncheckedOperationColumns.contains { condition.reads($0, of: operations) }
   }
 
   private static func table(queriedBy part: Subexpression) -> String? {

@@ -30,6 +30,17 @@ extension World {
     return hasRead ? nil : "no client read a key"
   }
 
+  /// The tables that leave out this run's requests, so that being empty proves nothing.
+  package var uncheckedTables: [String] { uncheckedGuarantees.map { $0.table.rawValue } }
+
+  /// The columns of `ops` that leave out this run's requests.
+  package var uncheckedOperationColumns: [String] { uncheckedGuarantees.map { $0.column } }
+
+  private var uncheckedGuarantees: [(table: HistoryGuarantee, column: String)] {
+    if hasOnlyOtherRequests { return [(.staleReads, "stale"), (.lostAcked, "survives")] }
+    return hasReadsWithoutKeys ? [(.staleReads, "stale")] : []
+  }
+
   /// Whether some read is one that the engine's own tables and `linearizable` leave out.
   package var hasReadsWithoutKeys: Bool { history.contains { $0.effect == .read && $0.key == nil } }
 
