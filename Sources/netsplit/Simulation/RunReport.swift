@@ -116,8 +116,18 @@ struct RunReport {
     func text(of value: Value) -> String {
       if case .bool(let isTrue) = value { isTrue ? "yes" : "no" } else { value.description }
     }
-    let rows = (world.rows(of: table.name) ?? []).map { $0.map(text) }
-    printLine("\(table.name):")
+    let uncheckedColumns: [String] = table.name == "ops" ? world.uncheckedOperationColumns : []
+    let rows: [[String]] = (world.rows(of: table.name) ?? []).map { row in
+      zip(table.fields, row).map { field, value -> String in
+        value != Value.none && uncheckedColumns.contains(field.name) ? "not checked" : text(of: value)
+      }
+    }
+    if world.uncheckedTables.contains(table.name) {
+      printLine("\(table.name): not checked for requests that aren't plain reads and writes of a key")
+      if rows.isEmpty { return }
+    } else {
+      printLine("\(table.name):")
+    }
     for line in TextTable([table.fields.map(\.name)] + rows).lines {
       printLine(sanitizedForTerminal("  " + line))
     }

@@ -124,6 +124,15 @@ import Testing
     #expect(result.exitCode == status, "\(result.output)")
   }
 
+  @Test func `a table that leaves out the run's reads says so`() throws {
+    let script = "1s partition A E mia | rest\n2s op mia add cart mug\n3s op tom read cart\nuntil 4s\n"
+    let cart = try run("dynamo", script, "--table", "stale_reads", "--table", "lost_acked")
+    #expect(cart.output.contains("stale data: 1") && cart.output.contains("stale_reads: not checked"))
+    #expect(cart.output.contains("lost_acked:\n"), "\(cart.output)")
+    let key = try run("replicated-kv", "1s op user read k\nuntil 2s\n", "--table", "stale_reads")
+    #expect(key.output.contains("stale_reads:\n"), "\(key.output)")
+  }
+
   @Test(arguments: [("crash eu wipe", 1), ("crash eu", 0)])
   func `overwriting a lost write doesn't hide its loss`(crash: String, status: Int32) throws {
     let script =
