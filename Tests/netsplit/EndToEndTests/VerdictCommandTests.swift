@@ -133,6 +133,15 @@ import Testing
     #expect(key.output.contains("stale_reads:\n"), "\(key.output)")
   }
 
+  @Test(arguments: [
+    ("0.5s isolate user\n1s op user read k\n", "none of the reads succeeded"),
+    ("1s op user write k a\n", "no client read a key"),
+  ])
+  func `a read without an answer is told from no read`(script: String, reason: String) throws {
+    let result = try run("replicated-kv", script, "--until", "4s", "--linearizable")
+    #expect(result.exitCode == 2 && result.output.contains(reason), "\(result.output)")
+  }
+
   @Test(arguments: [("crash eu wipe", 1), ("crash eu", 0)])
   func `overwriting a lost write doesn't hide its loss`(crash: String, status: Int32) throws {
     let script =

@@ -27,7 +27,8 @@ extension World {
       return "a read of \(schema.description.name) doesn't return the value of a single key"
     }
     let hasRead = history.contains { $0.effect == .read && $0.isAcknowledged }
-    return hasRead ? nil : "no client read a key"
+    if hasRead { return nil }
+    return history.contains { $0.effect == .read } ? "none of the reads succeeded" : "no client read a key"
   }
 
   /// The tables that leave out this run's requests, so that being empty proves nothing.
