@@ -30,7 +30,7 @@ package struct FaultPlan: Equatable, Sendable {
   /// The kinds of fault in this plan.
   package let kinds: [FaultKind]
   /// The steps, in chronological order.
-  package let steps: [Timed<Step>]
+  package internal(set) var steps: [Timed<Step>]
 
   /// Generates the plan for `seed`.
   ///
