@@ -131,25 +131,29 @@ struct ChaosCommand: ParsableCommand {
       try line(for: range.lowerBound + index, chaos) { signal.received == nil }
     }
     var verdicts: Set<ChaosJSON.Verdict> = []
+    var hasUncheckedSeed = false
     // An interrupted check proves nothing, so it gets no line.
-    while let line = try results.next(), signal.received == nil {
+    while let (line, lacksReads) = try results.next(), signal.received == nil {
       printLine(try jsonLine(line))
-      verdicts.insert(line.verdict)
+      if lacksReads { hasUncheckedSeed = true } else { verdicts.insert(line.verdict) }
     }
     signal.exitIfReceived()
     if verdicts.contains(.violated) { throw ExitCode(ExitStatus.checkFailed.rawValue) }
-    if verdicts.contains(.unknown) { throw ExitCode(ExitStatus.unknown.rawValue) }
+    if verdicts.contains(.unknown) || (hasUncheckedSeed && verdicts.isEmpty) {
+      throw ExitCode(ExitStatus.unknown.rawValue)
+    }
   }
 
   private func line(for seed: UInt64, _ chaos: Chaos, while shouldContinue: @escaping @Sendable () -> Bool)
-    throws -> ChaosJSON
+    throws -> (line: ChaosJSON, lacksReads: Bool)
   {
+    var lacksReads = false
     var line = ChaosJSON(seed: seed, of: chaos, settings: settings)
     do {
       guard let failure = try chaos.failure(of: seed, within: .standard(while: shouldContinue)) else {
         let tried = (try? chaos.plan(seed))?.kinds ?? []
         line.untriedFaults = FaultKind.allCases.filter { !tried.contains($0) }.map(\.rawValue)
-        return line
+        return (line, false)
       }
       line.verdict = .violated
       line.violation = ViolationJSON(failure.violation)
@@ -161,9 +165,10 @@ struct ChaosCommand: ParsableCommand {
       guard error.exitStatus == .unknown else { throw error.exitStatus.error("seed \(seed): \(error)") }
       line.verdict = .unknown
       line.reason = "\(error)"
+      lacksReads = error.isLackOfReads
     }
     line.reproduce = reproductionCommands(seed: seed, of: chaos).run
-    return line
+    return (line, lacksReads)
   }
 
   private func printDigests(_ chaos: Chaos, of range: Range<UInt64>) throws {
@@ -184,12 +189,15 @@ struct ChaosCommand: ParsableCommand {
     printLine("chaos: \(jobDescription(chaos)); seeds \(range)")
     var completedCount: UInt64 = 0
     var violationCount = 0
+    var uncheckedCount: UInt64 = 0
+    var firstUncheckedMessage: String?
     var shrunkGuarantees: [String] = []
     let results = ParallelResults(count: total, jobs: jobs) { index in
       let seed = range.lowerBound + index
-      return (seed, try Self.failure(of: seed, chaos, within: .standard { signal.received == nil }))
+      return (seed, try Self.outcome(of: seed, chaos, within: .standard { signal.received == nil }))
     }
-    while signal.received == nil, let (seed, failure) = try results.next() {
+    while signal.received == nil, let (seed, outcome) = try results.next() {
+      let failure = outcome.failure
       // An interrupted check proves nothing, so don't count this seed as a pass.
       if failure == nil, signal.received != nil { break }
       if let failure {
@@ -205,6 +213,10 @@ struct ChaosCommand: ParsableCommand {
           printShrunkScript(Shrinker(failure, of: chaos) { signal.received == nil })
         }
       }
+      if let reason = outcome.uncheckedReason {
+        uncheckedCount += 1
+        if firstUncheckedMessage == nil { firstUncheckedMessage = "seed \(seed): \(reason)" }
+      }
       completedCount += 1
       progress.update { elapsed in
         let rate = completedCount / UInt64(max(1, elapsed.components.seconds))
@@ -213,11 +225,17 @@ struct ChaosCommand: ParsableCommand {
       }
     }
     progress.clear()
-    if violationCount == 0, completedCount == total { try printUntriedFaults(of: chaos, on: range) }
+    if violationCount == 0, completedCount == total, uncheckedCount < total {
+      try printUntriedFaults(of: chaos, on: range)
+    }
     let remark = completedCount < total ? ", ended early" : ""
-    printLine("chaos: \(completedCount) of \(total) seeds, \(violationCount) violated\(remark)")
+    let unchecked = uncheckedCount > 0 ? ", \(uncheckedCount) not checked for linearizability" : ""
+    printLine("chaos: \(completedCount) of \(total) seeds, \(violationCount) violated\(unchecked)\(remark)")
     if violationCount > 0 { throw ExitCode(ExitStatus.checkFailed.rawValue) }
     signal.exitIfReceived()
+    if uncheckedCount == total, let firstUncheckedMessage {
+      throw ExitStatus.unknown.error(firstUncheckedMessage)
+    }
   }
 
   /// Names the kinds of fault that no seed had, since a pass says nothing about them.
@@ -232,13 +250,17 @@ struct ChaosCommand: ParsableCommand {
     printLine("faults not tried: \(untried.map(\.rawValue).joined(separator: ", ")) (see --kinds)")
   }
 
-  /// Runs one seed and returns its failure, or nil if every guarantee held.
-  private static func failure(
+  /// Runs one seed. Returns its failure, if any, or the reason that it had no reads to check.
+  private static func outcome(
     of seed: UInt64, _ chaos: Chaos, within bounds: Bounds
-  ) throws -> Chaos.FailingSeed? {
+  ) throws -> (failure: Chaos.FailingSeed?, uncheckedReason: String?) {
     do {
-      return try chaos.failure(of: seed, within: bounds)
-    } catch { throw error.exitStatus.error("seed \(seed): \(error)") }
+      let failure = try chaos.failure(of: seed, within: bounds)
+      return (failure, nil)
+    } catch {
+      guard error.isLackOfReads else { throw error.exitStatus.error("seed \(seed): \(error)") }
+      return (nil, error.description)
+    }
   }
 
   /// Prints shell commands that write the minimized script to a file, rerun it, and play it on screen,
@@ -280,6 +302,10 @@ extension Shrinker {
 }
 
 extension ChaosError {
+  fileprivate var isLackOfReads: Bool {
+    if case .unchecked(let property, _) = self { property == "linearizability" } else { false }
+  }
+
   fileprivate var exitStatus: ExitStatus {
     switch self {
     case .tooLarge, .undecided, .unchecked: .unknown

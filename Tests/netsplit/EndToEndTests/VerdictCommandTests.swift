@@ -157,6 +157,12 @@ import Testing
     #expect(result.exitCode == 0 && line.contains("crash, wipe") && !line.contains("loss"))
   }
 
+  @Test func `a seed without reads doesn't end the sweep`() throws {
+    let result = try Program().run("chaos", "token-ring", "--seeds", "0...1", "--linearizable")
+    #expect(result.output.contains("2 of 2 seeds, 0 violated, 2 not checked"), "\(result.output)")
+    #expect(result.exitCode == 2)
+  }
+
   @Test func `chaos is inconclusive about a system that has no reads`() throws {
     let result = try Program().run("chaos", "token-ring", "--seeds", "0", "--linearizable")
     #expect(result.exitCode == 2 && result.errors.contains("wasn't checked"), "\(result.errors)")

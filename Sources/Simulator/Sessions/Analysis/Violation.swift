@@ -93,14 +93,16 @@ package struct RunVerdict: Equatable, Sendable {
     guard requiresProgress, !isStorm, world.stopReason == nil else { return }
     let (healedAt, recoveredAt) = world.recoveryWindow
     inconclusiveReasons += world.unhealedFaults
-    if inconclusiveReasons.isEmpty, recoveredAt > world.now {
-      inconclusiveReasons = [
+    // A lack of reads doesn't get in the way of checking progress, and a stall may be its cause.
+    let harmlessReasonCount = lacksCheckableReads ? 1 : 0
+    if inconclusiveReasons.count == harmlessReasonCount, recoveredAt > world.now {
+      inconclusiveReasons += [
         "the run ends at \((world.now - .zero).exactSecondsText), but the last fault ended at "
           + "\((healedAt - .zero).exactSecondsText) and \(world.schema.description.name) needs "
           + "\(world.recoveryTime.text) to recover"
       ]
     }
-    if inconclusiveReasons.isEmpty {
+    if inconclusiveReasons.count == harmlessReasonCount {
       violations += world.progressViolations(since: recoveredAt, healedAt: healedAt)
     }
   }
