@@ -60,6 +60,13 @@ package enum HistoryText {
       throw source.diagnostic(
         at: start, "the file has only nemesis events and no client operations, so there is nothing to check")
     }
+    if let (first, second) = history.lookalikeTexts {
+      throw source.diagnostic(
+        at: start,
+        "\(quotedForMessage(first.withCharacterCodes)) and \(quotedForMessage(second.withCharacterCodes)) "
+          + "are two encodings of the same text; rename one if your database tells them apart, or else make "
+          + "them match")
+    }
     return history
   }
 
