@@ -81,7 +81,9 @@ import Testing
   func `the faults that a system tolerates break only the two that are unsafe on purpose`(_ system: String)
     throws
   {
-    let hunt = try hunt(system, budget: Sample.depth(12_000, full: Hunt.defaultBudget))
+    // One whole job takes 14,000 events.
+    let hunt = try hunt(
+      system, budget: Sample.depth(system == "mapreduce" ? 40_000 : 12_000, full: Hunt.defaultBudget))
     let isUnsafe = ["heartbeat-failover", "lww-register"].contains(system)
     #expect((hunt.rows.first?.found != nil) == isUnsafe, "\(hunt.paragraphs)")
     #expect([nil, .noGuarantees].contains(hunt.obstacle))
@@ -111,8 +113,8 @@ import Testing
   }
 
   @Test func `the safeguard that it offers stops that break`() throws {
-    let safeguard = try #require(try hunt("lease-lock", ["fencing off"]).found?.safeguard)
-    #expect(try hunt("lease-lock", safeguard.settings, budget: 20_000).rows[0].found == nil)
+    let safeguard = try #require(try hunt("primary-backup", ["mode async"]).found?.safeguard)
+    #expect(try hunt("primary-backup", safeguard.settings, budget: 20_000).rows[0].found == nil)
   }
 
   @Test func `faults that the system doesn't tolerate get a row of their own`() throws {

@@ -137,7 +137,7 @@ import Testing
     }
   }
 
-  /// The only files in the deterministic modules that may use the file system, Foundation's JSON or the cores.
+  /// The only files in the deterministic modules that may use files, Foundation's JSON or the cores.
   private static let filesWithDiskAccess: Set = [
     "Sources/Course/Lessons/Course/LessonLibrary.swift", "Sources/Course/Lessons/Course/LessonOrder.swift",
     "Sources/Course/Lessons/Progress/VersionedJSON.swift", "Sources/Simulator/Sessions/Files/TextFile.swift",

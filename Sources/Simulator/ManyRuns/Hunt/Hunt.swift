@@ -157,7 +157,7 @@ package struct Hunt: Sendable {
         obstacle = .tooBusy
         return
       }
-      if outcome.isAnyRequestAcknowledged || outcome.violation != nil || !needsAnswers {
+      if outcome.isReadyInTime || outcome.violation != nil || !needsAnswers {
         eventsPerCalmRun = outcome.eventCount
         return
       }

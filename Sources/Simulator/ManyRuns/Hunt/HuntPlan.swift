@@ -110,6 +110,6 @@ struct HuntPlan: Sendable {
     }
     probe.seed = UInt64(random.integer(in: 1...99))
     let targets = (0..<random.integer(in: 1...3)).map { _ in random.integer(below: probe.targets.count) }
-    return HuntRun(probe: probe, followUps: targets.sorted().map { .random(seed: random.next(), target: $0) })
+    return HuntRun(probe: probe, followUps: targets.sorted().map { .gamble(seed: random.next(), target: $0) })
   }
 }

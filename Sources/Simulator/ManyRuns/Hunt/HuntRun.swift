@@ -10,7 +10,7 @@ struct HuntRun: Sendable {
     /// One of `Aim.losses`, for one of the probe's targets.
     case loss(Int, target: Int)
     /// Any strike, for any length of time.
-    case random(seed: UInt64, target: Int)
+    case gamble(seed: UInt64, target: Int)
   }
 
   struct Outcome: Sendable {
@@ -18,7 +18,8 @@ struct HuntRun: Sendable {
     let kinds: Set<FaultKind>
     /// Whether it got to its end and was judged, which a very busy system may not be.
     let isComplete: Bool
-    let isAnyRequestAcknowledged: Bool
+    /// Whether a request had succeeded by the probe's first target, or was made then and succeeded.
+    let isReadyInTime: Bool
     let violation: Violation?
     let script: Script
   }
@@ -56,7 +57,7 @@ struct HuntRun: Sendable {
     return Outcome(
       eventCount: run.world.eventCount, kinds: all.kinds,
       isComplete: isJudged && verdict.inconclusiveReasons.isEmpty,
-      isAnyRequestAcknowledged: run.world.history.contains(where: \.isAcknowledged),
+      isReadyInTime: run.world.history.contains { $0.isAcknowledged && $0.invoked <= probe.targets[0] },
       violation: violations.first(where: \.isSeenByClients) ?? violations.first,
       script: Script(commands: run.commands, until: Position(run.world.now)))
   }
@@ -72,7 +73,7 @@ struct HuntRun: Sendable {
     switch followUp {
     case .loss(let index, let target):
       chosen = aim(at: target).losses.filter(isNew).dropFirst(index).first
-    case .random(let seed, let target):
+    case .gamble(let seed, let target):
       var random = Random(seed: seed, stream: "hunt strike")
       let aim = aim(at: target)
       let volleys = (aim.volleys + aim.lags).filter(isNew)

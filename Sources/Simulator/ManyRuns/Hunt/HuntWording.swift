@@ -65,8 +65,8 @@ extension Hunt {
   package func remarks(onRow index: Int) -> [String] {
     let row = rows[index]
     if let found = row.found {
-      let claim = found.isWithinClaims ? "" : " It doesn't claim to tolerate all of these faults."
-      return ["Broken: \(found.violation.guarantee).\(claim)"]
+      let claim = found.isWithinClaims ? "" : " That took a fault that it doesn't claim to tolerate."
+      return ["This breaks its guarantee that \(found.violation.guarantee).\(claim)"]
         + (found.faultCount > 1 && found.isSimplified ? ["That's the fewest faults that we found."] : [])
         + (found.isSimplified
           ? [] : ["This run hasn't been simplified, so some of its moves may not matter."])
@@ -116,7 +116,8 @@ extension Hunt.Obstacle {
     case .noGuarantees: "This system makes no guarantees, so there's nothing to break."
     case .noRequestSucceeds:
       "With these settings, no request succeeds even without faults, so there's nothing to check."
-    case .noFaultApplies: "None of those faults could be tried in this system, so nothing was checked."
+    case .noFaultApplies:
+      "No run could have one of those faults, so nothing was checked. Try other faults, or a larger budget."
     case .tooBusy:
       "With these settings, even one run is too long to search. Try less traffic, or fewer nodes."
     }

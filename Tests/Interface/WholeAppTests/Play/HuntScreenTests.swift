@@ -43,14 +43,14 @@ import Testing
   }
 
   @Test func `it uses the settings on the screen, and the safeguard changes only the hunt's`() throws {
-    var app = try open("lease-lock")
-    _ = app.updatePlay { $0.run(line: "seek 1s") + $0.run(line: "set fencing off") }
+    var app = try open("primary-backup")
+    _ = app.updatePlay { $0.run(line: "seek 1s") + $0.run(line: "set mode async") }
     press("E enter", in: &app)
     #expect(app.play?.huntSearch?.hunt.rows[0].found != nil)
     press("s", in: &app)
     let hunt = try #require(app.play?.huntSearch?.hunt)
     #expect(hunt.isFinished && hunt.rows[0].found == nil)
-    #expect(app.play?.world.global("fencing") == .text("off"))
+    #expect(app.play?.world.global("mode") == .text("async"))
   }
 
   @Test func `W opens the break's explanation`() throws {

@@ -21,7 +21,7 @@ enum FindBreakCommand: String, NamedCommand {
 
   static let row: Picker.Row = Picker.Row(
     title: "Find a break", detail: "can it break at all?", command: FindBreakCommand.start,
-    summary: "netsplit looks for the fewest faults that break it, with your settings.")
+    summary: "Look for the fewest faults that break this system, with your settings.")
 
   /// Whether it's worth a place on the screen.
   static func isOffered(in play: PlayScreen) -> Bool {
