@@ -14,6 +14,9 @@ public struct Countdown: Equatable, Sendable {
   /// all of them, the shortest bar fires first.
   public private(set) var scale: Duration?
 
+  /// The label's wordings that a time completes, as in "retries in 40 ms".
+  private var leadIn: Caption?
+
   public init(_ label: Caption, timeLeft: Duration, of total: Duration) {
     self.label = label
     self.timeLeft = max(.zero, timeLeft)
@@ -26,6 +29,18 @@ public struct Countdown: Equatable, Sendable {
     self.init(
       Caption(label, or: "timeout", "timer", state: .muted), timeLeft: timer.due - run.now,
       of: timer.due - timer.setAt)
+  }
+
+  /// Creates a countdown whose label the time completes, such as "times out in".
+  public init(leadIn: Caption, timeLeft: Duration, of total: Duration) {
+    self.init(leadIn, timeLeft: timeLeft, of: total)
+    self.leadIn = leadIn
+  }
+
+  /// Counts down one of a node's timers, with a label that the time completes.
+  public init?<S>(leadIn: String, timer: S.Process.Timer, of node: NodeID, in run: Simulation<S>) {
+    self.init(leadIn, timer: timer, of: node, in: run)
+    self.leadIn = Caption(leadIn)
   }
 
   /// Returns the countdown as one of several that race each other, the longest of which can last `scale`.
@@ -45,6 +60,11 @@ public struct Countdown: Equatable, Sendable {
 
   /// The label's state, until the time is about to run out.
   public var state: State { fraction < 0.35 ? .waiting : label.state }
+
+  /// Returns the countdown in words alone. Without a bar, "timeout 40 ms" would read as the whole timeout.
+  public func caption(withTime time: String) -> Caption {
+    (leadIn?.map { "\($0) \(time)" } ?? label.map { "\($0) \(time) left" }).with(state)
+  }
 
   /// The countdown as a label and a bar.
   public var line: Card.Line { Card.Line(label, gauge: .bar(fraction, state)) }

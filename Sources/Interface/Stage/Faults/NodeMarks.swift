@@ -39,10 +39,7 @@ enum NodeMarks {
     }
     for (node, countdown) in countdowns.prefix(maxNotes) {
       guard let time = countdown.timeLeft else { continue }
-      // There's no bar here, so "timeout 40 ms" would read as the timeout's whole length.
-      let caption = countdown.label.with(countdown.state).map {
-        "\($0) \(abbreviated(time))\($0.hasSuffix(" in") ? "" : " left")"
-      }
+      let caption = countdown.caption(withTime: abbreviated(time))
       // In a crowd, one of the first timers to run out is enough.
       if board.annotate(node, with: caption), countdowns.count > maxNotes { return }
     }

@@ -65,11 +65,11 @@ extension Elections: Illustrated {
     case .asking:
       return Card(
         me, [Card.Line("no OK yet", state: .waiting)], state: .waiting,
-        countdown: Countdown("wins in", timer: .answer, of: me, in: run))
+        countdown: Countdown(leadIn: "wins in", timer: .answer, of: me, in: run))
     case .outranked(let node):
       return Card(
         me, [Card.Line("OK from \(run.name(node))", or: "got an OK")],
-        countdown: Countdown("retries in", timer: .announcement, of: me, in: run))
+        countdown: Countdown(leadIn: "retries in", timer: .announcement, of: me, in: run))
     case .idle, nil: return Card(me, [Card.Line("no leader", state: .muted)])
     }
   }

@@ -193,7 +193,7 @@ private struct MembershipOverview {
     let timers = member.suspects.compactMap { run.timer(.verdict($0), of: member.id) }
     guard let timer = timers.min(by: { $0.due < $1.due }) else { return nil }
     let label = Caption("suspicion times out in", or: "times out in", "ends in", state: .muted)
-    return Countdown(label, timeLeft: timer.due - run.now, of: timer.due - timer.setAt)
+    return Countdown(leadIn: label, timeLeft: timer.due - run.now, of: timer.due - timer.setAt)
   }
 
   /// Returns how long ago a member last changed its entry for another.
