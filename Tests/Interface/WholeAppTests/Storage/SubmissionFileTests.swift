@@ -88,6 +88,14 @@ import Testing
       let bytes = damage.applied(to: Array(work.text.utf8))
       try write(bytes, to: paths[index])
       if hasOtherCopy { try write(work.text.utf8, to: paths[1 - index]) }
+      if Submission.isFromNewerRelease(at: paths[index]) {
+        // A damaged version number can't be told from a newer release's, whose files stay where they are.
+        #expect([.extremeNumber, .flippedBit].contains(damage.kind), "\(damage)")
+        var file = SubmissionFile(coursework, files: files)
+        #expect(file.save()?.contains(paths[index]) == true, "\(damage)")
+        #expect(FileManager.default.contents(atPath: paths[index]) == Data(bytes), "\(damage)")
+        continue
+      }
       let isHarmless = (try? Submission(reading: paths[index])) == work
       if [.blankLine, .windowsLineEndings].contains(damage.kind) { #expect(isHarmless, "\(damage)") }
 
