@@ -85,7 +85,8 @@ import Testing
     #expect(app.play?.controller.scenarioFile?.file.title == example.title)
     try app.open(system: "raft")
     let count = try #require(app.play).world.playground.experiments.count
-    try app.press(keys: "E \(count + 1)")
+    // The hunt comes first.
+    try app.press(keys: "E \(count + 2)")
     #expect(app.play?.controller.scenarioFile?.file.title == example.title)
   }
 }
