@@ -181,8 +181,7 @@ package enum FFmpegError: Error, Equatable, Sendable, CustomStringConvertible {
   package var description: String {
     switch self {
     case .missing:
-      "This format needs ffmpeg. On Debian or Ubuntu, run: sudo apt install ffmpeg. "
-        + "On macOS, run: brew install ffmpeg librsvg"
+      "This format needs ffmpeg. Run: sudo apt install ffmpeg (or, on macOS: brew install ffmpeg librsvg)"
     case .cannotReadSVG:
       "Your ffmpeg can't read SVG, so this format also needs rsvg-convert. On macOS, run: "
         + "brew install librsvg. On Debian or Ubuntu, run: sudo apt install librsvg2-bin"
