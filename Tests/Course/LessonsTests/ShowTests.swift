@@ -87,9 +87,8 @@ import Testing
 
   @Test func `a topology line is an error that names its replacement`() {
     let (lesson, problems) = Self.lesson(["topology: values"])
-    #expect(
-      lesson == nil && problems.first?.message.contains("write picture: with overview") == true, "\(problems)"
-    )
+    let advice = "topology: is no longer supported; write picture: with overview"
+    #expect(lesson == nil && problems.first?.message.contains(advice) == true, "\(problems)")
   }
 
   @Test func `pairs of events apply only to their own step`() throws {
