@@ -131,9 +131,7 @@ struct KeyPromise {
     case "Close", "Done": return after.workspace.focus != .settings
     case "close", "cancel": return after.overlay == nil && !after.controller.mode.isComparing
     case "check": return after.overlay?.partitionEditor?.sides != before.overlay?.partitionEditor?.sides
-    case "choose", "confirm", "partition":
-      if case .hunt? = after.overlay { return before.huntSearch == nil && after.huntSearch != nil }
-      return after.overlay == nil || after.overlay?.isDialog == false
+    case "choose", "confirm", "partition": return isChoiceMade(before, after)
     case "faster", "slower": return isSpeedChanged(label, before, after)
     case "show every node's wall, Lamport or vector clock":
       return after.workspace.clocks.own != before.workspace.clocks.own || saysWhy
@@ -144,6 +142,11 @@ struct KeyPromise {
       return key == Key(ViewTabs.pictureKey)
         ? moveCount(new) == moveCount(old) : inStory(label, before, after)
     }
+  }
+
+  private func isChoiceMade(_ before: PlayScreen, _ after: PlayScreen) -> Bool {
+    if case .hunt? = after.overlay { return before.huntSearch == nil && after.huntSearch != nil }
+    return after.overlay?.isDialog != true
   }
 
   private func isSpeedChanged(_ label: String, _ before: PlayScreen, _ after: PlayScreen) -> Bool {
