@@ -26,13 +26,13 @@ package struct CheckedCondition: Hashable, Sendable {
   /// Whether it depends on the run's history, so that its evaluator must observe every event.
   package var needsTrace: Bool { !temporalTerms.isEmpty }
 
-  /// Whether it asks if a key is linearizable.
-  package var checksLinearizability: Bool {
-    temporalTerms.contains { if case .linearizable = $0.kind { true } else { false } }
+  /// The keys whose linearizability it asks about.
+  var linearizedKeys: [String] {
+    temporalTerms.compactMap { if case .linearizable(let key) = $0.kind { key } else { nil } }
   }
 
   /// Whether it reads the named column of a table.
-  package func reads(_ column: String, of table: TableSchema) -> Bool {
+  func reads(_ column: String, of table: TableSchema) -> Bool {
     guard let tableIndex = tables.firstIndex(of: table.name), let index = table.index(of: column) else {
       return false
     }

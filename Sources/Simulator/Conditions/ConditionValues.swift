@@ -58,6 +58,12 @@ extension Value {
   /// Returns -1, 0 or 1 if this value is less than, equal to or greater than `other`, or nil if they're not
   /// comparable.
   private func compare(to other: Value) -> Int? {
+    // A store keeps whatever was typed as text, so `write x 1` has to satisfy `value == 1`.
+    switch (self, other) {
+    case (.text(let text), .int(let number)): return Int(text).map { Self.threeWayCompare($0, number) }
+    case (.int(let number), .text(let text)): return Int(text).map { Self.threeWayCompare(number, $0) }
+    default: break
+    }
     switch (quantity, other.quantity) {
     case (.integer(let a), .integer(let b)), (.time(let a), .time(let b)), (.ratio(let a), .ratio(let b)):
       return Self.threeWayCompare(a, b)

@@ -83,6 +83,7 @@ package struct Evaluator: Equatable, Sendable {
     in world: any World, learnerState: LearnerState = LearnerState(), runs: (any RunProvider)? = nil
   ) -> Bool {
     value(in: world, learnerState: learnerState, runs: runs) == .bool(true)
+      && !condition.skipsReads(of: world)
   }
 
   /// Whether the condition is false for the rest of the run, because it requires something that's settled,

@@ -2,6 +2,7 @@ import ArgumentParser
 import Checkers
 import Console
 import Engine
+import ManyRuns
 import Platform
 import Sessions
 
@@ -65,6 +66,11 @@ struct ChaosCommand: ParsableCommand {
     let entry = try find(system: system, for: "chaos")
     let schema = entry.schema
     let faultKinds = try kinds.map { try parseFaultKinds($0) }
+    if let faultKinds, !faultKinds.contains(where: schema.models) {
+      throw ExitStatus.usage.error(
+        "--kinds: \(entry.name) doesn't model \(alternatives(faultKinds.map(\.rawValue))), so no fault would happen"
+      )
+    }
     let end = try until.map(parsePlanEnd)
     let chaos = Chaos(
       entry, until: end, settings: try parseCompatibleSettings(settings, for: entry), kinds: faultKinds,
@@ -152,7 +158,9 @@ struct ChaosCommand: ParsableCommand {
     do {
       guard let failure = try chaos.failure(of: seed, within: .standard(while: shouldContinue)) else {
         let tried = (try? chaos.plan(seed))?.kinds ?? []
-        line.untriedFaults = FaultKind.allCases.filter { !tried.contains($0) }.map(\.rawValue)
+        line.untriedFaults = FaultKind.allCases.filter {
+          !tried.contains($0) || !chaos.entry.schema.models($0)
+        }.map(\.rawValue)
         return (line, false)
       }
       line.verdict = .violated
@@ -244,7 +252,7 @@ struct ChaosCommand: ParsableCommand {
     var untried = FaultKind.allCases
     for seed in range {
       guard candidates.contains(where: untried.contains) else { break }
-      untried.removeAll(where: try chaos.plan(seed).kinds.contains)
+      untried.removeAll(where: try chaos.plan(seed).kinds.filter(chaos.entry.schema.models).contains)
     }
     guard !untried.isEmpty else { return }
     printLine("faults not tried: \(untried.map(\.rawValue).joined(separator: ", ")) (see --kinds)")

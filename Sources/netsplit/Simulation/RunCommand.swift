@@ -139,6 +139,13 @@ struct RunCommand: ParsableCommand {
     if let reason = verdict.inconclusiveReasons.first {
       throw ExitStatus.badInput.error("--progress: \(reason)")
     }
+    // Only a request that's made after the time to recover has to be answered.
+    if progress, world.operationCount > 0,
+      world.history.allSatisfy({ [.pending, .timeout].contains($0.status) })
+    {
+      throw ExitStatus.badInput.error(
+        "--progress: no request was answered, and none came late enough to be judged; add one near the end")
+    }
   }
 
   /// Returns the absolute path, without symbolic links, of a file that may not exist yet.

@@ -86,6 +86,13 @@ import Testing
     #expect(try verdict(ownRead: value, laterReads: misses + [value]).outcome == .valid)
   }
 
+  @Test(arguments: [("timeout", false), ("ok", true)])
+  func `adding zero doesn't show that a counter works`(answer: String, isValid: Bool) throws {
+    let adds = "n0 add 0 -> ok\n" + String(repeating: "n0 add 1 -> \(answer)\n", count: 5)
+    let run = try ScriptedRun(.gCounter, adds + "final\nn0 read -> {\"value\": \(isValid ? 5 : 0)}")
+    #expect((run.verdict.outcome == .valid) == isValid)
+  }
+
   @Test func `many large uncertain adds don't overwhelm the counter's checker`() throws {
     let adds = (2..<60).map { "n0 add \(1 << $0) -> timeout\n" }.joined()
     let run = try ScriptedRun(.gCounter, adds + "n0 add 1 -> ok\nfinal\nn0 read -> {\"value\": 13}")

@@ -112,6 +112,59 @@ import Testing
   }
 
   @Test(arguments: [
+    ("dynamo", "", #"linearizable("cart")"#, false), ("version-vectors", "", "no(stale_reads)", false),
+    ("dynamo", "", "no(lost_acked)", false), ("raft", "at 1s op west write x 1", "no(stale_reads)", false),
+    ("raft", "at 1s op west read x", "no(lost_acked)", false),
+    ("raft", "at 1s op west read x", #"linearizable("y")"#, false),
+    ("raft", "at 1s op west read x", #"linearizable("x") and no(stale_reads)"#, true),
+    ("raft", "at 1s op west write x 1", "no(lost_acked)", true),
+  ])
+  func `an expectation takes something to check`(system: String, move: String, condition: String, isMet: Bool)
+    throws
+  {
+    let program = try Program()
+    let text = "system \(system)\n\(move)\nuntil 2s\nexpect \(condition)\n"
+    let result = try program.run("run", program.write("idle.scenario", text), "--no-story")
+    #expect(result.exitCode == (isMet ? 0 : 1), "\(result.output)")
+    #expect(result.output.contains("can't be checked") != isMet, "\(result.output)")
+  }
+
+  @Test(arguments: [("any", "== 1", 0), ("no", "== 1", 1), ("no", "> 0", 1), ("no", "== 2", 0)])
+  func `a stored number equals the number`(query: String, test: String, status: Int32) throws {
+    let program = try Program()
+    let text =
+      "system replicated-kv\nat 1s op user write x 1\nuntil 2s\nexpect \(query)(ops where value \(test))\n"
+    #expect(try program.run("run", program.write("one.scenario", text), "--no-story").exitCode == status)
+  }
+
+  @Test(arguments: [("key", 0), ("Key", 65), ("kye", 65), ("note", 0)])
+  func `a history's misspelled field is refused`(field: String, status: Int32) throws {
+    let program = try Program()
+    let lines = ["invoke", "ok"].map {
+      #"{"process":1,"type":"\#($0)","f":"write","\#(field)":"x","value":1}"#
+    }
+    let path = try program.write("history.jsonl", lines.joined(separator: "\n"))
+    let result = try program.run("history", "check", path, "--model", "register")
+    #expect(result.exitCode == status && result.errors.contains("; write it as") == (status != 0))
+  }
+
+  @Test func `chaos doesn't pass on faults that a system lacks`() throws {
+    let program = try Program()
+    #expect(try program.run("chaos", "rpc", "--seeds", "1", "--kinds", "torn").exitCode == 64)
+    let mixed = try program.run("chaos", "rpc", "--seeds", "0...3", "--kinds", "torn,crash")
+    #expect(mixed.exitCode == 0 && mixed.output.contains("torn,"), "\(mixed.output)")
+  }
+
+  @Test(arguments: [("link all loss 100%", 65), ("", 0)])
+  func `progress takes an answer`(setup: String, status: Int32) throws {
+    let program = try Program()
+    let text = "system replicated-kv\n\(setup)\nat 1s op user write x 1\nuntil 20s\n"
+    #expect(
+      try program.run("run", program.write("dead.scenario", text), "--progress", "--no-story").exitCode
+        == status)
+  }
+
+  @Test(arguments: [
     ("any(ops where acked)", 0), ("no(ops where survives == false)", 0), ("no(ops where stale)", 1),
   ])
   func `only the column that leaves out a cart's reads can't be expected`(condition: String, status: Int32)

@@ -93,8 +93,8 @@ private struct ExpectationCheck {
 
   func result(in world: any World) -> Expectation.Result {
     guard let whole = evaluators.first else { return failure("it names a node that this run doesn't have") }
-    if Self.isVacuous(whole.condition, in: world) {
-      return failure("that can't be checked for these requests, which aren't plain reads and writes of a key")
+    if let reason = whole.condition.reasonItIsUnchecked(in: world) {
+      return failure("that can't be checked, because \(reason)")
     }
     let findings = zip(parts, evaluators.dropFirst()).compactMap { part, evaluator -> String? in
       let value = evaluator.value(in: world)
@@ -110,16 +110,6 @@ private struct ExpectationCheck {
     }
     return Expectation.Result(
       expectation: expectation, position: position, isMet: whole.holds(in: world), findings: findings)
-  }
-
-  /// Whether the condition relies on a check of the history that leaves this run's requests out.
-  private static func isVacuous(_ condition: CheckedCondition, in world: any World) -> Bool {
-    if condition.checksLinearizability, world.hasOnlyOtherRequests || world.hasReadsWithoutKeys {
-      return true
-    }
-    if world.uncheckedTables.contains(where: { condition.tables.contains($0) }) { return true }
-    guard let operations = world.schema.tables.first(where: { $0.name == "ops" }) else { return false }
-    return world.uncheckedOperationColumns.contains { condition.reads($0, of: operations) }
   }
 
   private static func table(queriedBy part: Subexpression) -> String? {

@@ -98,7 +98,8 @@ extension Workload {
     // With fewer attempts than this, faults alone could explain it.
     let minAttempts = 5
     for type in usages.map(\.kind) {
-      let attempts = exchanges.filter { $0.type == type }
+      // A counter that stores nothing can still add zero.
+      let attempts = exchanges.filter { $0.type == type && $0.request["delta"] != .int(0) }
       guard let first = attempts.first, !attempts.contains(where: { wasServed($0.operation) }) else {
         continue
       }

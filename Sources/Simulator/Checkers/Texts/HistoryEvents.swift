@@ -31,6 +31,7 @@ struct HistoryEventReader {
   /// Whether every value is a `[key value]` pair, as in Jepsen's independent tests.
   let hasIndependentKeys: Bool
 
+  private static let usualFields: Set<String> = ["process", "type", "f", "value", "key", "time", "index"]
   private static let example = "{:process 0, :type :invoke, :f :write, :value 5}"
 
   /// Parses an event from a map, which may be tagged. Its keys can be keywords or, as in JSON, strings.
@@ -56,6 +57,7 @@ struct HistoryEventReader {
         "the operation has \(listed(missingFields)); for example: "
           + "\(Self.example)")
     }
+    try rejectNearMisses(among: entries.map(\.key))
     var event = try parseEvent(process, type, field("f"), value: value, at: element)
     if let key = field("key")?.value, key != .none {
       guard event.key == nil else {
@@ -71,6 +73,20 @@ struct HistoryEventReader {
     event.index = try parseInteger(field("index"), "expected an integer as :index")
     if event.kind == .info, field("ended")?.form == .bool(true) { event.hasEnded = true }
     return event
+  }
+
+  /// Unknown fields are skipped, so a misspelled one would change the history without a word.
+  private func rejectNearMisses(among keys: [EDN]) throws(Diagnostic) {
+    let names = keys.map { $0.stringValue ?? "" }
+    for (key, name) in zip(keys, names) where !Self.usualFields.contains(name) {
+      let letters = name.lowercased().filter { $0 != " " }.sorted()
+      guard
+        let meant = ["key", "value", "time"].first(where: { $0.sorted() == letters && !names.contains($0) }),
+        name.lowercased().filter({ $0 != " " }).first == meant.first
+      else { continue }
+      throw source.diagnostic(
+        at: key.offset, "found a field \(quotedForMessage(name)); write it as \"\(meant)\"")
+    }
   }
 
   func isNemesis(_ process: EDN) -> Bool {

@@ -220,7 +220,7 @@ package struct Hunt: Sendable {
 
 extension Schema {
   /// Returns whether a kind of fault does anything in this system.
-  func models(_ kind: FaultKind) -> Bool {
+  package func models(_ kind: FaultKind) -> Bool {
     switch kind {
     case .corrupt: modelsCorruption
     case .torn: modelsTornWrites
