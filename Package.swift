@@ -168,7 +168,9 @@ package.targets += [
     uses: ["Engine", "Lessons", "ModelChecking", "Sampling", "Sessions", "Systems", "TestSupport"]),
   tests(
     "Tests/Simulator/ManyRunsTests",
-    uses: ["App", "Engine", "Lessons", "ManyRuns", "Sampling", "Sessions", "Systems"]),
+    uses: [
+      "App", "Engine", "Lessons", "ManyRuns", "Panels", "Sampling", "Sessions", "Systems", "TestSupport",
+    ]),
   tests(
     "Tests/Models/SystemsTests",
     uses: [

@@ -41,7 +41,8 @@ struct Netsplit: ParsableCommand {
       CommandGroup(
         name: "Testing",
         subcommands: [
-          TestCommand.self, RunCommand.self, HuntCommand.self, ChaosCommand.self, ModelCheckCommand.self,
+          TestCommand.self, RunCommand.self, HuntCommand.self, SweepCommand.self, ChaosCommand.self,
+          ModelCheckCommand.self,
           HistoryCommand.self,
         ]),
       CommandGroup(

@@ -15,6 +15,8 @@ package struct DocumentHeader: Equatable, Sendable {
   package var prerequisites: [String] = []
   /// The ids of the lessons that the last page suggests for going deeper.
   package var deeperLessons: [String] = []
+  /// The sweep that the last page offers: its title, its measure, what to vary, and then any moves.
+  package var curve: [String] = []
   /// The codes of the misconceptions that the lesson corrects, such as `M4`.
   package var misconceptions: [String] = []
   /// The standard terms that the lesson teaches, such as `Lamport clock`. They double as search keywords.

@@ -19,12 +19,12 @@ package struct FrontMatter: ProblemCollector {
 
   private static let lessonKeys = [
     "id", "title", "subtitle", "summary", "chapter", "needs", "minutes", "breaks", "concepts", "deeper",
-    "formerly", "aliases",
+    "formerly", "aliases", "curve",
   ]
 
   private static let challengeKeys = ["id", "title", "summary", "par", "lesson", "formerly"]
 
-  private static let listKeys = ["needs", "breaks", "concepts", "deeper", "formerly", "aliases"]
+  private static let listKeys = ["needs", "breaks", "concepts", "deeper", "formerly", "aliases", "curve"]
   private static let maxLines = 50
   private static let maxLineLength = 1_000
 
@@ -187,6 +187,8 @@ package struct FrontMatter: ProblemCollector {
       case ("breaks", .list(let items)):
         header.misconceptions = items.map { parseMisconception($0, location) }
       case ("concepts", .list(let items)): header.concepts = items.map { parseConcept($0, location) }
+      case ("curve", .list(let items)):
+        header.curve = items.map { parseSingleLine($0, "curve", limit: 80, location) }
       case ("aliases", .list(let items)):
         header.aliases = items.map { parseSingleLine($0, "name", limit: 80, location) }
       case (_, .scalar(let text)) where extraKeys.contains(key): extraFields[key] = text

@@ -67,6 +67,7 @@ struct CheckCommand: ParsableCommand {
       switch draft {
       case .lesson(let lesson):
         lesson.warnings + PageBudget(lesson).warnings + order.problems(in: lesson, at: file)
+          + lesson.curveProblems
       case .test(let test): test.warnings
       case .scenario(let scenario):
         scenario.captionFindings().filter { !$0.holds }.map {

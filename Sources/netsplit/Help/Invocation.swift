@@ -28,6 +28,7 @@ struct Invocation {
     "run": [Suggestion("run raft", "Print a run's results"), Suggestion("play raft", "Watch it live")],
     "chaos": [Suggestion("chaos raft", "Try random faults"), Suggestion("learn chaos", "Take the lesson")],
     "hunt": [Suggestion("hunt raft --set reads=local", "Look for a break")],
+    "sweep": [Suggestion("sweep web-tiers --vary web=1...8 --set rate=300", "Draw a curve")],
     "model-check": [Suggestion("model-check two-phase-commit", "Try every schedule")],
     "progress": [
       Suggestion("progress", "Show your progress"), Suggestion("progress reset --help", "Start over"),

@@ -43,7 +43,7 @@ struct HuntCommand: ParsableCommand {
       .startingFreePlay(with: try parseCompatibleSettings(settings, for: entry))
     try rejectSettingConflict(in: scenario)
     var hunt = Hunt(scenario, kinds: try kinds.map { try parseFaultKinds($0) }, budget: budget)
-    let file = try save.map { try outputFile(at: $0) }
+    let file = try save.map { try OutputFile.forEditing(at: $0, force: force, inputs: []) }
     let signal = StopSignal()
     var progress = ProgressLine()
     while !hunt.isFinished, signal.received == nil {
@@ -65,17 +65,6 @@ struct HuntCommand: ParsableCommand {
     }
     if hunt.obstacle != nil { throw ExitCode(ExitStatus.unknown.rawValue) }
     if hunt.rows[0].found != nil { throw ExitCode(ExitStatus.checkFailed.rawValue) }
-  }
-
-  /// A scenario is made to be edited, so even one that we wrote may be someone's work by now.
-  private func outputFile(at path: String) throws -> OutputFile {
-    do {
-      return try OutputFile(path, replacing: force ? .anything : .nothing, inputs: [])
-    } catch {
-      guard case .exists = error else { throw ExitStatus.cannotOpen.error(error.description) }
-      throw ExitStatus.cannotOpen.error(
-        "\(printablePath(path)) already exists; choose another name, or pass --force to replace it")
-    }
   }
 
   /// Saves the break if it's asked to, and says how to watch it.

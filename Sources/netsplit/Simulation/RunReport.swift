@@ -3,6 +3,7 @@ import Documents
 import Engine
 import Figures
 import Lessons
+import ManyRuns
 import Sessions
 import Stories
 import TextLayout
@@ -40,6 +41,19 @@ struct RunReport {
   /// The number of client operations with each outcome.
   var operationCounts: [String: Int] {
     Dictionary(grouping: world.history, by: \.status.text).mapValues(\.count)
+  }
+
+  /// What became of the load that the system makes for itself, which has no operations.
+  private var sampledRequests: String? {
+    guard let source = world as? any MessageSource, !source.samples.isEmpty else { return nil }
+    let tally = RequestTally(of: world, since: .zero)
+    let subject =
+      if case .only(let requests) = source.sampling { "requests (only \(requests))" } else { "requests" }
+    let times = [("median", tally.medianLatency), ("worst", tally.worstLatency)].compactMap { name, time in
+      time.map { "; \(name) \(abbreviated($0))" }
+    }
+    return "\(subject): \(tally.servedCount) served, \(tally.failedCount) failed or hanging, "
+      + "\(tally.waitingCount) waiting" + times.joined()
   }
 
   var ignoredCommands: [(time: Instant, command: String, reason: String)] {
@@ -83,6 +97,7 @@ struct RunReport {
         + "\(counts.inFlight) in flight")
     let outcomes = operationCounts.sorted { $0.key < $1.key }.map { "\($0.value) \($0.key)" }
     printLine("operations: " + (outcomes.isEmpty ? "none" : outcomes.joined(separator: ", ")))
+    if let line = sampledRequests { printLine(line) }
     let telling = story?.told()
     if world.schema.isExternal {
       printProgramFindings()

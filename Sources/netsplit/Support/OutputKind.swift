@@ -51,6 +51,17 @@ enum OutputKind: String {
 }
 
 extension OutputFile {
+  /// Checks the path of a file that's made to be edited, so that even one of ours may be someone's work.
+  static func forEditing(at path: String, force: Bool, inputs: [String]) throws -> OutputFile {
+    do {
+      return try OutputFile(path, replacing: force ? .anything : .nothing, inputs: inputs)
+    } catch {
+      guard case .exists = error else { throw ExitStatus.cannotOpen.error(error.description) }
+      throw ExitStatus.cannotOpen.error(
+        "\(printablePath(path)) already exists; choose another name, or pass --force to replace it")
+    }
+  }
+
   /// Writes the text, and returns whether it went to a file of its own.
   ///
   /// - Throws: An exit code, after printing why the write failed.

@@ -12,7 +12,7 @@ struct NetsplitBench: ParsableCommand {
       EventBenchmark.self, SeekBenchmark.self, KeyBenchmark.self, RewindBenchmark.self,
       CheckerBenchmark.self, NodeBenchmark.self, ScreenBenchmark.self, ScreenBenchmarkChild.self,
       GradeBenchmark.self, ShopBenchmark.self, SearchBenchmark.self, RecordingsBenchmark.self,
-      ClipBenchmark.self, HuntBenchmark.self,
+      ClipBenchmark.self, HuntBenchmark.self, SweepBenchmark.self,
       IncidentBenchmark.self, StoryBenchmark.self, GrowthBenchmark.self,
     ],
     defaultSubcommand: EventBenchmark.self)

@@ -6,7 +6,7 @@ import Testing
 @Suite struct ManualConstantsTests {
   /// For each manual, a constant as `File.name`, and the phrase that has its value in place of `#`.
   private static let quotations = [
-    "commands": ["FreePlay.maxOffsetMilliseconds": "1 to # ms"],
+    "commands": ["FreePlayScenario.maxOffsetMilliseconds": "1 to # ms"],
     "files": ["ExitStatus.cannotOpen": "exits with status #.", "Truncation.maxOutputBytes": "up to # MiB"],
     "histories": ["ExitStatus.checkFailed": "is # for not ok", "ExitStatus.unknown": "and # for unknown"],
     "hosting": [

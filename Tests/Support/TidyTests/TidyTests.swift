@@ -142,7 +142,7 @@ import Testing
     "Sources/Course/Lessons/Course/LessonLibrary.swift", "Sources/Course/Lessons/Course/LessonOrder.swift",
     "Sources/Course/Lessons/Progress/VersionedJSON.swift", "Sources/Simulator/Sessions/Files/TextFile.swift",
     "Sources/Simulator/Sessions/Recordings/RecordingSummary.swift",
-    "Sources/Simulator/ManyRuns/Hunt/Hunt.swift",
+    "Sources/Simulator/ManyRuns/Hunt/Hunt.swift", "Sources/Simulator/ManyRuns/Sweep/Sweep.swift",
   ]
 
   @Test func `deterministic modules import Platform only for file access`() throws {

@@ -86,7 +86,7 @@ extension ExportJob.Outcome {
 extension UserFiles {
   /// Returns a name that no file in the working folder has yet.
   func exportName(for stem: String, as format: ExportFormat) -> String {
-    FilePath(unusedPath(path(typed: stem), suffix: ".\(format.fileExtension)")).lastComponent?.string ?? ""
+    unusedName(stem, suffix: ".\(format.fileExtension)")
   }
 }
 

@@ -24,7 +24,7 @@ extension Excerpt {
     let file = ScenarioFile(
       saving: replayed.finished.run, opening: start.map { Position($0) } ?? playhead, cutoff: cutoff,
       original: original)
-    let text = file.lines.joined(separator: "\n") + "\n"
+    let text = file.linesNamingRoles.joined(separator: "\n") + "\n"
     // A run can have more moves than a file may, or come from a recording with a setting that's gone.
     do throws(Diagnostic) {
       _ = try ScenarioFile.read(text, systems: Catalog([file.scenario.system]))

@@ -37,7 +37,7 @@ struct AssignmentDoor {
     // These enter a lesson only by making another request.
     case .openPassage, .review, .watch, .watchLesson, .watchClassic: return nil
     case .quit, .leave, .openMenu, .repaint, .suspend, .detour, .openLab, .openSystem, .openExample, .openRun,
-      .record, .set, .openPalette, .writeFile, .export, .visitScenario:
+      .record, .set, .openPalette, .writeFile, .writeNewFile, .export, .visitScenario:
       return nil
     }
   }

@@ -13,6 +13,7 @@ indirect enum Overlay: Sendable {
   case notices(NoticeDialog)
   case openingCard(OpeningCard)
   case hunt(HuntDialog)
+  case sweep(SweepDialog)
   case moveMenu(MoveMenu)
   case partitionEditor(PartitionEditor)
   /// A long task, with the wall-clock time spent on it so far.
@@ -32,7 +33,7 @@ indirect enum Overlay: Sendable {
   var statusText: StatusText? {
     switch self {
     case .picker(let picker): picker.statusText
-    case .notices, .openingCard, .hunt, .task: ""
+    case .notices, .openingCard, .hunt, .sweep, .task: ""
     case .prompt, .moveMenu, .partitionEditor: nil
     }
   }
@@ -44,6 +45,7 @@ indirect enum Overlay: Sendable {
     case .notices: NoticeDialog.footer
     case .openingCard(let card): card.footer(in: play)
     case .hunt(let dialog): play.huntSearch.map(dialog.footer) ?? []
+    case .sweep(let dialog): play.sweepSearch.map(dialog.footer) ?? []
     case .moveMenu(let menu): menu.footer(in: play)
     case .partitionEditor: PartitionEditor.footer
     case .task: [("esc", "stop")]
@@ -55,7 +57,7 @@ indirect enum Overlay: Sendable {
     case .prompt(var prompt):
       defer { self = .prompt(prompt) }
       return prompt.handle(key, in: play)
-    case _ where key.opensPalette && !play.hasLongTask:
+    case _ where key.opensPalette && !play.hasLongTask && !play.isEditingText:
       var underneath = play
       underneath.closeOverlay()
       var prompt = Prompt(openedBy: key, in: underneath)
@@ -74,6 +76,9 @@ indirect enum Overlay: Sendable {
     case .hunt(var dialog):
       defer { self = .hunt(dialog) }
       return play.huntSearch.map { dialog.handle(key, for: $0, on: play.size) } ?? [.close]
+    case .sweep(var dialog):
+      defer { self = .sweep(dialog) }
+      return play.sweepSearch.map { dialog.handle(key, for: $0, on: play.size) } ?? [.close]
     case .moveMenu(var menu):
       defer { self = .moveMenu(menu) }
       return menu.handle(key, in: play)
@@ -88,10 +93,12 @@ indirect enum Overlay: Sendable {
 
   mutating func handle(_ mouse: Mouse, in play: PlayScreen) -> [OverlayIntent] {
     switch (mouse.action, self) {
-    case (_, .prompt): return handle(.mouse(mouse), in: play)
-    case (.wheelUp, .picker), (.wheelUp, .notices), (.wheelUp, .openingCard), (.wheelUp, .hunt):
+    case (_, .prompt), (.press, .sweep): return handle(.mouse(mouse), in: play)
+    case (.wheelUp, .picker), (.wheelUp, .notices), (.wheelUp, .openingCard), (.wheelUp, .hunt),
+      (.wheelUp, .sweep):
       return handle(.up, in: play)
-    case (.wheelDown, .picker), (.wheelDown, .notices), (.wheelDown, .openingCard), (.wheelDown, .hunt):
+    case (.wheelDown, .picker), (.wheelDown, .notices), (.wheelDown, .openingCard), (.wheelDown, .hunt),
+      (.wheelDown, .sweep):
       return handle(.down, in: play)
     case (.press, .picker(let picker)):
       guard let index = picker.pane(theme: Theme()).row(at: mouse.point, in: Rect(play.size)) else {
@@ -125,6 +132,8 @@ indirect enum Overlay: Sendable {
       card.draw(on: &canvas, in: play.workspace.layout(for: canvas.size, in: play.context), theme: theme)
     case .hunt(let dialog):
       if let search = play.huntSearch { dialog.draw(search, on: &canvas, theme: theme) }
+    case .sweep(let dialog):
+      if let search = play.sweepSearch { dialog.draw(search, status: play.status, on: &canvas, theme: theme) }
     case .task(let task, let elapsed):
       let progress = task.progress(in: play)
       ProgressNotice(

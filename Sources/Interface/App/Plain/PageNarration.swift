@@ -30,10 +30,15 @@ struct PageNarration: Sendable {
   ///   - next: The title of whatever follows the lesson, and the command that opens it.
   ///   - challenges: The same for each of the lesson's challenges.
   ///   - deeper: The same for each lesson that goes deeper.
-  init(_ run: LessonRun, session: Session, next: String?, challenges: [String] = [], deeper: [String] = []) {
+  ///   - curve: The title of the sweep that it offers.
+  init(
+    _ run: LessonRun, session: Session, next: String?, challenges: [String] = [], deeper: [String] = [],
+    curve: String? = nil
+  ) {
     var view = LessonView(run, session: session, next: next)
     view.challengeTitles = challenges
     view.deeperTitles = deeper
+    view.curveTitle = curve
     self.view = view
     score = run.score(in: session)
     runLabel = run.runLabel(in: session)
@@ -161,6 +166,7 @@ struct PageNarration: Sendable {
     output += ReferenceCard(title: "", lines: view.recap).paragraphs.dropFirst()
     if !view.recap.isEmpty { output.append("") }
     if !view.restOfRecap.isEmpty { output.append("Type recap to read the rest of the recap.") }
+    if let title = view.curveTitle { output.append("Type sweep to draw a curve: \(title).") }
     output += view.deeperTitles.map { "Go deeper: \($0)" }
     output += view.challengeTitles.map { "Extra challenge: \($0)" }
     if let next = view.nextLessonTitle { output.append("Next in the course: \(next)") }

@@ -142,7 +142,7 @@ struct PlainInput {
     case .moveMenu, .partitionEditor:
       play.closeOverlay()
       play.show(.message("Type the whole command. To list them, type moves."))
-    case .prompt, .notices, .openingCard, .hunt, .task, nil: break
+    case .prompt, .notices, .openingCard, .hunt, .sweep, .task, nil: break
     }
     return requests
   }
@@ -180,6 +180,10 @@ struct PlainInput {
       if hunt.found?.safeguard != nil {
         output.append("Type hunt safeguard to hunt again with the safeguard.")
       }
+    case .sweep:
+      play.closeOverlay()
+      while play.sweepSearch?.isRunning == true { play.pollSweep(waiting: .seconds(1)) }
+      output += play.sweepSearch?.paragraphs ?? []
     case .task where play.isFreePlay:
       let eventLimit = play.world.eventCount + play.controller.maxEventsPerLine
       while play.hasLongTask, play.world.eventCount < eventLimit { play.advanceLongTask() }

@@ -72,6 +72,15 @@ struct StatusReport {
 
   /// Lists the settings, or explains one of them. A large system's are listed a group at a time.
   func settings(named name: String?) -> [String] {
+    let state = NetworkState(of: world)
+    let values = NetworkSetting.allCases.map {
+      "\($0.rawValue) \(state.uneven.contains($0) ? "about " : "")\(state[$0])"
+    }
+    let network = "The network has \(listed(values)). To change one, type a command such as network loss 5%."
+    return systemSettings(named: name) + (name == nil && play.lesson == nil ? [network] : [])
+  }
+
+  private func systemSettings(named name: String?) -> [String] {
     guard !world.parameters.isEmpty else { return ["This system has no settings."] }
     let all = world.parameters.filter { !isHidden($0) }
     if all.isEmpty || world.parameters.contains(where: { $0.name == name && isHidden($0) }) {

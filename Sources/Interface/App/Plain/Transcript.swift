@@ -260,7 +260,8 @@ struct Transcript: Sendable {
       challenges: play.course.challenges.map {
         describeChallenge($0.challenge.id, title: $0.challenge.title)
       },
-      deeper: play.course.deeperLessons.map { "\($0.title) (\(commands.lesson($0.id)))" })
+      deeper: play.course.deeperLessons.map { "\($0.title) (\(commands.lesson($0.id)))" },
+      curve: play.curveTitle)
     let usesSettingsPanel = play.workspace.actionPanel(in: play.context) == .settings
     if let page, current.isSamePage(as: page) {
       let changes = current.changes(since: page)

@@ -49,7 +49,12 @@ struct MoveBatches: Sendable {
 extension RunController {
   /// Makes each move under the usual rules. If any is refused, none is made.
   mutating func submit(all commands: [Command]) -> PlayReport {
-    let report = commands.count == 1 ? submit(commands[0]) : submitBatch(commands)
+    let isHeal = commands.contains(.fault(.heal))
+    let network = isHeal ? networkChoices.commands(among: session.movesSoFar, in: session.world.roster) : []
+    var report = (commands + network).count == 1 ? submit(commands[0]) : submitBatch(commands + network)
+    if !network.isEmpty, report.outcome?.isFailure != true {
+      report.outcome = .message("Healed, but the network still has the delay and loss that you set.")
+    }
     // Having undone a batch, the learner may be making its moves by hand.
     batches.batches.removeAll { [session] in $0.isUnfinished(in: session) }
     return report

@@ -23,6 +23,11 @@ extension PlayScreen {
   var isFreePlay: Bool { lesson == nil && !isPartOfDrill }
   /// Whether it's free play with a lesson waiting for the learner to come back.
   var isDetour: Bool { hasWayBack && !course.returnsToFreePlay }
+  /// The title of the curve that the lesson's last page offers, if it does.
+  var curveTitle: String? {
+    lesson?.isFinished == true && DrawCurveCommand.refusal(in: self) == nil
+      ? lesson?.lesson.header.curve.first : nil
+  }
   /// Whether this is free play, and leaving it returns to another run.
   var hasWayBack: Bool { isFreePlay && course.nextLesson != nil }
 
@@ -79,6 +84,7 @@ extension PlayScreen {
     context.deeperTitles = course.deeperLessons.map(\.title)
     context.offersReplay = course.hasReplay != false
     context.showsRestOfRecap = showsRestOfRecap
+    context.curveTitle = curveTitle
     context.challengeTitles = course.challenges.map(\.challenge.title)
     context.authoringProblems = authoring?.problems
     return context
@@ -125,9 +131,11 @@ extension PlayScreen: BackgroundScreen {
   var isAlwaysWorking: Bool { isAnimating && lesson == nil }
   package var hasPendingWork: Bool {
     hasLongTask || isLoadingPanels || activePreload != nil || linearizability.isDue(in: self)
-      || coach.isDue(in: self) || huntSearch?.isRunning == true
+      || coach.isDue(in: self) || huntSearch?.isRunning == true || sweepSearch?.isRunning == true
   }
-  package var isEditingText: Bool { overlay?.prompt != nil }
+  package var isEditingText: Bool {
+    if case .sweep(let dialog) = overlay { dialog.isEditingText } else { overlay?.prompt != nil }
+  }
   package var hasTypedText: Bool { overlay?.prompt?.text.isEmpty == false }
   package var menuItem: Menu.Item? { lesson.map { Menu.Item($0.lesson) } }
 

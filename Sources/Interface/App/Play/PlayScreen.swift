@@ -1,6 +1,7 @@
 import Engine
 import Figures
 import Lessons
+import ManyRuns
 import Panels
 import Sessions
 import Stage
@@ -40,6 +41,7 @@ package struct PlayScreen: Sendable {
   @Boxed private(set) var scenarioPreload: ScenarioPreload? = nil
   @Boxed private(set) var demonstration: Demonstration? = nil
   @Boxed private(set) var huntSearch: HuntSearch? = nil
+  @Boxed private(set) var sweepSearch: SweepSearch? = nil
 
   // The status line
   /// The outcome that it describes.
@@ -167,6 +169,7 @@ extension PlayScreen {
     }
     let wait = Duration.milliseconds(25)
     if huntSearch?.isRunning == true { return pollHunt(waiting: wait) }
+    if sweepSearch?.isRunning == true { return pollSweep(waiting: wait) }
     pollCoach(waiting: wait)
     if storyController.isWorking {
       storyController.collectExplanation(within: wait)
@@ -365,6 +368,8 @@ extension PlayScreen {
       storyController.closeExplanation()
       carryOut(storyController.uncoverView())
     case .set(let parameter, let value): perform(SubmitCommand(.set(parameter: parameter, to: value)))
+    case .setNetwork(let setting, let value): perform(NetworkCommand(setting: setting, value: value))
+    case .sweep(let name): perform(DrawCurveCommand.start(name: name, values: ""))
     case .submit(let command): perform(SubmitCommand(command, startsClock: true))
     case .deliver(let messages): perform(DeliverCommand(messages: messages))
     case .switchSide(let node): _ = apply(overlay?.partitionEditor?.switchSide(of: node) ?? [])
@@ -511,7 +516,7 @@ extension PlayScreen {
   mutating func endComparison() -> CommandOutcome? { controller.endComparison() }
 }
 
-// MARK: - Actions: hunting
+// MARK: - Actions: hunting and sweeping
 
 extension PlayScreen {
   mutating func startHunt(in scenario: Scenario) -> CommandOutcome {
@@ -523,6 +528,27 @@ extension PlayScreen {
 
   mutating func pollHunt(waiting timeout: Duration) { huntSearch?.poll(waiting: timeout) }
   mutating func stopHunt() { huntSearch?.stop() }
+
+  mutating func startSweep(_ sweep: Sweep, measure: Int?, selecting point: Int = 0) -> CommandOutcome {
+    stopSweep()
+    pause()
+    sweepSearch = SweepSearch(sweep, measure: measure)
+    return .present(.sweep(SweepDialog(selecting: point)), message: "")
+  }
+
+  mutating func pollSweep(waiting timeout: Duration) { sweepSearch?.poll(waiting: timeout) }
+  mutating func stopSweep() { sweepSearch?.stop() }
+  mutating func showMeasure(_ measure: Int) { sweepSearch?.chosenMeasure = measure }
+
+  mutating func changeNetwork(by change: LinkChange) -> CommandOutcome? {
+    let commands = roster.commands(making: change)
+    guard !commands.isEmpty else { return .invalid("This run has no links.") }
+    let outcome = submit(commands, startsClock: false)
+    if outcome?.isFailure != true {
+      controller.networkChoices.add(session.branches.commands.suffix(commands.count))
+    }
+    return outcome
+  }
 }
 
 // MARK: - Actions: time

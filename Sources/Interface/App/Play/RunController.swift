@@ -47,6 +47,7 @@ struct RunController: Sendable {
   @Boxed var experiment: ExperimentRun?
   /// The commands that stopped background traffic ahead of a learner's request, and are undone with it.
   var trafficStops = TrafficStops()
+  var networkChoices: NetworkChoices = NetworkChoices()
   var batches: MoveBatches = MoveBatches()
   /// The notes and answers so far, for saving a run that has no lesson to keep track of them.
   var claims: [Claim] = []

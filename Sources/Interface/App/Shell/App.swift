@@ -470,6 +470,9 @@ package struct App {
     case .openPalette(let text): screens.openPalette(text, on: size)
     case .writeFile(let path, let text, let summary, let warning):
       report(files.createFile(path, containing: text, summary: summary, warning: warning))
+    case .writeNewFile(let stem, let suffix, let text, let summary):
+      let name = files.unusedName(stem, suffix: suffix)
+      report(files.createFile(name, suffix: suffix, containing: text, summary: summary, warning: nil))
     case .export(let choices):
       return launcher.export(choices, of: self, on: size).map { run($0) }
     }

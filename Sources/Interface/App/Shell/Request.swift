@@ -57,12 +57,14 @@ package enum Request: Equatable, Sendable {
   /// Create a text file. The summary describes its contents in the status line, and the warning what's
   /// missing from it.
   case writeFile(path: String, text: String, summary: String, warning: String? = nil)
+  /// Create a text file under a name that's free, such as `stem.csv` or `stem-2.csv`.
+  case writeNewFile(stem: String, suffix: String, text: String, summary: String)
   /// Export what's on the screen to a new file. Without choices, open the dialog that asks for them.
   case export(ExportChoices?)
 
   var writesFile: Bool {
     switch self {
-    case .writeFile, .export: true
+    case .writeFile, .writeNewFile, .export: true
     default: false
     }
   }

@@ -27,6 +27,8 @@ struct ResumeNote: Codable, Equatable, Sendable {
   fileprivate var batches: [Range<Int>]?
   /// The indices of the commands that stopped the traffic to make way for a request.
   fileprivate var trafficStops: [Int]?
+  /// The indices of the commands that changed the network's settings.
+  fileprivate var networkChoices: [Int]?
   private var moments: Moments?
 
   init() {}
@@ -43,6 +45,8 @@ struct ResumeNote: Codable, Equatable, Sendable {
     if !ranges.isEmpty { batches = ranges.suffix(Self.maxActions) }
     let stops = play.controller.trafficStops.indices(in: session)
     if !stops.isEmpty { trafficStops = stops.suffix(Self.maxActions) }
+    let choices = play.controller.networkChoices.indices(in: session)
+    if !choices.isEmpty { networkChoices = choices.suffix(Self.maxActions) }
     guard let both = play.controller.source.moments else { return }
     let (shown, early) = (both.shown, both.early)
     let isShown = session.scenario == shown.scenario
@@ -99,6 +103,7 @@ extension RunController {
     }
     batches = MoveBatches(at: note.batches ?? [], in: session)
     trafficStops = TrafficStops(at: note.trafficStops ?? [], in: session)
+    networkChoices = NetworkChoices(at: note.networkChoices ?? [], in: session)
     source.moments = note.detourMoments(in: session)
   }
 }

@@ -116,6 +116,11 @@ package struct UserFiles: Sendable {
     try OutputFile(creating: path(typed: seat?.fileName(typed: name, suffix: suffix) ?? expandingTilde(name)))
   }
 
+  /// Returns a name for a new file in the working folder.
+  func unusedName(_ stem: String, suffix: String) -> String {
+    FilePath(unusedPath(path(typed: stem), suffix: suffix)).lastComponent?.string ?? ""
+  }
+
   /// There's no shell to do this for a name that's typed at one of our prompts.
   private func expandingTilde(_ name: String) -> String {
     guard name == "~" || name.hasPrefix("~/"), let home = environment["HOME"], !home.isEmpty else {
@@ -136,10 +141,13 @@ package struct UserFiles: Sendable {
   /// - Parameters:
   ///   - summary: Describes the text in the success message.
   ///   - warning: What the file is missing. It goes first, where a long path can't push it off the screen.
-  func createFile(_ name: String, containing text: String, summary: String, warning: String?) -> String {
+  func createFile(
+    _ name: String, suffix: String = recordingSuffix, containing text: String, summary: String,
+    warning: String?
+  ) -> String {
     let file: OutputFile
     do {
-      file = try newFile(typed: name, suffix: Self.recordingSuffix)
+      file = try newFile(typed: name, suffix: suffix)
     } catch let error as TextFileError {
       return "\(error.description.capitalizedFirst). Choose another name."
     } catch { return "\(error).".capitalizedFirst }

@@ -46,6 +46,7 @@ extension PageText {
     } else if !view.restOfRecap.isEmpty {
       offers.append((LessonView.recapKey, "Read the rest of the recap"))
     }
+    if let title = view.curveTitle { offers.append((LessonView.curveKey, "Draw a curve: \(title)")) }
     offers += zip(1...9, view.deeperTitles).map { ("\($0)", "Go deeper: \($1)") }
     if !view.challengeTitles.isEmpty {
       let noun = inflected("challenge", for: view.challengeTitles.count)
@@ -65,6 +66,8 @@ extension LessonView {
   package static let recapKey = "r"
   /// The key that plays the lesson's recording.
   package static let replayKey = "R"
+  /// The key that sweeps a setting.
+  package static let curveKey: String = "S"
 
   /// Whether the page closes a lesson with its recap.
   var isClosingRecap: Bool { isLessonFinished && !recap.isEmpty }

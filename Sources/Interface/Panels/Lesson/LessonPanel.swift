@@ -56,6 +56,7 @@ struct LessonPanel: Panel {
     view.advice = context.advice
     view.showsRestOfRecap = context.showsRestOfRecap
     view.offersReplay = context.offersReplay
+    view.curveTitle = context.curveTitle
     view.deeperTitles = context.deeperTitles
     view.challengeTitles = context.challengeTitles
     var pane = LessonPane(view, sheet: sheet, theme: theme)

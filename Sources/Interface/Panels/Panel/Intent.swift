@@ -47,6 +47,9 @@ package enum Intent: Sendable {
   // The run
   /// Changes one of the system's settings.
   case set(parameter: String, to: Value)
+  case setNetwork(NetworkSetting, to: Value)
+  /// Repeats the run at several values of the setting with this name.
+  case sweep(String)
   /// Makes a move, or says why the rules forbid it.
   case submit(Command)
   case deliver([MessageName])

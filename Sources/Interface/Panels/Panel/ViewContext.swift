@@ -108,6 +108,7 @@ package struct ViewContext {
   package var nextLessonTitle: String?
   /// The titles of the challenges that go with the lesson.
   package var challengeTitles: [String] = []
+  package var curveTitle: String?
   /// The titles of the lessons that go deeper.
   package var deeperTitles: [String] = []
   /// False if the learner has reached the last page without playing anything.

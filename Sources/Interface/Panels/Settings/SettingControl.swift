@@ -16,9 +16,11 @@ struct SettingControl {
   /// The stops that would be refused. Choosing one says why.
   var conflicts: [Value] = []
   var labels = Labels()
+  /// Whether the value only stands for several that differ, as the delays of links may.
+  var isTypical: Bool = false
 
-  var isSlider: Bool { setting.type == .int || setting.type == .time }
-  var text: String { labels.text(ofSetting: setting.value) }
+  var isSlider: Bool { [.int, .time, .percent].contains(setting.type) }
+  var text: String { (isTypical ? "~" : "") + labels.text(ofSetting: setting.value) }
   private var index: Int { stops.firstIndex(of: setting.value) ?? 0 }
 
   /// Returns the next value up or down, or nil at the end of a slider. Toggles and choices wrap around.

@@ -12,8 +12,13 @@ struct SettingsPanel: Panel {
   static let info = PanelInfo(
     id: .settings, title: "The settings", traits: [.showsInNodeView, .scrollable, .draggable],
     view: ViewInfo(name: "settings", help: "the settings"),
-    keys: [PanelKey(key: .enter, help: "switch the selected setting, or type an exact value")])
+    keys: [
+      PanelKey(key: .enter, help: "switch the selected setting, or type an exact value"),
+      PanelKey(
+        key: sweepKey, help: "sweep the selected setting", requirement: "needs free play"),
+    ])
 
+  private static let sweepKey: Key = .character("S")
   private static let width = 36
 
   /// The index of the setting under the cursor.
@@ -42,7 +47,11 @@ struct SettingsPanel: Panel {
   private func settings(in context: ViewContext) -> [ParameterSchema] {
     let world = context.world
     // Once scheduling is manual, it's already among the parameters.
-    let all = world.parameters + (world.isManualScheduling ? [] : [.scheduling(isManual: false)])
+    var all = world.parameters + (world.isManualScheduling ? [] : [.scheduling(isManual: false)])
+    if context.lesson == nil {
+      let network = NetworkState(of: world)
+      all.insert(contentsOf: NetworkSetting.allCases.map { $0.schema(with: network[$0]) }, at: all.count - 1)
+    }
     // A debrief keeps its puzzle's settings, and any other page shows only those that it names.
     let activity = context.lesson.flatMap { $0.pages[...$0.pageIndex].compactMap(\.activity).last }
     let requested = Self.requestedNames(in: context)
@@ -59,9 +68,10 @@ struct SettingsPanel: Panel {
 
   /// Returns the rows of the list, which has headings if it's long and the system groups its settings.
   private static func rows(for settings: [ParameterSchema]) -> [Row] {
-    settings.indices.flatMap { index -> [Row] in
+    let isLong = settings.count { NetworkSetting(name: $0.name) == nil } > 12
+    return settings.indices.flatMap { index -> [Row] in
       let group = settings[index].group
-      let startsGroup = settings.count > 12 && group != settings[ifPresent: index - 1]?.group
+      let startsGroup = isLong && group != settings[ifPresent: index - 1]?.group
       return (startsGroup ? [.heading(group ?? "Simulator")] : []) + [.setting(index: index)]
     }
   }
@@ -80,6 +90,11 @@ struct SettingsPanel: Panel {
   }
 
   private static func control(for setting: ParameterSchema, in context: ViewContext) -> SettingControl {
+    if let network = NetworkSetting(name: setting.name) {
+      let isTypical = NetworkState(of: context.world).uneven.contains(network)
+      return SettingControl(
+        setting: setting, stops: network.stops(including: setting.value), isTypical: isTypical)
+    }
     let moves = context.run.legalMoves(in: context.lesson)
     return SettingControl(
       setting: setting, stops: moves.values(of: setting), conflicts: moves.conflictingValues(of: setting),
@@ -92,8 +107,22 @@ struct SettingsPanel: Panel {
     var text = TextRows(width: width, theme: theme)
     text.add(setting.summary.capitalizedFirst, style: theme.style(.muted))
     // A lesson never needs a typed command.
-    if context.lesson == nil { text.add("`:set \(setting.name)`", style: theme.style(.muted)) }
+    if context.lesson == nil { text.add("`:\(Self.command(for: setting))`", style: theme.style(.muted)) }
     return text
+  }
+
+  private static func command(for setting: ParameterSchema) -> String {
+    NetworkSetting(name: setting.name).map { "network \($0.rawValue)" } ?? "set \(setting.name)"
+  }
+
+  private static func intent(toSet setting: ParameterSchema, to value: Value) -> Intent {
+    NetworkSetting(name: setting.name).map { .setNetwork($0, to: value) }
+      ?? .set(parameter: setting.name, to: value)
+  }
+
+  private func canSweep(in context: ViewContext) -> Bool {
+    context.lesson == nil && !context.isReplay && !context.world.schema.isExternal
+      && settings(in: context)[ifPresent: selected]?.name != "scheduling"
   }
 
   mutating func refresh(in context: ViewContext) {
@@ -191,7 +220,7 @@ struct SettingsPanel: Panel {
     let requested = all.filter { Self.requestedNames(in: context).contains($0.name) }
     let settings = (requested.isEmpty || context.lesson?.page.activity != nil ? all : requested).map {
       "- \($0.label): \(context.world.labels.text(ofSetting: $0.value)). \($0.summary.capitalizedFirst). "
-        + "Type set \($0.name), followed by \($0.rangeText)."
+        + "Type \(Self.command(for: $0)), followed by \($0.rangeText)."
     }
     return ["Settings:"] + settings
   }
@@ -200,9 +229,10 @@ struct SettingsPanel: Panel {
     // On a page that's all about the settings, Enter has to keep moving the lesson along.
     let belongsToLesson = context.hasSettingsBar || context.lessonPanels.contains(Self.id)
     let isMixed = context.lesson?.page.activity?.isAboutSettings == false
-    let buttons: [ActionBar.Button] = [
+    var buttons: [ActionBar.Button] = [
       .init(keys: "up down", "Choose a setting"), .init(keys: "left right", "Change it"),
     ]
+    if canSweep(in: context) { buttons.append(.init(Self.sweepKey, "Sweep it")) }
     return PanelStatus(
       buttons: (context.hasSettingsBar ? [] : buttons)
         + (belongsToLesson && !isMixed ? [] : [.init(.escape, belongsToLesson ? "Done" : "Close")]),
@@ -216,6 +246,8 @@ struct SettingsPanel: Panel {
     switch event {
     case .move(let direction): return move(direction, in: context)
     case .key(.enter): return edit(in: context)
+    case .key(Self.sweepKey) where canSweep(in: context):
+      return settings(in: context)[ifPresent: selected].map { [.sweep($0.name)] }
     case .click(let click): return handle(click, in: context)
     case .show where context.hasSettingsBar: return showHelp(in: context)
     case .pageChanged:
@@ -240,13 +272,13 @@ struct SettingsPanel: Panel {
     guard let value = Self.control(for: setting, in: context).value(after: move.step) else {
       return [.showMessage("That's the \(move.step > 0 ? "highest" : "lowest") choice for \(setting.label).")]
     }
-    return [.set(parameter: setting.name, to: value)]
+    return [Self.intent(toSet: setting, to: value)]
   }
 
   private mutating func edit(in context: ViewContext) -> [Intent] {
     guard let setting = settings(in: context)[ifPresent: selected] else { return [] }
     let isSlider = Self.control(for: setting, in: context).isSlider
-    return isSlider ? [.prompt("set \(setting.name) ")] : move(.right, in: context)
+    return isSlider ? [.prompt("\(Self.command(for: setting)) ")] : move(.right, in: context)
   }
 
   private mutating func handle(_ click: Click, in context: ViewContext) -> [Intent] {
@@ -279,6 +311,6 @@ struct SettingsPanel: Panel {
       isDraggingSlider ? control.value(onTrackAt: x, in: area) : control.value(onStepperAt: x, in: area)
     guard isDraggingSlider || !click.isDrag, let value, value != setting.value
     else { return [.focus(Self.id)] }
-    return [.focus(Self.id), .set(parameter: setting.name, to: value)]
+    return [.focus(Self.id), Self.intent(toSet: setting, to: value)]
   }
 }

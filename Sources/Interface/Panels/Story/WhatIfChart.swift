@@ -66,18 +66,14 @@ struct WhatIfChart {
   var rows: [StoryPage.Row] { whatIfs.count < 2 ? [] : [heading] + whatIfs.indices.flatMap(rows(at:)) }
 
   private var heading: StoryPage.Row {
-    var spans = [Span(" What if ", Style(attributes: .bold))]
-    func extendRule(to end: Int) {
-      spans.append(Span(String(repeating: "─", count: max(0, end - spans.columns)), theme.style(Role.faint)))
-    }
     var start = titleWidth + Self.gap
     let costs = columns.map { ($0.indicator.label, $0.width(barWidth: barWidth)) }
-    for (label, columnWidth) in (guarantees.isEmpty ? [] : [(Self.guaranteeLabel, guaranteeWidth)]) + costs {
-      extendRule(to: start - 1)
-      spans.append(Span(" \(label)\(start + label.columns < width ? " " : "")", theme.style(Role.muted)))
-      start += columnWidth
+    let labels = ((guarantees.isEmpty ? [] : [(Self.guaranteeLabel, guaranteeWidth)]) + costs).map {
+      label, columnWidth in
+      defer { start += columnWidth }
+      return (text: label, start: start)
     }
-    extendRule(to: width)
+    let spans = ChartParts.heading("What if", labels: labels, width: width, theme: theme)
     return StoryPage.Row(text: TextRows.Row(spans: spans))
   }
 
@@ -99,9 +95,8 @@ struct WhatIfChart {
     let value = indicator.text(of: cost).rightAligned(to: Self.gap + column.valueWidth) + " "
     let scale = max(1, indicator.noise, column.costs.map(\.count).max() ?? 0)
     let isHarm = cost.count > indicator.noise
-    let length = max(isHarm ? 1 : 0, (cost.count * barWidth + scale / 2) / scale)
-    let bar = String(repeating: "■", count: length).padded(
-      to: column.width(barWidth: barWidth) - value.columns)
+    let bar = ChartParts.bar(Double(cost.count) / Double(scale), width: barWidth, matters: isHarm)
+      .padded(to: column.width(barWidth: barWidth) - value.columns)
     return [Span(value, style), Span(bar, theme.style(isHarm ? Role.waiting : .muted))]
   }
 }

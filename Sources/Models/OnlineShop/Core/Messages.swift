@@ -11,6 +11,7 @@ extension Shop {
     }
 
     static let isUnderLoad = true
+    static let sampling: RequestSampling = .only("the requests that the shop traces")
 
     /// Only a request that's being traced can be followed from one service to the next.
     var callTag: CallTag? {

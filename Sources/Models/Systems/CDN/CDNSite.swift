@@ -21,6 +21,8 @@ extension CDN {
       /// Answers a heartbeat with the cities whose viewers the edge should serve.
       case route([NodeID])
 
+      static let sampling: RequestSampling = .only("cache misses")
+
       var callTag: CallTag? {
         switch self {
         case .fetch(let copy): .call(Site.traceID(copy.video, copy.requestTime))

@@ -15,6 +15,7 @@ extension QueueServer {
       case reject(Int)
 
       static let isUnderLoad = true
+      static let sampling: RequestSampling = .everyAttempt
 
       var callTag: CallTag? {
         switch self {

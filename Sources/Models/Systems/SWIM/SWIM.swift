@@ -103,6 +103,14 @@ struct SWIM: System {
       let liveMembers = Set(members.map(\.id))
       return .int(Set(members.flatMap(\.deadMembers)).intersection(liveMembers).count)
     },
+    Metric<SWIM>(
+      "spread_time", .time, "how long news of a crash took to reach everyone; nil until it has",
+      needsGlobalView: true
+    ) { run in
+      let members = run.replicas.compactMap(\.process)
+      let spreads = run.replicas.filter { $0.process == nil }.map { spread(ofDeathOf: $0.id, among: members) }
+      return spreads.contains(nil) ? .none : spreads.compactMap(\.self).max().map(Value.time) ?? .none
+    },
   ]
 
   static let tables = [
@@ -140,20 +148,21 @@ struct SWIM: System {
     let subjects = Set(members.flatMap { $0.suspects + $0.deadMembers }).sorted()
     return subjects.map { id in
       let isUp = members.contains { $0.id == id }
-      let declarationTimes = members.filter { $0.deadMembers.contains(id) }.map {
-        $0.membership[id.index].since
-      }
-      let isKnownToAll = declarationTimes.count == members.count - (isUp ? 1 : 0)
-      var spread: Duration?
-      if isKnownToAll, let first = declarationTimes.min(), let last = declarationTimes.max() {
-        spread = last - first
-      }
       return [
         .node(id), .bool(isUp), .int(members.count { $0.suspects.contains(id) }),
-        .int(declarationTimes.count),
-        spread.map(Value.time) ?? .none,
+        .int(members.count { $0.deadMembers.contains(id) }),
+        spread(ofDeathOf: id, among: members).map(Value.time) ?? .none,
       ]
     }
+  }
+
+  /// Returns the time from the first declaration that a member is dead to the last, once all have made one.
+  private static func spread(ofDeathOf id: NodeID, among members: [Member]) -> Duration? {
+    let times = members.filter { $0.deadMembers.contains(id) }.map { $0.membership[id.index].since }
+    guard times.count == members.count(where: { $0.id != id }), let first = times.min(),
+      let last = times.max()
+    else { return nil }
+    return last - first
   }
 }
 

@@ -16,6 +16,8 @@ struct Counters: Sendable {
 
   subscript(index: Int) -> Int { Int(cappedCounts[index]) + (excess.isEmpty ? 0 : Int(excess[index])) }
 
+  var total: Int { (0..<cappedCounts.count).reduce(0) { $0 + self[$1] } }
+
   /// Increments a counter and returns its new value.
   @inline(__always)
   mutating func increment(_ index: Int) -> UInt32 {

@@ -62,6 +62,8 @@ package struct SampleLog: Sendable {
 
   package var isEmpty: Bool { marks.isEmpty }
 
+  package var requests: [SampledRequest] { requests(beginningIn: 0..<marks.count) }
+
   /// The nodes at which requests have begun since a record.
   package func origins(since record: Int) -> Set<NodeID> {
     Set(marks[position(of: record)...].map(\.key.node))

@@ -39,6 +39,11 @@ package struct RoleLookup: Sendable {
         : "there's more than one \(noun) at \(time) (\(names)); name one of them", at: token)
   }
 
+  /// Returns the running node that has a role, or nil unless there's exactly one.
+  package func soleHolder(of role: String) -> NodeID? {
+    holders(of: role).flatMap { $0.count == 1 ? $0[0] : nil }
+  }
+
   /// Returns the nodes that fit, or nil if the system doesn't have the role.
   private func holders(of role: String) -> [NodeID]? {
     if role == "leader", let source = world as? any LeaderSource {
@@ -68,7 +73,8 @@ package struct RoleLookup: Sendable {
 }
 
 extension Schema {
-  private var roles: [String] {
+  /// The values of the nodes' `role` field.
+  package var roles: [String] {
     if case .symbol(let names) = nodeFields.first(where: { $0.name == "role" })?.type { names } else { [] }
   }
 

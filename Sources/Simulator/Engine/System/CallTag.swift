@@ -27,12 +27,25 @@ public protocol CallTagged {
   /// The default is false.
   static var isUnderLoad: Bool { get }
 
+  /// Which requests begin a sample. The default is all of them.
+  static var sampling: RequestSampling { get }
+
   /// Nil for a message that isn't part of a request, such as a health check.
   var callTag: CallTag? { get }
 }
 
 extension CallTagged {
   public static var isUnderLoad: Bool { false }
+  public static var sampling: RequestSampling { .everyRequest }
+}
+
+/// How much of a system's own traffic its samples cover, which decides what may be measured from them.
+public enum RequestSampling: Equatable, Sendable {
+  case everyRequest
+  /// A retry is a sample of its own.
+  case everyAttempt
+  /// Only those that a phrase describes, such as `cache misses`.
+  case only(String)
 }
 
 /// One of the calls that were made for a sampled request.

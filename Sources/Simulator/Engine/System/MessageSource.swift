@@ -8,6 +8,12 @@ package protocol MessageSource {
 
   var samples: SampleLog { get }
 
+  /// See `CallTagged.sampling`.
+  var sampling: RequestSampling { get }
+
+  /// How many messages have been sent, without the copies that the network made.
+  var sentMessageCount: Int { get }
+
   /// Returns the calls that were made for a sampled request, in order, reading the records below `limit`.
   func calls(for request: SampledRequest, upTo limit: Int) -> [TaggedCall]
 
@@ -59,6 +65,10 @@ extension Simulation: MessageSource {
   package var tagsCalls: Bool { N.Message.self is any CallTagged.Type }
   package var isUnderLoad: Bool { (N.Message.self as? any CallTagged.Type)?.isUnderLoad ?? false }
   package var samples: SampleLog { core.trace.samples }
+  package var sampling: RequestSampling {
+    (N.Message.self as? any CallTagged.Type)?.sampling ?? .everyRequest
+  }
+  package var sentMessageCount: Int { core.sentCounts.total }
 
   package func shortfall(of operation: Int, at node: NodeID) -> Shortfall? {
     guard !roster.isClient(node) else { return nil }

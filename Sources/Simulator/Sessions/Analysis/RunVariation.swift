@@ -12,10 +12,9 @@ extension Run {
   /// Returns the run with another value in the learner's last change to a setting. If they never changed it,
   /// it has that value from the start.
   package func varying(_ setting: Command, named name: String, resizedFrom original: Scenario?) -> Run {
-    guard let change = setting.settingName.flatMap(lastChange), let index = commands.lastIndex(of: change)
-    else { return Session.makeReplay(of: self, named: name, with: setting) }
-    let earlier = commands[..<index].filter { !$0.isAdjusted(with: change) }
-    let varied = earlier + [Timed(change.position, setting)] + commands[(index + 1)...]
+    guard let varied = commands.replacingLastChange(with: setting) else {
+      return Session.makeReplay(of: self, named: name, with: setting)
+    }
     // The last instant may have more events than it did.
     let branches = Branches(commands: varied, end: Position(end.instant))
     return Run(name: name, scenario: scenario, branches: branches).restarted(from: original ?? scenario)
@@ -30,6 +29,16 @@ extension Run {
       moves = moves.map { $0.position.instant == .zero ? Timed(Position(.zero), $0.content) : $0 }
     }
     return Run(name: name, scenario: resized, branches: Branches(commands: moves, end: end))
+  }
+}
+
+extension [Timed<Command>] {
+  /// Returns the moves with another value in the last change to a setting, or nil if none of them changes it.
+  package func replacingLastChange(with setting: Command) -> Self? {
+    guard let name = setting.settingName, let index = lastIndex(where: { $0.content.settingName == name })
+    else { return nil }
+    let earlier = self[..<index].filter { !$0.isAdjusted(with: self[index]) }
+    return earlier + [Timed(self[index].position, setting)] + self[(index + 1)...]
   }
 }
 

@@ -16,16 +16,17 @@ extension Command {
   package var settingName: String? { if case .set(let name, _) = self { name } else { nil } }
 
   /// Returns the command for another roster, or nil if it has no clear meaning there.
-  func translated(from oldRoster: Roster, to newRoster: Roster) -> Command? {
+  package func translated(from oldRoster: Roster, to newRoster: Roster) -> Command? {
     guard oldRoster.names != newRoster.names else { return self }
     guard case .fault(.partition(let sides)) = self else {
       return try? CommandText(roster: newRoster).parse(CommandText(roster: oldRoster).print(self))
     }
+    var newSides = sides.map { $0.map(oldRoster.name).compactMap(newRoster.id(named:)) }
+    if oldRoster.names.sorted() == newRoster.names.sorted() { return .fault(.partition(newSides)) }
     // A partition cuts some nodes off from the rest, so only its largest side can grow or shrink.
     let sizes = sides.map { $0.count { !oldRoster.isClient($0) } }
     let largest = sizes.indices.filter { sizes[$0] == sizes.max() }
     guard largest.count == 1, let rest = largest.first else { return nil }
-    var newSides = sides.map { $0.map(oldRoster.name).compactMap(newRoster.id(named:)) }
     newSides[rest] += newRoster.nodes.filter { !oldRoster.nodes.contains($0) }.compactMap(
       newRoster.id(named:))
     newSides[rest].sort()

@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import Sessions
 
 /// The readings of a run's indicators, from which the cost of any span can be worked out.
 struct Measurements: Sendable {
@@ -47,6 +48,16 @@ struct Measurements: Sendable {
     guard let narrated = world.narrated else { return }
     for index in series.indices where series[index].schema.kind == .time {
       series[index].add(subjects: narrated.subjects(ofIndicator: index), in: world)
+    }
+  }
+
+  /// Goes over an interval again in small steps, to see when a state changed.
+  mutating func findChanges(after start: WorldDriver, _ commands: [Timed<Command>], within length: Duration) {
+    let stepCount: Int = 20
+    var driver = start
+    for step in 1..<stepCount {
+      driver.run(commands, to: Position(start.world.now + length * step / stepCount))
+      readStates(in: driver.world)
     }
   }
 

@@ -345,14 +345,8 @@ package struct StoryTracker: Sendable {
     // A move or a decision can bring about a state that's over by the next sample.
     let isEventful = entries.contains { $0.command != nil || $0.kind == .turningPoint && !$0.isDetail }
     guard measurements.timesStates, isEventful || measurements.hasNewState(in: latestWorld) else { return }
-    if let time = start.time, !hasStopped {
-      // Go over the interval again in small steps, to see when the state changed.
-      let stepCount = 20
-      var driver = start.driver
-      for step in 1..<stepCount {
-        driver.run(commands, to: Position(time + concerns.sampleInterval * step / stepCount))
-        measurements.readStates(in: driver.world)
-      }
+    if start.time != nil, !hasStopped {
+      measurements.findChanges(after: start.driver, commands, within: concerns.sampleInterval)
     }
     measurements.readStates(in: latestWorld)
   }

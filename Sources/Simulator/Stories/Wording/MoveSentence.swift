@@ -151,7 +151,7 @@ extension LinkChange {
 
 extension Command {
   /// The nodes and clients that the command acts on.
-  var subjects: [NodeID] {
+  package var subjects: [NodeID] {
     switch self {
     case .call(let sender, _): [sender]
     case .set: []

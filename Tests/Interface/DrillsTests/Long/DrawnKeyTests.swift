@@ -126,7 +126,7 @@ struct DrawnKeyTests {
   @Test func `in the story and its explanation`() throws {
     var app = try openFreePlay("heartbeat-failover")
     let command = "play heartbeat-failover"
-    try audit(&app, command, after: ["E 2", "tab up up"], waits: true)
+    try audit(&app, command, after: ["E 3", "tab up up"], waits: true)
     try app.press("W")
     while app.hasPendingWork { app.doPendingWork() }
     try audit(&app, "\(command) (why it broke)", after: ["", "down", "enter tab end"])

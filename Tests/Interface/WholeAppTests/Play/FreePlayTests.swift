@@ -64,7 +64,7 @@ import Testing
   private static let repeatingSystems = Catalog.netsplit.all
     .filter { Scenario(playground: $0, seed: 1).workload.restartDelay != nil }.map(\.name)
 
-  @Test(.long, arguments: repeatingSystems, ["", "1 c", "1 c z", "1 c 0", ",", "E 2"])
+  @Test(.long, arguments: repeatingSystems, ["", "1 c", "1 c z", "1 c 0", ",", "E 3"])
   func `only an untouched run starts over by itself`(name: String, keys: String) throws {
     var play = try open(name)
     for key in Key.list(keys) { _ = play.update(key) }

@@ -134,7 +134,7 @@ import Testing
     lecture.press(keys)
     lecture.wait(.milliseconds(100))
     #expect(try lecture.replayedDigest() == lecture.world.digest)
-    lecture.press("E 4")
+    lecture.press("E 5")
     lecture.wait(.milliseconds(500))
     #expect(lecture.world.isWorkloadOn)
     lecture.press("w enter")

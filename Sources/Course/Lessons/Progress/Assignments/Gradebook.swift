@@ -241,7 +241,6 @@ package struct Gradebook: Sendable {
     rows.count { !["ok", Rejection.Kind.missing.rawValue].contains($0.source.status) }
   }
 
-  /// The table in the CSV format of RFC 4180.
   package var csv: String {
     let items = assignment.items.map(\.name)
     var table = [
@@ -255,26 +254,12 @@ package struct Gradebook: Sendable {
       table.append(
         [source.file, source.id, source.status] + numbers + lists.map { $0.joined(separator: "; ") })
     }
-    return table.map { $0.map(Self.cell).joined(separator: ",") + "\r\n" }.joined()
+    return CSV.text(of: table.map { $0.map(CSV.cell) })
   }
 
   /// Returns a number of points, such as `10` or `3.33`.
   package static func text(of points: Double) -> String {
     let rounded = (100 * points).rounded() / 100
     return Int(exactly: rounded)?.description ?? "\(rounded)"
-  }
-
-  /// Quotes text that a student may have chosen, so that a spreadsheet can't take it for a formula.
-  ///
-  /// Some spreadsheets split at semicolons and ignore the quotes, so what follows a separator is guarded too.
-  static func cell(_ text: String) -> String {
-    var cell = ""
-    var isAtStart = true
-    for scalar in printablePath(text).unicodeScalars.prefix(2_000) {
-      if isAtStart, "=+-@".unicodeScalars.contains(scalar) { cell += "'" }
-      cell += scalar == "\"" ? "\"\"" : String(scalar)
-      isAtStart = scalar == ";" || scalar == "," || isAtStart && (scalar == " " || scalar == "\"")
-    }
-    return cell.unicodeScalars.contains { ",;\"".unicodeScalars.contains($0) } ? "\"\(cell)\"" : cell
   }
 }

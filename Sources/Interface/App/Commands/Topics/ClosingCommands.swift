@@ -43,6 +43,8 @@ enum ClosingKeys {
     let replay = RunBinding(LessonView.replayKey, "watch a replay", WatchLessonCommand()).refused {
       $0.authoring == nil ? nil : .explained("A preview isn't recorded, so it has no replay.")
     }
-    return (lesson.hasFoldedRecap ? recap : []) + deeper + (lesson.challenge == nil ? [replay] : [])
+    let curve =
+      play.curveTitle == nil ? [] : [RunBinding(LessonView.curveKey, "draw a curve", DrawCurveCommand.choose)]
+    return (lesson.hasFoldedRecap ? recap : []) + curve + deeper + (lesson.challenge == nil ? [replay] : [])
   }
 }

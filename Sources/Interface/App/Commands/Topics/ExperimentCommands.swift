@@ -59,7 +59,9 @@ struct ExperimentCommand: NamedCommand {
       }
       let kinds = [("an experiment", rows), ("an example", exampleRows), ("a challenge", challengeRows)]
       let title = "Try \(alternatives(kinds.filter { !$0.1.isEmpty }.map(\.0)))"
-      let questions = FindBreakCommand.isOffered(in: play) ? [FindBreakCommand.row] : []
+      let questions =
+        (FindBreakCommand.isOffered(in: play) ? [FindBreakCommand.row] : [])
+        + (DrawCurveCommand.refusal(in: play) == nil ? [DrawCurveCommand.row] : [])
       return .present(.picker(Picker(title: title, rows: questions + kinds.flatMap(\.1), hint: hint)))
     }
     guard let experiment = experiments[ifPresent: number - 1] else {

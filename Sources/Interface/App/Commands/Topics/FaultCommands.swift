@@ -4,7 +4,7 @@ import Sessions
 
 extension CommandTopic {
   /// Faults of nodes, links and messages. Their syntax is defined by the engine's `CommandText`.
-  static let faults = CommandTopic([TypedFaults.self])
+  static let faults = CommandTopic([TypedFaults.self, NetworkCommand.self])
 }
 
 /// Applies a command to the simulation: a fault, a client's request or a setting.

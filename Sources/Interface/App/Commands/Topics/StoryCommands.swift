@@ -5,8 +5,10 @@ import Sessions
 import Stories
 
 extension CommandTopic {
-  /// Asking what a move cost, why, where a request ended, and whether the system can break at all.
-  static let story = CommandTopic([WhyCommand.self, FollowCommand.self, FindBreakCommand.self])
+  /// Asking what a move cost, why, where a request ended, whether the system can break, and how it scales.
+  static let story = CommandTopic([
+    WhyCommand.self, FollowCommand.self, FindBreakCommand.self, DrawCurveCommand.self,
+  ])
 }
 
 /// Explains an episode, or follows up on its explanation.
@@ -61,9 +63,10 @@ enum WhyCommand: NamedCommand {
       let shortLabel = offersRequest ? "Lesson" : "Open the lesson"
       bindings.append(RunBinding("O", fits ? "Lesson: \(title)" : shortLabel, WhyCommand.openLesson))
     }
-    // Whoever has failed to break a system wants to know whether it can be done.
-    if explanation.breach == nil, FindBreakCommand.isOffered(in: play) {
-      bindings.append(RunBinding("E", "Find a break…", ExperimentCommand(number: nil)))
+    // Whoever has failed to break a system wants to know whether it can be done, or whether it was luck.
+    if explanation.breach == nil, DrawCurveCommand.refusal(in: play) == nil {
+      let label = FindBreakCommand.isOffered(in: play) ? "Break or sweep…" : "Sweep…"
+      bindings.append(RunBinding("E", label, ExperimentCommand(number: nil)))
     }
     return bindings.map { $0.resolved(in: play) }
   }

@@ -246,7 +246,7 @@ import Testing
     ("a-b", "a-b"),
   ])
   func `no cell can be taken for a formula`(_ text: String, _ cell: String) {
-    #expect(Gradebook.cell(text) == cell)
+    #expect(CSV.cell(text) == cell)
   }
 
   @Test(arguments: [

@@ -1,0 +1,191 @@
+import Engine
+import Lessons
+import ManyRuns
+import Sessions
+
+/// Repeats the learner's moves at each value of a setting, or follows up on the curve that it drew.
+enum DrawCurveCommand: NamedCommand {
+  enum Format: String, CaseIterable { case svg, csv }
+
+  case choose
+  /// Without any values, it chooses some.
+  case start(name: String, values: String)
+  /// Opens the median run of a point, counting from 1.
+  case watch(Int)
+  case measure(String)
+  case export(Format)
+
+  static let name: String = "sweep"
+  static let bindings: [RunBinding] = [
+    RunBinding.keyless(
+      "sweep a setting: repeat your moves at each value, and draw the curve", DrawCurveCommand.choose
+    )
+    .refused(refusal)
+  ]
+
+  static let row: Picker.Row = Picker.Row(
+    title: "Sweep a setting", detail: "how far does it scale? was that luck?",
+    command: DrawCurveCommand.choose,
+    summary: "Repeat your moves at each value of one setting, or on other seeds, and draw the curve.")
+
+  static let exportPicker: Picker = Picker(
+    title: "Export the curve",
+    rows: [
+      Picker.Row(title: "A chart for a slide", detail: "SVG", command: DrawCurveCommand.export(.svg)),
+      Picker.Row(
+        title: "Every run, for a spreadsheet", detail: "CSV", command: DrawCurveCommand.export(.csv)),
+    ])
+
+  var arguments: String {
+    switch self {
+    case .choose: ""
+    case .start(let name, let values): values.isEmpty ? name : "\(name) \(values)"
+    case .watch(let number): "watch \(number)"
+    case .measure(let name): "measure \(name)"
+    case .export(let format): "export \(format.rawValue)"
+    }
+  }
+
+  var traits: CommandTraits { [.hiddenInNodeView, .omittedFromPlainHelp] }
+
+  static func parse(rawLine line: String) throws(Diagnostic) -> Self? {
+    let words = line.replacing("=", with: " ").split(separator: " ").dropFirst().map(String.init)
+    guard let first = words.first, words.count > 1, !["watch", "export"].contains(first) else { return nil }
+    let rest = words.dropFirst().joined(separator: " ")
+    return first == "measure" ? .measure(rest) : .start(name: first, values: rest)
+  }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    if reader.take(word: "watch") {
+      return .watch(try reader.integer("a point's number", in: 1...Sweep.maxPoints))
+    }
+    if reader.take(word: "export") { return .export(try reader.choice(of: Format.self)) }
+    if reader.take(word: "measure") { return .measure(try reader.name("a measure").text) }
+    reader.offer(.parameter)
+    reader.offer(words: ["seed", "traffic"] + NetworkSetting.allCases.map(\.name))
+    return reader.isAtEnd
+      ? .choose : .start(name: try reader.name("a setting", dashes: true).text, values: "")
+  }
+
+  /// A sweep isn't offered anywhere that a what-if isn't. A lesson's last page has a curve of its own.
+  @Sendable static func refusal(in play: PlayScreen) -> Refusal? {
+    guard
+      play.isFreePlay || play.lesson?.isFinished == true && play.lesson?.lesson.header.curve.isEmpty == false
+    else { return .needsFreePlay }
+    if play.course.withholdsExperiments {
+      return .explained("Your assignment withholds solutions, and a sweep could give one away.")
+    }
+    if play.world.schema.isExternal {
+      return .explained("Your own nodes can't be swept. To try them on many seeds, use netsplit test.")
+    }
+    return play.isFreePlay ? StoryAccess(play).refusal : nil
+  }
+
+  /// Returns the list of what can be varied, with the settings that the learner has changed at the top.
+  static func picker(for run: Run, measure: Int? = nil) -> Picker {
+    let all = SweepVariable.all(in: run.scenario)
+    let changed = run.commands.reversed().compactMap { move in
+      all.first { $0.name == move.content.settingName }
+    }
+    let rows = (changed.map(\.name) + all.map(\.name)).uniqued().compactMap { name in
+      all.first { $0.name == name }
+    }
+    return Picker(
+      title: "Vary what?",
+      rows: rows.map {
+        Picker.Row(
+          title: $0.label, detail: $0.summary,
+          command: StartSweepCommand(run: run, name: $0.name, values: "", measure: measure))
+      }, hint: "Each run repeats your moves.")
+  }
+
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    if let refusal = Self.refusal(in: play) { return .refused(refusal, command: Self.name) }
+    do throws(SweepError) {
+      switch self {
+      case .choose:
+        guard let lesson = play.lesson else { return .present(.picker(Self.picker(for: play.session.run))) }
+        return play.startSweep(try Sweep(curveOf: lesson.lesson), measure: nil)
+      case .start(let name, let values):
+        let run =
+          if let lesson = play.lesson { try Sweep(curveOf: lesson.lesson).original } else { play.session.run }
+        return .redirect(StartSweepCommand(run: run, name: name, values: values))
+      case .watch, .measure, .export:
+        guard let search = play.sweepSearch else {
+          return .invalid("There's no curve yet. \(press: Advice("E", command: Self.name)) to draw one.")
+        }
+        return try followUp(on: search, in: &play)
+      }
+    } catch { return .invalid(error.sentence) }
+  }
+
+  private func followUp(on search: SweepSearch, in play: inout PlayScreen) throws(SweepError)
+    -> CommandOutcome?
+  {
+    let sweep = search.sweep
+    switch self {
+    case .choose, .start: return nil
+    case .watch(let number):
+      guard number <= sweep.points.count, let spread = sweep.spread(ofPoint: number - 1, by: search.measure)
+      else {
+        return .invalid("The curve has no run at point \(number).")
+      }
+      return .redirect(WatchPointCommand(point: number - 1, seed: spread.runs[spread.medianIndex].run.seed))
+    case .measure(let name):
+      play.showMeasure(try sweep.measure(named: name))
+      if case .sweep = play.overlay { return nil }
+      return .present(.sweep(SweepDialog(selecting: 0)), message: "")
+    case .export(let format):
+      guard !search.isRunning else {
+        return .invalid("Let the sweep finish first, or \(press: .escape) to stop it.")
+      }
+      let stem = "\(sweep.original.scenario.system.name)-by-\(sweep.variable.name)"
+      let text = format == .csv ? sweep.csv : sweep.svg(of: search.measure, isLight: true)
+      let summary = format == .csv ? "a row for each run" : "a chart"
+      return .request(.writeNewFile(stem: stem, suffix: ".\(format.rawValue)", text: text, summary: summary))
+    }
+  }
+}
+
+/// Starts a sweep of a run that may not be the one on the screen.
+struct StartSweepCommand: UserCommand {
+  let run: Run
+  let name: String
+  let values: String
+  var measure: Int?
+
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    let world = run.scenario == play.session.scenario ? play.session.worldAtEnd : run.scenario.initialWorld
+    do {
+      let sweep = try Sweep(run, at: world, varying: name, over: values)
+      let own = sweep.points.firstIndex { $0.value == sweep.variable.value(in: world, of: run.scenario) }
+      return play.startSweep(sweep, measure: measure, selecting: own ?? 0)
+    } catch { return .invalid(error.sentence) }
+  }
+}
+
+/// Opens one of a sweep's runs, as a run of its own.
+struct WatchPointCommand: UserCommand {
+  let point: Int
+  let seed: UInt64
+  var explains: Bool = false
+
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    guard let sweep = play.sweepSearch?.sweep else { return nil }
+    do {
+      return .request(.visitScenario(try sweep.file(ofPoint: point, seed: seed), explains: explains))
+    } catch { return .invalid("That run can't be watched. \(error.description)") }
+  }
+}
+
+/// Stops a sweep, and keeps what it has measured.
+struct StopSweepCommand: UserCommand {
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    play.stopSweep()
+    return nil
+  }
+}
+
+extension SweepError {
+  fileprivate var sentence: StatusText { StatusText(description.capitalizedFirst + ".") }
+}

@@ -1,0 +1,30 @@
+import Engine
+import Sessions
+
+/// Remembers which changes to links were settings, so that a `heal` can be followed by them again.
+///
+/// They're ordinary commands, and `heal` keeps its meaning, so a recording needs nothing else to replay.
+struct NetworkChoices: Sendable {
+  private var moves: [Timed<Command>] = []
+
+  init() {}
+
+  /// Restores the choices that `indices(in:)` returned.
+  init(at indices: [Int], in session: Session) {
+    moves = indices.compactMap { session.branches.commands[ifPresent: $0] }
+  }
+
+  /// Returns where the choices are among the run's commands.
+  func indices(in session: Session) -> [Int] { moves.compactMap(session.branches.commands.firstIndex) }
+
+  mutating func add(_ made: some Sequence<Timed<Command>>) { moves += made }
+
+  /// Returns the commands that do in one step what the choices among some moves have done.
+  func commands(among made: some Sequence<Timed<Command>>, in roster: Roster) -> [Command] {
+    let changes = made.filter(moves.contains).compactMap { roster.networkChange(madeBy: $0.content) }
+    guard !changes.isEmpty else { return [] }
+    return roster.commands(
+      making: LinkChange(delay: changes.compactMap(\.delay).last, lossPPM: changes.compactMap(\.lossPPM).last)
+    )
+  }
+}

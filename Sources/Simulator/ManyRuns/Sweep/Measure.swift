@@ -1,0 +1,111 @@
+import Engine
+import Figures
+import Sessions
+
+/// A number that a sweep takes from each run.
+package struct Measure: Equatable, Sendable {
+  package enum Unit: Sendable {
+    case count, microseconds
+    /// A share, from 0 to 1.
+    case fraction
+  }
+
+  enum Source: Equatable, Sendable {
+    case throughput, failureRate, medianLatency, worstLatency, messagesPerRequest, messageRate
+    case indicator(index: Int, IndicatorSchema)
+    case metric(String)
+  }
+
+  /// What to type, and the heading of its column in a table.
+  package private(set) var id: String
+  package let unit: Unit
+  /// What it means, as a sentence.
+  package let summary: String
+  let source: Source
+
+  package var label: String { id.replacing("_", with: " ") }
+
+  /// The label with its unit, where the numbers don't show one.
+  package var heading: String { source == .throughput ? "requests served a second" : label }
+
+  /// The largest amount that's as good as none.
+  var noise: Double { if case .indicator(_, let schema) = source { Double(schema.noise) } else { 0 } }
+
+  var isIndicator: Bool { if case .indicator = source { true } else { false } }
+
+  private init(_ id: String, _ unit: Unit, _ source: Source, _ summary: String) {
+    self.id = id
+    self.unit = unit
+    self.source = source
+    self.summary = summary
+  }
+
+  private static let common: [Measure] = [
+    Measure("throughput", .count, .throughput, ""),
+    Measure(
+      "failure_rate", .fraction, .failureRate, "The share of requests that failed, or were left hanging."),
+    Measure(
+      "median_latency", .microseconds, .medianLatency,
+      "It covers all the requests that were served, and no others."),
+    Measure(
+      "worst_latency", .microseconds, .worstLatency,
+      "It covers all the requests that were served, and no others."),
+    Measure("messages_per_request", .count, .messagesPerRequest, "All messages, for each request served."),
+    Measure("messages_a_second", .count, .messageRate, "All messages, whether or not they arrived."),
+  ]
+
+  /// Returns the common measures, followed by a system's indicators and its numeric metrics.
+  static func all(in world: any World) -> [Measure] {
+    var measures = common
+    if case .only = (world as? any MessageSource)?.sampling {
+      measures.removeAll { [.throughput, .messagesPerRequest].contains($0.source) }
+    }
+    let indicators = (world.narrated?.indicators ?? []).enumerated().map { index, schema in
+      Measure(
+        schema.label.replacing(" ", with: "_"), schema.isDuration ? .microseconds : .count,
+        .indicator(index: index, schema), "")
+    }
+    let metrics = world.schema.metrics.compactMap { metric -> Measure? in
+      let units: [ValueType: Unit] = [
+        .int: .count, .number: .count, .time: .microseconds, .percent: .fraction,
+      ]
+      let summary = "At the end of the run: \(metric.summary.prefix { $0 != ";" })."
+      return units[metric.type].map { Measure(metric.name, $0, .metric(metric.name), summary) }
+    }
+    for var measure in indicators + metrics {
+      if measures.contains(where: { $0.id == measure.id }) { measure.id = "final_" + measure.id }
+      measures.append(measure)
+    }
+    return measures
+  }
+
+  package func text(of reading: Reading) -> String {
+    guard let amount = reading.amount else { return "none" }
+    let number: String =
+      switch unit {
+      case .microseconds: amount == 0 ? "0" : abbreviated(.microseconds(Int64(amount)))
+      case .fraction where (0...1).contains(amount): Percentage(fraction: amount).description
+      case .fraction: "\(Int((amount * 100).rounded()))%"
+      case .count where amount >= 10: groupedText(Int(amount.rounded()))
+      case .count: fixedPointText(Int((amount * 100).rounded()), scale: 100)
+      }
+    return number + (reading.isOngoing ? "+" : "")
+  }
+}
+
+/// What one measure came to in one run.
+package struct Reading: Comparable, Sendable {
+  /// Nil if there was nothing to measure, such as the latency of a run that served no request.
+  package var amount: Double?
+  /// Whether it was a time that hadn't ended when the run did, so that it's only a lower bound.
+  package var isOngoing: Bool = false
+  /// How the run's story would put it.
+  var sentence: String?
+
+  /// What never happened took longer than whatever did.
+  package static func < (first: Reading, second: Reading) -> Bool {
+    (first.amount ?? .infinity, first.isOngoing ? 1 : 0) < (
+      second.amount ?? .infinity, second.isOngoing ? 1 : 0
+    )
+  }
+}

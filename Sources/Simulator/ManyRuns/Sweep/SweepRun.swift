@@ -1,0 +1,112 @@
+import Engine
+import Figures
+import Sessions
+import Stories
+
+/// What's kept of one run of a sweep. It depends only on its routine and its seed.
+package struct SweepRun: Sendable {
+  /// A p99 from fewer requests than this is little more than the worst of them.
+  private static let minRequestsForP99: Int = 500
+
+  package let seed: UInt64
+  /// One for each of the sweep's measures, or none if the run is a gap.
+  package private(set) var readings: [Reading] = []
+  /// Why it has no readings, as a sentence.
+  package private(set) var gap: String?
+  /// The first guarantee that it broke.
+  package private(set) var brokenGuarantee: String?
+  /// The share of its requests that were still waiting at the end, if that's more than a few.
+  private(set) var backlog: Double = 0
+  private(set) var hasHangingRequests: Bool = false
+
+  init(
+    _ routine: Routine, seed: UInt64, over span: ClosedRange<Instant>, measures: [Measure],
+    while shouldContinue: @escaping @Sendable () -> Bool
+  ) {
+    self.seed = seed
+    Cancellation.run(until: { !shouldContinue() }) {
+      do throws(SweepError) {
+        try play(routine, over: span, measures: measures)
+      } catch { gap = error.description }
+    }
+  }
+
+  private mutating func play(_ routine: Routine, over span: ClosedRange<Instant>, measures: [Measure])
+    throws(SweepError)
+  {
+    let opening = routine.scenario.initialWorld
+    let interval = RunMeter.sampleInterval(of: opening).inMicroseconds
+    let lastSample = Instant(microseconds: max(0, span.lowerBound.microseconds - 1) / interval * interval)
+    let performance = try Performance(routine, seed: seed, keepingSnapshotAt: lastSample)
+    var meter = RunMeter(performance.snapshot)
+    while meter.driver.world.now < span.upperBound {
+      guard meter.advance(performance.moves, toward: span.upperBound, maxEvents: Sweep.maxEventsPerRun),
+        !Cancellation.isRequested
+      else { throw Sweep.tooBusy }
+    }
+    let world = meter.driver.world
+    if let reason = world.stopReason {
+      throw SweepError("It stopped early: \(reason.message(in: world.roster)).")
+    }
+    if let conflict = world.settingConflicts(assuming: [:]).first {
+      throw SweepError("Its settings don't go together: \(conflict).")
+    }
+    let skipped = SkippedMoves(among: performance.moves, in: opening, rerun: world)
+    if let sentence = skipped.sentence(about: "It") { throw SweepError(sentence) }
+    var earlier = performance.snapshot
+    if span.lowerBound > .zero {
+      earlier.run(performance.moves, to: Position(span.lowerBound - .microseconds(1)))
+    }
+    let messageCount = world.messageCount - (span.lowerBound > .zero ? earlier.world.messageCount : 0)
+    read(measures, in: world, over: span, costs: meter.costs(over: span), messageCount: messageCount)
+    brokenGuarantee = RunVerdict(of: world, requiresProgress: false).violations.first?.guarantee
+  }
+
+  private mutating func read(
+    _ measures: [Measure], in world: any World, over span: ClosedRange<Instant>, costs: [Cost],
+    messageCount: Int
+  ) {
+    let tally = RequestTally(of: world, since: span.lowerBound)
+    if tally.waitingCount >= 10 { backlog = Double(tally.waitingCount) / Double(tally.count) }
+    hasHangingRequests = tally.hangingCount > 0
+    let seconds = (span.upperBound - span.lowerBound) / .seconds(1)
+    func ratio(_ part: Int, _ whole: Int) -> Reading {
+      Reading(amount: whole == 0 ? nil : Double(part) / Double(whole))
+    }
+    func time(_ latency: Duration?) -> Reading { Reading(amount: latency.map { Double($0.inMicroseconds) }) }
+    readings = measures.map { measure in
+      switch measure.source {
+      case .throughput: Reading(amount: tally.count == 0 ? nil : Double(tally.servedCount) / seconds)
+      case .failureRate: ratio(tally.failedCount, tally.failedCount + tally.servedCount)
+      case .medianLatency: time(tally.medianLatency)
+      case .worstLatency: time(tally.worstLatency)
+      case .messagesPerRequest: ratio(messageCount, tally.servedCount)
+      case .messageRate: Reading(amount: Double(messageCount) / seconds)
+      case .indicator(let index, let schema): Reading(costs[index], of: schema, numbered: index, in: world)
+      case .metric(let name) where name.contains("p99") && tally.servedCount < Self.minRequestsForP99:
+        Reading()
+      case .metric(let name): Reading(world.global(name) ?? .none)
+      }
+    }
+  }
+}
+
+extension Reading {
+  fileprivate init(_ cost: Cost, of indicator: IndicatorSchema, numbered index: Int, in world: any World) {
+    self.init(
+      amount: Double(cost.count), isOngoing: cost.isOngoing && [.time, .outcome].contains(indicator.kind),
+      sentence: cost.count > 0 ? world.narrated?.sentence(for: cost, ofIndicator: index) : nil)
+  }
+
+  fileprivate init(_ value: Value) {
+    switch value {
+    case .number(let number): self.init(amount: number.isFinite ? number : nil)
+    case .percent(let ppm): self.init(amount: Double(ppm) / 1_000_000)
+    default: self.init(amount: value.quantity.map(Double.init))
+    }
+  }
+}
+
+extension World {
+  fileprivate var messageCount: Int { (self as? any MessageSource)?.sentMessageCount ?? 0 }
+}

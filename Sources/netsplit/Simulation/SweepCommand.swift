@@ -1,0 +1,162 @@
+import App
+import ArgumentParser
+import Console
+import Engine
+import Lessons
+import ManyRuns
+import Platform
+import Sessions
+import Stories
+import TextLayout
+
+/// `netsplit sweep`, which repeats a run at each value of one setting, and draws the curve.
+struct SweepCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "sweep", abstract: "Repeat a run at each value of a setting, and draw the curve.",
+    discussion: """
+      A system runs under free play's traffic. A scenario or a recording brings its own moves, and a move on \
+      the leader hits each run's own leader. Several scenarios are a row each. See `netsplit help sweeping`.
+
+        netsplit sweep web-tiers --vary web=1...8 --set rate=300
+      """)
+
+  @Argument(help: "A system, a recording (or last), or one or more scenarios.", completion: .exportable)
+  var subjects: [String]
+  @Option(
+    help:
+      "A setting, seed, traffic, delay, jitter or loss, and perhaps its values: web=1...8 or loss=0,5,20%.")
+  var vary: String?
+  @Option(name: .customLong("set"), parsing: .singleValue, help: "An initial setting: name=value.")
+  var settings: [String] = []
+  @Option(help: "How many seeds each value gets, or which, such as 6...10. Default: 5.") var seeds: String?
+  @Option(help: "What to draw, such as median_latency. Default: what varies most.") var measure: String?
+  @Option(help: "How long each run lasts. Default: as long as yours, and at least 10s.") var until: String?
+  @Flag(help: "Print a row for each run, as CSV.") var csv: Bool = false
+  @Flag(help: "Print the result as JSON.") var json: Bool = false
+  @Option(
+    name: .shortAndLong, help: "Also write the chart to FILE.svg, or the runs to FILE.csv.",
+    completion: .file())
+  var output: String?
+  @Flag(help: "Replace the file if it exists.") var force: Bool = false
+  @Option(help: "How many runs go at a time. Default: one for each core. The result doesn't depend on it.")
+  var jobs: Int?
+
+  func validate() throws {
+    try require(jobs, of: "--jobs", in: 1...1_024)
+    if csv { try reject(["--json": json], with: "--csv") }
+    if subjects.count > 1 { try reject(["--vary": vary != nil], with: "several scenarios") }
+    if force, output == nil { throw ValidationError("--force needs --output.") }
+    guard let output, ![".svg", ".csv"].contains(where: output.lowercased().hasSuffix) else { return }
+    throw ValidationError("--output \(quotedForMessage(output)): expected a name that ends in .svg or .csv")
+  }
+
+  func run() throws {
+    var sweep = try makeSweep(of: try subjects.map(subject(named:)))
+    let chosen = try usage(of: "--measure") { () throws(SweepError) in try measure.map(sweep.measure(named:))
+    }
+    let file = try output.map { try OutputFile.forEditing(at: $0, force: force, inputs: subjects) }
+    let signal = StopSignal()
+    var progress = ProgressLine()
+    while !sweep.isFinished {
+      progress.update { _ in "Sweeping: \(Percentage(fraction: sweep.progress))" }
+      sweep.advance(jobs: jobs) { signal.received == nil }
+    }
+    progress.clear()
+    signal.exitIfReceived()
+    let shown = chosen ?? sweep.shownMeasure
+    if let file {
+      try file.writeOrFail(
+        file.path.lowercased().hasSuffix(".csv") ? sweep.csv : sweep.svg(of: shown, isLight: true))
+    }
+    if csv { return printLine(sweep.csv, terminator: "") }
+    if json { return try printJSON(SweepJSON(sweep, measure: shown)) }
+    let others = sweep.availableMeasures.filter { $0 != shown }.map { sweep.measures[$0].id }
+    let advice =
+      others.isEmpty ? [] : [""] + wrapped("--measure also takes \(listed(others)).", width: HelpPage.width)
+    for line in sweep.report(of: shown, width: HelpPage.width) + advice {
+      printLine(sanitizedForTerminal(line))
+    }
+  }
+
+  private func makeSweep(of runs: [Run]) throws -> Sweep {
+    let end = try until.map { try parseEnd($0).instant }
+    let seeds = try seeds.map { try parse(seeds: $0, from: runs[0].scenario.seed) }
+    guard runs.count == 1 else {
+      return try usage(of: "sweep") { () throws(SweepError) in
+        try Sweep(comparing: runs, seeds: seeds, until: end)
+      }
+    }
+    guard let vary else {
+      let names = SweepVariable.all(in: runs[0].scenario).map(\.name)
+      throw ExitStatus.usage.error("say what to vary, with --vary and one of \(alternatives(names))")
+    }
+    let name = String(vary.prefix { $0 != "=" })
+    var values = String(vary.dropFirst(name.count + 1))
+    if name == "seed", let seeds {
+      try reject(["--seeds": !values.isEmpty], with: "--vary \(vary)")
+      values = seeds.map(String.init).joined(separator: ",")
+    }
+    var world = runs[0].scenario.initialWorld
+    // Only the settings matter for choosing values, so there's no need to play the run.
+    for move in runs[0].allMoves where move.content.kind == .set || move.content.kind == .link {
+      try? world.apply(move.content, by: .script)
+    }
+    return try usage(of: "--vary \(quotedForMessage(vary))") { () throws(SweepError) in
+      try Sweep(runs[0], at: world, varying: name, over: values, seeds: seeds, until: end)
+    }
+  }
+
+  /// A lone number is a count, since one seed would defeat the purpose.
+  private func parse(seeds text: String, from first: UInt64) throws -> [UInt64] {
+    let range = try UInt64(text).map { 0..<$0 } ?? parseSeeds(text)
+    guard !range.isEmpty, range.upperBound - range.lowerBound <= Sweep.maxRuns else {
+      throw ExitStatus.usage.error(
+        "--seeds \(quotedForMessage(text)): expected 1 to \(groupedText(Sweep.maxRuns)) seeds")
+    }
+    return UInt64(text) == nil ? Array(range) : range.map { first &+ $0 }
+  }
+
+  private func subject(named name: String) throws -> Run {
+    var run: Run
+    if name.hasSuffix(".netsplit") || SavedRecordings.newestNames.contains(name.lowercased()) {
+      run = try playedRun(in: name.hasSuffix(".netsplit") ? name : try SavedRecordings().path(named: name))
+    } else if let file = try find(scenario: name) {
+      run = file.run
+    } else {
+      var scenario = Scenario(playground: try find(system: name, for: "sweep"), seed: 1)
+      // So that each point is the run that `netsplit run` gives.
+      scenario.maxClockOffset = .zero
+      run = Run(name: name, scenario: scenario)
+    }
+    run.name = printablePath(FilePath(name).stem ?? name)
+    return try applyingSettings(to: run)
+  }
+
+  private func playedRun(in path: String) throws -> Run {
+    let (recording, lastRun) = try loadRecording(path)
+    let attempts = recording.attempts ?? []
+    // A sitting's last run can be a scene, or the author's solution.
+    return if case .run(let run, _) = attempts[ifPresent: attempts.lastPlayedIndex]?.content { run } else {
+      lastRun
+    }
+  }
+
+  private func applyingSettings(to original: Run) throws -> Run {
+    var run = original
+    for setting in try parseSettings(settings, for: run.scenario.system) {
+      if run.allMoves.contains(where: { $0.position != .start }) {
+        run = run.varying(setting, named: run.name, resizedFrom: nil)
+      } else {
+        run.scenario = run.scenario.startingFreePlay(with: [setting])
+      }
+    }
+    let skipped = SkippedMoves(
+      among: original.allMoves, from: original.scenario.roster, to: run.scenario.roster)
+    if let problem = skipped.sentence(about: "this") { throw ExitStatus.usage.error("--set: \(problem)") }
+    return run
+  }
+
+  private func usage<Output>(of option: String, _ work: () throws(SweepError) -> Output) throws -> Output {
+    do { return try work() } catch { throw ExitStatus.usage.error("\(option): \(error)") }
+  }
+}
