@@ -9,6 +9,10 @@ package enum AttemptDiagnosis: Equatable, Sendable {
   case tooLate(Command?)
   case wrongOrder
   case extraMove(Command?)
+  /// The attempt wins without the move, but also with it a turn later.
+  case harmlessLater(Command?)
+  /// A partition has undone an earlier one.
+  case replacedPartition
   case missingRepair(Command.Kind)
   case oneSettingAway
   case missingMoves(count: Int)
@@ -19,6 +23,17 @@ package enum AttemptDiagnosis: Equatable, Sendable {
   case winnableAfter(Command)
   /// The attempt is still open, but passing every turn would lose it.
   case waitingLoses
+  /// Passing every turn would lose the attempt, but a move has been shown to win it.
+  case winnableByMoving
+
+  /// What's left to say to someone who can still win from where they are, and so needn't go back.
+  package var whileWinnable: AttemptDiagnosis? {
+    switch self {
+    case .waitingLoses: .winnableByMoving
+    case .winnableEarlier, .winnableBefore, .winnableAfter: nil
+    default: self
+    }
+  }
 
   /// - Parameter predicate: Returns a move in words that follow "you".
   package func sentence(_ predicate: (Command) -> String) -> String {
@@ -32,6 +47,9 @@ package enum AttemptDiagnosis: Equatable, Sendable {
     case .wrongOrder: "Right moves, but in the wrong order."
     case .extraMove(let move?): "You'd have won, except that you \(predicate(move))."
     case .extraMove(nil): "You'd have won by leaving out one of your moves."
+    case .harmlessLater(let move?): "You'd have won, except that you \(predicate(move)) too soon."
+    case .harmlessLater(nil): "You'd have won by making one of your moves later."
+    case .replacedPartition: "Each partition replaces the one before it, so they didn't add up."
     case .missingRepair(.release): "Right moves, but a message was still on hold."
     case .missingRepair(.thaw): "Right moves, but a node was still frozen."
     case .missingRepair(.restart): "Right moves, but a node was still down."
@@ -44,15 +62,16 @@ package enum AttemptDiagnosis: Equatable, Sendable {
     case .winnableBefore(let move): "One way to win starts from before you \(predicate(move))."
     case .winnableAfter(let move): "One way to win starts from just after you \(predicate(move))."
     case .waitingLoses: "Waiting alone won't win from here."
+    case .winnableByMoving: "You can still win from here, but not by waiting."
     }
   }
 }
 
 extension Puzzle {
-  /// Returns whether `diagnosis(of:)` might have something to say. Unlike that, it simulates nothing.
+  /// Returns whether `diagnosis(of:)` or `canStillWin(_:)` might have something to say. It simulates nothing.
   package func mayDiagnose(_ session: Session) -> Bool {
     switch verdict(in: session) {
-    case .lost: !session.movesSoFar.isEmpty
+    case .lost(let setback): !setback.isFinal || !session.movesSoFar.isEmpty
     case nil: session.now > endOfLongestWait(in: session)
     default: false
     }
@@ -61,10 +80,11 @@ extension Puzzle {
   /// Finds out why an attempt was lost, or whether an open one is only waiting to be. This can take seconds.
   package func diagnosis(of session: Session) -> AttemptDiagnosis? {
     guard mayDiagnose(session) else { return nil }
-    guard case .lost(let setback) = verdict(in: session) else {
-      return isWaitingToLose(session) ? .waitingLoses : nil
-    }
+    guard case .lost(let setback) = verdict(in: session) else { return diagnosis(ofOpen: session) }
     let moves = session.movesSoFar
+    guard !moves.isEmpty else { return nil }
+    let partitionLifetime = moves.lifetimeOfReplacedPartition
+    if partitionLifetime == .zero { return .replacedPartition }
     let isExplained = goal.explains(setback)
     let isOpeningOfSolution = solutionMoves.starts(with: moves) { $0.content.isSameMove(as: $1.content) }
     // Beside the author's sentence, the point that undo returns to would seem to blame some other move.
@@ -80,6 +100,9 @@ extension Puzzle {
     if isExplained, isChoiceOfSettings, activity.allowedSettings.count == 1 { return nil }
     var search = VariationSearch(in: self)
     if let diagnosis = search.diagnosis(of: session) { return diagnosis }
+    if partitionLifetime != nil, solutionMoves.lifetimeOfReplacedPartition == nil {
+      return .replacedPartition
+    }
     if isExplained { return nil }
     if keepsEveryMove { return .winnableWithAnotherMove }
     let startsLate = zip(solutionMoves, moves.prefix(1)).contains {
@@ -90,6 +113,36 @@ extension Puzzle {
     case .beforeMove(let move): .winnableBefore(move)
     case .start where startsLate: .winnableEarlier
     default: nil
+    }
+  }
+
+  /// Returns whether a search finds a way to win without going back. If not, there may still be one.
+  package func canStillWin(_ session: Session) -> Bool {
+    RecoverySearch.findsWin(from: session, in: self, triesOtherMoves: true)
+  }
+
+  /// Returns whether an attempt was lost only by waiting, so that the rest of our solution would have won
+  /// even then, had it been allowed to go on. If not, the moment for the next move had passed.
+  package func isOnlyOutOfTime(_ attempt: Session) -> Bool {
+    guard case .lost(let setback) = verdict(in: attempt) else { return false }
+    let lenient = withoutLosses(before: setback.time)
+    var game = HeadlessGame(lenient)
+    game.makeAvailableMoves(of: attempt.movesSoFar)
+    var session = game.session
+    while session.now < setback.time, lenient.advance(&session, to: setback.time)?.isVerdict == false {}
+    return RecoverySearch.findsWin(from: session, in: lenient, triesOtherMoves: false)
+  }
+
+  /// Nothing is missing from an attempt that isn't over, so this blames only the moves that have been made.
+  private func diagnosis(ofOpen session: Session) -> AttemptDiagnosis? {
+    guard isWaitingToLose(session) else { return nil }
+    if session.movesSoFar.lifetimeOfReplacedPartition == .zero { return .replacedPartition }
+    guard !session.movesSoFar.isEmpty, !isChoiceOfSettings else { return .waitingLoses }
+    var search = VariationSearch(in: self)
+    let diagnosis = search.diagnosis(of: session)
+    return switch diagnosis {
+    case .tooSoon, .tooLate, .wrongOrder: diagnosis
+    default: .waitingLoses
     }
   }
 
@@ -107,6 +160,17 @@ extension Puzzle {
     guard case .lost = finish(&future, maxEvents: RecoverySearch.maxEvents) else { return false }
     // A canceled simulation ends like a loss.
     return !Cancellation.isRequested
+  }
+}
+
+extension [Timed<Command>] {
+  /// The shortest that any partition stood before another one took its place, or nil if none did.
+  fileprivate var lifetimeOfReplacedPartition: Duration? {
+    let changes = filter { [.partition, .heal].contains($0.content.kind) }
+    return zip(changes, changes.dropFirst())
+      .filter { $0.content.kind == .partition && $1.content.kind == .partition }
+      .filter { !$0.content.isSameMove(as: $1.content) }
+      .map { $1.position.instant - $0.position.instant }.min()
   }
 }
 
@@ -141,7 +205,14 @@ private struct VariationSearch {
       snapped.finish(maxEvents: eventsLeft)
       if snapped.verdict == .won { return .tooLate(lateMoves.count == 1 ? named(lateMoves[0]) : nil) }
     }
-    return switch winningChange(among: Variations(of: replay, from: start)) {
+    let variations = Variations(of: replay, from: start)
+    let change = winningChange(among: variations)
+    if case .omitted(let move) = change,
+      firstWin(among: variations.shifts(by: 1).filter { $0.change == .later(move) }) != nil
+    {
+      return .harmlessLater(named(move))
+    }
+    return switch change {
     case .omitted(let move): .extraMove(named(move))
     case .swapped: .wrongOrder
     case .sooner(let move): .tooLate(named(move))

@@ -43,8 +43,8 @@ package struct Puzzle: Sendable {
   /// The most events to simulate in order to see whether waiting wins, which keeps a frame from stalling.
   private static let maxLookahead = 5_000
 
-  let goal: Goal
-  let activity: Activity
+  private(set) var goal: Goal
+  private(set) var activity: Activity
   let solution: Solution?
   let lessonScenario: Scenario
   private let watches: [Watch]
@@ -130,9 +130,21 @@ package struct Puzzle: Sendable {
 
   /// Returns when the attempt ends, unless the learner moves again.
   private func deadline(in session: Session) -> Instant {
+    lastMoveTime(in: session) + patience
+  }
+
+  private var patience: Duration {
     let solutionLength = (solution?.end.instant ?? activity.start) - activity.start
-    let patience = activity.patience ?? max(solutionLength * 2, .seconds(2))
-    return lastMoveTime(in: session) + patience
+    return activity.patience ?? max(solutionLength * 2, .seconds(2))
+  }
+
+  /// Returns the puzzle without its `lost:` lines, and with enough patience to wait until a time.
+  func withoutLosses(before time: Instant) -> Puzzle {
+    var puzzle = self
+    puzzle.goal.failures = []
+    puzzle.activity.patience = patience + (time - activity.start)
+    puzzle.skipsTurnsWhenWinning = false
+    return puzzle
   }
 
   func lastMoveTime(in session: Session) -> Instant {

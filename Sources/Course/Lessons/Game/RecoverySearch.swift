@@ -30,6 +30,22 @@ struct RecoverySearch {
     return search.run(from: attempt)
   }
 
+  /// Returns whether the rest of the solution wins from the playhead, without taking anything back.
+  ///
+  /// - Parameter triesOtherMoves: Whether to try the whole solution again too, and then each move on offer.
+  static func findsWin(from point: Session, in puzzle: Puzzle, triesOtherMoves: Bool) -> Bool {
+    var search = Self(puzzle: puzzle, solution: puzzle.solutionMoves, eventsLeft: maxEvents)
+    var candidates = search.remainders(after: point.movesSoFar)
+    if triesOtherMoves {
+      // A repair is the likeliest end to a plan that isn't ours.
+      let offers = puzzle.legalMoves(in: point).all.map(\.command)
+      let moves = offers.filter(\.kind.isRepair) + offers.filter { !$0.kind.isRepair }
+      candidates.append(Remainder(moves: search.solution))
+      candidates += moves.map { Remainder(moves: [Timed(Position(point.now), $0)]) }
+    }
+    return search.winningPlan(from: point, among: candidates, carriesOn: true) != nil
+  }
+
   private var mayContinue: Bool { eventsLeft > 0 && !Cancellation.isRequested }
 
   /// Up to this time, a run without moves is the solution's own, which `prove` has already shown to win.
@@ -78,16 +94,24 @@ struct RecoverySearch {
     return MoveCost(of: moves + [Timed(last.position, command)], in: world).total <= limit
   }
 
-  private mutating func winningPlan(from point: Session, among remainders: [Remainder]) -> [Timed<Command>]? {
+  /// - Parameter carriesOn: Whether a move may restart a clock that has run out, if the puzzle allows it.
+  private mutating func winningPlan(
+    from point: Session, among remainders: [Remainder], carriesOn: Bool = false
+  )
+    -> [Timed<Command>]?
+  {
     // Each plan is played to its end anyway.
     var puzzle = self.puzzle
     puzzle.skipsTurnsWhenWinning = false
-    guard puzzle.verdict(in: point) == nil else { return nil }
+    let verdict = puzzle.verdict(in: point)
+    let hasRunOut = if case .lost(let setback) = verdict { !setback.isFinal } else { false }
+    guard verdict == nil || carriesOn && hasRunOut else { return nil }
     var tried: [[Timed<Command>]] = []
     for plan in remainders.flatMap({ $0.plans(from: point.now) }) where mayContinue && !tried.contains(plan) {
       tried.append(plan)
       var game = HeadlessGame(puzzle, from: point)
-      game.makeAvailableMoves(of: plan)
+      if hasRunOut, let first = plan.first { try? game.make(first.content) }
+      game.makeAvailableMoves(of: hasRunOut ? Array(plan.dropFirst()) : plan)
       game.finish(maxEvents: eventsLeft)
       eventsLeft -= max(game.session.world.eventCount - point.world.eventCount, Self.minEventsPerPlaythrough)
       // A setting can replace a move, or start the run over, and that's no win from here.

@@ -11,14 +11,19 @@ package struct Turn: Equatable, Sendable {
   package var isTick: Bool = false
   package private(set) var offersUndo: Bool = false
 
-  package var status: StatusText {
-    offersUndo ? "\(sentence) \(press: .undo) to go back, or make another move." : StatusText(sentence)
-  }
+  package static let undoOffer: StatusText = "\(press: .undo) to go back, or make another move."
+
+  package var status: StatusText { offersUndo ? "\(sentence) \(Self.undoOffer)" : StatusText(sentence) }
 
   /// Returns the turn of a learner for whom running the clock won't help. Undo comes first, since it may be
   /// too late by now for the move that was missing.
   package static func offeringUndo(after sentence: String) -> Turn {
     Turn(sentence: sentence, offersUndo: true)
+  }
+
+  /// Returns the turn of a learner for whom running the clock won't help, but who may not have to go back.
+  package static func askingForMove(after sentence: String) -> Turn {
+    Turn(sentence: "\(sentence) It's your move.")
   }
 }
 

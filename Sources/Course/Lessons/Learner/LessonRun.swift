@@ -285,6 +285,9 @@ package struct LessonRun: Sendable {
 
   // MARK: Restarting
 
+  /// Notes that a lost attempt has gone back without the learner's asking, so that a win can say so.
+  package mutating func didRewind(to session: Session) { pageState.movesKeptByRewind = session.movesSoFar }
+
   /// Restarts the page's run from the beginning of the scenario, with the same seed.
   package mutating func restart(in session: inout Session) {
     let wasSolution = isShowingSolution(in: session)
@@ -292,6 +295,7 @@ package struct LessonRun: Sendable {
     stepState.actions = LearnerActions()
     session.record(lesson: stepReference)
     pageState.replayEnd = nil
+    pageState.movesKeptByRewind = nil
     if scene(in: session) != nil, !isDebrief { return open(page: pageIndex, in: &session) }
     if isGoalAlreadyReached || wasSolution { pageState.taskState = .open }
     let isLearnerRun = page.activity?.newRunName != nil || goal != nil

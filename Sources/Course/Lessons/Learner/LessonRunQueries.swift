@@ -312,7 +312,9 @@ extension LessonRun {
   /// Returns what to say once the goal is reached. If a watch fired at that moment, its sentence comes first.
   package func winMessage(in session: Session) -> String {
     let verdict = winSummary.map { "\($0)." } ?? goal?.winSentence ?? "Goal reached."
-    return pauseMessage(in: session).map { "\($0) \(verdict)" } ?? verdict
+    let isRewound = pageState.movesKeptByRewind.map { session.movesSoFar.starts(with: $0) } == true
+    let rewind = isRewound && !isShowingSolution(in: session) ? "This win took a rewind." : nil
+    return [pauseMessage(in: session), verdict, rewind].compactMap(\.self).joined(separator: " ")
   }
 
   // MARK: Questions

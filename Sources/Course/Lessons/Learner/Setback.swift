@@ -10,9 +10,6 @@ package struct Setback: Equatable, Sendable {
   package var isFinal = true
 
   package var reason: String { pause.message }
-
-  /// The turn that the learner gets instead of a loss, unless the setback is final.
-  package var turn: Turn? { isFinal ? nil : .offeringUndo(after: reason) }
 }
 
 /// Notices when a goal can no longer be reached: either one of its `lost:` lines holds, or one of its parts

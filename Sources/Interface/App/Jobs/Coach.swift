@@ -31,12 +31,25 @@ struct Coach: Sendable {
     }
   }
 
-  private var job: Job<AttemptDiagnosis?>?
+  private struct Finding {
+    let diagnosis: AttemptDiagnosis?
+    /// Whether there's a known way to win without going back.
+    let isWinnable: Bool
+
+    /// - Parameter earlier: What was found at an earlier turn, with the same moves. Most of it still holds.
+    init(about session: Session, in puzzle: Puzzle, earlier: Finding?) {
+      diagnosis = earlier?.diagnosis ?? puzzle.diagnosis(of: session)
+      let needsMove = diagnosis != nil || puzzle.verdict(in: session) != nil
+      isWinnable = needsMove && earlier?.isWinnable != false && puzzle.canStillWin(session)
+    }
+  }
+
+  private var job: Job<Finding>?
   /// What the job, or else the advice, is about.
   private var moment: Moment?
   private var advice: String?
   /// The latest turn from which waiting was shown to lose. Showing that again at every turn would be slow.
-  private var lostByWaiting: Moment?
+  private var lostByWaiting: (moment: Moment, finding: Finding)?
 
   /// Whether there's an attempt for `follow` to forget.
   var isAttending: Bool { moment != nil }
@@ -59,20 +72,25 @@ struct Coach: Sendable {
   mutating func poll(_ play: PlayScreen, waiting timeout: Duration) -> [PlayEffect] {
     guard isDue(in: play), let current = Moment(in: play), let puzzle = play.lesson?.puzzle else { return [] }
     if current != moment {
-      let isKnown = lostByWaiting.map(current.isLaterTurn) == true
-      let job = Job { [session = play.session] _ in isKnown ? .waitingLoses : puzzle.diagnosis(of: session) }
+      let earlier = lostByWaiting.flatMap { current.isLaterTurn(after: $0.moment) ? $0.finding : nil }
+      let job = Job { [session = play.session] _ in Finding(about: session, in: puzzle, earlier: earlier) }
       self = Coach(job: job, moment: current)
     }
-    guard let result = job?.output(within: timeout) else { return [] }
+    guard let finding = job?.output(within: timeout) else { return [] }
     job = nil
-    guard let diagnosis = result else { return [] }
-    if diagnosis == .waitingLoses { lostByWaiting = current }
-    let advice = diagnosis.sentence { $0.predicate(in: play.world, activity: play.lesson?.page.activity) }
-    self.advice = advice
+    if current.isOpen {
+      guard finding.diagnosis != nil else { return [] }
+      lostByWaiting = (current, finding)
+    }
+    let diagnosis = finding.isWinnable ? finding.diagnosis?.whileWinnable : finding.diagnosis
+    advice = diagnosis?.sentence { $0.predicate(in: play.world, activity: play.lesson?.page.activity) }
     // An attempt that can go on has no loss on the page, so the advice joins the turn's sentence.
     guard play.isAtTurn, case .turn(let turn) = play.lastOutcome else { return [] }
     var news = turn.isTick ? "" : turn.sentence
     if case .lost(let setback) = puzzle.verdict(in: play.session) { news = setback.reason }
-    return [.show(.turn(.offeringUndo(after: news.isEmpty ? advice : "\(news) \(advice)")))]
+    let sentence = [news, advice ?? ""].filter { !$0.isEmpty }.joined(separator: " ")
+    return [
+      .show(.turn(finding.isWinnable ? .askingForMove(after: sentence) : .offeringUndo(after: sentence)))
+    ]
   }
 }

@@ -101,6 +101,7 @@ struct Transcript: Sendable {
     guard play.coach.isDue(in: play) else { return }
     while play.coach.isDue(in: play) { play.pollCoach(waiting: .seconds(1)) }
     if let advice = play.coach.advice(in: play) { output.append(advice) }
+    if case .turn(let turn) = play.lastOutcome, turn.offersUndo { output.append(Turn.undoOffer.inPlainMode) }
   }
 
   private mutating func continueLesson(_ play: inout PlayScreen, didSubmit: Bool) {

@@ -15,6 +15,8 @@ struct AppliedCommand {
   var sequel = Puzzle.Sequel.wait(nil)
   /// What to say if background traffic was stopped to make way for the command.
   var trafficNotice: StatusText?
+  /// Whether the command is a partition that has taken the place of another.
+  var replacesPartition: Bool = false
 
   /// The turn that the puzzle now waits at, if it's a new one.
   var turn: Turn? { if case .wait(let turn) = sequel { turn } else { nil } }
@@ -23,7 +25,8 @@ struct AppliedCommand {
   ///
   /// - Parameter sentence: Says what the command itself did.
   func status(saying sentence: StatusText, in world: any World, to audience: Audience) -> StatusLine {
-    let description = trafficNotice.map { sentence + " " + $0 } ?? sentence
+    let notice = replacesPartition ? "The new partition replaces the earlier one." : trafficNotice
+    let description = notice.map { sentence + " " + $0 } ?? sentence
     let wasHeld =
       if case .call(let sender, _) = command { world.condition(of: sender) == .frozen } else { false }
     let text = prefix + description
@@ -32,7 +35,7 @@ struct AppliedCommand {
     }
     // If the story is on screen and already describes the command, only the side effects need reporting.
     let isCoveredByStory = audience == .everyone && !command.hasEffectToDescribe
-    if isCoveredByStory { line.textBesideStory = prefix + (trafficNotice ?? "") }
+    if isCoveredByStory { line.textBesideStory = prefix + (notice ?? "") }
     return line
   }
 

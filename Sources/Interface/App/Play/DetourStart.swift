@@ -20,6 +20,8 @@ struct DetourStart {
   let moments: DetourMoments?
   private let page: PlayScreen
 
+  var lessonTitle: String? { page.lesson?.lesson.header.title }
+
   init(from page: PlayScreen, for move: DetourMove?) {
     self.page = page
     let session = page.session

@@ -480,6 +480,7 @@ extension PlayScreen {
     let checkedParts = controller.checkedGoalParts
     guard let (retreat, report) = controller.recover() else { return nil }
     let place = controller.sentence(for: retreat, from: checkedParts)
+    controller.changeLesson { $0.didRewind(to: $1) }
     return (retreat, place, accept(controller.finishUndo(report)))
   }
 
@@ -1033,6 +1034,7 @@ extension PlayScreen {
     if let server = start.server(in: self) { selection = .node(server) }
     controller.source.rewindNotice = start.notice
     controller.source.moments = start.moments
+    controller.source.lessonTitle = start.lessonTitle
     controller.playback.setPlaying(isPlaying)
   }
 

@@ -51,8 +51,10 @@ extension RunController {
 
   /// What to say if the puzzle's clock has run out, but the learner may carry on.
   var requestForMove: CommandOutcome? {
-    guard case .lost(let setback) = lesson?.puzzle?.verdict(in: session) else { return nil }
-    return setback.turn.map(CommandOutcome.turn)
+    guard case .lost(let setback) = lesson?.puzzle?.verdict(in: session), !setback.isFinal else { return nil }
+    // Where there's a coach, it offers undo once it has failed to find a win from here.
+    let isCoached = lesson?.guidedPuzzle != nil
+    return .turn(isCoached ? .askingForMove(after: setback.reason) : .offeringUndo(after: setback.reason))
   }
 
   /// Whether playback has stopped to show a remark, and will go on by itself.

@@ -271,6 +271,7 @@ struct RunController: Sendable {
   private mutating func apply(_ command: Command, endsMove: Bool) throws(CommandError) -> AppliedCommand {
     let puzzle = lesson?.puzzle
     var applied = AppliedCommand(command: command, announcesBranch: !session.isAtLatest && puzzle == nil)
+    applied.replacesPartition = command.kind == .partition && !world.partitionSides.isEmpty
     if let puzzle, endsMove {
       applied.sequel = try puzzle.make(command, in: &session)
       beforeRestart = nil

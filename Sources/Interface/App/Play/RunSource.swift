@@ -8,6 +8,8 @@ struct RunSource: Sendable {
   var scriptAuthor = StoryTracker.ScriptAuthor.learner
   /// The lesson's page on which it began, if any.
   var page: PageOrigin?
+  /// That lesson's title, for as long as the lesson is waiting for the learner to come back.
+  var lessonTitle: String?
   /// What to say if it opened at an earlier moment than that page showed.
   var rewindNotice: String?
   /// The moments at which that page can be broken.

@@ -15,7 +15,8 @@ struct RunTitle {
   /// - Parameter now: The time to show. In a node's view, that's the time on the node's own clock.
   func bar(now: Instant, theme: Theme) -> TitleBar {
     let lesson = controller.mode.lesson
-    let title = lesson?.lesson.header.title ?? controller.scenarioFile?.file.title
+    let title =
+      lesson?.lesson.header.title ?? controller.scenarioFile?.file.title ?? controller.source.lessonTitle
     var bar = TitleBar(
       title: title ?? world.schema.description.title, isPlaying: controller.isPlaying,
       now: controller.mode.comparison?.runs.now ?? now, theme: theme)
@@ -84,6 +85,7 @@ struct RunTitle {
 
   private var details: [String] {
     guard controller.mode.lesson == nil else { return [] }
+    if controller.source.lessonTitle != nil { return ["Free play"] }
     return (controller.scenarioFile == nil ? [] : ["Scenario"]) + TitleBar.details(forSeed: world.setup.seed)
   }
 

@@ -152,7 +152,7 @@ import Testing
     transcript.start(&play)
     _ = transcript.handle("k", in: &play)
     for _ in 0..<20 where play.controller.undecidedPuzzle != nil { _ = transcript.handle("play", in: &play) }
-    #expect(transcript.takeOutput().last?.contains("Type undo") == true)
+    #expect(transcript.takeOutput().last?.contains("Still to do") == true)
     transcript.coach(&play)
     #expect(transcript.takeOutput() == [AttemptDiagnosis.missingMoves(count: 1).sentence { _ in "" }])
   }
@@ -184,6 +184,127 @@ import Testing
     press("h", in: &play)
     finish(&play)
     #expect(play.controller.isSolved)
+  }
+
+  /// Opens a puzzle whose solution is to crash n2 at once.
+  private func puzzle(_ goal: String, turns: String = "every 100ms") throws -> PlayScreen {
+    let source = """
+      ---
+      id: one-down
+      title: One down
+      summary: Take down a node.
+      minutes: 5
+      ---
+      ## break · One down
+      Go ahead.
+
+      ```scenario
+      system heartbeat-failover
+      nodes n1 n2 n3
+      ```
+      ```do
+      allow: crash
+      forbid: restart
+      turns: \(turns)
+      wait: 2s
+      reset: mine
+      ```
+      ```goal g1
+      Take n2 down: \(goal)
+      ```
+      That did it.
+
+      ```solution g1
+      at 0s crash n2
+      until 1s
+      ```
+      """
+    return PlayScreen(try .parse(source), step: "break")
+  }
+
+  @Test(arguments: [("n2.down", true), ("ever(n2.down and now < 1s)", false)])
+  func `a move is carried back only if it would have worked when it was made`(goal: String, works: Bool)
+    throws
+  {
+    var play = try puzzle(goal + "\nlost: now >= 1500ms and n2.up -> \"It's still up.\"", turns: "none")
+    var prompt = play
+    press("2 space", in: &play)
+    try #require(play.controller.isGoalOutOfReach)
+    press("c", in: &play)
+    #expect(play.controller.isSolved == works && !play.controller.isGoalOutOfReach, "\(play.status)")
+    if !works { press("2 c", in: &play) }
+    #expect(play.controller.isSolved && play.status.contains("rewind"), "\(play.status)")
+    press("0 2 c", in: &play)
+    press("2 c", in: &prompt)
+    for direct in [play, prompt] {
+      #expect(direct.lastOutcome?.isWin == true && !direct.status.contains("rewind"))
+    }
+  }
+
+  @Test func `reading too late doesn't win a puzzle about reading in time`() throws {
+    let play = try play("why-distribute", "vanish", "3 c w c space r")
+    #expect(!play.controller.isSolved && play.session.movesSoFar.count == 3, "\(play.status)")
+  }
+
+  private func offersUndo(_ play: PlayScreen) -> Bool? {
+    if case .turn(let turn) = play.lastOutcome { turn.offersUndo } else { nil }
+  }
+
+  @Test(arguments: [("1 c", false), ("3 c", true)])
+  func `waiting sends the learner back only if no move wins from there`(keys: String, isLost: Bool) throws {
+    var play = try puzzle("n2.down and n3.up")
+    press("\(keys) space space", in: &play)
+    try #require(awaitAdvice(in: &play) != nil)
+    #expect(offersUndo(play) == isLost, "\(play.status)")
+    var plain = try puzzle("n2.down and n3.up")
+    var transcript = Transcript()
+    transcript.start(&plain)
+    for line in ["crash n\(keys.prefix(1))", "play", "play"] { _ = transcript.handle(line, in: &plain) }
+    _ = transcript.takeOutput()
+    transcript.coach(&plain)
+    let advice = transcript.takeOutput()
+    #expect(!advice.isEmpty && advice.contains { $0.contains("undo") } == isLost, "\(advice)")
+  }
+
+  @Test func `a plan that isn't ours is still one move from winning`() throws {
+    var play = try play("idempotency", "late", "")
+    _ = play.run(line: "drop shop>bank pay#1")
+    for _ in 0..<5 where !play.world.hasInFlightMessages { press("space", in: &play) }
+    _ = play.run(line: "duplicate shop>bank pay#2")
+    _ = play.run(line: "hold shop>bank pay#2")
+    for _ in 0..<10 where awaitAdvice(in: &play) == nil { press("space", in: &play) }
+    try #require(play.context.advice != nil)
+    #expect(offersUndo(play) == false, "\(play.status)")
+  }
+
+  @Test func `running out the clock doesn't send back someone who can carry on and win`() throws {
+    var play = try play("clock-skew", "small", "a space b")
+    finish(&play)
+    #expect(offersUndo(play) == false, "\(play.status)")
+    _ = awaitAdvice(in: &play)
+    #expect(offersUndo(play) == false && play.lesson?.puzzle?.diagnosis(of: play.session) == .wrongOrder)
+  }
+
+  @Test(arguments: [("ever(n3.down and now < 50ms)", true), ("n3.down", false)])
+  func `timing is blamed before the move, if the move wins a turn later`(rule: String, isTiming: Bool) throws
+  {
+    var play = try puzzle("n2.down and now >= 1s\nlost: now >= 500ms and \(rule) -> \"Not n3.\"")
+    press("2 c 3 c", in: &play)
+    finish(&play)
+    let move = play.session.movesSoFar.last?.content
+    #expect(
+      play.lesson?.puzzle?.diagnosis(of: play.session) == (isTiming ? .harmlessLater(move) : .extraMove(move))
+    )
+  }
+
+  @Test func `a second partition is said to replace the first`() throws {
+    var play = try play("electing-a-leader", "stall", "")
+    _ = play.run(line: "partition n2 n3 | rest")
+    #expect(!play.status.contains("replaces"))
+    _ = play.run(line: "partition n4 n5 | rest")
+    #expect(play.status.contains("replaces"))
+    finish(&play)
+    #expect(play.lesson?.puzzle?.diagnosis(of: play.session) == .replacedPartition)
   }
 
   @Test func `undo says when it takes back a tick`() throws {

@@ -3,6 +3,7 @@ import Foundation
 import Lessons
 import Sampling
 import Sessions
+import Stage
 import TUI
 import Testing
 
@@ -115,6 +116,17 @@ import Testing
     var app = try app(at: "carts", of: "split-brain")
     try app.press(keys: keys)
     #expect(app.play?.isDetour == !comesBack)
+  }
+
+  @Test func `a broken page keeps its lesson's title, and Enter comes back`() throws {
+    var app = try app(at: "carts", of: "split-brain")
+    let page = try #require(app.play)
+    try app.press(keys: "c")
+    let free = try #require(app.play)
+    let title = RunTitle(controller: free.controller).bar(now: .zero, theme: Theme()).title
+    #expect(free.isDetour && title == page.lesson?.lesson.header.title)
+    try app.press(keys: "enter")
+    #expect(app.play?.lesson?.step.id == "carts" && app.play?.lesson?.pageIndex == page.lesson?.pageIndex)
   }
 
   @Test func `the status says when the script will override a fault`() throws {

@@ -51,7 +51,8 @@ struct NextCommand: SimpleCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     guard let lesson = play.lesson else {
-      return .message("Free play has no next step.")
+      let isBrokenPage = play.isDetour && play.controller.source.page != nil
+      return isBrokenPage ? .request(.leave) : .message("Free play has no next step.")
     }
     if lesson.isFinished { return .request(play.course.nextLesson?.request ?? .leave) }
     if lesson.taskState == .done, play.turnSheet() { return nil }

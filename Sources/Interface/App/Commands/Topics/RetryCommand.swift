@@ -3,7 +3,7 @@ import Lessons
 import TUI
 
 /// A move that's made after a loss. It goes back as `z` would, and then makes the move if that's all that
-/// the attempt was missing.
+/// the attempt was missing. A move that came too late isn't made, since its timing was the puzzle.
 ///
 /// This can't pass a wrong answer, since the learner could have pressed `z` themselves. Where `z` lands is a
 /// hint, so this is only for a `guidedPuzzle`.
@@ -14,7 +14,7 @@ struct RetryCommand: UserCommand {
   private let place: String
   /// What `z` would have said.
   private let undoOutcome: CommandOutcome?
-  /// Whether every move was kept, and there's no need to wait before the next.
+  /// Whether every move was kept, and the next one is due at once, but would have worked later too.
   private let isReadyForMove: Bool
   /// The move to make after going back, or nil to only go back.
   private var move: (any UserCommand)?
@@ -64,6 +64,7 @@ struct RetryCommand: UserCommand {
     isReadyForMove =
       recovered.session.movesSoFar == play.session.movesSoFar
       && lesson.solutionMovesAtOnce(after: retreat, in: recovered.session)
+      && lesson.puzzle?.isOnlyOutOfTime(play.session) == true
   }
 
   func line(in play: PlayScreen) -> String? { move?.line(in: recovered) }
