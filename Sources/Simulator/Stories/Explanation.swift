@@ -27,6 +27,9 @@ package struct Explanation: Sendable {
   /// Which moves are behind the broken guarantee, or else the main harm.
   private var blame = Blame()
 
+  /// The records of the moves that the reruns show not to be the main cause of the failed requests.
+  private var sparedByTallies: Set<Int> = []
+
   /// Nil until the reruns are done, or if there can't be any.
   package private(set) var whatIfs: WhatIfTable?
 
@@ -89,7 +92,10 @@ package struct Explanation: Sendable {
   }
 
   /// The lines that tell how it came about.
-  package var steps: [Story.Line] { breach?.steps ?? episode.outline.lines }
+  package var steps: [Story.Line] { agreeingWithTable(breach?.steps ?? episode.outline.lines) }
+
+  /// Returns some of the episode's lines, with no tally giving a cause that the reruns contradict.
+  func agreeingWithTable(_ lines: [Story.Line]) -> [Story.Line] { lines.map { $0.sparing(sparedByTallies) } }
 
   /// Returns whether a line is the `reason`.
   package func isReason(_ line: Story.Line) -> Bool { line.entry.isSame(as: reason?.entry) }
@@ -121,7 +127,12 @@ package struct Explanation: Sendable {
     let verdict =
       whatIfs.isHarmless && hasNoNews ? "A rerun without it shows no difference to the users." : nil
     let limit = whatIfs.safeguards.isEmpty && !whatIfs.isHarmless ? remedy?.limit : nil
-    return whatIfs.comments + [verdict, limit].compactMap(\.self) + caveats
+    let redundancy = blame.redundantCount.map {
+      $0 == 2
+        ? "Either move alone was enough for most of the harm."
+        : "Leave out any one move, and most of the harm remains."
+    }
+    return [redundancy].compactMap(\.self) + whatIfs.comments + [verdict, limit].compactMap(\.self) + caveats
   }
 
   /// Says how to read the table, if its first row doesn't simply repeat the impact.
@@ -192,6 +203,7 @@ package struct Explanation: Sendable {
     findReason(omissions: [])
     breach?.explainLimits(with: &player)
     updateTable()
+    checkTallies(against: whatIfs?.rows.filter { $0.isFinished && !$0.omittedRecords.isEmpty } ?? [])
   }
 
   private mutating func explainCosts(
@@ -207,7 +219,9 @@ package struct Explanation: Sendable {
     let queue = variations.filter { !isDistant($0) } + variations.filter(isDistant)
     var omissions: [WhatIf] = []
     func settleReason() {
-      if !isReasonSettled { findReason(omissions: omissions) }
+      guard !isReasonSettled else { return }
+      findReason(omissions: omissions)
+      checkTallies(against: omissions)
       isReasonSettled = true
     }
     for (index, variation) in queue.enumerated() where whatIfs?.hasUse(for: variation) == true {
@@ -219,6 +233,14 @@ package struct Explanation: Sendable {
       whatIfs?.consider(played) { plan.control(without: $0).flatMap { player.play($0) } }
     }
     settleReason()
+  }
+
+  private mutating func checkTallies(against omissions: [WhatIf]) {
+    let failures = impact.costs.firstIndex { cost in
+      cost.requests.contains { world.operation($0).status == .timeout }
+    }
+    guard let whatIfs, let failures else { return }
+    sparedByTallies = Blame(for: failures, in: whatIfs, omissions: omissions).lesser
   }
 
   /// - Parameter omissions: The versions that each lack one move, if they've been played for their costs.
@@ -238,7 +260,7 @@ package struct Explanation: Sendable {
     }
     blame = blames[0]
     // A lesser harm's reason can stand in for the main one's, as long as the same moves are behind both.
-    for (harm, own) in zip(harms, blames) where own.culprits.isDisjoint(with: blame.cleared) {
+    for (harm, own) in zip(harms, blames) where own.mainCulprits.isDisjoint(with: blame.spared) {
       reason = finder.reason(for: harm, blame: own)
       if reason != nil { return }
     }

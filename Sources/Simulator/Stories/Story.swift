@@ -43,9 +43,19 @@ package struct Story: Equatable, Sendable {
   /// Returns whether a guarantee would be breaking for the first time. One breach tends to set off others, so
   /// those don't count until there has been another move.
   func isNewBreach(_ entry: StoryEntry, afterMove isAfterMove: Bool) -> Bool {
-    guard case .problem(let index) = entry.kind, concerns[index].severity == .broken else { return false }
+    guard case .problem(let index) = entry.kind, concerns[index].severity == .broken, !isEcho(entry)
+    else { return false }
     return !problems.contains {
       $0.index == index || !isAfterMove && $0.isBreach && $0.first.record >= lastMoveRecord
+    }
+  }
+
+  /// Returns whether a second check has only found a breach that has been told, and still stands.
+  private func isEcho(_ entry: StoryEntry) -> Bool {
+    guard case .problem(let index) = entry.kind else { return false }
+    return problems.contains {
+      $0.isBreach && $0.index != index && $0.worst.text == entry.text && $0.worst.record <= entry.record
+        && $0.first.time < entry.time && $0.end.map { $0 > entry.time } != false
     }
   }
 
@@ -53,6 +63,7 @@ package struct Story: Equatable, Sendable {
   package var distinctBreaches: [Problem] {
     let breaches = problems.filter(\.isBreach)
     return firstBreaches.filter { breach in
+      guard !isEcho(breach.first) else { return false }
       guard let previous = breaches.prefix(while: { $0 != breach }).last else { return true }
       return hasMove(in: previous.first.record + 1..<max(previous.first.record, breach.first.record) + 1)
     }
@@ -81,7 +92,7 @@ package struct Story: Equatable, Sendable {
     var hasChanged = false
     for entry in entries.lazy.compactMap({ [audience] in $0.known(to: audience) }) {
       track(entry)
-      if !entry.text.isEmpty { fold(entry) }
+      if !entry.text.isEmpty, !isEcho(entry) { fold(entry) }
       hasChanged = true
     }
     guard hasChanged else { return }

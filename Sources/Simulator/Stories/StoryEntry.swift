@@ -104,6 +104,12 @@ package struct StoryEntry: Equatable, Sendable {
   /// For a condition, when its state began, which can be well before it had a witness.
   package internal(set) var conditionStart: Instant?
 
+  /// For a guarantee that was only found to be broken some time after it broke, when it did.
+  var breachTime: Instant?
+
+  /// The time to show. A run pauses for a broken guarantee at `time`, since that's when it's certain.
+  package var date: Instant { breachTime ?? time }
+
   /// Whether it tells how the system coped, and so explains no harm.
   package internal(set) var isCoping = false
 

@@ -43,24 +43,29 @@ extension Story {
     /// The failed requests that the line counts, if it's about those.
     package var tally: FailureTally? { entry.tally }
 
-    package var time: Instant { entry.time }
+    package var time: Instant { entry.date }
     package var kind: StoryEntry.Kind { entry.kind }
 
     package var text: String {
+      // The line is dated by the first of its entries, which may be much too early for the others.
+      let hasSpan = last.time - time > .milliseconds(50)
       guard count > 1 else {
-        // The line is dated by the first of its nodes, which may be much too early for the others.
-        guard subjects.count > 1, last.time - time > .milliseconds(50) else { return entry.text }
+        guard subjects.count > 1, hasSpan else { return entry.text }
         return "\(entry.text.dropLast()) (the last of them at \(storyTimeText(last.time)))."
       }
       if let tally { return tally.text }
       guard let repeated = entry.repeated else {
         // A condition is only noticed at the next sample, so the time isn't always exact.
-        let end = storyTimeText(last.time)
+        let end = storyTimeText(last.date)
         let times = count == 2 ? "once more" : "\(count - 1) more times"
         return "\(entry.text) \(hasVariations ? "Something similar" : "That") happened \(times) by \(end)."
       }
       let total = repeated.replacing("{} times", with: count == 2 ? "twice" : "{} times")
-      return total.replacing("{}", with: groupedText(count)) + (subjects.count > 1 ? " (between them)." : ".")
+      let notes = [
+        subjects.count > 1 ? "between them" : nil, hasSpan ? "the last at \(storyTimeText(last.time))" : nil,
+      ].compactMap(\.self)
+      return total.replacing("{}", with: groupedText(count))
+        + (notes.isEmpty ? "." : " (\(notes.joined(separator: ", "))).")
     }
 
     /// Returns the line with its times read from another clock.
@@ -68,6 +73,15 @@ extension Story {
       var line = self
       line.entry.time = clock(entry.time)
       line.last.time = clock(last.time)
+      line.entry.breachTime = entry.breachTime.map(clock)
+      line.last.breachTime = last.breachTime.map(clock)
+      return line
+    }
+
+    /// Returns the line without blaming some moves, if it's a tally that did.
+    func sparing(_ moves: Set<Int>) -> Line {
+      var line = self
+      line.entry.tally?.spare(moves)
       return line
     }
 
@@ -149,6 +163,20 @@ extension Story {
       }
       return line
     }
+  }
+}
+
+extension Collection<Story.Line> {
+  /// The lines, with each tally moved to its last failure. At its first, it would count failures, and name
+  /// causes, that were yet to come.
+  package var withTalliesAtTheirEnds: [Story.Line] {
+    var lines = filter { $0.tally == nil }
+    for var line in self where line.tally != nil {
+      line.entry.time = line.last.time
+      let index = lines.partitioningIndex { ($0.time, $0.entry.record) > (line.time, line.last.record) }
+      lines.insert(line, at: index)
+    }
+    return lines
   }
 }
 

@@ -65,7 +65,7 @@ struct RunReport {
     var report = self
     let sentence = loss.first.text
     report.verdict.addPastLoss(
-      at: loss.first.time, sentence.hasSuffix(".") ? String(sentence.dropLast()) : sentence,
+      at: loss.first.date, sentence.hasSuffix(".") ? String(sentence.dropLast()) : sentence,
       roster: world.roster)
     return report
   }

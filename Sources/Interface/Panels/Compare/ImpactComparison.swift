@@ -62,7 +62,7 @@ package struct ImpactComparison {
         spans.append(Span("  \(indicators[index].label) ", theme.style(.muted)))
         spans.append(Span(side.amount(of: index).padded(to: width), style))
       }
-      let breach = side.breach.map { "  broke a guarantee at \(storyTimeText($0.first.time))" } ?? ""
+      let breach = side.breach.map { "  broke a guarantee at \(storyTimeText($0.first.date))" } ?? ""
       let period = "  (since \(storyTimeText(start)))"
       if spans.reduce(period.columns + breach.columns, { $0 + $1.text.columns }) <= rect.width {
         spans.append(Span(period, theme.style(.muted)))

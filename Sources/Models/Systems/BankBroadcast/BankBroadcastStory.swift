@@ -79,11 +79,20 @@ extension BankBroadcast: Narrated {
   @Sendable private static func disorder(in run: Simulation<Self>) -> Symptom? {
     let branches = run.replicas.compactMap(\.process)
     func label(_ update: Update) -> String { "the \(update.request.noun) from \(run.name(update.origin))" }
-    for (first, second) in branches.flatMap({ first in branches.map { (first, $0) } }) {
+    // A wiped replica goes second, since the sentence is about what it did.
+    let intactFirst = branches.filter { run.wipeTime(of: $0.id) == nil } + branches
+    for (first, second) in intactFirst.flatMap({ first in branches.map { (first, $0) } }) {
       guard let (mine, theirs) = zip(first.disk.log, second.disk.log).first(where: { $0.id != $1.id }) else {
         continue
       }
       let rival = label(mine) == label(theirs) ? "a different one" : label(theirs)
+      if run.hasLacked(mine, sinceWipeOf: second) {
+        return Symptom(
+          fact:
+            "\(run.name(second.id))'s log had started over after a wipe, so where \(run.name(first.id)) had "
+            + "delivered \(label(mine)), \(run.name(second.id)) delivered \(rival).",
+          about: [first.id, second.id])
+      }
       let cause = run.system.guarantee == .total ? "" : " Only total order broadcast rules that out."
       return Symptom(
         fact: "The replicas disagreed on the order: where \(run.name(first.id)) delivered \(label(mine)), "
@@ -156,7 +165,7 @@ extension BankBroadcast: Narrated {
   }
 
   @Sendable private static func lag(in run: Simulation<Self>) -> Symptom? {
-    let ids = run.backlogs.map(\.replica)
+    let ids = (run.backlogs.map(\.replica) + run.forgetfulReplicas).uniqued().sorted()
     guard !ids.isEmpty, run.system.guarantee != .bestEffort || missedUpdate(in: run) == nil else {
       return nil
     }
@@ -168,7 +177,7 @@ extension BankBroadcast: Narrated {
         about: [sequencer], stage: 1
       ).citing(absence)
     }
-    let wiped = ids.filter { run.witness(LostLogs.self).losses.latest[$0] != nil }
+    let wiped = ids.filter { run.wipeTime(of: $0) != nil }
     guard wiped.isEmpty else {
       return Symptom(
         fact: "\(run.names(wiped)) had lost updates in a wipe, and a sender never resends one that "
@@ -248,6 +257,28 @@ extension BankBroadcast: Narrated {
 }
 
 extension Simulation<BankBroadcast> {
+  /// Returns when a replica last restarted without updates that it had received.
+  fileprivate func wipeTime(of id: NodeID) -> Instant? {
+    witness(BankBroadcast.LostLogs.self).losses.latest[id]
+  }
+
+  /// Returns whether a replica came back from a wipe without an earlier update, and still doesn't have it.
+  fileprivate func hasLacked(_ update: BankBroadcast.Update, sinceWipeOf branch: BankBroadcast.Branch) -> Bool
+  {
+    branch.disk.received[update.id] == nil
+      && wipeTime(of: branch.id).map { operation(update.id).invoked < $0 } == true
+  }
+
+  /// The live replicas that have lost one of their own first updates. Their new ones hide that from a count.
+  fileprivate var forgetfulReplicas: [NodeID] {
+    let wiped = replicas.compactMap(\.process).filter { wipeTime(of: $0.id) != nil }
+    guard !wiped.isEmpty else { return [] }
+    let earliest = replicas.compactMap(\.disk).flatMap { $0.log.prefix(16) }
+    return wiped.filter { branch in
+      earliest.contains { $0.origin == branch.id && hasLacked($0, sinceWipeOf: branch) }
+    }.map(\.id)
+  }
+
   /// The live replicas that are late in delivering some updates, and how many.
   fileprivate var backlogs: [(replica: NodeID, count: Int)] {
     let replicas = replicas

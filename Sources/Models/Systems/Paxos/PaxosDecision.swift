@@ -61,7 +61,8 @@ enum PaxosDecision: Reportable {
     case .accept(let proposal):
       return Telling(
         "accepted \(quoted([proposal.value])) in ballot \(proposal.ballot)",
-        repeated: "accepted \(quoted([proposal.value])) {} times", isDetail: true)
+        repeated: "accepted \(quoted([proposal.value])) in ballot \(proposal.ballot) {} times", isDetail: true
+      )
     case .reject: return nil
     case .restart(let persistence):
       let loss = persistence == .nothing ? "promises or accepted values" : "promises"

@@ -31,6 +31,8 @@ struct CallTrouble {
       fate = areFrozen ? "Requests waited unread" : "Calls were held up"
       cause = run.obstacle(to: calls)
     case _ where run.obstacle(losing: requests)?.effect != worst:
+      // Where requests are blocked too, only the few answers that were already on their way can be lost.
+      guard affected.contains(where: { !run.link(from: $0, to: $1).blocks("request") }) else { return nil }
       fate = "Answers were lost on the way back"
       cause = run.obstacle(losing: responses)
     default:

@@ -85,6 +85,7 @@ extension TrueTime {
       missedHeartbeats += 1
       guard missedHeartbeats > 3 + 2 * rank else { return }
       missedHeartbeats = 0
+      if role == .candidate { io.report(TrueTimeDecision.raiseBallot(shard)) }
       disk.promised = (disk.promised / members.count + 1) * members.count + rank
       role = .candidate
       supporters = []
@@ -110,7 +111,7 @@ extension TrueTime {
       let wasLeader = role == .leader
       handle(message, from: sender, &io)
       guard wasLeader, role != .leader else { return }
-      io.report(TrueTimeDecision.stepDown(shard))
+      io.report(TrueTimeDecision.stepDown(shard, for: leader))
     }
 
     private mutating func handle(_ message: Message, from sender: NodeID, _ io: inout Effects<SpannerServer>)

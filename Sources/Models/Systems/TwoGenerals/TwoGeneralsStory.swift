@@ -97,7 +97,8 @@ extension TwoGenerals: Narrated {
     else { return nil }
     let reason = reasonForDefeat(of: attacker, at: dawn, in: run).map { " \($0)" } ?? ""
     return Symptom(
-      fact: "\(run.name(attacker)) had attacked alone, and was defeated.\(reason)", about: [attacker])
+      "\(run.name(attacker)) attacked alone, and was defeated.\(reason)",
+      witness: .timer("dawn", at: [attacker]).since(dawn.time), about: [attacker])
   }
 
   private static func reasonForDefeat(of attacker: NodeID, at dawn: Campaign.Dawn, in run: Simulation<Self>)

@@ -29,8 +29,8 @@ extension Story {
 
     /// Says when a guarantee first broke in it, if one did.
     package var breachSentence: String? {
-      guard let breach, let start = problems.filter(\.isBreach).map(\.first.time).min() else { return nil }
-      return "A guarantee \(breach.worst.time == start ? "broke" : "first broke") at \(storyTimeText(start))."
+      guard let breach, let start = problems.filter(\.isBreach).map(\.first.date).min() else { return nil }
+      return "A guarantee \(breach.worst.date == start ? "broke" : "first broke") at \(storyTimeText(start))."
     }
 
     /// Whether its harm is still being done at the playhead.
@@ -110,7 +110,8 @@ extension EpisodeList: RandomAccessCollection {
   /// - Complexity: O(n), where n is the number of lines and readings in the episode.
   package subscript(index: Int) -> Story.Episode {
     let isLatest = index == endIndex - 1
-    let lines = Array(story.lines[starts[index]..<(isLatest ? story.lines.count : starts[index + 1])])
+    let end = isLatest ? story.lines.count : starts[index + 1]
+    let lines = story.lines[starts[index]..<end].withTalliesAtTheirEnds
     let first = start(of: index)
     let limit = isLatest ? world.now : start(of: index + 1) - .microseconds(1)
     let lastMove = lines.last { $0.entry.command != nil }?.time ?? first

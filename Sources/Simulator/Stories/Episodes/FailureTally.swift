@@ -18,7 +18,7 @@ package struct FailureTally: Equatable, Sendable {
     sent = request.invoked...request.invoked
     clients = [request.client]
     failures = [failure]
-    if let cause { causes.add(cause, of: request) }
+    if let cause { causes.add(cause) }
   }
 
   mutating func add(_ other: FailureTally) {
@@ -28,6 +28,9 @@ package struct FailureTally: Equatable, Sendable {
     failures.formUnion(other.failures)
     for share in other.causes.shares { causes.add(share) }
   }
+
+  /// Stops blaming some moves, given the indices of their trace records.
+  mutating func spare(_ moves: Set<Int>) { causes.spare(moves) }
 
   /// What most of them have in common, if anything.
   var mainCause: CauseTally.Share? { causes.majority(of: count) }
@@ -49,25 +52,27 @@ struct CauseTally: Equatable, Sendable {
   struct Share: Equatable, Sendable {
     var cause: TimeoutCause
     var count = 1
-
-    /// When a request had ended for each of the cause's nodes.
-    var time: Instant
   }
 
   private(set) var shares: [Share] = []
 
-  mutating func add(_ cause: TimeoutCause, of request: Operation) {
-    add(Share(cause: cause, time: request.returned ?? request.invoked))
-  }
+  mutating func add(_ cause: TimeoutCause) { add(Share(cause: cause)) }
 
   mutating func add(_ share: Share) {
     guard let index = shares.firstIndex(where: { $0.cause.kinds == share.cause.kinds }) else {
       return shares.append(share)
     }
-    let earlier = shares[index]
     shares[index].cause.formUnion(share.cause)
     shares[index].count += share.count
-    if shares[index].cause != earlier.cause { shares[index].time = max(earlier.time, share.time) }
+  }
+
+  /// Stops blaming some moves. Causes that differed only in those now count as one.
+  mutating func spare(_ moves: Set<Int>) {
+    let earlier = shares
+    shares = []
+    for share in earlier {
+      if let cause = share.cause.sparing(moves) { add(Share(cause: cause, count: share.count)) }
+    }
   }
 
   /// Returns the cause of more than half of some number of requests, if there is one.

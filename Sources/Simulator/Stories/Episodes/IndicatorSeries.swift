@@ -99,15 +99,24 @@ struct IndicatorSeries: Sendable {
       // A reading at the very end means that the value was still changing.
       cost.isOngoing = readings.last?.time == span.upperBound
     case .time:
-      // Each reading holds until the next one.
-      let ends = readings.dropFirst().map(\.time) + [span.upperBound]
-      for (reading, end) in zip(readings, ends) where showsHarm(reading) {
-        cost.count += Int((end - max(reading.time, span.lowerBound)).inMicroseconds)
-      }
+      cost.count = timeInHarm(of: readings, over: span)
       cost.subjects = readings.flatMap(\.subjects).uniqued()
       cost.isOngoing = endsInHarm
     }
     return cost
+  }
+
+  /// Returns the cost of a span or, since peaks don't add up, for how long a level was above its noise.
+  func extent(over span: ClosedRange<Instant>) -> Int {
+    schema.kind == .peak ? timeInHarm(of: readings(over: span), over: span) : cost(over: span).count
+  }
+
+  /// Returns microseconds. Each reading holds until the next one.
+  private func timeInHarm(of readings: [Reading], over span: ClosedRange<Instant>) -> Int {
+    let ends = readings.dropFirst().map(\.time) + [span.upperBound]
+    return zip(readings, ends).filter { showsHarm($0.0) }.reduce(0) { total, period in
+      total + Int((period.1 - max(period.0.time, span.lowerBound)).inMicroseconds)
+    }
   }
 
   /// Returns the last moment of a span at which there was harm, or nil if there was none.
@@ -175,8 +184,18 @@ extension IndicatorSchema {
 
   /// Returns a cost as it's shown in a table, with a plus sign if it hadn't stopped growing.
   package func text(of cost: Cost, ifGrowing suffix: String = "+") -> String {
-    let amount = isDuration && cost.count > 0 ? abbreviated(cost.duration) : String(cost.count)
+    let amount = isDuration && cost.count > 0 ? abbreviated(rounded(cost).duration) : String(cost.count)
     return amount + (isStillGrowing(cost) ? suffix : "")
+  }
+
+  /// Returns a cost for showing. Readers check an outage that's over against the times of its two ends, so
+  /// it's rounded to the nearest tenth of a second. One that's still going is cut short, like any clock.
+  func rounded(_ cost: Cost) -> Cost {
+    let tenth = 100_000
+    guard kind == .time, !cost.isOngoing, cost.duration >= .seconds(1) else { return cost }
+    var rounded = cost
+    rounded.count = (cost.count + tenth / 2) / tenth * tenth
+    return rounded
   }
 
   func isStillGrowing(_ cost: Cost) -> Bool { cost.isOngoing && kind != .peak && cost.count > noise }

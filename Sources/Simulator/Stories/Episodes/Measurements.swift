@@ -25,6 +25,11 @@ struct Measurements: Sendable {
   /// Returns the cost of a span by each indicator.
   func costs(over span: ClosedRange<Instant>) -> [Cost] { series.map { $0.cost(over: span) } }
 
+  /// Returns how much harm a span had, in units that add up over time.
+  func extent(ofHarm indicator: Int, over span: ClosedRange<Instant>) -> Int {
+    series[indicator].extent(over: span)
+  }
+
   /// Returns the last moment of a span at which any indicator showed harm, or nil if none did.
   func lastHarm(in span: ClosedRange<Instant>) -> Instant? {
     series.compactMap { $0.lastHarm(in: span) }.max()

@@ -144,7 +144,6 @@ package struct Outline: Equatable, Sendable {
     }
   }
 
-  /// Inserts a tally at its first failure or, if the cause that it names came later, at the first from that.
   private mutating func insertIfTally(_ line: Story.Line, roster: Roster) {
     guard let tally = line.tally else { return }
     // With one client and no cause to give, it would only repeat the count in the episode's `Impact`.
@@ -152,8 +151,6 @@ package struct Outline: Equatable, Sendable {
       detailCount += 1
       return
     }
-    var line = line
-    line.entry.time = tally.mainCause?.time ?? line.time
     lines.insert(line, at: lines.partitioningIndex { $0.time > line.time })
   }
 }

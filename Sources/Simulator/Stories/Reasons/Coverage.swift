@@ -28,16 +28,17 @@ struct Coverage {
   /// Empty unless the harm is a count of requests.
   private var requests: [Request] = []
 
-  /// Fails for a harm that doesn't add up over time, such as a peak.
+  /// Fails for a harm that has no extent in time, such as the slowest request.
   init?(of indicator: Int, in episode: Story.Episode, _ measurements: Measurements, _ world: any World) {
-    guard [.requests, .time, .counter, .losses].contains(episode.impact.indicators[indicator].kind) else {
+    guard [.requests, .time, .counter, .losses, .peak].contains(episode.impact.indicators[indicator].kind)
+    else {
       return nil
     }
     let cost = episode.impact.costs[indicator]
     self.indicator = indicator
     self.measurements = measurements
     span = episode.span
-    total = cost.count
+    total = measurements.extent(ofHarm: indicator, over: span)
     let step = 1 + cost.requests.count / (Self.maxRequests + 1)
     requests = stride(from: 0, to: cost.requests.count, by: step).compactMap { index in
       RequestPath(.operation(cost.requests[index]), in: world).map { path in
@@ -83,10 +84,10 @@ struct Coverage {
       }
       return covered * 2 >= requests.count
     }
-    let costs = periods.filter(span.overlaps).map {
-      measurements.costs(over: $0.clamped(to: span))[indicator]
+    let extents = periods.filter(span.overlaps).map {
+      measurements.extent(ofHarm: indicator, over: $0.clamped(to: span))
     }
-    return costs.reduce(0) { $0 + $1.count } * 2 >= total
+    return extents.reduce(0, +) * 2 >= total
   }
 }
 

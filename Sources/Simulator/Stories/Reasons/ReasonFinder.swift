@@ -5,10 +5,11 @@ import Figures
 ///
 /// 1. A broken guarantee is explained by the decision that broke it, or by a condition that bears on it.
 /// 2. Otherwise, the candidates are the concerns that can explain the main harm, and were there when it was.
-/// 3. Those whose faults the reruns clear are dropped. So are the servers' troubles, if most of the requests
-///    never got to a server.
+/// 3. Those whose faults the reruns clear, or show to be lesser causes, are dropped. So are the servers'
+///    troubles, if most of the requests never got to a server.
 /// 4. The earliest wins, since later ones tend to be symptoms.
-/// 5. But one that follows a later move, and covers half of the harm, beats an earlier one that doesn't.
+/// 5. But one that follows a later move, or is a later stage of the same problem, and covers half of the
+///    harm, beats an earlier one that doesn't. One that covers hardly any of the requests isn't given.
 /// 6. Failing that, the requests' own messages may show what went wrong.
 struct ReasonFinder {
   /// One report of a problem, for as long as it stood.
@@ -162,7 +163,7 @@ struct ReasonFinder {
     let label = episode.impact.indicators[indicator].label
     let relevant = candidates.filter { $0.concern.explained.contains(label) }
     let able = relevant.filter { coincides($0, with: indicator) }
-    let trouble = RequestTrouble(behind: indicator, of: episode, in: world)
+    let trouble = RequestTrouble(behind: indicator, of: episode, in: world, sparing: blame.lesser)
     var suspects = able.filter { !isCleared($0, by: blame) }
     if let requests = requests(behind: indicator) {
       // A request that one server merely redirected is still unheard by the server that's under suspicion.
@@ -181,8 +182,22 @@ struct ReasonFinder {
       let delayed = earlier ?? earliest(of: able.filter { isDelayedEffect($0, given: blame) })
       return trouble.line ?? delayed.flatMap { isCoincidence($0, for: indicator, blame: blame) ? nil : $0 }
     }
+    if isMarginal(suspects, for: indicator) { return trouble.line }
     if let freeze = trouble.ownFreeze { return condition.adding(freeze) }
     return isCoincidence(condition, for: indicator, blame: blame) ? nil : condition
+  }
+
+  /// Returns whether hardly any of the requests that an indicator counted were open while some reports stood.
+  private func isMarginal(_ candidates: [Candidate], for indicator: Int) -> Bool {
+    let requests = episode.impact.costs[indicator].requests.map(world.operation)
+    let covered = requests.count { request in
+      candidates.contains { period(of: $0).overlaps(request.invoked...(request.returned ?? world.now)) }
+    }
+    return covered * 4 < requests.count
+  }
+
+  private func period(of candidate: Candidate) -> ClosedRange<Instant> {
+    candidate.start - sampleInterval...max(candidate.start, candidate.end)
   }
 
   /// Returns the requests behind a harm. An outage is judged by the requests that failed.
@@ -221,15 +236,20 @@ struct ReasonFinder {
         $0.concern == candidate.concern && $0.entry.nodes == candidate.entry.nodes
           && $0.causeNumber == candidate.causeNumber
       }
-      return alike.map { $0.start - sampleInterval...max($0.start, $0.end) }
+      return alike.map(period)
     }
     let broadest =
       candidates.indices.first { coverage.isHalf(during: periods[$0], at: candidates[$0].entry.nodes) }
       ?? candidates.indices.first { coverage.isHalf(during: periods[$0], at: []) }
+    guard let broadest else { return candidates }
+    let (first, later) = (candidates[0], candidates[broadest])
+    if later.occurrence == first.occurrence, !first.entry.citations.isEmpty, !later.entry.citations.isEmpty {
+      return Array(candidates[broadest...])
+    }
     // A later condition with no new move behind it is usually a symptom of the first. And one that follows a
     // needless move added nothing to the harm.
-    guard let broadest, let move = faults.last(where: { $0.start <= candidates[broadest].start }),
-      move.start > candidates[0].start, !blame.cleared.contains(move.entry.record)
+    guard let move = faults.last(where: { $0.start <= later.start }), move.start > first.start,
+      !blame.spared.contains(move.entry.record)
     else { return candidates }
     return Array(candidates[broadest...])
   }
@@ -285,11 +305,11 @@ struct ReasonFinder {
 
   private func isCleared(_ candidate: Candidate, by blame: Blame) -> Bool {
     let records = faultRecords(behind: candidate)
-    return !records.isEmpty && records.allSatisfy(blame.cleared.contains)
+    return !records.isEmpty && records.allSatisfy(blame.spared.contains)
   }
 
   private func isBlamed(_ candidate: Candidate, by blame: Blame) -> Bool {
-    faultRecords(behind: candidate).contains(where: blame.culprits.contains)
+    faultRecords(behind: candidate).contains(where: blame.mainCulprits.contains)
   }
 
   /// Returns the earlier faults that a report names or, if it names none, all of them. One that was over
@@ -305,7 +325,7 @@ struct ReasonFinder {
   /// A fault can take so long to show that a harmless one comes in between.
   private func isDelayedEffect(_ candidate: Candidate, given blame: Blame) -> Bool {
     let earlier = faults.filter { $0.start <= candidate.start }
-    let culprits = earlier.filter { blame.culprits.contains($0.entry.record) }
+    let culprits = earlier.filter { blame.mainCulprits.contains($0.entry.record) }
     let named = earlier.filter { names(candidate, targetOf: $0) }
     return !culprits.isEmpty && (named.isEmpty || named.contains(where: culprits.contains))
   }

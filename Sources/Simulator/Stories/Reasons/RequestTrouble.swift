@@ -9,8 +9,11 @@ struct RequestTrouble {
   private let episode: Story.Episode
   private let world: any World
   private let requests: [Operation]
+  private let spared: Set<Int>
 
-  init(behind indicator: Int, of episode: Story.Episode, in world: any World) {
+  /// - Parameter spared: The records of the moves that aren't to be blamed.
+  init(behind indicator: Int, of episode: Story.Episode, in world: any World, sparing spared: Set<Int> = []) {
+    self.spared = spared
     self.episode = episode
     self.world = world
     let cost = episode.impact.costs[indicator]
@@ -58,7 +61,9 @@ struct RequestTrouble {
   private var failures: Story.Line? {
     let timeouts = requests.filter { $0.status == .timeout }
     guard isMost(timeouts.count) else { return nil }
-    let told = episode.outline.lines.first { isMost($0.tally?.mainCause?.count ?? 0) }
+    let told = episode.outline.lines.map { $0.sparing(spared) }.first {
+      isMost($0.tally?.mainCause?.count ?? 0)
+    }
     return told ?? line(saying: "timed out", of: timeouts) { TimeoutCause(of: $0, in: world) }
   }
 
@@ -73,20 +78,24 @@ struct RequestTrouble {
     -> Story.Line?
   {
     guard harmed.count <= Self.maxRequests else { return nil }
-    let explained = harmed.compactMap { request in cause(request).map { (request: request, cause: $0) } }
+    let explained = harmed.compactMap { request in
+      cause(request)?.sparing(spared).map { (request: request, cause: $0) }
+    }
     var causes = CauseTally()
-    for (request, cause) in explained { causes.add(cause, of: request) }
+    for (_, cause) in explained { causes.add(cause) }
     guard let main = causes.majority(of: requests.count) else { return nil }
     let alike = explained.filter { $0.cause.kinds == main.cause.kinds }.map(\.request)
     guard let time = alike.first?.returned, let record = alike.first?.endTraceIndex else { return nil }
     // The learner's own request already has a line.
-    let told = episode.outline.lines.first { $0.last.record == record && $0.last.timeoutCause == main.cause }
+    let clause = main.cause.clause(in: world.roster)
+    let told = episode.outline.lines.first {
+      $0.last.record == record && $0.last.timeoutCause?.clause(in: world.roster) == clause
+    }
     if let told { return told }
     let clients = alike.map(\.client).uniqued().sorted()
     let subject = "\(counted(alike.count, "request")) from \(world.names(clients))"
-    let reasons = main.cause.clause(in: world.roster)
     let entry = StoryEntry(
-      kind: .traffic, time: time, record: record, text: "\(subject) \(predicate), because \(reasons).",
+      kind: .traffic, time: time, record: record, text: "\(subject) \(predicate), because \(clause).",
       nodes: clients)
     return Story.Line(entry: entry, last: entry)
   }

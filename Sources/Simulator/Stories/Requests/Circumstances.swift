@@ -4,6 +4,9 @@ import Sessions
 
 /// How things stood when a request's client stopped waiting. These are facts, and needn't be why it failed.
 package struct Circumstances: Sendable {
+  /// A request that never times out can outlast any number of faults, so only the latest are named.
+  private static let maxRepairedFaults: Int = 3
+
   /// What the last node to have the request was waiting for, if it says.
   private(set) var shortfall: (node: NodeID, kind: Shortfall, attempt: Int)?
 
@@ -13,6 +16,9 @@ package struct Circumstances: Sendable {
   /// A clause on the faults that were in force, unless the `condition` names its own.
   private(set) var faults: String?
   private(set) var faultCount = 0
+
+  /// A clause on the faults that were repaired during the wait, other than those that the path itself shows.
+  private(set) var repairedFaults: String?
 
   /// Asks the system itself, in a copy of the session that's rewound to that moment.
   package init(of path: RequestPath, in session: Session) {
@@ -31,10 +37,32 @@ package struct Circumstances: Sendable {
       }
     }
     // A sample without any calls has said why its node made none, which leaves only the faults to tell of.
-    let report = path.sample != nil && path.hops.isEmpty ? nil : Self.report(around: path, in: world)
+    let hasCalls = path.sample == nil || !path.hops.isEmpty
+    let report = hasCalls ? Self.report(around: path, in: world) : nil
+    repairedFaults = Self.faults(repairedDuring: path, in: world)
     condition = report?.sentence
     faultCount = Set(world.faultPeriods.filter { $0.end == nil }.map(\.cause.index)).count
     if report?.claim.citations.isEmpty != false { faults = Self.faults(in: world) }
+  }
+
+  private static func faults(repairedDuring path: RequestPath, in world: any World) -> String? {
+    let named = path.moves
+    let clauses = world.faultPeriods.compactMap { period -> String? in
+      guard let end = period.end, end > max(path.start, period.start), end <= world.now,
+        !named.contains(period.cause.index)
+      else { return nil }
+      let name = period.node.map(world.name) ?? ""
+      let state =
+        switch period.kind {
+        case .down: "\(name) was down"
+        case .frozen: "\(name) was frozen"
+        case .slow: "\(name) was slow"
+        case .partitioned: "the network was partitioned"
+        case .cut: "a link was cut"
+        }
+      return "\(state) from \(storyTimeText(period.start)) to \(storyTimeText(end))"
+    }
+    return clauses.isEmpty ? nil : clauses.uniqued().suffix(maxRepairedFaults).joined(separator: ", and ")
   }
 
   private static func faults(in world: any World) -> String? {
@@ -92,7 +120,20 @@ package struct Circumstances: Sendable {
         return !nodes.isSuperset(of: [message.from, message.to])
       }
     }
+    if reports.count > 1, case .operation(let number) = path.choice, let key = world.operation(number).key {
+      // Keys can be in different shards, each with a trouble of its own.
+      let keys = reports.map { $0.witness.flatMap(world.request(shownBy:))?.key }
+      if let index = keys.firstIndex(of: key) { return reports[index] }
+      if keys.contains(where: { $0 != nil }) { return nil }
+    }
     let nearest = reports.first { $0.symptom.nodes.isEmpty || !nodes.isDisjoint(with: $0.symptom.nodes) }
     return nearest ?? reports.first
+  }
+}
+
+extension World {
+  /// Returns the request that a witness is the beginning or the end of, if any.
+  fileprivate func request(shownBy witness: Int) -> Operation? {
+    witness < 0 ? nil : operationNumber(endingAt: witness).map(operation) ?? operation(startedBy: witness)
   }
 }

@@ -19,7 +19,11 @@ extension StoryTracker {
         continue
       }
       story.append(entries[toldCount...index])
-      bulletins += story.lines.filter { $0.entry.timeTold == entry.timeTold }
+      for var line in story.lines where line.entry.timeTold == entry.timeTold {
+        // A film stops for a broken guarantee where the run does.
+        line.entry.breachTime = nil
+        bulletins.append(line)
+      }
       toldCount = index + 1
       hasNews = false
     }

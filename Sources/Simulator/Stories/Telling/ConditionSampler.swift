@@ -134,9 +134,11 @@ struct ConditionSampler: Equatable, Sendable {
       conditionStart: occurrence.start, isCoping: symptom.isCoping)
     entry.lostWrite = symptom.lostWrite
     entry.citations = report.claim.citations
-    guard let witness = report.witness, witness >= 0, !concern.isToldAtOnce else { return entry }
-    // A witness dates its consequence, unless that would put the sentence before the state that it describes.
+    guard let witness = report.witness, witness >= 0 else { return entry }
     let time = world.traceEvent(witness).time
+    if concern.severity == .broken, time < world.now { entry.breachTime = time }
+    guard !concern.isToldAtOnce else { return entry }
+    // A witness dates its consequence, unless that would put the sentence before the state that it describes.
     let lastMove = world.landmarkCount > 0 ? world.traceIndex(ofLandmark: world.landmarkCount - 1) : 0
     // An obstacle is only found once a message has run into it, so its state is older than that message.
     let isStateOlder = time > occurrence.start || entry.citations.contains { $0.record == witness }
@@ -182,11 +184,15 @@ struct ConditionSampler: Equatable, Sendable {
     guard isWorse || isNewlyWitnessed || hasStoppedCoping else { return retell(report, on: index, in: world) }
     let concern = concerns[index]
     var entry = makeEntry(for: report, on: index, in: world)
-    // A broken guarantee keeps the time at which it was found, because that's where the run pauses.
-    if let onset = occurrence.onset, concern.severity != .broken, onset.topic == entry.topic,
+    if let onset = occurrence.onset, onset.topic == entry.topic,
       onset.text.filter(\.isLetter) == entry.text.filter(\.isLetter)
     {
-      entry = onset
+      // A broken guarantee keeps the time at which it was found too, because that's where the run pauses.
+      if concern.severity != .broken {
+        entry = onset
+      } else if onset.text == entry.text {
+        entry.breachTime = onset.date
+      }
     }
     guard concern.isDue(report.symptom, after: world.now - occurrence.start) else {
       occurrences[index]?.onset = entry

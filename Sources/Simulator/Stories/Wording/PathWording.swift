@@ -29,8 +29,9 @@ package struct PathWording {
 
   package var ending: String {
     let effect = path.tookEffectAnyway ? "It took effect anyway." : nil
-    return [furthestPoint, earlierAttempt, result, effect, standing, omission].compactMap(\.self).joined(
-      separator: " ")
+    return [furthestPoint, earlierAttempt, result, effect, standing, repairs, omission].compactMap(\.self)
+      .joined(
+        separator: " ")
   }
 
   /// A sentence on the messages that matter but aren't drawn, if there are any.
@@ -113,7 +114,7 @@ package struct PathWording {
   private func reach(_ node: NodeID) -> String { reach([node]) }
 
   private func reach(_ nodes: [NodeID]) -> String {
-    if nodes == [path.client] { return isOver ? "it was at \(client)" : "it's at \(client)" }
+    if nodes == [path.client] { return "it began at \(client)" }
     if case .degraded = path.sample?.end?.outcome { return "one call got as far as \(world.names(nodes))" }
     return "\(attempt) got as far as \(world.names(nodes))"
   }
@@ -133,11 +134,22 @@ package struct PathWording {
     guard let (node, shortfall, number) = circumstances?.shortfall, number == path.attempts.count else {
       if let node = path.turnedAwayBy { return "\(reach(node)), which turned it away" }
       if let blockage = blockage(at: nodes[0]) { return blockage }
+      if nodes == [path.client] { return progressFromOwnNode }
       let hasNot = inflected("hasn't", plural: "haven't", for: nodes.count)
       return "\(reach(nodes)), which \(isOver ? "didn't answer in time" : "\(hasNot) answered")"
     }
     let losses = shortfall == .leader ? nil : lostMessages(of: node, "whose")
     return "\(reach(node)), which \(predicate(for: shortfall))\(losses.map { ", and \($0)" } ?? "")"
+  }
+
+  /// A request that begins at a node stays there, so what travels is the messages that the node sends for it.
+  private var progressFromOwnNode: String {
+    let arrivals = path.hops.filter { $0.wasReceived(by: path.finish?.record ?? .max) }.map(\.transit.name.to)
+    let others = arrivals.filter { $0 != path.client }.uniqued().sorted()
+    guard !others.isEmpty else {
+      return "it \(isOver ? "was" : "is") still waiting at \(client), where it began"
+    }
+    return "it began at \(client), and got as far as \(world.names(others))"
   }
 
   private func predicate(for shortfall: Shortfall) -> String {
@@ -255,11 +267,16 @@ package struct PathWording {
 
   private var wasStopped: Bool { path.ending.namesFault || path.attempts.last?.namesFault == true }
 
-  /// How things stood, unless a fault or a missing quorum already accounts for every attempt.
+  /// Whether a fault or a missing quorum leaves some attempt unaccounted for.
+  private var needsCircumstances: Bool { !wasStopped || path.attempts.contains { !$0.silentNodes.isEmpty } }
+
+  private var repairs: String? {
+    needsCircumstances ? circumstances?.repairedFaults.map { "Earlier, \($0)." } : nil
+  }
+
+  /// How things stood at the end of the wait.
   private var standing: String? {
-    guard let circumstances, !wasStopped || path.attempts.contains(where: { !$0.silentNodes.isEmpty }) else {
-      return nil
-    }
+    guard let circumstances, needsCircumstances else { return nil }
     if case .quorum? = circumstances.shortfall?.kind, wasStopped || !path.blockage.isEmpty { return nil }
     let lead = isOver ? "At the time" : "Meanwhile"
     // One fault that the ending has named needn't be named again.

@@ -122,7 +122,9 @@ extension StoryTracker {
     // How the system started up would only hold back the impact.
     let skipsOpening = !isWhole && episodes.count > 1 && !episodes[0].hasMoves && episodes[0].breach == nil
     return episodes.dropFirst(skipsOpening ? 1 : 0).map { episode in
-      let impact = explanation.flatMap { $0.episode.span == episode.span ? $0.impact : nil } ?? episode.impact
+      let own = explanation?.episode.span == episode.span ? explanation : nil
+      let impact = own?.impact ?? episode.impact
+      let lines = isWhole ? episode.lines.map(\.withRoles) : episode.outline.lines
       var sentences = [episode.breachSentence].compactMap(\.self)
       if episode.hasMoves {
         sentences += impact.harms + impact.remarks
@@ -131,7 +133,7 @@ extension StoryTracker {
       }
       return Story.Passage(
         episode: episode, impact: sentences.isEmpty ? nil : sentences.joined(separator: " "),
-        lines: isWhole ? episode.lines.map(\.withRoles) : episode.outline.lines,
+        lines: own?.agreeingWithTable(lines) ?? lines,
         detailCount: isWhole ? 0 : episode.outline.detailCount)
     }
   }

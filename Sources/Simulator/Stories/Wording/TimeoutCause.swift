@@ -7,10 +7,17 @@ struct TimeoutCause: Equatable, Sendable {
     case down, frozen, cutOff, cutLink, lostRequest, lateRequest, lostReply, lateReply, frozenClient
   }
 
-  private var nodes: [Kind: Set<NodeID>] = [:]
+  private struct Part: Hashable, Sendable {
+    let kind: Kind
+    let node: NodeID
+    /// The index of the responsible move's trace record, if that's known.
+    var move: Int?
+  }
+
+  private var parts: Set<Part> = []
 
   /// What it has in common with a cause that differs only in its nodes.
-  var kinds: Set<Kind> { Set(nodes.keys) }
+  var kinds: Set<Kind> { Set(parts.map(\.kind)) }
 
   /// Fails unless that accounts for every attempt. If a server took the request and never answered, only its
   /// system can say why.
@@ -29,23 +36,26 @@ struct TimeoutCause: Equatable, Sendable {
       guard let hop = attempt.failedHop else { return nil }
       add(hop, on: path)
     }
-    if nodes.isEmpty { return nil }
+    if parts.isEmpty { return nil }
   }
 
   /// Finds what held up a request that did get its answer. Fails if its messages met no obstacle.
   init?(delaying request: Operation, in world: any World) {
     guard let path = RequestPath(.operation(request.number), in: world) else { return nil }
-    if !world.clientFreezes(during: request).isEmpty { nodes[.frozenClient] = [request.client] }
+    if !world.clientFreezes(during: request).isEmpty {
+      parts = [Part(kind: .frozenClient, node: request.client)]
+    }
     for hop in path.attempts.dropLast().compactMap(\.failedHop) { add(hop, on: path) }
     for hop in path.hops where hop.fate.kind == .delayed(.frozenReceiver) {
       if case .attempt = hop.role { add(hop, on: path) }
     }
-    if nodes.isEmpty { return nil }
+    if parts.isEmpty { return nil }
   }
 
   /// Notes what kept a request, or its reply, from arriving in time.
   private mutating func add(_ hop: RequestPath.Hop, on path: RequestPath) {
     let message = hop.transit.name
+    let move = hop.fate.move?.index
     guard message.to != path.client else {
       let isLost = hop.transit.outcome == .lost
       // A partition that stopped a retry as well is one cause, and not two.
@@ -53,7 +63,9 @@ struct TimeoutCause: Equatable, Sendable {
         guard case .lost(let retry) = attempt else { return false }
         return retry.fate.kind == .lost(.partition) && retry.fate == hop.fate
       }
-      if !stoppedRetry { nodes[isLost ? .lostReply : .lateReply, default: []].insert(message.from) }
+      if !stoppedRetry {
+        parts.insert(Part(kind: isLost ? .lostReply : .lateReply, node: message.from, move: move))
+      }
       return
     }
     let kind: Kind =
@@ -65,15 +77,24 @@ struct TimeoutCause: Equatable, Sendable {
       case .waiting(.frozenReceiver), .delayed(.frozenReceiver): .frozen
       default: .lateRequest
       }
-    nodes[kind, default: []].insert(hop.isolatedSide.contains(message.from) ? message.from : message.to)
+    let node = hop.isolatedSide.contains(message.from) ? message.from : message.to
+    parts.insert(Part(kind: kind, node: node, move: move))
   }
 
-  mutating func formUnion(_ other: TimeoutCause) { nodes.merge(other.nodes) { $0.union($1) } }
+  mutating func formUnion(_ other: TimeoutCause) { parts.formUnion(other.parts) }
+
+  /// Returns the cause without what some moves did, or nil if that leaves nothing.
+  func sparing(_ moves: Set<Int>) -> TimeoutCause? {
+    var cause = self
+    cause.parts = parts.filter { $0.move.map(moves.contains) != true }
+    return cause.parts.isEmpty ? nil : cause
+  }
 
   /// Returns the words that complete "because".
   func clause(in roster: Roster) -> String {
     let clauses = Kind.allCases.compactMap { kind -> String? in
-      guard let ids = nodes[kind]?.sorted() else { return nil }
+      let ids = Set(parts.filter { $0.kind == kind }.map(\.node)).sorted()
+      guard !ids.isEmpty else { return nil }
       let names = roster.list(ids)
       let verb = inflected("was", plural: "were", for: ids.count)
       let messages = inflected("a message", plural: "messages", for: ids.count)

@@ -251,6 +251,51 @@ import Testing
     #expect(Circumstances(of: path, in: play.session).condition?.contains("paris") != true)
   }
 
+  /// Returns the endings of the requests that failed in some free play, or that are overdue.
+  private func endings(_ system: String, _ script: String) throws -> [(request: Operation, text: String)] {
+    let session = try Session(system, playing: script.replacing("; ", with: "\n"), hasTraffic: true)
+    let world = session.world
+    let failed = world.history.filter { $0.status == .timeout || world.isOverdue($0) }
+    try #require(!failed.isEmpty)
+    return try failed.map { request in
+      let path = try #require(RequestPath(.operation(request.number), in: world))
+      return (
+        request, PathWording(path, in: world, circumstances: Circumstances(of: path, in: session)).ending
+      )
+    }
+  }
+
+  @Test(.long) func `a request doesn't get another partition's reason`() throws {
+    let endings = try endings("kafka", "1s crash controller; 1s crash n1; until 6s")
+    // Only partition 0 has lost its leader. Partition 1 has lost a follower.
+    let stalled = endings.filter { $0.request.key == "ben" }.map(\.text)
+    #expect(stalled.contains { $0.contains("partition 1 stalled") }, "\(stalled)")
+    #expect(!stalled.contains { $0.contains("replace a leader") }, "\(stalled)")
+    #expect(!endings.contains { $0.request.key == "ana" && $0.text.contains("stalled") })
+  }
+
+  @Test(arguments: [("crash n2", "restart n2", "n2 was down"), ("isolate n3", "heal", "was partitioned")])
+  func `an ending keeps a fault that was repaired during the wait`(
+    fault: String, repair: String, words: String
+  )
+    throws
+  {
+    let lines = ["seek 1s", fault, "seek 1500ms", "op user use", "seek 3480ms", repair, "seek 4s"]
+    let late = try #require(diagram(try play("token-ring", lines, keys: "F"))?.conclusion?.text)
+    #expect(late.contains("\(words) from 1.00 s to 3.48 s"), "\(late)")
+    let earlier = ["seek 500ms", fault, "seek 600ms", repair] + lines
+    let unrelated = try #require(diagram(try play("token-ring", earlier, keys: "F"))?.conclusion?.text)
+    #expect(!unrelated.contains("0.60 s"), "\(unrelated)")
+  }
+
+  @Test func `a request that begins at a node is said to be where its messages went`() throws {
+    let texts = try endings("truetime", "900ms crash west; 900ms crash north; until 3900ms").map(\.text)
+    #expect(
+      texts.contains { $0.contains("and got as far as east") }
+        && !texts.contains { $0.contains("it's at app") },
+      "\(texts)")
+  }
+
   @Test func `a broadcast request isn't blamed on servers that aren't members`() throws {
     let lines = [
       "seek 1s", "cut n1-n2", "cut n1-n3", "cut n2-n3", "seek 3s", "op west write cart pen", "seek 6s",

@@ -147,6 +147,14 @@ extension Kafka {
       }
     }
 
+    /// Whether the partition's consumer is running, and waiting for the bank to answer.
+    var isPosting: Bool {
+      guard let owner, run.condition(of: owner) == .up else { return false }
+      return if case .post? = replicas[owner.index].process?.consumer.cursors[number]?.step { true } else {
+        false
+      }
+    }
+
     /// The consumer that it's assigned to, or else one that thinks so.
     private var owner: NodeID? {
       consumers.first { replicas.cluster.partitions(of: $0).contains(number) }

@@ -221,10 +221,13 @@ extension Kafka: Narrated {
     }.explaining("down for", "failed", "worst delay"),
     .condition("a consumer is blocked", .notable, lasting: .milliseconds(300)) { run in
       let all = PartitionHealth.all(in: run)
-      guard let holdup = all.compactMap(\.holdup).first else { return nil }
+      // Another consumer can take over from one that's stuck, but not if it's the bank that's out of reach.
+      let atBank = all.filter(\.isPosting).compactMap(\.holdup).first { $0.obstacle != nil }
+      guard let holdup = atBank ?? all.compactMap(\.holdup).first else { return nil }
       return Symptom(
         fact: "Payments waited in the log, because \(holdup.clause).",
-        now: "The consumer lag is \(counted(all.reduce(0) { $0 + max(0, $1.lag) }, "record"))."
+        now: "The consumer lag is \(counted(all.reduce(0) { $0 + max(0, $1.lag) }, "record")).",
+        about: atBank == nil ? [] : [bank], stage: atBank == nil ? 0 : 1
       ).citing(holdup.obstacle)
     }.explaining("worst delay"),
     .condition("a node or a link is slow", .degraded, lasting: .milliseconds(300), report: drag)

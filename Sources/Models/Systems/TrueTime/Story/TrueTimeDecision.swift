@@ -8,7 +8,8 @@ enum TrueTimeDecision: Reportable {
 
   // A region
   case lead(TrueTime.Shard)
-  case stepDown(TrueTime.Shard)
+  case raiseBallot(TrueTime.Shard)
+  case stepDown(TrueTime.Shard, for: NodeID)
   case prepare(TrueTime.Transaction, at: Instant)
   case stamp(TrueTime.Transaction, at: Instant)
   case finishWait(TrueTime.Transaction, after: Duration)
@@ -24,7 +25,7 @@ enum TrueTimeDecision: Reportable {
       "locks y and prepares \(transaction) at \(TrueTime.stampText(stamp))"
     case .stamp(let transaction, let stamp): "gives \(transaction) the timestamp \(TrueTime.stampText(stamp))"
     case .commit(let transaction): "commits \(transaction)"
-    case .findLeaders, .stepDown, .finishWait, .readEarly: nil
+    case .findLeaders, .raiseBallot, .stepDown, .finishWait, .readEarly: nil
     }
   }
 
@@ -39,9 +40,13 @@ enum TrueTimeDecision: Reportable {
       Telling(
         "had heard from no leader of shard \(shard), and took over with a majority's support",
         repeated: "took over shard \(shard) {} times, after hearing from no leader")
-    case .stepDown(let shard):
+    case .raiseBallot(let shard):
       Telling(
-        "stopped leading shard \(shard), after hearing of a higher ballot",
+        "got no majority to lead shard \(shard), and raised its ballot to try again",
+        repeated: "got no majority to lead shard \(shard), and raised its ballot {} times")
+    case .stepDown(let shard, let rival):
+      Telling(
+        "stopped leading shard \(shard), after hearing of \(rival)'s higher ballot",
         repeated: "stopped leading shard \(shard) {} times, after hearing of a higher ballot")
     case .prepare(let transaction, _):
       Telling(

@@ -237,8 +237,18 @@ extension TrueTime: Narrated {
     guard let shard = Shard.allCases.first(where: { !run.canCommit(on: $0) }), run.hasMajorityForWrites
     else { return nil }
     let state = run.leader(of: shard).map { "\(run.name($0.id)) lacked a majority to confirm its writes" }
-    return Symptom(
-      fact: "Only a leader commits shard \(shard)'s transactions, and \(state ?? "none was running").")
+    let absence = state ?? displacement(on: shard, in: run) ?? "none was running"
+    return Symptom(fact: "Only a leader commits shard \(shard)'s transactions, and \(absence).")
+  }
+
+  /// Returns a clause on a shard's last leader, if it had no fault of its own, but gave way to a candidate.
+  private static func displacement(on shard: Shard, in run: Simulation<Self>) -> String? {
+    let groups = run.regions.map { (id: $0.id, group: $0.region.groups[shard.rawValue]) }
+    guard let ballot = groups.map(\.group.disk.accepted).max() else { return nil }
+    let (id, group) = groups[ballot % groups.count]
+    let node = run.node(id)
+    guard node.condition == .up, node.since == .zero, group.leader != id else { return nil }
+    return "\(run.name(group.leader))'s higher ballot had displaced \(run.name(id))"
   }
 
   @Sendable private static func spareRegions(in run: Simulation<Self>) -> Symptom? {

@@ -1,0 +1,131 @@
+import Engine
+import Figures
+import Sessions
+import StoryRuns
+import Systems
+import Testing
+
+@testable import Stories
+
+/// A story agrees with its what-ifs and with its own times, and folds only what's the same.
+@Suite struct AgreementTests {
+  /// - Parameter script: Timed moves, separated by semicolons.
+  private func run(_ system: String, _ script: String, hasTraffic: Bool = true) throws -> Run {
+    try Session(system, playing: script.replacing("; ", with: "\n"), hasTraffic: hasTraffic).run
+  }
+
+  private func explain(_ system: String, _ script: String) throws -> Explanation {
+    try #require(ToldRun(try run(system, script)).explanation)
+  }
+
+  private func lines(_ system: String, _ script: String, hasTraffic: Bool = true) throws -> [Story.Line] {
+    let told = ToldRun(unexplained: try run(system, script, hasTraffic: hasTraffic))
+    return EpisodeList(told.tracker, in: told.world).flatMap(\.lines)
+  }
+
+  // MARK: Reasons
+
+  @Test func `a tally doesn't blame a fault without which most of its requests still fail`() throws {
+    let explanation = try explain(
+      "replicated-kv", "1s partition n1 | rest; 2s crash n3; 4500ms heal; until 6s")
+    try #require(explanation.episode.lines.contains { $0.tally != nil && $0.text.contains("n3 was down") })
+    let tally = try #require(explanation.steps.first { $0.tally != nil })
+    #expect(tally.text.hasSuffix("because n1 was cut off."), "\(tally.text)")
+  }
+
+  @Test func `a tally keeps faults that each did their share`() throws {
+    let explanation = try explain("crdt", "1s crash n1 wipe; 1s crash n2 wipe; 1s crash n3 wipe; until 3s")
+    let lines = explanation.agreeingWithTable(explanation.episode.lines)
+    #expect(lines.contains { $0.tally != nil && $0.text.hasSuffix("n1, n2 and n3 were down.") })
+  }
+
+  @Test(
+    .long, arguments: [("1s crash lyon; 1s crash milan", true), ("1s crash lyon; 1s slow milan 2", false)])
+  func `it's said when either fault was enough`(faults: String, isEither: Bool) throws {
+    let explanation = try explain("two-phase-commit", "\(faults); until 4s")
+    #expect(explanation.reason != nil && explanation.comments.contains { $0.hasPrefix("Either") } == isEither)
+  }
+
+  @Test(
+    .long,
+    arguments: [
+      ("500ms crash shop; 1530ms isolate pool", "Requests were lost"),
+      ("1s cut pool>shop", "Answers were lost"),
+    ])
+  func `lost answers are the reason only if requests get through`(fault: String, words: String) throws {
+    let reason = try #require(explain("shared-pool", "\(fault); until 2500ms").reason)
+    #expect(reason.text.hasPrefix(words), "\(reason.text)")
+  }
+
+  @Test(.long) func `a fault that did less than half of the harm isn't the reason`() throws {
+    let explanation = try explain("kafka", "300ms crash n2; 1800ms isolate n1; until 4s")
+    #expect(try #require(explanation.reason).time >= .zero + .milliseconds(1_800))
+  }
+
+  @Test(.long) func `a wait is explained by what held it up for most of the time`() throws {
+    let script = "1s partition consumer1 bank | rest; 4500ms heal; until 6s"
+    let reason = try #require(explain("kafka", script).reason)
+    #expect(reason.text.contains("bank was cut off"), "\(reason.text)")
+  }
+
+  @Test func `a wipe isn't called a disagreement on order, or told twice`() throws {
+    let script = "0s set broadcast best_effort; 1400ms crash n2 wipe; 2s restart n2; until 5s"
+    let wiped = try lines("bank-broadcast", script)
+    #expect(wiped.contains { $0.text.contains("started over") } && wiped.allSatisfy { $0.count == 1 })
+    #expect(!wiped.contains { $0.text.contains("disagreed") || $0.text.contains("caught up") })
+    let race = "0s set broadcast best_effort; 1s op n1 deposit; 1s op n2 interest; until 2s"
+    #expect(try lines("bank-broadcast", race, hasTraffic: false).contains { $0.text.contains("disagreed") })
+  }
+
+  @Test func `a leader that steps down names the ballot's owner`() throws {
+    let texts = try lines("truetime", "500ms isolate north; 2200ms heal; until 2500ms").map(\.text)
+    #expect(texts.contains { $0.hasPrefix("north") && $0.contains("raised its ballot") })
+    #expect(texts.contains { $0.hasPrefix("west stopped") && $0.contains("north's higher ballot") })
+  }
+
+  // MARK: Folding and dates
+
+  @Test func `a loss isn't told again when its node restarts`() throws {
+    let told = ToldRun(
+      unexplained: try run("consistent-hashing", "500ms crash C wipe; 1200ms restart C; until 1400ms"))
+    let story = told.tracker.story
+    try #require(story.firstBreaches.count == 2)
+    #expect(story.lines.count { $0.text.contains("lost for good") } == 1 && story.distinctBreaches.count == 1)
+  }
+
+  @Test func `two ballots get two lines`() throws {
+    let script = "0s link all 50ms; 1s op p1 propose jam 5; 1100ms op p2 propose oil 12; until 2s"
+    let accepts = try lines("paxos", script, hasTraffic: false).filter { $0.text.contains("a3 accepted") }
+    #expect(accepts.map { $0.text.suffix(9) } == ["ballot 5.", "allot 12."])
+  }
+
+  @Test func `a folded line gives its span, and a tally is dated by its end`() throws {
+    let lines = try lines("token-ring", "1s crash n3; until 7s")
+    let resends = try #require(lines.first { $0.kind == .turningPoint && $0.count > 2 })
+    #expect(resends.time < resends.last.time && resends.text.contains(storyTimeText(resends.last.time)))
+    let tally = try #require(lines.first { $0.tally != nil && $0.count > 1 })
+    #expect(tally.time == tally.last.time && lines.map(\.time) == lines.map(\.time).sorted())
+  }
+
+  @Test(arguments: [
+    ("two-generals", "3s crash g2; until 5s", 4_000),
+    ("crdt", "1s crash n1 wipe; 1s crash n2 wipe; 1s crash n3 wipe; until 2s", 1_000),
+  ])
+  func `a breach is dated by when it happened`(system: String, script: String, milliseconds: Int) throws {
+    let told = ToldRun(unexplained: try run(system, script))
+    let episode = EpisodeList(told.tracker, in: told.world).latest
+    let breach = try #require(episode.breach).first
+    let time = try #require(episode.lines.first { $0.entry == breach }).time
+    let start = Instant.zero + .milliseconds(milliseconds)
+    #expect(
+      (start..<start + .milliseconds(50)).contains(time) && breach.timeTold > start + .milliseconds(400))
+    #expect(episode.breachSentence?.contains(storyTimeText(time)) == true)
+  }
+
+  @Test(.long, arguments: [("2220ms", "1.2 s"), ("2160ms", "1.1 s")])
+  func `an outage has one length, which is the nearest to its ends`(restart: String, length: String) throws {
+    let explanation = try explain("cdn", "1030ms crash tokyo; \(restart) restart tokyo; until 3s")
+    #expect(explanation.impact.harms.first?.hasSuffix("for \(length).") == true)
+    #expect(explanation.whatIfs?.cells[1].contains(length) == true)
+  }
+}
