@@ -42,8 +42,7 @@ struct Netsplit: ParsableCommand {
         name: "Testing",
         subcommands: [
           TestCommand.self, RunCommand.self, HuntCommand.self, SweepCommand.self, ChaosCommand.self,
-          ModelCheckCommand.self,
-          HistoryCommand.self,
+          ModelCheckCommand.self, HistoryCommand.self,
         ]),
       CommandGroup(
         name: "Teaching",

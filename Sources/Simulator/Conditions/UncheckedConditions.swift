@@ -11,7 +11,11 @@ extension CheckedCondition {
     {
       return "these requests aren't plain reads and writes of a key"
     }
-    if judgesWrites, world.checkedLostWriteCount == nil { return "no write was acknowledged" }
+    if judgesWrites,
+      !world.history.contains(where: { $0.effect == .write && $0.key != nil && $0.isAcknowledged })
+    {
+      return "no write of a key was acknowledged"
+    }
     guard judgesReads(in: world.schema) else { return nil }
     if let reason = world.reasonReadsAreUnchecked { return reason }
     let readKeys = world.history.filter { $0.effect == .read && $0.isAcknowledged }.map(\.key)

@@ -15,6 +15,10 @@ struct SweepBenchmark: ParsableCommand {
   @Option(help: "The only system to use.") var system: String?
   @Option(help: "How many seeds each point gets.") var seeds: UInt64 = 5
 
+  // Every system has a network, and these delays leave each one about as busy as usual.
+  @Option(help: "What to vary.") var vary: String = "delay"
+  @Option(help: "Its values.") var values: String = "1...8ms by 1ms"
+
   func run() throws {
     var times: [Duration] = []
     var firstBars: [Duration] = []
@@ -22,9 +26,8 @@ struct SweepBenchmark: ParsableCommand {
       let start = ContinuousClock.now
       let startCPU = CurrentProcess.cpuTime
       let run = Run(name: "run", scenario: Scenario(playground: entry, seed: 1))
-      // Every system has a network, and these delays leave each one about as busy as usual.
       var sweep = try Sweep(
-        run, at: run.scenario.initialWorld, varying: "delay", over: "1...8ms by 1ms", seeds: Array(1...seeds))
+        run, at: run.scenario.initialWorld, varying: vary, over: values, seeds: Array(1...seeds))
       sweep.advance()
       firstBars.append(ContinuousClock.now - start)
       while !sweep.isFinished { sweep.advance() }

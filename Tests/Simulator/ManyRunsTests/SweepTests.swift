@@ -174,6 +174,12 @@ extension Sweep {
     #expect(throws: Never.self) { try Sweep(run, "servers", "3,5", seeds: 1...1_000) }
     #expect(throws: SweepError.self) { try Sweep(run, "servers", "3,5", until: 1_000_000) }
     #expect(throws: SweepError.self) { try Sweep(run, "servers", "3,5", until: 2) }
+    #expect(throws: SweepError.self) {
+      try Sweep(try busyRun("raft", ["at 3s set batch 2"]), "batch", "", until: 2)
+    }
+    #expect(throws: SweepError.self) {
+      try Sweep(try busyRun("raft", ["at 3s set workload off"]), "traffic", "")
+    }
   }
 
   @Test func `a scenario's name stays text in a spreadsheet`() throws {

@@ -23,6 +23,7 @@ import Testing
     let sweep = try curve(ofLesson: "scaling-bottlenecks")
     let served = try sweep.medians("throughput")
     #expect(sweep.measures[sweep.shownMeasure].id == "throughput")
+    #expect(sweep.availableMeasures.contains(try sweep.measure(named: "latency_p99")))
     for servers in 1...4 { #expect(abs(served[servers - 1] / Double(servers) - 50) < 4, "\(served)") }
     #expect(served[4...].allSatisfy { (225...245).contains($0) }, "\(served)")
   }

@@ -113,7 +113,8 @@ import Testing
 
   @Test(arguments: [
     ("dynamo", "", #"linearizable("cart")"#, false), ("version-vectors", "", "no(stale_reads)", false),
-    ("dynamo", "", "no(lost_acked)", false), ("raft", "at 1s op west write x 1", "no(stale_reads)", false),
+    ("dynamo", "", "no(lost_acked)", false), ("shop", "", "no(lost_acked)", false),
+    ("raft", "at 1s op west write x 1", "no(stale_reads)", false),
     ("raft", "at 1s op west read x", "no(lost_acked)", false),
     ("raft", "at 1s op west read x", #"linearizable("y")"#, false),
     ("raft", "at 1s op west read x", #"linearizable("x") and no(stale_reads)"#, true),

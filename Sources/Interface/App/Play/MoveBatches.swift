@@ -50,10 +50,11 @@ extension RunController {
   /// Makes each move under the usual rules. If any is refused, none is made.
   mutating func submit(all commands: [Command]) -> PlayReport {
     let isHeal = commands.contains(.fault(.heal))
-    let network = isHeal ? networkChoices.commands(among: session.movesSoFar, in: session.world.roster) : []
+    let network = isHeal ? networkChoices.commandsAfterHealing(in: session) : []
+    let notice: StatusText = session.isAtLatest ? "" : AppliedCommand.branchNotice
     var report = (commands + network).count == 1 ? submit(commands[0]) : submitBatch(commands + network)
     if !network.isEmpty, report.outcome?.isFailure != true {
-      report.outcome = .message("Healed, but the network still has the delay and loss that you set.")
+      report.outcome = .message("\(notice)Healed, but the network still has the delay and loss that you set.")
     }
     // Having undone a batch, the learner may be making its moves by hand.
     batches.batches.removeAll { [session] in $0.isUnfinished(in: session) }

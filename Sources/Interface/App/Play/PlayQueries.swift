@@ -85,6 +85,7 @@ extension PlayScreen {
     context.offersReplay = course.hasReplay != false
     context.showsRestOfRecap = showsRestOfRecap
     context.curveTitle = curveTitle
+    context.canSweep = isFreePlay && abilities.changesRun && DrawCurveCommand.refusal(in: self) == nil
     context.challengeTitles = course.challenges.map(\.challenge.title)
     context.authoringProblems = authoring?.problems
     return context

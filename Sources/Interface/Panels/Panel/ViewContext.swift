@@ -108,7 +108,10 @@ package struct ViewContext {
   package var nextLessonTitle: String?
   /// The titles of the challenges that go with the lesson.
   package var challengeTitles: [String] = []
+  /// The title of the sweep that the lesson's last page offers.
   package var curveTitle: String?
+  /// Whether this is free play in which a setting may be swept.
+  package var canSweep: Bool = false
   /// The titles of the lessons that go deeper.
   package var deeperTitles: [String] = []
   /// False if the learner has reached the last page without playing anything.

@@ -121,8 +121,7 @@ struct SettingsPanel: Panel {
   }
 
   private func canSweep(in context: ViewContext) -> Bool {
-    context.lesson == nil && !context.isReplay && !context.world.schema.isExternal
-      && settings(in: context)[ifPresent: selected]?.name != "scheduling"
+    context.canSweep && settings(in: context)[ifPresent: selected]?.name != "scheduling"
   }
 
   mutating func refresh(in context: ViewContext) {

@@ -49,6 +49,9 @@ package struct Sweep: Sendable {
     until end: Instant? = nil
   ) throws(SweepError) {
     let labels = run.scenario.system.schema.labels
+    guard variable != .traffic || !run.stopsTraffic else {
+      throw SweepError("this run switches its traffic off, so start over with it on to vary it")
+    }
     for value in values {
       guard let conflict = variable.conflict(with: value, in: run) else { continue }
       throw SweepError("with \(variable.name) at \(value), \(conflict)")
@@ -85,9 +88,10 @@ package struct Sweep: Sendable {
       throw SweepError(
         "each run would last \(abbreviated(end - .zero)), and has to be within \(abbreviated(longest))")
     }
-    if let late = rows.flatMap(\.run.allMoves).first(where: {
-      $0.position.instant >= end && first.scenario.roster.isFault($0.content)
-    }) {
+    let moves = rows.flatMap(\.run.allMoves).filter {
+      $0.content.kind != .request && !$0.content.kind.isRepair
+    }
+    if let late = moves.first(where: { $0.position.instant >= end }) {
       throw SweepError("the runs would end before the move at \(abbreviated(late.position.instant - .zero))")
     }
     self.variable = variable
@@ -176,4 +180,8 @@ package struct Sweep: Sendable {
     guard let routine = points[index].routine else { throw SweepError("That run hasn't been played yet.") }
     return (try Performance(routine, seed: seed).scripted, points[index].span)
   }
+}
+
+extension Run {
+  var stopsTraffic: Bool { allMoves.contains { $0.content == .workload(isOn: false) } }
 }

@@ -108,7 +108,9 @@ extension Sweep {
     if isFlat, measures[measure].isIndicator, !hasFaults, median.amount == 0 {
       return "You haven't caused any fault. Make a move first, and every run will repeat it."
     }
-    guard measures[measure].source == .throughput else { return nil }
+    guard measures[measure].source == .throughput, !original.stopsTraffic else { return nil }
+    // A bad network is no load, and may not even be on the requests' way.
+    if case .network = variable { return nil }
     let load = SweepVariable.load(in: original.scenario)
     if variable == load {
       return "Every point keeps up, so any limit is further out, or isn't in this model."
@@ -132,9 +134,14 @@ extension Sweep {
       variable == .scenario
       ? [] : routine.moves.filter { !routine.originalRoster.isSetting($0.timed.content) }
     let world = original.scenario.initialWorld
-    var flattens = false
+    var network: [String?] = []
     if case .network(let setting) = variable {
-      flattens = setting != .loss && NetworkState(of: world).uneven.contains(.delay)
+      let flattens = setting != .loss && NetworkState(of: world).uneven.contains(.delay)
+      let sparesClients = world.roster.nodes.count > 1 && !world.roster.clients.isEmpty
+      network = [
+        flattens ? "Every link gets the same delay, in place of its own." : nil,
+        sparesClients ? "A client's link to its nearest server is unchanged." : nil,
+      ]
     }
     let sampling: String? =
       switch (world as? any MessageSource)?.sampling {
@@ -154,8 +161,8 @@ extension Sweep {
         ? nil : "Each run repeats the same \(moves.count == 1 ? "move" : "\(moves.count) moves").",
       roles,
       span.lowerBound == .zero ? "Each run lasts \(end)." : "It's measured from \(start) to \(end).",
-      flattens ? "Every link gets the same delay, in place of its own." : nil, sampling,
-    ]
+      original.stopsTraffic ? "The background traffic is off for some of that time." : nil, sampling,
+    ] + network
   }
 
   /// The whole result without a picture, for plain mode.

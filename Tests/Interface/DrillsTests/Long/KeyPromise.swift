@@ -73,6 +73,8 @@ struct KeyPromise {
     case "Watch a what-if…", "Replay with a fix…": return after.overlay != nil
     case "All events": return after.workspace.focus == .events
     case "Go to this moment": return after.session.now == after.workspace.storyCursor?.time
+    case "Break or sweep…", "Sweep…": return after.overlay?.isDialog == true
+    case "Sweep it", "sweep the selected setting", "draw a curve": return after.sweepSearch != nil
     case "Step by step":
       return after.session.now == before.session.now
         && after.renderScreen().rows != before.renderScreen().rows
@@ -127,7 +129,7 @@ struct KeyPromise {
       return after.lesson?.lesson.header.id == before.course.deeperLessons[(key.digit ?? 0) - 1].id
     case "open that lesson": return after.lesson?.lesson.header.id != before.lesson?.lesson.header.id
     case "turn the background traffic off or on": return after.world.isWorkloadOn != before.world.isWorkloadOn
-    case "Change it", "change": return after.world.parameters != before.world.parameters || saysWhy
+    case "Change it", "change": return isSettingChanged(before, after) || saysWhy
     case "Close", "Done": return after.workspace.focus != .settings
     case "close", "cancel": return after.overlay == nil && !after.controller.mode.isComparing
     case "check": return after.overlay?.partitionEditor?.sides != before.overlay?.partitionEditor?.sides
@@ -146,7 +148,16 @@ struct KeyPromise {
 
   private func isChoiceMade(_ before: PlayScreen, _ after: PlayScreen) -> Bool {
     if case .hunt? = after.overlay { return before.huntSearch == nil && after.huntSearch != nil }
+    if case .sweep? = after.overlay { return before.sweepSearch == nil && after.sweepSearch != nil }
+    if case .picker(let next)? = after.overlay, case .picker(let first)? = before.overlay {
+      return next.title != first.title
+    }
     return after.overlay?.isDialog != true
+  }
+
+  private func isSettingChanged(_ before: PlayScreen, _ after: PlayScreen) -> Bool {
+    after.world.parameters != before.world.parameters
+      || NetworkState(of: after.world) != NetworkState(of: before.world)
   }
 
   private func isSpeedChanged(_ label: String, _ before: PlayScreen, _ after: PlayScreen) -> Bool {

@@ -145,7 +145,7 @@ import Testing
       return
     }
     #expect(picker.selectedIndex == 1)
-    sendMouse(&app, .press, try position(of: picker.rows[1].title, in: &app))
+    sendMouse(&app, .press, try position(of: picker.rows[2].title, in: &app))
     #expect(try play(app).controller.experiment != nil)
   }
 

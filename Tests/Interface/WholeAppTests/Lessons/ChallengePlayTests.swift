@@ -105,7 +105,7 @@ import Testing
     #expect(app.play?.lesson?.challenge != nil)
 
     try app.openIdle(system: "heartbeat-failover")
-    for key in [Key.character("E")] + Array(repeating: .down, count: 9) + [.enter] { _ = app.update(key) }
+    for key in [Key.character("E")] + Array(repeating: .down, count: 10) + [.enter] { _ = app.update(key) }
     #expect(app.play?.lesson?.challenge != nil)
 
     try app.open(lesson: "failover", step: "check")

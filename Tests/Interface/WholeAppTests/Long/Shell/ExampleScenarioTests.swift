@@ -85,8 +85,8 @@ import Testing
     #expect(app.play?.controller.scenarioFile?.file.title == example.title)
     try app.open(system: "raft")
     let count = try #require(app.play).world.playground.experiments.count
-    // The hunt comes first.
-    try app.press(keys: "E \(count + 2)")
+    // The hunt and the sweep come first.
+    try app.press(keys: "E \(count + 3)")
     #expect(app.play?.controller.scenarioFile?.file.title == example.title)
   }
 }
