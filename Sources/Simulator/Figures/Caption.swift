@@ -23,8 +23,8 @@ public struct Caption: Hashable, Sendable, ExpressibleByStringInterpolation {
   public private(set) var wordings: [String]
   public var state: State
 
-  /// The part of the words that's filled, in any wording that contains it.
-  public private(set) var chip: Chip?
+  /// The parts of the words that are drawn as chips, in any wording that contains them.
+  public private(set) var chips: [Chip] = []
 
   private var spokenWording: String?
 
@@ -33,7 +33,20 @@ public struct Caption: Hashable, Sendable, ExpressibleByStringInterpolation {
     self.state = state
   }
 
+  /// - Parameter wordings: Longest first. There has to be at least one.
+  public init(wordings: [String], state: State = .normal) {
+    precondition(!wordings.isEmpty, "a caption needs a wording")
+    self.wordings = wordings
+    self.state = state
+  }
+
   public init(stringLiteral text: String) { self.init(text) }
+
+  /// Returns a caption that only plain mode says, for something that the stage shows without words.
+  public static func unwritten(_ text: String) -> Caption { Caption("", state: .muted).spoken(as: text) }
+
+  /// The first of the chips.
+  public var chip: Chip? { chips.first }
 
   /// The longest wording.
   public var text: String { wordings[0] }
@@ -43,11 +56,11 @@ public struct Caption: Hashable, Sendable, ExpressibleByStringInterpolation {
 
   /// What plain mode says. It has words for whatever the stage leaves to a mark.
   public var spokenText: String {
-    spokenWording ?? chip.map { text.replacing($0.text, with: $0.word) } ?? text
+    spokenWording ?? chips.reduce(text) { $0.replacing($1.text, with: $1.spokenText) }
   }
 
   /// Each wording as a caption of its own, longest first.
-  public var alternatives: [Caption] { wordings.map { Caption($0, state: state).showing(chip) } }
+  public var alternatives: [Caption] { wordings.map { Caption($0, state: state).showing(all: chips) } }
 
   /// The caption with a space on each side, to set it off from a line that it interrupts.
   public var padded: Caption { map { $0.isEmpty ? "" : " \($0) " } }
@@ -68,9 +81,12 @@ public struct Caption: Hashable, Sendable, ExpressibleByStringInterpolation {
   }
 
   /// Returns the same words with a chip among them, or with nothing filled if that's nil.
-  public func showing(_ chip: Chip?) -> Caption {
+  public func showing(_ chip: Chip?) -> Caption { showing(all: chip.map { [$0] } ?? []) }
+
+  /// Returns the same words with these chips among them.
+  public func showing(all chips: [Chip]) -> Caption {
     var caption = self
-    caption.chip = chip
+    caption.chips = chips
     return caption
   }
 

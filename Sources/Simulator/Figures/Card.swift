@@ -15,6 +15,12 @@ public struct Card: Equatable, Sendable {
     /// Whether a short card in a cluster drops this line first, as with a role that most nodes have.
     public var isMinor = false
 
+    /// Whether the line may take the blank column inside each border, before it turns to a shorter wording.
+    public var mayTouchBorders = false
+
+    /// What the node's own view has instead of the caption, if that says more than the node knows.
+    public var ownCaption: Caption?
+
     fileprivate var isHindsight = false
     private var isGaugeDecorative = false
 
@@ -84,7 +90,10 @@ public struct Card: Equatable, Sendable {
     guard node == viewpoint else { return Card(node) }
     var card = self
     card.lines.removeAll(where: \.isHindsight)
-    for index in card.lines.indices { card.lines[index].caption = card.lines[index].caption.withoutHue }
+    for (index, line) in card.lines.enumerated() {
+      card.lines[index].caption = (line.ownCaption ?? line.caption).withoutHue
+      card.lines[index].ownCaption = nil
+    }
     card.countdown?.hideTrueTime()
     return card
   }

@@ -25,6 +25,12 @@ struct MoveMenu: Sendable {
   /// Each move's place in each of its menus, by its label.
   private var places: [String: [Int]] = [:]
 
+  /// The request that the last button fills in with a value of the learner's own, if there is such a button.
+  var ownValue: OwnValueDialog.Form?
+
+  /// If a long menu has used this letter already, the button starts a new page.
+  private static let ownValueKey: Key = .character("o")
+
   init(title: String, moves: [Move]) {
     precondition(!moves.isEmpty, "a menu needs something to choose")
     self.title = title
@@ -87,12 +93,14 @@ struct MoveMenu: Sendable {
   }
 
   private func canSendPaused(in play: PlayScreen) -> Bool {
-    play.lesson == nil && moves[0].sender != nil && choices[cursor].moves.count == 1
+    play.lesson == nil && moves[0].sender != nil && choices[ifPresent: cursor]?.moves.count == 1
   }
 
   func pages(in play: PlayScreen) -> BarPages {
     let subject = openSubmenus.first.map { "\(title) / \($0.name)" } ?? title
-    return BarPages(subject, choices.map { .init(BarPages.letter(at: $0.place), $0.label) }, in: play)
+    let buttons = choices.map { ActionBar.Button(BarPages.letter(at: $0.place), $0.label) }
+    let own = ownValue == nil ? [] : [ActionBar.Button(Self.ownValueKey, "Your own…")]
+    return BarPages(subject, buttons + own, in: play)
   }
 
   mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {
@@ -107,6 +115,10 @@ struct MoveMenu: Sendable {
         let hints = footer(in: play).filter { $0.key != "." }
         let advice = pages.move(&cursor, with: key, offering: hints)
         return [.show(.message(StatusText(advice ?? question)))]
+      }
+      if let ownValue, index == choices.count {
+        cursor = index
+        return [.show(.present(.ownValue(OwnValueDialog(ownValue, from: self))))]
       }
       let moves = choices[index].moves
       if moves.count == 1 { return [.close, .run(SubmitCommand(moves[0].command, startsClock: true))] }

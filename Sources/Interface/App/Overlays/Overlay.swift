@@ -14,6 +14,7 @@ indirect enum Overlay: Sendable {
   case openingCard(OpeningCard)
   case hunt(HuntDialog)
   case moveMenu(MoveMenu)
+  case ownValue(OwnValueDialog)
   case partitionEditor(PartitionEditor)
   /// A long task, with the wall-clock time spent on it so far.
   case task(any LongTask, elapsed: Duration = .zero)
@@ -22,6 +23,9 @@ indirect enum Overlay: Sendable {
   var isDialog: Bool { if case .moveMenu = self { false } else { partitionEditor == nil } }
 
   var prompt: Prompt? { if case .prompt(let prompt) = self { prompt } else { nil } }
+
+  /// What has been typed, or nil if the overlay takes no text.
+  var typedText: String? { if case .ownValue(let dialog) = self { dialog.field.text } else { prompt?.text } }
 
   var partitionEditor: PartitionEditor? {
     get { if case .partitionEditor(let editor) = self { editor } else { nil } }
@@ -32,6 +36,7 @@ indirect enum Overlay: Sendable {
   var statusText: StatusText? {
     switch self {
     case .picker(let picker): picker.statusText
+    case .ownValue: ""
     case .notices, .openingCard, .hunt, .task: ""
     case .prompt, .moveMenu, .partitionEditor: nil
     }
@@ -45,6 +50,7 @@ indirect enum Overlay: Sendable {
     case .openingCard(let card): card.footer(in: play)
     case .hunt(let dialog): play.huntSearch.map(dialog.footer) ?? []
     case .moveMenu(let menu): menu.footer(in: play)
+    case .ownValue: OwnValueDialog.footer
     case .partitionEditor: PartitionEditor.footer
     case .task: [("esc", "stop")]
     }
@@ -55,6 +61,9 @@ indirect enum Overlay: Sendable {
     case .prompt(var prompt):
       defer { self = .prompt(prompt) }
       return prompt.handle(key, in: play)
+    case .ownValue(var dialog) where key != .f(1):
+      defer { self = .ownValue(dialog) }
+      return dialog.handle(key, in: play)
     case _ where key.opensPalette && !play.hasLongTask:
       var underneath = play
       underneath.closeOverlay()
@@ -62,6 +71,7 @@ indirect enum Overlay: Sendable {
       prompt.covered = self
       self = .prompt(prompt)
       return []
+    case .ownValue: return []
     case .picker(var picker):
       defer { self = .picker(picker) }
       return picker.handle(key)
@@ -131,6 +141,7 @@ indirect enum Overlay: Sendable {
         progress.title, fraction: progress.fraction, details: progress.details(after: elapsed), theme: theme
       )
       .draw(on: &canvas, in: screen)
+    case .ownValue(let dialog): dialog.draw(on: &canvas, in: Prompt.area(in: canvas.size), theme: theme)
     case .moveMenu, .partitionEditor: break
     }
   }

@@ -13,8 +13,7 @@ struct PartitionEditor: Sendable {
 
   /// The side of each node, and of each client that has been picked. The other clients follow their servers.
   private var pinnedSides: [NodeID: Int] = [:]
-  /// The index of the choice that Space checks. It starts on the selection, but checking that in
-  /// advance would make the same digits mean different partitions.
+  /// The index of the choice that Space checks. It starts on the selection.
   private(set) var cursor = 0
   private let roster: Roster
   /// The nodes and clients that can be picked.
@@ -24,7 +23,8 @@ struct PartitionEditor: Sendable {
   private let isFromPage: Bool
   private var hasPicked = false
 
-  /// Starts with whatever the current partition cuts off, if there is one.
+  /// Starts with whatever the current partition cuts off, if there is one. If the last key selected a node,
+  /// that's checked too, since `2 p` reads as "partition n2". An older selection may have been forgotten.
   init(in play: PlayScreen, isFromPage: Bool = false) {
     self.isFromPage = isFromPage
     roster = play.roster
@@ -33,6 +33,10 @@ struct PartitionEditor: Sendable {
     cursor = play.selectionState.lastNode.flatMap(choices.firstIndex) ?? 0
     for id in roster.ids where roster.nearestNode(to: id).map(across.contains) != across.contains(id) {
       pinnedSides[id] = across.contains(id) ? 1 : 0
+    }
+    if let node = play.selectionState.justPickedNode, choices.contains(node) {
+      pinnedSides[node] = 1
+      hasPicked = true
     }
   }
 

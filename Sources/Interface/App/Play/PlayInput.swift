@@ -23,6 +23,7 @@ extension PlayScreen {
   mutating func update(_ key: Key) -> [Request] {
     if let request = Request(terminalKey: key) { return [request] }
     noteActivity()
+    countKey()
     if overlay != nil { return passToOverlay(key) }
     if key.digit == nil { endKeySequence() }
     if let time = controller.playback.timeSinceMove, controller.isPlaying, demonstration == nil {

@@ -127,8 +127,8 @@ extension PlayScreen: BackgroundScreen {
     hasLongTask || isLoadingPanels || activePreload != nil || linearizability.isDue(in: self)
       || coach.isDue(in: self) || huntSearch?.isRunning == true
   }
-  package var isEditingText: Bool { overlay?.prompt != nil }
-  package var hasTypedText: Bool { overlay?.prompt?.text.isEmpty == false }
+  package var isEditingText: Bool { overlay?.typedText != nil }
+  package var hasTypedText: Bool { overlay?.typedText?.isEmpty == false }
   package var menuItem: Menu.Item? { lesson.map { Menu.Item($0.lesson) } }
 
   package func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {

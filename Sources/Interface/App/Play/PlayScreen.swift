@@ -416,6 +416,9 @@ extension PlayScreen {
     switch overlay {
     case nil: show(promptHistory.paste(text, into: Prompt(in: play), in: play))
     case .prompt(let prompt): show(promptHistory.paste(text, into: prompt, in: play))
+    case .ownValue(var entry):
+      entry.field.handle(.paste(text))
+      overlay = .ownValue(entry)
     default: status = "Close this first, then paste at the prompt."
     }
   }
@@ -859,6 +862,10 @@ extension PlayScreen {
   /// Lets another digit complete the number of the node that was just selected.
   mutating func awaitDigit() { selectionState.isTypingNumber = true }
   package mutating func endKeySequence() { selectionState.isTypingNumber = false }
+
+  /// Lets the next key tell that it follows a selection, as the `p` of `2 p` does.
+  mutating func notePick() { selectionState.keysSincePick = 0 }
+  mutating func countKey() { selectionState.keysSincePick? += 1 }
 
   mutating func focus(on panel: PanelID) { workspace.focus = panel }
   mutating func drag(_ panel: PanelID?) { workspace.draggedPanel = panel }

@@ -15,6 +15,8 @@ struct SelectionState: Sendable {
   var isDefault = true
   /// Whether a digit has only just selected a node, so that another could complete a longer number.
   var isTypingNumber = false
+  /// How many keys have been pressed since the learner selected something, or nil if they never have.
+  var keysSincePick: Int?
   /// What the last move, undo or pause was about, until the selection has followed it.
   var subject: PlayReport.Subject?
   /// The time at which the selection last followed the run.
@@ -26,6 +28,9 @@ struct SelectionState: Sendable {
 
   /// The most recently selected node, which is selected again once a selected message has arrived.
   var lastNode: NodeID? { recentNodes.first }
+
+  /// The node that the key before this one selected, if it did.
+  var justPickedNode: NodeID? { keysSincePick == 1 ? selection?.node : nil }
 
   init(in roster: Roster) { select(nil, in: roster) }
 

@@ -188,7 +188,8 @@ package struct ViewContext {
     options.audience = audience
     options.partitionSides = partitionSides
     options.hasGoal = lesson?.goal != nil
-    options.foldsEmptyLogs = lesson != nil
+    options.foldsEmptyLogs =
+      lesson != nil || !world.isWorkloadOn || run.session?.scenario.hasWorkload == false
     options.isPaused = !isPlaying
     if let lesson, partitionSides == nil { options.spotlight = run.spotlight(of: lesson) }
     if let caption { options.spotlight = Spotlight(on: caption, in: world) }

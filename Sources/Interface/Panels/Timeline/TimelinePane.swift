@@ -99,6 +99,9 @@ package struct TimelinePane: Pane {
   /// With more requests than this, their markers would be noise, so they're left out.
   private static let maxOperationMarkers = 8
 
+  /// The columns that have to follow an epoch's marker before the next epoch gets one too.
+  private static let minEpochGap: Int = 6
+
   package var markers: [Marker]
   package var faultSpans: [FaultSpan] = []
   package var now: Instant
@@ -197,6 +200,11 @@ package struct TimelinePane: Pane {
     for marker in markers where showsOperations || !marker.kind.isOperation {
       let index = column(at: marker.time, in: track) - track.x
       if winners[index].map({ $0.kind <= marker.kind }) ?? true { winners[index] = marker }
+    }
+    // One election after another would be a row of symbols, so the last stands for those just before it.
+    for index in winners.indices where winners[index]?.kind == .newEpoch {
+      let next = winners[(index + 1)...].prefix(Self.minEpochGap).lazy.compactMap(\.self).first
+      if next?.kind == .newEpoch { winners[index] = nil }
     }
     return winners.enumerated().compactMap { index, marker in marker.map { (track.x + index, $0) } }
   }

@@ -19,7 +19,8 @@ struct StorySpace {
   func rows(of stage: Rect, on size: Size, sharedWith companions: [Companion]) -> Int {
     guard !companions.contains(where: { $0.id == .story }) else { return 0 }
     // Any more would cost a window of 60 rows its charts. The Story tab has the rest.
-    let wanted = min(7, max(4, size.height / 5))
+    let isSmall = size.width < 120 || size.height < 35
+    let wanted = isSmall ? 4 : min(7, size.height / 5)
     guard companions.isEmpty else {
       // A view that someone asked for matters more.
       let minStageRows = companions.allSatisfy(\.space.isNarrow) ? 19 : 30

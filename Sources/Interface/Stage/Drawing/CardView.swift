@@ -172,10 +172,11 @@ struct CardView {
   private func draw(_ line: Card.Line, on board: inout Board, at point: Point, width: Int) {
     let gaugeWidth = line.gauge.map { Self.width(of: $0, isCompact: true) + 1 } ?? 0
     let caption = line.caption.about(node)
+    let room = line.room(in: width) - gaugeWidth
     let text =
-      caption.shortText.isEmpty && caption.wording(fitting: width - gaugeWidth) == nil
-      ? "" : board.fitting(caption, in: width - gaugeWidth)
-    var x = board.overwrite(text, from: caption, at: point)
+      caption.shortText.isEmpty && caption.wording(fitting: room) == nil
+      ? "" : board.fitting(caption, in: room)
+    var x = board.overwrite(text, from: caption, at: text.columns > width ? point.moved(.left) : point)
     guard let gauge = line.gauge else { return }
     if !text.isEmpty { x += 1 }
     let gaugeColumns = min(Self.width(of: gauge, isCompact: false), point.x + width - x)
@@ -351,8 +352,13 @@ struct CardView {
 extension Card {
   /// Removes the lines that have no wording narrow enough.
   mutating func removeLines(widerThan width: Int) {
-    lines.removeAll { $0.caption.wording(fitting: width) == nil }
+    lines.removeAll { $0.caption.wording(fitting: $0.room(in: width)) == nil }
   }
+}
+
+extension Card.Line {
+  /// Returns the columns that the line may take, given those between a box's margins.
+  fileprivate func room(in width: Int) -> Int { mayTouchBorders ? width + 2 : width }
 }
 
 extension State {

@@ -3,13 +3,17 @@ import Figures
 import TUI
 
 extension Theme {
-  /// Returns one of a caption's wordings in the caption's style, with its chip filled.
+  /// Returns one of a caption's wordings in the caption's style, with its chips in their own.
   func spans(of wording: String, from caption: Caption) -> [Span] {
     let base = style(caption.state)
-    guard let chip = caption.chip, let range = chip.range(in: wording) else { return [Span(wording, base)] }
-    let before = Span(String(wording[..<range.lowerBound]), base)
-    let after = Span(String(wording[range.upperBound...]), base)
-    return [before, span(of: chip, text: String(wording[range])), after].filter { !$0.text.isEmpty }
+    var spans: [Span] = []
+    var start = wording.startIndex
+    for (chip, range) in caption.places(ofChipsIn: wording) {
+      if start < range.lowerBound { spans.append(Span(String(wording[start..<range.lowerBound]), base)) }
+      spans += self.spans(of: chip, text: String(wording[range]))
+      start = range.upperBound
+    }
+    return spans.isEmpty || start < wording.endIndex ? spans + [Span(String(wording[start...]), base)] : spans
   }
 
   /// Returns the color of a message's dot and trail: that of its value, if it has one, or else of its state.
@@ -17,22 +21,45 @@ extension Theme {
     caption.chip?.hue.flatMap(palette.writeColor) ?? style(caption.state)
   }
 
-  private func span(of chip: Chip, text: String) -> Span {
-    guard case .value(let word, let hue) = chip else {
-      return Span(text, Style(attributes: [.reverse, .bold]))
+  private func spans(of chip: Chip, text: String) -> [Span] {
+    guard case .value(let word, let hue, let standing) = chip else {
+      return [Span(text, Style(attributes: [.reverse, .bold]))]
     }
-    guard palette.hasSubtleColors else { return Span(text, Style(attributes: .bold)) }
-    let fill = hue.flatMap(palette.writeColor)?.adding(.reverse) ?? palette.neutralFill
-    return Span(" \(word) ", fill.adding(.bold))
+    let color = hue.flatMap(palette.writeColor)
+    switch standing {
+    case .settled:
+      guard palette.hasSubtleColors else { return [Span(text, Style(attributes: .bold))] }
+      return [Span(" \(word) ", (color?.adding(.reverse) ?? palette.neutralFill).adding(.bold))]
+    case .pending: return [Span(text, color?.adding(.bold) ?? .plain)]
+    case .erased:
+      // In ASCII, a cross is a letter, and would run into the word.
+      let cross = Span(glyphs == .ascii ? "~" : "×", style(Role.bad).adding(.bold))
+      return [cross, Span(word, color ?? .plain), cross]
+    }
   }
 }
 
-extension Chip {
-  /// Returns where the chip is in a wording. A narrow one may have a leader's word without its margins.
-  fileprivate func range(in wording: String) -> Range<String.Index>? {
-    if let range = wording.ranges(of: text).last { return range }
-    guard case .leader = self else { return nil }
-    return wording.firstRange(of: word)
+extension Caption {
+  /// Returns where the chips are in a wording, from left to right.
+  fileprivate func places(ofChipsIn wording: String) -> [(chip: Chip, range: Range<String.Index>)] {
+    // A narrow wording may have a leader's word without its margins.
+    var forms: [(chip: Chip, text: String)] = chips.map { ($0, $0.text) }
+    for chip in chips where chip.standing == nil { forms.append((chip, chip.word)) }
+    var places: [(chip: Chip, range: Range<String.Index>)] = []
+    var rest = wording.utf8[...]
+    while !forms.isEmpty, !rest.isEmpty {
+      guard let index = forms.firstIndex(where: { rest.starts(with: $0.text.utf8) }) else {
+        rest = rest.dropFirst()
+        continue
+      }
+      // Two writes can have the same value, so the next match goes to the other one.
+      let form = forms.remove(at: index)
+      forms.append(form)
+      let after = rest.dropFirst(form.text.utf8.count)
+      places.append((form.chip, rest.startIndex..<after.startIndex))
+      rest = after
+    }
+    return places
   }
 }
 
@@ -65,6 +92,6 @@ extension Caption {
   /// Returns the caption as it applies to a node. Only one that's running is marked as leading.
   func about(_ node: NodeSnapshot?) -> Caption {
     guard case .leader? = chip, node?.condition != .up else { return self }
-    return showing(nil)
+    return showing(all: Array(chips.dropFirst()))
   }
 }

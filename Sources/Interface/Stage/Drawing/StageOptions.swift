@@ -33,7 +33,7 @@ package struct StageOptions: Equatable, Sendable {
   /// Whether the page has a goal, so that extra rows should go to showing more and not to spacing it out.
   package var hasGoal = false
 
-  /// Whether an empty log gives its room to the others. Unlike free play, a lesson may never fill it.
+  /// Whether an empty log gives its room to the others. Without traffic, it may never be filled.
   package var foldsEmptyLogs = false
 
   /// Whether this is the menu's preview, which has no labels on its links and messages.

@@ -195,6 +195,14 @@ package struct Backdrop {
     return trafficRows
   }
 
+  /// Returns whether a value has set out since this was drawn. Its sender's card may not show it yet.
+  func predatesValue(among messages: [MessageSnapshot]) -> Bool {
+    guard let cargo = captions.cargo, !Traffic(messages: messages, captions: captions).isDense else {
+      return false
+    }
+    return messages.contains { $0.sentAt > board.scene.now && ($0.isRequest || cargo($0) != nil) }
+  }
+
   /// Returns the lost message whose mark is at or next to a point on the screen.
   func loss(at point: Point) -> Loss? {
     board.map.losses.last { $0.cell.y + origin.y == point.y && abs($0.cell.x + origin.x - point.x) <= 1 }?

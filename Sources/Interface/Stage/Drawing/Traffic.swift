@@ -133,6 +133,7 @@ package struct Traffic {
 
     let isRouteVisible: Bool
     let isSenderDown: Bool
+    let isReceiverDown: Bool
 
     /// The dot's position in `route`.
     private(set) var index: Int
@@ -145,6 +146,7 @@ package struct Traffic {
       self.caption = caption
       self.route = route
       isSenderDown = board.scene.isDown(message.name.from)
+      isReceiverDown = board.scene.isDown(message.name.to)
       isSelected = board.options.selection == .message(message.name)
       isSingledOut = board.options.singlesOut(message.name)
       isLit = isSingledOut || board.options.spotlight.isAbout(message.name)
@@ -236,10 +238,13 @@ package struct Traffic {
         guard let area else { return }
         board.offer(dot.message.name, at: area)
         if dot.isSelected { board.moveCursor(to: area.origin) }
-        // A chip hides its own trail, so an arrowhead says which way it's going.
+        // A chip hides its own trail, so an arrowhead says which way it's going, or a cross that it's doomed.
         guard let front = wire.lastIndex(where: area.contains), front + 1 < wire.endIndex,
           board.isOpen(wire[front + 1]), !board.isMarker(wire[front + 1])
         else { return }
+        guard !dot.isReceiverDown else {
+          return board.put(board.theme.glyph(.lost), board.theme.style(Role.bad), at: wire[front + 1])
+        }
         board.arrowhead(on: Array(wire[...(front + 1)]), style: dot.color(in: board.theme))
       }
       return area == nil
@@ -271,8 +276,15 @@ package struct Traffic {
         && !board.isMarker(dot.route[index]) && !isBend(dot.route[index])
         && !board.map.losses.contains { $0.cell == dot.route[index] }
     }
-    guard let tip else { return }
-    board.arrowhead(on: Array(dot.route[...tip]), style: dot.color(in: board.theme))
+    if let tip {
+      board.arrowhead(on: Array(dot.route[...tip]), style: dot.color(in: board.theme))
+    } else if dot.hasValue, !dot.isSelected, !dot.message.isStalled,
+      let heading = Heading(from: dot.route[0], to: dot.route[dot.route.count - 1])
+    {
+      // On a wire with no cell to spare, the dot itself has to say that it's going the other way.
+      let head = String(board.theme.glyph(heading.glyph))
+      board.overwrite(head, dot.color(in: board.theme), at: dot.cell, as: .arrowhead)
+    }
   }
 
   private func drawTrail(of dot: Dot, on board: inout Board) {
@@ -290,6 +302,7 @@ package struct Traffic {
   private func symbol(for dot: Dot, theme: Theme) -> Unicode.Scalar {
     if dot.message.isClogged { return theme.glyph(.clog) }
     if dot.message.isStalled { return theme.glyph(.held) }
+    if dot.hasValue, dot.isReceiverDown, !dot.isSingledOut { return theme.glyph(.lost) }
     let isSmall = (isDense || dot.isRoutine) && !dot.isSingledOut
     return isSmall ? "•" : theme.glyph(.message)
   }

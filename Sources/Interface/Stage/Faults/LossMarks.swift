@@ -103,6 +103,10 @@ enum LossMarks {
   private static func needsLabel(_ loss: Loss, on board: Board) -> Bool {
     let options = board.options
     if board.map.blockedMessages.contains(where: { $0.loss.site == loss.site }) { return false }
+    // Where values travel, words about anything else would compete with them, and the fault shows why.
+    if board.carriesValues, ![.random, .dropped, .corrupted, .messageKindCut].contains(loss.reason) {
+      return false
+    }
     // A loss at a crashed node is self-explanatory, so leave the room for a callout that points at a node.
     if case .crashedNode = loss.site, case .node? = options.spotlight.callout?.target { return false }
     let isExplainedByCallout = options.spotlight.message == loss.message
@@ -116,6 +120,8 @@ enum LossMarks {
     let recent = board.scene.losses.filter { loss in
       (loss.isCurrent(in: board.scene) || board.options.singlesOut(loss.message))
         && board.map.route(loss.link) != nil
+        // A value that rests against a crashed node has brought its own cross.
+        && !(loss.isAtCrashedNode && board.map.blockedMessages.contains { $0.loss.link == loss.link })
     }
     let sites = Dictionary(grouping: recent, by: \.site).sorted { $0.key < $1.key }.map(\.value)
     return Array(sortedByImportance(sites, on: board).prefix(maxSites))

@@ -2,10 +2,9 @@ import Engine
 import Figures
 import TUI
 
-/// Draws the messages that run into a partition's wall or a cut.
+/// Draws the messages that run into a partition's wall or a cut, and the values that meet a crashed node.
 ///
-///     n1 ──[stolen]×────────╳── n3        sliding, and already marked as lost
-///           lost
+///     n1 ──[stolen]×────────╳── n3        sliding, and already marked with a cross
 ///     n1 ───────────[stolen]╳── n3        resting there, for as long as n3 lacks it
 ///                      lost
 ///
@@ -14,17 +13,44 @@ enum WallMarks {
   /// The most sliding messages other than values that say that they're lost. The rest have only a red cross.
   private static let maxLabels = 1
 
+  /// With more nodes than this, a value is shown at a wall once, instead of once for each link.
+  private static let maxNodesWithEveryCopy: Int = 3
+
+  /// On a shorter path, a chip has to go beside its wire.
+  private static let minRestingLength: Int = 5
+
   /// Finds the blocked messages whose links lead up to a wall, and draws those that are resting.
   static func prepare(_ board: inout Board, captions: MessageCaptions) {
-    guard !board.scene.links.isEmpty, let world = board.scene.trace as? any WorldView else { return }
-    board.map.blockedMessages = BlockedMessage.all(in: world, captions: captions).filter {
+    guard !board.scene.links.isEmpty || board.carriesValues, let world = board.scene.trace as? any WorldView
+    else { return }
+    let messages = BlockedMessage.all(in: world, captions: captions).filter {
       // A callout points at the mark on the wall.
       $0.loss.isCurrent(in: board.scene) && path(of: $0, on: board) != nil
         && !board.options.singlesOut($0.loss.message)
     }
+    board.map.blockedMessages = withoutRepeats(messages, on: board)
     for message in board.map.blockedMessages where message.arrival <= board.scene.now {
       draw(message, progress: 1, isLabeled: true, on: &board)
     }
+  }
+
+  /// In a large cluster, keeps one value for each obstacle: the newest, on its shortest path. A leader's
+  /// copies for three followers would otherwise fill the gaps between the cards.
+  private static func withoutRepeats(_ messages: [BlockedMessage], on board: Board) -> [BlockedMessage] {
+    guard board.scene.roster.nodes.count > maxNodesWithEveryCopy else { return messages }
+    func sharesObstacle(_ first: Loss, _ second: Loss) -> Bool {
+      guard first.reason == .partition, second.reason == .partition else { return first.site == second.site }
+      return !board.scene.isPartitioned(first.link.from, from: second.link.from)
+    }
+    let ranks: [(Int, Int, Int, Int)?] = messages.enumerated().map { index, message in
+      guard let cargo = message.cargo, let length = path(of: message, on: board)?.count else { return nil }
+      return (-cargo.operation, length < minRestingLength ? 1 : 0, length, index)
+    }
+    return zip(messages, ranks).filter { message, rank in
+      guard let rank else { return true }
+      return !zip(messages, ranks).contains { $1 ?? rank < rank && sharesObstacle($0.loss, message.loss) }
+    }
+    .map(\.0)
   }
 
   /// Returns how many values are sliding.
@@ -45,12 +71,12 @@ enum WallMarks {
     }
   }
 
-  /// Returns a message's route up to the wall, or nil if the picture doesn't have one.
+  /// Returns a message's route up to whatever stopped it, or nil if the picture doesn't have one.
   private static func path(of message: BlockedMessage, on board: Board) -> ArraySlice<Point>? {
-    guard let route = board.map.route(message.loss.link),
-      let wall = route.firstIndex(where: board.map.isBarrier),
-      wall > 0
-    else { return nil }
+    guard let route = board.map.route(message.loss.link) else { return nil }
+    let wall = route.firstIndex(where: board.map.isBarrier)
+    if message.loss.isAtCrashedNode { return wall == nil ? route[...] : nil }
+    guard let wall, wall > 0 else { return nil }
     return route[..<wall]
   }
 
@@ -67,20 +93,30 @@ enum WallMarks {
       let value = isLabeled ? message.chip?.caption : nil
       // A chip that's at rest needs no room to move.
       let fits = progress == 1 || path.count >= 2 * (value?.text.columns ?? 0)
+      // A crashed node has no mark like a wall's, so the last cell is kept for a cross.
+      let end = message.loss.isAtCrashedNode ? path.last : nil
+      if let end, board.isOpen(end) {
+        board.put(board.theme.glyph(.lost), board.theme.style(Role.bad), at: end, as: .cut)
+      }
       if let value, fits, let area = board.ride(value, on: path, at: index) {
-        markLost(area, on: path, board: &board)
+        markLost(area, on: path, hasArrived: progress == 1, board: &board)
+      } else if let value, let end {
+        board.attach(value, to: end)
       } else {
         drawCross(for: message, on: path[...index], isLabeled: isLabeled, board: &board)
       }
     }
   }
 
-  /// Puts a cross in front of a chip that hasn't reached the wall, and the word beside it.
-  private static func markLost(_ chip: Rect, on path: ArraySlice<Point>, board: inout Board) {
-    if let front = path.lastIndex(where: chip.contains), front + 1 < path.endIndex {
+  /// Puts a cross in front of a chip that hasn't reached the wall, and the word beside one that has.
+  private static func markLost(_ chip: Rect, on path: ArraySlice<Point>, hasArrived: Bool, board: inout Board)
+  {
+    if let front = path.lastIndex(where: chip.contains), front + 1 < path.endIndex,
+      !hasArrived || board.content(at: path[path.endIndex - 1]) != .cut
+    {
       board.put(board.theme.glyph(.lost), board.theme.style(Role.bad), at: path[front + 1])
     }
-    guard !board.options.isPreview else { return }
+    guard hasArrived, !board.options.isPreview else { return }
     let spots = [chip.maxY, chip.y - 1].flatMap {
       [Spot(centeredOn: chip, y: $0), Spot(chip.maxX - 1, $0, .right), Spot(chip.x, $0)]
     }

@@ -2,7 +2,7 @@ import Engine
 import Figures
 
 /// A message that a partition or a cut has stopped, as the stage shows it: sliding up to the wall, or resting
-/// against it.
+/// against it. A value rests against a crashed node in the same way.
 ///
 /// The engine loses such a message the moment that it's sent, so all of this is read from the trace. Every
 /// value slides, but not its retries. Of the other messages, only a link's first loss to each fault does.
@@ -14,7 +14,8 @@ package struct BlockedMessage: Sendable {
   let loss: Loss
 
   /// The value that it carried, if any.
-  let chip: Chip?
+  var chip: Chip? { cargo?.chip }
+  let cargo: Cargo?
 
   /// When it reaches the wall: one usual delay after it was sent, or at once if it doesn't slide.
   package let arrival: Instant
@@ -30,7 +31,8 @@ package struct BlockedMessage: Sendable {
   /// Returns the messages that are sliding now, and the latest value on each link if it stays. Some may
   /// belong to a fault that has been repaired, so check `Loss.isCurrent(in:)` before drawing one.
   package static func all(in world: any WorldView, captions: MessageCaptions) -> [BlockedMessage] {
-    guard !world.hasDefaultLinks, let source = world as? any MessageSource else { return [] }
+    let mayMeetCrash = captions.cargo != nil && world.roster.ids.contains { world.condition(of: $0) == .down }
+    guard !world.hasDefaultLinks || mayMeetCrash, let source = world as? any MessageSource else { return [] }
     let records = world.losses(since: .zero, inLast: maxRecords)
     guard !records.isEmpty else { return [] }
     let search = Search(world: world, source: source, captions: captions, faults: world.latestFaults)
@@ -98,7 +100,9 @@ package struct BlockedMessage: Sendable {
       let start = faults.last { latest.isCaused(by: $0.fault) }?.traceIndex ?? 0
       let records = records.filter { $0.index > start }
       var messages: [BlockedMessage?] = []
-      if let first = records.first, first.cargo == nil { messages.append(message(for: first, stays: false)) }
+      if let first = records.first, first.cargo == nil, !latest.isAtCrashedNode {
+        messages.append(message(for: first, stays: false))
+      }
       let newest = records.compactMap(\.cargo?.operation).max()
       var operations: Set<Int> = []
       for record in records {
@@ -116,16 +120,19 @@ package struct BlockedMessage: Sendable {
     /// Returns nil if the message is no longer on the stage, or something other than a wall stopped it.
     private func message(for record: Record, stays: Bool) -> BlockedMessage? {
       // One that was already in flight when the fault came has made its own way to the wall.
-      let slides = isWithinDelay(record.index) && source.send(ofRecord: record.index) == record.index - 1
-      guard slides || stays, let loss = blockedLoss(at: record.index) else { return nil }
+      let isFresh = isWithinDelay(record.index) && source.send(ofRecord: record.index) == record.index - 1
+      guard isFresh || stays, let loss = blockedLoss(at: record.index) else { return nil }
+      // So has any that a crashed node stopped, since the engine loses those as they arrive.
+      let slides = isFresh && !loss.isAtCrashedNode
+      guard slides || stays else { return nil }
       let arrival = slides ? loss.time + usualDelay(of: loss.link) : loss.time
-      return BlockedMessage(loss: loss, chip: record.cargo?.chip, arrival: arrival, stays: stays)
+      return BlockedMessage(loss: loss, cargo: record.cargo, arrival: arrival, stays: stays)
     }
 
     private func blockedLoss(at index: Int) -> Loss? {
       let entry = world.traceView(index)
       guard let name = world.traceEvent(index).message, let reason = entry.lossReason,
-        [.partition, .cut, .messageKindCut].contains(reason)
+        [.partition, .cut, .messageKindCut, .receiverDown].contains(reason)
       else { return nil }
       return Loss(message: name, time: entry.time, reason: reason)
     }

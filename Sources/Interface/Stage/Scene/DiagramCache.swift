@@ -24,10 +24,11 @@ package final class DiagramCache {
     return backdrop
   }
 
-  /// Redraws only the messages in flight. Returns false if there's no backdrop.
+  /// Redraws only the messages in flight. Returns false if there's no backdrop, or it's too old.
   package func redraw(_ world: any WorldView, on canvas: inout Canvas) -> Bool {
-    guard let stage else { return false }
-    trafficRows = stage.draw(world.inFlightMessages, at: world.now, on: &canvas, restoring: trafficRows)
+    let messages = world.inFlightMessages
+    guard let stage, !stage.predatesValue(among: messages) else { return false }
+    trafficRows = stage.draw(messages, at: world.now, on: &canvas, restoring: trafficRows)
     return true
   }
 

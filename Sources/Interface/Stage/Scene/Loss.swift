@@ -38,6 +38,8 @@ package struct Loss: Equatable, Sendable {
     }
   }
 
+  var isAtCrashedNode: Bool { site == .crashedNode(message.to) }
+
   /// Returns whether a fault accounts for this loss.
   func isCaused(by fault: Fault) -> Bool {
     switch (fault, reason) {

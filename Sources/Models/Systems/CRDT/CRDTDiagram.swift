@@ -99,6 +99,14 @@ extension CRDT: Illustrated {
         "A replica lost data, so merging gives \(total) instead of \(likes)", or: "A replica lost data",
         state: .bad)
     }
+    // A replica takes an item whatever the type, and keeps it in a cart that a counter's picture lacks.
+    if !run.system.type.isSet,
+      let cart = run.replicas.compactMap(\.process?.disk.set.value).first(where: { $0 != .list([]) })
+    {
+      return Caption(
+        "The cart has \(cart.unquotedText), but a counter shows only likes",
+        or: "A counter doesn't show the cart", state: .waiting)
+    }
     guard run.system.type != .counter, rows.contains(where: { $0.remark != nil }) else {
       return run.system.type.mergeRule
     }

@@ -11,7 +11,8 @@ extension Dynamo: MultiPicture {
   {
     guard let cart = FollowedCart(run) else { return Diagram() }
     let headlines = options.contains(.noHints) ? Array(cart.headlines.prefix(1)) : cart.headlines
-    return Diagram(headlines: headlines, cart.figure, messages: MessageCaptions(caption: caption))
+    return Diagram(
+      headlines: headlines, cart.figure, messages: cart.adding(to: MessageCaptions(caption: caption)))
   }
 
   @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
@@ -40,6 +41,7 @@ private struct FollowedCart {
   private let siblings: [Dynamo.Version]
 
   private let disks: [Dynamo.Server.Disk?]
+  private let chips: WriteChips
 
   init?(_ run: Simulation<Dynamo>) {
     guard let server = run.latestProcess(at: NodeID(0)) else { return nil }
@@ -49,6 +51,59 @@ private struct FollowedCart {
     self.key = key
     preferenceList = server.ring.nodes(after: key)
     siblings = disks.flatMap { $0?.versions(of: key) ?? [] }.withoutSuperseded
+    chips = WriteChips(run, holdings: [], keys: [key]) { Self.isRemoval($0) ? "−\($1)" : $1 }
+  }
+
+  private static func isRemoval(_ operation: Operation) -> Bool {
+    if case .remove? = Dynamo.Request(words: operation.words) { true } else { false }
+  }
+
+  /// Returns captions in which a message with versions of the cart is the chip of the latest one.
+  func adding(to captions: MessageCaptions) -> MessageCaptions {
+    let held = disks.map { $0?.versions(of: key) ?? [] }
+    return chips.adding(
+      to: captions,
+      cargo: { [chips, key] view in
+        let versions: [Dynamo.Version]
+        var isStored = false
+        switch Dynamo.message(in: view) {
+        case .put(_, let carried, _): (versions, isStored) = (carried, true)
+        case .getReply(let carried, _): versions = carried
+        default: return nil
+        }
+        guard let version = versions.max(by: { $0.callNumber < $1.callNumber }), version.key == key else {
+          return nil
+        }
+        return Cargo(
+          Self.chip(for: version, among: chips), operation: version.callNumber,
+          isAwaited: isStored && !held[view.name.to.index].contains { version.isKnown(to: $0) })
+      })
+  }
+
+  /// Returns a whole cart, in the hue of the write that made it.
+  private static func chip(for version: Dynamo.Version, among chips: WriteChips) -> Chip {
+    chips.chip(version.items.isEmpty ? "empty" : text(of: version.items), ofWrite: version.callNumber)
+  }
+
+  /// Returns a node's versions side by side. If they don't fit, each shows only what sets it apart.
+  private func carts(_ versions: [Dynamo.Version]) -> Card.Line {
+    let whole = versions.map { Self.chip(for: $0, among: chips) }
+    let differences = versions.map { version in
+      let own = version.items.filter { item in !versions.allSatisfy { $0.items.contains(item) } }
+      guard versions.count > 1, own.count < version.items.count else {
+        return Self.chip(for: version, among: chips)
+      }
+      return chips.chip("…" + own.joined(separator: "+"), ofWrite: version.callNumber)
+    }
+    // Short carts stay whole, even if that leaves no room for their vectors.
+    let isShort = whole.map(\.text).joined().count <= 12
+    let row = isShort ? Caption(chips: [whole], state: .normal) : Caption(shortening: [whole, differences])
+    let count = versions.count > 1 && !isShort ? ["\(versions.count) siblings"] : []
+    let caption = Caption(wordings: row.wordings + count).showing(all: row.chips)
+    var line = Card.Line(
+      caption.spoken(as: versions.map { Self.text(of: $0.items) }.joined(separator: " | ")))
+    line.mayTouchBorders = true
+    return line
   }
 
   private var hints: [(holder: NodeID, home: NodeID)] {
@@ -124,11 +179,10 @@ private struct FollowedCart {
   private var versionTree: [Caption] {
     let recent = disks.flatMap { $0?.coordinatedWrites.suffix(8) ?? [] }.filter { $0.key == key }
     return VersionTree(siblings.sorted { $0.callNumber < $1.callNumber }, after: recent).rows { version in
-      let items = Self.text(of: version.items)
-      let stamped = "\(items) \(vector(of: version))"
+      let chip = Self.chip(for: version, among: chips)
+      let stamped = "\(chip.text) \(vector(of: version))"
       let writer = run.roster.name(run.operation(version.callNumber).client)
-      return Caption(
-        "\(stamped) by \(writer)", or: stamped, items, state: siblings.count > 1 ? .waiting : .strong)
+      return Caption("\(stamped) by \(writer)", or: stamped, chip.text, state: .muted).showing(chip)
     }
   }
 
@@ -139,26 +193,23 @@ private struct FollowedCart {
   private func replica(rank: Int, node: NodeID) -> RingFigure.Member {
     let isHome = rank < run.system.homeCount
     let versions = disks[node.index]?.versions(of: key) ?? []
+    let homes = hints.filter { $0.holder == node }.map { run.roster.name($0.home) }.joined(separator: ",")
     var lines: [Card.Line] = []
     if !versions.isEmpty {
-      let items = versions.map { Self.text(of: $0.items) }.joined(separator: " | ")
-      let vectors = versions.map(vector).joined(separator: " | ")
-      let isSplit = versions.count > 1
-      let count = versions[0].items.count
-      let brief = isSplit ? "\(versions.count) siblings" : counted(count, "item")
-      let shortest = items.count <= brief.count ? items : brief
-      let shorter = items.replacing("empty cart", with: "empty")
-      lines.append(Card.Line(Caption(items, or: shorter, shortest, state: isSplit ? .waiting : .normal)))
+      let vectors = versions.map(vector)
+      lines.append(carts(versions))
       if !versions.contains(where: siblings.contains) {
         lines.append(Card.Line("stale", state: .muted).asHindsight)
       }
-      lines.append(
-        Card.Line(
-          Caption("\(inflected("version", for: versions.count)) \(vectors)", or: vectors, state: .muted)))
+      let text = vectors.joined(separator: " ")
+      let caption = Caption(text, or: text.filter { $0 != " " }, state: .muted)
+      let words = "\(inflected("version", for: versions.count)) \(vectors.joined(separator: " | "))"
+      // A hint takes the vector's place, so that the cart has room.
+      lines.append(Card.Line(homes.isEmpty ? caption.spoken(as: words) : Caption.unwritten(words)))
+      lines[lines.count - 1].mayTouchBorders = true
     } else if isHome {
       lines.append(Card.Line("no copy", or: "none", state: .muted))
     }
-    let homes = hints.filter { $0.holder == node }.map { run.roster.name($0.home) }.joined(separator: ",")
     if !homes.isEmpty {
       lines.insert(
         Card.Line("hint for \(homes)", or: "hint: \(homes)", state: .waiting), at: min(1, lines.count))
@@ -169,7 +220,9 @@ private struct FollowedCart {
       : run.system.usesHandoff
         ? Caption("a fallback node", or: "fallback", state: .muted)
         : Caption("not a home node", or: "not home", state: .muted)
-    let card = Card(node, lines, state: isHome ? .identity(0) : .normal, countdown: countdown(of: node))
+    let card = Card(
+      node, lines, state: isHome ? .identity(0) : lines.isEmpty ? .muted : .normal,
+      countdown: countdown(of: node))
     return RingFigure.Member(card, role: role)
   }
 
@@ -205,9 +258,16 @@ private struct FollowedCart {
     }
     let state: State =
       if operation.isAcknowledged { .good } else if operation.status == .pending { .waiting } else { .bad }
-    let line = Caption(
+    var line = Caption(
       "\(request) → \(outcome)", or: "\(request): \(outcome)", "\(operation.kind): \(outcome)",
       "\(operation.kind): \(operation.status.text)", operation.status.text, state: state)
+    if operation.effect == .write, let chip = chips.chip(for: operation) {
+      // A removal's chip has a minus sign.
+      let action = Self.isRemoval(operation) ? chip.text : "add \(chip.text)"
+      let wordings = ["\(action) → \(outcome)", "\(action) \(outcome)", "\(chip.text) \(outcome)"]
+      line = Caption(wordings: wordings + line.wordings.suffix(2), state: state).showing(chip).spoken(
+        as: line.text)
+    }
     return Card(client, tag: Caption("client", state: .muted), [Card.Line(line)])
   }
 

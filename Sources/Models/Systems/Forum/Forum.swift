@@ -74,6 +74,8 @@ struct Forum: System {
     }
   ]
 
+  static var witness: (any Witness<Server>)? { Overwrites() }
+
   static let historyGuarantees = [HistoryGuarantee.lostAcked]
 
   static let eventualInvariants = [

@@ -5,20 +5,13 @@ import Figures
 extension Forum: Illustrated {
   static func diagram(of run: Simulation<Forum>) -> Diagram {
     let scene = Scene(run)
-    let roster = run.roster
+    let captions = MessageCaptions { view in
+      if case .ack = message(in: view) { .unlabeled } else { nil }
+    }
     return Diagram(
       headlines: [scene.guaranteesHeadline, scene.replicasHeadline],
       ReplicaRows([scene.table], clients: scene.clients, prefersBoxes: true),
-      messages: MessageCaptions { view in
-        let receiver = roster.name(view.name.to)
-        switch message(in: view) {
-        case .batch(let writes):
-          let noun = writes.count == 1 ? writes[0].key : counted(writes.count, "write")
-          return Caption("\(noun) on its way to \(receiver)", or: "\(noun) to \(receiver)", "to \(receiver)")
-        case .ack: return .unlabeled
-        case nil: return nil
-        }
-      })
+      messages: scene.adding(to: captions))
   }
 
   /// A key, and the write that a replica needs in order to be up to date.
@@ -38,6 +31,7 @@ extension Forum: Illustrated {
     /// Sorted by key.
     private let columns: [Column]
     private let anomalies: [SessionCheck.Anomaly]?
+    private let chips: WriteChips
 
     init(_ run: Simulation<Forum>) {
       self.run = run
@@ -46,6 +40,23 @@ extension Forum: Illustrated {
       // A write that overlapped a surviving one doesn't count as lost, but may still be the newest.
       columns = Self.columns(stored: Forum.newestWrites(in: run), requests: lostWrites + recent.operations)
       anomalies = SessionCheck(run).anomalies
+      let keys = Set(columns.map(\.key) + recent.operations.compactMap(\.key)).sorted()
+      chips = WriteChips(
+        run, holdings: run.replicas.map { $0.disk?.values.map(\.copy) ?? [] }, keys: keys)
+    }
+
+    /// Returns captions in which a batch is the chip of its last write.
+    func adding(to captions: MessageCaptions) -> MessageCaptions {
+      let applied = run.replicas.map { $0.disk?.applied ?? VersionVector() }
+      return chips.adding(
+        to: captions,
+        cargo: { [chips] view in
+          guard case .batch(let writes)? = Forum.message(in: view), let write = writes.last else {
+            return nil
+          }
+          let isAwaited = applied[view.name.to.index][write.id.node] < write.id.number
+          return Cargo(chips.chip(for: write.copy), operation: write.timestamp, isAwaited: isAwaited)
+        })
     }
 
     private static func columns(stored: [Write], requests: [Operation]) -> [Column] {
@@ -86,12 +97,13 @@ extension Forum: Illustrated {
       let names = columns.isEmpty ? ["value"] : columns.map { Caption($0.key) }
       let focus = columns.firstIndex { $0.key == recent.operations.last?.key } ?? 0
       var table = ReplicaTable(title, columns: .named(names, focus: focus), rows: run.replicas.map(row))
+      table.namesLinks = false
       table.remark = latestAnomalyRemark ?? run.replicas.lazy.compactMap(waitingRemark).first ?? reuseRemark
       return table
     }
 
     var clients: [ReplicaRows.Party] {
-      recent.clients(stale: recent.staleReads, lost: lostWrites).map { party in
+      recent.clients(stale: recent.staleReads, lost: lostWrites, chips: chips).map { party in
         guard let operation = recent.operations.last(where: { $0.client == party.card.node }) else {
           return party
         }
@@ -131,15 +143,17 @@ extension Forum: Illustrated {
     private func row(of replica: Replica<Server>) -> ReplicaTable.Row {
       let cells = columns.map { column -> ReplicaTable.Cell? in
         guard let write = replica.disk?.write(to: column.key) else { return nil }
-        let isNewest = isCurrent(replica, in: column)
+        let chip = chips.chip(for: write.copy)
+        let id = name(of: write.id)
+        let caption = Caption(shortening: [[chip]], state: .muted).preferring("\(chip.text) \(id)")
         return ReplicaTable.Cell(
-          Caption(
-            "\(write.value) (\(name(of: write.id)))", or: write.value, state: isNewest ? .normal : .waiting),
-          note: isNewest ? "newest" : "older", isSettled: isNewest)
+          caption.spoken(as: "\(write.value) (\(id))"), isSettled: isCurrent(replica, in: column))
       }
-      let card = Card(replica.id, ["replica"])
+      let victim = run.witness(Overwrites.self).erasures.recent(on: replica.id, in: run)
+      let erased = victim.map { Caption(erased: chips.chip(for: $0.copy)) }
       return ReplicaTable.Row(
-        card, cells: cells, remark: heldBackRemark(of: replica) ?? lagRemark(of: replica))
+        Card(replica.id, ["replica"]), cells: cells,
+        remark: heldBackRemark(of: replica) ?? erased ?? lagRemark(of: replica))
     }
 
     private func heldBackRemark(of replica: Replica<Server>) -> Caption? {
@@ -159,7 +173,9 @@ extension Forum: Illustrated {
       let id = reusedID(in: column, at: replica) == nil ? column.write?.id : nil
       let text =
         missing.count > 1 ? "behind on \(missing.count) keys" : "doesn't have \(id.map(name) ?? column.value)"
-      return Caption("◄ \(text)", or: "◄ behind", "behind", state: .waiting)
+      // On its own, the word would seem to be about whichever value is next to it.
+      let brief = missing.count == 1 && columns.count > 1 ? "\(column.key) stale" : "stale"
+      return Caption("◄ \(brief)", or: brief, "stale", state: .waiting).spoken(as: text)
     }
 
     /// Explains why two different writes have the same ID.

@@ -63,6 +63,10 @@ extension Forum: Narrated {
       report: failover
     ).explaining("delayed"),
     .condition("the replicas are partitioned", .notable, lasting: .milliseconds(200), report: partition),
+    .condition(
+      "a write loses to a timestamp", .notable,
+      remedy: Remedy(limit: "To keep both writes, a store needs version vectors.", lesson: "vector-clocks"),
+      report: overwrite),
     .condition("a request waits for a write", .notable, report: waitingRequest).asDetail
       .explaining("failed", "delayed"),
     .isolatedClient.explaining("failed", "delayed"), .slowClient.explaining("failed", "delayed"),
@@ -153,6 +157,16 @@ extension Forum: Narrated {
     return Symptom(
       "Replicas on different sides kept answering, because each only needs its own copy.",
       witness: .answered(at: farSide).and(.answered(at: ids.filter { !farSide.contains($0) })))
+  }
+
+  @Sendable private static func overwrite(in run: Simulation<Self>) -> Symptom? {
+    let overwrites = run.witness(Overwrites.self)
+    // It's over in an instant, so it only has to last until a sample sees it.
+    guard let latest = overwrites.latest, run.now - latest.time < usualLag else { return nil }
+    return Symptom(
+      fact: "\(run.name(latest.node)) overwrote \(quoted([latest.loser.value])) with "
+        + "\(quoted([latest.winner.value])), which had a later timestamp. Neither write had seen the other.",
+      about: [latest.node], stage: overwrites.count)
   }
 
   @Sendable private static func waitingRequest(in run: Simulation<Self>) -> Symptom? {

@@ -64,6 +64,8 @@ struct HeartbeatFailover: System {
     }
   ]
 
+  static var witness: (any Witness<Server>)? { ErasureWitness() }
+
   static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
 
   static let eventualInvariants = [

@@ -13,8 +13,11 @@ extension HeartbeatFailover: MultiPicture {
     let primaries = run.primaries
     let lostWrites = run.lostWrites
     let isCompact = options.contains(.logFirst)
+    let holdings = run.replicas.map { $0.disk?.log.suffix(maxShownWrites).map(WriteChips.Copy.init) ?? [] }
+    let chips = WriteChips(run, holdings: holdings)
     let members = run.replicas.map { replica in
-      Cluster.Member(replica.process.map { card(for: $0, isCompact: isCompact, in: run) } ?? Card(replica.id))
+      guard let server = replica.process else { return Cluster.Member(Card(replica.id)) }
+      return Cluster.Member(card(for: server, chips: chips, isCompact: isCompact, in: run))
     }
     let links = servers.compactMap { server in server.primary.map { Cluster.Link($0, server.id) } }
     var remarks = primaries.dropLast().map {
@@ -28,10 +31,23 @@ extension HeartbeatFailover: MultiPicture {
       remarks.append(
         Remark(Caption("Its write is gone", or: "write lost", state: .bad), about: write.client))
     }
+    var cluster = Cluster(members, lineCount: isCompact ? 1 : 2, links: links, remarks: remarks, in: run)
+    cluster.clients = cluster.clients.map { Cluster.Member(chips.card(of: $0.card.node)) }
     return Diagram(
-      headlines: [leadership(of: primaries, in: run), writes(in: run, primaries, lost: lostWrites)],
-      Cluster(members, lineCount: isCompact ? 1 : 2, links: links, remarks: remarks, in: run),
-      messages: MessageCaptions(caption: caption))
+      headlines: [leadership(of: primaries, in: run), writes(in: run, primaries, lost: lostWrites)], cluster,
+      messages: chips.adding(to: MessageCaptions(caption: caption), copy: copy))
+  }
+
+  /// How many of a log's last writes a card shows, if it has the room.
+  private static let maxShownWrites: Int = 3
+
+  /// Returns the value in a message. A whole log goes by its last one.
+  @Sendable private static func copy(in view: MessageSnapshot) -> WriteChips.Copy? {
+    switch message(in: view) {
+    case .replicate(_, _, let entry): WriteChips.Copy(entry)
+    case .syncLog(_, let entries): entries.last.map(WriteChips.Copy.init)
+    default: nil
+    }
   }
 
   @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
@@ -121,48 +137,78 @@ extension HeartbeatFailover: MultiPicture {
     }
   }
 
-  private static func card(for server: Server, isCompact: Bool, in run: Simulation<Self>) -> Card {
+  private static func card(for server: Server, chips: WriteChips, isCompact: Bool, in run: Simulation<Self>)
+    -> Card
+  {
     let epoch = server.disk.epoch
-    let tag = Caption("epoch \(epoch)", or: "E\(epoch)", state: .identity(epoch))
+    let tallies = [(votes: server.votes.count, voters: server.nodes.count)]
     let role: Caption =
       switch server.role {
+      case .primary where server.hasJustWon && !isCompact:
+        Caption(winner: .leader("PRIMARY"), tallies: tallies)
       case .primary: Chip.leader("PRIMARY").caption
       case .candidate where isCompact: Caption("CANDIDATE", state: .waiting)
-      case .candidate:
-        Caption(candidate: ("CANDIDATE", "CAND"), tallies: [(server.votes.count, server.nodes.count)])
+      case .candidate: Caption(candidate: ("CANDIDATE", "CAND"), tallies: tallies)
       case .backup: Caption("Backup")
       }
-    let log = server.disk.log
-    let lines = isCompact ? [Card.Line(role: role, log: log)] : [Card.Line(role), Card.Line(log: log)]
+    var title = Card.Line(role)
+    title.isMinor = server.role == .backup
+    let shown = log(of: server, chips: chips, in: run) { isCommitted($0, in: run) }
+    // A backup is never told what's committed.
+    let known = log(of: server, chips: chips, in: run) { _ in true }
+    var contents = Card.Line(isCompact ? role.followed(by: shown) : shown)
+    contents.ownCaption = isCompact ? role.followed(by: known) : known
+    contents.mayTouchBorders = true
     let timeout = Countdown("failover timeout", timer: .promote, of: server.id, in: run)?
       .racing(onScale: run.system.promoteAfter * server.nodes.count)
     return Card(
-      server.id, tag: tag, lines, state: role.state, countdown: server.role == .primary ? nil : timeout)
+      server.id, tag: Caption("epoch \(epoch)", or: "E\(epoch)"), isCompact ? [contents] : [title, contents],
+      state: role.state, countdown: server.role == .primary ? nil : timeout)
+  }
+
+  /// Returns whether a write has as many copies as the rule asks for.
+  private static func isCommitted(_ entry: Entry, in run: Simulation<Self>) -> Bool {
+    guard run.system.rule == .majority, let number = entry.callNumber, !run.operation(number).isAcknowledged
+    else { return true }
+    let replicas = run.replicas
+    return 2 * replicas.count { $0.disk?.log.contains(call: number) == true } > replicas.count
+  }
+
+  /// Returns the end of a log, followed by any write that the server has just erased.
+  private static func log(
+    of server: Server, chips: WriteChips, in run: Simulation<Self>, isCommitted: (Entry) -> Bool
+  ) -> Caption {
+    let log = server.disk.log
+    let held = log.suffix(maxShownWrites).map {
+      chips.chip(for: WriteChips.Copy($0)).with(isCommitted($0) ? .settled : .pending)
+    }
+    let victim = run.witness(ErasureWitness.self).logs.erasures.recent(on: server.id, in: run) {
+      $0.write.map(log.contains(call:)) == true
+    }
+    let erased = victim.map { [chips.chip(for: $0.copy).with(.erased)] } ?? []
+    if held.isEmpty, erased.isEmpty { return Caption("empty", state: .muted).spoken(as: "log: empty") }
+    let rows = held.isEmpty ? [erased] : held.indices.map { held[$0...] + erased }
+    let caption = Caption(shortening: rows, or: erased)
+    let count = log.count > held.count ? "\(log.count) writes, ending with" : "log:"
+    let key = log.count == 1 ? "\(log[0].key)=" : ""
+    return caption.spoken(as: "\(count) \(key)\(caption.spokenText)")
+  }
+
+  /// Remembers the writes that a node gave up for its primary's log.
+  struct ErasureWitness: Witness {
+    private(set) var logs = LogErasures<Entry>()
+
+    mutating func observe(_ step: Step<Server>) {
+      logs.observe(step.process.disk.log, after: step, copy: WriteChips.Copy.init)
+    }
   }
 }
 
-extension Card.Line {
-  /// Creates a line that shows a node's role and then its log.
-  fileprivate init(role: Caption, log: CallLog<Entry>) {
-    let values = log.count > 2 ? counted(log.count, "write") : log.map(\.value).joined(separator: ", ")
-    let contents = "[\(log.isEmpty ? "empty" : values)]"
-    let brief = "\(role.shortText) \(contents.replacing(", ", with: ","))"
-    let caption = Caption("\(role.text) \(contents)", or: brief, role.shortText, state: role.state)
-    self.init(caption.showing(role.chip))
-  }
-
-  /// Creates a line that shows the end of a log.
-  fileprivate init(log: CallLog<Entry>) {
-    guard let last = log.last else {
-      self.init("log: empty", state: .muted)
-      return
-    }
-    let values = log.count == 1 ? last.text : log.suffix(2).map(\.value).joined(separator: ", ")
-    let full = log.count > 2 ? "\(log.count) writes, last: \(last.value)" : "log: \(values)"
-    self.init(
-      Caption(
-        full, or: log.count > 1 ? "write \(log.count): \(last.value)" : "log: \(last.value)",
-        "last: \(last.value)",
-        counted(log.count, "write")))
+extension Caption {
+  /// Returns a role and a log as one line, which gives up the log before the role.
+  fileprivate func followed(by log: Caption) -> Caption {
+    let both = ["\(text) \(log.text)"] + log.wordings.map { "\(shortText) \($0)" }
+    return Caption(wordings: both + [shortText], state: state).showing(all: chips + log.chips)
+      .spoken(as: "\(spokenText), \(log.spokenText)")
   }
 }

@@ -334,6 +334,9 @@ extension HeartbeatFailover {
       }
     }
 
+    /// On the primary: whether others have voted for it, and none has taken its log yet.
+    var hasJustWon: Bool { votes.count > 1 && ackedCounts.allSatisfy { $0 == Self.missingLog } }
+
     /// The request whose response has been waiting longest for a majority.
     var oldestPendingCall: CallID? { pendingReplies.first?.call }
   }

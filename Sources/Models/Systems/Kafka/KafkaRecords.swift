@@ -50,7 +50,13 @@ extension Kafka {
 
     private(set) var unposted = UnpostedPayments()
 
+    /// The records that each broker last gave up for a leader's log.
+    private(set) var logs = LogErasures<Record>()
+
     mutating func observe(_ step: Step<Server>) {
+      for partition in 0..<partitionCount where step.node.index < brokers.count {
+        logs.observe(step.process.disk.logs[partition].records, number: partition, after: step) { $0.copy }
+      }
       unposted.observe(step) { [commits] in commits[$0]?.end ?? 0 }
       for (partition, log) in step.process.disk.logs.enumerated()
       where log.watermark > commits[partition]?.end ?? 0 {

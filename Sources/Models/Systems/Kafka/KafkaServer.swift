@@ -160,7 +160,8 @@ extension Kafka {
         guard disk.logs[partition].records.last?.epoch == previousEpoch,
           isResponseCurrent(partition: partition, offset: oldEnd, epoch: epoch)
         else { return }
-        io.report(KafkaDecision.truncate(partition: partition, from: oldEnd, to: newEnd, leader: sender))
+        let erased = Array(disk.logs[partition].records[newEnd...])
+        io.report(KafkaDecision.truncate(erased, partition: partition, to: newEnd, leader: sender))
         disk.logs[partition].records.removeLast(oldEnd - newEnd)
         disk.logs[partition].watermark = min(disk.logs[partition].watermark, newEnd)
         fetchFromLeader(partition, &io)

@@ -61,6 +61,8 @@ struct PrimaryBackup: System {
     }
   ]
 
+  static var witness: (any Witness<Server>)? { ErasureWitness() }
+
   static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
 
   static let eventualInvariants = [

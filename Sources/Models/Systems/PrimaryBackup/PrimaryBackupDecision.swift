@@ -4,15 +4,15 @@ import Figures
 /// What the primary and the backup decide, as the trace and the story word it.
 enum PrimaryBackupDecision: Reportable {
   case takeOver(epoch: Int, writeCount: Int)
-  case follow(NodeID, epoch: Int, lostCount: Int)
+  case follow(NodeID, epoch: Int, erased: [String])
   case pair(with: NodeID)
   case acknowledgeAlone(String, CallID)
 
   var note: Note? {
     switch self {
     case .takeOver(_, let writeCount): "takes over as primary (writes in its log: \(writeCount))"
-    case .follow(let peer, _, let lostCount):
-      "becomes \(peer)'s backup\(lostCount > 0 ? " and discards \(lostCount) of its writes" : "")"
+    case .follow(let peer, _, let erased):
+      "becomes \(peer)'s backup\(erased.isEmpty ? "" : " and discards \(erased.count) of its writes")"
     case .pair: "pairs with the backup again: it has caught up"
     case .acknowledgeAlone: nil
     }
@@ -24,8 +24,8 @@ enum PrimaryBackupDecision: Reportable {
       return Telling(
         "took over as primary in epoch \(epoch), and began to serve without a backup",
         repeated: "took over as primary {} times")
-    case .follow(let peer, let epoch, let lostCount):
-      let erasure = lostCount > 0 ? ", which erased \(counted(lostCount, "write"))" : ""
+    case .follow(let peer, let epoch, let erased):
+      let erasure = erased.isEmpty ? "" : ", which erased \(quoted(erased))"
       return Telling(
         "heard that \(peer) was primary in epoch \(epoch), and switched to its log\(erasure)",
         repeated: "switched to the log of a newer primary {} times")

@@ -18,6 +18,7 @@ extension PrimaryBackup: MultiPicture {
         ? Caption("Synchronous replication", or: "Sync") : Caption("Asynchronous replication", or: "Async"),
       columns: .log(unit: "write", first: logs.window.lowerBound + 1), rows: rows)
     table.links = .leader(logs.primary)
+    table.namesLinks = run.replicas.contains { $0.process == nil }
     table.boundary = ReplicaTable.Boundary(
       before: logs.sharedCount + 1, Caption("on both servers", or: "on both", state: .good),
       tailLabel: logs.tailLabel(lost: lost))
@@ -27,7 +28,7 @@ extension PrimaryBackup: MultiPicture {
       state: logs.lag > 0 ? .waiting : .normal)
     if logs.primary == nil { lag = lag.unknown("no primary") }
     let loss = recent.lostWritesHeadline(lost)
-    var clients = recent.clients(lost: lost)
+    var clients = recent.clients(lost: lost, chips: logs.chips)
     for index in clients.indices {
       // A promotion takes effect before its reply arrives.
       guard let request = recent.operations.last(where: { $0.client == clients[index].card.node }),
@@ -42,7 +43,27 @@ extension PrimaryBackup: MultiPicture {
       if case .log = message(in: view) { return Caption("log") }
       return nil
     }
-    return Diagram(headlines: [loss, lag], ReplicaRows([table], clients: clients), messages: captions)
+    return Diagram(
+      headlines: [loss, lag], ReplicaRows([table], clients: clients),
+      messages: logs.chips.adding(to: captions, copy: copy))
+  }
+
+  /// Returns the value in a message. A batch or a whole log goes by its last one.
+  @Sendable private static func copy(in view: MessageSnapshot) -> WriteChips.Copy? {
+    switch message(in: view) {
+    case .replicate(let entries, _, _): entries.last?.copy
+    case .log(let entries, _, _): entries.last?.copy
+    default: nil
+    }
+  }
+
+  /// Remembers the writes that a replaced primary gave up for its successor's log.
+  struct ErasureWitness: Witness {
+    private(set) var logs = LogErasures<Entry>()
+
+    mutating func observe(_ step: Step<Server>) {
+      logs.observe(step.process.disk.log, after: step) { $0.copy }
+    }
   }
 
   /// Compares each log with the one that the system continues from.
@@ -50,6 +71,7 @@ extension PrimaryBackup: MultiPicture {
     let disks: [Server.Disk]
     let window: Range<Int>
     let primary: NodeID?
+    let chips: WriteChips
 
     /// The number of entries at the start of the log that every node has.
     let sharedCount: Int
@@ -65,6 +87,7 @@ extension PrimaryBackup: MultiPicture {
       var count = disks.map(\.log.count).min() ?? 0
       while count > 0, disks.contains(where: { $0.log[count - 1] != authority.log[count - 1] }) { count -= 1 }
       self.disks = disks
+      chips = WriteChips(run, holdings: disks.map { $0.log.suffix(Chip.hueCount).map(\.copy) })
       self.authority = authority
       sharedCount = count
       window = ReplicaTable.window(ofLogLength: disks.map(\.log.count).max() ?? 0, committed: count)
@@ -111,12 +134,19 @@ extension PrimaryBackup: MultiPicture {
       } else if showsEpoch {
         lines.append(Card.Line("epoch \(disk.epoch)", or: "", state: .muted))
       }
-      let cells = window.filter(disk.log.indices.contains).map { cell(for: disk.log[$0], at: $0) }
+      let erasures = run.witness(ErasureWitness.self).logs.erasures
+      let cells =
+        window.filter(disk.log.indices.contains).map { cell(for: disk.log[$0], at: $0) }
+        + erasures.cells(after: disk.log.count, on: replica.id, in: window, chips: chips)
+      // Until its slot is refilled, the slot shows it.
+      let victim = erasures.recent(on: replica.id, in: run) { $0.write.map(disk.log.contains(call:)) == true }
+      let erased = victim.flatMap { $0.offset ?? 0 < disk.log.count ? chips.chip(for: $0.copy) : nil }
       let behind = Caption("\(counted(lag, "write")) behind", or: "\(lag) behind", state: .waiting)
       let confirmed = isPrimary ? replica.process?.ackedCount : nil
       var row = ReplicaTable.Row(
         Card(replica.id, lines, state: isPrimary ? .strong : .normal), cells: cells,
-        remark: disk.log.count < authority.log.count && lag > 1 ? behind : nil,
+        remark: erased.map(Caption.init(erased:))
+          ?? (disk.log.count < authority.log.count && lag > 1 ? behind : nil),
         knownBoundary: confirmed.map {
           ReplicaTable.Boundary(before: $0 + 1, Caption("confirmed", state: .good))
         })
@@ -126,13 +156,16 @@ extension PrimaryBackup: MultiPicture {
 
     private func cell(for entry: Entry, at offset: Int) -> ReplicaTable.Cell {
       let isShared = offset < sharedCount
-      let isLost = !isShared && (offset >= authority.log.count || authority.log[offset] != entry)
+      let chip = chips.chip(for: entry.copy).with(isShared ? .settled : .pending)
       let isAcknowledged = run.operation(entry.callNumber).isAcknowledged
-      let state: State = if isShared { .good } else if isLost { .bad } else { .waiting }
-      // A longer note would fit only the solid tiles, and the outlined ones would look unacknowledged.
+      // A table that's short of room skips every cell's first wording.
       return ReplicaTable.Cell(
-        Caption(entry.value, or: entry.value, entry.value, "", state: state),
+        Caption(shortening: [[chip]]).preferring(chip.text).spoken(as: entry.value),
         note: isAcknowledged ? "ack" : "", isSettled: isShared)
     }
   }
+}
+
+extension PrimaryBackup.Entry {
+  fileprivate var copy: WriteChips.Copy { WriteChips.Copy(key: "log", value: value, write: callNumber) }
 }

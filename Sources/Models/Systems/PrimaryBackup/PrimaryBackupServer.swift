@@ -250,8 +250,8 @@ extension PrimaryBackup {
 
     /// Becomes the backup in a later epoch and adopts the new primary's log.
     private mutating func becomeBackup(_ epoch: Int, _ entries: CallLog<Entry>, _ io: inout Effects<Self>) {
-      let lostCount = disk.log.records(missingFrom: entries).count
-      io.report(PrimaryBackupDecision.follow(peer, epoch: epoch, lostCount: lostCount))
+      let erased = disk.log.records(missingFrom: entries).map(\.value)
+      io.report(PrimaryBackupDecision.follow(peer, epoch: epoch, erased: erased))
       disk.epoch = epoch
       disk.role = .backup
       disk.isPaired = false

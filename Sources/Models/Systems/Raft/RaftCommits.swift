@@ -25,7 +25,14 @@ struct RaftCommits<Request: RaftRequest>: Witness {
   private(set) var latestLeader: NodeID?
   private var latestTermWon = 0
 
+  /// The writes that each server last gave up for a leader's entries.
+  private(set) var erasures = Erasures()
+
+  /// Each server's whole log, as of its last step.
+  private var logs: [LogPrefix] = []
+
   mutating func observe(_ step: Step<RaftStore<Request>>) {
+    noteErasure(in: step)
     if step.process.raft.role == .leader, step.process.raft.disk.currentTerm > latestTermWon {
       startTime = startTime ?? step.time
       latestLeader = step.node
@@ -38,6 +45,22 @@ struct RaftCommits<Request: RaftRequest>: Witness {
       if key.serial != nil { recentWrites.record(step.time.microseconds) }
       index -= 1
     }
+  }
+
+  private mutating func noteErasure(in step: Step<RaftStore<Request>>) {
+    if logs.isEmpty { logs = Array(repeating: LogPrefix(), count: step.nodeCount) }
+    let old = logs[step.node.index]
+    logs[step.node.index] = step.process.disk.log.prefix(through: step.process.disk.log.count)
+    guard !step.process.disk.log.starts(with: old) else { return }
+    var victims: [Erasures.Victim] = []
+    // What a crash takes wasn't given up for another write.
+    if case .message = step.trigger {
+      let entries = step.process.disk.log.discarded
+      victims = zip(entries, (old.index - entries.count)...).compactMap { entry, offset in
+        WriteChips.Copy(entry).map { Erasures.Victim(copy: $0, offset: offset) }
+      }
+    }
+    erasures.record(victims, on: step.node, at: step.time)
   }
 
   /// Returns how many of a log's entries are committed. They always come first.

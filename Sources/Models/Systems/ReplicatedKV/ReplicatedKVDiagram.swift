@@ -196,7 +196,3 @@ extension ReplicatedKV: Illustrated {
     return end == nil ? headline.unknown("the client crashed") : headline.sampled(at: end, now: run.now)
   }
 }
-
-extension WriteChips.Copy {
-  fileprivate init(_ entry: Entry) { self.init(key: entry.key, value: entry.value, write: entry.callNumber) }
-}

@@ -74,7 +74,7 @@ private struct MembershipOverview {
     let subject = name(tally.subject)
     let isAlive = isUp(tally.subject)
     var headline = Headline(
-      .part(tally.total, of: members.count - (isAlive ? 1 : 0)), label,
+      .part(tally.total, of: members.count), label,
       detail: "they suspect \(subject), \(isAlive ? "but it's alive" : "which has crashed")", state: .waiting)
     let wronglyDead = tallies.count { $0.dead > 0 && isUp($0.subject) }
     if wronglyDead > 1 {
@@ -133,7 +133,7 @@ private struct MembershipOverview {
     let beliefs =
       member.suspects.map { Remark(Caption("suspected", or: "?", state: .waiting), about: $0) }
       + member.deadMembers.map { Remark(Caption("dead", or: "!", state: .bad), about: $0) }
-    var reports = [suspicion(of: member.suspects), verdict(on: member.deadMembers)].compactMap(\.self)
+    var reports = [suspicion(of: member.suspects), verdict(of: member)].compactMap(\.self)
     var mark = if !member.suspects.isEmpty { "?" } else if reports.isEmpty { "" } else { "!" }
     // A small card has one line, which would otherwise seem to name the failure that the headline counts.
     if let subject = tallies.first?.subject, member.deadMembers.contains(subject) {
@@ -173,19 +173,19 @@ private struct MembershipOverview {
       "suspects \(suspects.count) peers", or: "\(suspects.count) suspects", "suspects", state: .waiting)
   }
 
-  private func verdict(on dead: [NodeID]) -> Caption? {
-    guard let first = dead.first else { return nil }
-    if (2...3).contains(dead.count) {
-      let names = dead.sorted().map(name)
-      let list = names.joined(separator: ", ")
-      return Caption(
-        "says \(listed(names)) are dead", or: "says \(list) dead", "\(list) dead", "\(dead.count) dead",
-        state: .identity(2))
+  /// Names the one member that another has declared dead. For several, it has a square for each belief.
+  private func verdict(of member: SWIM.Member) -> Caption? {
+    let dead = member.deadMembers
+    guard let first = dead.first.map(name) else { return nil }
+    guard dead.count > 1 else {
+      return Caption("says \(first) is dead", or: "says \(first) dead", "\(first) dead", state: .identity(2))
     }
-    let subject = dead.count == 1 ? name(first) : "\(dead.count)"
-    return Caption(
-      "says \(subject) \(inflected("is", plural: "are", for: dead.count)) dead", or: "says \(subject) dead",
-      "\(subject) dead", state: .identity(2))
+    let suspects = member.suspects
+    let squares = member.nodes.map { dead.contains($0) ? "×" : suspects.contains($0) ? "?" : "■" }.joined()
+    let count = "\(dead.count) dead"
+    let subject = dead.count <= 3 ? listed(dead.sorted().map(name)) : "\(dead.count)"
+    return Caption("\(squares) \(count)", or: squares, count, state: .identity(2))
+      .spoken(as: "says \(subject) are dead")
   }
 
   /// The time that's left before a member declares its oldest suspect dead.

@@ -87,6 +87,9 @@ struct RecentRequests {
     let request = words.joined(separator: " ")
     var summary = Caption(
       request, or: words.count > 2 ? "\(words[0]) \(words[2])" : request, operation.kind)
+    if let chip, operation.effect == .write {
+      summary = Caption(wordings: summary.wordings.dropLast() + [chip.text, operation.kind])
+    }
     if operation.effect == .read, operation.isAcknowledged {
       let result = chip?.text ?? operation.output?.unquotedText ?? "nothing"
       // A chip has margins of its own, so it can do without the spaces around the arrow.

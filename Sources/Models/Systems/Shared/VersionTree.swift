@@ -19,17 +19,19 @@ struct VersionTree<Version: Versioned> {
 
   /// Returns up to three rows of text that draw the tree.
   ///
-  /// - Parameter label: Describes a version. Its shortest wording should leave out the vector.
+  /// - Parameter label: Describes a version, with its value as a chip.
   func rows(label: (Version) -> Caption) -> [Caption] {
     guard let newest = leaves.last else { return [] }
     if leaves.count == 1, roots.isEmpty { return [label(newest)] }
+    let values = roots.compactMap { label($0).chip }
     let root: Caption =
       switch roots.count {
       // They may have no ancestor in common, so this mustn't sound like one.
       case 0: Caption("concurrent", or: "rivals")
       case 1: label(roots[0])
       default:
-        Caption(roots.map { label($0).shortText }.joined(separator: " and "), or: "\(roots.count) siblings")
+        Caption(values.map(\.text).joined(separator: " and "), or: "\(roots.count) siblings")
+          .showing(all: values)
       }
     let others =
       leaves.count > 2

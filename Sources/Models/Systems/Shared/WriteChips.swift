@@ -20,33 +20,57 @@ struct WriteChips: Sendable {
 
   private var hues: [Copy: Int] = [:]
   private let operations: [Operation]
+  private let spelling: @Sendable (Operation, String) -> String
 
   /// What each node would answer for each key.
   private let holdings: [[Copy]]
 
-  /// - Parameter holdings: The current value of each key on each node, indexed by node.
-  init(_ run: Simulation<some System>, holdings: [[Copy]]) {
+  /// - Parameters:
+  ///   - holdings: The current value of each key on each node, indexed by node.
+  ///   - keys: The keys to keep in focus, for a picture that always has them side by side, and whose hues
+  ///     would otherwise come and go with every request.
+  ///   - spelling: Returns what to write on the chip for a write's value.
+  init(
+    _ run: Simulation<some System>, holdings: [[Copy]], keys: [String]? = nil,
+    spelling: @escaping @Sendable (Operation, String) -> String = { $1 }
+  ) {
     self.holdings = holdings
+    self.spelling = spelling
     operations = run.latestOperations
-    guard let key = operations.last?.key ?? holdings.joined().first?.key else { return }
-    let (numbers, total) = run.latestWrites(to: key, count: Chip.hueCount)
-    var writes = numbers.compactMap { Copy(writtenBy: run.operation($0)) }
-    var writeCount = total
-    if case .text(let value) = run.initialValue(of: key) {
-      writes.insert(Copy(key: key, value: value, write: nil), at: 0)
-      writeCount += 1
+    let focus = operations.last { $0.key != nil }?.key ?? holdings.joined().first?.key
+    for (firstHue, key) in (keys ?? focus.map { [$0] } ?? []).enumerated() {
+      let (numbers, total) = run.latestWrites(to: key, count: Chip.hueCount)
+      var writes = numbers.compactMap { copy(writtenBy: run.operation($0)) }
+      var writeCount = total
+      if case .text(let value) = run.initialValue(of: key) {
+        writes.insert(Copy(key: key, value: value, write: nil), at: 0)
+        writeCount += 1
+      }
+      for (age, write) in writes.reversed().prefix(Chip.hueCount).enumerated() {
+        hues[write] = (firstHue + writeCount - 1 - age) % Chip.hueCount
+      }
     }
-    for (age, write) in writes.reversed().prefix(Chip.hueCount).enumerated() {
-      hues[write] = (writeCount - 1 - age) % Chip.hueCount
+  }
+
+  private func copy(writtenBy operation: Operation) -> Copy? {
+    Copy(writtenBy: operation).map {
+      Copy(key: $0.key, value: spelling(operation, $0.value), write: $0.write)
     }
   }
 
   func chip(for copy: Copy) -> Chip { .value(copy.value, hue: hues[copy]) }
 
-  /// Returns the value that an operation wrote or read, or nil for a read that has none.
+  /// Returns a chip for what a write left behind, if that's more than its own value, as a whole cart is.
+  func chip(_ word: String, ofWrite number: Int) -> Chip {
+    .value(word, hue: hues.first { $0.key.write == number }?.value)
+  }
+
+  /// Returns the value that an operation wrote or read, or nil for a read that has none, or several.
   func chip(for operation: Operation) -> Chip? {
-    if let copy = Copy(writtenBy: operation) { return chip(for: copy) }
-    guard operation.isAcknowledged, case .text(let value)? = operation.output else { return nil }
+    if let copy = copy(writtenBy: operation) { return chip(for: copy) }
+    guard operation.isAcknowledged, operation.effect == .read, let value = operation.output?.onlyText else {
+      return nil
+    }
     return chip(for: value, returnedBy: operation)
   }
 
@@ -60,7 +84,7 @@ struct WriteChips: Sendable {
   private func chip(for value: String, returnedBy read: Operation) -> Chip {
     let tooLate = operations.first { $0.startTraceIndex >= read.endTraceIndex ?? .max }?.number ?? .max
     func sources(among copies: some Sequence<Copy>) -> Set<Copy> {
-      Set(copies.filter { $0.key == read.key && $0.value == value && $0.write ?? -1 < tooLate })
+      Set(copies.filter { $0.key == read.key ?? $0.key && $0.value == value && $0.write ?? -1 < tooLate })
     }
     var candidates = sources(among: holdings.joined())
     if candidates.isEmpty { candidates = sources(among: hues.keys) }
@@ -76,10 +100,17 @@ struct WriteChips: Sendable {
   func adding(to captions: MessageCaptions, copy: @escaping @Sendable (MessageSnapshot) -> Copy?)
     -> MessageCaptions
   {
+    adding(to: captions, cargo: { message in copy(message).map { cargo($0, to: message.name.to) } })
+  }
+
+  /// Like `adding(to:copy:)`, for a system that has its own way to tell whether a node awaits a value.
+  func adding(to captions: MessageCaptions, cargo: @escaping @Sendable (MessageSnapshot) -> Cargo?)
+    -> MessageCaptions
+  {
     var captions = captions
     captions.cargo = { message in
-      if let call = message.call { return cargo(ofClientMessage: message, operation: call.number) }
-      return copy(message).map { cargo($0, to: message.name.to) }
+      guard let call = message.call else { return cargo(message) }
+      return self.cargo(ofClientMessage: message, operation: call.number)
     }
     return captions
   }
@@ -94,14 +125,14 @@ struct WriteChips: Sendable {
     let latest = operations.last { $0.client == client }
     // A client that has moved on is no longer trying to get this through.
     let isLatest = latest?.number == number
-    if case .write(let key, let value)? = KeyValueRequest(words: message.requestWords) {
-      return cargo(Copy(key: key, value: value, write: number), to: message.name.to, isWanted: isLatest)
+    guard let operation = operations.last(where: { $0.number == number }) else { return nil }
+    if message.isRequest {
+      return copy(writtenBy: operation).map { cargo($0, to: message.name.to, isWanted: isLatest) }
     }
-    guard case .text(let value)? = message.replyValue,
-      let read = operations.last(where: { $0.number == number }), read.effect == .read
-    else { return nil }
+    guard operation.effect == .read, let value = message.replyValue?.onlyText else { return nil }
     return Cargo(
-      chip(for: value, returnedBy: read), operation: number, isAwaited: isLatest && !read.isAcknowledged)
+      chip(for: value, returnedBy: operation), operation: number,
+      isAwaited: isLatest && !operation.isAcknowledged)
   }
 }
 
@@ -112,9 +143,50 @@ extension WriteChips.Copy {
     self.init(key: key, value: input.unquotedText, write: operation.number)
   }
 
+  init(_ entry: Entry) { self.init(key: entry.key, value: entry.value, write: entry.callNumber) }
+
   /// Returns nil for a key that was never written.
   init?(_ stamped: StampedValue) {
     guard let value = stamped.value else { return nil }
     self.init(key: stamped.key, value: value, write: stamped.callNumber)
+  }
+}
+
+extension Value {
+  /// The text of a single value, even if it's in a list.
+  fileprivate var onlyText: String? {
+    switch self {
+    case .text(let text): text
+    case .list(let values) where values.count == 1: values[0].onlyText
+    default: nil
+    }
+  }
+}
+
+extension Caption {
+  /// The lengths that a value may be cut to, where the whole of it can't fit.
+  private static let shortLengths: [Int] = [12, 8, 6, 4, 3]
+
+  /// Creates a caption of chips that are side by side, which shortens long values as a last resort.
+  ///
+  /// - Parameters:
+  ///   - rows: The chips to show, and then ways to make do with fewer.
+  ///   - fallback: What to show if even the last of those can't be made to fit.
+  init(shortening rows: [[Chip]], or fallback: [Chip] = [], state: State = .normal) {
+    let last = rows[rows.count - 1]
+    let length = last.map(\.word.count).max() ?? 0
+    if rows.count == 1, last.count == 1, fallback.isEmpty {
+      // Every cell of a log comes this way, and has no chips to line up.
+      let chips: [Chip] = last + Self.shortLengths.filter { $0 < length }.map { last[0].shortened(to: $0) }
+      self = Caption(wordings: chips.map(\.text), state: state).showing(all: chips)
+      return
+    }
+    let short = Self.shortLengths.filter { $0 < length }.map { limit in last.map { $0.shortened(to: limit) } }
+    self.init(chips: rows + short + [fallback], state: state)
+  }
+
+  /// Returns the caption with a longer way to say it in front, which has the same chips.
+  func preferring(_ wording: String) -> Caption {
+    Caption(wordings: [wording] + wordings, state: state).showing(all: chips)
   }
 }

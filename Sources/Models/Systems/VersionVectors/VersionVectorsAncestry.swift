@@ -15,7 +15,36 @@ extension VersionVectors {
     /// The dots in `writes`, by key.
     private var dots: [String: Set<Dot>] = [:]
 
+    /// The values that each replica last dropped, or turned away, because of their timestamps.
+    private(set) var erasures = Erasures()
+
+    /// What each replica had as of its last step.
+    private var previous: [[Server.KeyState]] = []
+
+    private mutating func noteLosers(in step: Step<Server>) {
+      if previous.isEmpty { previous = Array(repeating: [], count: step.nodeCount) }
+      let old = previous[step.node.index]
+      previous[step.node.index] = step.process.disk.keyStates
+      guard step.process.settings.rule == .lamport else { return }
+      let key: String
+      var incoming: [Version] = []
+      switch step.trigger {
+      case .message(.replicate(let name, let versions), _): (key, incoming) = (name, versions)
+      case .request(.write(let name, _, _), _), .request(.merge(let name, _, _), _): key = name
+      default: return
+      }
+      let state = old.first { $0.key == key }
+      let kept = step.process.disk.versions(of: key)
+      let unseen = incoming.filter { state?.seenWrites.contains($0.clock.dot) != true }
+      let losers = (unseen + (state?.versions ?? [])).filter { version in
+        !kept.contains { version.isKnown(to: $0) }
+      }
+      guard !losers.isEmpty else { return }
+      erasures.record(losers.map { Erasures.Victim(copy: $0.copy(of: key)) }, on: step.node, at: step.time)
+    }
+
     mutating func observe(_ step: Step<Server>) {
+      noteLosers(in: step)
       guard case .request(let request, let call) = step.trigger else { return }
       let disk = step.process.disk
       if case .read(let key) = request, hasReusedDots {

@@ -20,49 +20,74 @@ extension VersionVectors: Illustrated {
     let slotCounts = keys.map { key in
       min(maxSiblings, max(1, disks.map { $0.versions(of: key).count }.max() ?? 0))
     }
+    let holdings = disks.map {
+      $0.keyStates.flatMap { state in state.versions.map { $0.copy(of: state.key) } }
+    }
+    let chips = WriteChips(run, holdings: holdings)
     let rows = disks.enumerated().map { index, disk in
       let cells = keys.indices.flatMap { column -> [ReplicaTable.Cell?] in
         let versions = disk.versions(of: keys[column])
         return (0..<slotCounts[column]).map { slot in
           guard slot < versions.count else { return nil }
-          return cell(for: versions[slot], isSibling: versions.count > 1, outcome: outcomes[column], in: run)
+          return cell(for: versions[slot], outcome: outcomes[column], chips: chips, in: run)
         }
       }
-      let held = keys.map(disk.versions)
-      return ReplicaTable.Row(Card(NodeID(index), ["replica"]), cells: cells, remark: remark(held, outcomes))
+      let victim = run.witness(Ancestry.self).erasures.recent(on: NodeID(index), in: run)
+      let erased = victim.map { Caption(erased: chips.chip(for: $0.copy)) }
+      return ReplicaTable.Row(
+        Card(NodeID(index), ["replica"]), cells: cells,
+        remark: erased ?? remark(keys.map(disk.versions), outcomes))
     }
     let names = zip(keys, slotCounts).flatMap { key, count in
       Array(repeating: Caption(key), count: count)
     }
     let focusKey = keys.firstIndex { $0 == recent.operations.last { $0.key != nil }?.key } ?? 0
     var table = ReplicaTable(
-      rule == .vectors
-        ? Caption(
-          "Version vectors [writes at \(run.roster.nodes.joined(separator: ", "))]", or: "Version vectors",
-          "Vectors")
-        : Caption("Lamport timestamps", or: "Lamport"),
+      title(of: run),
       columns: .named(names.isEmpty ? ["value"] : names, focus: slotCounts.prefix(focusKey).reduce(0, +)),
       rows: rows)
+    table.namesLinks = false
     let conflicts = outcomes.filter { $0.count > 1 }
     table.remark = explanation(of: conflicts.first, rule: rule, roster: run.roster)
     let lost = run.lostWrites
     let writes = disks.flatMap { $0.acceptedWrites.suffix(recentWriteCount) }
-    if !keys.isEmpty { table.versionTree = tree(of: keys[focusKey], on: disks, lost: lost, rule: rule) }
+    if !keys.isEmpty {
+      table.versionTree = tree(of: keys[focusKey], on: disks, lost: lost, rule: rule, chips: chips)
+    }
     let conflictHeadline = Headline(
       count: conflicts.count, "key", "in conflict",
       state: conflicts.isEmpty ? .normal : .waiting)
     let loss = qualified(recent.lostWritesHeadline(lost), keys: keys, in: run)
-    let captions = MessageCaptions.namingReceivers(in: run.roster) { view in
-      if case .replicate = message(in: view) { "update" } else { nil }
-    }
     return Diagram(
       headlines: rule == .vectors ? [conflictHeadline, loss] : [loss],
       // More than three boxes would be too narrow for their vectors.
-      ReplicaRows([table], clients: recent.clients(lost: lost), prefersBoxes: disks.count <= 3),
+      ReplicaRows([table], clients: recent.clients(lost: lost, chips: chips), prefersBoxes: disks.count <= 3),
       ruler(
         of: writes.map(\.version), siblings: conflicts.flatMap { $0 }, lost: lost, span: recent.timeSpan,
         in: run),
-      messages: captions)
+      messages: captions(chips: chips, disks: disks, roster: run.roster))
+  }
+
+  private static func title(of run: Simulation<Self>) -> Caption {
+    guard run.system.rule == .vectors else { return Caption("Lamport timestamps", or: "Lamport") }
+    let names = run.roster.nodes.joined(separator: ", ")
+    return Caption("Version vectors [writes at \(names)]", or: "Version vectors", "Vectors")
+  }
+
+  /// Returns captions in which an update is the chip of its latest write.
+  private static func captions(chips: WriteChips, disks: [Server.Disk], roster: Roster) -> MessageCaptions {
+    let states = disks.map(\.keyStates)
+    return chips.adding(
+      to: .namingReceivers(in: roster) { _ in nil },
+      cargo: { view in
+        guard case .replicate(let key, let versions)? = message(in: view),
+          let version = versions.max(by: { $0.callNumber < $1.callNumber })
+        else { return nil }
+        let seen = states[view.name.to.index].first { $0.key == key }?.seenWrites
+        return Cargo(
+          chips.chip(for: version.copy(of: key)), operation: version.callNumber,
+          isAwaited: seen?.contains(version.clock.dot) != true)
+      })
   }
 
   /// Keeps a count of lost writes from reassuring anyone if it's unreliable, or about to go up.
@@ -84,7 +109,9 @@ extension VersionVectors: Illustrated {
   }
 
   /// Draws how a key's current versions are related, along with any that a timestamp has discarded.
-  private static func tree(of key: String, on disks: [Server.Disk], lost: [Operation], rule: Rule)
+  private static func tree(
+    of key: String, on disks: [Server.Disk], lost: [Operation], rule: Rule, chips: WriteChips
+  )
     -> [Caption]
   {
     let current = disks.flatMap { $0.versions(of: key) }.withoutSuperseded
@@ -93,9 +120,8 @@ extension VersionVectors: Illustrated {
     func isLost(_ version: Version) -> Bool { lost.contains { $0.number == version.callNumber } }
     let leaves = (current + recent.filter(isLost).withoutSuperseded).sorted { $0.callNumber < $1.callNumber }
     return VersionTree(leaves, after: recent).rows { version in
-      let text = version.description(under: rule)
-      if isLost(version) { return Caption("\(text) lost", or: "\(version.value) lost", "lost", state: .bad) }
-      return Caption(text, or: version.value, state: current.count > 1 ? .waiting : .strong)
+      let chip = chips.chip(for: version.copy(of: key))
+      return version.caption(as: isLost(version) ? chip.with(.erased) : chip, under: rule)
     }
   }
 
@@ -125,15 +151,17 @@ extension VersionVectors: Illustrated {
   }
 
   private static func cell(
-    for version: Version, isSibling: Bool, outcome: [Version], in run: Simulation<VersionVectors>
+    for version: Version, outcome: [Version], chips: WriteChips, in run: Simulation<VersionVectors>
   )
     -> ReplicaTable.Cell
   {
-    let text = version.description(under: run.system.rule)
+    let chip = chips.chip(version.value, ofWrite: version.callNumber)
+    let caption = version.caption(as: chip, under: run.system.rule)
     let isCurrent = outcome.contains(version)
     let writer = run.roster.name(run.operation(version.callNumber).client)
     return ReplicaTable.Cell(
-      Caption(text, or: text, version.value, state: isCurrent && !isSibling ? .normal : .waiting),
+      // The vector goes only after the key's name has.
+      caption.preferring(caption.text).spoken(as: caption.spokenText),
       note: isCurrent ? "by \(writer)" : "outdated", isSettled: isCurrent)
   }
 
@@ -141,15 +169,16 @@ extension VersionVectors: Illustrated {
   private static func remark(_ held: [[Version]], _ outcomes: [[Version]]) -> Caption? {
     if let missing = zip(held, outcomes).flatMap({ own, all in all.filter { !own.contains($0) } }).first {
       // The same value can be written twice, and only the version tells the two apart.
-      if held.joined().contains(where: { $0.value == missing.value }) {
-        return Caption(
-          "lacks a version of \(missing.value)", or: "lacks a version", "behind", state: .waiting)
+      let isRepeat = held.joined().contains { $0.value == missing.value }
+      let words = isRepeat ? "lacks a version of \(missing.value)" : "doesn't have \(missing.value)"
+      // One side of a conflict isn't older than the other.
+      let isStale = zip(held, outcomes).contains { own, all in
+        !all.isEmpty && !own.contains(where: all.contains)
       }
-      return Caption("doesn't have \(missing.value)", or: "lacks \(missing.value)", "behind", state: .waiting)
+      return isStale ? Caption("stale", state: .waiting).spoken(as: words) : .unwritten(words)
     }
     guard let siblings = held.first(where: { $0.count > 1 }) else { return nil }
-    return Caption(
-      "conflict: \(siblings.count) siblings", or: "\(siblings.count) siblings", "conflict", state: .bad)
+    return Caption("siblings", state: .waiting).spoken(as: "conflict: \(siblings.count) siblings")
   }
 
   private static func explanation(of conflict: [Version]?, rule: Rule, roster: Roster) -> Caption {
@@ -162,10 +191,20 @@ extension VersionVectors: Illustrated {
         "\(vectors) are concurrent: neither vector dominates", or: "Concurrent writes", state: .waiting)
     }
     let names = roster.nodes.joined(separator: " ")
-    return rule == .vectors
-      ? Caption(
-        "A version vector counts the writes at each replica: [\(names)]", or: "[\(names)]", state: .muted)
-      : Caption(
-        "The highest Lamport timestamp wins, even over an unseen write", or: "Highest wins", state: .muted)
+    return .unwritten(
+      rule == .vectors
+        ? "A version vector counts the writes at each replica: [\(names)]"
+        : "The highest Lamport timestamp wins, even over an unseen write")
+  }
+}
+
+extension VersionVectors.Version {
+  func copy(of key: String) -> WriteChips.Copy { WriteChips.Copy(key: key, value: value, write: callNumber) }
+
+  /// Returns the version's chip, followed by its vector or its timestamp in gray.
+  fileprivate func caption(as chip: Chip, under rule: VersionVectors.Rule) -> Caption {
+    let words = description(under: rule)
+    return Caption(shortening: [[chip]], state: .muted).preferring(chip.text + words.dropFirst(value.count))
+      .spoken(as: words)
   }
 }

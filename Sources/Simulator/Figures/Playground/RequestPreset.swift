@@ -29,6 +29,7 @@ public struct RequestPreset: Sendable {
   public enum Suggestion: Sendable {
     case first
     /// The value that has gone unused for longest, so that a write can be told from the ones before it.
+    /// The menu also takes a value of the learner's own.
     case fresh
     /// The value that was used last, for a request that reads or removes something.
     case latest
@@ -48,6 +49,9 @@ public struct RequestPreset: Sendable {
   private var choices: Choices
   private var suggestion = Suggestion.first
   private var senderNames: [String] = []
+
+  /// Which word of the request is the value that it writes, if the learner may put any other there.
+  public private(set) var ownValueIndex: Int?
 
   /// Creates a request that its key sends at once.
   public init(_ key: Character, _ label: String, _ request: String) {
@@ -69,6 +73,7 @@ public struct RequestPreset: Sendable {
     let pattern = Choice(label: choiceLabel ?? "\(label) {}", request: request)
     self.init(key, label, .listed(values.map(pattern.filled)))
     self.suggestion = suggestion
+    if suggestion == .fresh { ownValueIndex = pattern.words.firstIndex(of: Word("{}")) }
   }
 
   /// Creates a menu of the nodes other than the sender, whose names take the place of `{}`.

@@ -74,6 +74,6 @@ public struct ReplicaRows: Figure, Equatable {
   public func sentences(in world: any NodeSource) -> [String] {
     tables.flatMap { $0.sentences(in: world) }
       + parties.compactMap { $0.cardWithVerdict.sentence(in: world) }
-      + (remark.map { ["\($0.text)."] } ?? [])
+      + (remark.map { ["\($0.spokenText)."] } ?? [])
   }
 }

@@ -68,6 +68,9 @@ public struct ReplicaTable: Equatable, Sendable {
     /// An acknowledged entry that this log used to have.
     public var overwritten: Cell?
 
+    /// A word for the end of the row, in a table that has an `endingTitle`.
+    public var ending: Caption?
+
     /// Where the replica itself believes the commit line is.
     public var knownBoundary: Boundary?
 
@@ -156,6 +159,10 @@ public struct ReplicaTable: Equatable, Sendable {
   /// How the current versions descend from an earlier one, as the rows of a small tree.
   public var versionTree: [Caption] = []
 
+  /// The heading of the rows' endings. A log that has one is packed to go beside another figure: it has no
+  /// roles or links, and each column is only as wide as its entries.
+  public var endingTitle: String?
+
   /// A sentence about the table as a whole.
   public var remark: Caption?
 
@@ -199,6 +206,10 @@ public struct ReplicaTable: Equatable, Sendable {
     table.rows = rows.sorted { $0.card.node < $1.card.node }.map {
       Row($0.card.seen(by: viewpoint), cells: $0.card.node == viewpoint ? cells : [])
     }
+    table.endingTitle = endingTitle
+    if let index = table.rows.firstIndex(where: { $0.card.node == viewpoint }) {
+      table.rows[index].ending = ownRow?.ending
+    }
     table.links = if case .leader = links { .leader(nil) } else { links }
     table.boundary = ownRow?.knownBoundary
     table.quorums = quorums.filter { $0.coordinator == viewpoint }
@@ -212,7 +223,7 @@ public struct ReplicaTable: Equatable, Sendable {
   /// Returns a cell without the markings that come from comparing it with the other replicas.
   private func ownView(of cell: Cell, column: Int, boundary: Boundary?) -> Cell {
     let isSettled = boundary.map { (firstPosition ?? 0) + column < $0.position } ?? true
-    var caption = cell.caption.withoutHue
+    var caption = cell.caption.withoutHue.marking(asSettled: isSettled)
     if case .identity = caption.state { return Cell(caption, isSettled: isSettled) }
     caption.state = if boundary == nil { .normal } else if isSettled { .good } else { .waiting }
     return Cell(caption, isSettled: isSettled)
@@ -231,7 +242,7 @@ public struct ReplicaTable: Equatable, Sendable {
     }
     return [([title.text] + facts).joined(separator: "; ") + "."]
       + rows.compactMap { sentence(about: $0, in: world) } + quorumSentences
-      + (remark.map { ["\($0.text)."] } ?? [])
+      + (remark.map { ["\($0.spokenText)."] } ?? [])
   }
 
   private var boundaryText: String? {
@@ -248,7 +259,7 @@ public struct ReplicaTable: Equatable, Sendable {
     }
     let contents: [String] =
       switch columns {
-      case .log: row.cells.suffix(Self.spokenEntryCount).compactMap { $0?.caption.text }
+      case .log: row.cells.suffix(Self.spokenEntryCount).compactMap { $0?.caption.spokenText }
       case .named(let names, _):
         zip(names, row.cells).compactMap { name, cell in
           cell.map { "\(name.text): \($0.caption.spokenText)" }

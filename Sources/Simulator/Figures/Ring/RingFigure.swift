@@ -176,7 +176,7 @@ public struct RingFigure: Figure {
         member.card.sentence(in: world),
       ]
     }
-    let all = [placementSentence(in: world.roster)] + facts + [remark.map { "\($0.text)." }]
+    let all = [placementSentence(in: world.roster)] + facts + [remark.map { "\($0.spokenText)." }]
     return all.compactMap { $0 } + (routing?.sentences ?? [])
   }
 

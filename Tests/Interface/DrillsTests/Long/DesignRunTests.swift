@@ -50,7 +50,7 @@ import Testing
     #expect(app.frame(Size(80, 24)).rows.contains { $0.contains("took over") })
     try type("seek -7s", &app)
     #expect(primaries(app) == ["db1a"])
-    try app.press("z 1 p space enter")
+    try app.press("z 1 p enter")
     try type("seek +3s", &app)
     #expect(primaries(app).count == 2)
     try type("save-run \(home.folder)/run.netsplit", &app)

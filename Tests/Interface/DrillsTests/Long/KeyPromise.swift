@@ -146,6 +146,7 @@ struct KeyPromise {
 
   private func isChoiceMade(_ before: PlayScreen, _ after: PlayScreen) -> Bool {
     if case .hunt? = after.overlay { return before.huntSearch == nil && after.huntSearch != nil }
+    if case .ownValue? = after.overlay { return true }
     return after.overlay?.isDialog != true
   }
 

@@ -238,8 +238,8 @@ import Testing
   }
 
   @Test(arguments: [
-    ("3 p space enter", "n3"), ("3 p enter left tab space enter", "n3"),
-    ("1 p space down down down space enter", "n1"), ("p 1 enter", "n1 and west"),
+    ("3 p enter", "n3"), ("3 p space enter left tab space enter", "n3"),
+    ("1 p down down down space enter", "n1"), ("p 1 enter", "n1 and west"),
     ("p 1 4 enter", "n1 and west"),
     ("p 4 1 enter", "n1 and west"), ("p 1 4 4 enter", "n1"), ("p 1 4 1 enter", "west"),
     ("p 1 1 3 enter", "n3"), ("p 1 3 enter", "n1, n3 and west"), ("p 3 enter p 3 enter", "n3"),

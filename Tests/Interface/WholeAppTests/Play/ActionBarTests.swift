@@ -45,7 +45,7 @@ import Testing
 
   @Test func `the picture follows the checklist's cursor, and Enter needs a check`() throws {
     var play = try PlayScreen.free("raft")
-    press("2 p enter right", &play)
+    press("2 p space enter right", &play)
     #expect(play.context.stageOptions.selection == .node(NodeID(2)) && play.session.movesSoFar.isEmpty)
     press("space tab space space enter", &play)
     #expect(play.world.partitionSides.first == [NodeID(2)] && play.selection == .node(NodeID(1)))
@@ -150,9 +150,8 @@ import Testing
     }
   }
 
-  @Test(arguments: ["", "1", "4"]) func `a partition's keys don't depend on the selection`(_ keys: String)
-    throws
-  {
+  @Test(arguments: ["", "1 L", "4 L"])
+  func `a partition's keys don't depend on an earlier selection`(_ keys: String) throws {
     var play = try PlayScreen.free("heartbeat-failover")
     press("\(keys) p 1 4 enter", &play)
     #expect(play.world.partitionSides.contains([NodeID(0), NodeID(3)]))

@@ -25,8 +25,14 @@ import Testing
     return Golden.text(canvas)
   }
 
+  /// Draws a picture without its values. Where those travel, other losses aren't named.
   private func board(of world: any World, _ size: Size) -> Board {
-    StagePane(world.diagram(), scene: Scene(world), theme: Theme(.mono)).backdrop(in: Rect(size)).board
+    let full = world.diagram()
+    var messages = full.messages
+    messages.cargo = nil
+    var diagram = Diagram(headlines: full.headlines, messages: messages)
+    diagram.figures = full.figures
+    return StagePane(diagram, scene: Scene(world), theme: Theme(.mono)).backdrop(in: Rect(size)).board
   }
 
   @Test(arguments: [

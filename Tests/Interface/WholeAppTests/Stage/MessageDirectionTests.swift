@@ -54,7 +54,7 @@ import Testing
       let hidesBend = board.bounds.cells.contains {
         "╭╮╰╯├┤┬┴".unicodeScalars.contains(board.canvas[$0].scalar) && heads.contains(picture[$0].scalar)
       }
-      #expect(text.contains("n1 crashed") && !text.contains(#/[·►]1.n1/#) && !hidesBend, "\(text)")
+      #expect(text.contains("crashed") && !text.contains(#/[·►]1.n1/#) && !hidesBend, "\(text)")
     }
   }
 

@@ -71,12 +71,12 @@ import Testing
     }
   }
 
-  @Test func `entries on the minority side are unsettled, and have their term's color`() throws {
+  @Test func `entries on the minority side are unsettled, and have their write's color`() throws {
     let table = try Self.figure(of: Self.partitionedRaft()).tables[0]
     #expect(table.boundary?.position == 4)
     #expect(table.rows.map { $0[1]?.isSettled } == [false, false, true, true, true])
-    #expect(table.rows.map { $0[1]?.caption.state } == [1, 1, 2, 2, 2].map { State.identity($0) })
-    #expect(table.rows.map { $0.remark?.state == .bad } == [true, true, false, false, false])
+    let book = Chip.value("book", hue: 0, standing: .pending)
+    #expect(table.rows.map { $0[1]?.caption.chip } == [book, book, nil, nil, nil])
   }
 
   @Test func `committed entries stay settled when every server crashes`() throws {
@@ -116,7 +116,7 @@ import Testing
   @Test func `a node's view shows only its own log and its own commit index`() throws {
     let figure = try Self.figure(of: Self.partitionedRaft())
     let table = figure.seen(by: NodeID(0)).tables[0]
-    #expect(table.rows[0].cells == figure.tables[0].rows[0].cells)
+    #expect(table.rows[0].cells.map { $0?.caption.text } == ["·", "(book)", "(book)"])
     #expect(table.rows.dropFirst().allSatisfy { $0.cells.isEmpty })
     #expect(table.boundary?.position == 2 && table.rows.allSatisfy { $0.remark == nil })
   }
@@ -210,9 +210,10 @@ import Testing
         "op ben merge plan cake", "seek +1s",
       ])
     let tree = try Self.figure(of: play).tables[0].versionTree.map(\.text)
-    #expect(tree == ["tea [1 0 0]", "├► soup [2 0 0]", "╰► cake [1 1 0]"])
+    #expect(tree == ["[tea] [1 0 0]", "├► [soup] [2 0 0]", "╰► [cake] [1 1 0]"])
     let screen = try Self.backdrop(of: play, Size(80, 13)).board.canvas.rows.joined()
-    #expect(tree.allSatisfy { screen.contains($0) })
+    func bare(_ text: String) -> String { text.filter { !"[] ".contains($0) } }
+    #expect(tree.allSatisfy { bare(screen).contains(bare($0)) }, "\(screen)")
   }
 
   @Test func `a counter's bar has a gap for each like that the replica hasn't merged`() throws {

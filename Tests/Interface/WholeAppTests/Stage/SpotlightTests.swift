@@ -179,7 +179,8 @@ import Testing
   @Test func `a scene's callout dims nothing, since its page may explain any part of the picture`() throws {
     func style(ofOtherNodeWith line: String) throws -> [Style] {
       let scene = "```scene\nuntil 1s\n\(line)```\nLook at all of it.\n\n## later · Later\n```predict p1"
-      var play = PlayScreen(try Lesson.parse(Self.prediction.replacing("```predict p1", with: scene)))
+      let text = Self.prediction.replacing("seat-booking", with: "kafka")
+      var play = PlayScreen(try Lesson.parse(text.replacing("```predict p1", with: scene)))
       play.size = Size(120, 35)
       let (screen, map) = play.renderWithStageMap()
       #expect(screen.rows.contains { $0.contains(Self.words) } == !line.isEmpty)
@@ -205,7 +206,7 @@ import Testing
 
     ## guess · Guess
     ```scenario
-    system kafka
+    system seat-booking
     ```
     ```predict p1
     What happens?

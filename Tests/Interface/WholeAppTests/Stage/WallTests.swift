@@ -92,12 +92,12 @@ import Testing
 
   @Test func `a message that's lost in any other way doesn't slide`() throws {
     let still = try still("crash n3", at: 105, then: "cut n2-n3", "seek 130ms")
-    #expect(still.map.blockedMessages.isEmpty, still.report)
+    #expect(still.map.blockedMessages.allSatisfy { $0.arrival == $0.loss.time }, still.report)
   }
 
-  @Test func `a value that's lost at a crashed replica is named in the label`() throws {
+  @Test func `a value that's lost at a crashed replica rests beside it`() throws {
     let lines = ["set workload off", "crash n3", "op user write greeting plum", "seek 100ms"]
     let still = try StageStill("replicated-kv", lines)
-    #expect(still.map.lossLabels.contains { $0.text.contains("plum") }, still.report)
+    #expect(still.map.blockedMessages.count == 1 && !still.looseChips("plum").isEmpty, still.report)
   }
 }

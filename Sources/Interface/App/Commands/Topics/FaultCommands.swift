@@ -114,6 +114,7 @@ struct OpenMoveMenuCommand: UserCommand {
     if let move = play.controller.legalMoves.suggestion(among: menu.moves) {
       menu.cursor = menu.choices.firstIndex { $0.moves.contains(move) } ?? 0
     }
+    menu.ownValue = OwnValueDialog.Form(like: menu.moves[0], in: play)
     return .present(.moveMenu(menu), message: play.hasScreen ? StatusText(menu.question) : "")
   }
 }

@@ -245,6 +245,7 @@ struct SelectTargetCommand: UserCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     play.selection = target
+    play.notePick()
     switch target {
     case .node(let id):
       let audience = play.controller.audience

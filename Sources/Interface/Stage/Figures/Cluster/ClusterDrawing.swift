@@ -32,8 +32,32 @@ extension Cluster: DrawableFigure {
     ClusterLinks(links: wiredLinks, wall: wall).draw(on: &board) { board in
       markPartition(in: plan, on: &board)
     }
+    for client in clients {
+      guard let slot = layout.slots[client.card.node], !slot.format.isBoxed, slot.format.lines == 1 else {
+        continue
+      }
+      board.draw(partOf: slot.node) { drawValue(of: client.card, beside: slot.rect, on: &$0, in: rect) }
+    }
     drawRemarks(
       showsOnlyNames ? roleRemarks(in: board.scene) + remarks : remarks, layout: layout, on: &board, in: rect)
+  }
+
+  /// Puts the value of a client's request next to it, if its one line only had room for the outcome.
+  private func drawValue(of client: Card, beside slot: Rect, on board: inout Board, in rect: Rect) {
+    guard let chip = client.lines.dropFirst().first?.caption.chip, !board.scene.isDown(client.node),
+      let outcome = client.lines[0].caption.wording(fitting: slot.width)
+    else { return }
+    let line = Spot(slot.middle.x, slot.y + 1, .center).area(width: outcome.columns)
+    let spots = [
+      Spot(centeredOn: slot, y: slot.maxY), Spot(line.maxX + 1, line.y), Spot(line.x - 2, line.y, .right),
+      Spot(centeredOn: slot, y: slot.y - 1), Spot(slot.middle.x - 1, slot.y - 1, .right),
+      Spot(slot.middle.x + 1, slot.y - 1), Spot(slot.x, slot.y - 1),
+    ]
+    let near = spots.filter {
+      !board.map.hasWall(between: slot.middle, and: $0.area(width: chip.text.columns))
+    }
+    for cover in [Occupancy.Cover.nothing, .lines]
+    where board.label(chip.caption, at: near, over: cover, within: rect) != nil { return }
   }
 
   /// Writes `to n3` after a client that has left its own server, in place of a wire that would wind across a

@@ -78,9 +78,11 @@ struct ClusterLinks {
   }
 
   /// Returns whether to draw a link that runs into the wall. One arrow is enough to show that a sender is
-  /// blocked, so of its stubs with the same label, only the shortest is drawn.
+  /// blocked, so unless values travel, only the shortest of its stubs with the same label is drawn.
   private func showsStub(of link: Cluster.Link, length: Int, on board: Board) -> Bool {
     guard link.isDirected, !link.isOptional else { return false }
+    // A value may slide along any of them.
+    if board.carriesValues { return true }
     // A stub of length 0 would be invisible, so it ranks last. The receiver's ID breaks ties.
     func rank(length: Int, receiver: NodeID) -> (Int, NodeID) { (length == 0 ? .max : length, receiver) }
     let hasBetterStub = links.contains { other in

@@ -59,7 +59,11 @@ struct CellTile {
   /// Draws a value as the same chip that it is everywhere else, instead of a tile.
   private func drawChip(on board: inout Board, in rect: Rect) {
     let spans = board.theme.spans(of: text, from: isFaded ? cell.caption.showing(nil) : cell.caption)
-    board.write(spans, at: Point(rect.x + (rect.width - text.columns) / 2, rect.y + (rect.height - 1) / 2))
+    let y = rect.y + (rect.height - 1) / 2
+    board.write(spans, at: Point(rect.x + (rect.width - text.columns) / 2, y))
+    if rect.height > 3, cell.note.columns <= rect.width {
+      board.write(cell.note, .muted, at: Point(rect.x + (rect.width - cell.note.columns) / 2, y + 1))
+    }
     board.reserve(rect)
   }
 

@@ -147,7 +147,7 @@ struct ReplicaBoxesLayout {
     func hasNoClient(_ replica: Box) -> Bool { !clients.contains { $0.area.x == replica.area.x } }
     guard let bottom = clients.first?.area.maxY, let above = replicas.last(where: hasNoClient)?.area
     else { return nil }
-    let maxHeight = 4
+    let maxHeight = 3
     let height = min(maxHeight, bottom - above.maxY)
     return Rect(x: above.x, y: bottom - height, width: above.width + 1, height: height)
   }
@@ -277,7 +277,7 @@ private struct ReplicaBoxText {
       let suffix = format.hasNote && !cell.note.isEmpty ? " \(cell.note)" : ""
       let state = cell.caption.state == .normal ? .strong : cell.caption.state
       return Caption(prefix + wordings[min(format.wordingIndex, wordings.count - 1)] + suffix, state: state)
-        .showing(cell.caption.chip)
+        .showing(all: cell.caption.chips)
     }
   }
 
@@ -312,8 +312,8 @@ private struct ReplicaBoxText {
     if let remark = row.remark {
       // Drop the leading arrow, which only makes sense in a table, where it points at the row's last cell.
       let wordings = remark.wordings.map { wording in wording.drop { "◄ ".contains($0) } }
-      if let text = wordings.first(where: { $0.count <= width }) {
-        lines.append(Card.Line(String(text), state: remark.state))
+      if let text = wordings.first(where: { $0.count <= width }), !text.isEmpty {
+        lines.append(Card.Line(Caption(String(text), state: remark.state).showing(all: remark.chips)))
       }
     }
     let maxCellCount = table.length

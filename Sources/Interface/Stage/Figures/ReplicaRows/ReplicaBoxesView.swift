@@ -37,10 +37,10 @@ struct ReplicaBoxesView {
     }
   }
 
+  /// A tree of one version would only repeat the cards.
   private func drawVersionTree(on board: inout Board) {
-    guard let rect = layout.versionTreeArea, !layout.table.versionTree.isEmpty else { return }
-    let heading = Caption("Version history", or: "History", state: .muted)
-    let rows = ([heading] + layout.table.versionTree).suffix(rect.height)
+    guard let rect = layout.versionTreeArea, layout.table.versionTree.count > 1 else { return }
+    let rows = layout.table.versionTree.suffix(rect.height)
     board.draw(lit: true) { board in
       for (index, row) in rows.enumerated() {
         board.label(row, at: [Spot(rect.x, rect.y + index, width: rect.width)])

@@ -20,7 +20,9 @@ extension ReplicaRows: DrawableFigure {
         figure.tables[table].quorums[quorum].dissolveIfBroken(in: board.scene)
       }
     }
-    if prefersBoxes, let layout = ReplicaBoxesLayout(figure, in: rect, scene: board.scene) {
+    if let table = tables.first, table.endingTitle != nil {
+      PackedLogView(table, in: rect, roster: board.scene.roster).draw(on: &board)
+    } else if prefersBoxes, let layout = ReplicaBoxesLayout(figure, in: rect, scene: board.scene) {
       ReplicaBoxesView(layout: layout).draw(on: &board)
     } else {
       let layout = ReplicaRowsLayout(
@@ -56,7 +58,7 @@ extension ReplicaRows: DrawableFigure {
       let y = min(last.area.maxY + 1, layout.area.maxY - 1)
       if y >= last.area.maxY {
         let note = "\(names) is empty"
-        let trouble = layout.emptyTables.compactMap(\.subtitle).first { $0.state.isTroubled }
+        let trouble = layout.emptyTables.compactMap(\.subtitle).first { $0.state == .bad }
         let spots = [last.cellsX, last.area.x].map { Spot($0, y, width: last.area.maxX - $0) }
         board.label(trouble?.map { "\(note), \($0)" } ?? Caption(note, state: .muted), at: spots)
       }

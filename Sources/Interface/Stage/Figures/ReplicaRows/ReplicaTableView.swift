@@ -198,7 +198,7 @@ struct ReplicaTableView {
     if layout.busWidth > 0, hasHighlightedRole, let tag = row.row.card.tag {
       let tagged = role.map { "\($0) \(tag.shortText)" }
       role = Caption(tagged.text, or: tagged.shortText, role.text, role.shortText, state: role.state)
-        .showing(role.chip)
+        .showing(all: role.chips)
     }
     board.label(role, at: [Spot(x, row.y, width: width)])
     let roleWidth = 9

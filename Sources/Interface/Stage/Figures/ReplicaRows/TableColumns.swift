@@ -51,6 +51,7 @@ struct TableColumns {
   private static let formats: [(wordingIndex: Int, padding: Int)] = [
     (0, 1), shortPaddedFormat, (1, 0), (2, 1), (2, 0), (3, 0),
   ]
+  private static let chipFormats: [(wordingIndex: Int, padding: Int)] = [(0, 0), (1, 0)]
   private static let shortPaddedFormat = (wordingIndex: 1, padding: 1)
 
   /// The columns after the end of a long log that are kept free for remarks, if there's plenty of room.
@@ -62,6 +63,9 @@ struct TableColumns {
   // The limits on how many entries a log tries to fit by shortening their text.
   private static let minWantedEntries = 3
   private static let maxWantedEntries = 8
+
+  /// The width that a log's chips may always have.
+  private static let minChipWidth: Int = 8
 
   /// How many of a log's latest entries are measured to choose the cells' width.
   private static let measuredEntryCount = 24
@@ -123,7 +127,9 @@ struct TableColumns {
     let wantedCount = max(Self.minWantedEntries, min(longestLog, Self.maxWantedEntries))
     let headingWidth = max(2, "\(firstPosition + length)".columns)
     var cellWidth = 0
-    for format in Self.formats {
+    // A chip has margins of its own. It's never given up to fit more entries, since older ones can scroll.
+    let hasChips = peers.contains { $0.rows.contains { $0.cells.contains { $0?.caption.chip != nil } } }
+    for format in hasChips ? Self.chipFormats : Self.formats {
       wordingIndex = format.wordingIndex
       padding = format.padding
       cellWidth = max(headingWidth, widestRecentEntry(in: peers, showsNotes: showsNotes))
@@ -134,6 +140,8 @@ struct TableColumns {
       }
       if neededWidth <= entriesWidth { break }
     }
+    // One long value mustn't push every column out of the table.
+    if hasChips { cellWidth = min(cellWidth, max(Self.minChipWidth, entriesWidth / 2)) }
 
     // Show forked logs in full, for comparison, if that leaves two thirds of the room for remarks.
     let pitch = cellWidth + 1

@@ -190,7 +190,7 @@ struct RingTable {
     for (index, caption) in shown.enumerated() {
       let text = caption.wording(fitting: caption.shortText.columns + spare) ?? caption.shortText
       spare -= text.columns - caption.shortText.columns
-      spans.append(Span((index > 0 ? separator : "") + text, theme.style(caption.state)))
+      spans += theme.spans(of: (index > 0 ? separator : "") + text, from: caption)
     }
     return spans
   }

@@ -29,28 +29,54 @@ extension Kafka: MultiPicture {
     let replicas = run.replicas
     let recent = RecentRequests(run)
     let lost = run.lostWrites
-    let partitions = (0..<partitionCount).map { PartitionSummary($0, in: run, lost: lost, detail: detail) }
-    var figure = ReplicaRows(partitions.map(\.table), clients: recent.clients(lost: lost))
+    let chips = chips(in: run)
+    let partitions = (0..<partitionCount).map {
+      PartitionSummary($0, in: run, lost: lost, detail: detail, chips: chips)
+    }
+    var figure = ReplicaRows(partitions.map(\.table), clients: recent.clients(lost: lost, chips: chips))
     for index in figure.clients.indices {
       let acks = Card.Line("acks=\(run.system.acks.settingText)", state: .muted)
       figure.clients[index].card.lines = figure.clients[index].card.lines.prefix(1) + [acks]
     }
     figure.readers = consumers.map { consumerParty(replicas[$0.index], in: run) }
-    figure.sink = ReplicaRows.Party(bankCard(replicas[bank].ledger, partitions: partitions))
+    figure.sink = ReplicaRows.Party(bankCard(replicas[bank].ledger, partitions: partitions, chips: chips))
     figure.controller = ReplicaRows.Party(controllerCard(replicas.cluster, in: run))
     let troubles = partitions.compactMap(\.trouble)
     let duplicate = picture == .consumerLag ? ignoredDuplicate(in: run) : nil
     figure.remark = troubles.first { $0.state == .bad } ?? duplicate ?? troubles.first
     if figure.remark == nil, detail != .records {
-      figure.remark = Caption(
-        "Followers copy the leader's log, and consumers read up to the high watermark", state: .muted)
+      figure.remark = .unwritten(
+        "Followers copy the leader's log, and consumers read up to the high watermark")
     }
     let health =
       picture == .consumerLag
       ? consumerLag(in: partitions) : replication(of: partitions, detail: detail, in: run)
     let headlines = [errors(in: partitions, lostCount: lost.count)] + (detail == .records ? [] : [health])
     let captions = MessageCaptions { caption(for: $0, detail: detail) }
-    return Diagram(headlines: headlines, figure, messages: captions)
+    return Diagram(headlines: headlines, figure, messages: chips.adding(to: captions, copy: copy))
+  }
+
+  /// Gives hues to the last payments of each partition's latest key.
+  private static func chips(in run: Simulation<Kafka>) -> WriteChips {
+    let holdings = run.replicas.map { replica -> [WriteChips.Copy] in
+      let records = replica.disk?.logs.flatMap { $0.records.suffix(Chip.hueCount) } ?? []
+      let posted = replica.disk?.ledger.suffix(Chip.hueCount).map(\.record) ?? []
+      return (records + posted).map(\.copy)
+    }
+    let recent = run.latestOperations.compactMap(\.key)
+    let keys = (0..<partitionCount).map { number in recent.last { partition(of: $0) == number } ?? "" }
+    return WriteChips(run, holdings: holdings, keys: keys) { Record.amount($1) }
+  }
+
+  /// Returns the payment in a message. A batch goes by its last one, though a consumer only takes its first.
+  @Sendable private static func copy(in view: MessageSnapshot) -> WriteChips.Copy? {
+    switch message(in: view) {
+    case .records(let records, _, _, _, _):
+      (consumers.contains(view.name.to) ? records.first : records.last)?.copy
+    case .forward(let record, _): record.copy
+    case .post(let entry): entry.record.copy
+    default: nil
+    }
   }
 
   /// Describes the latest payment that the bank received again and ignored, which its ledger can't show.
@@ -153,17 +179,25 @@ extension Kafka: MultiPicture {
       verdict: isCutOff ? Caption("can't fetch", or: "cut off", state: .bad) : nil)
   }
 
-  private static func bankCard(_ ledger: CallLog<LedgerEntry>, partitions: [PartitionSummary]) -> Card {
+  private static func bankCard(
+    _ ledger: CallLog<LedgerEntry>, partitions: [PartitionSummary], chips: WriteChips
+  ) -> Card {
     guard !ledger.isEmpty else {
       return Card(bank, [Card.Line("nothing posted", or: "no payments", state: .muted)])
     }
     let count = "\(ledger.count) posted"
-    let amounts = ledger.suffix(3).map(\.record.amount).joined(separator: " ")
-    let last = ledger[ledger.count - 1].record.amount
-    let lines =
-      ledger.count > 3
-      ? [Card.Line(count), Card.Line("the last was \(last)", or: "last \(last)", state: .muted)]
-      : [Card.Line(Caption("posted \(amounts)", or: ledger.count > 1 ? amounts : count, count))]
+    let latest = ledger.suffix(3).map { chips.chip(for: $0.record.copy) }
+    let amounts = Caption(shortening: latest.indices.map { Array(latest[$0...]) })
+    var lines = [
+      Card.Line(count), Card.Line(amounts.spoken(as: "the last was \(latest[latest.count - 1].word)")),
+    ]
+    if ledger.count == latest.count {
+      let whole = Caption(chips: [latest])
+      let caption = Caption(wordings: ["posted \(whole.text)"] + whole.wordings + [count]).showing(
+        all: latest)
+      lines = [Card.Line(caption.spoken(as: "posted \(latest.map(\.word).joined(separator: " "))"))]
+    }
+    lines[lines.count - 1].mayTouchBorders = true
     guard let partition = partitions.last(where: { !$0.duplicated.isEmpty }),
       let record = partition.duplicated.last
     else { return Card(bank, lines) }

@@ -16,6 +16,7 @@ extension Kafka {
 
     let state: PartitionState
     private let detail: Detail
+    private let chips: WriteChips
 
     /// The recent acknowledged writes that consumers will never see.
     private let lostWrites: [Operation]
@@ -40,7 +41,7 @@ extension Kafka {
     /// The records that the consumers have moved past, and that the bank lacks.
     let skipped: [Record]
 
-    init(_ number: Int, in run: Simulation<Kafka>, lost: [Operation], detail: Detail) {
+    init(_ number: Int, in run: Simulation<Kafka>, lost: [Operation], detail: Detail, chips: WriteChips) {
       let replicas = run.replicas
       let records = replicas.records(of: number)
       self.number = number
@@ -48,6 +49,7 @@ extension Kafka {
       self.records = records
       self.run = run
       self.detail = detail
+      self.chips = chips
       state = replicas.state(of: number)
 
       watermark = max(
@@ -193,6 +195,8 @@ extension Kafka {
         before: watermark, Caption("high watermark \(watermark)", or: "high watermark", state: .good))
     }
 
+    private var erasures: Erasures { run.witness(CommitWitness.self).logs.erasures }
+
     private func believesItLeads(_ broker: NodeID) -> Bool {
       replicas[broker.index].process?.ledPartitions.contains(number) ?? false
     }
@@ -202,14 +206,14 @@ extension Kafka {
 
     private func row(of broker: NodeID) -> ReplicaTable.Row {
       let log = replicas[broker].logs[number]
-      var card =
+      let card =
         believesItLeads(broker)
         ? Card(broker, [Card.Line(Chip.leader("LEADER").caption)], state: .strong)
         : Card(broker, ["follower"])
-      if isStaleLeader(broker) { card.lines.insert(Card.Line("stale", state: .waiting).asHindsight, at: 0) }
-      let cells = window.filter(log.records.indices.contains).map {
-        cell(for: log.records[$0], at: $0, onLeader: broker == state.leader)
-      }
+      let cells =
+        window.filter(log.records.indices.contains).map {
+          cell(for: log.records[$0], at: $0, onLeader: broker == state.leader)
+        } + erasures.cells(after: log.records.count, on: broker, log: number, in: window, chips: chips)
       var row = ReplicaTable.Row(
         card, cells: cells, remark: remark(about: broker, log: log),
         knownBoundary: detail == .records ? nil : Self.boundary(at: log.watermark))
@@ -222,7 +226,6 @@ extension Kafka {
       let isCommitted = survives && offset < watermark
       let times = postings[record.call, default: 0]
       let isMisposted = times > 1 || skipped.contains(record)
-      let state: State = if !survives || isMisposted { .bad } else if isCommitted { .good } else { .waiting }
       let outcome =
         switch times {
         case 3...: "×\(times)"
@@ -231,24 +234,36 @@ extension Kafka {
         default: isMisposted ? "skipped" : ""
         }
       let note = if !survives { "lost" } else if onLeader { outcome } else { "" }
-      return ReplicaTable.Cell(
-        Caption("\(record.key) \(record.amount)", or: record.amount, record.amount, "", state: state),
-        note: note,
-        isSettled: isCommitted || detail == .records)
+      let isSettled = isCommitted || detail == .records
+      let words = "\(record.key) \(record.amount)"
+      let chip = chips.chip(for: record.copy).with(isSettled ? .settled : .pending)
+      // A fault outranks a hue.
+      let caption =
+        isMisposted
+        ? Caption(words, or: record.amount, "", state: .bad)
+        : Caption(shortening: [[chip]], state: .muted).preferring("\(record.key) \(chip.text)")
+      return ReplicaTable.Cell(caption.spoken(as: words), note: note, isSettled: isSettled)
     }
 
     private func remark(about broker: NodeID, log: Log) -> Caption? {
+      if isStaleLeader(broker) { return Caption("◄ stale leader", or: "◄ stale", state: .waiting) }
       if state.epoch > 1, lostWrites.contains(where: { $0.number == log.records.last?.call }) {
         return Caption("◄ lost in the failover", or: "◄ lost", state: .bad)
       }
+      let victim = erasures.recent(on: broker, log: number, in: run) {
+        $0.write.map(log.records.contains(call:)) == true
+      }
+      // Until its slot is refilled, the slot shows it.
+      if let victim, victim.offset ?? 0 < log.records.count {
+        return Caption(erased: chips.chip(for: victim.copy))
+      }
       guard detail != .records else { return nil }
       guard state.inSync.contains(broker) || state.leader == nil && state.eligible.contains(broker) else {
-        return Caption("out of the ISR", or: "not in ISR", "left ISR", state: .bad)
+        return .unwritten("out of the ISR")
       }
       guard broker == state.leader else {
         if activeLeader != nil, !reachableMembers.contains(broker) {
-          return Caption(
-            "unreachable, but still in the ISR", or: "still in the ISR", "still in ISR", state: .waiting)
+          return .unwritten("unreachable, but still in the ISR")
         }
         let count = records.count - log.records.count
         return count > 1 ? Caption("\(count) behind", state: .waiting) : nil
@@ -269,6 +284,8 @@ extension Kafka {
 extension Kafka.Record {
   /// The value as a sum of money if it's a number, so that it can't be mistaken for an offset.
   var amount: String { Self.amount(value) }
+
+  var copy: WriteChips.Copy { WriteChips.Copy(key: key, value: amount, write: call) }
 
   static func amount(_ value: String) -> String { Int(value) == nil ? value : "$\(value)" }
 }

@@ -10,7 +10,7 @@ enum KafkaDecision: Reportable {
   case rebalance(from: [NodeID], to: [NodeID], timeout: Duration)
 
   // A follower, a consumer and the bank
-  case truncate(partition: Int, from: Int, to: Int, leader: NodeID)
+  case truncate([Kafka.Record], partition: Int, to: Int, leader: NodeID)
   case abandonPost
   case ignoreDuplicate(Kafka.Record)
 
@@ -20,7 +20,7 @@ enum KafkaDecision: Reportable {
       "sees that \(broker) has restarted, so it must catch up before it counts as in sync"
     case .elect(let leader, let partition, _, _, let candidacy):
       "elects \(leader) leader of partition \(partition)\(candidacy.isUnclean ? " (unclean)" : "")"
-    case .truncate(let partition, _, let end, let leader):
+    case .truncate(_, let partition, let end, let leader):
       "truncates partition \(partition) to offset \(end) to match \(leader)'s log"
     case .dropSilent, .alterISR, .rebalance, .abandonPost, .ignoreDuplicate: nil
     }
@@ -51,9 +51,10 @@ enum KafkaDecision: Reportable {
       return Telling(
         "\(cause), and assigned the partitions to \(owners)",
         repeated: "rebalanced the consumer group {} times")
-    case .truncate(let partition, let oldEnd, let newEnd, _):
+    case .truncate(let records, let partition, _, _):
+      let erased = records.count == 1 ? "\(records[0].payment), which" : "\(records.count) records that"
       return Telling(
-        "erased \(counted(oldEnd - newEnd, "record")) that partition \(partition)'s leader didn't have",
+        "erased \(erased) partition \(partition)'s leader didn't have",
         repeated: "erased records that the leader lacked {} times")
     case .abandonPost:
       return Telling(

@@ -134,7 +134,6 @@ extension RaftSystem {
   ) -> Diagram {
     let lostWrites = run.lostWrites
     let overview = RaftOverview(run, lostWrites: lostWrites)
-    let logs = RaftLogRows(run)
     let captions =
       overview.isSendingSlow
       ? MessageCaptions(caption: captionUnderLoad)
@@ -144,17 +143,22 @@ extension RaftSystem {
       let plain = MessageCaptions(caption: plainCaptionUnderLoad)
       return Diagram(headlines: [overview.writes], overview.clusterWithoutTerms, messages: plain)
     case .election where options.contains(.plainWords):
-      let plain = MessageCaptions(caption: plainCaption)
-      return Diagram(headlines: [overview.leadership], overview.clusterWithValues, messages: plain)
+      let values = RaftValues(run)
+      return Diagram(
+        headlines: [overview.leadership], values.showing(on: overview.cluster),
+        messages: values.adding(to: MessageCaptions(caption: plainCaption)))
     case .election:
       return Diagram(headlines: [overview.leadership], overview.cluster, messages: captions)
     case .logs:
-      let figure = logs.mainFigure(with: RecentRequests(run), lost: lostWrites)
+      let figure = RaftLogRows(run).mainFigure(with: RecentRequests(run), lost: lostWrites)
       let subject = options.contains(.voters) ? overview.voters : overview.leadership
       return Diagram(headlines: [subject, overview.writes], figure, messages: captions)
     case .cluster:
-      let headlines = [overview.leadership, overview.writes]
-      return Diagram(headlines: headlines, overview.cluster, logs.inset, messages: captions)
+      let values = RaftValues(run)
+      return Diagram(
+        headlines: [overview.leadership, overview.writes],
+        values.showing(on: overview.cluster(usualLineCount: 1)), RaftLogRows(run).inset(showing: values),
+        messages: overview.isSendingSlow ? captions : values.adding(to: captions))
     }
   }
 
@@ -174,13 +178,18 @@ extension RaftSystem {
   @Sendable private static func plainCaption(for view: MessageSnapshot) -> Caption? {
     switch message(in: view) {
     case .requestVote: Caption("vote request", or: "vote?", state: .waiting)
-    case .appendEntries(let batch) where !batch.entries.isEmpty: Caption("copy", state: .strong)
+    // A write is drawn as its chip, so this is how a new leader announces itself.
+    case .appendEntries(let batch) where !batch.entries.isEmpty: Caption("heartbeat")
+    case .forward: "request"
     default: caption(for: view)
     }
   }
 
   @Sendable private static func plainCaptionUnderLoad(for view: MessageSnapshot) -> Caption? {
-    asRoutine(plainCaption(for: view) ?? Caption(view.label))
+    if case .appendEntries(let batch)? = message(in: view), !batch.entries.isEmpty {
+      return Caption("copy", state: .muted)
+    }
+    return asRoutine(plainCaption(for: view) ?? Caption(view.label))
   }
 
   @Sendable fileprivate static func caption(for view: MessageSnapshot) -> Caption? {

@@ -71,10 +71,27 @@ struct RaftLogRows<S: RaftSystem> {
 
   // MARK: Figures
 
-  /// The logs alone, to go with a figure that shows the clients and the messages.
-  var inset: ReplicaRows {
-    var table = table
+  /// Returns the logs alone, with their values as chips, to go with a figure that shows the rest.
+  func inset(showing values: RaftValues<S>) -> ReplicaRows {
+    var table = makeTable { entry, isCommitted in
+      guard let brief = values.caption(for: entry, isCommitted: isCommitted) else {
+        let full = caption(for: entry)
+        return Caption(wordings: Array(full.wordings.dropFirst())).spoken(as: full.text)
+      }
+      let words: String? = showsKeys ? entry.content : entry.command?.input?.unquotedText
+      return brief.spoken(as: "T\(entry.term) \(words ?? "no-op")")
+    }
     table.links = .hidden
+    table.endingTitle = "term"
+    for (index, log) in logs.enumerated() {
+      table.rows[index].cells += values.erasedCells(of: NodeID(index), length: log.count, in: visibleOffsets)
+      table.rows[index].ending = log.count == 0 ? nil : Caption("T\(log.lastPosition.term)", state: .muted)
+      // The cards say the rest. This is for a log that has scrolled out of sight.
+      guard let remark = table.rows[index].remark, membership.isMember(NodeID(index)) else { continue }
+      let missing = commitIndex - committedCounts[index]
+      table.rows[index].remark = Caption(missing > 0 ? "\(missing) behind" : "", state: .waiting)
+        .spoken(as: remark.spokenText)
+    }
     return ReplicaRows([table])
   }
 
@@ -141,10 +158,14 @@ struct RaftLogRows<S: RaftSystem> {
 
   // MARK: The table
 
-  private var table: ReplicaTable {
+  private var table: ReplicaTable { makeTable { entry, _ in caption(for: entry) } }
+
+  /// - Parameter caption: Words an entry, given whether it's committed.
+  private func makeTable(caption: (RaftEntry<S.Request>, Bool) -> Caption) -> ReplicaTable {
+    let cells = self.cells(caption: caption)
     var table = ReplicaTable(
       Caption("Raft logs", or: "Logs"), columns: .log(unit: "index", first: visibleOffsets.lowerBound + 1),
-      rows: replicas.map(row))
+      rows: replicas.map { row(of: $0, cells: cells[$0.id.index]) })
     table.subtitle = Caption("T2 means term 2", or: "T is the term", state: .muted)
     table.links = .leader(leader)
     table.boundary = Self.boundary(
@@ -158,7 +179,7 @@ struct RaftLogRows<S: RaftSystem> {
       tailLabel: hasUncommitted ? Caption("not committed", or: "not yet", state: .waiting) : nil)
   }
 
-  private func row(of replica: Replica<S.Process>) -> ReplicaTable.Row {
+  private func row(of replica: Replica<S.Process>, cells: [ReplicaTable.Cell?]) -> ReplicaTable.Row {
     let log = logs[replica.id.index]
     let server = replica.process?.raft
     // A server's own commit index can trail the table's boundary.
@@ -166,7 +187,7 @@ struct RaftLogRows<S: RaftSystem> {
       Self.boundary(after: server.commitIndex, hasUncommitted: log.count > server.commitIndex)
     }
     var row = ReplicaTable.Row(
-      card(of: replica), cells: cells(of: replica.id), remark: remark(about: replica),
+      card(of: replica), cells: cells, remark: remark(about: replica),
       knownBoundary: knownBoundary)
     row.leader = leaderFollowed(by: replica)
     return row
@@ -217,14 +238,26 @@ struct RaftLogRows<S: RaftSystem> {
 
   private var visibleIndices: Range<Int> { (visibleOffsets.lowerBound + 1)..<(visibleOffsets.upperBound + 1) }
 
-  private func cells(of node: NodeID) -> [ReplicaTable.Cell] {
-    let log = logs[node.index]
-    return visibleIndices.filter { $0 <= log.count }.map { index in
-      if index <= log.compactedCount {
-        return ReplicaTable.Cell(Caption("in snapshot", or: "snapshot", "snap", state: .muted))
+  /// Returns each log's cells. The logs mostly agree, so a cell is shared with the row above where it can be.
+  private func cells(caption: (RaftEntry<S.Request>, Bool) -> Caption) -> [[ReplicaTable.Cell?]] {
+    var rows: [[ReplicaTable.Cell?]] = []
+    for (row, log) in logs.enumerated() {
+      let above = logs[max(0, row - 1)]
+      let cells = visibleIndices.prefix { $0 <= log.count }.map { index -> ReplicaTable.Cell? in
+        if index <= log.compactedCount {
+          return ReplicaTable.Cell(Caption("in snapshot", or: "snapshot", "snap", state: .muted))
+        }
+        let isCommitted = index <= committedCounts[row]
+        if row > 0, index > above.compactedCount, above.starts(with: log.prefix(through: index)),
+          above[index].serial == log[index].serial, isCommitted == (index <= committedCounts[row - 1])
+        {
+          return rows[row - 1][index - visibleIndices.lowerBound]
+        }
+        return ReplicaTable.Cell(caption(log[index], isCommitted), isSettled: isCommitted)
       }
-      return ReplicaTable.Cell(caption(for: log[index]), isSettled: index <= committedCounts[node.index])
+      rows.append(cells)
     }
+    return rows
   }
 
   private func caption(for entry: RaftEntry<S.Request>) -> Caption {

@@ -141,7 +141,10 @@ struct RaftOverview<S: RaftSystem> {
 
   // MARK: The cluster
 
-  var cluster: Cluster {
+  var cluster: Cluster { cluster(usualLineCount: 2) }
+
+  /// - Parameter usualLineCount: The lines of a card that has no load or membership to show.
+  func cluster(usualLineCount: Int) -> Cluster {
     let members = run.replicas.map { replica in
       Cluster.Member(replica.process.map { card(for: $0.raft) } ?? Card(replica.id))
     }
@@ -158,7 +161,7 @@ struct RaftOverview<S: RaftSystem> {
         : Caption("No majority, can't commit", or: "No majority", state: .waiting)
       return Remark(caption, about: leader.id)
     }
-    let lineCount = isSendingSlow || S.Request.changesMembership ? 3 : 2
+    let lineCount = isSendingSlow || S.Request.changesMembership ? 3 : usualLineCount
     var cluster = Cluster(
       members, lineCount: lineCount, links: leaderLinks + electionLinks, remarks: remarks, in: run)
     if isSendingSlow { cluster.root = leaders.last?.id ?? NodeID(0) }
@@ -171,17 +174,6 @@ struct RaftOverview<S: RaftSystem> {
     for index in cluster.nodes.indices {
       cluster.nodes[index].card.tag = nil
       cluster.nodes[index].card.countdown = nil
-    }
-    return cluster
-  }
-
-  /// The cluster with each server's latest write in place of its routine status, for a picture with no logs.
-  var clusterWithValues: Cluster {
-    var cluster = cluster
-    for server in servers where cluster.nodes[server.id.index].card.lines.last?.caption.state == .muted {
-      guard let value = server.disk.log.entries.last?.command?.input?.unquotedText else { continue }
-      cluster.nodes[server.id.index].card.lines.removeLast()
-      cluster.nodes[server.id.index].card.lines.append(Card.Line("stored \"\(value)\"", or: "stored it"))
     }
     return cluster
   }
@@ -237,12 +229,14 @@ struct RaftOverview<S: RaftSystem> {
       .racing(onScale: config.electionTimeout + config.electionJitter)
     switch server.role {
     case .leader:
-      let lines = [Card.Line(Chip.leader("LEADER").caption)] + details(of: server)
-      return Card(server.id, tag: tag, lines, state: .strong)
+      let leader = Chip.leader("LEADER")
+      var title = Card.Line(
+        server.hasJustWon ? Caption(winner: leader, tallies: server.tallies) : leader.caption)
+      title.mayTouchBorders = true
+      return Card(server.id, tag: tag, [title] + details(of: server), state: .strong)
     case .candidate, .precandidate:
       let titles = server.role == .candidate ? ("CANDIDATE", "CAND") : ("PRE-VOTE", "PRE")
-      let tallies = server.membership.voterSets.map { ($0.count(where: server.votes.contains), $0.count) }
-      let title = Caption(candidate: titles, tallies: tallies)
+      let title = Caption(candidate: titles, tallies: server.tallies)
       let voters = run.roster.ids.filter(server.votes.contains).map(name).joined(separator: ", ")
       let line = Card.Line(title.spoken(as: "\(title.spokenText), backed by \(voters)"))
       return Card(server.id, tag: tag, [line], state: .waiting, countdown: timeout)
@@ -317,6 +311,17 @@ extension RaftMembership {
 }
 
 extension RaftServer {
+  /// The votes and the voters in each group whose majority it needs.
+  fileprivate var tallies: [(votes: Int, voters: Int)] {
+    membership.voterSets.map { ($0.count(where: votes.contains), $0.count) }
+  }
+
+  /// On a leader: whether others have voted for it, and it has had no reply or request since.
+  var hasJustWon: Bool {
+    guard votes.count > 1, ackedRounds.isEmpty else { return false }
+    return disk.log.lastPosition.term < disk.currentTerm || disk.log.entries.last?.command == nil
+  }
+
   /// On a leader: the followers that had replied recently when it last sent heartbeats.
   var responsivePeers: [NodeID] {
     let window = config.heartbeatInterval * 2 + config.sendTime * peers.count

@@ -195,9 +195,12 @@ extension RaftLog {
   /// Returns the decision to remove the entries from an index on, which conflict with a leader's.
   func discarding(from index: Int, for leader: NodeID, term: Int) -> RaftDecision {
     let entries = entries(after: index - 1)
-    return .discard(
-      entries: entries.map(\.description), writes: entries.compactMap(\.command?.description), leader: leader,
-      term: term)
+    // Each retry of a write has an entry of its own.
+    var serials: Set<Int?> = []
+    let commands = entries.compactMap { serials.insert($0.serial).inserted ? $0.command : nil }
+    // A write goes by its value, as it does on its chip.
+    let writes = commands.map { ($0 as? any ClientRequest)?.input?.unquotedText ?? $0.description }
+    return .discard(entries: entries.map(\.description), writes: writes, leader: leader, term: term)
   }
 }
 

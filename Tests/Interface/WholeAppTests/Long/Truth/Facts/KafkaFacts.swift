@@ -32,7 +32,7 @@ extension Kafka: Audited {
           $0.peer == said.nodes[0]
         }
       },
-      Fact("{node} stale") { said, evidence in
+      Fact("{node} leader has|ends {...} stale leader") { said, evidence in
         let broker = (evidence.world as? Simulation<Kafka>)?.replicas[said.nodes[0].index].process
         return broker?.ledPartitions.contains { evidence.leader(of: $0) != said.nodes[0] } == true
       },

@@ -21,12 +21,7 @@ extension SWIM: Audited {
         let agreeing = said.counts[0]
         let total = said.counts[1]
         let mostAccusers = evidence.nodes.map(evidence.accuserCount).max() ?? 0
-        guard agreeing == mostAccusers else { return false }
-        // The total leaves out the accused member, so with nobody accused, it's every live member.
-        if mostAccusers == 0 { return total == evidence.liveNodes.count }
-        return evidence.nodes.contains { member in
-          evidence.accuserCount(of: member) == agreeing && evidence.livePeers(of: member).count == total
-        }
+        return agreeing == mostAccusers && total == evidence.liveNodes.count
       },
       Fact("nobody is suspected") { _, evidence in evidence.rows("rumors").isEmpty },
       Fact("none of them has noticed") { _, evidence in
@@ -34,7 +29,7 @@ extension SWIM: Audited {
       },
       Fact("{n} of {n} members suspect a failure they suspect {node}") { said, evidence in
         let suspecting = evidence.peerCount(listing: said.node, on: "suspects")
-        return said.counts == [suspecting, evidence.livePeers(of: said.node).count]
+        return said.counts == [suspecting, evidence.liveNodes.count]
       },
       Fact("{n} say|says {node} is dead") { said, evidence in
         evidence.peerCount(listing: said.node, on: "dead") == said.count

@@ -75,6 +75,11 @@ struct DrawnStage {
     }
   }
 
+  /// Returns whether a value's dot has become a cross, or an arrowhead of its own.
+  private func isMarked(_ route: [Point]) -> Bool {
+    route.contains { picture[$0] != board.canvas[$0] && "×▲▼◄►".unicodeScalars.contains(picture[$0].scalar) }
+  }
+
   /// Returns whether a label would fit right beside a dot, clear of everything else.
   private func hasRoom(for label: String, beside dot: Point) -> Bool {
     Spot.beside(Rect(cell: dot), y: dot.y).map { $0.area(width: label.count).widened(by: 1) }.contains {
@@ -107,7 +112,9 @@ struct DrawnStage {
       let wasLost = world.losses(since: loss.time, inLast: .max).contains {
         world.traceEvent($0).message == loss.message
       }
-      let isBlocked = link.isCut || link.isPartitioned || link.cutKinds.contains(loss.message.kind)
+      let isBlocked =
+        link.isCut || link.isPartitioned || link.cutKinds.contains(loss.message.kind)
+        || message.chip != nil && world.condition(of: loss.link.to) == .down
       return wasLost && isBlocked ? nil : ("A message at a wall isn't blocked", name(loss.link))
     }
   }
@@ -141,7 +148,9 @@ struct DrawnStage {
     let dots = [Glyph.message, .held, .clog].map(board.theme.glyph)
     let hidden = notable.filter { message in
       let route = (map.route(of: message.name) ?? []).filter(board.isOpen)
-      if let chip = traffic.caption(for: message).chip, rides(chip, on: route) { return false }
+      if let chip = traffic.caption(for: message).chip, rides(chip, on: route) || isMarked(route) {
+        return false
+      }
       // A dot would hide a link that's nothing but an arrowhead or a cut.
       return !route.allSatisfy(board.isMarker) && !route.contains { dots.contains(picture[$0].scalar) }
     }

@@ -1,0 +1,103 @@
+import Engine
+import Figures
+
+/// Remembers the values that each node threw away last, so that a picture can show them die.
+///
+/// A node keeps no record of those, so this belongs in a system's `Witness`.
+struct Erasures: Sendable {
+  /// A value that a node gave up for another write.
+  struct Victim: Sendable {
+    let copy: WriteChips.Copy
+
+    /// Where it was in its log, counting from 0, or nil if it wasn't in one.
+    var offset: Int?
+  }
+
+  private struct Erasure {
+    let node: NodeID
+    let log: Int
+    let victims: [Victim]
+    let time: Instant
+  }
+
+  private var latest: [Erasure] = []
+
+  /// Replaces whatever a node erased before.
+  ///
+  /// - Parameter log: Which of its logs it was, if it has several.
+  mutating func record(_ victims: [Victim], on node: NodeID, log: Int = 0, at time: Instant) {
+    latest.removeAll { $0.node == node && $0.log == log }
+    if !victims.isEmpty { latest.append(Erasure(node: node, log: log, victims: victims, time: time)) }
+  }
+
+  /// Returns the last value that a node has erased since the learner's latest move.
+  ///
+  /// - Parameter isHeld: Returns whether the node has a value again, as it can after a client's retry.
+  func recent(
+    on node: NodeID, log: Int = 0, in run: some TraceSource,
+    isHeld: (WriteChips.Copy) -> Bool = { _ in false }
+  ) -> Victim? {
+    guard let erasure = latest.first(where: { $0.node == node && $0.log == log }) else { return nil }
+    // Background traffic leaves no landmarks, and a broken guarantee isn't a move.
+    let move = (0..<run.landmarkCount).reversed().lazy.map { run.traceEvent(run.traceIndex(ofLandmark: $0)) }
+      .first { $0.kind == .command }
+    if let move, move.time >= erasure.time { return nil }
+    return erasure.victims.last { !isHeld($0.copy) }
+  }
+
+  /// Returns the cells that follow the end of a log: what was erased from the slots that are still empty.
+  ///
+  /// - Parameter window: The offsets that get cells.
+  func cells(after length: Int, on node: NodeID, log: Int = 0, in window: Range<Int>, chips: WriteChips)
+    -> [ReplicaTable.Cell?]
+  {
+    guard let victims = latest.first(where: { $0.node == node && $0.log == log })?.victims,
+      let last = victims.last?.offset, length >= window.lowerBound, length <= last
+    else { return [] }
+    return (length...last).prefix(Self.maxEmptySlots).map { offset in
+      guard let victim = victims.first(where: { $0.offset == offset }) else { return nil }
+      let chip = chips.chip(for: victim.copy).with(.erased)
+      // A table that's short of room skips every cell's first wording.
+      return ReplicaTable.Cell(Caption(shortening: [[chip]]).preferring(chip.text), isSettled: false)
+    }
+  }
+
+  /// More erased entries than this wouldn't fit in a picture.
+  private static let maxEmptySlots: Int = 16
+}
+
+/// Notices the records that drop out of the nodes' logs, by comparing each log with how it last was.
+struct LogErasures<Record: CallRecord>: Sendable {
+  private(set) var erasures: Erasures = Erasures()
+
+  /// Indexed by log, and then by node.
+  private var previous: [[CallLog<Record>]] = []
+
+  /// - Parameter number: Which of the node's logs it is.
+  mutating func observe(
+    _ log: CallLog<Record>, number: Int = 0, after step: Step<some Node>, copy: (Record) -> WriteChips.Copy
+  ) {
+    while previous.count <= number { previous.append(Array(repeating: CallLog(), count: step.nodeCount)) }
+    guard previous[number][step.node.index] != log else { return }
+    let old = previous[number][step.node.index]
+    previous[number][step.node.index] = log
+    if log.hasPrefix(old) { return }
+    var victims: [Erasures.Victim] = []
+    // What a crash takes wasn't given up for another write.
+    if case .message = step.trigger {
+      let kept = old.indices.last { $0 < log.count && log[$0] == old[$0] } ?? -1
+      victims = (kept + 1..<old.count).filter { old[$0].loggedCall.map(log.contains(call:)) != true }
+        .map { Erasures.Victim(copy: copy(old[$0]), offset: $0) }
+    }
+    erasures.record(victims, on: step.node, log: number, at: step.time)
+  }
+}
+
+extension Caption {
+  /// Creates a row's remark about a value that its replica has just erased.
+  init(erased chip: Chip) {
+    let chip = chip.with(.erased)
+    self = Caption(shortening: [[chip]], state: .muted).preferring("erased \(chip.text)")
+      .spoken(as: "erased \(chip.word)")
+  }
+}
