@@ -15,6 +15,7 @@ indirect enum Overlay: Sendable {
   case hunt(HuntDialog)
   case sweep(SweepDialog)
   case moveMenu(MoveMenu)
+  case ownValue(OwnValueDialog)
   case partitionEditor(PartitionEditor)
   /// A long task, with the wall-clock time spent on it so far.
   case task(any LongTask, elapsed: Duration = .zero)
@@ -23,6 +24,15 @@ indirect enum Overlay: Sendable {
   var isDialog: Bool { if case .moveMenu = self { false } else { partitionEditor == nil } }
 
   var prompt: Prompt? { if case .prompt(let prompt) = self { prompt } else { nil } }
+
+  /// What has been typed, or nil if the overlay takes no text.
+  var typedText: String? {
+    switch self {
+    case .ownValue(let dialog): dialog.field.text
+    case .sweep(let dialog): dialog.typedText
+    default: prompt?.text
+    }
+  }
 
   var partitionEditor: PartitionEditor? {
     get { if case .partitionEditor(let editor) = self { editor } else { nil } }
@@ -33,7 +43,7 @@ indirect enum Overlay: Sendable {
   var statusText: StatusText? {
     switch self {
     case .picker(let picker): picker.statusText
-    case .notices, .openingCard, .hunt, .sweep, .task: ""
+    case .notices, .openingCard, .hunt, .sweep, .ownValue, .task: ""
     case .prompt, .moveMenu, .partitionEditor: nil
     }
   }
@@ -47,6 +57,7 @@ indirect enum Overlay: Sendable {
     case .hunt(let dialog): play.huntSearch.map(dialog.footer) ?? []
     case .sweep(let dialog): play.sweepSearch.map(dialog.footer) ?? []
     case .moveMenu(let menu): menu.footer(in: play)
+    case .ownValue: OwnValueDialog.footer
     case .partitionEditor: PartitionEditor.footer
     case .task: [("esc", "stop")]
     }
@@ -57,6 +68,9 @@ indirect enum Overlay: Sendable {
     case .prompt(var prompt):
       defer { self = .prompt(prompt) }
       return prompt.handle(key, in: play)
+    case .ownValue(var dialog) where key != .f(1):
+      defer { self = .ownValue(dialog) }
+      return dialog.handle(key, in: play)
     case _ where key.opensPalette && !play.hasLongTask && !play.isEditingText:
       var underneath = play
       underneath.closeOverlay()
@@ -64,6 +78,7 @@ indirect enum Overlay: Sendable {
       prompt.covered = self
       self = .prompt(prompt)
       return []
+    case .ownValue: return []
     case .picker(var picker):
       defer { self = .picker(picker) }
       return picker.handle(key)
@@ -140,6 +155,7 @@ indirect enum Overlay: Sendable {
         progress.title, fraction: progress.fraction, details: progress.details(after: elapsed), theme: theme
       )
       .draw(on: &canvas, in: screen)
+    case .ownValue(let dialog): dialog.draw(on: &canvas, in: Prompt.area(in: canvas.size), theme: theme)
     case .moveMenu, .partitionEditor: break
     }
   }

@@ -19,7 +19,8 @@ struct SweepDialog: Sendable {
 
   init(selecting row: Int) { selectedRow = row }
 
-  var isEditingText: Bool { if case .values = question { true } else { false } }
+  var typedText: String? { if case .values(let field) = question { field.text } else { nil } }
+  private var isEditingText: Bool { typedText != nil }
 
   func footer(for search: SweepSearch) -> [KeyHint] {
     if case .choice = question { return Picker.footer }

@@ -152,6 +152,7 @@ struct KeyPromise {
     if case .picker(let next)? = after.overlay, case .picker(let first)? = before.overlay {
       return next.title != first.title
     }
+    if case .ownValue? = after.overlay { return true }
     return after.overlay?.isDialog != true
   }
 
