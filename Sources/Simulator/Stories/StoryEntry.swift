@@ -147,7 +147,11 @@ package struct StoryEntry: Equatable, Sendable {
   }
 }
 
-/// Formats a moment for a story, such as `1.42 s`.
+/// Formats a moment for a story, such as `1.42 s`. It's rounded up, so that seeking to it, or putting a
+/// caption there, shows what it dates.
 package func storyTimeText(_ time: Instant) -> String {
-  RoundedDuration(time - Instant.zero, in: .seconds, places: 2).description
+  RoundedDuration(time - Instant.zero + .microseconds(9_999), in: .seconds, places: 2).description
 }
+
+/// Formats an event's time as `timestampText` does a clock's, but rounded up, for the same reason.
+package func eventTimeText(_ time: Instant) -> String { timestampText(time + .microseconds(999)) }

@@ -74,6 +74,9 @@ struct HeadlessReplay {
     if index > 0, onlyAttempt == nil { printLine("") }
     printLine("\(replay.label(ofAttempt: index)) of \(replay.attempts.count): \(attempt.summary.title)")
     if let verdict = replayed.verdict { printLine(verdict.text) }
+    for line in replayed.narration {
+      if let note = line.note { printLine("Note at \(storyTimeText(line.time)): \(note)") }
+    }
     if attempt.summary.isWatched { printLine("This is \(attempt.summary.detail).") }
     for paragraph in replayed.predictions.flatMap(\.closingCard.paragraphs) {
       printLine(paragraph.replacing("**", with: ""))

@@ -72,7 +72,7 @@ struct RunJSON: Encodable {
         condition: $0.expectation.conditionText, met: $0.isMet, found: $0.findings)
     }
     expectations = results.isEmpty ? nil : results
-    let shown = report.cues.map { Shown(timeMicroseconds: $0.time.microseconds, text: $0.message) }
+    let shown = report.cues.map { Shown(timeMicroseconds: $0.time.microseconds, text: $0.label) }
     captions = shown.isEmpty ? nil : shown
     story = report.story.map(StoryJSON.init)
     digest = RecordingText.digestText(world.digest)

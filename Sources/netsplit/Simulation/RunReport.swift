@@ -103,7 +103,7 @@ struct RunReport {
     if !cues.isEmpty || !missingCaptions.isEmpty { printLine("captions:") }
     for cue in cues {
       let time = cue.isClosing ? "the end" : storyTimeText(cue.time)
-      for (index, line) in wrapped(cue.message, width: 88).enumerated() {
+      for (index, line) in wrapped(cue.label, width: 88).enumerated() {
         printLine("  \((index == 0 ? time : "").padded(to: 8)) \(line)")
       }
     }

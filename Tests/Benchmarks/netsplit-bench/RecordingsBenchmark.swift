@@ -29,7 +29,8 @@ struct RecordingsBenchmark: ParsableCommand {
     var app = App(files: files, library: library, theme: Theme())
     try app.open(system: "raft")
     for second in 1...20 {
-      for line in [":seek \(second)s", second.isMultiple(of: 2) ? ":restart n1" : ":crash n1"] {
+      let move = second.isMultiple(of: 2) ? ":restart n1" : ":crash n1"
+      for line in [":seek \(second)s", move, ":note What happens after \(second) s?"] {
         for key in line.unicodeScalars.map(Key.character) + [.enter] { _ = app.update(key) }
         while app.hasPendingWork { app.doPendingWork() }
       }

@@ -29,6 +29,7 @@ import Testing
       "LessonLimits.maxWordsPerPage": "# words on", "LessonLimits.maxEvents": "and # events",
       "CourseSearch.maxQuestionLength": "| # characters", "RecordingText.maxBytes": "recording | # MiB",
       "RecordingText.maxLines": "MiB, # lines", "RecordingText.maxRuns": "# runs",
+      "RunNote.maxCount": "# notes",
       "Truncation.maxOutputBytes": "# MiB of their", "RecordedCluster.maxBytesWithLogs": "under # MiB",
       "ModelCheckCommand.maxRequests": "# requests", "JSONParser.maxDepth": "JSON nested # deep",
       "Assignment.maxPoints": "# points", "Submission.maxBytes": "submission | # MiB",
@@ -36,6 +37,7 @@ import Testing
       "LabWorker.maxTasks": "# processes and", "HostedSeat.maxFileMegabytes": "# MB in a file",
     ],
     "nodes": ["TestPlan.quietPeriod": "get # s of quiet", "TrialShrinker.maxRuns": "up to # runs"],
+    "replay": ["RunNote.maxLength": "up to # characters"],
     "scenarios": ["LessonLimits.maxPauseMessageLength": "up to # characters"],
     "teaching": [
       "Assignment.defaultPoints": "is # points", "Assignment.header": "echo '#\n",

@@ -1,3 +1,4 @@
+import Conditions
 import Engine
 import Sessions
 
@@ -50,9 +51,46 @@ extension LessonStep {
   }
 }
 
+extension LessonStep {
+  /// Returns the index of the page that a run is from, for a step whose pages may have moved since.
+  package func page(ofRunNamed name: String, isWatched: Bool) -> Int? {
+    let pages = Page.pages(of: self)
+    let owner = pages.firstIndex { $0.runName == name && (isWatched || $0.activity != nil) }
+    let sharers = pages.indices.filter { pages[$0].goal != nil && !pages[$0].hasOwnRun }
+    return owner ?? (!isWatched && sharers.count == 1 ? sharers.first : nil)
+  }
+}
+
+extension ShownWords {
+  /// The debrief of a former step, with its live values read from a run at its verdict. As in a lesson, a
+  /// paragraph is left out if one of its values is missing.
+  package func debrief(in session: Session) -> [String] {
+    let runs = session.bookmarks.filter { $0.name != session.name } + [session.run]
+    let scope = ConditionScope(session.world.schema, roster: session.world.roster, runs: runs.map(\.name))
+    return self[.debrief].compactMap { paragraph in
+      var text = paragraph
+      for span in InlineMarkup(paragraph[...], as: .lesson) where span.kind == .live {
+        guard let expression = try? ConditionText.parse(String(span.text), at: SourceLocation(1, 1)),
+          let condition = try? ConditionCheck.check(expression, as: nil, in: scope)
+        else { return nil }
+        let value = Evaluator(condition).value(
+          in: session.world, learnerState: LearnerState(), runs: BookmarkedRuns(runs: runs))
+        guard value != .none else { return nil }
+        text.replace("{\(span.text)}", with: value.markup)
+      }
+      return text
+    }
+  }
+}
+
+extension Value {
+  /// The value in bold, with nothing left in it that could be parsed as markup.
+  var markup: String { "**\(String(abbreviated(self).map { "*`\n".contains($0) ? "'" : $0 }))**" }
+}
+
 extension Page {
   /// If the page sets another task, its last paragraph introduces that.
-  fileprivate var paragraphsAboutLastPage: [Paragraph] {
+  var paragraphsAboutLastPage: [Paragraph] {
     switch task {
     case .read, .question(_, isPrediction: false): prose
     case .question, .run, .experiment, .goal, .replay: prose.dropLast()

@@ -226,9 +226,7 @@ extension LessonRun {
   /// Returns a paragraph with its markup, and with its live values filled in.
   package func markup(of paragraph: Paragraph, in session: Session) -> String {
     paragraph.markup { condition in
-      guard let value = value(of: condition, in: session) else { return "(nothing yet)" }
-      // Keep the value from being parsed as markup.
-      return "**\(String(abbreviated(value).map { "*`\n".contains($0) ? "'" : $0 }))**"
+      value(of: condition, in: session)?.markup ?? "(nothing yet)"
     }
   }
 

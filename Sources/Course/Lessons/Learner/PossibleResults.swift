@@ -20,6 +20,16 @@ extension Lesson {
   }
 }
 
+extension Lesson {
+  /// Does the same with the goal as it is today, for a step that has been edited without changing its runs.
+  package func possibleResults(of session: Session, atEdited recorded: StepReference) -> Set<
+    AttemptSummary.Result
+  > {
+    guard let index = steps.firstIndex(where: { $0.id == recorded.step }) else { return [.won, .lost] }
+    return possibleResults(of: session, at: stepReference(at: index))
+  }
+}
+
 extension Goal {
   fileprivate func possibleResults(of recorded: Session) -> [AttemptSummary.Result] {
     let conditions = parts.map(\.condition) + failures.map(\.condition)

@@ -22,7 +22,8 @@ package struct Manual: Sendable {
 
   /// The names of the manuals, in reading order.
   package static let names = [
-    "keys", "commands", "terminals", "files", "export", "scenarios", "hunting", "testing", "histories",
+    "keys", "commands", "terminals", "files", "replay", "scenarios", "export", "hunting", "testing",
+    "histories",
     "nodes",
     "teaching", "hosting", "lesson", "limits",
   ]

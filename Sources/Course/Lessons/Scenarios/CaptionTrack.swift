@@ -13,7 +13,15 @@ package struct CaptionTrack: Sendable {
     package let time: Instant
     package let caption: ScenarioCaption
 
+    package init(time: Instant, caption: ScenarioCaption) {
+      self.time = time
+      self.caption = caption
+    }
+
     package var message: String { caption.pause.message }
+    /// The message, with a note as it was written instead of as markup.
+    package var label: String { caption.note.map { "Note: \($0)" } ?? message }
+    package var isNote: Bool { caption.note != nil }
     package var isClosing: Bool { caption.timing == .closing }
   }
 
@@ -38,8 +46,8 @@ package struct CaptionTrack: Sendable {
   package init(of file: ScenarioFile, in run: Run) {
     self.run = run
     end = file.run.end
-    let isChanged = file.isChanged(in: run)
-    let candidates = file.captions.filter { $0.isCheckable || !isChanged }.compactMap { caption in
+    let change = file.firstChange(in: run)
+    let candidates = file.captions.filter { $0.mayAppear(inRunChangedAt: change) }.compactMap { caption in
       caption.watch(in: run.scenario).map { (caption: caption, watcher: LessonObserver.Watcher($0)) }
     }
     if !candidates.isEmpty { driver = WorldDriver(run.scenario, observer: Candidates(all: candidates)) }
@@ -74,9 +82,11 @@ package struct CaptionTrack: Sendable {
     judgedTime = time
     let isEnd = time == end.instant
     // A caption with a time has only one chance, so it goes first.
-    for timing: ScenarioCaption.Timing in isEnd ? [.closing] : [.at(time), .whenTrue] {
+    for timing: ScenarioCaption.Timing in [.at(time), isEnd ? .closing : .whenTrue] {
       let index = candidates.all.firstIndex {
-        $0.caption.timing == timing && $0.watcher.evaluator.holds(in: world)
+        // The end is for the closing sentence, but people do write notes there.
+        let isAllowed = !isEnd || timing == .closing || $0.caption.note != nil
+        return isAllowed && $0.caption.timing == timing && $0.watcher.evaluator.holds(in: world)
       }
       guard let index, world.stopReason == nil else { continue }
       cues.append(Cue(time: time, caption: candidates.all.remove(at: index).caption))
@@ -114,7 +124,7 @@ extension ScenarioFile {
       guard let callout = caption.pause.callout, let calloutJudge else { return finding(true, appearance) }
       var driver = WorldDriver(scenario)
       driver.run([], to: Position(cue.time))
-      let problem = calloutJudge(callout, driver.world, picture)
+      let problem = calloutJudge(callout, driver.world, caption.picture ?? picture)
       return finding(problem == nil, appearance + (problem.map { ", but \($0)" } ?? ""))
     }
   }

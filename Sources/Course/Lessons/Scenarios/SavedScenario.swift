@@ -8,7 +8,11 @@ extension ScenarioFile {
   /// - Parameters:
   ///   - cutoff: Where to end, leaving out any later moves. By default, all of them are kept.
   ///   - original: The file that the run was opened from. What it says is kept where it's still true.
-  package init(saving run: Run, opening: Position, cutoff: Instant? = nil, original: ScenarioFile? = nil) {
+  ///   - notes: What people have written on the run, which takes the place of a caption at the same time.
+  package init(
+    saving run: Run, opening: Position, cutoff: Instant? = nil, original: ScenarioFile? = nil,
+    notes: [CaptionTrack.Cue] = []
+  ) {
     var scenario = run.scenario
     scenario.version = original?.scenario.version
     if !run.commands.isEmpty { scenario.script = WorldDriver.script(reproducing: run) }
@@ -18,14 +22,22 @@ extension ScenarioFile {
     self.init(
       scenario, opening: opening.instant == .zero ? nil : min(opening, end),
       end: end.instant == .zero ? nil : end)
-    if let original { inherit(from: original) }
+    if let original {
+      inherit(from: original)
+      inheritCaptions(from: original, changedAt: original.firstChange(in: run))
+    }
+    let written = notes.filter { $0.time <= end.instant }.map(\.caption)
+    guard !written.isEmpty else { return }
+    captions = written + captions
+    captions = cues().map(\.caption)
   }
 
-  private mutating func inheritCaptions(from original: ScenarioFile) {
+  private mutating func inheritCaptions(from original: ScenarioFile, changedAt change: Instant?) {
     let isSame = scenario == original.scenario
     captions = original.captions
     if isSame, run.end == original.run.end { return }
-    captions.removeAll { !$0.isCheckable && (!isSame || $0.timing == .closing) }
+    // Another end is a change too, but only to the closing sentence.
+    captions.removeAll { !$0.mayAppear(inRunChangedAt: $0.timing == .closing ? .zero : change) }
     captions = cues().map(\.caption)
   }
 
@@ -33,7 +45,6 @@ extension ScenarioFile {
     picture = original.picture
     expectations = original.expectations
     expectations = results().filter(\.isMet).map(\.expectation)
-    inheritCaptions(from: original)
     guard scenario == original.scenario, run.end >= original.run.end else {
       // There's no telling whether the description and the suggestion are true of another run.
       let (suffix, prefix) = (" (modified)", "Adapted from ")

@@ -1,5 +1,6 @@
 import Conditions
 import Engine
+import Figures
 import Sessions
 
 /// A sentence at which a scenario pauses: a lesson's watch, which can also have a time.
@@ -14,6 +15,13 @@ package struct ScenarioCaption: Equatable, Sendable {
 
   package let timing: Timing
   package let pause: Pause
+  /// If it's a note, its text without any markup. The pause's message then labels it as one.
+  package private(set) var note: String?
+  /// What the interface calls the view to show it in, if it has one.
+  package private(set) var view: String?
+  package private(set) var picture: PictureChoice?
+  /// The statement in the form that release 1.7 reads, which has no notes, views or pictures.
+  let basicText: String
   /// The statement, as its author wrote it.
   let text: String
   /// The names stay unresolved, because the run may have been resized by the time it's checked.
@@ -22,11 +30,14 @@ package struct ScenarioCaption: Equatable, Sendable {
   package var line: Int { expression.location.line }
   var time: Instant? { if case .at(let time) = timing { time } else { nil } }
 
-  /// Whether its condition says anything about the run. If not, there's no telling whether it's true of any
-  /// run but the author's. Even a later move could contradict it, since it may say what's about to happen.
-  var isCheckable: Bool { !expression.readsOnlyClock }
+  /// Returns whether it can be true of a run that differs from its author's from some time on, if at all.
+  /// Unless its condition says something about the run, it's known to be true only up to there.
+  func mayAppear(inRunChangedAt change: Instant?) -> Bool {
+    guard let change, expression.readsOnlyClock else { return true }
+    return change > .zero && time.map { $0 <= change } == true
+  }
 
-  /// Parses `caption [at TIME] [CONDITION] -> pause "TEXT"` or `closing [CONDITION] -> "TEXT"`.
+  /// Parses `closing [CONDITION] -> "TEXT"`, or `caption [at TIME] [CONDITION] ->` and then its `Action`.
   init(_ statement: ConditionStatement, in scenario: Scenario) throws(Diagnostic) {
     let location = statement.location
     let isClosing = statement.keyword == "closing"
@@ -42,13 +53,34 @@ package struct ScenarioCaption: Equatable, Sendable {
       throw Diagnostic(line: location.line, column: 1, "a caption needs a time such as 2s, or a condition")
     }
     try scenario.check(expression, of: "a caption")
-    let action = (isClosing ? "pause" : "") + rest
-    let start = SourceLocation(location.line, location.column + statement.body.count - action.count)
-    pause = try Pause(parsing: escapingControls(action), at: start, scenario: scenario)
+    let action = Action((isClosing ? "pause" : "") + rest)
+    let start = SourceLocation(location.line, location.column + statement.body.count - action.pause.count)
+    let written = try Pause(parsing: escapingControls(action.pause), at: start, scenario: scenario)
+    note = action.isNote ? written.message : nil
+    pause = note.map { Pause(message: Self.message(ofNote: $0), callout: written.callout) } ?? written
+    view = action.view
+    picture = action.picture
+    basicText = action.isBasic ? statement.text : "\(statement.text.dropLast(rest.count)) \(action.pause)"
     timing = isClosing ? .closing : statement.position.map { .at($0.instant) } ?? .whenTrue
     text = statement.text
     self.expression = expression
   }
+
+  /// Creates the caption that shows a note at a time.
+  package init(_ note: RunNote, at time: Instant) {
+    timing = .at(time)
+    pause = Pause(message: Self.message(ofNote: note.text))
+    self.note = note.text
+    view = note.view
+    picture = PictureChoice(words: note.picture)
+    let opening = "caption at \(Position(time).text) ->"
+    let staging = [view.map { " view \($0)" }, picture.map { " picture \($0.text)" }].compactMap(\.self)
+    text = "\(opening)\(staging.joined()) note \(quotedText(note.text))"
+    basicText = "\(opening) pause \(quotedText(note.text))"
+    expression = Expression(.literal(.bool(true)), at: SourceLocation(0, 0))
+  }
+
+  private static func message(ofNote text: String) -> String { "Note: \(text.asLiteralMarkup)" }
 
   /// Returns its condition as an expectation, which can say what was found instead.
   func expectation(in scenario: Scenario) -> Expectation? {
@@ -61,6 +93,44 @@ package struct ScenarioCaption: Equatable, Sendable {
       let condition = try? ConditionCheck.check(expression, in: scenario.conditionScope)
     else { return nil }
     return Watch(label: "", condition: condition, pause: pause)
+  }
+}
+
+/// What follows a caption's arrow: `[view NAME] [picture NAME OPTION...] pause|note "TEXT" [CALLOUT]`.
+private struct Action {
+  /// The rest, as a lesson's watch would have it.
+  private(set) var pause: String
+  private(set) var isNote: Bool = false
+  private(set) var view: String?
+  private(set) var picture: PictureChoice?
+
+  var isBasic: Bool { !isNote && view == nil && picture == nil }
+
+  init(_ text: String) {
+    pause = text
+    let opening = text.prefix { $0 != "\"" }
+    var words = opening.split(whereSeparator: \.isWhitespace).map(String.init)[...]
+    guard words != ["pause"], let keyword = words.popLast(), ["pause", "note"].contains(keyword) else {
+      return
+    }
+    if words.first == "view", words.count > 1 {
+      view = words.dropFirst().first
+      words.removeFirst(2)
+    }
+    if words.first == "picture" { picture = PictureChoice(words: Array(words.dropFirst())) }
+    guard words.isEmpty || picture != nil else { return }
+    isNote = keyword == "note"
+    pause = "pause " + text.dropFirst(opening.count)
+  }
+}
+
+extension String {
+  /// Markup that's drawn as exactly this text. The screen's markup has no escapes, so each character that
+  /// could start a span gets one of its own.
+  package var asLiteralMarkup: String {
+    replacing(#/[*`]|<(?=\/?kbd>)/#.matchingSemantics(.unicodeScalar)) {
+      $0.output == "`" ? "**`**" : "`\($0.output)`"
+    }
   }
 }
 

@@ -99,6 +99,19 @@ package struct ScenarioFile: Equatable, Sendable {
     return played != scenario || !run.commands.isEmpty
   }
 
+  /// Returns the time from which a run differs from the file's, or nil if it doesn't.
+  func firstChange(in run: Run) -> Instant? {
+    var played = run.scenario
+    played.version = scenario.version
+    played.script = scenario.script
+    guard played == scenario else { return .zero }
+    let sharedCount = zip(run.scenario.script, scenario.script).prefix { $0 == $1 }.count
+    // A caption at a scripted move's instant is about that move, while the viewer's own moves follow it.
+    let edits = [run.scenario.script, scenario.script].compactMap { $0.dropFirst(sharedCount).first }
+    let times = edits.map { max(.zero, $0.position.instant - .microseconds(1)) }
+    return (times + run.commands.prefix(1).map(\.position.instant)).min()
+  }
+
   /// Ends the run at another time, without the sentences that were written for the old end or a later moment.
   package mutating func moveEnd(to position: Position) {
     if position != run.end {
@@ -114,6 +127,15 @@ package struct ScenarioFile: Equatable, Sendable {
     file.captions = []
     file.expectations = []
     return file
+  }
+
+  /// The lines that keep the file in a recording.
+  package var recordingLines: [String] {
+    lines.filter { !$0.isEmpty }.flatMap { line -> [String] in
+      let basic = captions.first { $0.text == line }?.basicText ?? line
+      return [RecordingText.scenarioFilePrefix + basic]
+        + (basic == line ? [] : [RecordingText.captionPrefix + line])
+    }
   }
 
   /// The file's text, which `read` parses back to the same run. It leaves out whatever goes without saying.

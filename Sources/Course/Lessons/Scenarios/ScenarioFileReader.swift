@@ -60,6 +60,10 @@ struct ScenarioFileReader {
       file.expectations.append(try Expectation(expression, at: position, in: file.scenario))
     }
     for statement in captions { file.captions.append(try ScenarioCaption(statement, in: file.scenario)) }
+    for caption in file.captions where !isRecorded {
+      guard let problem = caption.picture.flatMap(file.scenario.pictures.problem) else { continue }
+      throw Diagnostic(line: caption.line, column: 1, problem)
+    }
     file.picture = try chosenPicture(in: file.scenario, isRecorded: isRecorded)
     return file
   }

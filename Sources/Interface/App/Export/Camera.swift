@@ -104,7 +104,7 @@ package struct Camera: Sendable {
         film.markers.append(highlight.marker(atFrame: index))
         highlights.removeFirst()
       }
-      if let pause { film.markers.append(Film.Marker(frameIndex: index, kind: .pause, label: pause.message)) }
+      if let pause { film.markers.append(Film.Marker(frameIndex: index, kind: .pause, label: pause.label)) }
     }
 
     for index in 0..<pace.frameCount {

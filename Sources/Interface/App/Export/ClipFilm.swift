@@ -48,7 +48,8 @@ struct ClipFilm {
     view = ClipView(camera: camera, title: heading.title, detail: heading.attemptTitle)
     var notes = [heading.damage, replayed.caveat]
     if case .footage(let footage, _) = excerpt {
-      pauses = footage.pauses
+      // Notes are among the script's lines already.
+      pauses = footage.pauses.filter { $0.note == nil }
       notes.append(footage.note)
     }
     let script = ClipScript(replayed, during: try extent.times(from: replayed.opening, to: replayed.end))
@@ -236,5 +237,7 @@ extension ClipScript {
 
 extension ReplayedAttempt {
   /// What the viewer should know about the recording, if anything.
-  fileprivate var caveat: String? { rerunNotice ?? (self as? ReplayedRun)?.remark }
+  fileprivate var caveat: String? {
+    rerunNotice ?? (self as? ReplayedRun).flatMap { $0.remark ?? $0.wordingNotice }
+  }
 }

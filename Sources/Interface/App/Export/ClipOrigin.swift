@@ -44,6 +44,10 @@ struct ClipOrigin {
       describe(lesson, attemptedIn: run, of: course)
       return
     }
+    if let goal = run.goalParagraph {
+      premise = (run.page?.paragraphs ?? premise) + [goal]
+      return
+    }
     let example = course.examples.first {
       (try? $0.file(systems: course.systems))?.scenario.hasSetup(of: scenario) == true
     }
@@ -73,7 +77,9 @@ struct ClipOrigin {
     let header = run.lesson.header
     if let watched = attempt.watched {
       premise = ["This is \(watched.phrase(callingOwnRun: "the same attempt"))."]
-    } else if attempt.goal != nil,
+    } else if !attempt.usesLessonWords, let page = attempt.page {
+      premise = page.paragraphs
+    } else if attempt.goal != nil, attempt.usesLessonWords,
       let introduction = GoalAccount(of: run, attemptedIn: attempt.finished)?.introduction
     {
       premise = [introduction]

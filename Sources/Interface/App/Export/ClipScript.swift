@@ -60,7 +60,7 @@ struct ClipScript {
     premise = origin.premise + run.predictions.map { "**Question:** \($0.question)" }
     invitation = origin.invitation
     premiseTime = origin.premiseTime
-    let captionLines = run.cues.map { NarrationLine($0) }
+    let captionLines = run.cues.filter { !$0.isNote }.map { NarrationLine($0) }
     lines = run.narration.filter { (!$0.isSetup || !origin.explainsSetup) && !captionLines.contains($0) }
     guard !run.isInNodeView, let tracker = run.play.controller.storyTracker else { return }
     ending = run.play.controller.visibleRun.storyEnding
@@ -85,10 +85,10 @@ struct ClipScript {
   }
 
   /// Lets a scenario speak for itself. The story is left with what its author couldn't know of: someone
-  /// else's moves, and whatever happens after the end.
+  /// else's moves and notes, and whatever happens after the end.
   private mutating func tellCaptions() {
     guard let run = replayed as? ReplayedRun, let scenario = run.play.controller.scenarioFile else { return }
-    var cues = run.cues.filter { range.contains($0.time) }
+    var cues = run.cues.filter { range.contains($0.time) && !$0.isNote }
     if let last = cues.last, last.isClosing, last.time == range.upperBound {
       closing = run.play.paused(at: cues.removeLast())
       impact = []
@@ -98,7 +98,7 @@ struct ClipScript {
     captions = cues.map(run.play.paused)
     premise = []
     premiseTime = nil
-    lines.removeAll { $0.kind != .move && $0.time <= scenario.end }
+    lines.removeAll { $0.kind != .move && $0.kind != .note && $0.time <= scenario.end }
     range = max(range.lowerBound, min(first.time, lines.first?.time ?? first.time))...range.upperBound
   }
 

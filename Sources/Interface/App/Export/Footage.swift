@@ -13,8 +13,12 @@ package struct Footage: Sendable {
     let message: String
     /// The screen at that moment, with the lesson's callout on the stage.
     let play: PlayScreen
+    /// What someone wrote, if it's a note.
+    var note: String?
 
     var instant: Instant { play.session.now }
+    /// The message without any markup of ours.
+    var label: String { note.map { "Note: \($0)" } ?? message }
   }
 
   /// How long, at the system's usual speed, free play goes on after the last step of its experiment.
@@ -88,6 +92,7 @@ package struct Footage: Sendable {
     recorded.source = RunSource(of: run, in: recording)
     recorded.chosenPicture = recording.picture(of: run, among: world.pictures)
     recorded.script = OpenScenario(in: recording, of: run.scenario.system)
+    if mismatch?.preventsPlaying != true { recorded.notebook = Notebook(recording.runNotes) }
     self.init(PlayScreen(controller: recorded))
     stopReason = world.stopReason?.message(in: world.roster)
     self.mismatch = mismatch
@@ -174,7 +179,7 @@ package struct Footage: Sendable {
     pauses = pauses.map { pause in
       var play = pause.play
       play.putOnStage(view)
-      return Pause(message: pause.message, play: play)
+      return Pause(message: pause.message, play: play, note: pause.note)
     }
   }
 }

@@ -19,14 +19,16 @@ struct Highlight: Sendable {
     return all.indices.filter { $0 % interval == 0 || $0 == firstFailure }.map { Highlight(all[$0]) }
   }
 
-  init(_ line: NarrationLine) {
+  /// - Parameter pauses: Whether a player should stop there, as it does at a caption.
+  init(_ line: NarrationLine, pauses: Bool = false) {
     instant = line.time
-    label = line.text.replacing("`", with: "")
+    label = line.note.map { "Note: \($0)" } ?? line.text.replacing("`", with: "")
     kind =
       switch line.kind {
-      case .move, .event: Self.kind(of: line.command)
+      case .move, .event: pauses ? .pause : Self.kind(of: line.command)
       case .failure: .violation
       case .success: .goal
+      case .note: .pause
       }
   }
 

@@ -73,6 +73,12 @@ struct ReplayFilm {
   ) throws(ExportError) -> Bool {
     let start = autoplay.replayed.now
     var lines = autoplay.replayed.narration.filter { $0.time >= start && !$0.isSetup }[...]
+    let captions = (autoplay.replayed as? ReplayedRun)?.cues.map { NarrationLine($0) } ?? []
+    // The narration of a run that's being played has only its story.
+    lines =
+      (lines.filter { !captions.contains($0) } + captions.filter { $0.time >= start }).sorted {
+        $0.time < $1.time
+      }[...]
     var shown: (shot: [Int], now: Instant, isMoving: Bool)?
     var weight = 0
     var tickCount = 0
@@ -82,7 +88,8 @@ struct ReplayFilm {
       let isNews = shown?.shot != autoplay.shot || shown?.isMoving == true && !autoplay.isMoving
       if isNews || shown?.now != now && tickCount.isMultiple(of: stride) {
         while autoplay.isShowingMoves, let line = lines.first, line.time <= now {
-          film.markers.append(Highlight(lines.removeFirst()).marker(atFrame: film.frames.count))
+          let highlight = Highlight(lines.removeFirst(), pauses: captions.contains(line))
+          film.markers.append(highlight.marker(atFrame: film.frames.count))
         }
         film.append(screen(of: &autoplay, heading), showing: now, for: Self.tick)
         shown = (autoplay.shot, now, autoplay.isMoving)

@@ -23,7 +23,7 @@ extension Excerpt {
     if case .footage = self { playhead = original?.opening ?? playhead }
     let file = ScenarioFile(
       saving: replayed.finished.run, opening: start.map { Position($0) } ?? playhead, cutoff: cutoff,
-      original: original)
+      original: original, notes: replayed.play.controller.notebook.cues(in: replayed.finished.run))
     let text = file.lines.joined(separator: "\n") + "\n"
     // A run can have more moves than a file may, or come from a recording with a setting that's gone.
     do throws(Diagnostic) {

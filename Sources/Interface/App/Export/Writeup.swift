@@ -66,7 +66,9 @@ struct Writeup {
       result.append(Self.heading(failure.title, level: level))
       result += failure.text.split(separator: "\n").map { Self.literal(String($0.drop { $0 == " " })) }
     }
-    if let notice = replayed.rerunNotice { result.insert(Self.escaped(notice), at: 0) }
+    if let notice = replayed.rerunNotice ?? (replayed as? ReplayedRun)?.wordingNotice {
+      result.insert(Self.escaped(notice), at: 0)
+    }
     if let both = replayed as? ReplayedComparison {
       if let sides = both.outcomes?.sides {
         let items = sides.map {
@@ -219,7 +221,11 @@ private struct RunExcerpt {
   var ending: String { run.play.controller.visibleRun.storyEnding.joined(separator: " ") }
 
   func draw(in diagram: inout MermaidDiagram, heading: String? = nil) {
-    diagram.append(lines, heading: heading, in: run.play.world, picture: run.play.controller.picture)
+    let notes = run.cues.filter { range.contains($0.time) }.compactMap { cue in
+      cue.caption.note.map { (cue.time, $0) }
+    }
+    diagram.append(
+      lines, heading: heading, in: run.play.world, picture: run.play.controller.picture, notes: notes)
   }
 
   /// Reruns the run. As on the screen, a puzzle gets no reruns, since they would give its answer away.
@@ -236,8 +242,11 @@ private struct RunExcerpt {
 }
 
 extension NarrationLine {
-  /// A move quotes what someone typed, while the other lines are prose.
-  fileprivate var markdown: String { kind == .move ? text.asLiteralMarkdown : text.asSafeMarkdown }
+  /// A move or a note quotes what someone typed, while the other lines are prose.
+  fileprivate var markdown: String {
+    if let note { return "**Note:** \(note.asLiteralMarkdown)" }
+    return kind == .move ? text.asLiteralMarkdown : text.asSafeMarkdown
+  }
 }
 
 extension ReplayedDrill {

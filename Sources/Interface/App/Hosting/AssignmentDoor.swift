@@ -35,7 +35,9 @@ struct AssignmentDoor {
     // The student has just answered the question.
     case .practice, .go: return nil
     // These enter a lesson only by making another request.
-    case .openPassage, .review, .watch, .watchLesson, .watchClassic: return nil
+    case .openPassage, .review, .watch, .watchMoment, .watchLesson, .watchClassic: return nil
+    // These go back to what has passed the check already.
+    case .returnToPlayer, .returnToTakeover: return nil
     case .quit, .leave, .openMenu, .repaint, .suspend, .detour, .openLab, .openSystem, .openExample, .openRun,
       .record, .set, .openPalette, .writeFile, .export, .visitScenario:
       return nil

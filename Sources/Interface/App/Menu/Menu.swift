@@ -263,6 +263,7 @@ package struct Menu: Screen {
     switch item {
     case .resume: return resumeRequest.map { [$0] } ?? []
     case .recording(let source):
+      if query == nil, recordings?.unfoldSelection() == true { return [] }
       return [recordings?.request(toWatch: source, foundBy: query) ?? source.watchRequest]
     case .assignment(let file): return [.go(.assignment(file: file, item: nil))]
     case .review: return [.review(.due)]

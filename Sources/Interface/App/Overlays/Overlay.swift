@@ -9,6 +9,7 @@ import TUI
 /// `OverlayIntent` values.
 indirect enum Overlay: Sendable {
   case prompt(Prompt)
+  case note(NoteEditor)
   case picker(Picker)
   case notices(NoticeDialog)
   case openingCard(OpeningCard)
@@ -23,6 +24,8 @@ indirect enum Overlay: Sendable {
 
   var prompt: Prompt? { if case .prompt(let prompt) = self { prompt } else { nil } }
 
+  var noteEditor: NoteEditor? { if case .note(let editor) = self { editor } else { nil } }
+
   var partitionEditor: PartitionEditor? {
     get { if case .partitionEditor(let editor) = self { editor } else { nil } }
     set { if let newValue { self = .partitionEditor(newValue) } }
@@ -33,13 +36,14 @@ indirect enum Overlay: Sendable {
     switch self {
     case .picker(let picker): picker.statusText
     case .notices, .openingCard, .hunt, .task: ""
-    case .prompt, .moveMenu, .partitionEditor: nil
+    case .prompt, .note, .moveMenu, .partitionEditor: nil
     }
   }
 
   func footer(in play: PlayScreen) -> [KeyHint] {
     switch self {
     case .prompt(let prompt): prompt.footer
+    case .note: NoteEditor.footer
     case .picker: Picker.footer
     case .notices: NoticeDialog.footer
     case .openingCard(let card): card.footer(in: play)
@@ -55,6 +59,9 @@ indirect enum Overlay: Sendable {
     case .prompt(var prompt):
       defer { self = .prompt(prompt) }
       return prompt.handle(key, in: play)
+    case .note(var editor):
+      defer { self = .note(editor) }
+      return editor.handle(key)
     case _ where key.opensPalette && !play.hasLongTask:
       var underneath = play
       underneath.closeOverlay()
@@ -115,6 +122,7 @@ indirect enum Overlay: Sendable {
     switch self {
     case .prompt(let prompt):
       prompt.palette.draw(on: &canvas, in: Prompt.area(in: canvas.size), theme: theme)
+    case .note(let editor): editor.draw(on: &canvas, in: screen.inset(bottom: 1), theme: theme)
     case .picker(let picker):
       dimBackground()
       picker.pane(theme: theme).draw(on: &canvas, in: screen)

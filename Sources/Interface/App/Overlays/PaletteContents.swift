@@ -13,7 +13,7 @@ struct PaletteContents {
   /// The keys of the commands that follow the moves, in order.
   private static let suggestedKeys = Key.list("m v space z 0 H D J E T ! y / X . , + - backspace q")
   /// The keys that lead free play's list, in order. Any other move that the bar leaves out comes next.
-  private static let leadingKeys = Key.list("x m k s C v V M T 0 + - , .")
+  private static let leadingKeys = Key.list("x m k s C v V M N I Z pgdn T 0 + - , .")
   /// How many entries the palette shows at 80x24.
   private static let firstScreenCount = 8
 

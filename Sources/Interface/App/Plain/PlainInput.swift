@@ -142,7 +142,7 @@ struct PlainInput {
     case .moveMenu, .partitionEditor:
       play.closeOverlay()
       play.show(.message("Type the whole command. To list them, type moves."))
-    case .prompt, .notices, .openingCard, .hunt, .task, nil: break
+    case .prompt, .note, .notices, .openingCard, .hunt, .task, nil: break
     }
     return requests
   }

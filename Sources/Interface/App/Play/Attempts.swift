@@ -134,6 +134,9 @@ struct Attempts: Sendable {
     if timeSinceMove > Self.gracePeriod, !checkpoints.isEmpty { checkpoints = [] }
   }
 
+  /// Keeps the moves so far in the recording, even if they're undone right away.
+  mutating func keepMoves() { checkpoints = [] }
+
   /// Forgets the moves that have just been undone, unless the learner has seen what they did.
   ///
   /// - Parameter commandCount: How many commands the run has left.
@@ -158,6 +161,9 @@ struct Attempts: Sendable {
     count += 1
     return count
   }
+
+  /// Lets the next watched run replace the last one.
+  mutating func reuseNumber() { count -= 1 }
 
   mutating func takeWithdrawnNumbers() -> [Int] {
     defer { withdrawnNumbers = [] }
@@ -229,6 +235,24 @@ extension RunController {
     attempts.play(run, result: .played, isClockRunning: false)
     let lines = takeAttemptLines()
     session.record(lines: lines)
+  }
+
+  /// Makes sure that the run up to the playhead is one of the sitting's segments, or a replay would never
+  /// come to the note that it has just got.
+  mutating func keepRunInRecording() {
+    let run = runSoFar
+    if lesson.map({ $0.page.activity != nil && !$0.isShowingSolution(in: session) }) ?? true {
+      attempts.play(run, result: resultSoFar, isClockRunning: false)
+      attempts.keepMoves()
+    }
+    guard attempts.current == nil, let lesson else { return }
+    if let (noted, number) = notebook.notedRun, number == attempts.count, noted.scenario == run.scenario {
+      if noted.includes(run) { return }
+      if run.includes(noted) { attempts.reuseNumber() }
+    }
+    recordPosition()
+    session.record(lines: [takeWatchedLine(title: lesson.step.title)])
+    notebook.notedRun = (run, attempts.count)
   }
 
   /// Call it after the learner has undone something.
@@ -331,6 +355,6 @@ extension Run {
     if partitions > 0 { parts.append(counted(partitions, "partition")) }
     if requests > 0 { parts.append(counted(requests, "request")) }
     if others > 0 { parts.append(counted(others, parts.isEmpty ? "move" : "other move")) }
-    return parts.isEmpty ? "no moves" : parts.joined(separator: ", ")
+    return parts.isEmpty ? AttemptSummary.noMoves : parts.joined(separator: ", ")
   }
 }

@@ -3,13 +3,17 @@ import Lessons
 import Panels
 import Sessions
 
-/// Pausing at a scenario's captions.
+/// Pausing at a scenario's captions, and at notes.
 extension RunController {
   /// The captions that have been found in this run. They take a global view, so a node's view has none.
   var cues: [CaptionTrack.Cue] {
-    guard let track = script?.track, audience == .everyone, !mode.isComparing, track.applies(to: session.run)
-    else { return [] }
-    return track.cues
+    guard audience == .everyone, !mode.isComparing else { return [] }
+    let captions = script?.track.flatMap { $0.applies(to: session.run) ? $0.cues : nil } ?? []
+    guard !notebook.notes.isEmpty else { return captions }
+    let notes = notebook.cues(in: session.run)
+    return (notes + captions.filter { caption in !notes.contains { $0.time == caption.time } }).sorted {
+      $0.time < $1.time
+    }
   }
 
   /// The caption that describes the moment at the playhead.
@@ -59,10 +63,13 @@ extension PlayScreen {
     play.movePlayhead(to: cue.time)
     play.refresh()
     play.show(play.controller.captionOutcome)
-    return Footage.Pause(message: cue.message, play: play)
+    return Footage.Pause(message: cue.message, play: play, note: cue.caption.note)
   }
 }
 
 extension NarrationLine {
-  init(_ cue: CaptionTrack.Cue) { self.init(time: cue.time, kind: .event, text: cue.message) }
+  init(_ cue: CaptionTrack.Cue) {
+    self.init(time: cue.time, kind: cue.isNote ? .note : .event, text: cue.message)
+    note = cue.caption.note
+  }
 }

@@ -145,7 +145,8 @@ extension RunController {
   /// Starts over with the same seed, keeping the settings and the traffic as the learner has them.
   mutating func restartFreePlay() -> CommandOutcome {
     let settings = chosenSettings
-    session.start(settings.reduce(session.scenarioForNewRun) { $0.starting(with: $1) }, name: session.name)
+    let scenario = mainLine.restoringSkippedFaults(of: session.scenario, in: session.scenarioForNewRun)
+    session.start(settings.reduce(scenario) { $0.starting(with: $1) }, name: session.name)
     let kept = settings.isEmpty ? "the same seed" : "your settings"
     let traffic = session.world.isWorkloadOn ? "" : ", and the traffic still off"
     return .message("Started over with \(kept)\(traffic). \(press: .undo) to undo.")

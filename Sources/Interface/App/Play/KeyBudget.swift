@@ -80,7 +80,10 @@ struct KeyBudget {
   /// Returns how many more keys there could be. A panel that has the focus adds its own, and has no limit.
   private func room(beside groups: [Group]) -> Int {
     guard play.workspace.focus == .diagram else { return .max }
-    let extras = [RunTitle(controller: play.controller).key, RetimeCommand.Offer(in: play)?.hint]
+    let extras = [
+      RunTitle(controller: play.controller).key, RetimeCommand.Offer(in: play)?.hint,
+      MainLineCommand.hint(in: play),
+    ]
     let keys = groups.flatMap(\.bindings).filter { !$0.isRare }.compactMap(\.key)
     let digitCount = keys.count { $0.digit != nil }
     // A range of digits shows only its ends.

@@ -12,8 +12,13 @@ extension PlayScreen {
   package mutating func update(_ key: Key, on size: Size) -> [Request] {
     takeInput { play in
       switch key {
+      // Nothing on a slide is where the usual screen has it.
+      case .mouse(let mouse) where play.presentation != nil:
+        if mouse.action == .press { play.stopPresenting() }
       case .mouse(let mouse): return play.update(mouse, on: play.pointer.target, loss: play.pointer.loss)
-      case .paste(let text): play.paste(text)
+      case .paste(let text):
+        play.stopPresenting()
+        play.paste(text)
       default: return play.update(key)
       }
       return []
@@ -23,6 +28,10 @@ extension PlayScreen {
   mutating func update(_ key: Key) -> [Request] {
     if let request = Request(terminalKey: key) { return [request] }
     noteActivity()
+    if presentation != nil, overlay == nil, key == .pageDown || key == .pageUp {
+      return perform(PresentCommand(isForward: key == .pageDown))
+    }
+    stopPresenting()
     if overlay != nil { return passToOverlay(key) }
     if key.digit == nil { endKeySequence() }
     if let time = controller.playback.timeSinceMove, controller.isPlaying, demonstration == nil {

@@ -75,6 +75,7 @@ extension PlayScreen {
     context.solutionCaption = demonstration?.caption
     context.advice = coach.advice(in: self)
     context.caption = shownCaption
+    context.captionTimes = controller.cues.map(\.time)
     context.nextLessonTitle = course.nextLesson?.title
     context.deeperTitles = course.deeperLessons.map(\.title)
     context.offersReplay = course.hasReplay != false
@@ -127,8 +128,10 @@ extension PlayScreen: BackgroundScreen {
     hasLongTask || isLoadingPanels || activePreload != nil || linearizability.isDue(in: self)
       || coach.isDue(in: self) || huntSearch?.isRunning == true
   }
-  package var isEditingText: Bool { overlay?.prompt != nil }
-  package var hasTypedText: Bool { overlay?.prompt?.text.isEmpty == false }
+  package var isEditingText: Bool { overlay?.prompt != nil || overlay?.noteEditor != nil }
+  package var hasTypedText: Bool {
+    (overlay?.prompt?.text ?? overlay?.noteEditor?.field.text)?.isEmpty == false
+  }
   package var menuItem: Menu.Item? { lesson.map { Menu.Item($0.lesson) } }
 
   package func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {

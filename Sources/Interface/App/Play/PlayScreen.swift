@@ -23,6 +23,8 @@ package struct PlayScreen: Sendable {
   private(set) var workspace = Workspace()
   private(set) var selectionState: SelectionState
   private(set) var overlay: Overlay?
+  /// Nil unless the run is being presented.
+  @Boxed private(set) var presentation: Presentation? = nil
   private(set) var search = PanelSearch()
   private(set) var promptHistory = PromptHistory()
   /// Whether a page's scene plays by itself. It's false until the user's settings are known to allow motion.
@@ -112,7 +114,10 @@ extension PlayScreen {
     let before = LessonSnapshot(self)
     let shownMoment = demonstration == nil ? nil : (session.generation, session.now, controller.claims.count)
     let mark = BreachWatch.Mark(self)
+    let origin = MainLine.Place(session)
     let outcome = command.run(in: &self)
+    let isRetracing = command is UndoCommand || command is RedoCommand || command is MainLineCommand
+    if !isRetracing { controller.noteDeparture(from: origin) }
     // The solution's remaining steps don't apply to a run that the learner has changed.
     if let shownMoment, shownMoment != (session.generation, session.now, controller.claims.count) {
       demonstration = nil
@@ -139,6 +144,7 @@ extension PlayScreen {
     guard controller.isPlaying else { return }
     controller.playback.advanceMoveTimer(by: elapsed)
     controller.attempts.watch(for: elapsed)
+    if presentation != nil { return advancePresentation(by: elapsed) }
     controller.restartIfFinished()
     guard let span = controller.simulatedTime(for: elapsed) else { return }
     let maxEvents = controller.eventBudget
@@ -212,6 +218,7 @@ extension PlayScreen {
 
   mutating func refreshPanels() {
     controller.updateKnownRecords()
+    controller.notebook.follow(session.run)
     refreshStory()
     surveyRun()
     workspace.refresh(in: context)
@@ -245,6 +252,7 @@ extension PlayScreen {
   /// Shows an outcome's message and opens its overlay. Every status message goes through this method.
   mutating func show(_ outcome: CommandOutcome?) {
     guard let outcome else { return }
+    if case .alert = outcome { openViewOfCaption() }
     if let line = outcome.statusLine(in: self) {
       statusLine = line
       statusTime = session.now
@@ -416,6 +424,7 @@ extension PlayScreen {
     switch overlay {
     case nil: show(promptHistory.paste(text, into: Prompt(in: play), in: play))
     case .prompt(let prompt): show(promptHistory.paste(text, into: prompt, in: play))
+    case .note: _ = passToOverlay(.paste(text))
     default: status = "Close this first, then paste at the prompt."
     }
   }
@@ -459,7 +468,7 @@ extension PlayScreen {
     // The command only makes the timer due. Run the clock a moment, so that it fires, as the status says.
     if startsClock, command.kind == .fire, lesson == nil, isMade { advance(by: .microseconds(1)) }
     if !wasPlaying, controller.isPlaying { controller.playback.startMoveTimer() }
-    return outcome
+    return isMade ? InsteadCommand.warning(after: command, in: self, addedTo: outcome) : outcome
   }
 
   mutating func deliver(_ messages: [MessageName]) -> CommandOutcome? { accept(controller.deliver(messages)) }
@@ -564,7 +573,10 @@ extension PlayScreen {
     if !controller.mode.isComparing, let end = activePreload?.end {
       awaitScenario(beyond: target.time(now: session.now, end: end))
     }
-    return controller.seek(to: target)
+    let outcome = controller.seek(to: target)
+    guard case .seekFinished = outcome, !controller.isPlaying else { return outcome }
+    controller.findCaptions(upTo: session.now)
+    return controller.captionOutcome ?? outcome
   }
 
   /// Pauses at the timeline's next or previous marker. Returns false if there's none.
@@ -616,6 +628,62 @@ extension PlayScreen {
   /// Simulates toward a time. Returns nil if `maxEvents` wasn't enough to get there.
   mutating func simulate(to end: Instant, maxEvents: Int) -> CommandOutcome? {
     controller.simulate(to: end, maxEvents: maxEvents)
+  }
+}
+
+// MARK: - Actions: notes, and presenting
+
+extension PlayScreen {
+  mutating func writeNote(_ text: String) -> CommandOutcome {
+    controller.writeNote(text, in: workspace.stage.rawValue)
+  }
+  mutating func setNotes(_ notes: [RunNote]) { controller.notebook = Notebook(notes) }
+  mutating func skipComingFaults() -> CommandOutcome { controller.skipComingFaults() }
+  mutating func returnToMainLine() -> CommandOutcome { controller.returnToMainLine() }
+  mutating func markAsTakenFromPlayer() { controller.mainLine.isInPlayer = true }
+
+  /// Opens the view and the picture that the caption at the playhead asks for. A lesson keeps its own
+  /// picture.
+  mutating func openViewOfCaption() {
+    guard let caption = controller.cue?.caption, caption.view != nil || caption.picture != nil else { return }
+    let panel = caption.view.flatMap(PanelID.init(named:)) ?? .diagram
+    let isDrawable = caption.picture.flatMap(world.pictures.problem) == nil
+    if isDrawable, lesson == nil || !abilities.takesLesson { controller.chosenPicture = caption.picture }
+    if workspace.stage != panel, panel.info?.view != nil { bringForward(StagedView(panel: panel)) }
+    refreshPanels()
+  }
+
+  /// Puts away everything that's beside the picture, or in its place.
+  mutating func showOnlyPicture() {
+    workspace.openPanels = (.diagram, detail: nil, focus: .diagram)
+    workspace.recordedStage = nil
+    selectionState.isDefault = true
+  }
+
+  mutating func present(isForward: Bool) -> CommandOutcome? {
+    awaitScenario()
+    controller.findCaptions(upTo: controller.presentedEnd)
+    controller.mainLine.isPresented = true
+    var next = presentation ?? Presentation()
+    let time = next.press(
+      isForward: isForward, at: session.now, among: controller.cues.map(\.time),
+      in: .zero...controller.presentedEnd)
+    presentation = next
+    controller.playback.setPlaying(next.target != nil)
+    let outcome = time.flatMap { controller.seek(toTime: $0) }
+    return outcome?.overlay != nil
+      ? outcome : next.target == nil ? controller.captionOutcome ?? .message("") : .message("")
+  }
+
+  mutating func stopPresenting() { presentation = nil }
+
+  private mutating func advancePresentation(by elapsed: Duration) {
+    let (now, span) = (session.now, controller.simulatedTime(for: elapsed) ?? .zero)
+    guard let time = presentation?.advance(from: now, by: span, in: elapsed) else { return }
+    if time > now { _ = controller.simulate(to: time, maxEvents: controller.eventBudget) }
+    let reached = session.now
+    if presentation?.arrive(at: reached) == true { show(pause(with: controller.captionOutcome)) }
+    refreshSelectionAndPanels()
   }
 }
 

@@ -21,6 +21,9 @@ struct PlayView {
 
   /// - Parameter keys: What the bars show, if that's already known.
   func draw(on canvas: inout Canvas, keys: Keymap<Void>? = nil) {
+    if play.presentation != nil, play.overlay == nil {
+      return SlideView(play, theme: theme).draw(on: &canvas)
+    }
     let layout = play.workspace.layout(for: canvas.size, in: context)
     if let message = layout.tooSmallMessage {
       canvas.write(message, at: Point(0, 0))

@@ -43,7 +43,8 @@ extension RunController {
   }
 
   var plannedPauseOutcome: CommandOutcome {
-    if let scenarioFile { return captionOutcome ?? .message(scenarioFile.closingRemark(in: session)) }
+    if let captionOutcome { return captionOutcome }
+    if let scenarioFile { return .message(scenarioFile.closingRemark(in: session)) }
     return lesson?.setback(in: session) == nil
       ? .message("\(press: .enter) to continue, or \(key: .play) to keep watching.")
       : .stalled(MoveRefusal.lost.message)

@@ -29,6 +29,8 @@ struct RunController: Sendable {
   @Boxed var speed = SpeedControl()
   /// The scenario that's playing outside a lesson. The automatic speed takes its length into account.
   @Boxed var script: OpenScenario?
+  @Boxed var notebook: Notebook = Notebook()
+  @Boxed var mainLine: MainLine = MainLine()
   /// Where the run came from, if it was taken from a recording or a page.
   var source = RunSource()
   /// Who is looking, which limits what's shown.

@@ -105,7 +105,9 @@ struct RunKeys {
       return [("up down", "select"), run, ("z", "undo"), ("X", "export"), leave]
     }
     guard let lesson = play.lesson else {
-      let items: [KeyHint?] = [run, RetimeCommand.Offer(in: play)?.hint, ("z", "undo")]
+      let items: [KeyHint?] = [
+        run, RetimeCommand.Offer(in: play)?.hint, ("z", "undo"), MainLineCommand.hint(in: play),
+      ]
       return items.compactMap { $0 } + KeyBudget(play: play).extras(beside: groups) + [leave]
     }
     let pageItems = play.workspace.pageKeys(in: play.context)

@@ -47,7 +47,11 @@ extension RunController {
   }
 
   /// Returns the time of the timeline's next or previous marker.
-  mutating func marker(isNext: Bool) -> Instant? { markerTimes().nearest(to: session.now, isNext: isNext) }
+  mutating func marker(isNext: Bool) -> Instant? {
+    findCaptions(upTo: session.end)
+    let times = markerTimes() + cues.map(\.time).filter { $0 <= session.end }
+    return times.sorted().nearest(to: session.now, isNext: isNext)
+  }
 
   /// Returns the times of the timeline's markers, after working out the story up to the latest moment.
   private mutating func markerTimes() -> [Instant] {

@@ -8,13 +8,14 @@ extension RunController {
 
   var canUndo: Bool {
     let hasMoveToUndo = lesson?.puzzle?.canUndo(in: session) ?? session.branches.canUndo
-    return hasMoveToUndo || beforeRestart != nil
+    return hasMoveToUndo || beforeRestart != nil || canUndoSwitch
   }
 
   /// Undoes the learner's last action.
   ///
   /// - Parameter recovers: Whether a lost attempt goes as far back as it takes to be winnable again.
   mutating func undo(recovering recovers: Bool) -> PlayReport {
+    if let outcome = undoSwitch() { return PlayReport(outcome) }
     let report = (recovers ? recover()?.report : nil) ?? undoCommand()
     return finishUndo(report)
   }
@@ -57,7 +58,8 @@ extension RunController {
   private mutating func restoreRun(fromBefore cause: String) -> CommandOutcome {
     guard let (run, earlierLesson) = beforeRestart else { return .message("Nothing to undo.") }
     beforeRestart = nil
-    session.open(run)
+    mainLine.restartCount -= 1
+    session.restore(run)
     if let earlierLesson { mode.lesson?.undoRestart(from: earlierLesson, in: &session) }
     didOpenRun()
     return .message("Restored the run from before \(cause).")
@@ -84,6 +86,7 @@ extension RunController {
   mutating func saveForUndo() {
     isKeptByLearner = true
     beforeRestart = (session.run, lesson)
+    mainLine.restartCount += 1
     experiment?.replacedRun = false
   }
 

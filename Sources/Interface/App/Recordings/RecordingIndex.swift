@@ -15,6 +15,14 @@ package struct RecordingIndex: Sendable {
     /// The local time at which the sitting ended.
     package var time = ""
     var summary = ""
+    /// What came of its last attempt, if it says.
+    var outcome: String?
+    /// Whether it's free play that was only watched.
+    var isIdle: Bool = false
+    /// Whether it stands for all such sittings.
+    var isFold: Bool = false
+    /// Nil until there has been a search.
+    var searchTexts: (notes: [String], others: [String])?
     /// The ids of its lesson and system.
     package var keywords: [String] = []
     var attempts: [AttemptSummary] = []
@@ -27,12 +35,17 @@ package struct RecordingIndex: Sendable {
   private static let maxCheckedBytes = 64_000
 
   package var entries: [Entry] = []
+  /// Whether the idle sittings share one row, where the first of them would be.
+  private var foldsIdle: Bool
+  /// The sittings that the row stands for, as far as they've been read.
+  private var idle: [Entry] = []
   private var unread: ArraySlice<UserFiles.RecordingEntry>
   private var classics: [ClassicFailure]
   private let systems: Catalog
   private let today: Int
 
-  package init(files: UserFiles, library: LessonLibrary) {
+  package init(files: UserFiles, library: LessonLibrary, foldsIdle: Bool = false) {
+    self.foldsIdle = foldsIdle
     unread = files.listRecordings()[...]
     // They would give away an assignment's answers.
     classics = library.coursework == nil ? library.outline.classicFailures : []
@@ -44,13 +57,45 @@ package struct RecordingIndex: Sendable {
   /// Reads files until there are `count` entries, or none are left.
   package mutating func read(count: Int = .max) {
     while entries.count < count, let file = unread.popFirst() {
-      if let entry = entry(for: file) { entries.append(entry) }
+      if let entry = entry(for: file) { add(entry) }
     }
     guard unread.isEmpty else { return }
     entries += classics.map {
       Entry(source: .classic($0), group: "Classic failures", title: $0.title, keywords: [$0.lesson])
     }
     classics = []
+  }
+
+  private mutating func add(_ entry: Entry) {
+    guard foldsIdle, entry.isIdle else { return entries.append(entry) }
+    guard let row = entries.firstIndex(where: \.isIdle) else { return entries.append(entry) }
+    idle += entries[row].isFold ? [entry] : [entries[row], entry]
+    entries[row] = Entry(
+      source: entries[row].source, group: entries[row].group, title: "Sittings with no moves", isIdle: true,
+      isFold: true)
+  }
+
+  /// Gives each idle sitting its own row, from now on.
+  mutating func unfold() {
+    foldsIdle = false
+    guard let row = entries.firstIndex(where: \.isFold) else { return }
+    entries.remove(at: row)
+    let unfolded = idle + entries
+    // The classic failures have no date, and stay last.
+    entries = unfolded.sorted { ($0.file?.modified ?? .distantPast) > ($1.file?.modified ?? .distantPast) }
+    idle = []
+  }
+
+  /// Reads what a search needs of every entry, including the folded ones, and returns them.
+  mutating func searchableEntries() -> [Entry] {
+    read()
+    func prepare(_ entry: inout Entry) {
+      entry.searchTexts =
+        entry.searchTexts ?? entry.file.map { RecordingSummary.searchTexts(reading: $0.path) }
+    }
+    for index in entries.indices { prepare(&entries[index]) }
+    for index in idle.indices { prepare(&idle[index]) }
+    return entries.flatMap { $0.isFold ? idle : [$0] }
   }
 
   /// Finds out which of some entries are damaged.
@@ -73,7 +118,8 @@ package struct RecordingIndex: Sendable {
       source: .file(file.path),
       group: [today: "Today", today - 1: "Yesterday"][time.dayNumber] ?? time.dateText,
       title: title ?? printablePath(file.name), time: "\(time.hour):\(time.minute)",
-      summary: canBeOpened ? summary?.line ?? "" : "can't be opened",
+      summary: canBeOpened ? summary?.line ?? "" : "can't be opened", outcome: summary?.outcome,
+      isIdle: !isEmpty && summary?.isIdle == true,
       keywords: [summary?.lesson, summary?.originLesson, summary?.system].compactMap(\.self),
       attempts: summary?.attempts ?? [],
       isDamaged: isEmpty && canBeOpened ? true : nil, file: file)

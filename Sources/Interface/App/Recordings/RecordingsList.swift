@@ -30,6 +30,7 @@ struct RecordingsList: Sendable {
   /// What can be done with the selected recording.
   var moves: [Menu.Binding] {
     guard let selection else { return [] }
+    if selection.isFold { return [Menu.Binding("enter", "List them", .openSelection)] }
     let watch = Menu.Binding("enter", "Watch", request: selection.source.watchRequest)
     let export = Menu.Binding("X", "Export", request: .export(nil))
     guard selection.file != nil else { return [watch, export] }
@@ -42,23 +43,37 @@ struct RecordingsList: Sendable {
   /// Reads every recording, and returns the rows that a search looks through.
   mutating func searchRows() -> [Menu.Row] {
     read(count: .max)
-    return entries.map { entry in
+    return (index?.searchableEntries() ?? []).map { entry in
+      let (notes, others) = entry.searchTexts ?? ([], [])
       let details =
         [entry.isDamaged == true ? "Damaged" : entry.summary.capitalizedFirst]
-        + entry.attempts.map(\.title).uniqued()
+        + entry.attempts.map(\.title).uniqued() + [entry.outcome].compactMap(\.self)
+        + notes.map { "Note: \($0.asLiteralMarkup)" }
       let view = MenuView.Row(
         entry.title, note: "\(entry.group) \(entry.time)".trimmed, details: details, action: "Watch")
       return Menu.Row(
-        item: .recording(entry.source), view: view, keywords: entry.keywords + entry.attempts.map(\.title))
+        item: .recording(entry.source), view: view,
+        keywords: entry.keywords + entry.attempts.map(\.title) + notes + others)
     }
   }
 
-  /// Returns the request that opens a recording at the attempt that a search found, or nil if none matches.
+  /// Returns the request that opens a recording at the moment that a search found, or nil if none matches.
   func request(toWatch source: ReplaySource, foundBy text: String?) -> Request? {
     guard case .file(let path) = source, let query = text.map({ SearchQuery($0) }),
       let entry = entries.first(where: { $0.source == source }), !query.isMentioned(in: entry.title)
     else { return nil }
+    if let moment = (try? loader.recording(of: source))?.moment(matching: query) {
+      return .watchMoment(path, moment)
+    }
     return entry.attempts.firstIndex { query.isMentioned(in: $0.title) }.map { .watch(path, attempt: $0) }
+  }
+
+  /// Lists the idle sittings one by one, if their row is selected. Returns whether it was.
+  mutating func unfoldSelection() -> Bool {
+    guard let selection, selection.isFold else { return false }
+    index?.unfold()
+    select(selection.source)
+    return true
   }
 
   // MARK: Selecting
@@ -69,13 +84,14 @@ struct RecordingsList: Sendable {
     selectedIndex = position.clamped(toLast: entries.count - 1)
     let nearby = selectedIndex - reach..<selectedIndex + reach + 1
     index?.check(nearby)
-    guard preview?.source != selection?.source else { return }
-    preview = selection.map { RecordingPreview(of: $0.source) }
+    let source = selection?.isFold == true ? nil : selection?.source
+    if preview?.source != source { preview = source.map { RecordingPreview(of: $0) } }
   }
 
   mutating func select(_ source: ReplaySource) {
     read(count: reach)
     if !entries.contains(where: { $0.source == source }) { read(count: .max) }
+    if !entries.contains(where: { $0.source == source }) { index?.unfold() }
     select(entries.firstIndex { $0.source == source } ?? 0)
   }
 
@@ -89,7 +105,7 @@ struct RecordingsList: Sendable {
   }
 
   private mutating func read(count: Int) {
-    index = index ?? RecordingIndex(files: loader.files, library: loader.library)
+    index = index ?? RecordingIndex(files: loader.files, library: loader.library, foldsIdle: true)
     index?.read(count: count)
   }
 
@@ -131,6 +147,7 @@ struct RecordingsList: Sendable {
     }
     do { try file.rename(to: title) } catch { return "\(error.description.capitalizedFirst)." }
     index?.entries[selectedIndex].title = title
+    index?.entries[selectedIndex].isIdle = false
     newTitle = nil
     return "Renamed."
   }

@@ -10,6 +10,7 @@ struct RecordingsPane {
     case heading(String)
     case title(Int)
     case summary(Int)
+    case outcome(Int)
   }
 
   private static let minPictureRows = 9
@@ -24,7 +25,7 @@ struct RecordingsPane {
   /// Returns the index of the entry at a point, or nil if there is none.
   func entry(at point: Point, in rect: Rect) -> Int? {
     switch rect.contains(point) ? lines(forHeight: rect.height)[ifPresent: point.y - rect.y] : nil {
-    case .title(let index), .summary(let index): index
+    case .title(let index), .summary(let index), .outcome(let index): index
     case .heading, nil: nil
     }
   }
@@ -36,6 +37,9 @@ struct RecordingsPane {
       switch line {
       case .heading(let text): canvas.write([Span(text, muted)], at: row.origin, width: row.width)
       case .title(let index): drawTitle(ofEntry: index, on: &canvas, in: row)
+      case .outcome(let index):
+        let text = list.entries[index].outcome?.withoutMarkup ?? ""
+        canvas.write([Span("   "), Span(text, muted)], at: row.origin, width: row.width)
       case .summary(let index):
         let entry = list.entries[index]
         let span = entry.isDamaged == true ? Span("damaged", theme.style(.bad)) : Span(entry.summary, muted)
@@ -57,15 +61,19 @@ struct RecordingsPane {
         lines += (index > 0 ? [.heading("")] : []) + [.heading(entries[index].group)]
       }
       lines += entries[index].file == nil ? [.title(index)] : [.title(index), .summary(index)]
+      if entries[index].outcome != nil { lines.append(.outcome(index)) }
     }
     let selected = lines.firstIndex(of: .title(list.selectedIndex)) ?? 0
     var visible = Array(
       lines.dropFirst(max(0, min(selected - height / 2, lines.count - height))).prefix(height))
     guard height >= 4 else { return visible }
     // A time means little without its day, so the heading stays in view.
+    if case .outcome = visible[2], case .summary = visible[1] { visible.removeFirst() }
+    if case .outcome = visible[1] { visible.removeFirst() }
     if case .summary = visible[1] { visible.removeFirst() }
     if case .title(let index) = visible[1] { visible[0] = .heading(entries[index].group) }
     if case .summary(let index) = visible[0] { visible[0] = .heading(entries[index].group) }
+    if case .outcome(let index) = visible[0] { visible[0] = .heading(entries[index].group) }
     // There's no count, since the files further down haven't been read yet.
     if !visible.contains(.title(entries.count - 1)) {
       visible = visible.prefix(height - 1) + [.heading("▼ more")]
@@ -112,10 +120,15 @@ struct RecordingsPane {
     let attempts = contents?.recording?.attempts.map(\.summary) ?? entry.attempts
     var text = TextRows(width: area.width, theme: theme)
     for row in rows(of: attempts, width: area.width, maxCount: max(3, area.height / 4)) { text.addRow(row) }
+    if entry.isFold {
+      text.add("In these, nobody made a move or wrote a note. They're all kept.", style: muted)
+    }
+    if let outcome = entry.outcome { text.add(outcome, style: muted) }
     if let problem = contents?.problem { text.add(problem, style: theme.style(.bad)) }
     let body = rect.inset(top: 2)
     let (stage, bottom) = body.split(bottom: text.rows.count + 1)
-    guard contents == nil || contents?.picture != nil, stage.height >= Self.minPictureRows else {
+    guard !entry.isFold, contents == nil || contents?.picture != nil, stage.height >= Self.minPictureRows
+    else {
       return text.draw(on: &canvas, in: body.inset(left: 1))
     }
     canvas.withClip(to: stage) { contents?.picture?.draw(on: &$0, in: stage, theme: theme, isPlaying: false) }

@@ -171,6 +171,13 @@ package struct Autoplay: Sendable {
     let ready = (replayed as? ReplayedRun)?.preview?.ready ?? end
     return !isMoving || replayed.isBetweenMoves || isViewDue || replayed.now >= ready
   }
+  /// The time of the note that's on the screen, if playback has come to one.
+  var noteTime: Instant? {
+    guard case .attempt = scenes[0], !replayed.isBetweenMoves,
+      let cue = (replayed as? ReplayedRun)?.play.controller.cue
+    else { return nil }
+    return cue.isNote ? cue.time : nil
+  }
   /// Whether the last thing to show is on the screen.
   var isAtEnd: Bool { scenes.count == 1 && (card != nil || hasPlayedAttempt) }
   /// Roughly how much of the attempt has been played, from 0 to 1.
@@ -229,7 +236,9 @@ package struct Autoplay: Sendable {
 
   /// Changes how a run is shown. Unlike moving the playhead, that doesn't affect the pace.
   mutating func look<Result>(_ change: (inout PlayScreen) -> Result) -> Result? {
-    updateRun { $0.look(change) }
+    let notes = (replayed as? ReplayedRun)?.play.controller.notebook.notes
+    defer { if (replayed as? ReplayedRun)?.play.controller.notebook.notes != notes { findStops() } }
+    return updateRun { $0.look(change) }
   }
 
   /// Lets the viewer look around in a drill. Returns false if there's none, or it has no use for the key.

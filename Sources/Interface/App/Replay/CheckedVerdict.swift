@@ -33,7 +33,8 @@ package struct CheckedVerdict: Equatable, Sendable {
     switch (attempt.content, isConfirmed) {
     case (.run, true): text = isWon ? Self.text(ofWin: winSentence) : "Goal missed. \(summary.detail)"
     case (.run, false):
-      text = "The recording says that the goal was " + (isWon ? "reached." : "missed. \(summary.detail)")
+      let reached = "reached." + (winSentence.map { " \($0)" } ?? "")
+      text = "The recording says that the goal was " + (isWon ? reached : "missed. \(summary.detail)")
     case (.drill, true): text = "\(summary.detail.capitalizedFirst)."
     case (.drill, false): text = "Recorded as \(isWon ? "passed" : "not passed"): \(summary.detail)."
     }

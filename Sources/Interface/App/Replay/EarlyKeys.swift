@@ -4,7 +4,7 @@ import TUI
 /// The keys that were pressed while a replay was being prepared, and are waiting their turn.
 struct EarlyKeys: Sendable {
   /// These only move the playhead or open something, so they can't confirm what the viewer hasn't seen.
-  private static let allowed = Key.list("space left right home end g G 0 , . [ ] + = - l L tab R")
+  private static let allowed = Key.list("space left right home end g G 0 , . [ ] + = - l L tab R pgdn pgup")
 
   private var keys: [Key] = []
 

@@ -26,6 +26,8 @@ package struct LoadedRecording: Sendable {
   private let drills: DrillCatalog
   /// In a hosted seat, what the class's assignments withhold, even while the student isn't in one.
   private var withheldItems: Set<String> = []
+  /// Where its notes are saved, or nil if it didn't come from a file.
+  private(set) var noteFile: NoteFile?
   /// The bookmarks and notes that go with the attempts.
   private(set) var contents = Recording()
 
@@ -42,8 +44,10 @@ package struct LoadedRecording: Sendable {
     let attempts =
       recording.attempts
       ?? recording.runs.suffix(1).map {
-        RecordedAttempt(
+        var attempt = RecordedAttempt(
           RecordingSummary.savedRun, .run($0, step: recording.lesson), opensWith: recording.view)
+        attempt.words = recording.words
+        return attempt
       }
     guard !attempts.isEmpty else { return nil }
     self.init(title: title, attempts: attempts, library: library, drills: drills)
@@ -95,7 +99,17 @@ package struct LoadedRecording: Sendable {
     }
     let folder = FilePath(files.path(typed: path)).lexicallyNormalized().removingLastComponent()
     isOwn = recording.attempts != nil && folder == FilePath(files.recordingsPath).lexicallyNormalized()
+    if path != "-" { noteFile = NoteFile(files.path(typed: path), with: recording.runNotes, files: files) }
   }
+
+  /// Replaces the notes, and saves them. Returns what there is to say about the file, if anything.
+  mutating func save(_ notes: [RunNote]) -> String? {
+    contents.runNotes = notes
+    return noteFile?.save(notes)
+  }
+
+  /// Returns whether an assignment withholds the solutions of a lesson that isn't installed.
+  func withholds(_ lesson: String) -> Bool { library.withholdsSolutions || withheldItems.contains(lesson) }
 
   /// Returns what comes before the first line that can't be read, and what's wrong with that line.
   private static func intactPart(of bytes: [UInt8], systems: Catalog) -> (Recording, Diagnostic?) {
@@ -153,11 +167,14 @@ package struct LoadedRecording: Sendable {
     return lesson
   }
 
-  /// - Parameter lesson: The lesson on the attempt's page, unless it's missing or has changed.
-  func predictions(testedBy attempt: RecordedAttempt, in lesson: LessonRun?) -> [ReplayedPrediction] {
+  /// - Parameter lesson: The lesson on the attempt's page, if its text describes the run.
+  func predictions(testedBy attempt: RecordedAttempt, in lesson: LessonRun?, usesRecordedWords: Bool)
+    -> [ReplayedPrediction]
+  {
     contents.predictions.filter { $0.attempt == attempt.summary.number }.map { recorded in
       let page = lesson.flatMap { PageAccount(of: $0, asking: recorded, bookmarks: contents.bookmarks) }
-      var prediction = ReplayedPrediction(recorded, isOwn: isOwn, askedOn: page)
+      var prediction = ReplayedPrediction(
+        recorded, isOwn: isOwn, askedOn: page, words: usesRecordedWords ? recorded.words : [])
       prediction.testedOn = watchedRun(of: attempt)?.phrase
       return prediction
     }

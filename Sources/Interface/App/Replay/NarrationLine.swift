@@ -3,7 +3,7 @@ import Stories
 
 /// A sentence about one moment of an attempt: a line of its story, a notice or its verdict.
 package struct NarrationLine: Equatable, Sendable {
-  package enum Kind: Sendable { case move, event, failure, success }
+  package enum Kind: Sendable { case move, event, failure, success, note }
 
   /// When it's told.
   package let time: Instant
@@ -17,6 +17,8 @@ package struct NarrationLine: Equatable, Sendable {
   var isSetup = false
   /// Whether it tells of a broken guarantee.
   var isBreach = false
+  /// What someone wrote, if it's a note. `text` has it with a label, and as markup.
+  package internal(set) var note: String?
 
   /// When it began, which is the time that's shown beside it.
   var onset: Instant { time - delay }

@@ -75,6 +75,7 @@ struct NarrationPane: Pane {
     case .move: Span("◆ ", theme.style(Role.accent))
     case .event: Span("· ", theme.style(Role.muted))
     case .failure: Span("! ", theme.style(line.isBreach ? Role.bad : .waiting))
+    case .note: Span("\" ", theme.style(Role.accent))
     case .success: Span("+ ", theme.style(Role.good))
     }
   }

@@ -12,6 +12,7 @@ struct RecordedRun {
   let recording: LoadedRecording
   /// The lesson as it's installed now, which the run may no longer fit.
   let lesson: Lesson?
+  let source: WordSource
   private(set) var page: ReplayedPage?
   private(set) var predictions: [ReplayedPrediction] = []
 
@@ -20,21 +21,29 @@ struct RecordedRun {
     self.step = step
     self.attempt = attempt
     self.recording = recording
-    lesson = step.flatMap(recording.lesson)
-    let play = hasOriginalPage ? screen(showing: Session(run.scenario, name: run.name)) : nil
-    page = play.flatMap { ReplayedPage(of: $0, bookmarks: bookmarks) }
-    predictions = recording.predictions(testedBy: attempt, in: play?.lesson)
+    let lesson = step.flatMap { step in
+      recording.lesson(at: step)?.seeded(toMatch: step, seed: run.scenario.seed)
+    }
+    self.lesson = lesson
+    let isWithheld = step.map { lesson?.withholdsSolutions ?? recording.withholds($0.lesson) } ?? false
+    source = WordSource(of: attempt, at: step, in: lesson, isWithheld: isWithheld)
+    let hasPage = source.usesLesson && attempt.page != nil && pageIndex != nil
+    let play = hasPage ? screen(showing: Session(run.scenario, name: run.name)) : nil
+    page =
+      play.flatMap { ReplayedPage(of: $0, bookmarks: bookmarks) }
+      ?? source.words.flatMap { ReplayedPage(recorded: $0[.premise], showsRun: !attempt.summary.isWatched) }
+    let usesRecordedWords = source.words != nil && !isWithheld
+    predictions = recording.predictions(
+      testedBy: attempt, in: play?.lesson, usesRecordedWords: usesRecordedWords)
   }
 
   var bookmarks: [Run] { recording.contents.bookmarks }
 
-  /// Whether we know which page the learner read, and it still says the same.
-  private var hasOriginalPage: Bool { attempt.page != nil && hasOriginalStep }
-
-  /// Whether the step is still as the learner read it. If not, none of its text may describe the run.
-  var hasOriginalStep: Bool {
-    guard let step, let lesson else { return false }
-    return LessonEdit(since: step, in: lesson) == nil
+  /// The index of the attempt's page in the step as it is now, where an edit may have moved it.
+  private var pageIndex: Int? {
+    if case .lesson = source { return attempt.page }
+    return step.flatMap { lesson?.step($0.step) }?.page(
+      ofRunNamed: run.name, isWatched: attempt.summary.isWatched)
   }
 
   /// Simulates the run, checks it against the recording, and tells its story.
@@ -61,7 +70,16 @@ struct RecordedRun {
     return ReplayedRun(self, on: play, mismatch: mismatch, verdict: verdict)
   }
 
-  /// Does the same, but if that takes a while, it keeps passing the part that's ready to `preview`.
+  /// Simulates and checks the run, for whoever wants only its goal, its verdict and its debrief.
+  func replayWithoutStory() throws(ReplayError) -> ReplayedRun {
+    let (session, mismatch) = Session.replaying(run)
+    try check(mismatch)
+    return ReplayedRun(
+      self, on: screen(showing: session), mismatch: mismatch, verdict: try verdict(on: session))
+  }
+
+  /// Does the same as `replay(after:progress:)`, but if that takes a while, it keeps passing the part that's
+  /// ready to `preview`.
   func replay(progress: any ProgressReporting, preview: (ReplayedRun) -> Void) throws(ReplayError)
     -> ReplayedRun
   {
@@ -98,12 +116,20 @@ struct RecordedRun {
   }
 
   private func verdict(on session: Session) throws(ReplayError) -> CheckedVerdict? {
-    let winSentence =
-      hasOriginalStep ? step.flatMap { lesson?.step($0.step)?.goal(ofRunNamed: run.name) }?.winSentence : nil
+    let goal = step.flatMap { lesson?.step($0.step)?.goal(ofRunNamed: run.name) }
+    let winSentence = source.usesLesson ? goal?.winSentence : source.words?[.win].first
     return try CheckedVerdict(of: attempt, winSentence: winSentence) {
       // Free play has no goal to win or lose.
       guard let step else { return [] }
-      return lesson?.possibleResults(of: session.judged(at: attempt.verdictMark), at: step) ?? [.won, .lost]
+      let judged = session.judged(at: attempt.verdictMark)
+      // Today's goal can vouch only for its own labels.
+      let isTodaysGoal = source.words.map { $0[.goal] == goal?.parts.map(\.label) } ?? true
+      guard let lesson, isTodaysGoal else { return [.won, .lost] }
+      let results = lesson.possibleResults(of: judged, at: step)
+      guard LessonEdit(since: step, in: lesson)?.preservesRun == true else { return results }
+      // The edit may have changed the rules, so another result is no sign of a forgery.
+      let current = lesson.possibleResults(of: judged, atEdited: step)
+      return current == [attempt.summary.result] ? current : results
     }
   }
 
@@ -133,7 +159,8 @@ struct RecordedRun {
   private func screen(showing session: Session) -> PlayScreen {
     var position = Recording()
     position.lesson = step
-    position.page = attempt.page
+    position.page = pageIndex
+    position.runNotes = recording.contents.runNotes
     position.origin = recording.contents.origin
     position.scenarioFileLines = recording.contents.scenarioFileLines
     let lesson = fittingLesson.map { LessonRun($0) }
@@ -143,6 +170,15 @@ struct RecordedRun {
     // The verdict is checked separately, so nothing has to watch the goal.
     play.becomeReplay(of: session)
     return play
+  }
+}
+
+extension Lesson {
+  /// Returns the lesson as an assignment had it, if that's where a run with a student's own seed is from.
+  fileprivate func seeded(toMatch step: StepReference, seed: UInt64) -> Lesson {
+    guard LessonEdit(since: step, in: self) == .runs else { return self }
+    let assigned = seeded(seed)
+    return LessonEdit(since: step, in: assigned)?.preservesRun == false ? self : assigned
   }
 }
 

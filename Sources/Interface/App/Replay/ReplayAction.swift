@@ -13,6 +13,8 @@ package enum ReplayAction: Sendable {
   case seek(SeekTarget)
   /// Goes to the next or previous line of the narration.
   case jump(isForward: Bool)
+  /// Goes to the next or previous note, in the layout for a projector.
+  case present(isForward: Bool)
   case skipAttempts(Int)
   case go(ReplayMoment)
   case changeSpeed(isFaster: Bool)

@@ -10,6 +10,11 @@ struct ReplayKeys {
   let player: ReplayScreen
 
   var keymap: Keymap<ReplayAction> {
+    if player.noteEditor != nil {
+      var keymap = Keymap(footer: Binding.input(NoteEditor.footer))
+      keymap.offersHelp = false
+      return keymap
+    }
     if player.hasDialog {
       return Keymap(footer: Binding.input(player.notices != nil ? NoticeDialog.footer : Picker.footer))
     }
@@ -35,6 +40,9 @@ struct ReplayKeys {
       Binding("space", player.isPlaying ? pause : "play", .setPlaying(!player.isPlaying)),
       Binding("left", "scrub", .scrub(isForward: false)), Binding("right", "scrub", .scrub(isForward: true)),
     ]
+    let slides = [("pgdn", true), ("pgup", false)].map { Binding($0, "present", .present(isForward: $1)) }
+    if player.hasNotes { footer.append(slides[0]) }
+    if player.hasLeftTakeover { footer.append(Binding("z", "undo", request: .returnToTakeover)) }
     footer += skips + (readOnly?.bindings("/", label: "search") ?? [])
     footer += [
       // With labels of their own, these are in the palette when the footer has no room for them.
@@ -51,7 +59,8 @@ struct ReplayKeys {
     let taken = buttons.flatMap(\.keys) + (readOnly?.claimedKeys ?? [])
     func free(_ bindings: [Binding]) -> [Binding] { bindings.filter { !taken.contains($0.keys[0]) } }
     let bar = (buttons + free(moves)).filter { $0.refusal == nil }
-    var keymap = arranged(bar: bar, footer: free(footer), others: free(moves + ends) + (readOnly?.all ?? []))
+    var keymap = arranged(
+      bar: bar, footer: free(footer), others: free(moves + ends + slides) + (readOnly?.all ?? []))
     if hasLayer { keymap.closeLayerOnQ() }
     return keymap
   }
@@ -89,8 +98,10 @@ struct ReplayKeys {
         "Opening a recording never starts a program. To go on, run: netsplit play RECORDING -- COMMAND")
       if !run.notices.isEmpty { moves.append(Binding("!", "What went wrong", .showNotices)) }
     } else if let play = player.shownRun, !play.world.schema.parameters.isEmpty, !play.hidesStory {
-      moves.append(Binding("R", "Replay with a setting changed", .pickSetting))
+      moves.append(Binding("R", "Replay with a change", .pickSetting))
     }
+    let note = player.shownRun.flatMap { ReadOnlyBindings($0).bindings("N", label: "Note").first }
+    if let note { moves.append(note.modified { $0.refusal = player.noteRefusal ?? $0.refusal }) }
     return moves
   }
 }

@@ -35,6 +35,12 @@ package struct ReplayScreen: CommandScreen {
   private var earlyKeys = EarlyKeys()
   /// What the search found.
   private var matches: Picker?
+  /// Nil unless the attempt is being presented.
+  private(set) var presentation: Presentation?
+  /// The time of the note at which playback last stopped, or from which the viewer went on.
+  private var readNoteTime: Instant?
+  /// Whether the viewer has come back from taking over, which they can undo.
+  private(set) var hasLeftTakeover: Bool = false
   private var size = Size(80, 24)
   private var timestampKind: TimestampKind?
   /// The clocks that the viewer chose, which carry over from one attempt to the next.
@@ -58,7 +64,12 @@ package struct ReplayScreen: CommandScreen {
   private var runPicker: Picker? { if case .picker(let picker) = shownRun?.overlay { picker } else { nil } }
   var isWaiting: Bool { loader?.wait != nil || search != nil }
   private var isPreparing: Bool { isWaiting || loader != nil && autoplay == nil }
-  var hasDialog: Bool { matches != nil || picker != nil || notices != nil || runPicker != nil }
+  var hasDialog: Bool {
+    matches != nil || picker != nil || notices != nil || runPicker != nil || noteEditor != nil
+  }
+  var noteEditor: NoteEditor? { shownRun?.overlay?.noteEditor }
+  package var isEditingText: Bool { noteEditor != nil }
+  package var hasTypedText: Bool { noteEditor?.field.text.isEmpty == false }
   var isComparing: Bool { replayed is ReplayedComparison }
   private var isAtEnd: Bool { autoplay?.isAtEnd == true }
   private var hasNextAttempt: Bool { !isComparing && attemptIndex + 1 < recording.attempts.count }
@@ -114,6 +125,7 @@ package struct ReplayScreen: CommandScreen {
   private mutating func load(with loader: AttemptLoader) {
     self.loader = loader
     clocks = shownRun?.workspace.clocks.own ?? clocks
+    readNoteTime = nil
     hasStepped = false
     autoplay = nil
     failure = nil
@@ -174,10 +186,13 @@ package struct ReplayScreen: CommandScreen {
 
   package mutating func tick(_ elapsed: Duration) {
     guard isAnimating else { return }
+    if presentation != nil { return advancePresentation(by: elapsed) }
+    if stopsAtNote() { return }
     let (view, card) = (run?.viewTrack.current, autoplay?.card)
     autoplay?.tick(speed.simulatedTime(in: elapsed))
     if autoplay?.card != card { status = "" }
     if run?.viewTrack.current != view || autoplay?.card != card { placeRun() }
+    if stopsAtNote() { return }
     guard hasNextAttempt || isLooping else {
       isPlaying = !isAtEnd
       return
@@ -195,6 +210,15 @@ package struct ReplayScreen: CommandScreen {
   // MARK: Input
 
   package var keymap: Keymap<Action> { ReplayKeys(player: self).keymap }
+
+  package mutating func update(_ key: Key, on size: Size) -> [Request] {
+    guard presentation != nil else { return lookUp(key, on: size) }
+    if key == .pageDown || key == .pageUp { return perform(.present(isForward: key == .pageDown), on: size) }
+    // Nothing on a slide is where the usual screen has it.
+    if key.isMouse, key.click == nil { return [] }
+    presentation = nil
+    return key.isMouse ? [] : lookUp(key, on: size)
+  }
 
   package mutating func perform(_ action: Action, on size: Size) -> [Request] {
     status = ""
@@ -230,6 +254,7 @@ package struct ReplayScreen: CommandScreen {
       let stride = (end - .zero) / Self.scrubSteps
       pause(at: isForward ? now + stride : now - min(stride, now - .zero))
     case .jump(let isForward): jump(isForward: isForward)
+    case .present(let isForward): present(isForward: isForward)
     case .skipAttempts(let offset): skipAttempts(offset)
     case .setSpeed(let chosen): speed = chosen
     case .changeSpeed(isFaster: true): speed = Self.speeds.first { $0.rate > speed.rate } ?? speed
@@ -253,6 +278,7 @@ package struct ReplayScreen: CommandScreen {
   }
 
   private mutating func play() {
+    readNoteTime = autoplay?.noteTime
     if isAtEnd, !hasNextAttempt { startOver() } else if !isPlaying { autoplay?.resume() }
     isPlaying = true
   }
@@ -270,7 +296,7 @@ package struct ReplayScreen: CommandScreen {
   }
 
   package mutating func handle(_ input: Key, on size: Size) -> [Request]? {
-    if runPicker != nil { return look(on: size) { $0.update(input, on: size) } }
+    if runPicker != nil || noteEditor != nil { return look(on: size) { $0.update(input, on: size) } }
     if hasDialog {
       updateDialog(input, in: area(on: size))
     } else if case .mouse(let mouse) = input {
@@ -368,10 +394,11 @@ package struct ReplayScreen: CommandScreen {
     guard replayed != nil else { return .other("needs an attempt on the screen") }
     if ReplayAction(command) != nil { return nil }
     guard let shownRun else { return isComparing ? .comparing : .other("doesn't work in a drill's replay") }
-    return shownRun.controller.refusal(traits: command.traits)
+    return (command is NoteCommand ? noteRefusal : nil) ?? shownRun.controller.refusal(traits: command.traits)
   }
 
   mutating func perform(command: any UserCommand, on size: Size) -> [Request] {
+    presentation = nil
     if let action = ReplayAction(command) { return perform(action, on: size) }
     if let setting = (command as? PreferenceCommand)?.setting {
       if case .speed(let speed) = setting { return perform(command: SpeedCommand(speed: speed), on: size) }
@@ -419,6 +446,7 @@ package struct ReplayScreen: CommandScreen {
     isPlaying = input?.keepsPlaying ?? isPlaying
     placeRun()
     if shownRun?.lastOutcome != nil { message = "" }
+    saveNotes()
     return input?.requests ?? []
   }
 
@@ -433,7 +461,87 @@ package struct ReplayScreen: CommandScreen {
 
   package mutating func endKeySequence() { _ = autoplay?.look { $0.endKeySequence() } }
 
+  // MARK: Notes, and presenting
+
+  var hasNotes: Bool { run != nil && (!recording.contents.runNotes.isEmpty || run?.cues.isEmpty == false) }
+
+  var noteRefusal: Refusal? {
+    if run?.rerunNotice != nil {
+      return .other("doesn't work in a rerun, which isn't the run that was recorded")
+    }
+    return recording.noteFile == nil ? .other("has no file to save a note in: take over first") : nil
+  }
+
+  private mutating func saveNotes() {
+    guard noteRefusal == nil, let notes = shownRun?.controller.notebook.notes,
+      notes != recording.contents.runNotes
+    else { return }
+    if let notice = recording.save(notes) { status = notice }
+  }
+
+  /// Pauses if playback has just come to a note, and returns whether it did. Nobody is there to go on in a
+  /// loop.
+  private mutating func stopsAtNote() -> Bool {
+    guard !isLooping, let time = autoplay?.noteTime, time != readNoteTime else { return false }
+    readNoteTime = time
+    isPlaying = false
+    return true
+  }
+
+  private mutating func present(isForward: Bool) {
+    guard let end = run?.end, hasNotes else {
+      statusText = PresentCommand.needsNotes.message(for: isForward ? "PgDn" : "PgUp")
+      return
+    }
+    guard !postpones(.action(.present(isForward: isForward)), until: end) else { return }
+    _ = autoplay?.look { $0.show(to: .everyone) }
+    autoplay?.move { $0.seek(to: $0.now) }
+    guard let run else { return }
+    var next = presentation ?? Presentation()
+    let stops = run.cues.map(\.time)
+    let isAtEdge = isForward ? run.now >= end : !stops.contains { $0 < run.now }
+    if next.target == nil, isAtEdge || stops.isEmpty,
+      let moment = recording.nearestNote(toAttempt: attemptIndex, isNext: isForward)
+    {
+      presentation = .underWay
+      return go(to: moment)
+    }
+    let time = next.press(isForward: isForward, at: run.now, among: stops, in: run.start...end)
+    if let time { autoplay?.move { $0.seek(to: time) } }
+    presentation = next
+    isPlaying = next.target != nil
+  }
+
+  private mutating func advancePresentation(by elapsed: Duration) {
+    guard var next = presentation else { return }
+    autoplay?.move {
+      $0.seek(to: next.advance(from: $0.now, by: $0.simulatedTime(for: elapsed), in: elapsed))
+    }
+    isPlaying = !next.arrive(at: replayed?.now ?? .zero)
+    presentation = next
+  }
+
+  mutating func comeBackFromTakeover() {
+    hasLeftTakeover = true
+    isPlaying = false
+    statusText = "Back in the replay, where you took over. \(press: .undo) to undo."
+  }
+
   // MARK: Drawing
+
+  package func draw(with keys: Keymap<Void>, on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
+    if presentation != nil, let run {
+      let timeline = run.timeline(theme: theme)
+      return SlideView(
+        play: run.play, title: recording.title, timeline: timeline, isMoving: isPlaying, theme: theme
+      )
+      .draw(on: &canvas)
+    }
+    draw(on: &canvas, theme: theme, cache: cache)
+    noteEditor?.draw(on: &canvas, in: Rect(canvas.size).inset(bottom: 1), theme: theme)
+    keys.draw(on: &canvas, theme: theme)
+    theme.applyASCIIFallback(&canvas, in: Rect(canvas.size))
+  }
 
   /// False if the learner's stage was so tall that it needs the bar's row.
   var hasActionBar: Bool {
@@ -486,8 +594,11 @@ package struct ReplayScreen: CommandScreen {
       ProgressNotice("Searching", fraction: search.job.progress.current.fraction, theme: theme)
         .draw(on: &canvas, in: area)
     }
-    if let failure { ReplayFailurePane(failure: failure, theme: theme).draw(on: &canvas, in: area) }
-    if hasDialog { canvas.dim(in: area, theme.palette.dimmed) }
+    if let failure {
+      ReplayFailurePane(failure: failure, attempt: recording.attempts[attemptIndex], theme: theme).draw(
+        on: &canvas, in: area)
+    }
+    if hasDialog, noteEditor == nil { canvas.dim(in: area, theme.palette.dimmed) }
     picker?.pane(theme: theme).draw(on: &canvas, in: area)
     matches?.pane(theme: theme).draw(on: &canvas, in: area)
     runPicker?.pane(theme: theme).draw(on: &canvas, in: Rect(canvas.size))

@@ -78,7 +78,9 @@ struct ReplayView: Pane {
   /// The status or, if there's none, what the viewer should know about the recording.
   private var statusText: StatusText {
     guard status.isEmpty else { return status }
-    let remark = replayed?.rerunNotice ?? joinedNotices(verdictForStatus, replayedRun?.remark)
+    let remark =
+      replayed?.rerunNotice
+      ?? joinedNotices(verdictForStatus, replayedRun?.remark ?? replayedRun?.wordingNotice)
     return StatusText(joinedNotices(heading.damage, remark) ?? "")
   }
 

@@ -23,6 +23,14 @@ struct ReplayedPage: Sendable {
     self.showsRun = showsRun
   }
 
+  /// Takes a title and its paragraphs from a recording. Fails if there are no paragraphs.
+  init?(recorded words: some Collection<String>, showsRun: Bool) {
+    guard words.count > 1, let title = words.first else { return nil }
+    self.title = title
+    paragraphs = Array(words.dropFirst())
+    self.showsRun = showsRun
+  }
+
   /// Takes the page that a screen is on. Fails if it has nothing to say about the screen's run.
   init?(of play: PlayScreen, bookmarks: [Run]) {
     guard let lesson = play.lesson,
@@ -70,7 +78,7 @@ struct IntroCard: Sendable {
 }
 
 extension ReplayedAttempt {
-  /// The page that set the attempt up, unless it's missing, changed or withheld.
+  /// The page that set the attempt up, unless it's missing or withheld.
   var premise: ReplayedPage? { (self as? ReplayedRun)?.page }
   var goalParagraph: String? { goal.map { "**Goal:** \($0)" } }
 

@@ -12,14 +12,17 @@ package struct ReplayedPrediction: Sendable {
   let isRight: Bool
   /// Whose run tested it, and with what changed, if that run was only watched.
   var testedOn: String?
-  /// The page that asked, unless it's missing, changed or withheld.
+  /// The page that asked, unless it's missing or withheld.
   let page: ReplayedPage?
   /// Why the right answer is right, which only that page knows.
   private let reason: String?
 
-  init(_ recorded: RecordedPrediction, isOwn: Bool, askedOn account: PageAccount? = nil) {
-    page = account.map { ReplayedPage($0, showsRun: false) }
-    reason = account?.question?.options.first(where: \.isCorrect)?.reason
+  init(_ recorded: RecordedPrediction, isOwn: Bool, askedOn account: PageAccount? = nil, words: [String] = [])
+  {
+    page =
+      account.map { ReplayedPage($0, showsRun: false) }
+      ?? ReplayedPage(recorded: words.dropFirst(), showsRun: false)
+    reason = account?.question?.options.first(where: \.isCorrect)?.reason ?? words.first
     question = recorded.question
     isRight = recorded.answer == recorded.rightAnswer
     guess = "\(isOwn ? "You" : "They") predicted: **\(recorded.answer)**"

@@ -18,6 +18,10 @@ struct ReplayedRun: ReplayedAttempt {
   /// What the viewer should know, such as that the recording was cut short.
   private(set) var remark: String?
   private(set) var rerunNotice: String?
+  /// Says that the lesson's words aren't those that the learner saw, or why there are none.
+  private(set) var wordingNotice: String?
+  /// Whether the words are those of the lesson that's on `play`.
+  private(set) var usesLessonWords: Bool = true
   private(set) var testFailure: Notice?
   private(set) var verdict: CheckedVerdict?
   /// When the verdict came, if the run goes on after it.
@@ -47,6 +51,8 @@ struct ReplayedRun: ReplayedAttempt {
     if testFailure == nil { remark = recorded.recording.contents.notes.last.map { "Note: \($0)" } }
     predictions = recorded.predictions
     page = recorded.page
+    wordingNotice = recorded.source.notice
+    usesLessonWords = recorded.source.usesLesson
     watched = recorded.recording.watchedRun(of: recorded.attempt)
     let views = recorded.attempt.views
     viewTrack = ViewTrack(views.first?.time == .zero ? views : [OpenedView(atStartOf: play)] + views)
@@ -61,7 +67,7 @@ struct ReplayedRun: ReplayedAttempt {
     guard time > start else { return nil }
     announcements = cues.map { NarrationLine($0) }
     narrate(hidingStory: false)
-    if recorded.hasOriginalStep { describeGoal(isWon: false, bookmarks: recorded.bookmarks) }
+    describeGoal(of: recorded, isWon: false)
     arrive(at: start)
   }
 
@@ -76,6 +82,7 @@ struct ReplayedRun: ReplayedAttempt {
     if isRerun {
       testFailure = nil
       predictions = []
+      self.play.setNotes([])
     }
     if testFailure != nil, let note = recording.contents.notes.first,
       let evidence = TestEvidence(note: note, in: session.world)
@@ -101,7 +108,7 @@ struct ReplayedRun: ReplayedAttempt {
     narrate(hidingStory: recorded.hidesStory(on: play))
     // A classic failure is the author's solution, which has no verdict of its own.
     let isWon = recorded.attempt.summary.result == .won || recording.author == .authors
-    if recorded.hasOriginalStep { describeGoal(isWon: isWon && !isRerun, bookmarks: recorded.bookmarks) }
+    describeGoal(of: recorded, isWon: isWon && !isRerun)
     arrive(at: start)
   }
 
@@ -138,6 +145,25 @@ struct ReplayedRun: ReplayedAttempt {
     self = longer
     play = shown
     viewTrack = shownViews
+    retellNotes()
+  }
+
+  /// Brings the narration up to date with the notes.
+  private mutating func retellNotes() {
+    let notes = play.controller.notebook.cues(in: finished.run).filter { $0.time <= end }.map {
+      NarrationLine($0)
+    }
+    // A scenario's own notes stay, unless one of these has taken their place.
+    let captions = (play.controller.script?.track?.cues ?? []).map { NarrationLine($0) }
+    let kept = captions.filter { caption in caption.time <= end && !notes.contains { $0.time == caption.time }
+    }
+    func retold(_ lines: [NarrationLine]) -> [NarrationLine] {
+      (kept + notes + lines.filter { $0.kind != .note && !captions.contains($0) }).sorted {
+        $0.time < $1.time
+      }
+    }
+    announcements = retold(announcements)
+    narration = retold(narration)
   }
 
   /// - Parameter hidingStory: Whether to tell only the learner's moves and the announcements, from now on.
@@ -171,18 +197,38 @@ struct ReplayedRun: ReplayedAttempt {
     return lastMove?.position.instant == mark.position.instant ? nil : mark.position.instant
   }
 
+  private mutating func describeGoal(of recorded: RecordedRun, isWon: Bool) {
+    switch recorded.source {
+    case .lesson: describeGoal(isWon: isWon, bookmarks: recorded.bookmarks)
+    case .reworded:
+      // Today's debrief explains today's goal, which the run may not reach.
+      describeGoal(isWon: isWon && verdict?.isConfirmed == true, bookmarks: recorded.bookmarks)
+    case .recording(let words): describeGoal(words[.goal], debrief: isWon ? words[.debrief] : [])
+    case .formerStep(let words):
+      describeGoal(words[.goal], debrief: isWon ? words.debrief(in: judgedRun(with: recorded.bookmarks)) : [])
+    case .missing: break
+    }
+  }
+
   private mutating func describeGoal(isWon: Bool, bookmarks: [Run]) {
+    guard let lesson = play.lesson,
+      let account = GoalAccount(of: lesson, attemptedIn: judgedRun(with: bookmarks))
+    else { return }
+    describeGoal(account.parts, debrief: isWon ? account.debrief : [])
+  }
+
+  private mutating func describeGoal(_ parts: [String], debrief paragraphs: [String]) {
+    guard watched == nil, !parts.isEmpty else { return }
+    goal = parts.joined(separator: " · ")
+    guard !paragraphs.isEmpty else { return }
+    debrief = ReferenceCard(
+      title: "Why it worked", lines: ProseLine.lines(of: paragraphs.map { (.body, [$0]) }))
+  }
+
+  func judgedRun(with bookmarks: [Run]) -> Session {
     var session = finished.judged(at: verdictMark)
     for run in bookmarks { session.addBookmark(run) }
-    guard watched == nil, let lesson = play.lesson,
-      let account = GoalAccount(of: lesson, attemptedIn: session)
-    else {
-      return
-    }
-    goal = account.parts.joined(separator: " · ")
-    guard isWon, !account.debrief.isEmpty else { return }
-    debrief = ReferenceCard(
-      title: "Why it worked", lines: ProseLine.lines(of: account.debrief.map { (.body, [$0]) }))
+    return session
   }
 
   /// When the learner took control. Before that, a puzzle is still being set up.
@@ -196,7 +242,7 @@ struct ReplayedRun: ReplayedAttempt {
   var position: Position { steppedPosition.flatMap { $0.instant == now ? $0 : nil } ?? Position(now) }
   var nextEventTime: Instant? { play.session.nextTime }
   var end: Instant { preview?.end ?? finished.now }
-  /// The scenario's captions that are true of this run.
+  /// The notes and the scenario's captions that are true of this run.
   var cues: [CaptionTrack.Cue] { play.controller.cues.filter { $0.time <= end } }
   /// Why the test failed, and what went wrong with the learner's program.
   var notices: [Notice] { [testFailure].compactMap(\.self) + finished.world.programProblems }
@@ -220,6 +266,7 @@ struct ReplayedRun: ReplayedAttempt {
       if session.now < start { session.advance(by: start - session.now) }
     }
     part.runs = [session.runUpToPlayhead(named: play.session.name)]
+    part.runNotes = play.controller.notebook.notes
     guard recording.isOwn, play.lesson != nil, watched == nil else {
       part.origin = PageOrigin(leaving: play)
       return part
@@ -278,6 +325,7 @@ struct ReplayedRun: ReplayedAttempt {
   private mutating func showView() {
     play.refresh()
     if let view = viewTrack.current { play.open(view) }
+    play.openViewOfCaption()
   }
 
   /// Returns how the learner's stage was arranged, unless the window or the viewer's choices rule that out.
@@ -414,7 +462,9 @@ struct ReplayedRun: ReplayedAttempt {
     let (moves, time, eventCount) = (play.session.branches.commands, now, play.world.eventCount)
     let view = OpenedView(in: play)
     let isExplaining = play.isExplaining
+    let notes = play.controller.notebook.notes
     let result = change(&play)
+    if play.controller.notebook.notes != notes { retellNotes() }
     // An explanation also closes by itself when the playhead moves on.
     if !OpenedView(in: play).looksLike(view), !isExplaining || now == time { viewTrack = ViewTrack() }
     assert(play.session.branches.commands == moves, "Looking can't change a recording.")
@@ -437,6 +487,7 @@ struct ReplayedRun: ReplayedAttempt {
     pane.now = now
     if preview != nil { pane.minEnd = end }
     if let tracker = play.controller.storyTracker { pane.markProblems(toldBy: tracker) }
+    pane.markCaptions(at: cues.map(\.time))
     if let testFailure { pane.markers.append(.init(testFailure.time, .violation, label: "test failed")) }
     return pane
   }

@@ -6,7 +6,7 @@ import Sessions
 import Stories
 
 /// A place in a recording. As a command, it takes the player there.
-package struct ReplayMoment: Sendable {
+package struct ReplayMoment: Equatable, Sendable {
   package static let start = ReplayMoment(attempt: 0)
 
   /// The attempt's index.

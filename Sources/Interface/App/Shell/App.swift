@@ -29,6 +29,8 @@ package struct App {
   /// The file that an author is previewing.
   private var authoredFile: AuthoredFile?
   private(set) var waitingLessons = WaitingLessons()
+  /// The player that was last taken over from, and the run that was left to go back to it.
+  @Boxed private var takeover: (player: ReplayScreen, run: Launch?)? = nil
   /// Whether the learner has bypassed the menu, so that leaving the screen quits.
   private var returnsToShell = false
 
@@ -152,6 +154,21 @@ package struct App {
     screens.show(ReplayScreen(recording, from: start, settings: settings, isLooping: isLooping))
   }
 
+  private mutating func returnToPlayer() {
+    guard var player = takeover?.player else { return report("That replay is no longer open.") }
+    takeover = (player, play.flatMap { Launch(returningTo: $0, savedBy: autosaver) })
+    close()
+    player.comeBackFromTakeover()
+    screens.show(player)
+  }
+
+  private mutating func returnToTakeover() {
+    guard var launch = takeover?.run, let player = screen as? ReplayScreen else { return }
+    takeover = (player, nil)
+    launch.play.status = "Back where you were, in the run that you took over."
+    show(launch)
+  }
+
   private mutating func watchLesson() {
     guard let play, let id = play.lesson?.lesson.header.id else { return }
     do {
@@ -235,6 +252,7 @@ package struct App {
 
   mutating func showMenu(status: String?) {
     close()
+    takeover = nil
     waitingLessons = WaitingLessons()
     screens.returnToMenu(updatedTo: launcher.menu)
     if let status { report(status) }
@@ -460,9 +478,13 @@ package struct App {
     case .openExample(let example): open(try example.file(systems: library.systems), named: example.system)
     case .openRecording(let path): try resume(path)
     case .watch(let path, let attempt): watch(try recording(at: path), from: ReplayMoment(attempt: attempt))
+    case .watchMoment(let path, let moment): watch(try recording(at: path), from: moment)
+    case .returnToPlayer: returnToPlayer()
+    case .returnToTakeover: returnToTakeover()
     case .watchLesson: watchLesson()
     case .watchClassic(let failure): watch(try launcher.replays.recording(of: .classic(failure)))
     case .takeOver(let recording, let isOwn, let hasLostLesson):
+      takeover = (screen as? ReplayScreen).map { ($0, nil) }
       load(launcher.takeover(of: recording, from: screen, isOwn: isOwn, hasLostLesson: hasLostLesson))
     case .review(let kind): if let message = openReview(kind) { showMenu(status: message) }
     case .record(let changes): if let message = autosaver.tracker.apply(changes) { report(message) }

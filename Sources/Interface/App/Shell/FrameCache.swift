@@ -53,7 +53,9 @@ struct FrameCache {
       return nil
     }
     // Only the cluster diagram supports partial redraws.
-    guard !play.context.showsSpaceTime, !play.controller.mode.isComparing else { return nil }
+    guard !play.context.showsSpaceTime, !play.controller.mode.isComparing, play.presentation == nil else {
+      return nil
+    }
     canvas.dirtyRows = .none
     if clusterAge < Self.clusterInterval, diagram.redraw(play.visibleWorld, on: &canvas) { return canvas }
     clusterAge = .zero

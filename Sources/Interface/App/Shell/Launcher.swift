@@ -287,6 +287,7 @@ struct Launcher {
       .launch(isOwn: isOwn)
       if let watched { launch.play.adopt(ViewState(of: watched)) }
       launch.markAsTakeover(isOwn: isOwn)
+      if watched != nil { launch.play.markAsTakenFromPlayer() }
       launch.play.status =
         isOwn && watched?.lesson == nil || launch.play.lesson != nil
         ? "You've taken over, in a new recording."

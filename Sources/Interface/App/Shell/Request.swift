@@ -40,11 +40,15 @@ package enum Request: Equatable, Sendable {
   case openRecording(String)
   /// Play the recording at this path from the attempt with this index.
   case watch(String, attempt: Int = 0)
+  /// Open the recording at this path, paused at a moment.
+  case watchMoment(String, ReplayMoment)
   /// Play the open lesson's recording from its last win, and return when the learner leaves the player.
   case watchLesson
   case watchClassic(ClassicFailure)
   /// Go on from the end of a recording's only run.
   case takeOver(Recording, isOwn: Bool, hasLostLesson: Bool)
+  /// Go back to the player that the run was taken over from, or from there, to that run.
+  case returnToPlayer, returnToTakeover
   case openDrill(DrillChoice)
   /// Open a run over the drill on the screen, paused at a time, with a caption for the status line.
   case openRun(Scenario, at: Instant, caption: String)

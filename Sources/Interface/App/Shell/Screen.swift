@@ -80,7 +80,10 @@ extension Screen {
   /// The keymap without its actions, for code that works with any screen.
   package var keys: Keymap<Void> { keymap.map { _ in } }
 
-  package mutating func update(_ pressed: Key, on size: Size) -> [Request] {
+  package mutating func update(_ key: Key, on size: Size) -> [Request] { lookUp(key, on: size) }
+
+  /// Does what the keymap says for a key.
+  mutating func lookUp(_ pressed: Key, on size: Size) -> [Request] {
     let keymap = keymap
     let key = isEditingText || keymap[pressed] != nil ? pressed : pressed.resolvingVimKeys
     let binding = keymap[key]

@@ -14,6 +14,7 @@ struct NoteTaker {
   /// A view that's closed again sooner than this was only on the way to another.
   private static let minLook = Duration.milliseconds(700)
 
+  var words: WordKeeper = WordKeeper()
   /// The last view that the recording knows about, or nil if it has none for this run and page.
   private var recorded: OpenedView?
   /// The view that's open, if it's too early to tell whether the learner is looking at it.
@@ -98,10 +99,13 @@ struct NoteTaker {
         let answer = question.options.first(where: { $0.number == lesson.answer(to: question.id)?.option }),
         let rightAnswer = question.options.first(where: \.isCorrect)
       else { continue }
-      let prediction = RecordedPrediction(
+      var prediction = RecordedPrediction(
         question: question.prompt, answer: answer.text, rightAnswer: rightAnswer.text,
         attempt: play.controller.attempts.count)
-      lines.append(prediction.line)
+      if let page = PageAccount(of: lesson, asking: prediction, bookmarks: play.session.bookmarks) {
+        prediction.words = [rightAnswer.reason, page.title] + page.paragraphs
+      }
+      lines += prediction.lines
     }
     return lines
   }

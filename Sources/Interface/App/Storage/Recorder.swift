@@ -82,6 +82,7 @@ struct Recorder {
       play.inheritMoves(areOwn: isOwn)
     case .sameFile(let path, let notes, let name, let isOwn):
       start(.continuation(named: name, isOwn: isOwn), for: &play)
+      writer?.runNotes = play.controller.notebook.notes
       // A file that's behind may end in the middle of a line.
       guard !endedWriters.contains(where: { $0.file?.path == path }),
         writer?.continueFile(at: path, skipping: openingLines.count) == true
@@ -109,8 +110,7 @@ struct Recorder {
   ) {
     self.name = name
     beganWithMoves = false
-    let fileLines = (file?.lines ?? []).filter { !$0.isEmpty }.map { RecordingText.scenarioFilePrefix + $0 }
-    openingLines = [RecordingText.sittingLine(title: title)] + fileLines
+    openingLines = [RecordingText.sittingLine(title: title)] + (file?.recordingLines ?? [])
     drillAttempts = DrillAttempts()
     noteTaker = NoteTaker()
     resumeNote = ResumeNote()
@@ -120,6 +120,11 @@ struct Recorder {
   /// Appends the lines that a run has produced since the last call, and any news about the attempt.
   mutating func append(_ lines: [String], of play: inout PlayScreen) {
     write(lines, of: &play)
+    write(notes: noteTaker.words.outcomeLines(of: play))
+    if writer?.runNotes != play.controller.notebook.notes {
+      writer?.runNotes = play.controller.notebook.notes
+      writer?.write([], isWorthSaving: true)
+    }
     // The outcome of a long task would replace our message.
     guard !play.hasLongTask else { return }
     if !play.isAnimating || !lines.isEmpty { retryWrites() }
@@ -152,9 +157,11 @@ struct Recorder {
       close()
       writer = RecordingWriter(named: name, in: files, startingWith: openingLines)
       lines = Array(play.takeFullRecording().dropFirst())
+      noteTaker.words = WordKeeper()
       notes = noteTaker.lines(for: play, after: lines)
     }
     lines += notes + attemptLines
+    lines = noteTaker.words.lines(before: lines, of: play) + lines
     let isWorthSaving = play.controller.hasActivity || beganWithMoves
     writer?.write(lines, isWorthSaving: isWorthSaving)
     reportTruncation(in: &play)
@@ -240,6 +247,7 @@ struct Recorder {
 extension RunController {
   /// Whether anything has happened that's worth recording.
   var hasActivity: Bool {
+    guard notebook.notes.isEmpty else { return true }
     // A glance at a page mustn't take the place of the last thing that the learner did.
     if let lesson, lesson.hasJustJumped { return lesson.hasStartedTask(in: session) }
     return session.end > .zero || !session.branches.commands.isEmpty || lesson?.stepIndex ?? 0 > 0

@@ -8,6 +8,9 @@ struct RecordingWriter {
   private(set) var error: StoreError?
   /// What the learner has yet to be told about the file.
   var notice: String?
+  /// The notes that the file should have. The next write brings it up to date.
+  var runNotes: [RunNote] = []
+  private var savedNotes: [RunNote] = []
   /// The lines that are waiting for the file to be created.
   private var buffer: [String]
   private let name: String
@@ -26,6 +29,7 @@ struct RecordingWriter {
     let lines = Array(buffer.dropFirst(openingCount))
     guard let reopened = RecordingFile(reopening: path, toAppend: lines) else { return false }
     file = reopened
+    savedNotes = runNotes
     buffer = []
     write(lines, isWorthSaving: true)
     return true
@@ -55,8 +59,21 @@ struct RecordingWriter {
         try file?.restore()
         notice = "This recording was deleted while in use, so it's been saved again."
       }
+      try saveNotes()
       error = nil
     } catch { self.error = error }
+  }
+
+  private mutating func saveNotes() throws(StoreError) {
+    let (old, new) = (savedNotes, runNotes)
+    guard new.starts(with: old) else {
+      try file?.rewrite { RunNote.replacing(old, with: new, in: $0) }
+      savedNotes = new
+      return
+    }
+    // The file keeps whatever it fails to append, and tries again by itself.
+    savedNotes = new
+    try file?.append(new.dropFirst(old.count).map(\.line))
   }
 
   mutating func retry() { if error != nil || file?.isMissing == true { write([], isWorthSaving: true) } }

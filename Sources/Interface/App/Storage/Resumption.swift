@@ -18,6 +18,8 @@ struct Resumption: Sendable {
     of run: Run, in recording: Recording, watched: RunController? = nil, library: LessonLibrary,
     progress: CourseProgress, job: JobProgress
   ) {
+    var recording = recording
+    recording.runNotes.removeAll { $0.time(in: run) == nil }
     guard let lessonStep = recording.lesson, let lesson = try? library.lesson(at: lessonStep) else {
       self.init(freePlayOf: run, in: recording, watched: watched, job: job)
       return
@@ -95,6 +97,7 @@ extension RunController {
   init(resuming recording: Recording, _ session: Session, isFreePlay: Bool, story: StoryTracker?) {
     self.init(session, mode: .free)
     claims = recording.claims
+    notebook = Notebook(recording.runNotes)
     source = RunSource(of: session.run, in: recording)
     if isFreePlay {
       script = OpenScenario(in: recording, of: session.scenario.system)

@@ -306,7 +306,7 @@ package struct StoreError: Error, CustomStringConvertible {
 /// processes from writing to the same file.
 package struct RecordingFile: Sendable {
   package let path: String
-  private let descriptor: FileDescriptor
+  private var descriptor: FileDescriptor
   /// What a failed write left over, which can start in the middle of a line.
   private var unwritten: [UInt8] = []
   /// The file's size in bytes, once everything has been written.
@@ -375,6 +375,21 @@ package struct RecordingFile: Sendable {
         let count = try unwritten.withUnsafeBytes { try descriptor.write($0) }
         unwritten.removeFirst(count)
       }
+    } catch { throw StoreError(writing: path, error) }
+  }
+
+  /// Replaces the contents all at once, and goes on appending to the result.
+  mutating func rewrite(_ change: ([UInt8]) -> [UInt8]) throws(StoreError) {
+    do {
+      let bytes = change(try TextFile.bytes(of: path))
+      try OutputFile(path, replacing: .anything, inputs: []).write(bytes)
+      let reopened = try FileDescriptor.open(path, .readWrite, options: [.append, .closeOnExec])
+      close()
+      descriptor = reopened
+      try? descriptor.lock()
+      size = bytes.count
+    } catch let error as TextFileError {
+      throw StoreError(message: error.description)
     } catch { throw StoreError(writing: path, error) }
   }
 

@@ -190,7 +190,10 @@ package struct ComparePane: Pane {
   private func drawDifferenceRows(on canvas: inout Canvas, in bounds: Rect) {
     // Use as few columns as possible, to avoid truncating values, and balance their heights.
     let neededColumns = (differences.count + bounds.height - 1) / max(1, bounds.height)
-    let columnCount = max(1, min(neededColumns, bounds.width / 38))
+    let columnCount =
+      (1...max(1, min(neededColumns, bounds.width / 38))).last { count in
+        differences.prefix(count * bounds.height).allSatisfy { fullWidth(of: $0) <= bounds.width / count - 2 }
+      } ?? 1
     let width = bounds.width / columnCount
     let capacity = columnCount * bounds.height
     let rowCount = min(bounds.height, (differences.count + columnCount - 1) / columnCount)
@@ -208,8 +211,18 @@ package struct ComparePane: Pane {
     }
   }
 
+  /// Returns the columns that a row needs. A node's field can be a whole log, so that's allowed to be cut.
+  private func fullWidth(of difference: Difference) -> Int {
+    let values = difference.left.columns + difference.right.columns
+    let isField = if case .node = difference.subject { true } else { false }
+    return difference.label(in: roster, requests: requestLabels).columns + 7
+      + (isField ? min(8, values) : values)
+  }
+
   private func spans(_ difference: Difference, width: Int) -> [Span] {
+    // The results are the point of the row, so a long label gives way to them.
     let label = difference.label(in: roster, requests: requestLabels)
+      .truncated(to: max(width / 3, width - 7 - difference.left.columns - difference.right.columns))
     let isCount = if case .count = difference.subject { true } else { false }
     let valuesWidth = max(8, width - label.columns - 7)
     let leftWidth = min(difference.left.columns, max(valuesWidth / 2, valuesWidth - difference.right.columns))

@@ -1,6 +1,7 @@
 import Engine
 import Sessions
 import Stage
+import Stories
 import TUI
 
 /// Draws the most recent events, with the newest at the bottom.
@@ -152,7 +153,7 @@ package struct EventsPane: Pane {
     _ record: TraceEntry, isNow: Bool, endpointsWidth: Int, on canvas: inout Canvas, in rect: Rect
   ) {
     let timeStyle = isNow ? theme.style(.accent) : theme.style(.muted)
-    let timestamp = timestampText(record.time)
+    let timestamp = eventTimeText(record.time)
     let isFailure = record.kind == .lost || record.kind == .violation
     let spans = [
       Span(timestamp.rightAligned(to: 7), timeStyle),

@@ -1,6 +1,7 @@
 import Engine
 import Sessions
 import Stage
+import Stories
 import TUI
 
 extension PanelID { package static let events = PanelID("events") }
@@ -13,7 +14,7 @@ struct EventsPanel: Panel {
     view: ViewInfo(name: "events", help: "everything that has happened"),
     keys: [
       PanelKey(key: .enter, help: "jump to the selected event"),
-      PanelKey(key: .character("N"), help: "show each node's events in turn"),
+      PanelKey(key: .character("O"), help: "show each node's events in turn"),
       PanelKey(key: .character("K"), help: "show each kind of event in turn"),
       PanelKey(key: .character("F"), help: "show only the events that contain some text"),
       PanelKey(key: .character("A"), help: "show all events again"),
@@ -121,7 +122,7 @@ struct EventsPanel: Panel {
     }
     if filter != .all { pane.filter = (filterSentence(in: context), matchCountText(in: context)) }
     guard isFocused else { return pane }
-    pane.keys = [("N", "node"), ("K", "kind"), ("F", "text")] + (filter == .all ? [] : [("A", "show all")])
+    pane.keys = [("O", "node"), ("K", "kind"), ("F", "text")] + (filter == .all ? [] : [("A", "show all")])
     pane.keys += [("/", "find")] + (cursor == nil ? [] : [("enter", "jump there")])
     return pane
   }
@@ -205,7 +206,7 @@ struct EventsPanel: Panel {
   }
 
   private static func summary(of record: TraceEntry) -> String {
-    "\(timestampText(record.time)) s, \(record.sentence)"
+    "\(eventTimeText(record.time)) s, \(record.sentence)"
   }
 
   // MARK: Filtering
@@ -217,7 +218,7 @@ struct EventsPanel: Panel {
     }
     var changed = filter
     switch key {
-    case .character("N"):
+    case .character("O"):
       let ids = context.roster.ids.filter { context.audience.canSee($0) && !context.world.node($0).isSpare }
       let first = ids.firstIndex { $0 == context.selectedNode } ?? 0
       changed.node = next(after: filter.node, in: (ids[first...] + ids[..<first]).map(context.roster.name))

@@ -1,5 +1,6 @@
 import Engine
 import Sessions
+import Stories
 
 /// Describes the last event at or before the playhead. In a single node's view, it describes the last event
 /// that the node knows about.
@@ -35,7 +36,7 @@ package struct PlayheadSummary {
     let name = world.roster.name(node)
     guard world.traceCount > 0 else { return "\(name) hasn't seen any events yet." }
     let record = world.traceView(world.traceCount - 1)
-    return "The last event \(name) saw, at \(timestampText(record.time)) s: \(record.sentence)"
+    return "The last event \(name) saw, at \(eventTimeText(record.time)) s: \(record.sentence)"
   }
 
   /// Returns the state of the step's node just before the step, by rewinding a copy of the run.

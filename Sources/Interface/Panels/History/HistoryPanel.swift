@@ -109,7 +109,7 @@ struct HistoryPanel: Panel {
       let request = letter + (label ?? operation.words.map(\.text).joined(separator: " "))
       let number = context.mayFollowRequests && order == nil ? "Request \(operation.number + 1): " : ""
       let prefix =
-        "\(number)\(roster.name(operation.client)) sent at \(timestampText(operation.invoked))s: \(request)"
+        "\(number)\(roster.name(operation.client)) sent at \(eventTimeText(operation.invoked))s: \(request)"
       guard let returned = operation.returned else { return "\(prefix); no answer yet." }
       let value = operation.output.map { $0 == .none ? "" : " \(abbreviated($0))" } ?? ""
       return "\(prefix); \(operation.status.text)\(value) after \(abbreviated(returned - operation.invoked))."
@@ -247,12 +247,12 @@ struct HistoryPanel: Panel {
   private func summary(_ operation: Operation, in context: ViewContext) -> String {
     let client = context.roster.name(operation.client)
     let node = context.roster.name(operation.node)
-    let sendTime = timestampText(operation.invoked)
+    let sendTime = eventTimeText(operation.invoked)
     let request = operation.requestSummary(
       label: context.run.requestLabels(in: context.lesson)[operation.words])
     let prefix = "\(client): \(request), sent at \(sendTime) s"
     guard let returned = operation.returned else { return prefix + "; no answer yet." }
-    let time = timestampText(returned)
+    let time = eventTimeText(returned)
     switch operation.status {
     case .timeout: return prefix + "; no answer, timed out at \(time) s."
     case .unknown: return prefix + "; outcome unknown at \(time) s."

@@ -104,6 +104,8 @@ package struct ViewContext {
 
   /// The scenario's caption at which the run is paused, if any.
   package var caption: Pause?
+  /// When the run's notes and captions appear.
+  package var captionTimes: [Instant] = []
 
   package var nextLessonTitle: String?
   /// The titles of the challenges that go with the lesson.

@@ -2,6 +2,7 @@ import Engine
 import Lessons
 import Sessions
 import Stage
+import Stories
 import TUI
 
 extension PanelID { package static let spaceTime = PanelID("space-time") }
@@ -441,7 +442,7 @@ struct SpaceTimePanel: Panel {
     let sentence = context.world.traceView(event.index).sentence
     let clause = sentence.hasSuffix(".") ? String(sentence.dropLast()) : sentence
     var intents: [Intent] = [
-      .pause, .showMessage("\(clause) at \(timestampText(event.time))\(details)."),
+      .pause, .showMessage("\(clause) at \(eventTimeText(event.time))\(details)."),
     ]
     if let node = event.node { intents.append(.highlight(.node(node))) }
     return intents

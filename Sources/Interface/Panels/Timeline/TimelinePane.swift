@@ -16,6 +16,8 @@ package struct TimelinePane: Pane {
     case operation
     /// Any other command, such as a change of setting.
     case action
+    /// A note or a caption.
+    case caption
     /// Links were restored, or a node restarted or resumed.
     case heal, restart
     case newEpoch, freeze, partition, crash
@@ -29,6 +31,7 @@ package struct TimelinePane: Pane {
       switch self {
       case .operation: "○"
       case .action: "◆"
+      case .caption: "\""
       case .heal: "="
       case .restart: "+"
       case .newEpoch: "▲"
@@ -44,6 +47,7 @@ package struct TimelinePane: Pane {
       switch self {
       case .operation, .newEpoch: theme.style(.muted)
       case .action, .freeze: theme.style(.waiting)
+      case .caption: theme.style(.accent).adding(.bold)
       case .problem: theme.style(.waiting).adding(.bold)
       case .heal, .restart: theme.style(.good).adding(.bold)
       case .divergence: theme.style(.waiting).adding([.bold, .reverse])
@@ -63,6 +67,7 @@ package struct TimelinePane: Pane {
     (symbolText(for: .heal), "links were restored"), (symbolText(for: .newEpoch), "a new epoch began"),
     (symbolText(for: .violation), "a guarantee broke, or the system got stuck or overloaded"),
     (symbolText(for: .divergence), "the compared runs diverge here"),
+    (symbolText(for: .caption), "a note or a caption"),
     ("┬", "this branch forked from its parent here"),
     (symbolText(for: .action), "any other action, such as changing a setting or dropping a message"),
   ]
@@ -142,6 +147,10 @@ package struct TimelinePane: Pane {
       canvas[Point(column(at: now, in: track), rect.y)] = Cell("●", theme.style(.accent))
       theme.applyASCIIFallback(&canvas, in: rect)
     }
+  }
+
+  package mutating func markCaptions(at times: [Instant]) {
+    markers += times.filter { $0 <= latest }.map { Marker($0, .caption) }
   }
 
   // MARK: The scale

@@ -23,6 +23,7 @@ struct TimelinePanel: Panel {
       context.run.session.map { TimelinePane($0, lesson: context.lesson, theme: theme) }
       ?? TimelinePane(markers: [], now: context.now, latest: context.now, theme: theme)
     if let tracker = context.run.storyTracker { pane.markProblems(toldBy: tracker) }
+    pane.markCaptions(at: context.captionTimes)
     if context.isPredictionOpen { pane.markers.removeAll { $0.time > context.now } }
     if context.lesson?.runEnd == nil, !context.isReplay { pane.minEnd = Self.roundedUp(pane.latest) }
     return pane

@@ -19,6 +19,10 @@ package struct AttemptSummary: Equatable, Sendable {
 
   static let keyword = "attempt"
   static let withdrawal = "withdrawn"
+  /// Starts the line that follows an attempt's with its number and its outcome.
+  static let outcomePrefix: String = "+outcome "
+  /// The detail of free play that was only watched. It's part of the format, so it can't change.
+  package static let noMoves: String = "no moves"
 
   /// Its place in the sitting, counting from 1.
   package let number: Int
@@ -53,6 +57,14 @@ package struct AttemptSummary: Equatable, Sendable {
   }
 
   private func checksum(of texts: [String]) -> UInt64 { Digest(lines: [result.rawValue] + texts).value }
+
+  /// Returns whether a line of a recording reports an attempt.
+  package static func isReported(by line: String) -> Bool { line.hasPrefix(keyword + " ") }
+
+  /// Returns the line that says what has come of the latest attempt, as its last line describes it.
+  package static func line(outcome: String, of number: Int) -> String {
+    "\(outcomePrefix)\(number) \(RecordingText.quoted(outcome))"
+  }
 
   /// Returns the line that takes back the latest attempt.
   package static func line(withdrawing number: Int) -> String { "\(keyword) \(number) \(withdrawal)" }
@@ -94,6 +106,10 @@ package struct RecordedAttempt: Equatable, Sendable {
   package internal(set) var page: Int?
   /// The version of a drill's model. Releases before 1.2 didn't record it.
   package private(set) var modelVersion: Int?
+  /// What the lesson said. Releases up to 1.7 didn't record it.
+  package var words: ShownWords?
+  /// What came of it, in a sentence or two of its story, if that was told.
+  package internal(set) var outcome: String?
   /// Nil unless the run goes on past its verdict.
   package private(set) var verdictMark: VerdictMark?
 

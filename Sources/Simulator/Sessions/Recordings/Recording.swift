@@ -147,6 +147,10 @@ package struct Recording: Equatable, Sendable {
   package var view: OpenedView?
   /// The lines of the scenario file that the sitting was opened from, if any, which has the run's notes.
   package var scenarioFileLines: [String] = []
+  /// What people have written about its runs.
+  package var runNotes: [RunNote] = []
+  /// What the lesson said on the last page that has any record of it.
+  package var words: ShownWords?
   /// What the learner played, in order. It's nil for a file that only holds a run, such as a failed test's.
   package var attempts: [RecordedAttempt]?
   /// What the learner predicted in a lesson, in order.

@@ -89,6 +89,8 @@ struct ViewHistory {
 /// ```
 package struct RecordedPrediction: Equatable, Sendable {
   static let keyword = "prediction"
+  /// Starts the line that follows with its `words`.
+  static let wordsPrefix: String = "+asked "
 
   package let question: String
   package let answer: String
@@ -97,6 +99,9 @@ package struct RecordedPrediction: Equatable, Sendable {
   package let attempt: Int?
   /// How many of the sitting's attempts had begun by then.
   package private(set) var attemptCount = 0
+  /// Why the right answer is right, and then the title and the paragraphs of the page that asked. Releases up
+  /// to 1.7 didn't record them.
+  package var words: [String] = []
 
   package init(question: String, answer: String, rightAnswer: String, attempt: Int) {
     self.attempt = attempt
@@ -117,5 +122,10 @@ package struct RecordedPrediction: Equatable, Sendable {
   package var line: String {
     ([Self.keyword] + [question, answer, rightAnswer].map(RecordingText.quoted)).joined(separator: " ")
       + (attempt.map { " attempt=\($0)" } ?? "")
+  }
+
+  package var lines: [String] {
+    words.isEmpty
+      ? [line] : [line, Self.wordsPrefix + words.map(RecordingText.quoted).joined(separator: " ")]
   }
 }

@@ -96,6 +96,12 @@ struct RecordingReader {
     switch prefix {
     case RecordingText.scenarioFilePrefix:
       recording.scenarioFileLines.append(String(text.dropFirst(prefix.count)))
+    case RecordingText.captionPrefix:
+      recording.scenarioFileLines =
+        recording.scenarioFileLines.dropLast() + [String(text.dropFirst(prefix.count))]
+    case ShownWords.prefix, RecordedPrediction.wordsPrefix, AttemptSummary.outcomePrefix, RunNote.prefix:
+      var reader = try TokenReader(arguments, line: line)
+      try readWords(&reader, after: prefix)
     case RecordingText.resumePrefix: recording.resumeNote = String(text.dropFirst(prefix.count))
     case RecordingText.pagePrefix:
       var reader = try TokenReader(arguments, line: line)
@@ -115,6 +121,31 @@ struct RecordingReader {
       guard recording.release == Release.current else { return }
       let message = "the line is of no known kind and was skipped: \(quotedForMessage(text))"
       warnings.append(Diagnostic(line: line, column: 1, message))
+    }
+  }
+
+  /// Parses a line of text about the runs, which has no effect on them.
+  private mutating func readWords(_ reader: inout TokenReader, after prefix: String) throws(Diagnostic) {
+    switch prefix {
+    case ShownWords.prefix:
+      var words = recording.words ?? ShownWords()
+      try words.read(&reader)
+      recording.words = words
+    case RecordedPrediction.wordsPrefix:
+      let words = try reader.paragraphs()
+      if let index = recording.predictions.indices.last { recording.predictions[index].words = words }
+    case AttemptSummary.outcomePrefix:
+      let (number, outcome) = (try reader.wholeNumber(), try reader.paragraphs().first)
+      guard let index = recording.attempts?.lastIndex(where: { $0.summary.number == number }) else { return }
+      recording.attempts?[index].outcome = outcome
+    default:
+      let note = try RunNote(&reader)
+      recording.runNotes.removeAll(where: note.hasPlace)
+      guard recording.runNotes.count < RunNote.maxCount else {
+        throw Diagnostic(
+          line: reader.line, column: 1, "a recording can have at most \(RunNote.maxCount) notes")
+      }
+      recording.runNotes.append(note)
     }
   }
 
@@ -193,6 +224,7 @@ struct RecordingReader {
       step: recording.lesson, drill: drillRecord)
     if let end = attempt.end { attempt.views = viewHistory.views.filter { $0.time <= end } }
     attempt.page = page
+    attempt.words = recording.words
     removeAttempt(numbered: attempt.summary.number)
     var attempts = recording.attempts.take() ?? []
     attempts.append(attempt)

@@ -17,6 +17,10 @@ package struct RecordingSummary: Equatable, Sendable {
   package let attempts: [AttemptSummary]
   /// The simulated time at which the last run ends.
   package let end: Instant
+  /// What came of the last attempt that was played, if the recording says.
+  package let outcome: String?
+  /// Whether it's free play in which nobody made a move, wrote a note or gave anything a name.
+  package let isIdle: Bool
 
   /// Returns nil if the file can't be read, isn't a recording, or has nothing in it yet.
   package init?(reading path: String) {
@@ -42,6 +46,42 @@ package struct RecordingSummary: Equatable, Sendable {
     step = lesson.flatMap { argument(of: "lesson \($0) step") }
     attempts = sitting == nil ? [Self.savedRun] : Self.attempts(in: lines)
     end = system == nil ? .zero : lines.reversed().lazy.compactMap(Self.reachedTime).first ?? .zero
+    outcome = attempts.last { !$0.isWatched }.flatMap { Self.outcome(of: $0.number, in: lines) }
+    isIdle =
+      lesson == nil && attempts.allSatisfy { $0.detail == AttemptSummary.noMoves }
+      && argument(of: "title") == nil
+      && !lines.contains {
+        $0.starts(with: RunNote.prefix.utf8) || Self.words(after: "bookmark", in: $0) != nil
+      }
+  }
+
+  /// Returns what a search can find in a file: its notes, its outcomes, its bookmarks and its requests.
+  package static func searchTexts(reading path: String) -> (notes: [String], others: [String]) {
+    let lines = ((try? TextFile.bytes(of: path)) ?? []).split(separator: UInt8(ascii: "\n"))
+    let others = lines.compactMap { line in
+      line.starts(with: AttemptSummary.outcomePrefix.utf8)
+        ? line.drop { $0 != UInt8(ascii: "\"") }
+        : words(after: "bookmark", in: line) ?? words(after: "op", in: line)
+    }
+    return (
+      lines.compactMap { RunNote(line: $0)?.text },
+      Set(others).map { escapingControls(String(decoding: $0, as: UTF8.self)) }.sorted()
+    )
+  }
+
+  /// Returns the rest of a line that has a keyword, with or without a time before it.
+  private static func words(after keyword: String, in line: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
+    let isTimed = line.first.map((UInt8(ascii: "0")...UInt8(ascii: "9")).contains) ?? false
+    let rest = isTimed ? line.drop { $0 != UInt8(ascii: " ") }.dropFirst() : line
+    return rest.starts(with: keyword.utf8) ? rest.dropFirst(keyword.utf8.count) : nil
+  }
+
+  private static func outcome(of number: Int, in lines: ArraySlice<ArraySlice<UInt8>>) -> String? {
+    let report = Array("\(AttemptSummary.keyword) \(number) ".utf8)
+    let prefix = Array("\(AttemptSummary.outcomePrefix)\(number) ".utf8)
+    let line = lines.last { $0.starts(with: report) || $0.starts(with: prefix) }
+    guard let line, line.starts(with: prefix) else { return nil }
+    return reader(line.dropFirst(prefix.count))?.peek?.text
   }
 
   /// The only attempt of a file that holds one run, such as a failed test's.
@@ -70,11 +110,11 @@ package struct RecordingSummary: Equatable, Sendable {
       let file = try FileDescriptor.open(path, .writeOnly, options: end == bytes.count ? .append : [])
       defer { try? file.close() }
       try file.seek(offset: Int64(end), from: .start)
-      try file.writeAll(Array("title \(RecordingText.quoted(title))\n".utf8) + bytes[end...])
+      try file.writeAll(Array("\(RecordingText.titleLine(title))\n".utf8) + bytes[end...])
     } catch { throw .cannotWrite(path, reason: "\(error)") }
   }
 
-  private static func reader(_ line: ArraySlice<UInt8>) -> TokenReader? {
+  static func reader(_ line: ArraySlice<UInt8>) -> TokenReader? {
     try? TokenReader(
       escapingControls(String(decoding: line.prefix { $0 != UInt8(ascii: "\r") }, as: UTF8.self)))
   }

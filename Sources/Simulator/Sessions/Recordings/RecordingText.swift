@@ -16,6 +16,8 @@ package enum RecordingText {
   /// What goes in front of each of `Recording.scenarioFileLines`.
   package static let scenarioFilePrefix = "+scenario "
 
+  /// Starts a line that replaces the last of those with a caption that release 1.7 would refuse.
+  package static let captionPrefix: String = "+caption "
   /// What goes in front of the index of the lesson's page, whenever the learner turns to one.
   package static let pagePrefix = "+page "
 
@@ -86,6 +88,9 @@ package enum RecordingText {
   /// Returns the line that makes a recording a sitting, which has attempts.
   package static func sittingLine(title: String) -> String { "sitting \(quoted(title))" }
 
+  /// Returns the line that names a recording.
+  package static func titleLine(_ title: String) -> String { "title \(quoted(title))" }
+
   /// Returns the lines that update a drill's record. Each keeps some of its entries, and may add one.
   package static func lines(changingDrill old: [String], to new: [String]) -> [String] {
     let keptCount = zip(old, new).prefix { $0 == $1 }.count
@@ -97,7 +102,7 @@ package enum RecordingText {
   static func quoted(_ text: String) -> String { quotedText(storable(text)) }
 
   /// Returns text as it is once it has been written and read back.
-  static func storable(_ text: String) -> String {
+  package static func storable(_ text: String) -> String {
     escapingControls(String(text.unicodeScalars.prefix(1_000)))
   }
 

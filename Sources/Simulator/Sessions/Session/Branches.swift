@@ -57,6 +57,12 @@ package struct Branches: Equatable, Sendable {
   package var canUndo: Bool { !undoStack.isEmpty }
   package var canRedo: Bool { !redoStack.isEmpty }
 
+  var withoutRedo: Branches {
+    var copy = self
+    copy.redoStack = []
+    return copy
+  }
+
   /// Returns true if a command at `position` would be in the past, and so would start a new branch.
   package func wouldFork(at position: Position) -> Bool {
     if position.precedes(end) { return true }

@@ -430,6 +430,22 @@ package struct Session: Sendable {
     pendingLines.append(format(.reached(driver.position)))
   }
 
+  /// Does the same, but its moves can still be undone, each back to whatever it replaced.
+  package mutating func restore(_ run: Run) {
+    var rebuilt = run.branches
+    var history: [(move: Timed<Command>, end: Position)] = []
+    while rebuilt.canUndo, let move = rebuilt.commands.last {
+      history.append((move, rebuilt.end))
+      _ = rebuilt.undo()
+    }
+    start(run.scenario, name: run.name)
+    // Whoever reads the recording has to make the same moves in the same order, for an undo to mean the same.
+    pendingLines += rebuilt.commands.map { format(.command($0)) } + [format(.reached(rebuilt.end))]
+    for (move, end) in history.reversed() { pendingLines += [format(.command(move)), format(.reached(end))] }
+    branches = run.branches.withoutRedo
+    replayToEnd()
+  }
+
   // MARK: Recording
 
   /// Removes and returns the lines that are waiting to be appended to the recording.

@@ -208,8 +208,10 @@ struct KeyPromise {
     case "slower": return after.speed.rate < before.speed.rate
     case "attempt":
       return after.attemptIndex == before.attemptIndex + (isBackward ? -1 : 1) || !after.status.isEmpty
+    case "Note": return after.noteEditor != nil
+    case "present": return after.presentation != nil
     case "start over": return now == .zero
-    case "Replay with a setting changed": return after.keymap[.escape]?.label == "cancel"
+    case "Replay with a change": return after.keymap[.escape]?.label == "cancel"
     case "choose": return after.keymap[.enter]?.label != "Take over from here"
     case "cancel", "close", "Back to the recording":
       return after.keymap[.enter]?.label == "Take over from here"
@@ -235,6 +237,7 @@ struct KeyPromise {
     case "section": return after.tab != before.tab
     case "open", "open the lesson": return hasLeft || after.lab != nil || after.card != nil
     case "Watch": return new.screen is ReplayScreen
+    case "List them": return after.recordings?.entries.contains(where: \.isFold) == false
     case "chapter test", "review": return new.review != nil
     case "close": return after.query == nil && after.lab == nil && after.card == nil
     case "hint": return after.lab != nil && after.status != before.status

@@ -13,6 +13,28 @@ import Testing
 
 /// Comparing two runs side by side.
 @Suite struct CompareTests {
+  @Test(arguments: [80, 120]) func `a request's row has both results`(width: Int) throws {
+    var play = try PlayScreen.free("heartbeat-failover", Size(width, 35))
+    let writes = (1...12).map { "op west write cart a_rather_long_value_\($0)" }
+    let ending = [
+      "seek 8s", "bookmark alone", "replay alone as majority with set rule majority",
+      "compare alone majority",
+    ]
+    for line in ["seek 2s", "partition n1 west | rest", "seek 4s"] + writes + ending {
+      _ = play.run(line: line)
+    }
+    let pane = try #require(play.controller.mode.comparison).pane(lesson: nil, picture: nil, theme: Theme())
+    let requests = pane.differences.filter { if case .operation = $0.subject { true } else { false } }
+    try #require(requests.count > 10)
+    var canvas = Canvas(Size(width, 33))
+    ComparePane(
+      sides: pane.sides, summary: "", impacts: pane.impacts, differences: requests, roster: play.roster,
+      theme: Theme()
+    ).draw(on: &canvas, in: Rect(canvas.size))
+    let rows = canvas.rows.filter { $0.contains("≠ west") }
+    #expect(!rows.isEmpty && rows.allSatisfy { $0.contains("\(requests[0].left) | \(requests[0].right)") })
+  }
+
   /// Compares two runs of a partition with writes on both sides, under the rules `alone` and `majority`.
   static func scene(_ size: Size) throws -> PlayScreen {
     var play = try PlayScreen.free("heartbeat-failover", size)

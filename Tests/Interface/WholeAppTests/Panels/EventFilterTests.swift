@@ -30,7 +30,7 @@ import Testing
 
   @Test func `the keys change one criterion at a time, and the screen says what's filtered`() throws {
     var play = try Self.failover()
-    try SpaceTimeTests.press("N K K F a c k enter", &play)
+    try SpaceTimeTests.press("O K K F a c k enter", &play)
     let filter = play[EventsPanel.self].filter
     #expect(filter == EventFilter(node: "n2", kind: .lost, text: "ack"))
     play.status = ""

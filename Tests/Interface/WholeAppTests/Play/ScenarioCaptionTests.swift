@@ -87,7 +87,7 @@ import Testing
     #expect(ScenarioFile(saving: file.run, opening: .start, original: file).captions == file.captions)
     cutLink()
     let saved = ScenarioFile(saving: play.session.run, opening: .start, original: file)
-    #expect(saved.captions.map(\.pause.message) == ["Sent.", "Lost."])
+    #expect(saved.captions.map(\.pause.message) == ["Quiet.", "Sent.", "Lost."])
   }
 
   @Test mutating func `plain mode reads out each caption`() {

@@ -93,7 +93,7 @@ import Testing
     #expect(ticks.count { $0.attempt == 1 } < 150, "A win in one move shouldn't take 15 seconds to watch.")
   }
 
-  @Test func `a win line is replayed, but no text is once its step has changed`() throws {
+  @Test func `a win line is replayed, and so is the debrief that was shown, once its step has changed`() throws {
     let text = Self.lesson.replacing("lost: ", with: "win: \"It got through.\"\nlost: ")
     var app = try openLesson(text)
     run(["freeze n2", "seek 2s"], in: &app)
@@ -101,7 +101,7 @@ import Testing
     #expect(original.verdict?.text.hasSuffix("It got through.") == true && original.debrief != nil)
     var later = try makeApp(with: text.replacing("It took", with: "That took"))
     let old = try recording(of: &later).simulate(attempt: 0)
-    #expect(old.verdict?.text.contains("It got through.") == false && old.debrief == nil && old.goal == nil)
+    #expect(old.verdict == original.verdict && old.debrief == original.debrief && old.goal == original.goal)
   }
 
   @Test func `a prediction is shown once a run has tested it, with the answer that was given`() throws {

@@ -91,14 +91,14 @@ import Testing
     }
   }
 
-  @Test(.long) func `the pages are told, until they change or go missing`() throws {
+  @Test(.long) func `the pages are told, even after they change or go missing`() throws {
     try play(Self.wholeLesson)
     try expect(Self.phrases, in: recording())
     let edited = Self.lesson.replacing("Make the", with: "Have the").replacing("Here's", with: "Watch")
     try edited.write(toFile: lessonPath, atomically: true, encoding: .utf8)
-    try expect([], in: recording())
+    try expect(Self.phrases, in: recording())
     try FileManager.default.removeItem(atPath: lessonPath)
-    try expect([], in: recording())
+    try expect(Self.phrases, in: recording())
   }
 
   @Test func `an exported prediction opens on its own scene, and End shows the guess and reason`() throws {

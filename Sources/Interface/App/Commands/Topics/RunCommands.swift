@@ -8,6 +8,7 @@ extension CommandTopic {
   static let runs = CommandTopic([
     BookmarkCommand.self, RerunCommand.self, CompareCommand.self,
     SaveRunCommand.self, ExportRunCommand.self,
+    NoteCommand.self, InsteadCommand.self, MainLineCommand.self,
   ])
 }
 
@@ -191,6 +192,11 @@ struct SaveRunCommand: NamedCommand {
     // Work on a copy, so that the automatic recording carries on where it was.
     var controller = play.controller
     var lines = controller.takeFullRecording()
+    if let file = controller.scenarioFile?.file {
+      lines += [file.title].compactMap(\.self).map(RecordingText.titleLine) + file.recordingLines
+    }
+    lines += controller.notebook.notes.filter { $0.time(in: play.session.run) != nil }.map(\.line)
+    lines += WordKeeper.lines(forSaving: play)
     if controller.chosenPicture != nil { lines.append(OpenedView(atStartOf: play).line) }
     return .request(
       .writeFile(

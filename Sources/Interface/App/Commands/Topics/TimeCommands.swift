@@ -96,7 +96,8 @@ struct MarkerCommand: NamedCommand {
     guard play.controller.audience == .everyone else {
       return .message("Markers are hidden in a node's view. \(press: .leaveNodeView) to see everything.")
     }
-    return play.jumpToMarker(isNext: isNext) ? .describeCurrentEvent : .message(noMarkerMessage)
+    guard play.jumpToMarker(isNext: isNext) else { return .message(noMarkerMessage) }
+    return play.controller.captionOutcome ?? .describeCurrentEvent
   }
 }
 

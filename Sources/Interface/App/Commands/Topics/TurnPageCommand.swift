@@ -7,16 +7,17 @@ import Sessions
 /// never answers a question, runs a puzzle's clock or leaves the lesson.
 struct TurnPageCommand: UserCommand {
   static let bindings = [
-    RunBinding("pgup", "scroll up, or go back a page", TurnPageCommand(step: -1)),
-    RunBinding("pgdn", "scroll down, or turn the page", TurnPageCommand(step: 1)),
-  ].map { $0.refused { $0.lesson == nil ? .needsLesson : nil } }
+    RunBinding("pgup", "go back a page, or to the previous note", TurnPageCommand(step: -1)),
+    RunBinding("pgdn", "turn the page, or present the next note", TurnPageCommand(step: 1)),
+  ].map { $0.refused { $0.lesson == nil ? PresentCommand.refusal(in: $0) : nil } }
 
   /// 1 to go forward, or -1 to go back.
   let step: Int
   var traits: CommandTraits { .needsScreen }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    guard play.abilities.hasPanels, let lesson = play.lesson else { return nil }
+    guard play.abilities.hasPanels else { return nil }
+    guard let lesson = play.lesson else { return .redirect(PresentCommand(isForward: step > 0)) }
     if play.scrollPage(by: step) { return nil }
     return step > 0 ? forward(in: lesson) : back(in: lesson, on: play)
   }

@@ -45,9 +45,12 @@ package struct MermaidDiagram: Sendable {
 
   /// Adds a run's story below whatever is there. Nodes with the same name share a lifeline.
   ///
-  /// - Parameter world: A moment of the run that comes after all of the lines.
+  /// - Parameters:
+  ///   - world: A moment of the run that comes after all of the lines.
+  ///   - notes: What people have written on the run, in order.
   package mutating func append(
-    _ story: [Story.Line], heading: String?, in world: any World, picture: PictureChoice?
+    _ story: [Story.Line], heading: String?, in world: any World, picture: PictureChoice?,
+    notes: [(time: Instant, text: String)] = []
   ) {
     let lines = Array(story.suffix(Self.maxLines))
     let (diagram, isComplete) = Self.diagram(of: lines, in: world, picture: picture)
@@ -76,7 +79,10 @@ package struct MermaidDiagram: Sendable {
       diagram.rows.isEmpty ? "Nothing happened in this part of the run." : nil,
     ]
     rows += remarks.compactMap(\.self).map { note($0) }
+    var written = notes.map { ($0.time, note("\(storyTimeText($0.time)): Note: \($0.text)")) }[...]
+    defer { rows += written.map(\.1) }
     for row in diagram.rows {
+      while let (time, _) = written.first, time < row.time { rows.append(written.removeFirst().1) }
       switch row.content {
       case .line(let line):
         rows.append(note("\(storyTimeText(row.time)): \(line.text)", over: line.markedNodes))

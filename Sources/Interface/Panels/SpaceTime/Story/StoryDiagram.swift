@@ -25,7 +25,7 @@ struct StoryDiagram: Sendable {
     /// What to write beside the arrow.
     var note: Caption? {
       let times = repeats.map {
-        "\($0.count == 2 ? "twice" : "\($0.count) times") by \(timestampText($0.end))"
+        "\($0.count == 2 ? "twice" : "\($0.count) times") by \(eventTimeText($0.end))"
       }
       let parts = [fate?.text, times, attemptsText, remark].compactMap(\.self)
       return parts.isEmpty ? nil : Caption(parts.joined(separator: ", "), state: fate?.state ?? .muted)
@@ -35,7 +35,7 @@ struct StoryDiagram: Sendable {
       guard let first = attempts.first, let last = attempts.last, last > 1 else { return nil }
       guard let lastAttemptTime else { return "attempt \(last)" }
       let numbers = "\(first) \(last == first + 1 ? "and" : "to") \(last)"
-      return "attempts \(numbers), the last at \(timestampText(lastAttemptTime))"
+      return "attempts \(numbers), the last at \(eventTimeText(lastAttemptTime))"
     }
 
     func isAlike(_ other: Arrow) -> Bool {
@@ -193,7 +193,7 @@ struct StoryDiagram: Sendable {
         && line.entry.command?.kind != .request && line.kind != .turningPoint
     }
     let isSlow = end - transit.start > .microseconds(max(1_000, usualDelay * 5))
-    return end > transit.start && (isOvertaken || isSlow) ? "sent at \(timestampText(transit.start))" : nil
+    return end > transit.start && (isOvertaken || isSlow) ? "sent at \(eventTimeText(transit.start))" : nil
   }
 
   /// A request starts on the left. If it goes through tiers, they're drawn in the order in which it met them.
@@ -222,7 +222,7 @@ extension StoryDiagram {
   /// Tells the rows and the conclusion in sentences, for plain mode.
   func sentences(in roster: Roster) -> [String] {
     let steps = rows.map { row in
-      let time = row.record == .max ? "Now" : "At \(timestampText(row.time))s"
+      let time = row.record == .max ? "Now" : "At \(eventTimeText(row.time))s"
       let text =
         switch row.content {
         case .line(let line): line.text

@@ -41,7 +41,7 @@ struct StoryDiagramPane: Pane {
   var arrowsScroll = false
 
   private var title: String { "Space-time · \(diagram.title)" }
-  private var timeWidth: Int { diagram.rows.map { timestampText($0.time).columns }.max() ?? 0 }
+  private var timeWidth: Int { diagram.rows.map { eventTimeText($0.time).columns }.max() ?? 0 }
 
   func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.withClip(to: rect) { canvas in
@@ -179,7 +179,7 @@ struct StoryDiagramPane: Pane {
       }
       lifelines.draw(row, isSelected: index == selected, on: &canvas, y: y)
       // A message that hasn't ended has no time of its own.
-      let time = row.record == .max ? "now" : timestampText(row.time)
+      let time = row.record == .max ? "now" : eventTimeText(row.time)
       canvas.write(time.rightAligned(to: timeWidth), at: Point(body.x, y), style: theme.style(.muted))
       canvas.write(row.stamp, at: Point(body.x + timeWidth + 2, y), style: theme.style(.accent))
       if index == selected {

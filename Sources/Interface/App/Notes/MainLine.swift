@@ -1,0 +1,119 @@
+import Engine
+import Lessons
+import Sessions
+
+/// The run that free play has left to try something else, and what it takes to undo going to and fro.
+struct MainLine: Sendable {
+  /// A run, and where its playhead was.
+  struct Place: Sendable {
+    let run: Run
+    let position: Position
+
+    init(_ session: Session) {
+      run = session.run
+      position = Position(session.now, eventCount: session.world.eventsAtNow)
+    }
+  }
+
+  /// A change of run that undo takes back, once any later moves have been undone.
+  fileprivate struct Switch: Sendable {
+    let origin: Place
+    let result: Run
+    let restartCount: Int
+    /// The script's moves that it took out.
+    let skipped: [Timed<Command>]
+  }
+
+  /// Where it was left, or nil if it never was.
+  fileprivate var place: Place?
+  fileprivate var switches: [Switch] = []
+  /// How many times starting over has replaced the run, which undo has to take back first.
+  var restartCount: Int = 0
+  /// Whether the run has been presented, so that even a move at its end is a detour.
+  var isPresented: Bool = false
+  /// Whether it's in the player, because this run began with a takeover.
+  var isInPlayer: Bool = false
+
+  /// Makes the current run the main line, since that's the one that someone is writing on.
+  mutating func moveHere() {
+    place = nil
+    isPresented = false
+  }
+
+  /// Returns the scenario for starting a run over, with any faults that were skipped in it.
+  func restoringSkippedFaults(of current: Scenario, in fresh: Scenario) -> Scenario {
+    var scenario = fresh
+    let skipped = switches.last { $0.result.scenario == current }?.skipped ?? []
+    if !skipped.isEmpty { scenario.script = sortedByPosition(fresh.script + skipped) }
+    return scenario
+  }
+}
+
+extension RunController {
+  /// The place to return to, unless the run is the main line.
+  var placeOnMainLine: MainLine.Place? {
+    mainLine.place.flatMap { lesson == nil && !$0.run.hasMoves(of: session.run) ? $0 : nil }
+  }
+
+  /// Remembers where the main line was left, if a command has just done that.
+  mutating func noteDeparture(from origin: MainLine.Place) {
+    let (old, new) = (origin.run, session.run)
+    guard lesson == nil, !new.hasMoves(of: old), mainLine.place?.run.hasMoves(of: old) ?? true else { return }
+    let carriesOn =
+      !origin.position.precedes(old.end) && new.scenario == old.scenario
+      && new.commands.starts(with: old.commands)
+    mainLine.place = carriesOn && !mainLine.isPresented && scenarioFile == nil ? nil : origin
+  }
+
+  mutating func returnToMainLine() -> CommandOutcome {
+    guard let place = placeOnMainLine else { return .ignored }
+    switchRun(to: place.run, at: place.position, skipping: [])
+    return .message("Back on the main line, where you left it.", hint: "\(press: .undo) to undo.")
+  }
+
+  /// Takes the faults that are still to come out of the script.
+  mutating func skipComingFaults() -> CommandOutcome {
+    let faults = ComingFaults(in: session)
+    var run = session.run
+    guard let subject = faults.subject else { return .ignored }
+    let earlier = mainLine.switches.last { $0.result.scenario == run.scenario }?.skipped ?? []
+    run.scenario.script.removeAll(where: faults.moves.contains)
+    switchRun(to: run, at: MainLine.Place(session).position, skipping: earlier + faults.moves)
+    continueAttempt()
+    let hint: StatusText = "\(press: .play) to play, or \(key: .mainLine) for the main line."
+    return .message("Skipping \(subject).", hint: hint)
+  }
+
+  /// Undoes the last switch, if nothing has been done since. Returns nil otherwise.
+  mutating func undoSwitch() -> CommandOutcome? {
+    guard canUndoSwitch, let last = mainLine.switches.popLast() else { return nil }
+    open(last.origin.run, at: last.origin.position)
+    return .message(
+      last.skipped.isEmpty ? "Back where you were, off the main line." : "The script's faults are back.")
+  }
+
+  var canUndoSwitch: Bool {
+    mainLine.switches.last.map {
+      $0.restartCount == mainLine.restartCount && $0.result.hasMoves(of: session.run)
+    }
+      ?? false
+  }
+
+  private mutating func switchRun(to run: Run, at position: Position, skipping skipped: [Timed<Command>]) {
+    let origin = MainLine.Place(session)
+    open(run, at: position)
+    mainLine.switches.append(
+      MainLine.Switch(
+        origin: origin, result: session.run, restartCount: mainLine.restartCount, skipped: skipped))
+  }
+
+  private mutating func open(_ run: Run, at position: Position) {
+    settleAttempt()
+    playback.pause()
+    isKeptByLearner = true
+    session.restore(run)
+    session.seek(to: position)
+    didOpenRun()
+    findCaptions(upTo: session.end)
+  }
+}

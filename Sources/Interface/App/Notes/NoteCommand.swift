@@ -1,0 +1,42 @@
+import Engine
+import Lessons
+import Panels
+import Sessions
+
+/// Writes a note at the playhead, or opens the editor for one. `CommandTopic.runs` lists it.
+struct NoteCommand: NamedCommand {
+  static let name: String = "note"
+  static let bindings: [RunBinding] = [
+    RunBinding("N", "write a note at this instant", example: "note Who leads now?", NoteCommand(words: nil))
+  ]
+  /// How to type a note without any words, which deletes it.
+  private static let empty: String = "\"\""
+
+  /// Nil to open the editor.
+  let words: String?
+
+  var arguments: String { words.map { $0.isEmpty ? Self.empty : $0 } ?? "" }
+  var traits: CommandTraits { [.onlyLooks, .hiddenInNodeView, .needsRecording] }
+
+  static func parse(rawLine line: String) throws(Diagnostic) -> Self? {
+    freeText(in: line).map { Self(words: $0 == empty ? "" : $0) }
+  }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? { Self(words: nil) }
+
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    play.pause()
+    let current = play.controller.cues.first { $0.time == play.session.now }?.caption
+    guard let words else {
+      guard play.hasScreen else {
+        return .message("Type note and then what you want to say here, or note \(Self.empty) to delete it.")
+      }
+      return .present(.note(NoteEditor(current?.note ?? "", at: play.session.now)), message: "")
+    }
+    let text = NoteEditor.storable(words)
+    guard text.count <= RunNote.maxLength else {
+      return .invalid("A note can have up to \(RunNote.maxLength) characters, and that has \(text.count).")
+    }
+    return play.writeNote(text)
+  }
+}

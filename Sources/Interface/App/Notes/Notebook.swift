@@ -1,0 +1,82 @@
+import Engine
+import Lessons
+import Sessions
+
+/// The notes of a sitting, each of which is a caption of any run that has its past.
+struct Notebook: Sendable {
+  private(set) var notes: [RunNote]
+  /// The captions of the run that's on the screen, which every frame asks for.
+  private var placed: (run: Run, cues: [CaptionTrack.Cue])?
+  /// The last run that went into the recording only because it got a note, and its number there.
+  var notedRun: (run: Run, number: Int)?
+
+  init(_ notes: [RunNote] = []) { self.notes = notes }
+
+  /// Returns a run's notes in order, including any that it hasn't come to yet.
+  func cues(in run: Run) -> [CaptionTrack.Cue] {
+    guard !notes.isEmpty else { return [] }
+    if let placed, placed.run.hasMoves(of: run) { return placed.cues }
+    var cues: [CaptionTrack.Cue] = []
+    for note in notes {
+      guard let time = note.time(in: run) else { continue }
+      cues.removeAll { $0.time == time }
+      cues.append(CaptionTrack.Cue(time: time, caption: ScenarioCaption(note, at: time)))
+    }
+    return cues.sorted { $0.time < $1.time }
+  }
+
+  mutating func follow(_ run: Run) {
+    if !notes.isEmpty { placed = (run, cues(in: run)) }
+  }
+
+  func note(at time: Instant, in run: Run) -> RunNote? { notes.last { $0.time(in: run) == time } }
+
+  /// Adds a note in place of any that it would hide, or with nil, deletes those.
+  mutating func write(_ note: RunNote?, at time: Instant, in run: Run) {
+    notes.removeAll { $0.time(in: run) == time || note?.hasPlace(of: $0) == true }
+    if let note { notes.append(note) }
+    placed = nil
+  }
+}
+
+extension Run {
+  /// Returns whether two runs differ at most in how far they've come.
+  func hasMoves(of other: Run) -> Bool { commands == other.commands && scenario == other.scenario }
+}
+
+extension RunController {
+  /// Writes, changes or, if the text is empty, deletes the note at the playhead. The run stays as it is.
+  mutating func writeNote(_ text: String, in view: String) -> CommandOutcome {
+    let (run, now) = (session.run, session.now)
+    let old = notebook.note(at: now, in: run)
+    guard !text.isEmpty else {
+      notebook.write(nil, at: now, in: run)
+      let caption = cues.contains { $0.time == now } ? " The caption is part of the scenario's file." : ""
+      return .message(old == nil ? "There's no note here to delete.\(caption)" : "Deleted the note.")
+    }
+    guard old != nil || notebook.notes.count < RunNote.maxCount else {
+      return .invalid("A recording can have at most \(RunNote.maxCount) notes. Delete one first.")
+    }
+    var note = old ?? RunNote(text, atEndOf: session.runUpToPlayhead(named: session.name))
+    note.text = text
+    note.view = view
+    note.picture = picture?.words ?? []
+    notebook.write(note, at: now, in: run)
+    if !isReplay {
+      isKeptByLearner = true
+      mainLine.moveHere()
+      keepRunInRecording()
+    }
+    let advice: StatusText = "\(key: .nextNote) and \(key: .previousNote) present the notes."
+    return .message(
+      old == nil ? "Added the note." : "Changed the note.", hint: lesson == nil || isReplay ? advice : nil)
+  }
+}
+
+extension Advice {
+  static let note: Advice = Advice("N", command: "note")
+  static let nextNote: Advice = Advice("PgDn", command: "mark next")
+  static let previousNote: Advice = Advice("PgUp", command: "mark previous")
+  static let instead: Advice = Advice("I", command: "instead")
+  static let mainLine: Advice = Advice("Z", command: "main-line")
+}

@@ -1,0 +1,72 @@
+import Engine
+import Lessons
+
+/// Steps through a run's notes and captions, as a clicker steps through slides. The end of the run is the
+/// last stop. A live run and the player each move their own playhead as it says.
+struct Presentation: Sendable {
+  /// The longest that an audience waits for the next stop, in wall-clock time.
+  private static let maxWait: Duration = .seconds(8)
+
+  /// The stop that it's playing toward, or nil if it's at one.
+  private(set) var target: Instant?
+  private var timeLeft: Duration = .zero
+  private var hasBegun: Bool
+
+  /// A presentation that's at a stop, and has been under way for a while.
+  static let underWay: Presentation = Presentation(hasBegun: true)
+
+  init(hasBegun: Bool = false) { self.hasBegun = hasBegun }
+
+  /// Handles PgDn or PgUp. Returns the time to jump to, or nil to play toward `target`, if there is one.
+  mutating func press(isForward: Bool, at now: Instant, among stops: [Instant], in span: ClosedRange<Instant>)
+    -> Instant?
+  {
+    defer { hasBegun = true }
+    if let target = target.take(), isForward { return target }
+    guard isForward else { return stops.last { $0 < now } ?? min(now, span.lowerBound) }
+    // An opening caption would otherwise never be shown.
+    if !hasBegun, now <= span.lowerBound, stops.contains(now) { return now }
+    target = stops.first { $0 > now } ?? (now < span.upperBound ? span.upperBound : nil)
+    timeLeft = Self.maxWait
+    // Someone who has just finished rehearsing wants to begin.
+    return target == nil && !hasBegun ? min(now, span.lowerBound) : nil
+  }
+
+  /// Returns how far to play in a frame, given how far the run would at its own pace.
+  mutating func advance(from now: Instant, by span: Duration, in elapsed: Duration) -> Instant {
+    guard let target else { return now }
+    let isLate = timeLeft <= Self.maxWait / 2
+    let hurried = isLate ? (target - now) * (elapsed / max(elapsed, timeLeft, .milliseconds(1))) : .zero
+    timeLeft -= elapsed
+    return min(target, now + max(span, hurried))
+  }
+
+  /// Notes where the playhead has come to. Returns whether that's a stop.
+  mutating func arrive(at now: Instant) -> Bool {
+    if now >= target ?? now { target = nil }
+    return target == nil
+  }
+}
+
+/// Goes to the next or the previous note of a live run, in the layout for a projector.
+struct PresentCommand: UserCommand {
+  static let needsNotes: Refusal = .other(
+    "presents notes, and this run has none: \(press: .note) to write one")
+
+  let isForward: Bool
+
+  var traits: CommandTraits { [.needsScreen, .hiddenInNodeView] }
+
+  static func refusal(in play: PlayScreen) -> Refusal? {
+    let hasCaptions = play.controller.scenarioFile?.file.captions.isEmpty == false
+    return hasCaptions || !play.controller.notebook.notes.isEmpty || !play.controller.cues.isEmpty
+      ? nil : needsNotes
+  }
+
+  func run(in play: inout PlayScreen) -> CommandOutcome? { play.present(isForward: isForward) }
+}
+
+extension RunController {
+  /// Where presenting a live run ends.
+  var presentedEnd: Instant { max(session.end, scenarioFile?.end ?? .zero, cues.last?.time ?? .zero) }
+}
