@@ -22,10 +22,8 @@ package struct Manual: Sendable {
 
   /// The names of the manuals, in reading order.
   package static let names = [
-    "keys", "commands", "terminals", "files", "export", "scenarios", "hunting", "sweeping", "testing",
-    "histories",
-    "nodes",
-    "teaching", "hosting", "lesson", "limits",
+    "keys", "commands", "terminals", "files", "replay", "scenarios", "export", "hunting", "sweeping",
+    "testing", "histories", "nodes", "teaching", "hosting", "lesson", "limits",
   ]
 
   package static let all = names.compactMap(named)

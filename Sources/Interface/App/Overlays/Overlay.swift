@@ -9,6 +9,7 @@ import TUI
 /// `OverlayIntent` values.
 indirect enum Overlay: Sendable {
   case prompt(Prompt)
+  case note(NoteEditor)
   case picker(Picker)
   case notices(NoticeDialog)
   case openingCard(OpeningCard)
@@ -30,9 +31,12 @@ indirect enum Overlay: Sendable {
     switch self {
     case .ownValue(let dialog): dialog.field.text
     case .sweep(let dialog): dialog.typedText
+    case .note(let editor): editor.field.text
     default: prompt?.text
     }
   }
+
+  var noteEditor: NoteEditor? { if case .note(let editor) = self { editor } else { nil } }
 
   var partitionEditor: PartitionEditor? {
     get { if case .partitionEditor(let editor) = self { editor } else { nil } }
@@ -44,13 +48,14 @@ indirect enum Overlay: Sendable {
     switch self {
     case .picker(let picker): picker.statusText
     case .notices, .openingCard, .hunt, .sweep, .ownValue, .task: ""
-    case .prompt, .moveMenu, .partitionEditor: nil
+    case .prompt, .note, .moveMenu, .partitionEditor: nil
     }
   }
 
   func footer(in play: PlayScreen) -> [KeyHint] {
     switch self {
     case .prompt(let prompt): prompt.footer
+    case .note: NoteEditor.footer
     case .picker: Picker.footer
     case .notices: NoticeDialog.footer
     case .openingCard(let card): card.footer(in: play)
@@ -68,10 +73,13 @@ indirect enum Overlay: Sendable {
     case .prompt(var prompt):
       defer { self = .prompt(prompt) }
       return prompt.handle(key, in: play)
+    case .note(var editor):
+      defer { self = .note(editor) }
+      return editor.handle(key)
     case .ownValue(var dialog) where key != .f(1):
       defer { self = .ownValue(dialog) }
       return dialog.handle(key, in: play)
-    case _ where key.opensPalette && !play.hasLongTask && !play.isEditingText:
+    case _ where key.opensPalette && !play.hasLongTask && (!play.isEditingText || key == .f(1)):
       var underneath = play
       underneath.closeOverlay()
       var prompt = Prompt(openedBy: key, in: underneath)
@@ -137,6 +145,7 @@ indirect enum Overlay: Sendable {
     switch self {
     case .prompt(let prompt):
       prompt.palette.draw(on: &canvas, in: Prompt.area(in: canvas.size), theme: theme)
+    case .note(let editor): editor.draw(on: &canvas, in: screen.inset(bottom: 1), theme: theme)
     case .picker(let picker):
       dimBackground()
       picker.pane(theme: theme).draw(on: &canvas, in: screen)

@@ -80,6 +80,7 @@ extension PlayScreen {
     context.solutionCaption = demonstration?.caption
     context.advice = coach.advice(in: self)
     context.caption = shownCaption
+    context.captionTimes = controller.cues.map(\.time)
     context.nextLessonTitle = course.nextLesson?.title
     context.deeperTitles = course.deeperLessons.map(\.title)
     context.offersReplay = course.hasReplay != false
