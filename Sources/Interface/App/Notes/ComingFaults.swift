@@ -8,24 +8,21 @@ struct ComingFaults {
   private var names: [String] = []
 
   init(in session: Session) {
-    /// Whether the last fault on a node, or with nil, on the links, is one of these.
-    var isComing: [NodeID?: Bool] = [:]
-    var hasLinkFault = false
-    for move in session.scenario.script {
+    let world = session.world
+    // The script as it is, and as it would be without the coming faults.
+    var (whole, remaining) = (FaultLedger(), FaultLedger())
+    for (index, move) in session.scenario.script.enumerated() {
       guard case .fault(let fault) = move.content else { continue }
-      let isLater = move.position.instant > session.now
-      if let name = fault.name(in: session.world.roster) {
-        if fault.isOnNode || fault.isOnLinks { isComing[fault.node] = isLater }
-        if fault.isOnLinks, !isLater, move.position.instant > .zero { hasLinkFault = true }
-        guard isLater else { continue }
+      let time = move.position.instant
+      let isLater = time > session.now
+      let isRepair = whole.record(fault, as: index, at: time, in: world)
+      if isLater, !isRepair, let name = fault.name(in: world.roster) {
         moves.append(move)
         names.append(name)
-      } else if fault.isRepair {
-        // Healing mends every link, so it stays if one is broken already.
-        let isNeeded = isComing[fault.node] != true || fault.node == nil && hasLinkFault
-        if isLater, !isNeeded { moves.append(move) }
-        if fault.node == nil { hasLinkFault = false }
+        continue
       }
+      remaining.record(fault, as: index, at: time, in: world)
+      if isLater, whole.isRepaired(by: index), !remaining.isRepaired(by: index) { moves.append(move) }
     }
   }
 
@@ -61,28 +58,8 @@ extension Fault {
     case .restart, .thaw, .heal, .restore, .hold, .release, .deliver, .fire: nil
     }
   }
+}
 
-  fileprivate var node: NodeID? {
-    switch self {
-    case .crash(let node, _), .freeze(let node, _), .slow(let node, _), .restart(let node), .thaw(let node):
-      node
-    default: nil
-    }
-  }
-
-  fileprivate var isOnNode: Bool { node != nil }
-
-  fileprivate var isOnLinks: Bool {
-    switch self {
-    case .partition, .isolate, .cut, .clog, .link: true
-    default: false
-    }
-  }
-
-  fileprivate var isRepair: Bool {
-    switch self {
-    case .restart, .thaw, .heal, .restore, .slow(_, times: 1): true
-    default: false
-    }
-  }
+extension FaultLedger {
+  fileprivate func isRepaired(by move: Int) -> Bool { entries.contains { $0.repairs.contains(move) } }
 }

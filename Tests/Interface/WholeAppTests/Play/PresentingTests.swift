@@ -106,6 +106,20 @@ import Testing
     #expect(try moves == ["partition", "heal"])
   }
 
+  @Test(arguments: [
+    ("at 500ms slow n1 4\nat 2s crash n1\nat 2500ms restart n1\nat 3s slow n1 1", [500, 3_000]),
+    ("at 500ms slow n1 4\nat 2s slow n1 8\nat 3s slow n1 1", [500, 3_000]),
+    ("at 500ms cut n1-n2\nat 2s cut n3-n4\nat 2500ms restore n3-n4\nat 3s heal", [500, 3_000]),
+    ("at 0s partition n1 | rest\nat 2s cut n3-n4\nat 3s heal", [0, 3_000]),
+    ("at 500ms link n1-n2 loss 50%\nat 2s crash n3\nat 3s link n1-n2 loss 0%", [500, 3_000]),
+  ])
+  func `a repair goes only with the fault that it repairs`(script: String, kept: [Int]) throws {
+    try desk.open(scenario: "title \"T\"\nsystem raft\n\(script)\nuntil 4s")
+    desk.run("seek 1s", "instead")
+    let times = try desk.play.session.scenario.script.map { Int($0.position.instant.microseconds / 1_000) }
+    #expect(times == kept)
+  }
+
   @Test func `a move can still be undone after undoing a restart`() throws {
     desk.run("seek 500ms", "crash n3", "seek 700ms")
     desk.press("0 z z")
