@@ -238,6 +238,6 @@ extension ClipScript {
 extension ReplayedAttempt {
   /// What the viewer should know about the recording, if anything.
   fileprivate var caveat: String? {
-    rerunNotice ?? (self as? ReplayedRun).flatMap { $0.remark ?? $0.wordingNotice }
+    rerunNotice ?? (self as? ReplayedRun).flatMap { joinedNotices($0.remark, $0.wordingNotice) }
   }
 }

@@ -16,12 +16,14 @@ package struct CheckedVerdict: Equatable, Sendable {
   ///
   /// - Parameters:
   ///   - attempt: What the recording says.
-  ///   - winSentence: The goal's own words for a win, if it has any.
+  ///   - winSentence: The installed goal's own words for a win, if it has any.
+  ///   - claimedSentence: The words for a win that can't be confirmed, which may be the recording's.
   ///   - possibleResults: Judges the attempt again.
   /// - Throws: `ReplayError` if the result is impossible, and no checksum shows that netsplit wrote it. With
   ///   a checksum, it's the rules that have changed, which is no reason to refuse the recording.
   init?(
-    of attempt: RecordedAttempt, winSentence: String? = nil, possibleResults: () -> Set<AttemptSummary.Result>
+    of attempt: RecordedAttempt, winSentence: String? = nil, claimedSentence: String? = nil,
+    possibleResults: () -> Set<AttemptSummary.Result>
   ) throws(ReplayError) {
     let summary = attempt.summary
     guard summary.result != .played else { return nil }
@@ -33,7 +35,7 @@ package struct CheckedVerdict: Equatable, Sendable {
     switch (attempt.content, isConfirmed) {
     case (.run, true): text = isWon ? Self.text(ofWin: winSentence) : "Goal missed. \(summary.detail)"
     case (.run, false):
-      let reached = "reached." + (winSentence.map { " \($0)" } ?? "")
+      let reached = "reached." + (claimedSentence.map { " \($0)" } ?? "")
       text = "The recording says that the goal was " + (isWon ? reached : "missed. \(summary.detail)")
     case (.drill, true): text = "\(summary.detail.capitalizedFirst)."
     case (.drill, false): text = "Recorded as \(isWon ? "passed" : "not passed"): \(summary.detail)."

@@ -117,8 +117,8 @@ struct RecordedRun {
 
   private func verdict(on session: Session) throws(ReplayError) -> CheckedVerdict? {
     let goal = step.flatMap { lesson?.step($0.step)?.goal(ofRunNamed: run.name) }
-    let winSentence = source.usesLesson ? goal?.winSentence : source.words?[.win].first
-    return try CheckedVerdict(of: attempt, winSentence: winSentence) {
+    let claimed = source.usesLesson ? goal?.winSentence : source.words?[.win].first
+    return try CheckedVerdict(of: attempt, winSentence: goal?.winSentence, claimedSentence: claimed) {
       // Free play has no goal to win or lose.
       guard let step else { return [] }
       let judged = session.judged(at: attempt.verdictMark)

@@ -80,7 +80,7 @@ struct ReplayView: Pane {
     guard status.isEmpty else { return status }
     let remark =
       replayed?.rerunNotice
-      ?? joinedNotices(verdictForStatus, replayedRun?.remark ?? replayedRun?.wordingNotice)
+      ?? joinedNotices(verdictForStatus, joinedNotices(replayedRun?.remark, replayedRun?.wordingNotice))
     return StatusText(joinedNotices(heading.damage, remark) ?? "")
   }
 

@@ -18,7 +18,7 @@ struct ReplayedRun: ReplayedAttempt {
   /// What the viewer should know, such as that the recording was cut short.
   private(set) var remark: String?
   private(set) var rerunNotice: String?
-  /// Says that the lesson's words aren't those that the learner saw, or why there are none.
+  /// Says that the lesson's words are reworded or the recording's own, or why there are none.
   private(set) var wordingNotice: String?
   /// Whether the words are those of the lesson that's on `play`.
   private(set) var usesLessonWords: Bool = true

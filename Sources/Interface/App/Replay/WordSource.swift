@@ -68,12 +68,13 @@ enum WordSource: Sendable {
     }
   }
 
-  /// What the viewer should know, if they aren't seeing what the learner saw.
+  /// What the viewer should know, if they aren't seeing what the learner saw, or we can't vouch for it.
   var notice: String? {
     switch self {
+    case .recording: "The lesson's words come from the recording."
     case .reworded: "The lesson has been reworded since, and these are today's words."
     case .missing(let reason?): "This recording doesn't have its goal or its text, and \(reason)."
-    case .lesson, .recording, .formerStep, .missing: nil
+    case .lesson, .formerStep, .missing: nil
     }
   }
 }

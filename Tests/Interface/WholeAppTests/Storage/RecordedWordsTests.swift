@@ -9,6 +9,7 @@ import Testing
 /// A recording says what its lesson said, whatever has become of the lesson since.
 @Suite struct RecordedWordsTests {
   private static let debrief = "The client retried."
+  private static let notice = "words come from the recording"
   private static let lesson = PlugLesson.text.replacing("```solution", with: "\(debrief)\n```solution")
   private static let reworded = lesson.replacing("Make the", with: "Have the").replacing(
     "retried", with: "moved on")
@@ -32,12 +33,25 @@ import Testing
   /// Leaves the recording as release 1.7 would have written it.
   private func forgetWords() throws { try edit { $0.replacing(#/\+(shown|asked|outcome) .*\n/#, with: "") } }
 
-  @Test func `rewording a lesson changes nothing in its recordings`() throws {
+  @Test func `rewording a lesson only adds a notice to its recordings`() throws {
     win()
     let original = try desk.markdown
     #expect(["Make the", "**Goal:**", "Goal reached", Self.debrief].allSatisfy { original.contains($0) })
     try desk.install(Self.reworded)
-    #expect(try desk.markdown == original)
+    let lines = try desk.markdown.split(separator: "\n")
+    let others = lines.filter { !$0.contains(Self.notice) }
+    #expect(others == original.split(separator: "\n") && lines.count == others.count + 1)
+  }
+
+  @Test func `a confirmed verdict never has the recording's sentence`() throws {
+    win()
+    try desk.install(Self.reworded)
+    try edit { $0.replacing("+shown goal ", with: "+shown win \"Full marks.\"\n+shown goal ") }
+    let verdict = try #require(try desk.recording.simulate(attempt: 0).verdict)
+    #expect(verdict.isConfirmed && verdict.text == "Goal reached.")
+    try desk.install(nil)
+    let claim = try #require(try desk.recording.simulate(attempt: 0).verdict)
+    #expect(claim.text == "The recording says that the goal was reached. Full marks.")
   }
 
   @Test func `without the lesson, it has every word, but only claims its verdict`() throws {
