@@ -95,9 +95,11 @@ import Testing
     for name in try goals(of: "1.7").keys.sorted() {
       let words = name.split(separator: " ").map(String.init)
       let lesson = try library.lesson(library.currentID(of: words[0], step: words[1]))
-      let goals = lesson.step(words[1]).map(Page.pages)?.compactMap(\.goalID)
-      // A step that's gone can't be asked for again.
-      #expect(goals?.contains(where: current.completedTaskIDs(in: lesson).contains) != false, "\(name)")
+      let step = try #require(lesson.step(words[1]), "\(name)")
+      let index = try #require(Int(words[2]))
+      let page = Page.pages(of: step).dropFirst(index).first
+      let goal = try #require(page?.goalID, "\(name)")
+      #expect(current.completedTaskIDs(in: lesson).contains(goal), "\(name)")
     }
   }
 
