@@ -25,6 +25,10 @@ struct NoteCommand: NamedCommand {
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? { Self(words: nil) }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
+    // The recording would have to keep the run that the note is about.
+    if words != "", !play.controller.isReplay, play.lesson?.origin(in: play.session) == .solution {
+      return .invalid("You can't write a note on our solution, since your recording would give it away.")
+    }
     play.pause()
     let current = play.controller.cues.first { $0.time == play.session.now }?.caption
     guard let words else {
@@ -34,6 +38,9 @@ struct NoteCommand: NamedCommand {
       return .present(.note(NoteEditor(current?.note ?? "", at: play.session.now)), message: "")
     }
     let text = NoteEditor.storable(words)
+    guard !text.isEmpty || words.allSatisfy(\.isWhitespace) else {
+      return .invalid("That note has nothing that can be shown, so it isn't saved.")
+    }
     guard text.count <= RunNote.maxLength else {
       return .invalid("A note can have up to \(RunNote.maxLength) characters, and that has \(text.count).")
     }

@@ -5,12 +5,20 @@ import Sessions
 /// The notes of a sitting, each of which is a caption of any run that has its past.
 struct Notebook: Sendable {
   private(set) var notes: [RunNote]
+  /// The notes that it began with, which an earlier sitting's recording has too.
+  private let inherited: [RunNote]
   /// The captions of the run that's on the screen, which every frame asks for.
   private var placed: (run: Run, cues: [CaptionTrack.Cue])?
   /// The last run that went into the recording only because it got a note, and its number there.
   var notedRun: (run: Run, number: Int)?
 
-  init(_ notes: [RunNote] = []) { self.notes = notes }
+  init(_ notes: [RunNote] = []) {
+    self.notes = notes
+    inherited = notes
+  }
+
+  /// Returns whether it began with a note in this one's place.
+  func inherits(_ note: RunNote) -> Bool { inherited.contains { $0.hasPlace(of: note) } }
 
   /// Returns a run's notes in order, including any that it hasn't come to yet.
   func cues(in run: Run) -> [CaptionTrack.Cue] {
@@ -49,8 +57,14 @@ extension RunController {
   mutating func writeNote(_ text: String, in view: String) -> CommandOutcome {
     let (run, now) = (session.run, session.now)
     let old = notebook.note(at: now, in: run)
+    // The player changes the very file that the note came from.
+    let hasEarlierCopy = !isReplay && old.map { notebook.inherits($0) } == true
+    let removal: StatusText = "To delete that, replay it and empty the note there."
     guard !text.isEmpty else {
       notebook.write(nil, at: now, in: run)
+      if hasEarlierCopy {
+        return .message("Deleted the note here, but the earlier recording keeps its copy.", hint: removal)
+      }
       let caption = cues.contains { $0.time == now } ? " The caption is part of the scenario's file." : ""
       return .message(old == nil ? "There's no note here to delete.\(caption)" : "Deleted the note.")
     }
@@ -61,11 +75,15 @@ extension RunController {
     note.text = text
     note.view = view
     note.picture = picture?.words ?? []
+    guard note.isStorable else { return .invalid("A recording can't hold that note, so it isn't saved.") }
     notebook.write(note, at: now, in: run)
     if !isReplay {
       isKeptByLearner = true
       mainLine.moveHere()
       keepRunInRecording()
+    }
+    if hasEarlierCopy {
+      return .message("Changed the note here, but the earlier recording keeps its copy.", hint: removal)
     }
     let advice: StatusText = "\(key: .nextNote) and \(key: .previousNote) present the notes."
     return .message(

@@ -103,7 +103,28 @@ package enum RecordingText {
 
   /// Returns text as it is once it has been written and read back.
   package static func storable(_ text: String) -> String {
-    escapingControls(String(text.unicodeScalars.prefix(1_000)))
+    freeingDelimiters(in: escapingControls(String(text.unicodeScalars.prefix(1_000))))
+  }
+
+  /// Drops whatever would make one character with a quote or a backslash, such as an accent that has no
+  /// letter. The lexer reads whole characters, so it would miss the delimiter.
+  private static func freeingDelimiters(in text: String) -> String {
+    if text.unicodeScalars.allSatisfy(\.isASCII) { return text }
+    let quote: Unicode.Scalar = "\""
+    func isDelimiter(_ scalar: Unicode.Scalar) -> Bool { scalar == quote || scalar == "\\" }
+    func fuse(_ first: Unicode.Scalar, _ second: Unicode.Scalar) -> Bool {
+      (String(first) + String(second)).count == 1
+    }
+    var kept: [Unicode.Scalar] = []
+    for scalar in Array(text.unicodeScalars) + [quote] {
+      if isDelimiter(scalar) {
+        while let last = kept.last, fuse(last, scalar) { kept.removeLast() }
+      } else if isDelimiter(kept.last ?? quote), fuse(quote, scalar) {
+        continue
+      }
+      kept.append(scalar)
+    }
+    return String(String.UnicodeScalarView(kept.dropLast()))
   }
 
   /// Returns the digest as 16 hexadecimal digits.

@@ -58,6 +58,9 @@ package struct RunNote: Equatable, Sendable {
     return Self.prefix + words.compactMap(\.self).joined(separator: " ")
   }
 
+  /// Whether its line reads back as the same note. Any other line could make a recording unplayable.
+  package var isStorable: Bool { RunNote(line: ArraySlice(line.utf8)) == self }
+
   /// Returns whether both are about the same instant of the same run, so that one replaces the other.
   package func hasPlace(of other: RunNote) -> Bool {
     time == other.time && moveCount == other.moveCount && past == other.past

@@ -57,6 +57,43 @@ import Testing
     #expect(try notes(desk.recording).map(\.count) == [RunNote.maxLength])
   }
 
+  @Test(arguments: [
+    ("\u{FE0F} a", "a"), ("\u{301}e\u{301}", "e\u{301}"), ("a\u{600}", "a"),
+    ("a\u{600}\"\u{301}b\\\u{301}c", "a\"b\\c"), ("a\u{200D}b\u{200C}c", "abc"),
+  ])
+  func `no character in a note or a lesson damages a recording`(typed: String, stored: String) throws {
+    desk.note(typed)
+    #expect(try desk.recording.damage == nil && notes(desk.recording) == [stored])
+    var words = ShownWords()
+    words[.goal] = [typed]
+    let lines = [RecordingText.header] + words.lines(replacing: nil) + [""]
+    _ = try RecordingText.read(lines.joined(separator: "\n"), systems: .netsplit)
+  }
+
+  @Test func `a note is storable only if its line reads back`() throws {
+    let run = try desk.play.session.run
+    #expect(RunNote("a", atEndOf: run).isStorable && !RunNote("\u{301}a", atEndOf: run).isStorable)
+  }
+
+  @Test func `a solution can't get a note`() throws {
+    try desk.app.open(lesson: "plug")
+    for _ in 0..<5 where try !desk.play.isShowingSolution { desk.run("hint") }
+    try #require(try desk.play.isShowingSolution)
+    desk.run("note x")
+    #expect(try desk.play.status.contains("our solution") && desk.play.controller.notebook.notes.isEmpty)
+  }
+
+  @Test func `deleting a note after continuing says that the earlier recording has it`() throws {
+    desk.note("secret")
+    let path = try desk.path
+    try desk.install(nil)
+    try desk.app.resume(path)
+    desk.press("")
+    desk.run("seek 500ms", "note \"\"")
+    #expect(try desk.play.status.contains("the earlier recording keeps its copy"))
+    #expect(try desk.play.controller.notebook.notes.isEmpty)
+  }
+
   @Test func `a recording can have only so many notes`() throws {
     let lines = (0...RunNote.maxCount).map { "+note \($0)ms \"x\" past=0000000000000000\n" }
     func read(_ count: Int) throws -> Int {
