@@ -64,12 +64,6 @@ public indirect enum Chip: Hashable, Sendable {
   public func with(_ standing: Standing) -> Chip {
     if case .value(let word, let hue, _) = self { .value(word, hue: hue, standing: standing) } else { self }
   }
-
-  /// Returns a value with at most `length` characters, for where the whole of it can't fit.
-  public func shortened(to length: Int) -> Chip {
-    guard case .value(let word, let hue, let standing) = self, word.count > length else { return self }
-    return .value(word.prefix(length - 1) + "…", hue: hue, standing: standing)
-  }
 }
 
 extension Caption {

@@ -101,6 +101,9 @@ enum WallMarks {
       if let value, fits, let area = board.ride(value, on: path, at: index) {
         markLost(area, on: path, hasArrived: progress == 1, board: &board)
       } else if let value, let end {
+        // Without the word, the chip would seem to be the crashed node's own.
+        let saysLost = progress == 1 && !board.options.isPreview
+        if saysLost, board.attach(value.map { "\($0) lost" }, to: end) != nil { return }
         board.attach(value, to: end)
       } else {
         drawCross(for: message, on: path[...index], isLabeled: isLabeled, board: &board)

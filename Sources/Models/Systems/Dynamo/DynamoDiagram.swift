@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import TextLayout
 
 extension Dynamo: MultiPicture {
   enum PictureOption: String, CaseIterable {
@@ -32,6 +33,9 @@ private struct FollowedCart {
 
   /// Where the key is drawn. The nodes follow it in preference order, without their other virtual nodes.
   private static let keyPosition = 0.7
+
+  /// The most columns that a node's carts can take, and still come before their vectors.
+  private static let maxShortCartsWidth: Int = 12
 
   @Boxed private var run: Simulation<Dynamo>
   private let key: String
@@ -95,11 +99,13 @@ private struct FollowedCart {
       }
       return chips.chip("…" + own.joined(separator: "+"), ofWrite: version.callNumber)
     }
-    // Short carts stay whole, even if that leaves no room for their vectors.
-    let isShort = whole.map(\.text).joined().count <= 12
-    let row = isShort ? Caption(chips: [whole], state: .normal) : Caption(shortening: [whole, differences])
-    let count = versions.count > 1 && !isShort ? ["\(versions.count) siblings"] : []
-    let caption = Caption(wordings: row.wordings + count).showing(all: row.chips)
+    let row = Caption(shortening: [whole, differences])
+    let count = versions.count > 1 ? ["\(versions.count) siblings"] : []
+    // A layout sets aside room for the last wording. Ending with short carts keeps them whole, even if that
+    // leaves no room for their vectors, and a card that's narrower still can use the wordings before.
+    let packed = whole.map(\.text).joined()
+    let reserved = packed.columns <= Self.maxShortCartsWidth ? [packed] : []
+    let caption = Caption(wordings: row.wordings + count + reserved).showing(all: row.chips)
     var line = Card.Line(
       caption.spoken(as: versions.map { Self.text(of: $0.items) }.joined(separator: " | ")))
     line.mayTouchBorders = true

@@ -151,9 +151,10 @@ extension Forum: Illustrated {
       }
       let victim = run.witness(Overwrites.self).erasures.recent(on: replica.id, in: run)
       let erased = victim.map { Caption(erased: chips.chip(for: $0.copy)) }
+      let lag = lagRemark(of: replica)
       return ReplicaTable.Row(
         Card(replica.id, ["replica"]), cells: cells,
-        remark: heldBackRemark(of: replica) ?? erased ?? lagRemark(of: replica))
+        remark: heldBackRemark(of: replica) ?? erased?.followed(byLag: lag) ?? lag)
     }
 
     private func heldBackRemark(of replica: Replica<Server>) -> Caption? {

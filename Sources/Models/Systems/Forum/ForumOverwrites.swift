@@ -22,6 +22,7 @@ extension Forum {
     private var previous: [(values: [Write], applied: VersionVector)] = []
 
     mutating func observe(_ step: Step<Server>) {
+      erasures.begin(step)
       if previous.isEmpty { previous = Array(repeating: ([], VersionVector()), count: step.nodeCount) }
       let disk = step.process.disk
       let old = previous[step.node.index]

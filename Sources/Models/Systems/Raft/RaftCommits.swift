@@ -48,10 +48,14 @@ struct RaftCommits<Request: RaftRequest>: Witness {
   }
 
   private mutating func noteErasure(in step: Step<RaftStore<Request>>) {
+    erasures.begin(step)
     if logs.isEmpty { logs = Array(repeating: LogPrefix(), count: step.nodeCount) }
     let old = logs[step.node.index]
     logs[step.node.index] = step.process.disk.log.prefix(through: step.process.disk.log.count)
-    guard !step.process.disk.log.starts(with: old) else { return }
+    guard !step.process.disk.log.starts(with: old) else {
+      forgetVictims(in: step.process.disk.log, after: old.index, on: step.node)
+      return
+    }
     var victims: [Erasures.Victim] = []
     // What a crash takes wasn't given up for another write.
     if case .message = step.trigger {
@@ -61,6 +65,18 @@ struct RaftCommits<Request: RaftRequest>: Witness {
       }
     }
     erasures.record(victims, on: step.node, at: step.time)
+    forgetVictims(in: step.process.disk.log, after: 0, on: step.node)
+  }
+
+  /// Forgets the erased writes that a log has after an index, as it can after a client's retry.
+  private mutating func forgetVictims(in log: RaftLog<Request>, after index: Int, on node: NodeID) {
+    guard index < log.count else { return }
+    let first = max(index, log.compactedCount) + 1
+    erasures.forget(on: node) { [keys] copy in
+      if (first..<log.count + 1).contains(where: { WriteChips.Copy(log[$0]) == copy }) { return true }
+      // A snapshot doesn't list its writes, so any committed one may be in it.
+      return index < log.compactedCount && keys.contains { $0.serial == copy.write }
+    }
   }
 
   /// Returns how many of a log's entries are committed. They always come first.

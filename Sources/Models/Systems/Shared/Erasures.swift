@@ -18,16 +18,52 @@ struct Erasures: Sendable {
     let log: Int
     let victims: [Victim]
     let time: Instant
+
+    /// The victims that the node hasn't taken again.
+    var missing: [Victim]
+
+    /// How many more messages and requests the node handled at the same instant. A step doesn't know its
+    /// position in the trace, so this stands in for one.
+    var laterStepCount: Int = 0
+
+    func follows(_ move: TraceEvent, in run: some TraceSource) -> Bool {
+      guard move.time == time else { return move.time < time }
+      let stepCount = (move.index..<run.firstTraceIndex(after: time)).count { index in
+        let event = run.traceEvent(index)
+        return event.node == node && (event.kind == .receive || event.kind == .serve)
+      }
+      return stepCount > laterStepCount
+    }
   }
 
   private var latest: [Erasure] = []
+
+  /// Call this for every step, before recording what it erased.
+  mutating func begin(_ step: Step<some Node>, log: Int = 0) {
+    guard let index = position(of: step.node, log: log), latest[index].time == step.time else { return }
+    switch step.trigger {
+    case .message, .request, .corrupted: latest[index].laterStepCount += 1
+    case .start, .timer: break
+    }
+  }
+
+  private func position(of node: NodeID, log: Int) -> Int? {
+    latest.firstIndex { $0.node == node && $0.log == log }
+  }
 
   /// Replaces whatever a node erased before.
   ///
   /// - Parameter log: Which of its logs it was, if it has several.
   mutating func record(_ victims: [Victim], on node: NodeID, log: Int = 0, at time: Instant) {
     latest.removeAll { $0.node == node && $0.log == log }
-    if !victims.isEmpty { latest.append(Erasure(node: node, log: log, victims: victims, time: time)) }
+    guard !victims.isEmpty else { return }
+    latest.append(Erasure(node: node, log: log, victims: victims, time: time, missing: victims))
+  }
+
+  /// Takes the values that a node has again out of `recent`, for good. Their old slots still show them.
+  mutating func forget(on node: NodeID, where isHeld: (WriteChips.Copy) -> Bool) {
+    guard let index = position(of: node, log: 0) else { return }
+    latest[index].missing.removeAll { isHeld($0.copy) }
   }
 
   /// Returns the last value that a node has erased since the learner's latest move.
@@ -41,8 +77,8 @@ struct Erasures: Sendable {
     // Background traffic leaves no landmarks, and a broken guarantee isn't a move.
     let move = (0..<run.landmarkCount).reversed().lazy.map { run.traceEvent(run.traceIndex(ofLandmark: $0)) }
       .first { $0.kind == .command }
-    if let move, move.time >= erasure.time { return nil }
-    return erasure.victims.last { !isHeld($0.copy) }
+    if let move, !erasure.follows(move, in: run) { return nil }
+    return erasure.missing.last { !isHeld($0.copy) }
   }
 
   /// Returns the cells that follow the end of a log: what was erased from the slots that are still empty.
@@ -77,6 +113,7 @@ struct LogErasures<Record: CallRecord>: Sendable {
   mutating func observe(
     _ log: CallLog<Record>, number: Int = 0, after step: Step<some Node>, copy: (Record) -> WriteChips.Copy
   ) {
+    erasures.begin(step, log: number)
     while previous.count <= number { previous.append(Array(repeating: CallLog(), count: step.nodeCount)) }
     guard previous[number][step.node.index] != log else { return }
     let old = previous[number][step.node.index]
@@ -99,5 +136,16 @@ extension Caption {
     let chip = chip.with(.erased)
     self = Caption(shortening: [[chip]], state: .muted).preferring("erased \(chip.text)")
       .spoken(as: "erased \(chip.word)")
+  }
+
+  /// Returns a remark about an erased value, followed by one about what the replica lacks. If there's room
+  /// for only one, it's the second.
+  func followed(byLag lag: Caption?) -> Caption {
+    guard let lag else { return self }
+    let speech = "\(spokenText), \(lag.spokenText)"
+    let endings: [String] = lag.wordings.filter { !$0.isEmpty && !$0.hasPrefix("◄") }
+    guard let first = endings.first else { return spoken(as: speech) }
+    let both: [String] = wordings.map { "\($0), \(first)" }
+    return Caption(wordings: both + endings, state: lag.state).showing(all: chips).spoken(as: speech)
   }
 }

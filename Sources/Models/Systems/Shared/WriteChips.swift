@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import TextLayout
 
 /// Turns a key-value store's values into chips, so that a write looks the same wherever it is.
 ///
@@ -163,8 +164,16 @@ extension Value {
   }
 }
 
+extension Chip {
+  /// Returns a value of at most `width` columns, for where the whole of it can't fit.
+  func shortened(to width: Int) -> Chip {
+    guard case .value(let word, let hue, let standing) = self else { return self }
+    return .value(word.truncated(to: width), hue: hue, standing: standing)
+  }
+}
+
 extension Caption {
-  /// The lengths that a value may be cut to, where the whole of it can't fit.
+  /// The widths that a value may be cut to, where the whole of it can't fit.
   private static let shortLengths: [Int] = [12, 8, 6, 4, 3]
 
   /// Creates a caption of chips that are side by side, which shortens long values as a last resort.
@@ -174,7 +183,7 @@ extension Caption {
   ///   - fallback: What to show if even the last of those can't be made to fit.
   init(shortening rows: [[Chip]], or fallback: [Chip] = [], state: State = .normal) {
     let last = rows[rows.count - 1]
-    let length = last.map(\.word.count).max() ?? 0
+    let length = last.map(\.word.columns).max() ?? 0
     if rows.count == 1, last.count == 1, fallback.isEmpty {
       // Every cell of a log comes this way, and has no chips to line up.
       let chips: [Chip] = last + Self.shortLengths.filter { $0 < length }.map { last[0].shortened(to: $0) }

@@ -22,6 +22,7 @@ extension VersionVectors {
     private var previous: [[Server.KeyState]] = []
 
     private mutating func noteLosers(in step: Step<Server>) {
+      erasures.begin(step)
       if previous.isEmpty { previous = Array(repeating: [], count: step.nodeCount) }
       let old = previous[step.node.index]
       previous[step.node.index] = step.process.disk.keyStates

@@ -34,9 +34,9 @@ extension VersionVectors: Illustrated {
       }
       let victim = run.witness(Ancestry.self).erasures.recent(on: NodeID(index), in: run)
       let erased = victim.map { Caption(erased: chips.chip(for: $0.copy)) }
+      let lag = remark(keys.map(disk.versions), outcomes)
       return ReplicaTable.Row(
-        Card(NodeID(index), ["replica"]), cells: cells,
-        remark: erased ?? remark(keys.map(disk.versions), outcomes))
+        Card(NodeID(index), ["replica"]), cells: cells, remark: erased?.followed(byLag: lag) ?? lag)
     }
     let names = zip(keys, slotCounts).flatMap { key, count in
       Array(repeating: Caption(key), count: count)

@@ -149,6 +149,55 @@ import Testing
     #expect(still.map.defects.isEmpty, still.report)
   }
 
+  @Test func `a wide value is shortened by its columns`() throws {
+    let write = "op west write k \(String(repeating: "茶", count: 12))"
+    let lines = ["fire n1 election", "seek 200ms", write, "seek 1s"]
+    let still = try StageStill("raft", lines, size: Self.small)
+    #expect(try still.places(of: "茶").contains(where: still.card(of: "n1").contains), still.report)
+  }
+
+  /// Returns what plain mode says about a node.
+  private func speech(about node: String, in system: String, _ lines: [String]) throws -> String {
+    let world = try StageStill(system, lines).world
+    return world.diagram().sentences(in: world).filter { $0.hasPrefix(node) }.joined(separator: " ")
+  }
+
+  @Test func `a write that's erased and then retried isn't marked, however many follow it`() throws {
+    // The slow link makes the later writes land after the retry, with no move in between.
+    let moves = [
+      "fire n1 election", "seek 200ms", "partition n1 n2 west | rest", "op west write cart fig", "seek 800ms",
+      "heal", "link n4>n3 600ms",
+    ]
+    let lines = moves + (1...4).map { "op n4 write cart v\($0)" }
+    #expect(try speech(about: "n1:", in: "raft", lines + ["seek 900ms"]).contains("fig (erased)"))
+    let later = try speech(about: "n1:", in: "raft", lines + ["seek 3s"])
+    #expect(later.contains("has v4") && !later.contains("erased"))
+  }
+
+  @Test func `a move's own erasure is shown, until another move at the same instant`() throws {
+    let lines = [
+      "set rule lamport", "op ann write plan fig", "seek 500ms", "set scheduling manual",
+      "op B write plan kiwi", "seek 600ms", "deliver B>A replicate#1",
+    ]
+    #expect(try speech(about: "A,", in: "version-vectors", lines).contains("erased fig"))
+    let later = try speech(about: "A,", in: "version-vectors", lines + ["link all 30ms"])
+    #expect(later.contains("kiwi") && !later.contains("erased"))
+  }
+
+  @Test func `a replica that has erased a value still says what it lacks`() throws {
+    let lines = [
+      "set rule lamport", "op ann write plan fig", "seek 500ms", "set scheduling manual",
+      "op B write plan kiwi", "op C write menu yam", "seek 600ms", "deliver B>A replicate#1",
+    ]
+    #expect(try speech(about: "A,", in: "version-vectors", lines).contains("erased fig, doesn't have yam"))
+  }
+
+  @Test func `a crashed server that misses one entry is behind`() throws {
+    let lines = ["fire n1 election", "seek 500ms", "crash n3", "op n1 write cart fig", "seek 1s"]
+    let world = try StageStill("raft", lines).world
+    #expect(world.diagram().sentences(in: world).contains { $0.contains("1 entry behind") })
+  }
+
   @Test func `siblings are side by side`() throws {
     let split = try #require(Self.splits.last)
     let still = try StageStill("dynamo", split.healed, size: Self.small, theme: Theme(.mono))

@@ -87,10 +87,11 @@ struct RaftLogRows<S: RaftSystem> {
       table.rows[index].cells += values.erasedCells(of: NodeID(index), length: log.count, in: visibleOffsets)
       table.rows[index].ending = log.count == 0 ? nil : Caption("T\(log.lastPosition.term)", state: .muted)
       // The cards say the rest. This is for a log that has scrolled out of sight.
-      guard let remark = table.rows[index].remark, membership.isMember(NodeID(index)) else { continue }
       let missing = commitIndex - committedCounts[index]
+      let remark = table.rows[index].remark
+      guard membership.isMember(NodeID(index)), missing > 0 || remark != nil else { continue }
       table.rows[index].remark = Caption(missing > 0 ? "\(missing) behind" : "", state: .waiting)
-        .spoken(as: remark.spokenText)
+        .spoken(as: remark?.spokenText ?? "\(counted(missing, "entry")) behind")
     }
     return ReplicaRows([table])
   }

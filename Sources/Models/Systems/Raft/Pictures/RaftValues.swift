@@ -80,11 +80,10 @@ struct RaftValues<S: RaftSystem> {
 
   /// Returns a server's newest value and the one that it has just erased, or nil if it has neither.
   private func values(on server: RaftServer<S.Process>, committedCount: Int) -> [Chip]? {
-    let held = holdings[server.id.index]
-    let newest = held.first.map {
+    let newest = holdings[server.id.index].first.map {
       chips.chip(for: $0.copy).with($0.index <= committedCount ? .settled : .pending)
     }
-    let victim = commits.erasures.recent(on: server.id, in: run) { copy in held.contains { $0.copy == copy } }
+    let victim = commits.erasures.recent(on: server.id, in: run)
     let values = [newest, victim.map { chips.chip(for: $0.copy).with(.erased) }].compactMap(\.self)
     return values.isEmpty ? nil : values
   }
