@@ -66,7 +66,7 @@ struct StoryJSON: Encodable {
   init(_ run: RunStory) {
     let (tracker, explanation) = run.told()
     let breach = explanation?.breach
-    lines = tracker.story.lines.map(Line.init)
+    lines = tracker.story.lines.withTalliesAtTheirEnds.map(Line.init)
     episodes = tracker.passages(in: run.world, explainedBy: explanation).map {
       Episode($0, explainedBy: explanation?.episode.span == $0.episode.span ? explanation : nil)
     }

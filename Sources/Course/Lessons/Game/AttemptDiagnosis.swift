@@ -83,8 +83,6 @@ extension Puzzle {
     guard case .lost(let setback) = verdict(in: session) else { return diagnosis(ofOpen: session) }
     let moves = session.movesSoFar
     guard !moves.isEmpty else { return nil }
-    let partitionLifetime = moves.lifetimeOfReplacedPartition
-    if partitionLifetime == .zero { return .replacedPartition }
     let isExplained = goal.explains(setback)
     let isOpeningOfSolution = solutionMoves.starts(with: moves) { $0.content.isSameMove(as: $1.content) }
     // Beside the author's sentence, the point that undo returns to would seem to blame some other move.
@@ -100,10 +98,12 @@ extension Puzzle {
     if isExplained, isChoiceOfSettings, activity.allowedSettings.count == 1 { return nil }
     var search = VariationSearch(in: self)
     if let diagnosis = search.diagnosis(of: session) { return diagnosis }
-    if partitionLifetime != nil, solutionMoves.lifetimeOfReplacedPartition == nil {
+    if isExplained { return nil }
+    if let lifetime = moves.lifetimeOfReplacedPartition,
+      lifetime == .zero || solutionMoves.lifetimeOfReplacedPartition == nil
+    {
       return .replacedPartition
     }
-    if isExplained { return nil }
     if keepsEveryMove { return .winnableWithAnotherMove }
     let startsLate = zip(solutionMoves, moves.prefix(1)).contains {
       $0.position.instant < $1.position.instant
@@ -136,13 +136,12 @@ extension Puzzle {
   /// Nothing is missing from an attempt that isn't over, so this blames only the moves that have been made.
   private func diagnosis(ofOpen session: Session) -> AttemptDiagnosis? {
     guard isWaitingToLose(session) else { return nil }
-    if session.movesSoFar.lifetimeOfReplacedPartition == .zero { return .replacedPartition }
     guard !session.movesSoFar.isEmpty, !isChoiceOfSettings else { return .waitingLoses }
     var search = VariationSearch(in: self)
     let diagnosis = search.diagnosis(of: session)
     return switch diagnosis {
     case .tooSoon, .tooLate, .wrongOrder: diagnosis
-    default: .waitingLoses
+    default: session.movesSoFar.lifetimeOfReplacedPartition == .zero ? .replacedPartition : .waitingLoses
     }
   }
 

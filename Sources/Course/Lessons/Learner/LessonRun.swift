@@ -285,8 +285,18 @@ package struct LessonRun: Sendable {
 
   // MARK: Restarting
 
-  /// Notes that a lost attempt has gone back without the learner's asking, so that a win can say so.
-  package mutating func didRewind(to session: Session) { pageState.movesKeptByRewind = session.movesSoFar }
+  /// Notes that a lost attempt has gone back, so that a win can say so. Keeping nothing is starting over.
+  ///
+  /// - Parameter carriesMove: Whether a move that came after the loss is about to be made here instead.
+  package mutating func didRewind(to session: Session, carriesMove: Bool = false) {
+    pageState.movesKeptByRewind = session.movesSoFar.isEmpty && !carriesMove ? nil : session.movesSoFar
+  }
+
+  /// Forgets a rewind once undo has taken back what it kept.
+  package mutating func didUndo(to session: Session) {
+    guard let kept = pageState.movesKeptByRewind else { return }
+    if session.movesSoFar.count < max(kept.count, 1) { pageState.movesKeptByRewind = nil }
+  }
 
   /// Restarts the page's run from the beginning of the scenario, with the same seed.
   package mutating func restart(in session: inout Session) {

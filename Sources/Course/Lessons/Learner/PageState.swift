@@ -40,7 +40,7 @@ struct PageState: Sendable {
   /// The indices of the goal's parts that hold at the start, which makes them rules to keep.
   var constraints: [Int] = []
   var briefing: Briefing?
-  /// If a move was made after a loss, and took the run back by itself, the earlier moves that were kept.
+  /// If the attempt was taken back after a loss, the moves that were kept.
   var movesKeptByRewind: [Timed<Command>]?
 
   /// The time at which the page's replay ends, or nil until the replay starts.

@@ -42,6 +42,13 @@ struct Coach: Sendable {
       let needsMove = diagnosis != nil || puzzle.verdict(in: session) != nil
       isWinnable = needsMove && earlier?.isWinnable != false && puzzle.canStillWin(session)
     }
+
+    /// Returns what to say. An open attempt has no verdict, so it's also told where it stands.
+    func remarks(isOpen: Bool) -> [AttemptDiagnosis] {
+      let needsOutlook = isOpen && diagnosis != .waitingLoses
+      let remarks: [AttemptDiagnosis?] = [diagnosis, needsOutlook ? .waitingLoses : nil]
+      return remarks.compactMap { isWinnable ? $0?.whileWinnable : $0 }
+    }
   }
 
   private var job: Job<Finding>?
@@ -82,8 +89,10 @@ struct Coach: Sendable {
       guard finding.diagnosis != nil else { return [] }
       lostByWaiting = (current, finding)
     }
-    let diagnosis = finding.isWinnable ? finding.diagnosis?.whileWinnable : finding.diagnosis
-    advice = diagnosis?.sentence { $0.predicate(in: play.world, activity: play.lesson?.page.activity) }
+    let remarks = finding.remarks(isOpen: current.isOpen).map { remark in
+      remark.sentence { $0.predicate(in: play.world, activity: play.lesson?.page.activity) }
+    }
+    advice = remarks.isEmpty ? nil : remarks.joined(separator: " ")
     // An attempt that can go on has no loss on the page, so the advice joins the turn's sentence.
     guard play.isAtTurn, case .turn(let turn) = play.lastOutcome else { return [] }
     var news = turn.isTick ? "" : turn.sentence

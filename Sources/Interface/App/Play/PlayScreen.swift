@@ -480,8 +480,14 @@ extension PlayScreen {
     let checkedParts = controller.checkedGoalParts
     guard let (retreat, report) = controller.recover() else { return nil }
     let place = controller.sentence(for: retreat, from: checkedParts)
-    controller.changeLesson { $0.didRewind(to: $1) }
     return (retreat, place, accept(controller.finishUndo(report)))
+  }
+
+  /// Prepares to make a move where `recover()` has landed, though the learner asked for it after the loss.
+  mutating func carryMoveBack() {
+    // The selection stays on this move's target.
+    keepSelection()
+    controller.changeLesson { $0.didRewind(to: $1, carriesMove: true) }
   }
 
   mutating func redo() -> CommandOutcome { controller.redo() }

@@ -271,7 +271,7 @@ struct RunController: Sendable {
   private mutating func apply(_ command: Command, endsMove: Bool) throws(CommandError) -> AppliedCommand {
     let puzzle = lesson?.puzzle
     var applied = AppliedCommand(command: command, announcesBranch: !session.isAtLatest && puzzle == nil)
-    applied.replacesPartition = command.kind == .partition && !world.partitionSides.isEmpty
+    let earlierSides = Set(world.partitionSides.map(Set.init))
     if let puzzle, endsMove {
       applied.sequel = try puzzle.make(command, in: &session)
       beforeRestart = nil
@@ -280,6 +280,9 @@ struct RunController: Sendable {
     } else {
       try session.submit(command)
     }
+    applied.replacesPartition =
+      command.kind == .partition && !earlierSides.isEmpty
+      && earlierSides != Set(world.partitionSides.map(Set.init))
     return applied
   }
 

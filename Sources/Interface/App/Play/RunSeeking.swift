@@ -71,7 +71,7 @@ extension RunController {
   mutating func jump(to entry: StoryEntry) {
     // A node's story is timed by its own clock.
     let original = audience == .everyone ? nil : storyTracker?.entries.first(where: entry.isSame)
-    let time = (original ?? entry).time
+    let time = (original ?? entry).date
     jump(to: time)
     // More can happen in the same instant, which belongs to later lines.
     let world = session.world

@@ -30,6 +30,7 @@ extension RunController {
 
   private mutating func undoCommand() -> PlayReport {
     let move = session.branches.commands.last?.content
+    defer { changeLesson { $0.didUndo(to: $1) } }
     return PlayReport(goBack(), about: move.map { .undone($0) })
   }
 
@@ -92,6 +93,7 @@ extension RunController {
     let moves = session.movesSoFar
     let checkedGoalParts = checkedGoalParts
     guard let lesson, let retreat = lesson.recover(in: &session) else { return nil }
+    changeLesson { $0.didRewind(to: $1) }
     playback.pause()
     beforeRestart = nil
     let undone = moves.dropFirst(session.movesSoFar.count)

@@ -46,7 +46,7 @@ package struct EpisodeCache: Sendable {
   private func settledEpisodes(in story: Story) -> [Story.Episode] {
     var lines = story.lines[...]
     let settled = episodes.dropLast(2).prefix { episode in
-      guard lines.starts(with: episode.lines) else { return false }
+      guard lines.prefix(episode.lines.count).withTalliesAtTheirEnds == episode.lines else { return false }
       lines.removeFirst(episode.lines.count)
       return lines.first?.entry.command != nil
     }

@@ -163,8 +163,10 @@ extension FactoryFloor: Narrated {
       cause = ", because the alarm rule runs in the cloud, and \(obstacle.clause)"
       outage = obstacle
     }
+    // The siren is allowed some time. Saying how much has passed keeps the breach from being dated earlier.
+    let length = abbreviated(run.now - start)
     return Symptom(
-      fact: "The oven at \(name) was burning with no siren\(cause).",
+      fact: "The oven at \(name) had been burning for \(length), and the siren was off\(cause).",
       now: "The oven at \(name) is burning, and the siren is off.",
       about: [sensor.id]
     ).citing(outage)

@@ -61,7 +61,7 @@ package struct Impact: Equatable, Sendable {
     for (index, (indicator, cost)) in zip(indicators, costs).enumerated() {
       let isLevel = [.peak, .slowestRequest].contains(indicator.kind)
       if cost.count > indicator.noise, let narrated = world.narrated {
-        var told = indicator.rounded(cost)
+        var told = cost
         told.isRough = measurements.flickers(index, over: span, sampledEvery: narrated.sampleInterval)
         sentences[index] = narrated.sentence(for: told, ofIndicator: index)
         told.isBrief = true

@@ -184,18 +184,8 @@ extension IndicatorSchema {
 
   /// Returns a cost as it's shown in a table, with a plus sign if it hadn't stopped growing.
   package func text(of cost: Cost, ifGrowing suffix: String = "+") -> String {
-    let amount = isDuration && cost.count > 0 ? abbreviated(rounded(cost).duration) : String(cost.count)
+    let amount = isDuration && cost.count > 0 ? abbreviated(cost.duration) : String(cost.count)
     return amount + (isStillGrowing(cost) ? suffix : "")
-  }
-
-  /// Returns a cost for showing. Readers check an outage that's over against the times of its two ends, so
-  /// it's rounded to the nearest tenth of a second. One that's still going is cut short, like any clock.
-  func rounded(_ cost: Cost) -> Cost {
-    let tenth = 100_000
-    guard kind == .time, !cost.isOngoing, cost.duration >= .seconds(1) else { return cost }
-    var rounded = cost
-    rounded.count = (cost.count + tenth / 2) / tenth * tenth
-    return rounded
   }
 
   func isStillGrowing(_ cost: Cost) -> Bool { cost.isOngoing && kind != .peak && cost.count > noise }

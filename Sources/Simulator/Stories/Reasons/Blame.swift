@@ -68,7 +68,11 @@ struct Blame: Sendable {
       // Work that's unfinished in every version only seems to cost the same.
       let schema = table.indicators[indicator]
       if schema.kind == .outcome, table.actual.costs[indicator].isOngoing { return }
-      redundantCount = all.omittedRecords.count
+      // Two faults that merely add up each leave about half, so it takes three quarters.
+      let excess = table.actual.costs[indicator].count - least
+      if singles.allSatisfy({ ($0.costs[indicator].count - least) * 4 >= excess * 3 }) {
+        redundantCount = all.omittedRecords.count
+      }
       // With more than two moves, no rerun has shown that one of them is enough alone.
       guard tried.count > 2 else { return }
       let outdone = singles.filter { version in

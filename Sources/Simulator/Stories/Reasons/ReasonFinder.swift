@@ -154,7 +154,7 @@ struct ReasonFinder {
     guard (1...Self.maxCulprits).contains(moves.count) else { return nil }
     let clauses = zip(moves, [nil] + moves).map { $0.clause(in: world, after: $1) }
     return Story.Line(
-      reason: "The guarantee broke because \(clauses.joined(separator: ", and ")).", time: violation.time,
+      reason: "The guarantee broke because \(clauses.joined(separator: ", and ")).", time: violation.date,
       record: violation.record, nodes: violation.nodes)
   }
 

@@ -191,6 +191,7 @@ struct ConditionSampler: Equatable, Sendable {
       if concern.severity != .broken {
         entry = onset
       } else if onset.text == entry.text {
+        // A missed deadline says how long it has been, so its sentence wasn't true any earlier.
         entry.breachTime = onset.date
       }
     }

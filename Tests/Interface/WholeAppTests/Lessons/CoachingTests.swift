@@ -203,7 +203,7 @@ import Testing
       nodes n1 n2 n3
       ```
       ```do
-      allow: crash
+      allow: crash partition
       forbid: restart
       turns: \(turns)
       wait: 2s
@@ -233,12 +233,32 @@ import Testing
     press("c", in: &play)
     #expect(play.controller.isSolved == works && !play.controller.isGoalOutOfReach, "\(play.status)")
     if !works { press("2 c", in: &play) }
-    #expect(play.controller.isSolved && play.status.contains("rewind"), "\(play.status)")
+    #expect(play.controller.isSolved && play.status.contains("rewind") == works, "\(play.status)")
+    var undone = play
+    press("z 2 c", in: &undone)
+    #expect(undone.controller.isSolved && !undone.status.contains("rewind"), "\(undone.status)")
     press("0 2 c", in: &play)
     press("2 c", in: &prompt)
     for direct in [play, prompt] {
       #expect(direct.lastOutcome?.isWin == true && !direct.status.contains("rewind"))
     }
+  }
+
+  @Test(arguments: [("2 c", true), ("z 2 c", true), ("z z 2 c", false)])
+  func `a win took a rewind if it builds on moves that one kept`(keys: String, isRewound: Bool) throws {
+    var play = try puzzle("n2.down\nlost: now >= 1500ms and n2.up -> \"It's still up.\"")
+    press("1 c", in: &play)
+    finish(&play)
+    try #require(play.controller.isGoalOutOfReach)
+    press(keys, in: &play)
+    if !play.controller.isSolved { press("2 c", in: &play) }
+    #expect(play.controller.isSolved && play.status.contains("rewind") == isRewound, "\(play.status)")
+  }
+
+  @Test func `a mistake in an open attempt comes with where the attempt stands`() throws {
+    var play = try play("clock-skew", "small", "a space b space space")
+    let advice = try #require(awaitAdvice(in: &play))
+    #expect(advice.contains("wrong order") && advice.lowercased().contains("waiting"), "\(advice)")
   }
 
   @Test func `reading too late doesn't win a puzzle about reading in time`() throws {
@@ -301,10 +321,18 @@ import Testing
     var play = try play("electing-a-leader", "stall", "")
     _ = play.run(line: "partition n2 n3 | rest")
     #expect(!play.status.contains("replaces"))
+    var repeated = play
+    _ = repeated.run(line: "partition rest | n3 n2")
+    #expect(!repeated.status.contains("replaces"))
     _ = play.run(line: "partition n4 n5 | rest")
     #expect(play.status.contains("replaces"))
     finish(&play)
-    #expect(play.lesson?.puzzle?.diagnosis(of: play.session) == .replacedPartition)
+    // The lesson has its own sentence for this loss.
+    #expect(play.lesson?.puzzle?.diagnosis(of: play.session) != .replacedPartition)
+    var unexplained = try puzzle("n2.down")
+    for line in ["partition n1 | rest", "partition n3 | rest"] { _ = unexplained.run(line: line) }
+    finish(&unexplained)
+    #expect(unexplained.lesson?.puzzle?.diagnosis(of: unexplained.session) == .replacedPartition)
   }
 
   @Test func `undo says when it takes back a tick`() throws {

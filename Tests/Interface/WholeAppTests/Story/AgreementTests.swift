@@ -5,6 +5,7 @@ import StoryRuns
 import Systems
 import Testing
 
+@testable import App
 @testable import Stories
 
 /// A story agrees with its what-ifs and with its own times, and folds only what's the same.
@@ -122,8 +123,20 @@ import Testing
     #expect(episode.breachSentence?.contains(storyTimeText(time)) == true)
   }
 
-  @Test(.long, arguments: [("2220ms", "1.2 s"), ("2160ms", "1.1 s")])
-  func `an outage has one length, which is the nearest to its ends`(restart: String, length: String) throws {
+  @Test func `a breach has one time, in its reason and after a jump to it`() throws {
+    let script = "1s crash n1 wipe\n1s crash n2 wipe\n1s crash n3 wipe\nuntil 2s"
+    let session = try Session("crdt", playing: script, hasTraffic: true)
+    let explanation = try #require(ToldRun(session.run).explanation)
+    let breach = try #require(explanation.episode.breach).first
+    try #require(breach.date < breach.time)
+    #expect(explanation.reason?.time == breach.date)
+    var controller = RunController(session, mode: .free)
+    controller.jump(to: breach)
+    #expect(controller.session.now == breach.date)
+  }
+
+  @Test(.long, arguments: [("2220ms", "1.1 s"), ("2240ms", "1.2 s")])
+  func `an outage has one length, rounded down like any other`(restart: String, length: String) throws {
     let explanation = try explain("cdn", "1030ms crash tokyo; \(restart) restart tokyo; until 3s")
     #expect(explanation.impact.harms.first?.hasSuffix("for \(length).") == true)
     #expect(explanation.whatIfs?.cells[1].contains(length) == true)

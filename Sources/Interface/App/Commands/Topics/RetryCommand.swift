@@ -75,8 +75,7 @@ struct RetryCommand: UserCommand {
       guard case .status(let line) = undoOutcome else { return undoOutcome }
       return .message("That move wasn't made, since the attempt was over. \(line.text)", hint: line.hint)
     }
-    // The selection stays on this move's target.
-    play.keepSelection()
+    play.carryMoveBack()
     switch move.run(in: &play) {
     case .status(let line): return .message("\(place) \(line.text)")
     case .alert(let text): return .alert("\(place) \(text)")

@@ -128,7 +128,7 @@ struct StoryBrowser: Sendable {
       return line.map(Self.select) ?? []
     case .key(.enter):
       guard let line = Self.selectedLine(in: context) else { return move(by: -1, in: context) }
-      let isSampled = context.world.traceCount == 0 || context.world.traceEvent(line.record).time < line.time
+      let isSampled = context.world.traceCount == 0 || context.world.traceEvent(line.record).time != line.time
       return [isSampled ? .seek(line.time) : .jump(toEvent: line.record)]
     case .close:
       guard Self.selectedLine(in: context) != nil else { return [.closeView] }
