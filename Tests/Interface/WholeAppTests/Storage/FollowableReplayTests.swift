@@ -93,7 +93,7 @@ import Testing
     #expect(ticks.count { $0.attempt == 1 } < 150, "A win in one move shouldn't take 15 seconds to watch.")
   }
 
-  @Test func `a win line is replayed, and so is the debrief that was shown, once its step has changed`() throws {
+  @Test func `a win line is replayed, and so is the debrief, after its step has changed`() throws {
     let text = Self.lesson.replacing("lost: ", with: "win: \"It got through.\"\nlost: ")
     var app = try openLesson(text)
     run(["freeze n2", "seek 2s"], in: &app)

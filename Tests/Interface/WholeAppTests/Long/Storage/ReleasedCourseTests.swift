@@ -87,7 +87,7 @@ import Testing
     }
   }
 
-  @Test func `a won goal stays won, and a finished lesson finished`() throws {
+  @Test func `a lesson whose goals were all won stays done`() throws {
     let progress = try CourseProgress(parsing: TextFile(reading: Self.fixtures + "/1.7/progress.json").text)
     try #require(home.files.createFolders())
     try TextFile.create(home.files.progressPath, progress.text)
