@@ -106,7 +106,7 @@ struct HuntDialog: Sendable {
     for (index, row) in hunt.rows.enumerated() {
       let isSelected = index == selectedRow(in: hunt) && hunt.rows.count > 1
       var spans = [
-        Span(isSelected ? "► " : "  ", theme.style(.selection)),
+        Span(isSelected ? "► " : "  ", theme.style(.accent).adding(.bold)),
         Span(lines[index + 1] + "  ", isSelected ? Style(attributes: .bold) : .plain),
       ]
       switch row.state {

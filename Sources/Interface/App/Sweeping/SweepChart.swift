@@ -7,7 +7,7 @@ import TUI
 
 /// Lays out a sweep with a bar for each point, as the what-ifs have.
 /// ```
-///  Web servers ── requests served a second ── range ───────── failure rate ──
+///  Web servers ── served a second ─────────── range ───────── failure rate ──
 ///      1     49 ■■■■■■                        47 to 52        84%
 ///  ►   4    205 ■■■■■■■■■■■■■■■■■■■■■■■■■     198 to 207      32%
 /// ```
@@ -65,7 +65,7 @@ struct SweepChart {
     let style: Style = isSelected ? Style(attributes: .bold) : .plain
     let muted = theme.style(.muted)
     let start = [
-      Span(isSelected ? " ► " : "   ", theme.style(.selection)),
+      Span(isSelected ? " ► " : "   ", theme.style(.accent).adding(.bold)),
       Span(row.label.truncated(to: labelWidth).rightAligned(to: labelWidth), style),
     ]
     guard let median = row.median else {

@@ -152,7 +152,7 @@ struct SweepDialog: Sendable {
       return [text]
     }
     return [
-      "\(text) \(runOffset == 0 ? "That's the median run. ← → for the others." : "← → for the others.")"
+      "\(text) \(runOffset == 0 ? "That's the median; ← → for other runs." : "← → for other runs.")"
     ]
   }
 
@@ -210,6 +210,6 @@ struct SweepDialog: Sendable {
       shown.removeFirst()
     }
     while shown.count > 1, Array(shown).columns > width - 4 { shown.removeLast() }
-    return (shown.startIndex > 0 ? [more] : []) + shown + (shown.endIndex < spans.count ? [more] : [])
+    return [shown.startIndex > 0 ? more : Span(" ")] + shown + (shown.endIndex < spans.count ? [more] : [])
   }
 }

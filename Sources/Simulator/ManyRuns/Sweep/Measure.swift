@@ -26,7 +26,7 @@ package struct Measure: Equatable, Sendable {
   package var label: String { id.replacing("_", with: " ") }
 
   /// The label with its unit, where the numbers don't show one.
-  package var heading: String { source == .throughput ? "requests served a second" : label }
+  package var heading: String { source == .throughput ? "served a second" : label }
 
   /// The largest amount that's as good as none.
   var noise: Double { if case .indicator(_, let schema) = source { Double(schema.noise) } else { 0 } }

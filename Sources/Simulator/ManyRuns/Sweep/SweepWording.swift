@@ -66,7 +66,7 @@ extension Sweep {
   package func description(of run: SweepRun, by measure: Int) -> String {
     if let gap = run.gap { return "Seed \(run.seed) is left out. \(gap)" }
     let reading = run.readings[measure]
-    let figure = reading.sentence ?? "\(measures[measure].heading), \(measures[measure].text(of: reading))."
+    let figure = reading.sentence ?? "\(measures[measure].label) \(measures[measure].text(of: reading))."
     let breach = run.brokenGuarantee.map { " It broke the guarantee that \($0)." } ?? ""
     return "Seed \(run.seed): \(figure)\(breach)"
   }
