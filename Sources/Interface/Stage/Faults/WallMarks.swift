@@ -10,6 +10,8 @@ import TUI
 ///
 /// A resting value is part of the backdrop, and a sliding message is drawn in every frame.
 enum WallMarks {
+  /// Beside a value, "lost" would read as a lost write, when it's only one message that didn't arrive.
+  private static let chipFate: String = "dropped"
   /// The most sliding messages other than values that say that they're lost. The rest have only a red cross.
   private static let maxLabels = 1
 
@@ -103,7 +105,7 @@ enum WallMarks {
       } else if let value, let end {
         // Without the word, the chip would seem to be the crashed node's own.
         let saysLost = progress == 1 && !board.options.isPreview
-        if saysLost, board.attach(value.map { "\($0) lost" }, to: end) != nil { return }
+        if saysLost, board.attach(value.map { "\($0) \(chipFate)" }, to: end) != nil { return }
         board.attach(value, to: end)
       } else {
         drawCross(for: message, on: path[...index], isLabeled: isLabeled, board: &board)
@@ -123,7 +125,7 @@ enum WallMarks {
     let spots = [chip.maxY, chip.y - 1].flatMap {
       [Spot(centeredOn: chip, y: $0), Spot(chip.maxX - 1, $0, .right), Spot(chip.x, $0)]
     }
-    board.label(Caption("lost", state: .bad), at: spots, over: .background)
+    board.label(Caption(chipFate, state: .bad), at: spots, over: .background)
   }
 
   /// Draws a red cross at the end of a path, with its value or a word as its label.
