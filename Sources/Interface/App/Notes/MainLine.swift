@@ -55,6 +55,16 @@ extension RunController {
     mainLine.place.flatMap { lesson == nil && !$0.run.hasMoves(of: session.run) ? $0 : nil }
   }
 
+  /// Whether this branch has no more notes or captions to present, and the main line does.
+  var isNextNoteOnMainLine: Bool {
+    guard let place = placeOnMainLine, !cues.contains(where: { $0.time > session.now }) else { return false }
+    let time = place.position.instant
+    if notebook.cues(in: place.run).contains(where: { $0.time > time }) { return true }
+    // Finding a scenario's captions would take simulating the main line.
+    let hasCaptions = scenarioFile?.file.captions.isEmpty == false
+    return hasCaptions && time < (scenarioFile?.end ?? .zero)
+  }
+
   /// Remembers where the main line was left, if a command has just done that.
   mutating func noteDeparture(from origin: MainLine.Place) {
     let (old, new) = (origin.run, session.run)

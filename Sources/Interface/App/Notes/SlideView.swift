@@ -13,12 +13,26 @@ struct SlideView {
   let isMoving: Bool
   /// What the box says once there's nothing left to play.
   var ending: String = "That's the end."
+  /// Whether PgDn goes on from this run's end, to another attempt or to the main line.
+  var hasSequel: Bool = false
   let theme: Theme
 
-  private var cue: CaptionTrack.Cue? { isMoving ? nil : play.controller.cue }
+  private var isAtEnd: Bool { !isMoving && play.session.now >= timeline.latest }
+  private var cue: CaptionTrack.Cue? {
+    // An attempt can end before its last instant does.
+    if isAtEnd { return play.controller.cues.first { $0.time == play.session.now } }
+    return isMoving ? nil : play.controller.cue
+  }
+  /// What the box says before the first caption.
+  private var opening: String {
+    let cues = play.controller.cues.filter { $0.time <= timeline.latest }
+    guard !isMoving, let first = cues.first, play.session.now < first.time else { return "" }
+    let noun = cues.allSatisfy(\.isNote) ? "note" : "caption"
+    return "\(counted(cues.count, noun)) to come."
+  }
   /// The caption as markup, without a note's label, which is on the border.
   private var text: String {
-    guard let cue else { return !isMoving && play.session.now >= timeline.latest ? ending : "" }
+    guard let cue else { return isAtEnd ? ending : opening }
     return cue.caption.note?.asLiteralMarkup ?? cue.message
   }
   /// The picture's own remarks could answer a question.
@@ -63,7 +77,9 @@ struct SlideView {
     let place = cue.flatMap(cues.firstIndex).map {
       "\(cues[$0].isNote ? "Note " : "")\($0 + 1) of \(cues.count)"
     }
-    let (next, back) = (isMoving ? "PgDn skip" : "PgDn next", "PgUp back")
+    let isLast = isAtEnd && !hasSequel
+    let next: String = isLast ? "The end" : isMoving ? "PgDn skip" : "PgDn next"
+    let back = "PgUp back"
     let frame = theme.dialogFrame(place ?? "", rightNote: "\(next)   \(back)")
     let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
     let keys = box.split(bottom: 1).1.inset(right: 3)
@@ -87,6 +103,7 @@ extension SlideView {
     self.init(
       play: play, title: play.controller.scenarioFile?.file.title ?? play.world.schema.description.title,
       timeline: timeline, isMoving: play.isAnimating, theme: theme)
+    hasSequel = play.controller.isNextNoteOnMainLine
     if MainLineCommand.refusal(in: play) == nil {
       ending += " \(Advice.mainLine.key) returns to the main line."
     }

@@ -13,7 +13,9 @@ struct PaletteContents {
   /// The keys of the commands that follow the moves, in order.
   private static let suggestedKeys = Key.list("m v space z 0 H D J E T ! y / X . , + - backspace q")
   /// The keys that lead free play's list, in order. Any other move that the bar leaves out comes next.
-  private static let leadingKeys = Key.list("x m k s C v V M N I Z pgdn T 0 + - , .")
+  private static let leadingKeys = Key.list("x m k s C v V M N I Z pgdn pgup T 0 + - , .")
+  /// The keys for notes and presenting, which free play lists whenever they work.
+  private static let noteKeys: [Key] = Key.list("N I Z pgdn pgup")
   /// How many entries the palette shows at 80x24.
   private static let firstScreenCount = 8
 
@@ -114,7 +116,7 @@ struct PaletteContents {
     let bindings = CommandTable.bindings.filter { binding in
       // A lesson's moves are listed one by one, since it may refuse any other arguments.
       let isOpenEnded = binding.keys.isEmpty && binding.isSimulationCommand
-      let isListed = !binding.command.isEmpty || binding.key == .character("q")
+      let isListed = !binding.command.isEmpty || binding.key == .character("q") || isForNotes(binding)
       return isListed && [nil, play.workspace.focus].contains(binding.panel)
         && !(isOpenEnded && play.lesson != nil) && binding.resolved(in: play).refusal == nil
     }
@@ -128,10 +130,16 @@ struct PaletteContents {
       var entry = Entry(
         key: binding.keys.first?.description ?? "",
         isMessages ? "Select a message to drop, hold or duplicate" : binding.label.capitalizedFirst,
-        detail: line.map { ":" + $0 } ?? "", isSuggested: rank(of: binding) != nil, action: .run(command))
+        detail: line.map { ":" + $0 } ?? "", isSuggested: rank(of: binding) != nil || isForNotes(binding),
+        action: .run(command))
       if isMessages { entry.aliases = Self.names(of: [.drop, .hold, .release, .duplicate]) }
       return entry
     }
+  }
+
+  private func isForNotes(_ binding: RunBinding) -> Bool {
+    guard play.lesson == nil, binding.panel == nil, let key = binding.key else { return false }
+    return Self.noteKeys.contains(key)
   }
 
   private static func names(of kinds: [Command.Kind]) -> [String] { kinds.map(\.rawValue) }

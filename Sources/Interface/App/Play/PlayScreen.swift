@@ -699,8 +699,15 @@ extension PlayScreen {
   mutating func present(isForward: Bool) -> CommandOutcome? {
     awaitScenario()
     controller.findCaptions(upTo: controller.presentedEnd)
+    // The end of a what-if isn't the end of a rehearsal, from which PgDn goes to the start.
+    let isWhatIf = controller.mainLine.isPresented && controller.placeOnMainLine != nil
+    var next = presentation ?? Presentation(hasBegun: isWhatIf)
     controller.mainLine.isPresented = true
-    var next = presentation ?? Presentation()
+    if isForward, next.target == nil, controller.isNextNoteOnMainLine {
+      _ = controller.returnToMainLine()
+      controller.findCaptions(upTo: controller.presentedEnd)
+      next = .underWay
+    }
     let time = next.press(
       isForward: isForward, at: session.now, among: controller.cues.map(\.time),
       in: .zero...controller.presentedEnd)

@@ -173,10 +173,8 @@ package struct Autoplay: Sendable {
   }
   /// The time of the note that's on the screen, if playback has come to one.
   var noteTime: Instant? {
-    guard case .attempt = scenes[0], !replayed.isBetweenMoves,
-      let cue = (replayed as? ReplayedRun)?.play.controller.cue
-    else { return nil }
-    return cue.isNote ? cue.time : nil
+    guard case .attempt = scenes[0] else { return nil }
+    return (replayed as? ReplayedRun)?.currentNote?.time
   }
   /// Whether the last thing to show is on the screen.
   var isAtEnd: Bool { scenes.count == 1 && (card != nil || hasPlayedAttempt) }

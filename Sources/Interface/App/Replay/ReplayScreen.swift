@@ -532,10 +532,10 @@ package struct ReplayScreen: CommandScreen {
   package func draw(with keys: Keymap<Void>, on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
     if presentation != nil, let run {
       let timeline = run.timeline(theme: theme)
-      return SlideView(
-        play: run.play, title: recording.title, timeline: timeline, isMoving: isPlaying, theme: theme
-      )
-      .draw(on: &canvas)
+      var slide = SlideView(
+        play: run.play, title: recording.title, timeline: timeline, isMoving: isPlaying, theme: theme)
+      slide.hasSequel = run.isAtEnd && recording.nearestNote(toAttempt: attemptIndex, isNext: true) != nil
+      return slide.draw(on: &canvas)
     }
     draw(on: &canvas, theme: theme, cache: cache)
     noteEditor?.draw(on: &canvas, in: Rect(canvas.size).inset(bottom: 1), theme: theme)

@@ -81,7 +81,12 @@ struct ReplayView: Pane {
     let remark =
       replayed?.rerunNotice
       ?? joinedNotices(verdictForStatus, joinedNotices(replayedRun?.remark, replayedRun?.wordingNotice))
-    return StatusText(joinedNotices(heading.damage, remark) ?? "")
+    return StatusText(joinedNotices(noteForStatus?.text, heading.damage, remark) ?? "")
+  }
+
+  /// The note that the player has stopped on. In the story, a verdict or a notice could crowd it out.
+  private var noteForStatus: NarrationLine? {
+    isInteractive && !isPlaying && status.isEmpty ? replayedRun?.currentNote : nil
   }
 
   /// The verdict normally ends the story, so it goes in the status only while the story is hidden.
@@ -123,7 +128,10 @@ struct ReplayView: Pane {
   }
 
   private var storyPane: NarrationPane? {
-    replayed.map { NarrationPane(lines: $0.narrationSoFar, end: $0.end, theme: theme) }
+    guard let replayed else { return nil }
+    let note = noteForStatus
+    return NarrationPane(
+      lines: replayed.narrationSoFar.filter { $0 != note }, end: replayed.end, theme: theme)
   }
 
   private var card: ReferenceCard? { isComparing ? nil : autoplay?.card }

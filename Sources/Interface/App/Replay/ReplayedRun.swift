@@ -293,6 +293,12 @@ struct ReplayedRun: ReplayedAttempt {
     return merging(due, into: lines)
   }
 
+  /// The note at the playhead. An attempt can end before its last instant does, and that note counts too.
+  var currentNote: NarrationLine? {
+    guard !isInNodeView, !isBetweenMoves, isAtEnd || play.controller.cue != nil else { return nil }
+    return announcements.last { $0.kind == .note && $0.time == now }
+  }
+
   /// How things stand once the attempt is over.
   var ending: [String] { isInNodeView ? [] : finalState }
 

@@ -242,6 +242,10 @@ struct Launcher {
         .launch(isOwn: recording.endsWithOwnMoves)
       launch.wayBack = wayBack
       if isTakeover == true { launch.markAsTakeover(isOwn: recording.endsWithOwnMoves) }
+      let leftBehind = recording.runNotes.filter { $0.time(in: run) == nil }
+      if launch.play.lesson == nil, !leftBehind.isEmpty {
+        launch.play.announceNotesLeftBehind(count: leftBehind.count)
+      }
       if text.hasPartialLastLine {
         launch.play.statusText =
           "\(launch.play.statusText) The last line of \(printablePath(path)) was cut off."

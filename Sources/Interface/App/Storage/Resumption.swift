@@ -118,4 +118,12 @@ extension PlayScreen {
     show(.message(message, hint: hint))
     resumeNotice = message
   }
+
+  /// Says where the notes of a sitting's other branches are, since only its last run is resumed.
+  mutating func announceNotesLeftBehind(count: Int) {
+    let notes: String = counted(count, "other note")
+    let news: StatusText = "The earlier recording has \(notes). Open it from Recordings in the menu."
+    guard let earlier = resumeNotice else { return announce(news) }
+    announce("\(earlier) \(news)")
+  }
 }

@@ -199,6 +199,58 @@ import Testing
     #expect(replayed.goal != nil && replayed.premise != nil && replayed.verdict != nil)
   }
 
+  @Test(arguments: [false, true])
+  func `the player shows a note at the very end of a failed attempt`(hasLesson: Bool) throws {
+    try desk.app.open(lesson: "plug")
+    desk.run("crash n1", "seek 2s")
+    desk.app.close()
+    let theirs = desk.home.folder + "/ada.netsplit"
+    try TextFile.create(theirs, desk.file)
+    try desk.app.watch(theirs)
+    desk.press("end")
+    desk.note("Try a freeze.")
+    try desk.install(hasLesson ? PlugLesson.text : nil)
+    try desk.app.watch(desk.home.folder + "/ada-notes.netsplit")
+    desk.press("")
+    desk.wait()
+    #expect(desk.screen.contains("Note: Try a freeze."))
+  }
+
+  /// Writes two notes, and then leaves the main line at the first.
+  private func branchBetweenNotes() {
+    desk.note("First.")
+    desk.run("seek 800ms")
+    desk.note("Second.")
+    desk.run("seek 500ms", "crash n3", "seek 600ms")
+  }
+
+  @Test func `the help lists the keys for notes once they work`() throws {
+    func listedKeys() throws -> [Key] {
+      let entries = PaletteContents(play: try desk.play).entries.filter { $0.isSuggested }
+      let keys: [Key] = entries.compactMap { Key($0.key) }
+      return Key.list("N Z pgdn pgup").filter { keys.contains($0) }
+    }
+    #expect(try listedKeys() == Key.list("N"))
+    branchBetweenNotes()
+    #expect(try listedKeys() == Key.list("N Z pgdn pgup"))
+  }
+
+  @Test func `a clicker goes on from a what-if to the main line's next note`() throws {
+    branchBetweenNotes()
+    desk.press("pgdn")
+    desk.wait()
+    #expect(desk.screen.contains("Second.") && desk.screen.contains("Note 2 of 2"))
+  }
+
+  @Test func `resuming a what-if says where the other notes are`() throws {
+    branchBetweenNotes()
+    let path = try desk.path
+    try desk.install(nil)
+    try desk.app.resume(path)
+    desk.press("")
+    #expect(try desk.play.status.contains("The earlier recording has 1 other note."))
+  }
+
   @Test func `a note in a lesson is replayed, even before any move`() throws {
     try desk.app.open(lesson: "plug")
     desk.note("Why n2?")

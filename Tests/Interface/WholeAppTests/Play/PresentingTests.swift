@@ -56,6 +56,23 @@ import Testing
         && (desk.app.play ?? desk.player.shownRun)?.selection == .node(NodeID(2)))
   }
 
+  @Test func `the slides say how many are coming, and which is the last`() throws {
+    desk.run("seek 400ms")
+    desk.press("pgup")
+    #expect(desk.screen.contains("3 captions to come.") && desk.screen.contains("PgDn next"))
+    desk.press("pgdn pgdn pgdn pgdn pgdn pgdn")
+    #expect(desk.screen.contains("Thank you.") && desk.screen.contains("The end"))
+    #expect(!desk.screen.contains("PgDn next"))
+  }
+
+  @Test func `a clicker goes on from a what-if to the main line's next caption`() throws {
+    desk.run("seek 400ms", "crash n3", "seek 500ms")
+    desk.press("pgdn")
+    desk.wait()
+    #expect(try now == 900 && moves == ["partition", "heal"])
+    #expect(desk.screen.contains("Who leads now?"))
+  }
+
   @Test func `a caption's picture has to exist`() throws {
     func read(_ picture: String) throws -> ScenarioFile {
       try ScenarioFile.read(
