@@ -25,7 +25,7 @@ enum Overview {
   ]
 
   static let wayIn = "Run netsplit by itself to start the course, and press ? to see what you can do."
-  static let topics = "`netsplit help TOPIC` has \(Manual.names.joined(separator: ", "))."
+  static let topics = "Topics for `help`: \(Manual.names.joined(separator: ", "))."
 
   /// Returns the overview or the list of every command, if that's what a command line asks for.
   static func requested(by arguments: [String]) -> String? {

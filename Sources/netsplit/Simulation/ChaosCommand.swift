@@ -67,9 +67,8 @@ struct ChaosCommand: ParsableCommand {
     let schema = entry.schema
     let faultKinds = try kinds.map { try parseFaultKinds($0) }
     if let faultKinds, !faultKinds.contains(where: schema.models) {
-      throw ExitStatus.usage.error(
-        "--kinds: \(entry.name) doesn't model \(alternatives(faultKinds.map(\.rawValue))), so no fault would happen"
-      )
+      let names = alternatives(faultKinds.map(\.rawValue))
+      throw ExitStatus.usage.error("--kinds: \(entry.name) doesn't model \(names), so no fault would happen")
     }
     let end = try until.map(parsePlanEnd)
     let chaos = Chaos(

@@ -96,7 +96,7 @@ private func problems(_ text: String) -> [String] {
       "needs: [hello]", "need: [hello]",
       [
         "5:1: unknown key \"need\"; keys are id, title, subtitle, summary, chapter, needs, minutes, "
-          + "breaks, concepts, deeper, formerly, aliases; did you mean \"needs\"?"
+          + "breaks, concepts, deeper, formerly, aliases, curve; did you mean \"needs\"?"
       ]
     ),
     ("needs: [hello]", "needs: hello", ["5:8: write \"needs\" as needs: [a, b]"]),

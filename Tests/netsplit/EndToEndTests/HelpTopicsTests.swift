@@ -47,7 +47,7 @@ import Testing
     #expect(overview.output.count { $0 == "\n" } <= 23 && overview.outputLines.allSatisfy { $0.count <= 80 })
     #expect(overview.output.contains("netsplit help --all"))
     let names = try Program().run("help", "--all").output.matches(of: #/(?m)^  (?!netsplit)([a-z][a-z-]+) /#)
-    #expect(names.count == 30)
+    #expect(names.count == 31)
   }
 
   @Test(arguments: ["key", "nonsense", "\u{1B}[2J"])

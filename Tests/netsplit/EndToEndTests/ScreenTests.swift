@@ -34,7 +34,7 @@ import Testing
     let home = try Home()
     let pty = try home.launch(["play", "raft"])
     try pty.wait(for: "time to pass") { ($0.displayedMilliseconds ?? 0) > 0 }
-    try pty.type("E2", until: "What to expect")
+    try pty.type("E3", until: "What to expect")
     #expect(try pty.quitFromRun() == .exited(0))
     #expect(try home.run(["replay", "--headless"] + home.recordings).status == .exited(0))
   }

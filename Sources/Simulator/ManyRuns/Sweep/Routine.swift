@@ -123,7 +123,7 @@ extension Routine.Move {
 }
 
 extension Roster {
-  /// Returns whether a command changes the system or its whole network, as opposed to the traffic or one part.
+  /// Returns whether a command changes the system or its whole network, and not the traffic or one part.
   func isSetting(_ command: Command) -> Bool {
     networkChange(madeBy: command) != nil
       || command.kind == .set && command != .workload(isOn: true) && command != .workload(isOn: false)

@@ -57,7 +57,7 @@ import Testing
       play.visibleStatusLine.isPause, play.report("netsplit learn system-models --step restart, then t"))
   }
 
-  @Test(arguments: [("secure-channels", "rob", "a"), ("truetime", "audit", "left")])
+  @Test(arguments: [("secure-channels", "rob", "i"), ("truetime", "audit", "left")])
   func `a puzzle that still needs a request offers another move first`(
     id: String, step: String, key: String
   )

@@ -185,7 +185,7 @@ import Testing
   @Test func `an experiment gives its prediction and its steps, and can be undone`() throws {
     let learner = try open("heartbeat-failover")
     learner.type("experiments")
-    let output = learner.type("2").joined()
+    let output = learner.type("3").joined()
     let play = try #require(learner.play)
     let experiment = try #require(play.controller.experiment)
     #expect(output.contains(experiment.prediction.inPlainMode))

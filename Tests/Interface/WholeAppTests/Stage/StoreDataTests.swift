@@ -150,7 +150,7 @@ import Testing
   }
 
   @Test func `a wide value is shortened by its columns`() throws {
-    let write = "op west write k \(String(repeating: "茶", count: 12))"
+    let write = "op west write k \"\(String(repeating: "茶", count: 12))\""
     let lines = ["fire n1 election", "seek 200ms", write, "seek 1s"]
     let still = try StageStill("raft", lines, size: Self.small)
     #expect(try still.places(of: "茶").contains(where: still.card(of: "n1").contains), still.report)
