@@ -25,7 +25,7 @@ enum Overview {
   ]
 
   static let wayIn = "Run netsplit by itself to start the course, and press ? to see what you can do."
-  static let topics = "Topics for `help`: \(Manual.names.joined(separator: ", "))."
+  static let topics = "`netsplit help TOPIC` has \(Manual.names.joined(separator: ", "))."
 
   /// Returns the overview or the list of every command, if that's what a command line asks for.
   static func requested(by arguments: [String]) -> String? {
@@ -39,13 +39,10 @@ enum Overview {
 
   private static var text: String {
     let commands = HelpPage.table(examples.map { ("netsplit \($0.arguments)", $0.purpose) })
-    let more = [
-      "`netsplit help --all` adds the commands for testing, teaching and authoring.",
-      "`netsplit COMMAND --help` lists a command's options.",
-    ]
-    let blocks: [[String]] = [
-      [Netsplit.configuration.abstract], [wayIn], commands, more + wrapped(topics, width: HelpPage.width),
-    ]
+    let all = "`netsplit help --all` adds the commands for testing, teaching and authoring."
+    let more = wrapped(
+      "`netsplit COMMAND --help` lists a command's options. \(topics)", width: HelpPage.width)
+    let blocks: [[String]] = [[Netsplit.configuration.abstract], [wayIn], commands, [all] + more]
     return blocks.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
   }
 }
