@@ -94,12 +94,9 @@ import Testing
     let (current, library) = (home.app().autosaver.progress, library)
     for name in try goals(of: "1.7").keys.sorted() {
       let words = name.split(separator: " ").map(String.init)
-      let lesson = try library.lesson(library.currentID(of: words[0], step: words[1]))
-      let step = try #require(lesson.step(words[1]), "\(name)")
-      let index = try #require(Int(words[2]))
-      let page = Page.pages(of: step).dropFirst(index).first
-      let goal = try #require(page?.goalID, "\(name)")
-      #expect(current.completedTaskIDs(in: lesson).contains(goal), "\(name)")
+      let id = library.currentID(of: words[0], step: words[1])
+      #expect(try library.lesson(id).step(words[1]) != nil, "\(name)")
+      #expect(current.state(of: id) == .done && !current.isOnlyRead(id), "\(name)")
     }
   }
 

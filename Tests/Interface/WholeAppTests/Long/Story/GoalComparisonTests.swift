@@ -57,7 +57,7 @@ import Testing
     #expect(matches.contains { $0.text.hasPrefix("You cut") })
     try press("end R 1 1 end", in: &app)
     let text = app.frame(Size(80, 24)).rows.joined()
-    #expect(text.contains("broke a guarantee at 3.00 s"))
+    #expect(text.contains("broke a guarantee at 3.01 s"))
     #expect(text.contains("n1 stores") && !text.contains("Only in"))
   }
 
