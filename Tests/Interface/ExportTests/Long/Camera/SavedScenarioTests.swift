@@ -100,7 +100,7 @@ import Testing
     #expect(try studio.export("raft.netsplit --to scenario").status == .exited(66))
     #expect(try studio.read("raft.scenario") == Self.homework && studio.fileNames.contains("raft-2.scenario"))
     let part = try studio.export("raft.netsplit --from 300ms --until 500ms --to scenario -o -").output
-    #expect(part.contains("open at 300ms") && part.contains("crash n2") && !part.contains("restart"))
+    #expect(part.contains("open at 300ms") && part.contains("crash leader") && !part.contains("restart"))
   }
 
   @Test func `a teacher's file is listed, run, checked and proved`() throws {
