@@ -167,6 +167,8 @@ import Testing
 
   @Test(arguments: [
     ("any(ops where acked)", 0), ("no(ops where survives == false)", 0), ("no(ops where stale)", 1),
+    (#"any(ops where kind == read and key == "cart")"#, 0),
+    (#"no(ops where kind == read and key == "cart")"#, 1),
   ])
   func `only the column that leaves out a cart's reads can't be expected`(condition: String, status: Int32)
     throws

@@ -81,7 +81,9 @@ struct ReplayView: Pane {
     let remark =
       replayed?.rerunNotice
       ?? joinedNotices(verdictForStatus, joinedNotices(replayedRun?.remark, replayedRun?.wordingNotice))
-    return StatusText(joinedNotices(noteForStatus?.text, heading.damage, remark) ?? "")
+    // The dot keeps a verdict from reading as the end of the note.
+    let parts = [noteForStatus?.text, joinedNotices(heading.damage, remark)].compactMap(\.self)
+    return StatusText(parts.filter { !$0.isEmpty }.joined(separator: " · "))
   }
 
   /// The note that the player has stopped on. In the story, a verdict or a notice could crowd it out.

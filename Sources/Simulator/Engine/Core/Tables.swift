@@ -245,8 +245,10 @@ extension Core {
   /// successful reads.
   private func row(of operation: Operation, survives: Bool? = nil, isStale: Bool? = nil) -> [Value] {
     let output = operation.output ?? .none
+    // A read that the checks of a register can't judge hides its key from them, but a query has to find it.
+    let key = operation.key ?? (operation.effect == .read ? operation.words.dropFirst().first?.text : nil)
     return [
-      name(operation.client), .text(operation.kind), operation.key.map(Value.text) ?? .none,
+      name(operation.client), .text(operation.kind), key.map(Value.text) ?? .none,
       operation.effect == .write ? operation.input ?? .none : output, name(operation.node),
       .time(operation.invoked - .zero), operation.returned.map { .time($0 - .zero) } ?? .none,
       .bool(operation.isAcknowledged), .text(operation.status.text),

@@ -86,6 +86,8 @@ extension Sweep {
       measures[measure].summary.isEmpty ? nil : measures[measure].summary,
       points.contains { $0.runs.contains(where: \.hasHangingRequests) } && measure != failureMeasure
         ? "The failure rate includes requests that were left hanging." : nil,
+      rows(for: measure).contains { $0.note.hasSuffix("waiting") }
+        ? "Requests that were still waiting at the end count as neither served nor failed." : nil,
       readings.contains(where: \.isOngoing) ? "A + marks what hadn't ended when its run did." : nil,
       readings.contains { $0.amount == nil } ? "\"None\" means that there was nothing to measure." : nil,
     ]
