@@ -109,6 +109,7 @@ extension Sweep {
     let downtime = sweep.rows(for: try sweep.measure(named: "no_leader"))[0]
     #expect(downtime.medianText == "4.0 s+" && downtime.failures == "100%")
     #expect(sweep.rows(for: try sweep.measure(named: "median_latency"))[0].medianText == "none")
+    #expect(!sweep.availableMeasures.contains(try sweep.measure(named: "stale_reads")))
     let quiet = try Sweep(try busyRun("web-tiers", ["set rate 10"]), "web", "3,4", until: 3).finished()
     #expect(quiet.remarks(on: 0)[0].contains("nothing is under load"))
     #expect(!quiet.availableMeasures.contains(try quiet.measure(named: "latency_p99")))
