@@ -138,7 +138,7 @@ package struct Puzzle: Sendable {
     return activity.patience ?? max(solutionLength * 2, .seconds(2))
   }
 
-  /// Returns the puzzle without its `lost:` lines, and with enough patience to wait until a time.
+  /// Returns the puzzle without its `lost:` lines, and with its wait extended to a time.
   func withoutLosses(before time: Instant) -> Puzzle {
     var puzzle = self
     puzzle.goal.failures = []

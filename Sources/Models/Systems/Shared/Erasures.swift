@@ -23,7 +23,7 @@ struct Erasures: Sendable {
     var missing: [Victim]
 
     /// How many more messages and requests the node handled at the same instant. A step doesn't know its
-    /// position in the trace, so this stands in for one.
+    /// position in the trace, so this count orders it.
     var laterStepCount: Int = 0
 
     func follows(_ move: TraceEvent, in run: some TraceSource) -> Bool {

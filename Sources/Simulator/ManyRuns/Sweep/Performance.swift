@@ -8,9 +8,9 @@ struct Performance: Sendable {
   /// The run at the time that was asked for, so that it needn't be played up to there again.
   private(set) var snapshot: WorldDriver
 
-  /// For each node of the original run, the name of the one that stands in for it.
+  /// For each node of the original run, the name of the node that has its role here.
   private var cast: Roster
-  /// Who stood in for each node when a move last named it. A repair is meant for the node that was hit.
+  /// The cast when a move last named each node. A repair is meant for the node that was hit.
   private var victims: Roster
 
   /// - Throws: Why one of the moves can't be repeated.
