@@ -32,10 +32,9 @@ struct RunReport {
   struct MessageCounts: Encodable { let sent, received, lost, inFlight: Int }
 
   var messageCounts: MessageCounts {
-    let kinds = (0..<world.traceCount).map(world.traceKind)
-    return MessageCounts(
-      sent: kinds.count { $0 == .send }, received: kinds.count { $0 == .receive },
-      lost: kinds.count { $0 == .lost }, inFlight: world.inFlightMessages.count)
+    MessageCounts(
+      sent: world.traceCount(of: .send), received: world.traceCount(of: .receive),
+      lost: world.traceCount(of: .lost), inFlight: world.inFlightMessages.count)
   }
 
   /// The number of client operations with each outcome.

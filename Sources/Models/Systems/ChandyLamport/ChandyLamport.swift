@@ -109,9 +109,7 @@ struct ChandyLamport: System {
   ]
 
   static let invariants = [
-    Invariant<Branch>("a completed snapshot counts every coin exactly once") { branches in
-      !branches.contains(where: \.hasMiscounted)
-    },
+    Invariant<Branch>.atEachNode("a completed snapshot counts every coin exactly once") { !$0.hasMiscounted },
     Invariant<Branch>("no branch creates coins") { branches in
       branches.map(\.disk.coins).reduce(0, +) <= branches.first?.settings.totalCoins ?? 0
     },

@@ -118,11 +118,11 @@ struct Dynamo: System {
   ]
 
   static let invariants = [
-    Invariant<Server>("the siblings on a node are all concurrent") { servers in
-      servers.allSatisfy { $0.disk.carts.allSatisfy { $0.versions == $0.versions.withoutSuperseded } }
+    Invariant<Server>.atEachNode("the siblings on a node are all concurrent") { server in
+      server.disk.carts.allSatisfy { $0.versions == $0.versions.withoutSuperseded }
     },
-    Invariant<Server>("no two versions share a write number") { servers in
-      let versions = Set(servers.flatMap { $0.disk.carts.flatMap(\.versions) })
+    Invariant<Server>("no two versions share a write number", reading: { $0.disk.carts }) { carts in
+      let versions = Set(carts.flatMap { $0.flatMap { $0.versions } })
       return Set(versions.map { WriteID(key: $0.key, dot: $0.clock.dot) }).count == versions.count
     },
   ]

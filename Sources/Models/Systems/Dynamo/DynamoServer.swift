@@ -29,7 +29,7 @@ extension Dynamo {
     }
 
     /// A cart's current versions. If there are several, they're concurrent siblings.
-    struct Cart: Sendable {
+    struct Cart: Equatable, Sendable {
       let key: String
       let versions: [Version]
     }
@@ -82,7 +82,7 @@ extension Dynamo {
     }
 
     /// Returns the cart's home replicas: the first N nodes that follow its key on the ring.
-    func homes(of key: String) -> [NodeID] { Array(ring.nodes(after: key).prefix(settings.n)) }
+    func homes(of key: String) -> [NodeID] { ring.nodes(after: key, limit: settings.n) }
 
     mutating func start(_ io: inout Effects<Self>) {
       // A wiped node numbers its writes from 1 again. Without a new epoch, they'd look already superseded.

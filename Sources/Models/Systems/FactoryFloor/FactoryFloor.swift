@@ -66,7 +66,7 @@ struct FactoryFloor: System {
   static var witness: (any Witness<Device>)? { Chronicle() }
 
   static let invariants = [
-    Invariant<Device>("the gateway can read every frame") { $0.allSatisfy { $0.disk.rejected == 0 } },
+    Invariant<Device>.atEachNode("the gateway can read every frame") { $0.disk.rejected == 0 },
     Invariant<Device>("the siren never sounds a false alarm") { devices in
       hotFrameCount(devices) != 0 || devices.allSatisfy { $0.disk.sirenSince == nil }
     },

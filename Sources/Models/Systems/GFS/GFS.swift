@@ -96,10 +96,11 @@ struct GFS: System {
   ]
 
   static let invariants = [
-    Invariant<Server>("replicas with the same version have the same records, in the same order") { nodes in
-      let disks = nodes.map(\.disk)
-      return chunks.allSatisfy { chunk in
-        let replicas = disks.compactMap { $0[chunk] }.filter { !$0.records.isEmpty && !$0.isCorrupt }
+    Invariant<Server>(
+      "replicas with the same version have the same records, in the same order", reading: { $0.disk.replicas }
+    ) { disks in
+      chunks.allSatisfy { chunk in
+        let replicas = disks.compactMap { $0[chunk - 1] }.filter { !$0.records.isEmpty && !$0.isCorrupt }
         return replicas.allSatisfy { replica in
           replicas.allSatisfy {
             $0.version != replica.version || $0.records.hasPrefix(replica.records)

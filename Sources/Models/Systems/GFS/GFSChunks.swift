@@ -12,7 +12,7 @@ extension GFS {
   }
 
   /// One replica of a chunk on a server's disk.
-  struct ChunkReplica: Sendable {
+  struct ChunkReplica: Equatable, Sendable {
     var version = 1
     var records: CallLog<Record> = []
     /// Whether a bit has flipped on disk. A server can only find out by verifying the checksum.

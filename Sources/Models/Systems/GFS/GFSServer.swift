@@ -46,7 +46,7 @@ extension GFS {
 
     /// A chunkserver's replicas, or the master's metadata.
     struct Disk: Sendable, Inspectable {
-      private var replicas: [ChunkReplica?] = chunks.map { _ in nil }
+      private(set) var replicas: [ChunkReplica?] = chunks.map { _ in nil }
       /// Empty except on the master.
       var locations: [ChunkLocation] = []
       var refusals = RefusalLog()

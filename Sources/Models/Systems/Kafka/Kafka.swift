@@ -99,15 +99,21 @@ struct Kafka: System {
   ]
 
   static let invariants = [
-    Invariant<Server>("brokers have the same records up to the high watermark") { servers in
-      let logs = servers.filter { brokers.contains($0.id) }.map(\.disk.logs)
+    Invariant<Server>(
+      "brokers have the same records up to the high watermark",
+      reading: { $0.id.index < brokers.count ? $0.disk.logs : nil }
+    ) { nodes in
+      let logs: [[Log]] = nodes.compactMap { $0 }
       return (0..<partitionCount).allSatisfy { partition in
         // If two logs have a record from the same epoch at the same offset, they match up to that offset.
         let end = logs.map { $0[partition].watermark }.min() ?? 0
-        return end == 0 || Set(logs.map { $0[partition].records[end - 1] }).count == 1
+        return end == 0
+          || logs.dropFirst().allSatisfy {
+            $0[partition].records[end - 1] == logs[0][partition].records[end - 1]
+          }
       }
     },
-    Invariant("no payment is posted twice") { servers in servers.allSatisfy { $0.duplicateCount == 0 } },
+    .atEachNode("no payment is posted twice") { $0.duplicateCount == 0 },
   ]
 
   static var witness: (any Witness<Server>)? { CommitWitness() }

@@ -28,7 +28,7 @@ extension Kafka {
   }
 
   /// One broker's replica of a partition.
-  struct Log: Sendable {
+  struct Log: Equatable, Sendable {
     var records: CallLog<Record> = []
     /// The high watermark. Every in-sync replica has all the records below this offset.
     var watermark = 0

@@ -47,8 +47,8 @@ struct LWWRegister: System {
   ]
 
   static let invariants = [
-    Invariant<Register>("no write loses to a value its replica already had") { registers in
-      registers.allSatisfy { $0.discardedWriteCount == 0 }
+    Invariant<Register>.atEachNode("no write loses to a value its replica already had") {
+      $0.discardedWriteCount == 0
     }
   ]
 

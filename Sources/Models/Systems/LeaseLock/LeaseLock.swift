@@ -68,11 +68,9 @@ struct LeaseLock: System {
       let tokens = participants.filter(\.holdsLock).map(\.token)
       return Set(tokens).count == tokens.count
     },
-    Invariant<Participant>("storage never accepts a write with a stale token") { participants in
-      participants.allSatisfy { participant in
-        guard let write = participant.disk.writes.last, write.isApplied else { return true }
-        return write.token >= write.highestToken
-      }
+    Invariant<Participant>.atEachNode("storage never accepts a write with a stale token") { participant in
+      guard let write = participant.disk.writes.last, write.isApplied else { return true }
+      return write.token >= write.highestToken
     },
   ]
 

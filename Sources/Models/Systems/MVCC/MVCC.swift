@@ -71,8 +71,8 @@ struct MVCC: System {
   ]
 
   static let invariants = [
-    Invariant<Server>("the committed transactions are serializable") { servers in
-      !servers.contains(where: \.disk.sessions.database.hasAnomaly)
+    Invariant<Server>.atEachNode("the committed transactions are serializable") {
+      !$0.disk.sessions.database.hasAnomaly
     }
   ]
 

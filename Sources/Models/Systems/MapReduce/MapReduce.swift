@@ -105,8 +105,8 @@ struct MapReduce: System {
   ]
 
   static let invariants = [
-    Invariant<Machine>("the finished index has the correct counts") { machines in
-      machines.allSatisfy { $0.disk.index.completionTime == nil || $0.disk.index.isCorrect }
+    Invariant<Machine>.atEachNode("the finished index has the correct counts") {
+      $0.disk.index.completionTime == nil || $0.disk.index.isCorrect
     }
   ]
 

@@ -85,11 +85,11 @@ struct QueueServer: System {
   ]
 
   static let invariants = [
-    Invariant<Participant>("every client has a response, has given up, or is still trying") { nodes in
-      nodes.compactMap(\.clients).allSatisfy { $0.callCount == $0.accountedCallCount }
+    Invariant<Participant>.atEachNode("every client has a response, has given up, or is still trying") {
+      $0.clients.map { $0.callCount == $0.accountedCallCount } ?? true
     },
-    Invariant("the server is idle only when its queue is empty") { nodes in
-      nodes.compactMap(\.server).allSatisfy { $0.isBusy || $0.queue.isEmpty }
+    .atEachNode("the server is idle only when its queue is empty") {
+      $0.server.map { $0.isBusy || $0.queue.isEmpty } ?? true
     },
   ]
 

@@ -28,18 +28,29 @@ struct RaftCommits<Request: RaftRequest>: Witness {
   /// The writes that each server last gave up for a leader's entries.
   private(set) var erasures = Erasures()
 
-  /// Each server's whole log, as of its last step.
+  /// Each server's whole log and its commit index, as of its last step.
   private var logs: [LogPrefix] = []
+  private var commitIndexes: [Int] = []
 
   mutating func observe(_ step: Step<RaftStore<Request>>) {
-    noteErasure(in: step)
-    if step.process.raft.role == .leader, step.process.raft.disk.currentTerm > latestTermWon {
+    let raft: RaftServer<RaftStore<Request>> = step.process.raft
+    if raft.role == .leader, raft.disk.currentTerm > latestTermWon {
       startTime = startTime ?? step.time
-      latestLeader = step.node
-      latestTermWon = step.process.raft.disk.currentTerm
+      latestLeader = raft.id
+      latestTermWon = raft.disk.currentTerm
     }
-    let log = step.process.disk.log
-    var index = min(step.process.raft.commitIndex, log.count)
+    erasures.begin(step)
+    if logs.count == 0 {
+      logs = Array(repeating: LogPrefix(), count: step.nodeCount)
+      commitIndexes = Array(repeating: 0, count: step.nodeCount)
+    }
+    let log = raft.disk.log
+    guard log.outline.whole != logs[raft.id.index] || raft.commitIndex != commitIndexes[raft.id.index] else {
+      return
+    }
+    noteErasure(in: log, after: step)
+    commitIndexes[raft.id.index] = raft.commitIndex
+    var index = min(raft.commitIndex, log.count)
     while index > log.compactedCount, case let key = Key(index, in: log), !keys.contains(key) {
       keys.insert(key)
       if key.serial != nil { recentWrites.record(step.time.microseconds) }
@@ -47,25 +58,23 @@ struct RaftCommits<Request: RaftRequest>: Witness {
     }
   }
 
-  private mutating func noteErasure(in step: Step<RaftStore<Request>>) {
-    erasures.begin(step)
-    if logs.isEmpty { logs = Array(repeating: LogPrefix(), count: step.nodeCount) }
+  private mutating func noteErasure(in log: RaftLog<Request>, after step: Step<RaftStore<Request>>) {
     let old = logs[step.node.index]
-    logs[step.node.index] = step.process.disk.log.prefix(through: step.process.disk.log.count)
-    guard !step.process.disk.log.starts(with: old) else {
-      forgetVictims(in: step.process.disk.log, after: old.index, on: step.node)
+    logs[step.node.index] = log.outline.whole
+    guard !log.starts(with: old) else {
+      forgetVictims(in: log, after: old.index, on: step.node)
       return
     }
     var victims: [Erasures.Victim] = []
     // What a crash takes wasn't given up for another write.
     if case .message = step.trigger {
-      let entries = step.process.disk.log.discarded
+      let entries = log.discarded
       victims = zip(entries, (old.index - entries.count)...).compactMap { entry, offset in
         WriteChips.Copy(entry).map { Erasures.Victim(copy: $0, offset: offset) }
       }
     }
     erasures.record(victims, on: step.node, at: step.time)
-    forgetVictims(in: step.process.disk.log, after: 0, on: step.node)
+    forgetVictims(in: log, after: 0, on: step.node)
   }
 
   /// Forgets the erased writes that a log has after an index, as it can after a client's retry.

@@ -36,8 +36,8 @@ struct RaftSnapshot: Sendable {
   /// The last membership among those entries, if there was one. Without it, compaction would send a server
   /// back to counting majorities of the original voters.
   fileprivate var membership: RaftMembership?
-  /// The digests of those entries, so that invariants can still compare them. The protocol never reads these.
-  fileprivate var digests = PersistentArray<UInt64>()
+  /// The outline of those entries, so that invariants can still compare them.
+  fileprivate var outline = LogOutline()
 }
 
 /// A Raft log. Indexes start at 1, as in the paper, and index 0 stands for the empty log.
@@ -45,16 +45,15 @@ struct RaftLog<Command: CustomStringConvertible & Sendable>: Sendable {
   @Boxed private(set) var snapshot = RaftSnapshot()
   /// The entries that follow the snapshot.
   private(set) var entries = PersistentArray<RaftEntry<Command>>()
-  /// For each index, a digest of the log up to there, so that invariants don't have to compare whole logs.
-  private var digests = PersistentArray<UInt64>()
+  private(set) var outline = LogOutline()
   /// The indexes of the `entries` that hold a membership.
   private(set) var membershipIndexes: [Int] = []
   /// The entries that the latest truncation removed. Only the diagram uses them.
   private(set) var discarded: [RaftEntry<Command>] = []
 
   /// The number of entries, including those that the snapshot covers.
-  var count: Int { digests.count }
-  var compactedCount: Int { digests.count - entries.count }
+  var count: Int { outline.whole.index }
+  var compactedCount: Int { outline.compactedCount }
   var lastPosition: LogPosition { position(at: count) }
 
   /// The entries, formatted for display.
@@ -83,12 +82,12 @@ struct RaftLog<Command: CustomStringConvertible & Sendable>: Sendable {
 
   /// Returns the membership that's in effect at an index, or nil if no entry up to there has changed it.
   func membership(at index: Int) -> RaftMembership? {
-    membershipIndexes.last { $0 <= index }.flatMap { self[$0].membership } ?? snapshot.membership
+    if membershipIndexes.count == 0, compactedCount == 0 { return nil }
+    return membershipIndexes.last { $0 <= index }.flatMap { self[$0].membership } ?? snapshot.membership
   }
 
   mutating func append(_ entry: RaftEntry<Command>) {
-    var generator = Random(seed: digests.last ?? 0, stream: "\(entry)")
-    digests.append(generator.next())
+    outline.append(entry.description, term: entry.term)
     entries.append(entry)
     if entry.membership != nil { membershipIndexes.append(count) }
   }
@@ -97,7 +96,7 @@ struct RaftLog<Command: CustomStringConvertible & Sendable>: Sendable {
   mutating func truncate(from index: Int) {
     discarded = Array(entries(after: index - 1))
     entries.removeLast(discarded.count)
-    digests.removeLast(discarded.count)
+    outline.truncate(to: index - 1)
     membershipIndexes.removeAll { $0 >= index }
   }
 
@@ -106,8 +105,10 @@ struct RaftLog<Command: CustomStringConvertible & Sendable>: Sendable {
     let remaining = PersistentArray(entries(after: index))
     snapshot = RaftSnapshot(
       last: position(at: index), state: state, membership: membership(at: index),
-      digests: digests)
-    snapshot.digests.truncate(to: index)
+      outline: outline)
+    outline.compactedCount = index
+    snapshot.outline.truncate(to: index)
+    snapshot.outline.compactedCount = index
     entries = remaining
     membershipIndexes.removeAll { $0 <= index }
   }
@@ -116,31 +117,10 @@ struct RaftLog<Command: CustomStringConvertible & Sendable>: Sendable {
   mutating func install(_ snapshot: RaftSnapshot) {
     self = RaftLog()
     self.snapshot = snapshot
-    digests = snapshot.digests
+    outline = snapshot.outline
   }
 
-  /// Returns a fingerprint of the entries up to and including `index`.
-  func prefix(through index: Int) -> LogPrefix {
-    LogPrefix(index: index, digest: index == 0 ? 0 : digests[index - 1])
-  }
-
-  /// Whether this log starts with the entries that `prefix` identifies.
-  func starts(with prefix: LogPrefix) -> Bool {
-    prefix.index <= count && self.prefix(through: prefix.index) == prefix
-  }
-
-  /// Checks the Log Matching property: finds the last index at which both logs have the same term, and
-  /// returns whether they're identical up to that index.
-  func matches(_ other: Self) -> Bool {
-    let indexes = stride(
-      from: min(count, other.count), through: max(compactedCount, other.compactedCount), by: -1)
-    let index = indexes.first { position(at: $0) == other.position(at: $0) }
-    return other.starts(with: prefix(through: index ?? 0))
-  }
-}
-
-/// A fingerprint of the first `index` entries of a log.
-struct LogPrefix: Hashable, Sendable {
-  var index = 0
-  var digest: UInt64 = 0
+  func prefix(through index: Int) -> LogPrefix { outline.prefix(through: index) }
+  func starts(with prefix: LogPrefix) -> Bool { outline.starts(with: prefix) }
+  func matches(_ other: Self) -> Bool { outline.matches(other.outline) }
 }

@@ -345,6 +345,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
   /// election and overwrite it (Figure 8). Once a majority has an entry from this term, no server without it
   /// can win, so that commits everything before it too.
   private mutating func advanceCommitIndex(_ io: inout Effects<Host>) {
+    guard commitIndex < disk.log.count else { return }
     let index = quorumValue(of: progress.matchIndex, including: disk.log.count)
     guard index > commitIndex else { return }
     guard disk.log[index].term == disk.currentTerm || config.commitRule == .anyTerm else { return }

@@ -46,7 +46,6 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
   typealias Message = RaftMessage<Request>
   typealias Timer = RaftTimer
   typealias Disk = RaftDisk<Request>
-  typealias SafetyState = RaftSafetyState
   typealias Call = (request: Request, id: CallID)
 
   var raft: RaftServer<Self>
@@ -127,7 +126,7 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
 
   /// Routes queued requests to the leader, applies committed entries and responds to waiting clients.
   private mutating func processPendingWork(_ io: inout Effects<Self>) {
-    if let leader = activeLeader {
+    if queuedRequests.count + unclaimedRequests.count > 0, let leader = activeLeader {
       if leader == raft.id { queuedRequests += unclaimedRequests }
       unclaimedRequests = []
       for (request, call) in queuedRequests {
@@ -147,11 +146,15 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
       pendingChanges = []
     }
     applyCommittedEntries(&io)
+    if raft.role == .leader, pendingReads.count > 0 { answerReadyReads(&io) }
+    if Request.changesMembership, raft.role == .leader { advanceMembership(&io) }
+  }
+
+  private mutating func answerReadyReads(_ io: inout Effects<Self>) {
     for read in pendingReads where raft.isReady(read.readIndex) {
       replyWithValue(of: read.key, to: read.call.id, counting: receipts(confirming: read.readIndex), &io)
     }
     pendingReads = pendingReads.filter { !raft.isReady($0.readIndex) }
-    if Request.changesMembership, raft.role == .leader { advanceMembership(&io) }
   }
 
   private mutating func applyCommittedEntries(_ io: inout Effects<Self>) {

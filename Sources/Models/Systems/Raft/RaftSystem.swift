@@ -124,20 +124,6 @@ extension RaftSystem {
   }
 }
 
-/// All that Raft's invariants read from a server.
-struct RaftSafetyState: Equatable, Sendable {
-  let isLeader: Bool
-  let term: Int
-  let log: LogPrefix
-  let compactedCount: Int
-  let lastApplied: Int
-  let maxApplyCount: Int
-  let lastTermWon: Int?
-  let leaderPrefix: LogPrefix
-  let appliedPrefix: LogPrefix
-  let appliedTerm: Int
-}
-
 extension RaftStore {
   static var fields: [NodeField<Self>] {
     [
@@ -201,65 +187,5 @@ extension RaftStore {
     case .candidate: Badge("CAND", tone: .waiting)
     case .follower: Badge("FOLL")
     }
-  }
-
-  static var invariants: [Invariant<Self>] {
-    safetyInvariants + [
-      Invariant("no write takes effect twice") { stores in stores.allSatisfy { $0.state.maxApplyCount <= 1 } }
-    ]
-  }
-
-  var safetyState: RaftSafetyState? {
-    RaftSafetyState(
-      isLeader: raft.role == .leader, term: raft.disk.currentTerm,
-      log: raft.disk.log.prefix(through: raft.disk.log.count), compactedCount: raft.disk.log.compactedCount,
-      lastApplied: raft.lastApplied, maxApplyCount: state.maxApplyCount,
-      lastTermWon: raft.observations.lastTermWon,
-      leaderPrefix: raft.observations.leaderPrefix, appliedPrefix: raft.observations.appliedPrefix,
-      appliedTerm: raft.observations.appliedTerm)
-  }
-
-  /// The five safety properties of Figure 3, in the paper's order.
-  ///
-  /// They run whenever a `safetyState` changes. In a debug build, a generic key path takes longer than the
-  /// whole check. They aren't in `RaftHost`, because reading `raft` through a protocol would copy the server.
-  static var safetyInvariants: [Invariant<Self>] {
-    [
-      Invariant("at most one leader is elected in each term") { nodes in
-        nodes.allSatisfy { node in
-          guard let term = node.raft.observations.lastTermWon else { return true }
-          return nodes.allSatisfy {
-            $0.raft.id == node.raft.id || !$0.raft.observations.termsWon.contains(term)
-          }
-        }
-      },
-      Invariant("a leader only appends to its log") { nodes in
-        nodes.allSatisfy {
-          $0.raft.role != .leader || $0.raft.disk.log.starts(with: $0.raft.observations.leaderPrefix)
-        }
-      },
-      Invariant("logs that share an entry's index and term are identical up to that entry") { nodes in
-        // Usually every log is a prefix of the longest, which saves comparing each pair after every event.
-        let logs = nodes.map { $0.raft.disk.log }
-        guard let longest = logs.max(by: { $0.count < $1.count }) else { return true }
-        return logs.allSatisfy { longest.starts(with: $0.prefix(through: $0.count)) }
-          || logs.allSatisfy { log in logs.allSatisfy { $0.matches(log) } }
-      },
-      Invariant("every leader has all entries that were committed before its term") { nodes in
-        nodes.allSatisfy { leader in
-          leader.raft.role != .leader
-            || nodes.allSatisfy {
-              $0.raft.observations.appliedTerm > leader.raft.disk.currentTerm
-                || leader.raft.disk.log.starts(with: $0.raft.observations.appliedPrefix)
-            }
-        }
-      },
-      Invariant("no two servers apply different entries at the same index") { nodes in
-        let prefixes = nodes.map { $0.raft.observations.appliedPrefix }.uniqued()
-        return nodes.allSatisfy { node in
-          prefixes.allSatisfy { node.raft.lastApplied < $0.index || node.raft.disk.log.starts(with: $0) }
-        }
-      },
-    ]
   }
 }

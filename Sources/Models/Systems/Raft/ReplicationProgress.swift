@@ -29,9 +29,11 @@ struct ReplicationProgress: Sendable {
     for peer: NodeID, from disk: RaftDisk<Command>, maxSize: Int, leaderCommit: Int, round: Int
   ) -> AppendEntries<Command> {
     let log = disk.log
-    let needsSnapshot = nextIndex[peer, default: 1] <= log.compactedCount
-    let prevIndex = max(nextIndex[peer, default: 1] - 1, log.compactedCount)
-    let entries = Array(log.entries(after: prevIndex).prefix(needsSnapshot ? 0 : maxSize))
+    let next: Int = nextIndex[peer, default: 1]
+    let needsSnapshot = next <= log.compactedCount
+    let prevIndex = max(next - 1, log.compactedCount)
+    let entries: [RaftEntry<Command>] =
+      needsSnapshot || prevIndex == log.count ? [] : Array(log.entries(after: prevIndex).prefix(maxSize))
     // If this message is lost, the next one fails the consistency check.
     nextIndex[peer] = prevIndex + entries.count + 1
     return AppendEntries(

@@ -93,13 +93,11 @@ struct ScatterGather: System {
   ]
 
   static let invariants = [
-    Invariant<Machine>("no page is shown twice") { machines in
-      machines.allSatisfy { $0.frontEnd?.lastResults?.hasDuplicate != true }
+    Invariant<Machine>.atEachNode("no page is shown twice") {
+      $0.frontEnd?.lastResults?.hasDuplicate != true
     },
-    Invariant("a search reported as complete covered every shard") { machines in
-      machines.allSatisfy {
-        $0.frontEnd?.lastResults?.seemsComplete != true || $0.frontEnd?.lastResults?.isComplete == true
-      }
+    .atEachNode("a search reported as complete covered every shard") {
+      $0.frontEnd?.lastResults?.seemsComplete != true || $0.frontEnd?.lastResults?.isComplete == true
     },
   ]
 

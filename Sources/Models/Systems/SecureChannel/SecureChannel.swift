@@ -60,13 +60,9 @@ struct SecureChannel: System {
   ]
 
   static let invariants: [Invariant<Party>] = [
-    Invariant("an eavesdropper can't read any amount") {
-      $0.allSatisfy { $0.capturedOrder?.isEncrypted ?? true }
-    },
-    Invariant("the bank pays only amounts that were ordered") {
-      $0.allSatisfy { $0.ledger.alteredCount == 0 }
-    },
-    Invariant("the bank never pays an order twice") { $0.allSatisfy { $0.ledger.replayedCount == 0 } },
+    .atEachNode("an eavesdropper can't read any amount") { $0.capturedOrder?.isEncrypted ?? true },
+    .atEachNode("the bank pays only amounts that were ordered") { $0.ledger.alteredCount == 0 },
+    .atEachNode("the bank never pays an order twice") { $0.ledger.replayedCount == 0 },
   ]
 
   static let survives = FaultKind.allCases.filter { $0 == .corrupt || FaultKind.defaultKinds.contains($0) }

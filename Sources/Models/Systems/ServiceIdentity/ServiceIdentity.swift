@@ -52,7 +52,7 @@ struct ServiceIdentity: System {
   ]
 
   static let invariants: [Invariant<Service>] = [
-    Invariant("recs never learns a card number") { $0.allSatisfy(\.stolenCards.isEmpty) }
+    .atEachNode("recs never learns a card number") { $0.stolenCards.isEmpty }
   ]
 
   /// Excludes clock faults, because a service whose clock is ahead by more than `lifetime` denies every

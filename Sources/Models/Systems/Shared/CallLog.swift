@@ -17,6 +17,9 @@ struct CallLog<Element: CallRecord>: Sendable {
   }
 
   private var slots = PersistentArray<Slot>()
+  private(set) var count: Int = 0
+  /// The last slot's hash, which most comparisons need.
+  private var wholeHash: Int?
 
   /// Returns the index of the call's last record that satisfies the predicate.
   ///
@@ -40,8 +43,8 @@ struct CallLog<Element: CallRecord>: Sendable {
   ///
   /// - Precondition: A record hashes everything that its `==` compares.
   func hasPrefix(_ other: Self) -> Bool {
-    let last = other.count - 1
-    return last < 0 || last < count && slots[last].hash == other.slots[last].hash
+    guard other.count < count else { return self == other }
+    return other.count == 0 || slots[other.count - 1].hash == other.wholeHash
   }
 
   /// Returns the records that would be lost if `other` replaced this log.
@@ -63,8 +66,9 @@ extension CallLog: PersistentCollection {
   }
 
   var startIndex: Int { 0 }
-  var endIndex: Int { slots.count }
-  var count: Int { slots.count }
+  var endIndex: Int { count }
+  var isEmpty: Bool { count == 0 }
+  var last: Element? { slots.last?.element }
 
   func makeIterator() -> Iterator { Iterator(slots: slots.makeIterator()) }
 
@@ -84,19 +88,24 @@ extension CallLog: RangeReplaceableCollection, ExpressibleByArrayLiteral {
     hasher.combine(previous?.hash)
     hasher.combine(element)
     let highestCall = Swift.max(previous?.highestCall ?? .min, element.loggedCall ?? .min)
-    slots.append(Slot(element: element, highestCall: highestCall, hash: hasher.finalize()))
+    let hash: Int = hasher.finalize()
+    slots.append(Slot(element: element, highestCall: highestCall, hash: hash))
+    count += 1
+    wholeHash = hash
   }
 
   mutating func replaceSubrange(_ range: Range<Int>, with elements: some Collection<Element>) {
     let rest = Array(self[range.upperBound...])
     slots.truncate(to: range.lowerBound)
+    count = slots.count
+    wholeHash = slots.last?.hash
     for element in elements { append(element) }
     for element in rest { append(element) }
   }
 }
 
 extension CallLog: Hashable {
-  static func == (a: Self, b: Self) -> Bool { a.count == b.count && a.hasPrefix(b) }
+  static func == (a: Self, b: Self) -> Bool { a.count == b.count && a.wholeHash == b.wholeHash }
 
-  func hash(into hasher: inout Hasher) { hasher.combine(slots.last?.hash) }
+  func hash(into hasher: inout Hasher) { hasher.combine(wholeHash) }
 }

@@ -134,6 +134,9 @@ struct CausalContext: Hashable, Sendable, CustomStringConvertible {
   /// writes and the third node's first write. `[2 0+3 1]` also contains the second node's third write, but
   /// not the two before it. `[2,1@3.0s 0 1]` has a write that the first node made in a later epoch.
   var description: String {
+    if laterPrefixes.isEmpty, extraDots.isEmpty {
+      return Value.list(versionVector.map(Value.int)).description
+    }
     let entries = versionVector.indices.map { index in
       counters(of: NodeID(index)).map { $0.text + $0.epoch.suffix }.joined(separator: ",")
     }

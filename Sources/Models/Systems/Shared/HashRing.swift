@@ -35,13 +35,15 @@ struct HashRing: Sendable {
   /// Returns the owner of the first token at or after `position`, or nil if the ring is empty.
   func node(at position: UInt64) -> NodeID? { tokens.isEmpty ? nil : tokens[index(at: position)].node }
 
-  /// Returns every node, in ring order starting from the key. With N replicas, the first N of these nodes
-  /// store the key.
-  func nodes(after key: String) -> [NodeID] {
+  /// Returns up to `limit` nodes, in ring order starting from the key. With N replicas, the first N of these
+  /// nodes store the key.
+  func nodes(after key: String, limit: Int = .max) -> [NodeID] {
     let start = index(at: HashRing.position(of: key))
     var nodes: [NodeID] = []
-    for token in tokens[start...] + tokens[..<start] where !nodes.contains(token.node) {
-      nodes.append(token.node)
+    for offset in 0..<tokens.count {
+      guard nodes.count < limit else { break }
+      let node: NodeID = tokens[(start + offset) % tokens.count].node
+      if !nodes.contains(node) { nodes.append(node) }
     }
     return nodes
   }

@@ -29,6 +29,7 @@ struct PersistentArray<Element: Sendable>: Sendable {
   /// The last leaf, which is kept out of the tree because most reads and writes go there.
   private var tail: [Element] = []
   private var tailStart = 0
+  private(set) var count: Int = 0
 
   private func leaf(at index: Int) -> [Element] {
     index >= tailStart ? tail : root.leaf(at: index, span: rootSpan)
@@ -41,7 +42,8 @@ struct PersistentArray<Element: Sendable>: Sendable {
       tail = leaf(at: length)
       tailStart = length - length % Self.leafSize
     }
-    tail.removeLast(count - length)
+    tail.removeLast(tailStart + tail.count - length)
+    count = length
   }
 }
 
@@ -63,7 +65,8 @@ extension PersistentArray: PersistentCollection, MutableCollection {
 
   var startIndex: Int { 0 }
   var endIndex: Int { count }
-  var count: Int { tailStart + tail.count }
+  var isEmpty: Bool { count == 0 }
+  var last: Element? { count == 0 ? nil : self[count - 1] }
 
   func makeIterator() -> Iterator { Iterator(base: self) }
 
@@ -93,6 +96,7 @@ extension PersistentArray: RangeReplaceableCollection, ExpressibleByArrayLiteral
       tail = []
     }
     tail.append(element)
+    count += 1
   }
 
   /// - Complexity: Linear in the number of elements from the start of the range on.

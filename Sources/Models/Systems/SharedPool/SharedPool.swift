@@ -76,11 +76,11 @@ struct SharedPool: System {
   ]
 
   static let invariants = [
-    Invariant<Participant>("every request is served, timed out or still pending") { participants in
-      participants.compactMap(\.tenant).allSatisfy(\.isAccountedFor)
+    Invariant<Participant>.atEachNode("every request is served, timed out or still pending") {
+      $0.tenant?.isAccountedFor ?? true
     },
-    Invariant("the pool is never idle while requests are queued") { participants in
-      participants.compactMap(\.pool).allSatisfy { $0.busyCount > 0 || $0.queuedCount == 0 }
+    .atEachNode("the pool is never idle while requests are queued") {
+      $0.pool.map { $0.busyCount > 0 || $0.queuedCount == 0 } ?? true
     },
   ]
 

@@ -65,8 +65,8 @@ struct SocialGraph: System {
   static let witness: (any Witness<Server>)? = PageLoads()
 
   static let invariants = [
-    Invariant<Server>("every pending timeline is waiting on a server") { servers in
-      servers.allSatisfy { $0.pendingTimelines.allSatisfy { !$0.pendingServers.isEmpty } }
+    Invariant<Server>.atEachNode("every pending timeline is waiting on a server") {
+      $0.pendingTimelines.allSatisfy { !$0.pendingServers.isEmpty }
     }
   ]
 

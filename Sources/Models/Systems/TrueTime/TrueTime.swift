@@ -54,11 +54,11 @@ struct TrueTime: System {
   static var witness: (any Witness<SpannerServer>)? { Anomalies() }
 
   static let invariants = [
-    Invariant<SpannerServer>("commit timestamps respect real-time order") { servers in
-      servers.allSatisfy { $0.app?.violations.isEmpty ?? true }
+    Invariant<SpannerServer>.atEachNode("commit timestamps respect real-time order") {
+      $0.app?.violations.isEmpty ?? true
     },
-    Invariant<SpannerServer>("every audit adds up to $200") { servers in
-      servers.allSatisfy { $0.app?.snapshots.last?.isBalanced ?? true }
+    Invariant<SpannerServer>.atEachNode("every audit adds up to $200") {
+      $0.app?.snapshots.last?.isBalanced ?? true
     },
     Invariant<SpannerServer>("every audit sees the transfers that came before it", monitor: AuditMonitor()),
   ]

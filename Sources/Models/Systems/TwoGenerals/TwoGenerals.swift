@@ -73,8 +73,8 @@ struct TwoGenerals: System {
   ]
 
   static let invariants = [
-    Invariant<General>("g2 attacks only if it has received the plan") { generals in
-      generals.allSatisfy { $0.isFirst || $0.disk.decision != true || $0.disk.lastReceived >= 1 }
+    Invariant<General>.atEachNode("g2 attacks only if it has received the plan") {
+      $0.isFirst || $0.disk.decision != true || $0.disk.lastReceived >= 1
     },
     Invariant("the generals' knowledge differs by at most one level") { generals in
       guard generals.count == 2, generals[0].disk.night == generals[1].disk.night else { return true }

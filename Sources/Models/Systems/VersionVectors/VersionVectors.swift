@@ -106,11 +106,9 @@ struct VersionVectors: System {
   }
 
   static let invariants = [
-    Invariant<Server>("siblings are always concurrent") { servers in
-      servers.allSatisfy { server in
-        server.settings.rule == .lamport
-          || server.disk.keyStates.allSatisfy { $0.versions == $0.versions.withoutSuperseded }
-      }
+    Invariant<Server>.atEachNode("siblings are always concurrent") { server in
+      server.settings.rule == .lamport
+        || server.disk.keyStates.allSatisfy { $0.versions == $0.versions.withoutSuperseded }
     },
     Invariant<Server>("each dot identifies exactly one write") { servers in
       servers.allSatisfy { server in

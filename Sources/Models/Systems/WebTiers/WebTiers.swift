@@ -99,12 +99,11 @@ struct WebTiers: System {
   ]
 
   static let invariants = [
-    Invariant<Machine>("every request is served, failed or still pending") { machines in
-      // This runs after every event, and only the first node has users.
-      machines.first?.areUsersAccountedFor ?? true
+    Invariant<Machine>.atEachNode("every request is served, failed or still pending") {
+      $0.areUsersAccountedFor
     },
-    Invariant("no server is idle while requests are in its queue") { machines in
-      machines.allSatisfy { $0.station.busyWorkerCount > 0 || $0.station.queueLength == 0 }
+    .atEachNode("no server is idle while requests are in its queue") {
+      $0.station.busyWorkerCount > 0 || $0.station.queueLength == 0
     },
   ]
 

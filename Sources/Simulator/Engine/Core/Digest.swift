@@ -61,10 +61,12 @@ extension Core {
   /// - Parameters:
   ///   - scope: What to include.
   ///   - inspections: The visible state of each endpoint, which is nil for clients.
-  ///   - payloads: Looks up the content of a message.
+  ///   - payloads: Returns the content of a message, as text.
   ///   - stride: Every `stride`th record is hashed in full. The others contribute only their time.
   /// - Complexity: O(*n*), where *n* is the length of the trace.
-  func digest(of scope: DigestScope, _ inspections: [Inspection?], _ payloads: MessagePayloads, stride: Int)
+  func digest(
+    of scope: DigestScope, _ inspections: [Inspection?], _ payloads: (UInt32) -> String, stride: Int
+  )
     -> UInt64
   {
     var digest = Digest()
@@ -135,14 +137,15 @@ extension Core {
     }
   }
 
-  private func fold(contentOf record: TraceRecord, _ payloads: MessagePayloads, into digest: inout Digest) {
+  private func fold(contentOf record: TraceRecord, _ payloads: (UInt32) -> String, into digest: inout Digest)
+  {
     let content = Int(record.content)
     switch record.kind {
     case .command: digest.fold(CommandText(roster: setup.roster).print(trace.commands[content]))
-    case .send: digest.fold(payloads(record.content).description)
+    case .send: digest.fold(payloads(record.content))
     case .corruption:
       digest.fold(CommandText(roster: setup.roster).print(name(of: trace.messages[content])))
-      digest.fold(payloads(record.content).description)
+      digest.fold(payloads(record.content))
     case .timer: digest.fold(schema.timers[content % schema.timers.count])
     case .violation: digest.fold(UInt64(trace.violations[content].invariant))
     case .receive, .lost, .boot, .serve, .outcome, .refusal, .retry, .note: break

@@ -60,35 +60,3 @@ public struct Step<N: Node> {
   /// Returns an operation as its client knows it. A reply from this step hasn't arrived yet.
   public func operation(_ number: Int) -> Operation { operations[number] }
 }
-
-/// A property that a system guarantees. Its name is a sentence, such as "at most one node is the leader".
-public struct Invariant<N: Node>: Sendable {
-  public let name: String
-  /// Whether the invariant holds, given the nodes that aren't down.
-  public private(set) var holds: @Sendable ([N]) -> Bool
-  private(set) var monitor: (any Monitor<N>)?
-
-  /// An invariant over the current state of the nodes that aren't down.
-  ///
-  /// The array includes frozen nodes, and may be empty. It's in ID order, but a crash shifts the positions,
-  /// so don't subscript it with `NodeID.index`.
-  public init(_ name: String, _ holds: @escaping @Sendable ([N]) -> Bool) {
-    self.name = name
-    self.holds = holds
-  }
-
-  /// An invariant over the nodes' behavior. It holds until the monitor rejects a step.
-  ///
-  /// Only `System.invariants` are monitored, so this can't be an eventual invariant.
-  public init(_ name: String, monitor: some Monitor<N>) {
-    self.init(name) { _ in true }
-    self.monitor = monitor
-  }
-
-  /// Passes a step to the monitor, if any. Once the monitor rejects a step, the invariant stays violated.
-  package mutating func observe(_ step: Step<N>) {
-    guard monitor?.accepts(step) == false else { return }
-    monitor = nil
-    holds = { _ in false }
-  }
-}

@@ -51,19 +51,12 @@ public protocol Node: Sendable {
   /// The data that survives a crash.
   associatedtype Disk: Sendable = Void
 
-  /// Everything about the node that its system's invariants depend on. See `safetyState`.
-  associatedtype SafetyState: Equatable & Sendable = Never
-
   /// The node's durable state. The engine saves it after each handler, before sending the handler's messages.
   ///
   /// Changing an `Array` on it therefore copies that array, so keep a log in a `PersistentCollection`.
   ///
   /// An `unsynced` crash undoes the last handler's changes, even though its messages have been sent.
   var disk: Disk { get }
-
-  /// If a handler leaves this as it was, the invariants aren't checked again. The default, nil, has them
-  /// checked after every event, which is right unless they're slow.
-  var safetyState: SafetyState? { get }
 
   /// The state that's visible to users, lessons and tests, in display order.
   static var fields: [NodeField<Self>] { get }
@@ -96,10 +89,6 @@ public protocol Node: Sendable {
 
 extension Node where Disk == Void {
   public var disk: Void { () }
-}
-
-extension Node where SafetyState == Never {
-  public var safetyState: Never? { nil }
 }
 
 extension Node where Request == Never {

@@ -20,8 +20,7 @@ public struct Simulation<S: System>: Sendable {
   var timers: UniqueBuffer<[N.Timer]>
   /// The `io` argument for all handlers. Reusing it avoids allocating for each event.
   private var io: Effects<N>
-  private var invariants: [Invariant<N>]
-  private var safetyStates: SafetyStates<N>
+  private var invariants: InvariantChecker<N>
   private(set) var witness = S.witness
   private let hasMonitors: Bool
   private var latestEpoch = Int.min
@@ -49,9 +48,8 @@ public struct Simulation<S: System>: Sendable {
     system.adopt(setup.roster)
     self.system = system
     core = Core(setup: setup, schema: system.runSchema, networkModel: system.networkModel)
-    invariants = S.invariants
-    safetyStates = SafetyStates(nodeCount: nodes.count, for: invariants)
-    hasMonitors = S.witness != nil || invariants.contains { $0.monitor != nil }
+    invariants = InvariantChecker(S.invariants, nodeCount: nodes.count)
+    hasMonitors = S.witness != nil || invariants.hasMonitors
     io = Effects(random: Random(seed: setup.seed, stream: ""), nodeNames: setup.roster.nodes)
     self.eventLoop = eventLoop
     processes = UniqueBuffer(nodes.map { system.boot($0, nodes: nodes, .first) })
@@ -83,9 +81,9 @@ public struct Simulation<S: System>: Sendable {
       if handlerCall.event == .end { break }
       run(handlerCall)
       guard hasInvariants else { continue }
-      safetyStates.update(after: handlerCall, in: processes)
+      invariants.noteChange(at: handlerCall.node)
       // One event can run several handlers, so wait for the last of them before checking invariants.
-      if core.pendingWork.isEmpty, safetyStates.takeChange() { checkInvariants() }
+      if core.pendingWork.isEmpty { invariants.check(&processes, in: &core) }
     }
   }
 
@@ -272,7 +270,7 @@ public struct Simulation<S: System>: Sendable {
       answeredCalls: answeredCalls, time: core.now, monotonic: io.monotonic, process: processes[node],
       nodeCount: core.nodeCount, operations: core.operations)
     witness?.observe(step)
-    for index in invariants.indices { invariants[index].observe(step) }
+    invariants.observe(step)
   }
 
   /// This changes nothing. It's `mutating` so that the optimizer doesn't copy the simulation for each call.
@@ -287,14 +285,6 @@ public struct Simulation<S: System>: Sendable {
       else { return .corrupted }
       return .request(request, call)
     default: return .corrupted
-    }
-  }
-
-  @inline(never)
-  private mutating func checkInvariants() {
-    let isRunning = { [nodes = core.nodes] (node: Int) in nodes[node].condition != .down }
-    processes.withElements(at: isRunning) { runningProcesses in
-      core.checkInvariants { [invariants] in invariants[$0].holds(runningProcesses) }
     }
   }
 
@@ -313,7 +303,7 @@ public struct Simulation<S: System>: Sendable {
     // A restart, a thaw or a request issued directly at a node triggers handlers right away. Run them
     // without executing any queued events.
     _ = run(until: now, maxEvents: 0)
-    if !invariants.isEmpty { checkInvariants() }
+    if !invariants.isEmpty { invariants.check(&processes, in: &core) }
     if case .call = command, core.needsMemoryCheckAfterRequest { runRareCall(HandlerCall(.measure), by: 0) }
   }
 
@@ -382,6 +372,7 @@ public struct Simulation<S: System>: Sendable {
     guard let parameter = S.parameters.first(where: { $0.name == name }) else { return }
     _ = parameter.write(&system, value)
     updateCoreSettings()
+    invariants.noteChangeAtEveryNode()
     let nodes = Self.nodes(of: setup)
     for id in nodes {
       if core.nodes[id.index].hasStarted {
@@ -411,6 +402,7 @@ public struct Simulation<S: System>: Sendable {
     var node = system.boot(id, nodes: Self.nodes(of: setup), powerOn)
     node.inheritStatistics(from: processes[id.index])
     processes[id.index] = node
+    invariants.noteChange(at: id.index)
     inspectionsAtCrash[id] = nil
   }
 }
@@ -449,14 +441,6 @@ extension Core {
   @inline(never)
   private func readSkewedClock(of node: Int) -> (clock: Instant, monotonic: Instant) {
     (clocks[node].reading(at: now), clocks[node].monotonicTime(at: now))
-  }
-
-  /// Records any newly violated invariants. `holds` evaluates the invariant at the given index.
-  @inline(never)
-  mutating func checkInvariants(_ holds: (Int) -> Bool) {
-    for index in violationFlags.indices where !violationFlags[index] && !holds(index) {
-      recordViolation(of: index)
-    }
   }
 
   /// Allocates a slot for a timer, reusing a free one if possible, and returns its index.

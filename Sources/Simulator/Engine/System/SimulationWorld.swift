@@ -104,8 +104,8 @@ extension Simulation: World {
     let store = messageStore
     // Hashing a whole log for each message that carries it would take quadratic time.
     let abridgesLogs = if case .release1 = scope { false } else { true }
-    let payloads: MessagePayloads = { store.payload(Int($0), abridgingLogs: abridgesLogs) }
-    return core.digest(of: scope, inspections, payloads, stride: stride)
+    var texts = MessageTexts(store: store, abridgesLogs: abridgesLogs)
+    return core.digest(of: scope, inspections, { texts.text(ofMessage: Int($0)) }, stride: stride)
   }
 
   // MARK: The story

@@ -12,6 +12,6 @@ extension Array {
     isEmpty ? nil : sorted(by: areInIncreasingOrder)[nearestRank(ofPercentile: percent, among: count) - 1]
   }
 
-  @inlinable
+  @_specialize(where Element == Int64)  // for unoptimized callers, which mostly have latencies
   package func percentile(_ percent: Int) -> Element? where Element: Comparable { percentile(percent, by: <) }
 }

@@ -103,6 +103,9 @@ public protocol TraceSource: ConfigurationSource {
 extension TraceSource {
   /// The highest epoch that any node has reached, or nil if there is none.
   public var epoch: Int? { epochChangeCount == 0 ? nil : epochChange(epochChangeCount - 1).epoch }
+
+  /// - Complexity: Linear in the length of the trace.
+  package func traceCount(of kind: TraceEntry.Kind) -> Int { (0..<traceCount).count { traceKind($0) == kind } }
 }
 
 /// The clients' requests and their responses.
