@@ -57,9 +57,16 @@ package.targets += [
   library(
     "Sources/Models/OnlineShop", uses: ["DequeModule", "Engine", "Figures", "ServiceParts"],
     settings: Flags.optimized),
+  // Optimizing a system makes it about three times as fast, and six times as slow to compile.
+  library(
+    "Sources/Models/CoreSystems", uses: ["Checkers", "Engine", "Figures", "TextLayout"],
+    settings: Flags.optimized),
   library(
     "Sources/Models/Systems",
-    uses: ["Checkers", "DequeModule", "Engine", "Figures", "OnlineShop", "ServiceParts", "TextLayout"]),
+    uses: [
+      "Checkers", "CoreSystems", "DequeModule", "Engine", "Figures", "OnlineShop", "ServiceParts",
+      "TextLayout",
+    ]),
 ]
 
 // MARK: Programs: the learner's own nodes, run in virtual time
@@ -174,7 +181,8 @@ package.targets += [
   tests(
     "Tests/Models/SystemsTests",
     uses: [
-      "Checkers", "Conditions", "Engine", "OnlineShop", "Platform", "Sampling", "ServiceParts", "Sessions",
+      "Checkers", "Conditions", "CoreSystems", "Engine", "OnlineShop", "Platform", "Sampling", "ServiceParts",
+      "Sessions",
       "Systems", "TestSupport", "Workloads",
     ]),
   tests("Tests/Programs/MaelstromTests", uses: ["Engine", "Maelstrom", "Sampling"]),
@@ -216,7 +224,8 @@ package.targets += [
   tests(
     "Tests/Interface/WholeAppTests",
     uses: [
-      "App", "Checkers", "Conditions", "Engine", "Figures", "Lessons", "OnlineShop", "Panels", "Platform",
+      "App", "Checkers", "Conditions", "CoreSystems", "Engine", "Figures", "Lessons", "OnlineShop", "Panels",
+      "Platform",
       "Sampling", "ServiceParts", "Sessions", "Stage", "Stories", "StoryRuns", "Systems", "TUI",
       "TestSupport", "Workloads",
     ], excluding: longTests),

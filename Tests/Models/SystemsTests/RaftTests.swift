@@ -3,6 +3,7 @@ import Sampling
 import Sessions
 import Testing
 
+@testable import CoreSystems
 @testable import Systems
 
 private let safetyNames = Raft.Store.safetyInvariants.map(\.name)

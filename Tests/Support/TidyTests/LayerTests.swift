@@ -33,8 +33,8 @@ import Testing
   @Test func `each system's model, diagram, experiments and story share a folder`() throws {
     let conformance = #/(?:struct|extension) (\w+): (?:\w*System|Illustrated|Playable|Narrated)\b/#
     var count = 0
-    for file in try SourceTree.files(ofModule: "Systems") {
-      let folder = try #require(file.path.split(separator: "/").drop { $0 != "Systems" }.dropFirst().first)
+    for file in try SourceTree.files(ofModule: "Systems") + SourceTree.files(ofModule: "CoreSystems") {
+      let folder = try #require(file.path.split(separator: "/").drop { $0 != "Models" }.dropFirst(2).first)
       for line in file.topLevelLines {
         guard let system = line.prefixMatch(of: conformance)?.1 else { continue }
         count += 1

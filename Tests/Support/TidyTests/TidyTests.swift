@@ -104,12 +104,12 @@ import Testing
   private static let deterministicModules = [
     "Engine", "Checkers", "Text", "Systems", "Sessions", "Conditions", "Lessons", "Stage", "Panels", "TUI",
     "Figures", "ServiceParts", "Maelstrom", "OnlineShop", "Incidents", "Interviews", "ModelChecking",
-    "Documents", "Stories", "TextLayout", "ManyRuns",
+    "Documents", "Stories", "TextLayout", "ManyRuns", "CoreSystems",
   ]
 
   /// The files of the modules that hold systems, or are built on one.
   private static func modelFiles() throws -> [SourceFile] {
-    try ["Systems", "OnlineShop", "Incidents", "Interviews"].flatMap {
+    try ["Systems", "CoreSystems", "OnlineShop", "Incidents", "Interviews"].flatMap {
       try SourceTree.files(ofModule: $0)
     }
   }

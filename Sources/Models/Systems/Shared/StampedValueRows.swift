@@ -202,9 +202,10 @@ extension MessageCaptions {
   }
 }
 
-/// Returns a setting conflict for each quorum that's larger than the number of replicas.
-func oversizedQuorums(n: Int, w: Int, r: Int) -> [String] {
-  [("W", w), ("R", r)].filter { $1 > n }.map { name, _ in
-    "\(name) can't be more than N, so raise N or lower \(name) first"
+extension WriteChips.Copy {
+  /// Returns nil for a key that was never written.
+  init?(_ stamped: StampedValue) {
+    guard let value = stamped.value else { return nil }
+    self.init(key: stamped.key, value: value, write: stamped.callNumber)
   }
 }

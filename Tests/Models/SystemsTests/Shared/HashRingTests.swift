@@ -3,6 +3,7 @@ import Foundation
 import Sampling
 import Testing
 
+@testable import CoreSystems
 @testable import Systems
 
 /// Tests the ring in isolation. `DynamoTests` and `ConsistentHashingTests` cover the systems that use it.

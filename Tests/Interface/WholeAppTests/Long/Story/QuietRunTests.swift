@@ -7,7 +7,7 @@ import Testing
 
 @testable import Systems
 
-/// Raft skips the checks that can find nothing new. These make them anyway, after every event.
+/// A run skips the checks that can find nothing new. These make them anyway, after every event.
 @Suite(.long) struct QuietRunTests {
   private func walk(_ finished: Session, inspect: (any World) -> String?) {
     var session = finished
@@ -20,11 +20,7 @@ import Testing
   }
 
   private func lateViolation(in world: any World) -> String? {
-    func first<S>(in run: Simulation<S>) -> String? {
-      S.invariants.first { !$0.holds(run.runningProcesses) && !run.violations.contains($0.name) }?.name
-    }
-    let name =
-      (world as? Simulation<Raft>).flatMap(first) ?? (world as? Simulation<RaftReconfig>).flatMap(first)
+    let name = (world as? any FullyChecked)?.unreportedViolation
     return name.map { "a violation of \"\($0)\" wasn't reported" }
   }
 
@@ -50,6 +46,14 @@ import Testing
     }
   }
 
+  @Test(arguments: Catalog.netsplit.all.filter { !$0.schema.guarantees.invariants.isEmpty }.map(\.name))
+  func `no system reports a violation late, or misses one`(_ name: String) throws {
+    let system = try Catalog.netsplit.entry(named: name)
+    for seed in 0..<Sample.count(UInt64(1), full: 20) {
+      walk(try RandomPlay(settingAndTwoFaultsIn: system, seed: seed).session, inspect: lateViolation)
+    }
+  }
+
   @Test(arguments: [
     "0s set check off; 1s isolate n2; 1s op n2 write x 1; 2s op east write x 2; 3s heal; until 4s",
     "0s set restriction off; 1s isolate n5; 1s op west write x 1; 2s heal; 2s fire n5 election; until 3s",
@@ -61,5 +65,16 @@ import Testing
     let session = try Session("raft", playing: script.replacing("; ", with: "\n"), hasTraffic: false)
     try #require(!session.world.violations.isEmpty)
     walk(session, inspect: lateViolation)
+  }
+}
+
+private protocol FullyChecked {
+  var unreportedViolation: String? { get }
+}
+
+extension Simulation: FullyChecked {
+  fileprivate var unreportedViolation: String? {
+    let running = runningProcesses
+    return S.invariants.first { !$0.holds(running) && !violations.contains($0.name) }?.name
   }
 }

@@ -1,5 +1,6 @@
 import Engine
 
+@testable import CoreSystems
 @testable import Systems
 
 extension GFS: Audited {

@@ -1,5 +1,6 @@
 import Engine
 
+@testable import CoreSystems
 @testable import Systems
 
 // Checks that Raft's diagrams tell the truth.
