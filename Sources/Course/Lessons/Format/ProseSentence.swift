@@ -1,6 +1,6 @@
 /// One sentence of an author's prose, pause or caption.
 package struct ProseSentence: Equatable, Sendable {
-  /// The openings that the lesson format reserves for instructions, which `lessons/README.md` lists.
+  /// The openings that the lesson format reserves for instructions, which `netsplit help lesson` lists.
   private static let instructionOpenings: [String] = ["Press ", "The next page "]
 
   package let markup: String

@@ -85,9 +85,10 @@ import Testing
   }
 
   @Test(.long)
-  func `each topic in the README's table is found, in a lesson that the introduction reaches`() throws {
-    let readme = try String(contentsOf: projectRoot.appending(path: "lessons/README.md"), encoding: .utf8)
-    let table = readme.split(separator: "\n").drop { $0 != "| Search for | Lesson |" }.dropFirst(2)
+  func `each topic in the table is found, in a lesson that the introduction reaches`() throws {
+    let text = try String(
+      contentsOf: projectRoot.appending(path: "Tests/Fixtures/introduction-topics.md"), encoding: .utf8)
+    let table = text.split(separator: "\n").drop { $0 != "| Search for | Lesson |" }.dropFirst(2)
       .prefix { $0.hasPrefix("|") }
     try #require(!table.isEmpty)
     let app = AppFlowTests.Home().app()
