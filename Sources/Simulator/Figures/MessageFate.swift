@@ -44,9 +44,10 @@ public struct FaultHistory {
   /// - Complexity: O(n), where n is the number of commands, not counting a background workload's requests.
   public init(_ world: any WorldView) {
     self.world = world
-    moves = (0..<world.landmarkCount).map { world.traceView(world.traceIndex(ofLandmark: $0)) }
-      .filter { $0.fault != nil && !world.isRefused($0) }
-    outages = world.outages()
+    (moves, outages) = RunMemo.consult("faults", blank: FaultLog()) { log in
+      log.update(to: world)
+      return (log.moves, log.outages)
+    }
   }
 
   /// Returns what has become of a message so far.
@@ -210,7 +211,7 @@ public struct FaultHistory {
 
   /// Returns the moves between the last heal and a record.
   private func networkMoves(before record: Int) -> ArraySlice<TraceEntry> {
-    let earlier = moves.prefix { $0.index < record }
+    let earlier = moves[..<moves.partitioningIndex { $0.index >= record }]
     return earlier[(earlier.lastIndex { $0.fault == .heal }.map { $0 + 1 } ?? 0)...]
   }
 
@@ -242,6 +243,33 @@ public struct FaultHistory {
 
   private func usualDelay(of name: MessageName) -> Delay {
     world.link(from: name.from, to: name.to).defaultDelay
+  }
+}
+
+/// The faults among a run's landmarks, each of which is read only once.
+private struct FaultLog: Sendable {
+  private(set) var moves: [TraceEntry] = []
+  private(set) var outages: [FaultPeriod] = []
+  private var landmarkCount: Int = 0
+
+  mutating func update(to world: any WorldView) {
+    let hasGoneBack = world.landmarkCount < landmarkCount
+    if hasGoneBack {
+      moves.removeAll { $0.index >= world.traceCount }
+      landmarkCount = world.landmarkCount
+    }
+    let newMoves = (landmarkCount..<world.landmarkCount).map {
+      world.traceView(world.traceIndex(ofLandmark: $0))
+    }
+    .filter { $0.fault != nil && !world.isRefused($0) }
+    moves += newMoves
+    landmarkCount = world.landmarkCount
+    // Only a timed freeze ends without a move.
+    let mayHaveThawed = outages.contains { outage in
+      guard case .freeze(_, let length?) = outage.cause.fault else { return false }
+      return outage.end == nil || outage.start + length >= world.now
+    }
+    if hasGoneBack || !newMoves.isEmpty || mayHaveThawed { outages = world.outages() }
   }
 }
 

@@ -62,7 +62,7 @@ struct RunCommand: ParsableCommand {
     let inputs = file == nil ? options.script.map { [$0] } ?? [] : [system]
     let historyFile = try history.map { try OutputKind.history.file(at: $0, force: force, inputs: inputs) }
     let traceFile = try trace.file(force: force, inputs: inputs)
-    var report = try (file.map { try play($0) } ?? play(entry)).includingPastLoss()
+    var report = try (file.map { try play($0) } ?? play(entry)).includingPastLoss(tellsStory: story)
     report.skipsProgress = !progress && options.faults == nil
     report.tables = shownTables
     report.story?.includesDetails = details

@@ -67,19 +67,25 @@ struct RunReport {
   }
 
   /// Returns the report with the loss of a write that was overwritten later, which only the story notices.
-  func includingPastLoss() -> RunReport {
-    let guarantee = HistoryGuarantee.lostAcked
+  ///
+  /// - Parameter tellsStory: Whether the story will be told anyway, so that one pass can do for both.
+  func includingPastLoss(tellsStory: Bool = true) -> RunReport {
     guard let story, world.schema.keepsOnlyLastWrite, world.checkedLostWriteCount == 0,
-      world.schema.guarantees.historyGuarantees.contains(guarantee),
-      world.rows(of: "faults")?.isEmpty == false,
-      let loss = StoryTracker(telling: story.run, endingIn: world).story.firstBreaches.first(where: {
-        $0.concern.name == guarantee.summary
-      })
+      world.schema.guarantees.historyGuarantees.contains(.lostAcked),
+      world.rows(of: "faults")?.isEmpty == false
     else { return self }
     var report = self
-    let sentence = loss.first.text
+    if tellsStory { report.story?.trackWholeRun() }
+    let loss =
+      if let tracker = report.story?.tracker {
+        tracker.firstLoss(in: world)
+      } else {
+        StoryTracker.firstLoss(in: story.run, endingIn: world)
+      }
+    guard let loss else { return report }
+    let sentence = loss.text
     report.verdict.addPastLoss(
-      at: loss.first.date, sentence.hasSuffix(".") ? String(sentence.dropLast()) : sentence,
+      at: loss.date, sentence.hasSuffix(".") ? String(sentence.dropLast()) : sentence,
       roster: world.roster)
     return report
   }

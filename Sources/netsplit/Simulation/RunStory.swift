@@ -15,12 +15,22 @@ struct RunStory {
   /// The lesson's scenario, if the learner changed its number of nodes.
   var original: Scenario?
   var attribution = Attribution()
+  /// The story's tracker, if `trackWholeRun` has already worked it out.
+  private(set) var tracker: StoryTracker?
+
+  /// Works out the story without its reruns, and keeps it for `told`.
+  mutating func trackWholeRun() { tracker = LongSimulation.showingProgress(Self.activity) { newTracker } }
+
+  private static let activity: String = "Working out the story"
+
+  private var newTracker: StoryTracker {
+    StoryTracker(telling: run, endingIn: world, scriptBy: scriptAuthor, attribution: attribution)
+  }
 
   /// Works out the story, and reruns the run to explain the episode that matters most.
   func told() -> (tracker: StoryTracker, explanation: Explanation?) {
-    LongSimulation.showingProgress("Working out the story") {
-      let tracker = StoryTracker(
-        telling: run, endingIn: world, scriptBy: scriptAuthor, attribution: attribution)
+    LongSimulation.showingProgress(Self.activity) {
+      let tracker = tracker ?? newTracker
       let explanation = Explanation(
         ofWhole: run, resizedFrom: original, endingIn: world, toldBy: tracker, guarantee: guarantee)
       return (tracker, explanation?.completed())

@@ -8,7 +8,7 @@ extension HeartbeatFailover: Narrated {
     },
     .failedRequests { writes, run in
       guard let log = run.workingPrimaries.last?.disk.log else { return 0 }
-      return writes.count { log.contains(call: $0.number) }
+      return log.calls(among: writes.map(\.number)).count
     },
     .staleReads,
     .delayedRequests(over: normalWait),

@@ -11,7 +11,10 @@ extension PrimaryBackup: Narrated {
     .failedRequests { writes, run in
       guard let disk = authority(among: run.replicas.compactMap(\.disk)) else { return 0 }
       let copyCount = run.system.mode == .sync && disk.isPaired ? 2 : 1
-      return writes.count { disk.log.contains(call: $0.number) && run.holders(of: $0).count >= copyCount }
+      let numbers = writes.map(\.number)
+      let held = run.replicas.compactMap { $0.disk?.log.calls(among: numbers) }
+      return disk.log.calls(among: numbers).count { number in held.count { $0.contains(number) } >= copyCount
+      }
     },
     .staleReads,
     .delayedRequests(over: .milliseconds(100)),

@@ -105,9 +105,13 @@ extension RaftSystem {
     let latestTerm = replicas.compactMap { $0.disk?.currentTerm }.max()
     let leaders = replicas.filter { $0.process?.raft.role == .leader && $0.disk?.currentTerm == latestTerm }
     let holders = leaders.isEmpty ? electable(among: replicas) : leaders
-    let logs = holders.compactMap { $0.disk?.log }
-    return .numbers(
-      logs.flatMap { $0.snapshot.state.applyCounts.keys + $0.entries.compactMap(\.serial) })
+    let contents = holders.compactMap { holder -> (applied: CallTable<Int, Int>, logged: Set<Int>)? in
+      guard let log = holder.disk?.log else { return nil }
+      return (log.snapshot.state.applyCounts, run.requestNumbers(in: log, of: holder.id))
+    }
+    return .writes { write in
+      contents.contains { $0.logged.contains(write.number) || $0.applied[write.number] != nil }
+    }
   }
 
   /// Returns the servers whose logs would let them win an election.

@@ -6,10 +6,9 @@ extension ReplicatedKV: Narrated {
     .failedRequests { writes, run in
       // A write counts once it has as many copies as an acknowledgment takes.
       let quorum = run.system.ack == .majority ? run.replicas.count / 2 + 1 : 1
-      let logs = run.replicas.map { run.log(of: $0.id) }
-      return writes.map(\.number).count { number in
-        logs[run.leader.index].contains(call: number) && logs.count { $0.contains(call: number) } >= quorum
-      }
+      let numbers = writes.map(\.number)
+      let held = run.replicas.map { run.log(of: $0.id).calls(among: numbers) }
+      return held[run.leader.index].count { number in held.count { $0.contains(number) } >= quorum }
     },
     .staleReads, .delayedRequests(over: .milliseconds(150)),
   ]

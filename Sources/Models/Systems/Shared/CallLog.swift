@@ -36,6 +36,13 @@ struct CallLog<Element: CallRecord>: Sendable {
 
   func contains(call number: Int) -> Bool { lastIndex(ofCall: number) != nil }
 
+  /// Returns those of some calls that the log has a record of. It takes one pass, however many they are.
+  func calls(among numbers: [Int]) -> Set<Int> {
+    guard let lowest = numbers.min() else { return [] }
+    let first = indices.partitioningIndex { slots[$0].highestCall >= lowest }
+    return Set(self[first...].compactMap(\.loggedCall)).intersection(numbers)
+  }
+
   /// Compares the logs by their hashes, whatever their length.
   ///
   /// - Precondition: A record hashes everything that its `==` compares.

@@ -8,7 +8,7 @@ extension VersionVectors: Narrated {
       sentence: { cost, _ in "At least one replica was out of date \(cost.forHowLong)." }),
     .failedRequests { writes, run in
       let disks = run.replicas.compactMap(\.disk)
-      return writes.count { write in disks.contains { $0.acceptedWrites.contains(call: write.number) } }
+      return Set(disks.flatMap { $0.acceptedWrites.calls(among: writes.map(\.number)) }).count
     },
     .slowestRequest(normal: .milliseconds(10)),
   ]

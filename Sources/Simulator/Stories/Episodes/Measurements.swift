@@ -6,8 +6,17 @@ import Sessions
 struct Measurements: Sendable {
   private var series: [IndicatorSeries]
 
+  // The indices of the indicators that are read in each way. Sorting them out at every sample would add up.
+  private let timed: [Int]
+  private let ofRequests: [Int]
+  private let ofValues: [Int]
+
   init(of world: any World) {
-    series = (world.narrated?.indicators ?? []).map { IndicatorSeries(schema: $0) }
+    let indicators = world.narrated?.indicators ?? []
+    series = indicators.map { IndicatorSeries(schema: $0) }
+    timed = indicators.indices.filter { indicators[$0].kind == .time }
+    ofRequests = indicators.indices.filter { indicators[$0].readsRequests }
+    ofValues = indicators.indices.filter { indicators[$0].kind != .time && !indicators[$0].readsRequests }
   }
 
   var indicators: [IndicatorSchema] { series.map(\.schema) }
@@ -15,7 +24,7 @@ struct Measurements: Sendable {
   /// It grows whenever an indicator changes.
   var readingCount: Int { series.reduce(0) { $0 + $1.readingCount } }
 
-  var timesStates: Bool { series.contains { $0.schema.kind == .time } }
+  var timesStates: Bool { !timed.isEmpty }
 
   /// Returns whether a timed state kept coming and going so fast that some of it may have been missed.
   func flickers(_ index: Int, over span: ClosedRange<Instant>, sampledEvery interval: Duration) -> Bool {
@@ -42,16 +51,13 @@ struct Measurements: Sendable {
   func hasNewState(in world: any World) -> Bool {
     guard let narrated = world.narrated else { return false }
     let isCalm = narrated.isCalm
-    return series.indices.contains {
-      series[$0].schema.kind == .time
-        && series[$0].subjects != (isCalm ? [] : narrated.subjects(ofIndicator: $0))
-    }
+    return timed.contains { series[$0].subjects != (isCalm ? [] : narrated.subjects(ofIndicator: $0)) }
   }
 
   /// Reads the indicators of time.
   mutating func readStates(in world: any World) {
     guard let narrated = world.narrated else { return }
-    for index in series.indices where series[index].schema.kind == .time {
+    for index in timed {
       series[index].add(subjects: narrated.subjects(ofIndicator: index), in: world)
     }
   }
@@ -68,15 +74,12 @@ struct Measurements: Sendable {
 
   /// Reads the other indicators, including the requests that have ended since a trace record.
   mutating func readNumbers(in world: any World, since record: Int) {
-    guard let narrated = world.narrated else { return }
-    let records = series.contains(where: \.schema.readsRequests) ? record..<world.traceCount : 0..<0
-    let ended = world.notableRecords(in: records).compactMap(world.operationNumber).map(world.operation)
-    for index in series.indices where series[index].schema.kind != .time {
-      if series[index].schema.readsRequests {
-        for request in ended where narrated.indicator(index, counts: request) { series[index].add(request) }
-      } else {
-        series[index].add(values: narrated.values(ofIndicator: index), in: world)
-      }
+    let notable = ofRequests.isEmpty ? [] : world.notableRecords(in: record..<world.traceCount)
+    guard !notable.isEmpty || !ofValues.isEmpty, let narrated = world.narrated else { return }
+    for index in ofValues { series[index].add(values: narrated.values(ofIndicator: index), in: world) }
+    for record in notable {
+      guard let request = world.operationNumber(endingAt: record).map(world.operation) else { continue }
+      for index in ofRequests where narrated.indicator(index, counts: request) { series[index].add(request) }
     }
   }
 

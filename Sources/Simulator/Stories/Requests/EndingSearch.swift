@@ -14,11 +14,13 @@ struct EndingSearch {
   let wait: ClosedRange<Int>
   let faults: FaultHistory
 
-  var attemptCount: Int {
+  var attempts: [RequestPath.Ending] { (1...attemptCount).map(ending(ofAttempt:)) }
+
+  private var attemptCount: Int {
     hops.compactMap { if case .attempt(let number) = $0.role { number } else { nil } }.max() ?? 1
   }
 
-  func ending(ofAttempt number: Int) -> RequestPath.Ending {
+  private func ending(ofAttempt number: Int) -> RequestPath.Ending {
     for hop in hops where isReceivedInTime(hop) {
       // It told the client to try again, or to go elsewhere.
       if case .reply(let answer, number) = hop.role { return .answered(answer) }

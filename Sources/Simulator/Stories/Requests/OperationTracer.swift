@@ -35,14 +35,18 @@ struct OperationTracer {
   private var answer: RequestPath.Answer?
   private var isCutShort = false
 
+  private init(unsearched operation: Operation, in world: any World, _ source: any MessageSource) {
+    self.operation = operation
+    self.world = world
+    self.source = source
+    faults = FaultHistory(world)
+  }
+
   init?(_ number: Int, in world: any World) {
     guard (0..<world.operationCount).contains(number), let source = world as? any MessageSource else {
       return nil
     }
-    operation = world.operation(number)
-    self.world = world
-    self.source = source
-    faults = FaultHistory(world)
+    self.init(unsearched: world.operation(number), in: world, source)
     answer = finalAnswer
     let lastRecord =
       answer == nil ? operation.startTraceIndex + Self.replyLookAhead : operation.endTraceIndex ?? 0
@@ -56,13 +60,30 @@ struct OperationTracer {
     for receipt in counted ?? [] { addChain(endingAt: receipt) }
   }
 
-  var path: RequestPath {
-    let hops = hops
+  /// Returns the `attempts` of an ended operation's path. They depend only on the request and its replies, so
+  /// this is much quicker than following everything that it set off.
+  static func attempts(of operation: Operation, in world: any World) -> [RequestPath.Ending] {
     let start = operation.startTraceIndex
-    let search = EndingSearch(
+    guard let source = world as? any MessageSource, let end = operation.endTraceIndex,
+      source.samples.request(at: start + 1) == nil
+    else { return [] }
+    var tracer = OperationTracer(unsearched: operation, in: world, source)
+    for send in RequestSends.all(of: operation.number, during: start..<end, in: world, source) {
+      tracer.add(send)
+    }
+    return tracer.endingSearch.attempts
+  }
+
+  private var endingSearch: EndingSearch {
+    let start = operation.startTraceIndex
+    return EndingSearch(
       client: operation.client, hops: hops, wait: start...max(start, finish?.record ?? .max - 1),
       faults: faults)
-    let attempts = (1...search.attemptCount).map(search.ending(ofAttempt:))
+  }
+
+  var path: RequestPath {
+    let search = endingSearch
+    let (hops, attempts) = (search.hops, search.attempts)
     var path = RequestPath(
       choice: .operation(operation.number), client: operation.client, start: operation.invoked, hops: hops,
       finish: finish,

@@ -82,11 +82,17 @@ struct ConditionSampler: Equatable, Sendable {
     let number = Int(world.now.microseconds / concerns.sampleInterval.inMicroseconds)
     let checksWrites = number.isMultiple(of: Self.samplesPerRound(in: world))
     let isCalm = narrated.isCalm
-    return indices.filter { checksWrites || concerns[$0].kind == .condition }.compactMap { index in
-      let symptom = isCalm && concerns[index].kind == .condition ? nil : narrated.report(onConcern: index)
-      guard let symptom else { return end(index, narrated, in: world) }
-      return consider(symptom, on: index, in: world)
+    if isCalm, !checksWrites, occurrences.isEmpty { return [] }
+    var entries: [StoryEntry] = []
+    for index in indices {
+      let isCondition = concerns[index].kind == .condition
+      guard isCondition || checksWrites else { continue }
+      let symptom = isCalm && isCondition ? nil : narrated.report(onConcern: index)
+      let entry =
+        if let symptom { consider(symptom, on: index, in: world) } else { end(index, narrated, in: world) }
+      if let entry { entries.append(entry) }
     }
+    return entries
   }
 
   /// Looks for one concern between samples, to find the event that caused it.

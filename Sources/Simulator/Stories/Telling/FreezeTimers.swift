@@ -16,6 +16,7 @@ struct FreezeTimers: Equatable, Sendable {
 
   /// Returns some new entries, with one more for each freeze that has ended among them.
   mutating func addingThaws(to entries: [StoryEntry], in world: any World) -> [StoryEntry] {
+    if entries.isEmpty, timers.isEmpty { return [] }
     var result: [StoryEntry] = []
     for entry in entries {
       result += thaws(upTo: entry.time, in: world) + [entry]

@@ -52,6 +52,7 @@ struct ShadowRun: Sendable {
   /// Carries on with another script, and optionally stops sampling all but some concerns.
   mutating func branch(to script: [Timed<Command>], focus: [Int]?) {
     driver.replaceScript(with: script)
+    memory.reader.tellsFailures = false
     if let focus { memory.sampler.focus(on: focus) }
   }
 

@@ -54,10 +54,10 @@ package struct StoryTracker: Sendable {
 
   private(set) var measurements: Measurements
 
-  /// The shadow run shortly before the latest moves, for the what-ifs to start from.
-  private var snapshots: [ShadowRun] = []
-  private static let maxSnapshots = 12
-  private static let snapshotSpacing = Duration.seconds(2)
+  private var snapshots: ShadowSnapshots = ShadowSnapshots()
+
+  /// It's about the shadow run's past, so it has to go whenever that is replaced.
+  private var memo: RunMemo = RunMemo()
 
   /// How many of the entries are in `story`.
   private var shownCount = 0
@@ -107,6 +107,21 @@ package struct StoryTracker: Sendable {
     self.init(run.scenario, commands: run.commands, scriptBy: author, attribution: attribution)
     tellRest(of: run, endingIn: world, progress: progress)
     show(world)
+  }
+
+  /// Returns the entry in which a finished run first lost an acknowledged write, without telling the rest.
+  package static func firstLoss(in run: Run, endingIn world: any World) -> StoryEntry? {
+    var tracker = StoryTracker(run.scenario, commands: run.commands, scriptBy: .chaosTest)
+    guard let index = tracker.concerns.index(of: .lostAcked) else { return nil }
+    tracker.shadow.branch(to: run.scenario.script, focus: [index])
+    tracker.advance(to: world.now) { $0.contains { $0.kind == .problem(index) } }
+    return tracker.firstLoss(in: world)
+  }
+
+  /// Returns the entry in which an acknowledged write was first lost, if one has been by a moment of the run.
+  package func firstLoss(in world: any World) -> StoryEntry? {
+    guard let index = concerns.index(of: .lostAcked) else { return nil }
+    return entries.first { $0.kind == .problem(index) && $0.hasHappened(in: world) }
   }
 
   /// Tells the whole story of another run, without going over the past that it shares with this one.
@@ -173,7 +188,7 @@ package struct StoryTracker: Sendable {
     attribution = new
     shadow.memory.reader.cast = cast
     for index in checkpoints.indices { checkpoints[index].memory.reader.cast = cast }
-    for index in snapshots.indices { snapshots[index].memory.reader.cast = cast }
+    snapshots.recast(as: cast)
   }
 
   /// Returns whether some of a moment's story hasn't been worked out yet.
@@ -237,7 +252,8 @@ package struct StoryTracker: Sendable {
 
   private mutating func forget(after time: Instant) {
     checkpoints.removeAll { $0.time > time }
-    snapshots.removeAll { $0.time ?? .zero > time }
+    snapshots.forget(after: time)
+    memo = RunMemo()
     landmarks.removeAll { $0.timeTold > time }
     lapses.removeAll { $0.time > time }
     measurements.forget(after: time)
@@ -266,7 +282,7 @@ package struct StoryTracker: Sendable {
 
   /// Returns a tracker at the latest snapshot before a time, or else at the start of the run.
   func rewound(before time: Instant) -> StoryTracker {
-    guard let snapshot = snapshots.last(where: { $0.time ?? time < time }), let reached = snapshot.time else {
+    guard let snapshot = snapshots.latest(before: time), let reached = snapshot.time else {
       return StoryTracker(scenario, commands: commands, scriptBy: scriptAuthor, attribution: attribution)
     }
     var tracker = self
@@ -307,6 +323,14 @@ package struct StoryTracker: Sendable {
   mutating func advance(
     to time: Instant, maxEvents: Int = .max, until isDone: ([StoryEntry]) -> Bool = { _ in false }
   ) {
+    var memo = self.memo
+    self.memo = RunMemo()
+    memo.lend { takeSamples(upTo: time, maxEvents: maxEvents, until: isDone) }
+    self.memo = memo
+  }
+
+  private mutating func takeSamples(upTo time: Instant, maxEvents: Int, until isDone: ([StoryEntry]) -> Bool)
+  {
     // A sample costs about as much as this many events.
     let sampleCost = 20
     var budget = maxEvents
@@ -316,14 +340,17 @@ package struct StoryTracker: Sendable {
       let start = shadow
       let readingCount = measurements.readingCount
       var newEntries = shadow.advance(commands)
-      lapses += newEntries.filter { $0.lapse != nil }
-      newEntries.removeAll { $0.lapse?.isTold == false }
-      append(newEntries)
+      if !newEntries.isEmpty {
+        lapses += newEntries.filter { $0.lapse != nil }
+        newEntries.removeAll { $0.lapse?.isTold == false }
+        append(newEntries)
+      }
       measure(since: start, entries: newEntries)
-      if newEntries.contains(where: { $0.command != nil }) { keep(start) }
-      budget -= shadow.driver.world.eventCount - start.driver.world.eventCount
+      snapshots.offer(start, precedesMove: newEntries.contains { $0.command != nil })
+      let eventCount = latestWorld.eventCount - start.driver.world.eventCount
+      budget -= eventCount
       let isQuiet =
-        start.driver.nextTime(commands).map { $0 > latestWorld.now } ?? true
+        eventCount == 0 && start.driver.nextTime(commands).map { $0 > latestWorld.now } ?? true
         && newEntries.isEmpty && shadow.memory == start.memory && measurements.readingCount == readingCount
       shadow.quietSamples = isQuiet ? shadow.quietSamples + 1 : 0
       if checkpoints.last?.memory != shadow.memory {
@@ -331,12 +358,6 @@ package struct StoryTracker: Sendable {
       }
       if isDone(newEntries) || Cancellation.isRequested { return }
     }
-  }
-
-  private mutating func keep(_ snapshot: ShadowRun) {
-    guard let time = snapshot.time, snapshots.last?.time.map({ time - $0 >= Self.snapshotSpacing }) ?? true
-    else { return }
-    snapshots = snapshots.suffix(Self.maxSnapshots - 1) + [snapshot]
   }
 
   /// Reads the indicators for the interval that has just been played.

@@ -21,6 +21,9 @@ struct TraceReader: Equatable, Sendable {
   var cast: Cast
   let concerns: Concerns
 
+  /// Whether to tell of the background requests that fail. A rerun only has to count them.
+  var tellsFailures: Bool = true
+
   /// The numbers of the operations that were moves.
   private var followed: Set<Int> = []
   private var freezes = FreezeTimers()
@@ -41,9 +44,11 @@ struct TraceReader: Equatable, Sendable {
   )
     -> [StoryEntry]
   {
+    let notable = world.notableRecords(in: records)
+    if notable.isEmpty, turningPoints.isEmpty { return freezes.addingThaws(to: [], in: world) }
     var entries: [StoryEntry] = []
     var remaining = turningPoints[...]
-    for record in world.notableRecords(in: records) + [Int.max] {
+    for record in notable + [Int.max] {
       while let point = remaining.first, point.record < record {
         let isTold = isWorthTelling(point, hasTraffic: hasTraffic)
         if isTold || point.telling.skippedSafeguard != nil {
@@ -202,8 +207,9 @@ struct TraceReader: Equatable, Sendable {
 
   private func outcome(of request: Operation, in world: any World) -> [StoryEntry] {
     guard let time = request.returned, let record = request.endTraceIndex else { return [] }
-    let sentence = wording(of: request, in: world)
     let isMove = followed.contains(request.number)
+    guard isMove || request.status != .ok || world.isStaleRead(request.number) else { return [] }
+    let sentence = wording(of: request, in: world)
     var entry = StoryEntry(
       kind: .response(request.status), time: time, record: record, text: "",
       nodes: [request.client, request.node].uniqued())
@@ -215,7 +221,7 @@ struct TraceReader: Equatable, Sendable {
       return [entry]
     }
     guard isMove else {
-      guard let failure = RequestFailure(request, in: world.schema) else { return [] }
+      guard tellsFailures, let failure = RequestFailure(request, in: world.schema) else { return [] }
       entry.kind = .traffic
       entry.timeoutCause = TimeoutCause(of: request, in: world)
       entry.text = sentence.result(because: entry.timeoutCause)

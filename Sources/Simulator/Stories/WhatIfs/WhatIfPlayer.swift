@@ -47,8 +47,10 @@ struct WhatIfPlayer {
   mutating func play(_ whatIf: WhatIf, followsUp: Bool = false) -> WhatIf? {
     guard !isExhausted else { return nil }
     let isActual = whatIf.kind == .actual
+    // The actual version has already been told up to the episode's end, which comes before any dropped move.
+    let start = isActual ? min(plan.episode.span.upperBound, whatIf.run.end.instant) : whatIf.divergence
     var rerun = plan.tracker.rerun(
-      whatIf.run, differingFrom: whatIf.divergence,
+      whatIf.run, differingFrom: start,
       focus: plan.tracker.concerns.guarantees + whatIf.problems.map(\.index))
     let worldAtEpisodeEnd = advance(&rerun, through: whatIf.run, stoppingAtBreach: !isActual)
 

@@ -13,7 +13,7 @@ struct WhatIfSchedule {
   private static let minSamplesAfterBreach = 20
 
   /// How long after the last move or breach an episode is measured, if it never settles.
-  private static let maxAftermath = Duration.seconds(30)
+  static let maxAftermath = Duration.seconds(30)
 
   let cutoff: Instant
   let span: ClosedRange<Instant>

@@ -22,19 +22,18 @@ struct TimeoutCause: Equatable, Sendable {
   /// Fails unless that accounts for every attempt. If a server took the request and never answered, only its
   /// system can say why.
   init?(of request: Operation, in world: any World) {
-    guard request.status == .timeout, let path = RequestPath(.operation(request.number), in: world) else {
-      return nil
-    }
-    let isolated = path.attempts.compactMap(\.failedHop).flatMap(\.isolatedSide)
-    for attempt in path.attempts {
+    guard request.status == .timeout else { return nil }
+    let attempts = OperationTracer.attempts(of: request, in: world)
+    let isolated = attempts.compactMap(\.failedHop).flatMap(\.isolatedSide)
+    for attempt in attempts {
       // An answer that didn't end the request only told the client to try again.
       if case .answered = attempt { continue }
       // The server was cut off along with its client, whose other attempts couldn't get past the partition.
-      if case .unanswered(let servers) = attempt, (servers + [path.client]).allSatisfy(isolated.contains) {
+      if case .unanswered(let servers) = attempt, (servers + [request.client]).allSatisfy(isolated.contains) {
         continue
       }
       guard let hop = attempt.failedHop else { return nil }
-      add(hop, on: path)
+      add(hop, among: attempts, by: request.client)
     }
     if parts.isEmpty { return nil }
   }
@@ -45,21 +44,23 @@ struct TimeoutCause: Equatable, Sendable {
     if !world.clientFreezes(during: request).isEmpty {
       parts = [Part(kind: .frozenClient, node: request.client)]
     }
-    for hop in path.attempts.dropLast().compactMap(\.failedHop) { add(hop, on: path) }
+    for hop in path.attempts.dropLast().compactMap(\.failedHop) {
+      add(hop, among: path.attempts, by: path.client)
+    }
     for hop in path.hops where hop.fate.kind == .delayed(.frozenReceiver) {
-      if case .attempt = hop.role { add(hop, on: path) }
+      if case .attempt = hop.role { add(hop, among: path.attempts, by: path.client) }
     }
     if parts.isEmpty { return nil }
   }
 
   /// Notes what kept a request, or its reply, from arriving in time.
-  private mutating func add(_ hop: RequestPath.Hop, on path: RequestPath) {
+  private mutating func add(_ hop: RequestPath.Hop, among attempts: [RequestPath.Ending], by client: NodeID) {
     let message = hop.transit.name
     let move = hop.fate.move?.index
-    guard message.to != path.client else {
+    guard message.to != client else {
       let isLost = hop.transit.outcome == .lost
       // A partition that stopped a retry as well is one cause, and not two.
-      let stoppedRetry = path.attempts.contains { attempt in
+      let stoppedRetry = attempts.contains { attempt in
         guard case .lost(let retry) = attempt else { return false }
         return retry.fate.kind == .lost(.partition) && retry.fate == hop.fate
       }

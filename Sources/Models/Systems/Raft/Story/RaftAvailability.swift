@@ -147,7 +147,7 @@ extension Simulation where S: RaftSystem {
   var clientIDs: some Collection<NodeID> { roster.ids.dropFirst(roster.nodes.count) }
   var hasEverHadLeader: Bool { commits.startTime != nil }
 
-  var servers: [RaftServer<S.Process>] { runningProcesses.map { $0.raft } }
+  var servers: [RaftServer<S.Process>] { oncePerSample { runningProcesses.map { $0.raft } } }
 
   var workingLeader: RaftServer<S.Process>? { workingLeaders.first }
 
@@ -165,18 +165,19 @@ extension Simulation where S: RaftSystem {
     leader.membership.hasQuorum { canReplicate(from: leader.id, to: $0) }
   }
 
-  var workingLeaders: [RaftServer<S.Process>] {
-    // This runs many times per sample, so it avoids `servers`, which copies every server's state.
+  var workingLeaders: [RaftServer<S.Process>] { oncePerSample { findWorkingLeaders() } }
+
+  private func findWorkingLeaders() -> [RaftServer<S.Process>] {
     var leaders: [RaftServer<S.Process>] = []
     // A crashed server's entry stays at `Int.max`, so it counts toward no leader's majority.
     var terms = Array(repeating: Int.max, count: roster.nodes.count)
-    for store in runningProcesses {
-      terms[store.raft.id.index] = store.raft.disk.currentTerm
-      if store.raft.role == .leader { leaders.append(store.raft) }
+    for server in servers {
+      terms[server.id.index] = server.disk.currentTerm
+      if server.role == .leader { leaders.append(server) }
     }
     return leaders.filter { leader in
       leader.membership.hasQuorum {
-        canReplicate(from: leader.id, to: $0) && terms[$0.index] <= leader.disk.currentTerm
+        terms[$0.index] <= leader.disk.currentTerm && canReplicate(from: leader.id, to: $0)
       }
     }
   }
@@ -199,7 +200,9 @@ extension Simulation where S: RaftSystem {
       + (deposed.isEmpty ? "" : " \(names(deposed)) \(claim) too.")
   }
 
-  var outage: RaftOutage? {
+  var outage: RaftOutage? { oncePerSample { findOutage() } }
+
+  private func findOutage() -> RaftOutage? {
     // Whether clients can reach the leader only comes up after the first election, and with a network fault.
     if !hasEverHadLeader || hasDefaultLinks { return isLeaderless ? .noLeader : nil }
     let leaders = workingLeaders.map(\.id)

@@ -4,7 +4,7 @@ import Figures
 /// Why a cluster has no working leader, or keeps losing it. RaftAvailability.swift defines the terms.
 extension Simulation where S: RaftSystem {
   var missingMajority: Symptom? {
-    guard !isMajorityConnected, workingLeader == nil else { return nil }
+    guard workingLeader == nil, !isMajorityConnected else { return nil }
     let tallies = servers.filter(\.mayCampaign).map { server in
       server.membership.tally { areLinked(server.id, $0) }
     }
@@ -55,11 +55,10 @@ extension Simulation where S: RaftSystem {
 
   /// An election that none of its candidates can win, though they can reach a majority.
   var failedElection: Symptom? {
+    guard workingLeader == nil else { return nil }
     let servers = servers
     let contenders = servers.filter { $0.role == .candidate && canReachVoters($0) }
-    guard let term = contenders.map(\.disk.currentTerm).max(), workingLeader == nil,
-      lockstepCandidates.isEmpty
-    else { return nil }
+    guard let term = contenders.map(\.disk.currentTerm).max(), lockstepCandidates.isEmpty else { return nil }
     let candidates = contenders.filter { $0.disk.currentTerm == term }
     let ids = candidates.map(\.id)
     guard candidates.contains(where: { canWin($0, among: servers) }) else {
@@ -195,8 +194,8 @@ extension Simulation where S: RaftSystem {
 
   /// A server that has recently forced leaders to step down at least twice, and can do so again.
   var disruption: Symptom? {
-    guard runningProcesses.contains(where: { !$0.raft.observations.deposers.isEmpty }) else { return nil }
     let servers = servers
+    guard servers.contains(where: { !$0.observations.deposers.isEmpty }) else { return nil }
     let latestTerm = servers.map(\.disk.currentTerm).max() ?? 0
     let recentTerms = max(0, latestTerm - RaftThreshold.recentTermCount)...latestTerm
     let culprit = servers.first { suspect in

@@ -93,8 +93,11 @@ extension Simulation where S: RaftSystem {
         && (!hasDefaultLinks || condition(of: contact) != .up || slowed.contains(contact))
     }
     guard !clients.isEmpty, case let leaders = workingLeaders, leaders.count == 1 else { return nil }
-    let symptom = clients.compactMap { brokenPath(from: $0, toLeader: leaders[0].id) }.first
-    return symptom == nil || outage == .unreachableLeader ? nil : symptom
+    for client in clients {
+      guard let symptom = brokenPath(from: client, toLeader: leaders[0].id) else { continue }
+      return outage == .unreachableLeader ? nil : symptom
+    }
+    return nil
   }
 
   /// A client may try any server, which forwards its request to the leader. The answer comes straight back.

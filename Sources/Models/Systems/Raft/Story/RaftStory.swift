@@ -6,11 +6,12 @@ extension Narrated where Self: RaftSystem {
   static var sampleInterval: Duration { .milliseconds(20) }
   static var settlingTime: Duration { .seconds(1) }
 
+  static func isCalm(_ run: Simulation<Self>) -> Bool { run.oncePerSample { isInStep(run) } }
+
   /// Every server is running, and follows the same leader, with every entry that it has committed.
-  static func isCalm(_ run: Simulation<Self>) -> Bool {
+  private static func isInStep(_ run: Simulation<Self>) -> Bool {
     let config = run.system.config
-    guard run.hasDefaultLinks, run.roster.ids.allSatisfy({ run.condition(of: $0) == .up }),
-      run.slowedNodes.isEmpty,
+    guard run.hasDefaultLinks, run.unhealthy(among: run.roster.ids).isEmpty,
       config.heartbeatInterval <= config.electionTimeout,
       max(run.system.timePerEvent, config.sendTime) < RaftThreshold.longHandlingTime
     else { return false }
@@ -19,11 +20,11 @@ extension Narrated where Self: RaftSystem {
     var shortestLog = Int.max
     var commitIndex = 0
     for store in run.runningProcesses {
-      guard let followed = store.raft.leader, followed == leader ?? followed,
-        store.raft.disk.currentTerm == term ?? store.raft.disk.currentTerm
+      let ownTerm = store.raft.disk.currentTerm
+      guard let followed = store.raft.leader, followed == leader ?? followed, ownTerm == term ?? ownTerm
       else { return false }
       leader = followed
-      term = store.raft.disk.currentTerm
+      term = ownTerm
       shortestLog = min(shortestLog, store.raft.disk.log.count)
       commitIndex = max(commitIndex, store.raft.commitIndex)
     }

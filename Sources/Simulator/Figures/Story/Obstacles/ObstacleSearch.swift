@@ -26,6 +26,9 @@ struct ObstacleSearch {
   /// How many of a leg's messages are read, besides those in flight.
   private static let sampleSize = 3
 
+  /// How many of the latest losses are read for all legs at once.
+  private static let sharedLossCount: Int = 16
+
   private let world: any World
   private let history: FaultHistory
   private let unhealthy: [NodeID]
@@ -161,9 +164,11 @@ struct ObstacleSearch {
     let inFlight = world.inFlightMessages.map(\.name)
     let records = legs.filter { !isOnlyLossy($0) }.flatMap { leg -> [Int] in
       let sends = latest(Self.sampleSize + inFlight.count(where: leg.carries), .send, on: leg)
-      let span = (sends.first ?? world.traceCount)..<world.traceCount
-      return sends + [.receive, .lost].flatMap { world.records(matching: leg.pattern($0), in: span) }
+      guard let first = sends.first else { return [] }
+      return sends
+        + [.receive, .lost].flatMap { world.latestRecords(.max, matching: leg.pattern($0), since: first) }
     }
+    guard !records.isEmpty else { return losses }
     let events = Set(records).sorted().map(world.traceEvent)
     return losses + world.transits(among: events).filter { $0.send != nil }
   }
@@ -177,44 +182,28 @@ struct ObstacleSearch {
 
   /// Returns each leg's latest loss. Losses can be rare, so the legs share one pass over the trace.
   private func latestLosses(on legs: [Leg]) -> [Transit] {
+    guard !legs.isEmpty else { return [] }
+    func loss(at index: Int) -> Transit? { Transit(loss: world.traceEvent(index)) }
+    let pattern = EventPattern(.lost, from: legs.map(\.sender).uniqued(), to: legs.map(\.receiver).uniqued())
+    let shared = world.latestRecords(Self.sharedLossCount, matching: pattern, since: oldestRecord)
     var remaining = legs
     var found: [Transit] = []
-    for span in recentSpans where !remaining.isEmpty {
-      let pattern = EventPattern(
-        .lost, from: remaining.map(\.sender).uniqued(), to: remaining.map(\.receiver).uniqued())
-      for index in world.records(matching: pattern, in: span).reversed() {
-        guard let loss = Transit(loss: world.traceEvent(index)),
-          remaining.contains(where: { $0.carries(loss.name) })
-        else { continue }
-        found.append(loss)
-        remaining.removeAll { $0.carries(loss.name) }
-        if remaining.isEmpty { break }
-      }
+    for index in shared.reversed() {
+      guard let loss = loss(at: index), remaining.contains(where: { $0.carries(loss.name) }) else { continue }
+      found.append(loss)
+      remaining.removeAll { $0.carries(loss.name) }
+      if remaining.isEmpty { break }
     }
-    return found
+    guard shared.count == Self.sharedLossCount else { return found }
+    return found + remaining.flatMap { latest(1, .lost, on: $0) }.compactMap(loss)
   }
 
   /// Returns the indices of a leg's latest records of one kind, oldest first.
   private func latest(_ count: Int, _ kind: TraceEntry.Kind, on leg: Leg) -> [Int] {
-    var found: [Int] = []
-    for span in recentSpans where found.count < count {
-      found = world.records(matching: leg.pattern(kind), in: span) + found
-    }
-    return found.suffix(count)
+    world.latestRecords(count, matching: leg.pattern(kind), since: oldestRecord)
   }
 
-  /// The trace's recent records, newest first, in spans that double in length.
-  private var recentSpans: [Range<Int>] {
-    let oldest = max(0, world.traceCount - Self.maxAge)
-    var spans: [Range<Int>] = []
-    var end = world.traceCount
-    while end > oldest {
-      let start = max(oldest, end - (128 << spans.count))
-      spans.append(start..<end)
-      end = start
-    }
-    return spans
-  }
+  private var oldestRecord: Int { max(0, world.traceCount - Self.maxAge) }
 }
 
 extension Messages.Leg {
