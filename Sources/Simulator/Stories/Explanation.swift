@@ -95,7 +95,9 @@ package struct Explanation: Sendable {
   package var steps: [Story.Line] { agreeingWithTable(breach?.steps ?? episode.outline.lines) }
 
   /// Returns some of the episode's lines, with no tally giving a cause that the reruns contradict.
-  func agreeingWithTable(_ lines: [Story.Line]) -> [Story.Line] { lines.map { $0.sparing(sparedByTallies) } }
+  func agreeingWithTable(_ lines: [Story.Line]) -> [Story.Line] {
+    lines.map { isReasonSettled || isReason($0) ? $0.sparing(sparedByTallies) : $0 }
+  }
 
   /// Returns whether a line is the `reason`.
   package func isReason(_ line: Story.Line) -> Bool { line.entry.isSame(as: reason?.entry) }
@@ -144,7 +146,11 @@ package struct Explanation: Sendable {
     let start = episode.span.lowerBound
     let hasEarlierFaults = synopsis.interventions.contains { $0.fault?.end ?? start < start }
     let scope = hasEarlierFaults ? "This covers only what happened from \(storyTimeText(start)) on." : nil
-    let notes = [scope, whatIfs.measurementNote, hasPlus ? "+ means still growing." : nil].compactMap(\.self)
+    // The table can stop well before the playhead, and says nothing about what happens after that.
+    let end = whatIfs.span.upperBound
+    let moment = end < world.now && whatIfs.measurementNote == nil ? " at \(storyTimeText(end))" : ""
+    let legend = hasPlus ? "+ means still growing\(moment)." : nil
+    let notes = [scope, whatIfs.measurementNote, legend].compactMap(\.self)
     return notes.isEmpty ? nil : notes.joined(separator: " ")
   }
 

@@ -13,8 +13,15 @@ package struct FailureTally: Equatable, Sendable {
   private var failures: Set<RequestFailure>
   private var causes = CauseTally()
 
-  init(_ request: Operation, _ failure: RequestFailure, cause: TimeoutCause?, in roster: Roster) {
+  /// The records of the faults that were in force while any of them was open, until reruns have weighed those.
+  private var unweighedFaults: Set<Int>
+
+  init(
+    _ request: Operation, _ failure: RequestFailure, cause: TimeoutCause?, under faults: Set<Int>,
+    in roster: Roster
+  ) {
     self.roster = roster
+    unweighedFaults = faults
     sent = request.invoked...request.invoked
     clients = [request.client]
     failures = [failure]
@@ -26,20 +33,31 @@ package struct FailureTally: Equatable, Sendable {
     sent = min(sent.lowerBound, other.sent.lowerBound)...max(sent.upperBound, other.sent.upperBound)
     clients = (clients + other.clients).uniqued()
     failures.formUnion(other.failures)
+    unweighedFaults.formUnion(other.unweighedFaults)
     for share in other.causes.shares { causes.add(share) }
   }
 
   /// Stops blaming some moves, given the indices of their trace records.
-  mutating func spare(_ moves: Set<Int>) { causes.spare(moves) }
+  mutating func spare(_ moves: Set<Int>) {
+    causes.spare(moves)
+    unweighedFaults = []
+  }
 
   /// What most of them have in common, if anything.
   var mainCause: CauseTally.Share? { causes.majority(of: count) }
+
+  /// The `mainCause`, unless it takes a rerun to rule out another fault. A request can run into one fault,
+  /// and yet have been doomed by the other.
+  private var certainCause: CauseTally.Share? {
+    guard let share = mainCause, unweighedFaults.count > 1 else { return mainCause }
+    return share.cause.kinds.count == 1 && share.cause.moves.isSuperset(of: unweighedFaults) ? share : nil
+  }
 
   var text: String {
     let times = [sent.lowerBound, sent.upperBound].map(storyTimeText).uniqued()
     let period = times.count == 1 ? "at \(times[0])" : "between \(listed(times))"
     let predicate = failures.count == 1 ? failures.first?.predicate(for: count) : nil
-    let cause = mainCause.map { share in
+    let cause = certainCause.map { share in
       ", \(share.count < count ? "mostly " : "")because \(share.cause.clause(in: roster))"
     }
     return "\(counted(count, "request")) that \(roster.list(clients)) sent \(period) "

@@ -226,7 +226,9 @@ struct TraceReader: Equatable, Sendable {
       entry.timeoutCause = TimeoutCause(of: request, in: world)
       entry.text = sentence.result(because: entry.timeoutCause)
       entry.topic = "failed requests"
-      entry.tally = FailureTally(request, failure, cause: entry.timeoutCause, in: world.roster)
+      let inForce = faults.entries.filter { $0.end ?? time >= request.invoked }.map(\.move)
+      entry.tally = FailureTally(
+        request, failure, cause: entry.timeoutCause, under: Set(inForce), in: world.roster)
       return [entry]
     }
     let response = world.narrated?.response(to: request)

@@ -19,6 +19,9 @@ struct TimeoutCause: Equatable, Sendable {
   /// What it has in common with a cause that differs only in its nodes.
   var kinds: Set<Kind> { Set(parts.map(\.kind)) }
 
+  /// The records of the moves that it blames.
+  var moves: Set<Int> { Set(parts.compactMap(\.move)) }
+
   /// Fails unless that accounts for every attempt. If a server took the request and never answered, only its
   /// system can say why.
   init?(of request: Operation, in world: any World) {
