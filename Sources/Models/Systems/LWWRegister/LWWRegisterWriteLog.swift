@@ -71,10 +71,11 @@ extension LWWRegister {
       // A step writes at most one key, and the versions are ordered by key.
       guard let new = zip(after, before).first(where: { $0 != $1 })?.0 ?? after.dropFirst(before.count).first
       else { return }
-      if new.node == step.node {
-        copies[new.callNumber] = []
-      } else {
+      if new.node != step.node {
         copies[new.callNumber]?.append(step.node)
+      } else if new == step.process.recentWrites.last?.version, new != writes[step.node]?.last?.version {
+        // Otherwise, it's only getting back a write that it lost with its disk.
+        copies[new.callNumber] = []
       }
       guard let old = before.first(where: { $0.key == new.key }), old.node == step.node, old < new,
         let holders = copies.removeValue(forKey: old.callNumber), new.node != step.node,

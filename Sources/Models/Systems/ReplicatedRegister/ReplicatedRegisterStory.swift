@@ -64,6 +64,7 @@ extension ReplicatedRegister: Narrated {
           : nil
       }
     ).explaining("stale reads"),
+    .condition("timestamps start over", .notable, report: forgottenStamp).explaining("stale reads"),
     .condition("replicas are behind", .notable, report: { $0.strandedReplicas }).asDetail
       .explaining("stale reads"),
     .condition(
@@ -99,6 +100,26 @@ extension ReplicatedRegister: Narrated {
       return Symptom(
         fact: "A majority had stored \(write.quotedValue), but now \(run.names(lacking)) didn't have it, "
           + "so a read could miss it.", about: lacking)
+    }
+    return nil
+  }
+
+  /// A replica that answers alone stores every value that it stamps, so only a crash can set its stamps back.
+  @Sendable private static func forgottenStamp(in run: Simulation<Self>) -> Symptom? {
+    guard run.system.mode == .local else { return nil }
+    let values = run.replicas.flatMap { $0.disk?.values ?? [] }
+    for new in values {
+      let writer = new.stamp.node
+      let forgotten = values.first {
+        $0.key == new.key && $0.stamp.node == writer && $0.stamp > new.stamp
+          && $0.callNumber ?? .max < new.callNumber ?? .min
+      }
+      guard let forgotten, run.latestProcess(at: writer)?.disk.value(of: new.key) == new,
+        run.crashes.contains(where: { $0.node == writer })
+      else { continue }
+      return Symptom(
+        fact: "\(run.name(writer)) had forgotten \(forgotten.quotedValue) in a crash, so it gave the newer "
+          + "\(new.quotedValue) a lower timestamp.", about: [writer])
     }
     return nil
   }

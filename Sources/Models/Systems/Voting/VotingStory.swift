@@ -32,11 +32,14 @@ extension Voting: Narrated {
 
   static func role(of node: NodeID, in run: Simulation<Self>) -> String? {
     guard let voter = run.latestProcess(at: node) else { return nil }
+    let hasVoted = run.witness(Tally.self).votes[node] != nil
     return switch voter.role {
     case .winner: "had won"
     case .loser: "had lost"
     case .candidate: "was a candidate"
-    case .voter: voter.vote.map { "had voted for \(run.name($0))" } ?? "hadn't voted yet"
+    case .voter:
+      voter.vote.map { "had voted for \(run.name($0))" }
+        ?? (hasVoted ? "had forgotten its vote" : "hadn't voted yet")
     }
   }
 
@@ -100,15 +103,25 @@ extension Voting: Narrated {
       let cause = run.obstacle(toWorkOf: [favorite])?.asOutage
     else { return nil }
     return Symptom(
-      fact: "\(cause.opening), but a majority had voted for it, and each node votes only once.",
+      fact: "\(cause.opening), but a majority had voted for it, and each node votes only once."
+        + abstention(of: favorite, in: run),
       about: [favorite]
     ).citing(cause)
   }
 
   @Sendable private static func forgetfulWinner(in run: Simulation<Self>) -> Symptom? {
     run.absentWinners.first { run.condition(of: $0) == .up }.map {
-      Symptom(fact: "\(run.name($0)) had won, but forgot that when it crashed.", about: [$0])
+      Symptom(
+        fact: "\(run.name($0)) had won, but forgot that when it crashed." + abstention(of: $0, in: run),
+        about: [$0])
     }
+  }
+
+  /// Returns another sentence, if a restart can't bring a node back into the election.
+  private static func abstention(of id: NodeID, in run: Simulation<Self>) -> String {
+    let abstains =
+      run.isWiped(id) ? !run.system.rejoinsAfterWipe : run.latestProcess(at: id)?.abstains == true
+    return abstains ? " With \"Rejoin\" off, a node that has lost its disk doesn't run again." : ""
   }
 
   @Sendable private static func harmlessFault(in run: Simulation<Self>) -> Symptom? {
