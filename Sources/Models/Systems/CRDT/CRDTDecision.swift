@@ -17,7 +17,7 @@ enum CRDTDecision: Reportable {
     case .merge(let sender, _, let new, afterSilence: true):
       Telling(
         "heard again from \(sender), and then had \(new.contents)",
-        repeated: "heard again from a replica that had been silent {} times", isDetail: true)
+        repeated: "heard again {} times from a replica that had been silent", isDetail: true)
     case .merge(let sender, _, let new, afterSilence: false):
       Telling("merged an update from \(sender), and then had \(new.contents)", scope: .withoutTraffic)
     case .keepDespiteRemoval(let item):

@@ -109,7 +109,7 @@ extension ScatterGather: Narrated {
           let obstacle = run.obstacle(to: run.searchMessages), !run.isPathOpen || !run.hasWaitFromPastOutage
         else { return nil }
         return Symptom(
-          "Every search takes the same path, with no retries or standbys, and \(obstacle.clause).",
+          "The path to and from the shards has no retries or standbys, and \(obstacle.clause).",
           now: run.isPathOpen ? nil : "No new search can get an answer.",
           witness: .waited("search", over: .microseconds(SearchLog.slowThreshold)),
           stage: run.isPathOpen ? 0 : 1

@@ -58,6 +58,8 @@ package struct Impact: Equatable, Sendable {
     // A request that died with its sender isn't counted as a failure, but it didn't succeed either.
     let hasAbandoned = requests.contains { $0.status == .unknown && $0.returned == nil }
     let hasOnlyAnswers = overdueCount == 0 && !hasAbandoned && requests.contains { $0.returned != nil }
+    // A refusal can be a normal answer, but a reader would still take it for a failure.
+    let hasRefusals = requests.contains { $0.status == .refused }
     for (index, (indicator, cost)) in zip(indicators, costs).enumerated() {
       let isLevel = [.peak, .slowestRequest].contains(indicator.kind)
       if cost.count > indicator.noise, let narrated = world.narrated {
@@ -67,6 +69,7 @@ package struct Impact: Equatable, Sendable {
         told.isBrief = true
         if cost.isOngoing { briefSentences[index] = narrated.sentence(for: told, ofIndicator: index) }
       } else if cost.count == 0 || isLevel, !cost.isOngoing, hasOnlyAnswers || !indicator.readsRequests {
+        if hasRefusals, indicator.label == "failed" { continue }
         reassurances += [indicator.reassurance].compactMap(\.self)
       }
     }

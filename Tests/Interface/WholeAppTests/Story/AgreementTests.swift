@@ -29,9 +29,21 @@ import Testing
   @Test func `a tally doesn't blame a fault without which most of its requests still fail`() throws {
     let explanation = try explain(
       "replicated-kv", "1s partition n1 | rest; 2s crash n3; 4500ms heal; until 6s")
-    try #require(explanation.episode.lines.contains { $0.tally != nil && $0.text.contains("n3 was down") })
+    let unweighed = try #require(explanation.episode.lines.first { $0.tally != nil })
+    try #require(unweighed.sparing([]).text.contains("n3 was down"))
     let tally = try #require(explanation.steps.first { $0.tally != nil })
     #expect(tally.text.hasSuffix("because n1 was cut off."), "\(tally.text)")
+  }
+
+  @Test(arguments: [
+    ("1s partition n1 | rest; 2s crash n3; 4500ms heal", false), ("1s crash n1", true),
+    ("1s crash n2; 1s crash n3", true),
+  ])
+  func `without reruns, a tally gives a cause only if no other fault could be it`(
+    faults: String, hasCause: Bool
+  ) throws {
+    let tally = try #require(try lines("replicated-kv", "\(faults); until 6s").first { $0.tally != nil })
+    #expect(tally.text.contains("because") == hasCause, "\(tally.text)")
   }
 
   @Test func `a tally keeps faults that each did their share`() throws {
@@ -82,6 +94,49 @@ import Testing
     let texts = try lines("truetime", "500ms isolate north; 2200ms heal; until 2500ms").map(\.text)
     #expect(texts.contains { $0.hasPrefix("north") && $0.contains("raised its ballot") })
     #expect(texts.contains { $0.hasPrefix("west stopped") && $0.contains("north's higher ballot") })
+  }
+
+  // MARK: Wiped disks
+
+  @Test func `a write that comes back to a wiped replica isn't in conflict with the next one`() throws {
+    let script = "1570ms crash A wipe; 1580ms crash B; 2620ms restart A; 2630ms restart B; until 4s"
+    let told = ToldRun(unexplained: try run("lww-register", "0s set stamp version; \(script)"))
+    #expect(!told.tracker.entries.contains { $0.text.contains("without seeing") })
+    #expect(EpisodeList(told.tracker, in: told.world).latest.impact.costs[0].count == 0)
+  }
+
+  @Test func `a node that lost its vote isn't said never to have voted`() throws {
+    let script = "0s set rejoin off; 2s crash n1 wipe; 3s restart n1; 3500ms isolate n1; until 5s"
+    let texts = try lines("voting", script).map(\.withRoles.text)
+    #expect(texts.contains { $0.hasSuffix("which had forgotten its vote.") }, "\(texts)")
+    #expect(try #require(explain("voting", script).reason).text.contains("Rejoin"))
+    #expect(
+      !(try lines("voting", "0s set rejoin off; 2s crash n1; until 3s").contains {
+        $0.text.contains("run again")
+      }))
+  }
+
+  @Test(arguments: [" wipe", ""]) func `timestamps that start over are told`(crash: String) throws {
+    let script = "0s set mode local; 1600ms crash n1\(crash); 2900ms restart n1; until 4s"
+    let isTold = try lines("replicated-register", script).contains { $0.text.contains("a lower timestamp") }
+    #expect(isTold == !crash.isEmpty)
+  }
+
+  // MARK: Claims about the users
+
+  @Test(arguments: [("g-counter", false), ("pn-counter", true)])
+  func `no request is said not to have failed beside a refused one`(type: String, isReassuring: Bool) throws {
+    let told = ToldRun(unexplained: try run("crdt", "0s set type \(type); 1s cut n3>n1; until 5s"))
+    try #require(told.world.history.contains { $0.status == .refused } != isReassuring)
+    let remarks = EpisodeList(told.tracker, in: told.world).latest.impact.remarks
+    #expect(remarks.contains("No request failed.") == isReassuring)
+  }
+
+  @Test(.long) func `a client whose replies are lost isn't said to be unable to reach the leader`() throws {
+    let told = ToldRun(
+      unexplained: try run("raft-membership", "10ms fire n2 election; 1s cut n2>west; until 2s"))
+    let harm = try #require(EpisodeList(told.tracker, in: told.world).latest.impact.harms.first)
+    #expect(harm.hasPrefix("No client could get an answer"), "\(harm)")
   }
 
   // MARK: Folding and dates

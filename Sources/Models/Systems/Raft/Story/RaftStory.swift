@@ -54,7 +54,7 @@ extension Indicator where S: RaftSystem {
     } sentence: { cost, run in
       if run.commits.startTime == nil { return "No leader was ever elected." }
       return cost.subjects.contains(RaftOutage.unreachableLeader.rawValue)
-        ? "No client could reach a working leader \(cost.forHowLong)."
+        ? "No client could get an answer from a working leader \(cost.forHowLong)."
         : "The cluster had no working leader \(cost.forHowLong)."
     }
   }
