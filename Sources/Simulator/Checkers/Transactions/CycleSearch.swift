@@ -117,6 +117,9 @@ struct CycleSearch {
   }
 
   private let graph: DependencyGraph
+  /// The nodes that are in a cycle of any kind. Usually there are none, which saves searching the whole graph
+  /// again for each pattern.
+  private let nodesInCycles: [Int]
   /// The value of `round` when each vertex was last visited. This avoids clearing the arrays between
   /// searches.
   private var lastVisitRounds: [Int]
@@ -131,6 +134,8 @@ struct CycleSearch {
 
   init(_ graph: DependencyGraph) {
     self.graph = graph
+    let components = StronglyConnectedComponents(graph, allowedKinds: .all, forbidsAdjacentRW: false)
+    nodesInCycles = (0..<graph.nodeCount).filter(components.mayBeInCycle)
     let vertexCount = graph.nodeCount * CyclePattern.MatchState.count
     lastVisitRounds = [Int](repeating: 0, count: vertexCount)
     parents = [Int](repeating: 0, count: vertexCount)
@@ -144,9 +149,9 @@ struct CycleSearch {
     steps = 0
     let forbidsAdjacentRW = pattern.shape == .singleRW || pattern.shape == .nonadjacentRW
     let components = StronglyConnectedComponents(
-      graph, allowedKinds: pattern.allowedKinds, forbidsAdjacentRW: forbidsAdjacentRW)
+      graph, among: nodesInCycles, allowedKinds: pattern.allowedKinds, forbidsAdjacentRW: forbidsAdjacentRW)
     var best: [Hop]?
-    for source in 0..<graph.transactionCount where components.mayBeInCycle(source) {
+    for source in nodesInCycles where source < graph.transactionCount && components.mayBeInCycle(source) {
       if steps > maxSteps || bounds.hasTimedOut() { return .timedOut(best) }
       if let cycle = findCycle(from: source, pattern, components, shorterThan: best?.count ?? .max) {
         best = cycle

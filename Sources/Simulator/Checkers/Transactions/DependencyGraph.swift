@@ -20,6 +20,7 @@ struct DependencyGraph {
     /// Combined with `ww` or `rw` when the version order was inferred from real time alone.
     static let inferredFromTime = Kind(rawValue: 32)
     static let data: Kind = [.ww, .wr, .rw]
+    static let all: Kind = Kind(rawValue: .max)
   }
 
   /// The details needed to explain an edge. Fields that don't apply are -1.

@@ -23,14 +23,27 @@ struct StronglyConnectedComponents {
   private var visitCount = 0
 
   /// Finds the components of the subgraph formed by the allowed kinds of edge.
-  init(_ graph: DependencyGraph, allowedKinds: DependencyGraph.Kind, forbidsAdjacentRW: Bool) {
+  ///
+  /// - Parameter nodes: The only nodes that could be in a cycle, if that's known. Component 0 then stands for
+  ///   each of the others.
+  init(
+    _ graph: DependencyGraph, among nodes: [Int]? = nil, allowedKinds: DependencyGraph.Kind,
+    forbidsAdjacentRW: Bool
+  ) {
     self.graph = graph
     self.allowedKinds = allowedKinds
     self.forbidsAdjacentRW = forbidsAdjacentRW
     let vertexCount = graph.nodeCount * (forbidsAdjacentRW ? 2 : 1)
-    componentIDs = [Int](repeating: -1, count: vertexCount)
-    lowLinks = [Int](repeating: -1, count: vertexCount)
-    for vertex in 0..<vertexCount where lowLinks[vertex] < 0 { search(from: vertex) }
+    componentIDs = [Int](repeating: 0, count: vertexCount)
+    lowLinks = [Int](repeating: 0, count: vertexCount)
+    if nodes != nil { sizes = [1] }
+    let nodes = nodes ?? Array(0..<graph.nodeCount)
+    let vertices = forbidsAdjacentRW ? nodes.flatMap { [2 * $0, 2 * $0 + 1] } : nodes
+    for vertex in vertices {
+      componentIDs[vertex] = -1
+      lowLinks[vertex] = -1
+    }
+    for vertex in vertices where lowLinks[vertex] < 0 { search(from: vertex) }
     stack = []
     path = []
     lowLinks = []
