@@ -26,6 +26,10 @@ package struct CheckedCondition: Hashable, Sendable {
   /// Whether it depends on the run's history, so that its evaluator must observe every event.
   package var needsTrace: Bool { !temporalTerms.isEmpty }
 
+  /// Whether finding its value is unlikely to build a table. What depends on the run's history is already
+  /// known by then. Checking such conditions first can save checking the others.
+  package var isQuickToCheck: Bool { tables.isEmpty || needsTrace }
+
   /// The keys whose linearizability it asks about.
   var linearizedKeys: [String] {
     temporalTerms.compactMap { if case .linearizable(let key) = $0.kind { key } else { nil } }

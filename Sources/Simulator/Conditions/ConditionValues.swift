@@ -42,11 +42,14 @@ extension Value {
     }
   }
 
-  private var isPresent: Bool { self != .none }
+  var isTrue: Bool { if case .bool(true) = self { true } else { false } }
+  private var isPresent: Bool { if case .none = self { false } else { true } }
 
   /// Whether the values are equal, allowing an integer to equal a decimal and a vector clock to equal a list.
   func isEquivalent(to other: Value) -> Bool {
     switch (self, other) {
+    case (.text(let a), .text(let b)): return a == b
+    case (.int(let a), .int(let b)): return a == b
     case (.list(let a), .list(let b)):
       return a.count == b.count && zip(a, b).allSatisfy { $0.isEquivalent(to: $1) }
     case (.clock(let a), .list(let b)), (.list(let b), .clock(let a)):

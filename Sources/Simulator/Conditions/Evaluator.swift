@@ -82,8 +82,7 @@ package struct Evaluator: Equatable, Sendable {
   package func holds(
     in world: any World, learnerState: LearnerState = LearnerState(), runs: (any RunProvider)? = nil
   ) -> Bool {
-    value(in: world, learnerState: learnerState, runs: runs) == .bool(true)
-      && !condition.skipsReads(of: world)
+    value(in: world, learnerState: learnerState, runs: runs).isTrue && !condition.skipsReads(of: world)
   }
 
   /// Whether the condition is false for the rest of the run, because it requires something that's settled,
@@ -197,6 +196,9 @@ struct TemporalState: Equatable, Sendable {
 }
 
 /// A single evaluation of a condition against one state of the world. It fetches each table at most once.
+///
+/// This runs after every event, and isn't optimized in a debug build. There, a `while` loop over indices is
+/// several times as fast as `for` or `contains`, so that's what the common terms use.
 struct Evaluation {
   let condition: CheckedCondition
   var states: [TemporalState]
@@ -232,14 +234,14 @@ struct Evaluation {
     if let cachedRows = tables[index] { return cachedRows }
     let name = condition.tables[index]
     let fetchedRows =
-      ConditionScope.isClaimTable(name)
+      condition.readsLearnerState && ConditionScope.isClaimTable(name)
       ? learnerState.claims.filter { $0.claim.tableName == name }.map(\.row)
       : world.rows(of: name, columns: condition.columns[index]) ?? []
     tables[index] = fetchedRows
     return fetchedRows
   }
 
-  mutating func isTrue(_ term: Term) -> Bool { value(term) == .bool(true) }
+  mutating func isTrue(_ term: Term) -> Bool { value(term).isTrue }
 
   private mutating func passes(_ filter: Term?) -> Bool {
     guard let filter else { return true }
@@ -248,41 +250,58 @@ struct Evaluation {
 
   mutating func value(_ term: Term) -> Value {
     stepCount += 1
-    if isOverBudget { return .none }
+    if stepCount >= maxSteps { return .none }
     switch term {
     case .constant(let value): return value
-    case .field(let level, let index): return level < rows.count ? cell(index, of: rows[level]) : .none
+    case .field(let level, let index): return level < rows.count ? rows[level].cell(index) : .none
+    case .global(let name): return world.global(name) ?? .none
+    case .or(let items): return .bool(isAny(of: items, true))
+    case .and(let items): return .bool(!isAny(of: items, false))
+    case .binary(let op, let a, let b): return value(a).applying(op, with: value(b))
+    case .query(let quantifier, let selection): return query(quantifier, selection)
     case .nodeField(let node, let table, let nameColumn, let field):
-      let nodeName = value(node)
-      let row = self.table(table).first { cell(nameColumn, of: $0) == nodeName }
-      return row.map { cell(field, of: $0) } ?? .none
+      let name = value(node)
+      return self.table(table).first { $0.cell(nameColumn) == name }?.cell(field) ?? .none
+    default: return value(ofRarer: term)
+    }
+  }
+
+  /// Evaluates terms in order, until one's truth is `truth`. Returns whether there's such a term.
+  private mutating func isAny(of terms: [Term], _ truth: Bool) -> Bool {
+    var index = 0
+    while index < terms.count, isTrue(terms[index]) != truth { index += 1 }
+    return index < terms.count
+  }
+
+  /// These are apart from `value` because every call pays for the local variables of all of its cases.
+  private mutating func value(ofRarer term: Term) -> Value {
+    switch term {
+    case .constant, .field, .global, .or, .and, .binary, .query, .nodeField: return value(term)
     case .linkField(let from, let to, let table, let field):
       let endpoints = [value(from), value(to)]
       let row = self.table(table).first { Array($0.prefix(2)) == endpoints }
-      return row.map { cell(field, of: $0) } ?? .none
-    case .global(let name): return world.global(name) ?? .none
+      return row?.cell(field) ?? .none
     case .parameter(let name): return world.parameters.first { $0.name == name }?.value ?? .none
     case .now: return .time(world.now - .zero)
     case .seed: return .int(Int(truncatingIfNeeded: world.setup.seed))
     case .did, .goal, .tries, .idle: return learnerValue(term)
     case .list(let items): return .list(items.map { value($0) })
-    case .or(let items): return .bool(items.contains { isTrue($0) })
-    case .and(let items): return .bool(items.allSatisfy { isTrue($0) })
     case .not(let inner): return negated(value(inner))
     case .isNil(let inner): return .bool(value(inner) == .none)
     case .negative(let inner): return value(inner).negated
     case .magnitude(let inner): return value(inner).magnitude
-    case .binary(let op, let a, let b): return value(a).applying(op, with: value(b))
     case .happenedBefore(let a, let b): return value(a).happenedBefore(value(b)).map(Value.bool) ?? .none
     case .concurrent(let a, let b):
       let a = value(a)
       let b = value(b)
       guard let isBefore = a.happenedBefore(b), let isAfter = b.happenedBefore(a) else { return .none }
       return .bool(!isBefore && !isAfter && a != b)
-    case .query(let quantifier, let selection): return query(quantifier, selection)
     case .aggregate(let aggregate, let inner, let selection, let zero):
       var values: [Value] = []
-      forEachMatch(in: selection) { values.append($0.value(inner)) }
+      forEachMatch(in: selection) { evaluation in
+        values.append(evaluation.value(inner))
+        return true
+      }
       return aggregate.result(of: values, zero: zero)
     case .temporal(let index):
       let kind = condition.temporalTerms[index].kind
@@ -296,8 +315,6 @@ struct Evaluation {
     case .inRun(let run, let inner): return runs?.finalValue(of: inner, inRunNamed: run) ?? .none
     }
   }
-
-  private func cell(_ index: Int, of row: [Value]) -> Value { index < row.count ? row[index] : .none }
 
   /// Returns the logical negation. Negating a missing value yields a missing value.
   private func negated(_ value: Value) -> Value {
@@ -315,60 +332,50 @@ struct Evaluation {
     }
   }
 
-  /// Calls `body` for each row or pair that passes the filter, with those rows pushed on the stack.
-  private mutating func forEachMatch(
-    in selection: RowSelection, _ body: (inout Evaluation) -> Void
-  ) {
+  /// Calls `body` for each row or pair that passes the filter, with those rows pushed on the stack, for as
+  /// long as it returns true.
+  private mutating func forEachMatch(in selection: RowSelection, _ body: (inout Evaluation) -> Bool) {
     let allRows = table(selection.table)
-    let depth = rows.count
-    defer { rows.removeLast(rows.count - depth) }
-    for (i, row) in allRows.enumerated() {
-      if isOverBudget { return }
-      rows.append(row)
+    let count = allRows.count
+    let outerRows = rows
+    let depth = outerRows.count
+    defer { rows = outerRows }
+    rows.append([])
+    if selection.isPair { rows.append([]) }
+    var first = 0
+    while first < count, stepCount < maxSteps {
+      rows[depth] = allRows[first]
       if selection.isPair {
-        for (j, other) in allRows.enumerated() where i != j && !isOverBudget {
-          rows.append(other)
-          if passes(selection.filter) { body(&self) }
-          rows.removeLast()
+        for second in 0..<count where second != first && stepCount < maxSteps {
+          rows[depth + 1] = allRows[second]
+          if passes(selection.filter), !body(&self) { return }
         }
-      } else if passes(selection.filter) {
-        body(&self)
+      } else if passes(selection.filter), !body(&self) {
+        return
       }
-      rows.removeLast()
+      first += 1
     }
   }
 
   private mutating func query(_ quantifier: Quantifier, _ selection: RowSelection) -> Value {
-    if quantifier == .any || quantifier == .no {
-      return .bool(hasMatch(in: selection) == (quantifier == .any))
-    }
+    // One match decides `any` and `no`.
+    let isCount = if case .count = quantifier { true } else { false }
     var count = 0
-    forEachMatch(in: selection) { _ in count += 1 }
-    return .int(count)
-  }
-
-  /// Whether any row or pair passes the filter. Stops at the first match.
-  private mutating func hasMatch(in selection: RowSelection) -> Bool {
-    let allRows = table(selection.table)
-    guard let filter = selection.filter else { return allRows.count > (selection.isPair ? 1 : 0) }
-    let depth = rows.count
-    defer { rows.removeLast(rows.count - depth) }
-    for (i, row) in allRows.enumerated() {
-      if isOverBudget { return false }
-      rows.append(row)
-      if selection.isPair {
-        for (j, other) in allRows.enumerated() where i != j && !isOverBudget {
-          rows.append(other)
-          if isTrue(filter) { return true }
-          rows.removeLast()
-        }
-      } else if isTrue(filter) {
-        return true
-      }
-      rows.removeLast()
+    forEachMatch(in: selection) { _ in
+      count += 1
+      return isCount
     }
-    return false
+    return switch quantifier {
+    case .any: .bool(count > 0)
+    case .no: .bool(count == 0)
+    case .count: .int(count)
+    }
   }
+}
+
+extension [Value] {
+  /// Returns a row's value in a column, which is missing if the row is too short.
+  fileprivate func cell(_ column: Int) -> Value { column < count ? self[column] : .none }
 }
 
 extension [Evaluator] {

@@ -180,6 +180,8 @@ private struct VariationSearch {
 
   private var puzzle: Puzzle
   private var eventsLeft = RecoverySearch.maxEvents
+  /// The game after some of the attempt's steps and then some passes, by how many there are of each.
+  private var waits: [[Int]: HeadlessGame] = [:]
 
   init(in puzzle: Puzzle) {
     self.puzzle = puzzle
@@ -236,11 +238,25 @@ private struct VariationSearch {
 
   private mutating func firstWin(among variations: [Variation]) -> Variation.Change? {
     for variation in variations where eventsLeft > 0 && !Cancellation.isRequested {
-      let (game, isComplete) = variation.play(maxEvents: eventsLeft)
+      let (game, isComplete) = afterWait(in: variation).play(maxEvents: eventsLeft)
       let eventCount = game.session.world.eventCount - variation.opening.session.world.eventCount
       eventsLeft -= max(eventCount, RecoverySearch.minEventsPerPlaythrough)
       if isComplete, game.verdict == .won { return variation.change }
     }
     return nil
+  }
+
+  /// Returns what's left of a variation after the passes that it starts with. Each delay of a move is one
+  /// turn longer than the last, so most of them have already been played.
+  private mutating func afterWait(in variation: Variation) -> Variation {
+    var game = variation.opening
+    let passes = variation.ending.prefix { $0 == .run }
+    for index in passes.indices {
+      let key = [variation.opening.steps.count, index + 1]
+      if let played = waits[key] { game = played } else { game.take(.run) }
+      waits[key] = game
+    }
+    return Variation(
+      change: variation.change, opening: game, ending: Array(variation.ending[passes.count...]))
   }
 }

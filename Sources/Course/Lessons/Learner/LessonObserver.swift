@@ -19,6 +19,7 @@ struct LessonObserver: Observer {
 
   /// One evaluator for each part of the goal.
   var parts: [Evaluator]
+  private let checkingOrder: [Int]
   /// The cached result of each goal part that queries other runs, and nil for the other parts. Such queries
   /// replay those runs, so they're evaluated in `update` rather than after every event.
   var crossRunResults: [Bool?]
@@ -34,6 +35,7 @@ struct LessonObserver: Observer {
 
   init(goal: Goal?, watches: [Watch], learnerState: LearnerState) {
     parts = goal?.parts.map { Evaluator($0.condition) } ?? []
+    checkingOrder = goal?.checkingOrder ?? []
     crossRunResults = parts.map { $0.condition.readsOtherRuns ? false : nil }
     watchers = watches.map(Watcher.init)
     setbacks = SetbackDetector(goal)
@@ -88,8 +90,16 @@ struct LessonObserver: Observer {
       resultsAtSetback = partResults(in: world)
       return
     }
-    guard parts.indices.allSatisfy({ holds($0, in: world) }) else { return }
+    for part in checkingOrder where !holds(part, in: world) { return }
     goalPosition = Position(world.now, eventCount: world.eventsAtNow)
+  }
+}
+
+extension Goal {
+  /// The indices of the parts, starting with those that are quick to check. One that fails settles it.
+  var checkingOrder: [Int] {
+    let isQuick = parts.map(\.condition.isQuickToCheck)
+    return parts.indices.filter { isQuick[$0] } + parts.indices.filter { !isQuick[$0] }
   }
 }
 

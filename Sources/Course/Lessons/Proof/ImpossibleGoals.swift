@@ -166,9 +166,7 @@ struct GoalObserver: Observer {
   private var setupCommandsLeft: Int
 
   init(_ goal: Goal, learnerState: LearnerState, setupCommandCount: Int) {
-    // Temporal conditions are cheap to check, so they go first and short-circuit the others.
-    let conditions = goal.parts.map(\.condition)
-    parts = (conditions.filter(\.needsTrace) + conditions.filter { !$0.needsTrace }).map { Evaluator($0) }
+    parts = goal.checkingOrder.map { Evaluator(goal.parts[$0].condition) }
     setbacks = SetbackDetector(goal)
     self.learnerState = learnerState
     setupCommandsLeft = setupCommandCount
