@@ -34,7 +34,7 @@ struct AssignmentCommand: ParsableCommand {
   }
 
   func run() throws {
-    let assignment = try Assignment(reading: file, lessons: screen.lessons)
+    var assignment = try Assignment(reading: file, lessons: screen.lessons)
     let ids = assignment.lessons.map(\.header.id)
     let item = item.map { name in
       assignment.lessons.first { !ids.contains(name) && $0.header.formerIDs.contains(name) }?.header.id
@@ -51,13 +51,15 @@ struct AssignmentCommand: ParsableCommand {
         "\(quotedForMessage(item)) isn't part of this assignment (\(truncatedList(items)))")
     }
     let student = id.lowercased()
-    let seeds = concurrentMap(ids.count) { assignment.seed(of: student, in: assignment.lessons[$0]) }
+    let seeds = StudentSeeds(of: student, in: assignment)
+    assignment.seedReceipts = seeds.receipts
     let path = assignment.submissionName(for: student)
     let coursework = Coursework(
-      assignment, student: student, seeds: seeds, handInPath: path,
+      assignment, student: student, seeds: seeds.values, handInPath: path,
       command: "netsplit assignment \(shellQuoted(file)) --id \(student)")
     let files = UserFiles(environment: ProcessInfo.processInfo.environment, coursework: coursework)
     guard files.createFolders() else { throw ExitStatus.cannotOpen.error(files.unavailableReason) }
+    seeds.save()
     if plain, !Self.isHosted { list(assignment, for: student) }
     let warning = status ? nil : prepare(coursework, of: assignment, files: files)
     OpenAssignment(student: student, file: file).save()

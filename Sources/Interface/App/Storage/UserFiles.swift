@@ -25,6 +25,15 @@ package struct UserFiles: Sendable {
   /// Returns the path of the file that caches a hosted student's points in an assignment.
   package func pointsPath(forHandout name: String) -> String { "\(stateFolder)/points-\(name)" }
 
+  /// Returns the path of the file that remembers which seeds a student got in an assignment.
+  package func seedsPath(of student: String, in assignment: String) -> String {
+    stateFolder + Self.subfolder(of: student, in: assignment) + "/seeds"
+  }
+
+  private static func subfolder(of student: String, in assignment: String) -> String {
+    "/\(StateItem.assignments.rawValue)/\(assignment)/\(student)"
+  }
+
   /// A file or folder in the state folder. The raw value is its name.
   package enum StateItem: String, CaseIterable, Sendable {
     case progress, recordings, failures, log, assignments
@@ -65,7 +74,7 @@ package struct UserFiles: Sendable {
     }
     self.environment = environment
     seat = HostedSeat(environment: environment)
-    let subfolder = coursework.map { "/\(StateItem.assignments.rawValue)/\($0.assignment)/\($0.student)" }
+    let subfolder = coursework.map { Self.subfolder(of: $0.student, in: $0.assignment) }
     stateFolder = path(of: .state) + (subfolder ?? "")
     configurationPath = path(of: .configuration) + "/config"
     // A folder that has been deleted has no path, and mustn't be taken for the root.

@@ -53,6 +53,21 @@ import Testing
     _ = try open("netsplit", until: "Free play")
   }
 
+  @Test func `seeds are found once, with progress, and again if their file is edited`() throws {
+    func showsProgress() throws -> Bool {
+      let pty = try Pty(shell("exec \(command) --status"), environment: home.environment)
+      try pty.wait(forText: "Your points so far")
+      _ = try pty.exitStatus()
+      return String(decoding: pty.received, as: UTF8.self).contains("Preparing your version")
+    }
+    #expect(try showsProgress())
+    #expect(try !showsProgress())
+    let seeds = "state/netsplit/assignments/week/ada/seeds"
+    try run("cp \(seeds) original; echo 1 > \(seeds)")
+    #expect(try showsProgress())
+    try run("cmp \(seeds) original")
+  }
+
   @Test func `a better win from another computer is kept`() throws {
     try run("\(command) two-down --plain; mv week-ada.submission better; rm -r state", win)
     #expect(try run("\(command) two-down --plain", ["freeze n3"] + win).output.contains("solved in 3 moves"))

@@ -25,6 +25,9 @@ package struct Assignment: Sendable {
   /// In the order of the file.
   package private(set) var items: [AssignedItem] = []
   package private(set) var withholdsSolutions = false
+  /// What earlier searches for a student's seeds found, so that their own computer needn't search again. It's
+  /// empty for whoever grades the work. See `receipt(for:of:in:)`.
+  package var seedReceipts: [String] = []
   /// Knows the drills, which are incidents and interviews. Without it, none can be assigned.
   let drillJudge: (any DrillJudge)?
 
@@ -199,10 +202,10 @@ package struct Assignment: Sendable {
   ///   proof, which saves seconds. Earlier candidates are still checked, so that a student can't pick
   ///   whichever one suits someone else's moves.
   package func seed(of student: String, in lesson: Lesson, claimed: UInt64? = nil) -> UInt64 {
-    // Use the oldest id, so that renaming a lesson changes nobody's seed.
-    let oldestID = lesson.header.allIDs[0]
-    let seed = candidateSeeds(of: student, inLesson: oldestID).first { seed in
+    let known = knownSeed(of: student, in: lesson)
+    let seed = candidateSeeds(of: student, in: lesson).first { seed in
       if seed == claimed { return true }
+      if let known { return seed == known }
       let seeded = lesson.seeded(seed)
       // `Proof` runs the lesson to check what it claims, and an empty range of seeds skips its random
       // searches. `isSolvable` goes first because it's much faster, and rules out most of the same seeds.
@@ -210,6 +213,29 @@ package struct Assignment: Sendable {
         && Proof.findings(for: seeded, seeds: 0..<0).allSatisfy(\.holds)
     }
     return seed ?? lesson.scenario.seed
+  }
+
+  /// Returns the seed that one of `seedReceipts` stands for, if any does.
+  package func knownSeed(of student: String, in lesson: Lesson) -> UInt64? {
+    guard !seedReceipts.isEmpty else { return nil }
+    return (candidateSeeds(of: student, in: lesson) + [lesson.scenario.seed]).first {
+      seedReceipts.contains(receipt(for: $0, of: student, in: lesson))
+    }
+  }
+
+  /// Returns a record that the search has chosen a seed.
+  ///
+  /// It's a hash of the seed and of everything that the search depends on. So one that's been edited, copied
+  /// from a friend or left over from another version stands for no seed at all.
+  package func receipt(for seed: UInt64, of student: String, in lesson: Lesson) -> String {
+    let version = LessonVersion(of: lesson)
+    let facts = [name, Self.canonical(student), version.release, version.hash, "\(seed)"]
+    return RecordingText.digestText(Digest(lines: facts).value)
+  }
+
+  private func candidateSeeds(of student: String, in lesson: Lesson) -> [UInt64] {
+    // Use the oldest id, so that renaming a lesson changes nobody's seed.
+    candidateSeeds(of: student, inLesson: lesson.header.allIDs[0])
   }
 
   func candidateSeeds(of student: String, inLesson id: String) -> [UInt64] {

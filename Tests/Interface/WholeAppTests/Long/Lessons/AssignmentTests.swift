@@ -224,6 +224,30 @@ import Testing
     }
   }
 
+  @Test func `a receipt saves the search, and no other text stands for a seed`() throws {
+    var lesson = assignment.lessons[0]
+    let own = assignment.seed(of: "ada", in: lesson)
+    let receipt = assignment.receipt(for: own, of: "ada", in: lesson)
+    let candidates = assignment.candidateSeeds(of: "ada", inLesson: lesson.header.id)
+    var remembering = assignment
+    for seed in candidates {
+      let friends = assignment.receipt(for: seed, of: "bob", in: lesson)
+      remembering.seedReceipts += ["\(seed)", RecordingText.digestText(seed), friends]
+    }
+    for digit in "0123456789abcdef" where digit != receipt.last {
+      remembering.seedReceipts.append("\(receipt.dropLast())\(digit)")
+    }
+    #expect(remembering.knownSeed(of: "ada", in: lesson) == nil)
+    #expect(remembering.seed(of: "ada", in: lesson) == own)
+
+    remembering.seedReceipts = [receipt]
+    // A search would now fail on every seed.
+    lesson.scenario = lesson.scenario.starting(with: .fault(.crash(NodeID(2), .plain)))
+    #expect(remembering.seed(of: "ada", in: lesson) == own)
+    lesson.steps[0].sourceHash += 1
+    #expect(remembering.seed(of: "ada", in: lesson) == lesson.scenario.seed)
+  }
+
   @Test func `a pipe, a device, a folder and a huge file are damaged`() throws {
     try #require(mkfifo(home.folder + "/pipe", 0o600) == 0)
     let rows =
