@@ -325,8 +325,8 @@ package struct Session: Sendable {
     let nearest = snapshots.last { !target.precedes($0.position) }
     // Never skip ahead to a snapshot when there's an observer, since the snapshot's copy of the observer may
     // have missed calls to `updateObserver`.
-    let skipAheadThreshold = driver.observer == nil ? driver.world.eventCount : .max
-    if target.precedes(driver.position) || nearest.world.eventCount > skipAheadThreshold {
+    let skipAheadThreshold = driver.observer == nil ? driver.workCount : .max
+    if target.precedes(driver.position) || nearest.workCount > skipAheadThreshold {
       driver = nearest
     }
     // A time that was read from a node's own clock can be before the start.
@@ -341,7 +341,7 @@ package struct Session: Sendable {
   /// - Returns: The number of events that had to be replayed.
   package func replay(_ copy: inout WorldDriver?, to instant: Instant) -> Int {
     let nearest = snapshots.last { $0.world.now < instant }
-    if copy?.world.eventCount ?? -1 < nearest.world.eventCount {
+    if copy?.workCount ?? -1 < nearest.workCount {
       copy = nearest
       copy?.observer = nil
     }
@@ -366,10 +366,11 @@ package struct Session: Sendable {
       if Cancellation.interrupts(after: max(stepCount, driver.world.eventCount - firstEvent)) { break }
       stepCount += 1
       let nextOffer = SnapshotStore.nextOffer(after: driver)
-      if !driver.fastForward(commands, before: target, maxEvents: min(maxEvents, nextOffer)) {
+      let batchEnd = driver.world.eventCount + nextOffer - driver.workCount
+      if !driver.fastForward(commands, before: target, maxEvents: min(maxEvents, batchEnd)) {
         if !driver.step(commands, limit: target) { break }
       }
-      if driver.world.eventCount >= nextOffer {
+      if driver.workCount >= nextOffer {
         snapshots.offer(driver)
         didReach(now)
       }

@@ -3,7 +3,8 @@ import Engine
 /// The snapshots that a session rewinds to, oldest first. The first one is from before any event.
 ///
 /// Close snapshots make rewinding quick, but cost time and memory. When they outgrow their budget, they're
-/// thinned out, except near the playhead, and a stretch gets its snapshots back when it's replayed.
+/// thinned out, except near the playhead, and a stretch gets its snapshots back when it's replayed. Here, a
+/// request or a command counts as an event, since it takes as long to replay.
 struct SnapshotStore: Sendable {
   /// The snapshots of a branch that the session has left, so that undo or redo needn't simulate it again.
   private struct ParkedBranch {
@@ -60,24 +61,24 @@ struct SnapshotStore: Sendable {
 
   // MARK: Taking snapshots
 
-  /// Returns the event count at which a run should next be passed to `offer`.
+  /// Returns the `workCount` at which a run should next be passed to `offer`.
   static func nextOffer(after driver: WorldDriver) -> Int {
     let interval = driver.observer == nil ? minInterval : min(minInterval, maxObservedInterval)
-    return (driver.world.eventCount / interval + 1) * interval
+    return (driver.workCount / interval + 1) * interval
   }
 
   /// Keeps a snapshot of the run, unless there's one shortly before it.
   mutating func offer(_ driver: WorldDriver) {
     let world = driver.world
-    let index = count { $0.world.eventCount <= world.eventCount }
+    let index = count { $0.workCount <= driver.workCount }
     let previous = all[index - 1].world
-    let gap = world.eventCount - previous.eventCount
+    let gap = driver.workCount - all[index - 1].workCount
     let isOverdue = gap >= (driver.observer == nil ? Self.maxInterval : Self.maxObservedInterval)
     let isCheap = world.now - previous.now >= Self.minSpacing && gap > world.stateBytes / Self.bytesPerEvent
     guard isOverdue || isCheap else { return }
     all.insert(driver, at: index)
     bytes += driver.bytes
-    if bytes > Self.maxBytes { thin(sparing: world.eventCount) }
+    if bytes > Self.maxBytes { thin(sparing: driver.workCount) }
     dropParkedBranches()
   }
 
@@ -88,9 +89,8 @@ struct SnapshotStore: Sendable {
       spacing += spacing / 2
       var kept = [first]
       for snapshot in all.dropFirst().dropLast() {
-        let eventCount = snapshot.world.eventCount
-        let distance = min(abs(eventCount - playhead), Self.maxInterval)
-        let gap = eventCount - kept[kept.count - 1].world.eventCount
+        let distance = min(abs(snapshot.workCount - playhead), Self.maxInterval)
+        let gap = snapshot.workCount - kept[kept.count - 1].workCount
         if gap > spacing * distance / Self.maxInterval { kept.append(snapshot) }
       }
       all = kept + [last]
@@ -122,9 +122,9 @@ struct SnapshotStore: Sendable {
   /// Brings back the snapshots of a branch, if they're still parked.
   mutating func restore(_ branch: Branches) {
     guard let index = parked.lastIndex(where: { $0.commands == branch.commands }) else { return }
-    let eventCount = last.world.eventCount
+    let workCount = last.workCount
     let returning = parked.remove(at: index).snapshots.filter {
-      $0.world.eventCount > eventCount && $0.position.precedes(branch.end)
+      $0.workCount > workCount && $0.position.precedes(branch.end)
     }
     all += returning
     assert(all.areInOrder, "A parked branch has to continue the one that it was left for.")
@@ -146,7 +146,5 @@ extension WorldDriver {
 
 extension [WorldDriver] {
   fileprivate var bytes: Int { reduce(0) { $0 + $1.bytes } }
-  fileprivate var areInOrder: Bool {
-    zip(self, dropFirst()).allSatisfy { $0.world.eventCount <= $1.world.eventCount }
-  }
+  fileprivate var areInOrder: Bool { zip(self, dropFirst()).allSatisfy { $0.workCount <= $1.workCount } }
 }

@@ -47,6 +47,10 @@ package struct WorldDriver: Sendable {
 
   package var position: Position { Position(world.now, eventCount: world.eventsAtNow) }
 
+  /// How much there is to replay from the start: the events, the commands and the workload's requests. A node
+  /// that answers by itself can serve any number of requests without an event.
+  var workCount: Int { world.eventCount + scriptIndex + commandIndex + requestNumber }
+
   /// The scripted commands that haven't been executed yet.
   package var remainingScript: [Timed<Command>] { Array(script[scriptIndex...]) }
 
