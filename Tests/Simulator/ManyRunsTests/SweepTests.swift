@@ -103,6 +103,29 @@ extension Sweep {
       ])
   }
 
+  @Test(arguments: [
+    ("raft", "set workload off", "failed", false), ("raft", "set workload off", "delayed", false),
+    ("raft", "set workload off", "no_leader", true), ("raft", "", "failed", true),
+    ("rpc", "set workload off", "slowest", false), ("rpc", "set workload off", "duplicates", false),
+    ("rpc", "", "duplicates", true), ("scatter-gather", "link all loss 100%", "latency", false),
+    ("quorum-kv", "at 1s set workload off; at 1500ms crash n1", "stale_reads", false),
+    ("quorum-kv", "", "stale_reads", true),
+    ("chandy-lamport", "set workload off; at 1s op oslo pay bern 1", "bad_audits", false),
+    ("chandy-lamport", "", "coins_lost", true), ("web-tiers", "set workload off", "stalled", false),
+    ("web-tiers", "", "stalled", true), ("cdn", "set workload off", "hit_ratio", false),
+    ("cdn", "set workload off", "worst_wait", false),
+    ("consistent-hashing", "set workload off", "lost", true),
+  ])
+  func `a zero takes something to measure`(
+    _ system: String, _ lines: String, _ name: String, _ isMeasured: Bool
+  ) throws {
+    let run = try busyRun(system, lines.split(separator: "; ").map(String.init))
+    let sweep = try Sweep(run, "seed", "1", until: 3).finished()
+    let result = try #require(sweep.points.first?.runs.first)
+    try #require(result.gap == nil)
+    #expect(try result.readings[sweep.measure(named: name)].amount == (isMeasured ? 0 : nil))
+  }
+
   @Test func `it never flatters`() throws {
     let dead = try busyRun("raft", ["at 1s crash leader", "at 1s link all loss 100%"])
     let sweep = try Sweep(dead, "seed", "1", until: 5).finished()

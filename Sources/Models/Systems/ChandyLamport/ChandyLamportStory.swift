@@ -11,7 +11,8 @@ extension ChandyLamport: Narrated {
       return request.isAcknowledged && request.output != .int(run.totalCoins)
     } sentence: { cost, _ in
       "\(counted(cost.count, "audit")) didn't add up to what the bank started with."
-    },
+    }
+    .judging(.kind("audit")),
     .failedRequests(),
     .slowestRequest(normal: normalAuditTime),
   ]

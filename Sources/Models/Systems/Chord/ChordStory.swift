@@ -6,7 +6,8 @@ extension Chord: Narrated {
     .requests(
       "wrong owner",
       where: { request, run in run.witness(ChordLookups.self)[request]?.missedOwner(in: run) != nil },
-      sentence: wrongOwners),
+      sentence: wrongOwners
+    ).judging(.kind("lookup")),
     .time(
       "broken for", while: { !ChordNode.misled(among: $0.runningProcesses).isEmpty },
       sentence: { cost, _ in "At least one node had the wrong successor \(cost.forHowLong)." }),

@@ -10,7 +10,8 @@ extension Forum: Narrated {
     .requests("stale reads", where: missesOldWrite) { cost, _ in
       "\(counted(cost.count, "read")) returned stale data, missing a write that was over "
         + "\(abbreviated(usualLag)) old."
-    },
+    }
+    .judging(.reads),
     .failedRequests { writes, run in writes.count { !run.origins(of: $0).isEmpty } },
     .delayedRequests(over: .milliseconds(50)),
   ]

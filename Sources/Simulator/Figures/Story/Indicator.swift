@@ -36,6 +36,13 @@ public struct IndicatorSchema: Equatable, Sendable {
   /// How its readings make up the cost of a span.
   public enum Kind: Sendable { case requests, slowestRequest, time, counter, losses, peak, outcome }
 
+  /// The only successful requests that an indicator judges.
+  public enum Scope: Equatable, Sendable {
+    case reads
+    /// Those that start with this word.
+    case kind(String)
+  }
+
   /// A column's heading, in lowercase, and no more than 12 characters long.
   public let label: String
   public let kind: Kind
@@ -47,6 +54,9 @@ public struct IndicatorSchema: Equatable, Sendable {
 
   /// What to say if it came to nothing.
   public fileprivate(set) var reassurance: String?
+
+  /// Nil unless it's about only some of the requests. A run without any of those says nothing about it.
+  public fileprivate(set) var scope: Scope?
 
   /// Whether it's read whenever a request ends, instead of at every sample.
   public var readsRequests: Bool { kind == .requests || kind == .slowestRequest }
@@ -76,6 +86,13 @@ public struct Indicator<S: System>: Sendable {
   public func otherwise(_ reassurance: String) -> Indicator {
     var indicator = self
     indicator.schema.reassurance = reassurance
+    return indicator
+  }
+
+  /// Returns the indicator, declared to be about only some of the requests.
+  public func judging(_ scope: IndicatorSchema.Scope) -> Indicator {
+    var indicator = self
+    indicator.schema.scope = scope
     return indicator
   }
 
@@ -119,6 +136,7 @@ public struct Indicator<S: System>: Sendable {
     } sentence: { cost, _ in
       "\(counted(cost.count, "read")) returned stale data."
     }
+    .judging(.reads)
   }
 
   /// Measures the longest that a successful request took.

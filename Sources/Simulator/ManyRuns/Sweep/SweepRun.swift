@@ -82,15 +82,17 @@ package struct SweepRun: Sendable {
       case .worstLatency: time(tally.worstLatency)
       case .messagesPerRequest: ratio(messageCount, tally.servedCount)
       case .messageRate: Reading(amount: Double(messageCount) / seconds)
-      // Without a read that can be judged, finding no stale ones proves nothing.
-      case .indicator(let index, _)
-      where measure.id == "stale_reads" && costs[index].count == 0 && world.reasonReadsAreUnchecked != nil:
-        Reading()
       case .indicator(let index, let schema): Reading(costs[index], of: schema, numbered: index, in: world)
       case .metric(let name) where name.contains("p99") && tally.servedCount < Self.minRequestsForP99:
         Reading()
       case .metric(let name): Reading(world.global(name) ?? .none)
       }
+    }
+    let measured = MeasuredSpan(
+      world: world, start: span.lowerBound, tally: tally, messageCount: messageCount)
+    for (index, measure) in measures.enumerated()
+    where readings[index].amount == 0 && !measured.supportsZero(of: measure) {
+      readings[index] = Reading()
     }
   }
 }

@@ -16,7 +16,8 @@ extension TrueTime: Narrated {
       let staleCount = cost.requests.count { run.witness(Anomalies.self).staleAudits.contains($0) }
       let tallies = [(staleCount, "returned a stale snapshot"), (cost.count - staleCount, "didn't add up")]
       return listed(tallies.filter { $0.0 > 0 }.map { "\(counted($0, "read")) \($1)" }) + "."
-    },
+    }
+    .judging(.kind("audit")),
     .time(
       "down for", affected: { run in Shard.allCases.filter { !run.isAvailable($0) }.map(\.description) },
       sentence: { cost, _ in
