@@ -16,6 +16,14 @@ struct NoteFile: Sendable {
   private var isCopy: Bool = false
   /// The notes that we know it has.
   private var saved: [RunNote]
+  /// The learner's files, if this is one of their recordings. Others among them may have the same notes.
+  private var files: UserFiles?
+
+  init(ownAt path: String, with notes: [RunNote]) {
+    self.path = path
+    saved = notes
+    isOwn = true
+  }
 
   init(_ path: String, with notes: [RunNote], files: UserFiles) {
     self.path = path
@@ -26,6 +34,7 @@ struct NoteFile: Sendable {
     isOwn =
       folder.lastComponent == recordings.lastComponent
       && folder.starts(with: recordings.removingLastComponent())
+    if isOwn { self.files = files }
   }
 
   /// Returns where the notes went, if that isn't where the recording was, or why they couldn't be saved.
@@ -33,8 +42,10 @@ struct NoteFile: Sendable {
     do {
       try TextFile.requireRegularFile(path)
       if isOwn { try rewrite(with: notes) } else { try copy(with: notes) }
+      let edit = NoteEdit(from: saved, to: notes)
       saved = notes
-      return isCopy ? "Saved in a copy that you can send: \(printablePath(path).asLiteralMarkup)" : nil
+      if isCopy { return "Saved in a copy that you can send: \(printablePath(path).asLiteralMarkup)" }
+      return edit?.apply(toRecordingsAt: files?.listRecordings().map(\.path) ?? []).problem
     } catch {
       return "The note isn't saved: \(error). Once that's fixed, edit any note to try again."
     }
@@ -56,7 +67,7 @@ struct NoteFile: Sendable {
     isCopy = true
   }
 
-  private func rewrite(with notes: [RunNote]) throws {
+  func rewrite(with notes: [RunNote]) throws {
     let file = try FileDescriptor.open(path, .readOnly, options: .closeOnExec)
     defer { try? file.close() }
     do { try file.lock() } catch {

@@ -57,14 +57,8 @@ extension RunController {
   mutating func writeNote(_ text: String, in view: String) -> CommandOutcome {
     let (run, now) = (session.run, session.now)
     let old = notebook.note(at: now, in: run)
-    // The player changes the very file that the note came from.
-    let hasEarlierCopy = !isReplay && old.map { notebook.inherits($0) } == true
-    let removal: StatusText = "To delete that, replay it and empty the note there."
     guard !text.isEmpty else {
       notebook.write(nil, at: now, in: run)
-      if hasEarlierCopy {
-        return .message("Deleted the note here, but the earlier recording keeps its copy.", hint: removal)
-      }
       let caption = cues.contains { $0.time == now } ? " The caption is part of the scenario's file." : ""
       return .message(old == nil ? "There's no note here to delete.\(caption)" : "Deleted the note.")
     }
@@ -81,9 +75,6 @@ extension RunController {
       isKeptByLearner = true
       mainLine.moveHere()
       keepRunInRecording()
-    }
-    if hasEarlierCopy {
-      return .message("Changed the note here, but the earlier recording keeps its copy.", hint: removal)
     }
     let advice: StatusText = "\(key: .nextNote) and \(key: .previousNote) present the notes."
     return .message(

@@ -121,15 +121,28 @@ struct Recorder {
   mutating func append(_ lines: [String], of play: inout PlayScreen) {
     write(lines, of: &play)
     write(notes: noteTaker.words.outcomeLines(of: play))
-    if writer?.runNotes != play.controller.notebook.notes {
-      writer?.runNotes = play.controller.notebook.notes
-      writer?.write([], isWorthSaving: true)
-    }
+    if writer?.runNotes != play.controller.notebook.notes { save(play.controller.notebook) }
     // The outcome of a long task would replace our message.
     guard !play.hasLongTask else { return }
     if !play.isAnimating || !lines.isEmpty { retryWrites() }
     if let news = checkWrites() { play.status = news }
     play.isAutosaveFailing = isBehind
+  }
+
+  private mutating func save(_ notebook: Notebook) {
+    let edit = NoteEdit(from: writer?.runNotes ?? [], to: notebook.notes)
+    writer?.runNotes = notebook.notes
+    writer?.write([], isWorthSaving: true)
+    guard let edit else { return }
+    // A note from this sitting can only be in the files that it has rolled over from.
+    let isInherited = edit.outdated.contains(where: notebook.inherits)
+    let paths = isInherited ? files.listRecordings().map(\.path) : savedPaths
+    let (copyCount, problem) = edit.apply(toRecordingsAt: paths.filter { $0 != writer?.file?.path })
+    if let problem {
+      writer?.notice = problem
+    } else if isInherited, copyCount == 0 {
+      writer?.notice = "Saved here. A recording that isn't one of your own keeps its copy of the note."
+    }
   }
 
   private mutating func write(_ newLines: [String], of play: inout PlayScreen) {

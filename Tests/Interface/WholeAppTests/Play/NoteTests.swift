@@ -83,15 +83,57 @@ import Testing
     #expect(try desk.play.status.contains("our solution") && desk.play.controller.notebook.notes.isEmpty)
   }
 
-  @Test func `deleting a note after continuing says that the earlier recording has it`() throws {
-    desk.note("secret")
-    let path = try desk.path
+  /// Quits, and then continues a recording at the time of its note.
+  private func resume(_ path: String) throws {
     try desk.install(nil)
     try desk.app.resume(path)
     desk.press("")
-    desk.run("seek 500ms", "note \"\"")
-    #expect(try desk.play.status.contains("the earlier recording keeps its copy"))
-    #expect(try desk.play.controller.notebook.notes.isEmpty)
+    desk.run("seek 500ms")
+  }
+
+  private func count(of text: String) throws -> Int {
+    try desk.home.files.listRecordings().count { try TextFile(reading: $0.path).text.contains(text) }
+  }
+
+  @Test func `editing or deleting a note after continuing reaches every earlier copy`() throws {
+    // The same run, in another sitting, has a note of its own at the same time.
+    desk.note("unrelated")
+    try desk.install(nil)
+    try desk.app.openIdle(system: "raft")
+    desk.run("seek 500ms")
+    desk.note("secret")
+    for _ in 0..<2 { try resume(desk.path) }
+    try #require(try count(of: "secret") == 3)
+    desk.note("private")
+    #expect(try count(of: "secret") == 0 && count(of: "private") == 3)
+    desk.note("")
+    #expect(try count(of: "private") == 0 && count(of: "unrelated") == 1)
+    #expect(try desk.play.status.contains("Deleted the note."))
+    for entry in desk.home.files.listRecordings() {
+      #expect(try desk.app.recording(at: entry.path).damage == nil)
+    }
+  }
+
+  @Test func `deleting a note in the player reaches its copies too`() throws {
+    desk.note("secret")
+    try resume(desk.path)
+    desk.app.close()
+    try #require(try count(of: "secret") == 2)
+    var recording = try desk.recording
+    let notice = recording.save([])
+    #expect(notice == nil)
+    #expect(try count(of: "secret") == 0)
+  }
+
+  @Test func `someone else's recording keeps its note, and the status says so`() throws {
+    desk.note("secret")
+    desk.app.close()
+    let path = desk.home.folder + "/sent.netsplit"
+    try FileManager.default.moveItem(atPath: desk.path, toPath: path)
+    try resume(path)
+    desk.note("")
+    #expect(try count(of: "secret") == 0 && TextFile(reading: path).text.contains("secret"))
+    #expect(try desk.play.status.contains("keeps its copy"))
   }
 
   @Test func `a recording can have only so many notes`() throws {

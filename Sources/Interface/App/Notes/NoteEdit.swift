@@ -1,0 +1,39 @@
+import Engine
+import Lessons
+import Sessions
+
+/// The notes that have just been changed or deleted.
+///
+/// Continuing a recording copies its notes into the new one. They're still the same notes, so an edit has to
+/// reach every copy, or text that the learner took back would live on in a file that they might send.
+struct NoteEdit {
+  /// The notes as they were.
+  let outdated: [RunNote]
+  private let current: [RunNote]
+
+  /// Fails if notes have only been added.
+  init?(from old: [RunNote], to new: [RunNote]) {
+    outdated = old.filter { !new.contains($0) }
+    current = new
+    if outdated.isEmpty { return nil }
+  }
+
+  /// Makes the same edit in whichever of some recordings have a copy.
+  ///
+  /// - Returns: How many had one, and what to tell the learner if any still does.
+  func apply(toRecordingsAt paths: [String]) -> (copyCount: Int, problem: String?) {
+    let lines = outdated.map(\.line)
+    var result: (copyCount: Int, problem: String?) = (0, nil)
+    for path in paths {
+      guard let file = try? TextFile(reading: path, allowsPartialLastLine: true) else { continue }
+      let copies = zip(outdated, lines).filter { file.lines.contains($1) }.map(\.0)
+      guard !copies.isEmpty else { continue }
+      result.copyCount += 1
+      let replacements = current.filter { copies.contains(where: $0.hasPlace) }
+      do { try NoteFile(ownAt: path, with: copies).rewrite(with: replacements) } catch {
+        result.problem = "\(printablePath(path).asLiteralMarkup) still has the old note: \(error)."
+      }
+    }
+    return result
+  }
+}
