@@ -51,11 +51,7 @@ package struct Board {
   // MARK: Space
 
   /// Keeps labels, lines and messages out of an area.
-  mutating func reserve(_ area: Rect) {
-    for y in area.y..<area.maxY {
-      for x in area.x..<area.maxX { reserve(Point(x, y)) }
-    }
-  }
+  mutating func reserve(_ area: Rect) { occupancy.update(area) { $0.isReserved = true } }
 
   mutating func reserve(_ cell: Point) { occupancy[cell].isReserved = true }
 
@@ -64,14 +60,11 @@ package struct Board {
 
   func isFree(_ area: Rect) -> Bool { area.isEmpty || occupancy.hasRoom(for: area, over: .anything) }
 
-  /// Returns whether a cell is free and has no text in it, not even text that a label may replace.
-  func isOpen(_ cell: Point) -> Bool { isFree(cell) && content(at: cell) != .text }
-
-  /// Returns whether a cell is free and has nothing in it.
-  func isEmpty(_ cell: Point) -> Bool { isFree(cell) && content(at: cell) == .empty }
-
-  /// Returns whether a cell holds an arrowhead or a cut, which lines and messages leave visible.
-  func isMarker(_ cell: Point) -> Bool { content(at: cell) == .arrowhead || content(at: cell) == .cut }
+  // In a debug build, a mutating method copies the board to call one of these. So the methods that draw
+  // cell by cell ask `occupancy` instead.
+  func isOpen(_ cell: Point) -> Bool { occupancy[cell].isOpen }
+  func isEmpty(_ cell: Point) -> Bool { occupancy[cell].isEmpty }
+  func isMarker(_ cell: Point) -> Bool { occupancy[cell].isMarker }
 
   func content(at cell: Point) -> Occupancy.Content { occupancy[cell].content }
 
@@ -128,7 +121,7 @@ package struct Board {
   mutating func put(
     _ scalar: Unicode.Scalar, _ style: Style, at cell: Point, as content: Occupancy.Content = .shape
   ) {
-    guard isOpen(cell) else { return }
+    guard occupancy[cell].isOpen else { return }
     canvas[cell] = Cell(scalar, style)
     occupancy[cell] = Occupancy.Occupant(content: content, isLit: isDrawingLit)
   }
@@ -188,20 +181,17 @@ package struct Board {
   /// pass behind everything but other dots and the background.
   mutating func plot(_ dots: UInt8, _ style: Style, at cell: Point, as content: Occupancy.Content) {
     let existing = occupancy[cell]
-    guard isEmpty(cell) || isFree(cell) && (existing.dots != 0 || existing.content == .background) else {
-      return
-    }
+    guard !existing.isReserved, existing.dots != 0 || existing.isEmpty || existing.content == .background
+    else { return }
     let dots = existing.dots | dots
     put(theme.glyphs == .braille ? DotCanvas.scalar(for: dots) : "·", style, at: cell, as: content)
     occupancy[cell].dots = dots
   }
 
   private mutating func record(_ content: Occupancy.Content, in area: Rect) {
-    for y in area.y..<area.maxY {
-      for x in area.x..<area.maxX {
-        let cell = Point(x, y)
-        occupancy[cell] = Occupancy.Occupant(content: content, isReserved: !isFree(cell), isLit: isDrawingLit)
-      }
+    let isLit = isDrawingLit
+    occupancy.update(area) {
+      $0 = Occupancy.Occupant(content: content, isReserved: $0.isReserved, isLit: isLit)
     }
   }
 
@@ -353,10 +343,12 @@ package struct Board {
   @discardableResult
   mutating func wire(through corners: [Point], style: Style? = nil, isDashed: Bool = false) -> [Point] {
     let cells = Wire.cells(through: corners)
-    for (index, cell) in cells.enumerated() where isFree(cell) && !isMarker(cell) {
-      let arms = occupancy[cell].arms.union(Wire.arms(at: index, of: cells)).extendingLooseEnd
-      put(
-        arms.scalar(for: theme.glyphs, isDashed: isDashed), style ?? theme.style(.wire), at: cell, as: .line)
+    let style = style ?? theme.style(.wire)
+    for (index, cell) in cells.enumerated() {
+      let existing = occupancy[cell]
+      if existing.isReserved || existing.isMarker { continue }
+      let arms = existing.arms.union(Wire.arms(at: index, of: cells)).extendingLooseEnd
+      put(arms.scalar(for: theme.glyphs, isDashed: isDashed), style, at: cell, as: .line)
       occupancy[cell].arms = arms
       occupancy[cell].isDashed = isDashed
     }
@@ -366,10 +358,13 @@ package struct Board {
   /// Adds one cell of a wire to any that's there. Like dots, it passes behind everything but other lines.
   mutating func join(_ arms: Wire.Arms, _ style: Style, at cell: Point, as content: Occupancy.Content) {
     let existing = occupancy[cell]
-    guard isFree(cell), [.empty, .background, .line].contains(existing.content) else { return }
+    switch existing.content {
+    case .empty, .background, .line: if existing.isReserved { return }
+    default: return
+    }
     let arms = existing.arms.union(arms)
     // A cross would look like a junction, so one wire passes over the other.
-    let shown = arms == [.horizontal, .vertical] ? .vertical : arms
+    let shown = arms == .cross ? .vertical : arms
     let isBehind = content == .background && existing.content == .line
     let scalar = shown.scalar(for: theme.glyphs, isDashed: false)
     put(scalar, isBehind ? canvas[cell].style : style, at: cell, as: isBehind ? .line : content)

@@ -33,11 +33,25 @@ struct Occupancy {
     var isLit = false
 
     /// The neighbors that a wire in this cell connects to.
-    var arms: Wire.Arms = []
+    var arms: Wire.Arms = Wire.Arms(rawValue: 0)
     var isDashed = false
 
     /// The braille pattern of any dots in this cell.
     var dots: UInt8 = 0
+
+    /// Whether it's free and has no text in it, not even text that a label may replace.
+    var isOpen: Bool { if case .text = content { false } else { !isReserved } }
+
+    /// Whether it's free and has nothing in it.
+    var isEmpty: Bool { if case .empty = content { !isReserved } else { false } }
+
+    /// Whether it holds an arrowhead or a cut, which lines and messages leave visible.
+    var isMarker: Bool {
+      switch content {
+      case .arrowhead, .cut: true
+      default: false
+      }
+    }
   }
 
   /// What a label may be written over. Every case but `border` also allows empty cells.
@@ -71,17 +85,36 @@ struct Occupancy {
     set { if bounds.contains(cell) { occupants[cell.y * bounds.width + cell.x] = newValue } }
   }
 
+  /// Changes the occupant of each of an area's cells that's on the board.
+  ///
+  /// Every frame comes through here for each cell of each card. In a debug build, `while` does that several
+  /// times as fast as `for`.
+  mutating func update(_ area: Rect, _ change: (inout Occupant) -> Void) {
+    let area = area.intersection(bounds)
+    var y = area.y
+    while y < area.maxY {
+      var index = y * bounds.width + area.x
+      let end = index + area.width
+      while index < end {
+        change(&occupants[index])
+        index += 1
+      }
+      y += 1
+    }
+  }
+
   /// Returns whether a label could cover `area` and `margin` more columns on each side. The margins may hang
   /// off the board.
   func hasRoom(for area: Rect, over cover: Cover, margin: Int = 0) -> Bool {
     guard bounds.encloses(area) else { return false }
-    let columns = max(0, area.x - margin)..<min(bounds.maxX, area.maxX + margin)
+    let endX = min(bounds.maxX, area.maxX + margin)
     for y in area.y..<area.maxY {
-      guard columns.allSatisfy({ cover.allows(self[Point($0, y)]) }) else { return false }
+      var x = max(0, area.x - margin)
+      while x < endX, cover.allows(occupants[y * bounds.width + x]) { x += 1 }
+      guard x >= endX else { return false }
+      guard case .background = cover else { continue }
       let ends = [Point(area.x - 1, y), Point(area.maxX, y)]
-      if cover == .background, ends.contains(where: { bounds.contains($0) && self[$0].isReserved }) {
-        return false
-      }
+      if ends.contains(where: { bounds.contains($0) && self[$0].isReserved }) { return false }
     }
     return true
   }

@@ -8,11 +8,17 @@ enum Wire {
 
     static let horizontal: Arms = [Heading.left.arm, Heading.right.arm]
     static let vertical: Arms = [Heading.up.arm, Heading.down.arm]
+    static let cross: Arms = [.horizontal, .vertical]
 
     /// The character for each combination of arms, indexed by its raw value.
     private static let rounded = Array("────│╯╰┴│╮╭┬│┤├┼".unicodeScalars)
     private static let square = Array("────│┘└┴│┐┌┬│┤├┼".unicodeScalars)
     private static let heavy = Array("┃━━━┃┛┗━┃┓┏━┃┫┣┃".unicodeScalars)
+
+    // These run for each cell of each wire, and `OptionSet`'s own versions are slow in a debug build.
+    static func == (a: Arms, b: Arms) -> Bool { a.rawValue == b.rawValue }
+    func union(_ other: Arms) -> Arms { Arms(rawValue: rawValue | other.rawValue) }
+    func isSubset(of other: Arms) -> Bool { union(other) == other }
 
     /// The character that shows these arms in a wall.
     var heavyScalar: Unicode.Scalar { Self.heavy[Int(rawValue)] }
@@ -61,9 +67,13 @@ enum Wire {
   /// Returns the arms of one cell of a path. A path that ends where it starts is a loop.
   static func arms(at index: Int, of cells: [Point]) -> Arms {
     let cell = cells[index]
+    func arm(to neighbor: Int) -> Arms {
+      guard neighbor >= 0, neighbor < cells.count, let heading = Heading(from: cell, to: cells[neighbor])
+      else { return Arms(rawValue: 0) }
+      return heading.arm
+    }
     let isLoopStart = index == 0 && cell == cells.last
-    let neighbors = [isLoopStart ? cells.count - 2 : index - 1, index + 1].filter(cells.indices.contains)
-    return Arms(neighbors.compactMap { Heading(from: cell, to: cells[$0])?.arm })
+    return arm(to: isLoopStart ? cells.count - 2 : index - 1).union(arm(to: index + 1))
   }
 }
 
