@@ -471,8 +471,8 @@ package struct Menu: Screen {
     lab?.resize(to: size, theme: theme)
   }
 
-  private func pane(theme: Theme) -> MenuPane {
-    var pane = MenuPane(view, picture: preview?.pane(theme: theme), theme: theme)
+  private func pane(theme: Theme, cache: DiagramCache = DiagramCache()) -> MenuPane {
+    var pane = MenuPane(view, picture: preview?.pane(theme: theme, cache: cache), theme: theme)
     pane.recordings = openRecordings.map { RecordingsPane(list: $0, theme: theme) }
     if searchResults != nil { pane.soughtWords = soughtWords }
     if showsOnlyPassages {
@@ -483,13 +483,14 @@ package struct Menu: Screen {
   }
 
   package func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
+    cache.startFrame()
     let rect = Rect(canvas.size)
     if let card {
       CardPane(card.card, offset: card.offset, status: statusText, theme: theme).draw(on: &canvas, in: rect)
     } else if let lab {
       lab.pane(status: statusText, theme: theme).draw(on: &canvas, in: rect)
     } else {
-      pane(theme: theme).draw(on: &canvas, in: rect)
+      pane(theme: theme, cache: cache).draw(on: &canvas, in: rect)
     }
   }
 }

@@ -105,19 +105,23 @@ struct MenuPreview: Sendable {
     return result
   }
 
-  func pane(theme: Theme) -> any Pane {
-    guard case .ready(let run) = state else { return PreviewPane(run: nil, theme: theme) }
-    return PreviewPane(run: run, theme: theme)
+  /// The run as it is now, or nil until it has loaded.
+  var world: (any World)? { if case .ready(let run) = state { run.session.world } else { nil } }
+
+  func pane(theme: Theme, cache: DiagramCache) -> any Pane {
+    PreviewPane(world: world, theme: theme, cache: cache)
   }
 }
 
 /// Draws a run's stage, or leaves its place empty while the run is loading.
 private struct PreviewPane: Pane {
-  let run: RunController?
+  let world: (any World)?
   let theme: Theme
+  let cache: DiagramCache
 
   func draw(on canvas: inout Canvas, in rect: Rect) {
-    guard let run else { return }
-    StagePane(previewOf: run.session.world, theme: theme).draw(on: &canvas, in: rect)
+    guard let world else { return }
+    let backdrop = cache.backdrop(of: StagePane(previewOf: world, theme: theme), in: rect)
+    backdrop.draw(world.inFlightMessages, on: &canvas)
   }
 }

@@ -40,7 +40,7 @@ extension PlayScreen {
   /// Whether a panel is still catching up with a long run.
   var isLoadingPanels: Bool {
     !controller.mode.isComparing
-      && (storyController.isWorking || controller.isStoryBehind || workspace.isLoading(in: context))
+      && (storyController.isWorking || controller.isStoryBehind || workspace.isLoading)
   }
   /// Whether the screen shows an explanation, and the keys act on it.
   var isExplaining: Bool {

@@ -115,7 +115,9 @@ extension PlayScreen {
   /// The nodes and clients that the arrows and the digits select.
   var selectableNodes: [NodeID] {
     // The services of the learner's programs appear as they're called.
-    world.hasPrograms ? world.idsInUse : selectionState.cast.ids.filter { $0.index < roster.count }
+    if world.hasPrograms { return world.idsInUse }
+    let count = roster.count
+    return selectionState.cast.ids.filter { $0.index < count }
   }
 
   /// The nodes and clients that menus list.
@@ -124,7 +126,7 @@ extension PlayScreen {
   /// The digits that select up to nine of them. If the nodes' names differ only in a final digit, as in P0
   /// to P7, each gets its own. A zero starts the run over, so P0 takes a spare one, as the clients do.
   var nodeNumbers: [NodeID: Int] {
-    let ids = selectableNodes
+    let (ids, roster) = (selectableNodes, roster)
     var numbers: [NodeID: Int] = [:]
     if Set(roster.nodes.map { $0.dropLast() }).count == 1 {
       for id in ids where !roster.isClient(id) {

@@ -10,10 +10,14 @@ struct AppView {
 
   /// Returns the next frame, reusing as much of the previous one as possible.
   func frame(_ size: Size, reusing cache: inout FrameCache) -> Canvas {
-    if !jobs.isRunning, screens.isAnimating, let play = screens.top as? PlayScreen,
-      let frame = cache.updatedFrame(of: play, size: size, theme: theme)
-    {
-      return frame
+    if !jobs.isRunning, screens.isAnimating {
+      let frame: Canvas? =
+        switch screens.top {
+        case let play as PlayScreen: cache.updatedFrame(of: play, size: size, theme: theme)
+        case let menu as Menu: cache.updatedFrame(of: menu, size: size)
+        default: nil
+        }
+      if let frame { return frame }
     }
     var canvas = Canvas(size)
     let keys = cache.keys(of: screens.top, isAnimating: screens.isAnimating)

@@ -7,6 +7,8 @@ package struct EventLoop {
   private static let maxTick = Duration.milliseconds(250)
   /// How late a frame may be before a high speed is held down.
   private static let maxLag = Duration.milliseconds(70)
+  /// How far apart frames are while they only show how some work is going. Any more would slow it down.
+  private static let progressInterval: Duration = .milliseconds(200)
   private static let filePollInterval = Duration.milliseconds(250)
   private static let jobPollInterval = Duration.milliseconds(5)
   /// How often a lesson gets the chance to offer a hint to an idle learner.
@@ -38,6 +40,7 @@ package struct EventLoop {
   /// Unlike `idleTime`, this ignores whether a run is playing, since an abandoned one costs the most.
   private var lastInput: ContinuousClock.Instant
   private var lastIteration: ContinuousClock.Instant
+  private var lastFrame: ContinuousClock.Instant
   private var lastFileCheck: ContinuousClock.Instant
   private var lastPress: ContinuousClock.Instant
   /// Nil unless the screen has been playing ever since.
@@ -105,28 +108,14 @@ package struct EventLoop {
     let now = clock()
     lastInput = now
     lastIteration = now
+    lastFrame = now
     lastFileCheck = now
     lastPress = now
   }
 
   /// Draws a frame if one is needed, waits for a key, advances the run, and handles the keys.
   mutating func iterate(_ app: inout App, on terminal: inout some Terminal) -> Exit? {
-    if needsFrame {
-      terminal.setMouseReporting(app.settings.isMouseEnabled)
-      // No set of colors is legible on every background, so instead of guessing, we bring our own.
-      terminal.setPaintsBackground(!knowsBackground && app.settings.theme == nil)
-      // A screen that has just opened doesn't know the window's size, and may play without a key.
-      app.resize(to: terminal.size)
-      var frame = app.frame(terminal.size)
-      // A dialog may cover the nodes, and then it would move along with them.
-      let hasDialog = app.play?.overlay != nil || app.screens.hasDialog
-      let mayGlide = app.settings.isMotionSmooth && !hasDialog && !app.isInMenu
-      glide.apply(to: &frame, drawnWith: app.frameCache.diagram, isAllowed: mayGlide)
-      needsFrame = !terminal.show(frame) || glide.isMoving
-      doublePresses.observe(app.screen, at: clock())
-      if app.jobs.queuedKeys.isEmpty { typeAhead.observe(app.screens) }
-      frameTime = (frameTime * 3 + min(clock() - lastIteration, Self.maxTick)) / 4
-    }
+    if needsFrame { draw(&app, on: &terminal) }
     let timeLeft = idleLimit.map { max(.zero, $0 - (clock() - lastInput)) }
     let limits = [timeout(for: app), timeLeft, app.autosaver.retryDelay]
     let key = terminal.nextKey(within: limits.compactMap(\.self).min())
@@ -162,9 +151,32 @@ package struct EventLoop {
       // Work for at most one frame interval, so that the progress shows and Esc is noticed.
       repeat { app.doPendingWork() } while app.hasPendingWork && clock() - now < frameInterval
       app.updateScreen { $0.record(workTime: clock() - now) }
-      needsFrame = true
+      if !app.hasPendingWork || clock() - lastFrame >= Self.progressInterval { needsFrame = true }
     }
     return handleKeys(startingWith: key, in: &app, on: &terminal)
+  }
+
+  private mutating func draw(_ app: inout App, on terminal: inout some Terminal) {
+    terminal.setMouseReporting(app.settings.isMouseEnabled)
+    // No set of colors is legible on every background, so instead of guessing, we bring our own.
+    terminal.setPaintsBackground(!knowsBackground && app.settings.theme == nil)
+    // A screen that has just opened doesn't know the window's size, and may play without a key.
+    app.resize(to: terminal.size)
+    var frame = app.frame(terminal.size)
+    if app.isInMenu {
+      // The nodes of a run mustn't set out from where the menu's preview had them.
+      glide = Glide()
+    } else {
+      // A dialog may cover the nodes, and then it would move along with them.
+      let hasDialog = app.play?.overlay != nil || app.screens.hasDialog
+      let mayGlide = app.settings.isMotionSmooth && !hasDialog
+      glide.apply(to: &frame, drawnWith: app.frameCache.diagram, isAllowed: mayGlide)
+    }
+    needsFrame = !terminal.show(frame) || glide.isMoving
+    lastFrame = clock()
+    doublePresses.observe(app.screen, at: lastFrame)
+    if app.jobs.queuedKeys.isEmpty { typeAhead.observe(app.screens) }
+    frameTime = (frameTime * 3 + min(lastFrame - lastIteration, Self.maxTick)) / 4
   }
 
   private mutating func tick(_ app: inout App, by elapsed: Duration) {

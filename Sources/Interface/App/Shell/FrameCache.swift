@@ -62,4 +62,13 @@ struct FrameCache {
     PlayView(play, theme: theme, cache: diagram).redrawDiagrams(on: &canvas)
     return canvas
   }
+
+  /// Does the same for the menu, in which only the preview's messages are redrawn on their own.
+  mutating func updatedFrame(of menu: Menu, size: Size) -> Canvas? {
+    guard textAge < Self.clusterInterval, canvas.size == size, let world = menu.preview?.world else {
+      return nil
+    }
+    canvas.dirtyRows = .none
+    return diagram.redraw(world, on: &canvas) ? canvas : nil
+  }
 }

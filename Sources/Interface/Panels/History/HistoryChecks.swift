@@ -37,6 +37,7 @@ package struct HistoryChecks: Sendable {
   private var checkpoints: [State] = []
   /// Whether the system guarantees the order of reads. If it doesn't, linearizability doesn't apply.
   private var hasOrderedReads = true
+  private var isTooLong: Bool = false
   /// The run that the saved states came from, and the session's generation at the time.
   private var source: (run: Run, generation: Int)?
 
@@ -50,26 +51,28 @@ package struct HistoryChecks: Sendable {
   /// Checks any new operations. After a rewind or a move, it resumes from a checkpoint.
   package mutating func update(from session: Session) {
     let world = session.world
-    if session.generation != source?.generation { keepCheckpoints(sharedWith: session) }
+    if session.generation != source?.generation {
+      keepCheckpoints(sharedWith: session)
+    } else if world.traceCount == state.traceCount {
+      return
+    }
     hasOrderedReads = world.schema.hasOrderedReads
     if world.traceCount < state.traceCount {
       checkpoints.removeAll { $0.traceCount > world.traceCount }
       state = checkpoints.last ?? State()
     }
     let operations = OperationList(world)
-    guard operations.count <= Self.maxOperations else {
-      state.operationCount = operations.count
-      return
-    }
-    while state.operationCount < operations.count {
-      // Advance to just after the next operation's invocation.
-      let next = operations[state.operationCount]
+    let count = min(operations.count, Self.maxOperations)
+    while state.operationCount < count {
+      // Advance to just after an operation's invocation. Checkpoints that are far behind would be dropped.
+      let next = operations[state.operationCount + (count - state.operationCount) / 8]
       process(operations, upTo: next.startTraceIndex + 1, in: world)
       state.traceCount = next.startTraceIndex + 1
       state.lastInvocation = next.invoked
       saveCheckpoint()
     }
-    process(operations, upTo: .max, in: world)
+    isTooLong = operations.count > count
+    process(operations, upTo: isTooLong ? operations[count].startTraceIndex : .max, in: world)
     state.traceCount = world.traceCount
     if state.counterexample == nil, let key = checkers.first(where: { $0.verdict == .notOk })?.key {
       state.counterexample = Self.findCounterexample(key, world)
@@ -98,6 +101,7 @@ package struct HistoryChecks: Sendable {
       let operation = operations[state.operationCount]
       state.operationCount += 1
       if operation.effect == .none, world.schema.isExternal {
+        updateCheckers(with: operations, upTo: operation.startTraceIndex)
         state.hasOtherRequests = true
         if !isViolated { state.checkers = [] }
       }
@@ -105,6 +109,10 @@ package struct HistoryChecks: Sendable {
       if checkers.contains(where: { $0.key == key }) || checkers.count == Self.maxKeys { continue }
       state.checkers.append(OnlineChecker(key: key, of: world))
     }
+    updateCheckers(with: operations, upTo: end)
+  }
+
+  private mutating func updateCheckers(with operations: OperationList, upTo end: Int) {
     for index in checkers.indices { state.checkers[index].update(with: operations, upTo: end) }
   }
 
@@ -119,7 +127,7 @@ package struct HistoryChecks: Sendable {
 
   private static var maxCheckpoints: Int { 32 }
 
-  /// Longer histories aren't checked, because they'd be unreadable on screen.
+  /// Operations beyond this number aren't checked, because they'd be unreadable on screen.
   private static var maxOperations: Int { 2_000 }
 
   /// The verdict for a system that makes no guarantee about the order of reads, so linearizability doesn't
@@ -143,7 +151,7 @@ package struct HistoryChecks: Sendable {
   package var verdict: String {
     if isViolated { return "not linearizable" }
     if state.hasOtherRequests { return "" }
-    if state.operationCount > Self.maxOperations { return "too many to check" }
+    if isTooLong { return "too many to check" }
     if checkers.contains(where: { $0.verdict == .unknown }) { return "too many pending" }
     if !hasOrderedReads { return Self.unorderedReadsVerdict }
     return checkers.isEmpty ? "" : "linearizable so far"

@@ -22,7 +22,8 @@ struct HistoryPanel: Panel {
     ],
     commands: [.order])
 
-  private(set) var checks = HistoryChecks()
+  /// The checks as of the last time that the panel was open.
+  private(set) var lastChecks: HistoryChecks = HistoryChecks()
   private(set) var exercise = OrderingExercise()
   private var answerLifetime = AnswerLifetime()
   /// The number of the operation under the cursor, or nil until the cursor is moved.
@@ -36,7 +37,15 @@ struct HistoryPanel: Panel {
 
   mutating func refresh(in context: ViewContext) {
     preferredSize?.needsFullHeight = context.lesson?.layout.judge == .learner
-    if let session = context.run.session { checks.update(from: session) } else { checks = HistoryChecks() }
+    if context.mayShow(Self.id) || !context.hasScreen { lastChecks = checks(in: context) }
+  }
+
+  /// Returns the checks as of the playhead. That takes no work while the panel is open.
+  private func checks(in context: ViewContext) -> HistoryChecks {
+    guard let session = context.run.session else { return HistoryChecks() }
+    var checks = lastChecks
+    checks.update(from: session)
+    return checks
   }
 
   // MARK: Drawing
@@ -85,11 +94,13 @@ struct HistoryPanel: Panel {
   private func verdict(in context: ViewContext) -> (text: String, isViolated: Bool) {
     guard showsVerdict(in: context) else { return (context.audience == .everyone ? "you judge" : "", false) }
     let lost = context.world.rows(of: "lost_acked")?.count ?? 0
-    return lost == 0 ? (checks.verdict, checks.isViolated) : ("\(lost) acknowledged and lost", true)
+    guard lost == 0 else { return ("\(lost) acknowledged and lost", true) }
+    let checks = checks(in: context)
+    return (checks.verdict, checks.isViolated)
   }
 
   private func counterexample(in context: ViewContext) -> HistoryChecks.Counterexample? {
-    showsVerdict(in: context) ? checks.counterexample : nil
+    showsVerdict(in: context) ? checks(in: context).counterexample : nil
   }
 
   func describe(in context: ViewContext) -> [String] {

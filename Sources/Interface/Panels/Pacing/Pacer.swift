@@ -37,6 +37,9 @@ package struct Pacer: Sendable {
   /// The most events that one look ahead simulates.
   private static let maxLookaheadEvents = 10_000
 
+  /// How often the screen redraws a playing run's captions, in wall-clock time.
+  private static let captionInterval: Duration = .milliseconds(95)
+
   private let plan: Plan
   private let generation: Int
   private let tempo: Tempo
@@ -49,6 +52,9 @@ package struct Pacer: Sendable {
   /// The wall-clock time that has been played, and its value at the latest news.
   private var playingTime = Duration.zero
   private var newsTime = Duration.zero
+
+  /// The `playingTime` and the length of the trace when the diagram was last built.
+  private var lastLook: (time: Duration, traceCount: Int)?
 
   private var cues: [Cue] = []
   private var memory = ViewerMemory()
@@ -77,8 +83,7 @@ package struct Pacer: Sendable {
   /// Returns the simulated time to play in a frame that lasts `elapsed` on the wall clock.
   package mutating func simulatedTime(for elapsed: Duration, in session: Session) -> Duration {
     var scout = Scout(session, until: plan.end, maxEvents: Self.maxLookaheadEvents)
-    let diagram = session.world.declaredDiagram(picture: plan.picture)
-    messageCaptions = diagram?.messages ?? MessageCaptions()
+    let diagram = isLookDue(at: session.world) ? look(at: session.world) : nil
     noticeMessages(in: session.world)
     if let diagram { noticeCaptions(of: diagram, from: scout) }
     var now = session.now
@@ -107,6 +112,24 @@ package struct Pacer: Sendable {
     playingTime = frameEnd
     lastFrame = session.now...now
     return now - session.now
+  }
+
+  /// Returns whether this frame needs the diagram, which takes longer to build than a frame does to simulate.
+  ///
+  /// A run of known length is there to be watched, so it's checked in every frame. An open-ended one is
+  /// checked as often as its captions are drawn, and whenever something happens while it's being followed.
+  private func isLookDue(at world: any World) -> Bool {
+    guard plan.length == nil, let lastLook else { return true }
+    let isFollowing = !cues.isEmpty || world.landmarkCount > landmarkCount
+    return playingTime - lastLook.time >= Self.captionInterval
+      || isFollowing && world.traceCount != lastLook.traceCount
+  }
+
+  private mutating func look(at world: any World) -> Diagram? {
+    let diagram = world.declaredDiagram(picture: plan.picture)
+    messageCaptions = diagram?.messages ?? MessageCaptions()
+    lastLook = (playingTime, world.traceCount)
+    return diagram
   }
 
   /// Returns the ratio of simulated time to wall-clock time, and when it changes even if nothing happens.

@@ -20,6 +20,7 @@ package struct ViewContext {
 
   /// The open view, or the diagram if there is none.
   let stage: PanelID
+  private let detail: PanelID?
 
   /// The entry that starts the selected line of the story, if any.
   let storyCursor: StoryEntry?
@@ -135,6 +136,7 @@ package struct ViewContext {
     picture = lesson?.layout.picture
     focus = workspace.focus
     stage = workspace.stage
+    detail = workspace.detail
     storyCursor = workspace.storyCursor
     chosenRequest = workspace.chosenRequest
     testEvidence = run.world.audience == .everyone ? workspace.testEvidence : nil
@@ -232,6 +234,9 @@ package struct ViewContext {
 
   /// Returns whether the learner or the lesson has opened a panel.
   func isRequested(_ panel: PanelID) -> Bool { stage == panel || lessonPanels.contains(panel) }
+
+  /// Returns whether a panel that has no place of its own could be on the screen, if there's room for it.
+  func mayShow(_ panel: PanelID) -> Bool { focus == panel || detail == panel || isRequested(panel) }
 
   // MARK: The lesson
 

@@ -125,6 +125,7 @@ struct SettingsPanel: Panel {
   }
 
   mutating func refresh(in context: ViewContext) {
+    guard !context.isPlaying || context.mayShow(Self.id) else { return }
     let schema = context.world.schema
     if measuredSchema !== schema {
       measuredSchema = schema

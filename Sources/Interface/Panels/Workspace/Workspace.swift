@@ -54,6 +54,9 @@ package struct Workspace: Sendable {
   /// One instance of each of `panelTypes`, in the same order.
   var panels: [any Panel] = panelTypes.map { $0.init() }
 
+  /// Whether any panel needs another `refresh` to catch up with the run.
+  package private(set) var isLoading: Bool = false
+
   /// Who was looking at the last refresh.
   private var audience = Audience.everyone
 
@@ -81,12 +84,9 @@ package struct Workspace: Sendable {
       audience = context.audience
       for index in panels.indices { _ = panels[index].handle(.audienceChanged, in: context) }
     }
-    for index in unconcealedIndices(in: context) { panels[index].refresh(in: context) }
-  }
-
-  /// Returns whether any panel needs another `refresh` to catch up with the run.
-  package func isLoading(in context: ViewContext) -> Bool {
-    unconcealedIndices(in: context).contains { panels[$0].isLoading(in: context) }
+    let indices = unconcealedIndices(in: context)
+    for index in indices { panels[index].refresh(in: context) }
+    isLoading = indices.contains { panels[$0].isLoading(in: context) }
   }
 
   /// Sends an event to a panel. Returns the actions that the panel requests, or nil if it didn't handle the
@@ -178,7 +178,8 @@ package struct Workspace: Sendable {
   }
 
   private func unconcealedIndices(in context: ViewContext) -> [Int] {
-    panels.indices.filter { !isConcealed(panelTypes[$0].id, in: context) }
+    guard context.audience != .everyone else { return Array(panels.indices) }
+    return panels.indices.filter { !isConcealed(panelTypes[$0].id, in: context) }
   }
 
   /// Returns the panel's index in `panels`, or nil if it can't receive the event.

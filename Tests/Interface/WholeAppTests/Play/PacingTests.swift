@@ -40,6 +40,12 @@ import Testing
     #expect((Duration.seconds(1)...Duration.seconds(45)).contains(viewing.length))
   }
 
+  /// At this rate, the pacer doesn't look at the diagram in every frame.
+  @Test(.long, arguments: Sample.of(Catalog.netsplit.names, examples: Sample.systems))
+  func `nothing is too brief at the screen's own frame rate`(_ system: String) throws {
+    #expect(try Viewing(system, frameLength: Self.frame).tooBrief == [])
+  }
+
   /// - Parameter capacity: How many seconds the machine can simulate in one.
   @Test(arguments: [(6, "6× of 60×"), (1_000, "60×")])
   func `a high speed keeps the frames coming, and says what it manages`(capacity: Int, label: String) throws {

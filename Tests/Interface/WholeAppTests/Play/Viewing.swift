@@ -20,8 +20,9 @@ struct Viewing {
     let headlines: [Headline]
   }
 
-  static let frameLength = Duration.milliseconds(100)
-  private static let maxFrameCount = 900
+  private static let maxLength = Duration.seconds(90)
+
+  let frameLength: Duration
 
   /// The screen at the start of the experiment.
   let opening: PlayScreen
@@ -31,7 +32,8 @@ struct Viewing {
   private var samples: [any World] = []
 
   /// - Parameter isConstant: Whether to play at the system's usual constant speed, instead of the default.
-  init(_ system: String, isConstant: Bool = false) throws {
+  init(_ system: String, isConstant: Bool = false, frameLength: Duration = .milliseconds(100)) throws {
+    self.frameLength = frameLength
     var play = PlayScreen(playground: try Catalog.netsplit.entry(named: system), seed: 1)
     play.perform(ExperimentCommand(number: 1))
     if isConstant {
@@ -41,7 +43,7 @@ struct Viewing {
     // The viewer carries on after a broken guarantee, which the experiment's first moves can cause.
     if play.visibleStatusLine.isPause { play.setPlaying(true) }
     while play.controller.isPlaying, play.controller.experiment?.caption(at: play.session) != nil,
-      frames.count < Self.maxFrameCount
+      length < Self.maxLength
     {
       let diagram = try #require(play.world.declaredDiagram())
       let captions = diagram.allCaptions { caption, _ in caption.state != .muted }.map {
@@ -52,22 +54,22 @@ struct Viewing {
           now: play.session.now, messages: play.world.inFlightMessages.map(\.name), captions: captions,
           headlines: diagram.headlines))
       if frames.count % 10 == 1 { samples.append(play.world) }
-      play.tick(Self.frameLength)
+      play.tick(frameLength)
       if play.visibleStatusLine.isPause { play.setPlaying(true) }
     }
   }
 
-  var length: Duration { Self.frameLength * frames.count }
+  var length: Duration { frameLength * frames.count }
 
   /// Returns how long it takes until a frame satisfies a condition, or nil if none does.
   func time(until isShown: (Frame) -> Bool) -> Duration? {
-    frames.firstIndex(where: isShown).map { Self.frameLength * $0 }
+    frames.firstIndex(where: isShown).map { frameLength * $0 }
   }
 
   /// Returns how long a condition holds the first time that it does. Nil if it holds to the last frame.
   func time(while isShown: (Frame) -> Bool) -> Duration? {
     guard let first = frames.firstIndex(where: isShown) else { return .zero }
-    return frames[first...].firstIndex { !isShown($0) }.map { Self.frameLength * ($0 - first) }
+    return frames[first...].firstIndex { !isShown($0) }.map { frameLength * ($0 - first) }
   }
 
   /// The first message of each kind that the system doesn't call routine, whether or not a frame caught it.

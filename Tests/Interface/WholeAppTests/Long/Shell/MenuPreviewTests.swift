@@ -41,6 +41,23 @@ import Testing
     #expect(!app.isAnimating && !Self.isBlank(Self.picture(in: &app)))
   }
 
+  @Test func `most frames redraw only the messages, and none is stale for long`() {
+    let home = AppFlowTests.Home()
+    var app = home.app()
+    Self.waitForPicture(in: &app)
+    var (reusedCount, staleCount) = (0, 0)
+    for _ in 0..<120 {
+      app.tick(.milliseconds(33))
+      let frame = app.frame(Self.size)
+      var fresh = Canvas(Self.size)
+      app.menu.drawWithKeys(on: &fresh, theme: app.theme)
+      if !frame.dirtyRows.contains(0) { reusedCount += 1 }
+      staleCount = frame.cells == fresh.cells ? 0 : staleCount + 1
+      #expect(staleCount < 3)
+    }
+    #expect(reusedCount > 60)
+  }
+
   @Test func `moving through the list doesn't wait for a preview`() {
     let home = AppFlowTests.Home()
     var app = home.app()
