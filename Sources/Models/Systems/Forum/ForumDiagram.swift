@@ -150,7 +150,7 @@ extension Forum: Illustrated {
           caption.spoken(as: "\(write.value) (\(id))"), isSettled: isCurrent(replica, in: column))
       }
       let victim = run.witness(Overwrites.self).erasures.recent(on: replica.id, in: run)
-      let erased = victim.map { Caption(erased: chips.chip(for: $0.copy)) }
+      let erased = victim.map { Caption(erased: chips.chip(for: $0.copy), wasStored: $0.wasStored) }
       let lag = lagRemark(of: replica)
       return ReplicaTable.Row(
         Card(replica.id, ["replica"]), cells: cells,

@@ -38,8 +38,9 @@ extension Forum {
           winner.dependencies[write.id.node] < write.id.number, winner.timestamp < step.operationCount,
           step.operation(winner.timestamp).client != step.operation(write.timestamp).client
         else { continue }
-        victims.append(Erasures.Victim(copy: write.copy))
-        guard old.values.contains(write), latest?.loser.timestamp != write.timestamp else { continue }
+        let wasStored = old.values.contains(write)
+        victims.append(Erasures.Victim(copy: write.copy, wasStored: wasStored))
+        guard wasStored, latest?.loser.timestamp != write.timestamp else { continue }
         latest = Overwrite(loser: write, winner: winner, node: step.node, time: step.time)
         count += 1
       }

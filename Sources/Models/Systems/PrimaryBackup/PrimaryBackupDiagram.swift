@@ -145,7 +145,7 @@ extension PrimaryBackup: MultiPicture {
       let confirmed = isPrimary ? replica.process?.ackedCount : nil
       var row = ReplicaTable.Row(
         Card(replica.id, lines, state: isPrimary ? .strong : .normal), cells: cells,
-        remark: erased.map(Caption.init(erased:))
+        remark: erased.map { Caption(erased: $0) }
           ?? (disk.log.count < authority.log.count && lag > 1 ? behind : nil),
         knownBoundary: confirmed.map {
           ReplicaTable.Boundary(before: $0 + 1, Caption("confirmed", state: .good))

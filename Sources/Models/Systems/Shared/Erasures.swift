@@ -11,6 +11,9 @@ struct Erasures: Sendable {
 
     /// Where it was in its log, counting from 0, or nil if it wasn't in one.
     var offset: Int?
+
+    /// False if it had already lost when it arrived, so that the node never had it.
+    var wasStored: Bool = true
   }
 
   private struct Erasure {
@@ -131,11 +134,12 @@ struct LogErasures<Record: CallRecord>: Sendable {
 }
 
 extension Caption {
-  /// Creates a row's remark about a value that its replica has just erased.
-  init(erased chip: Chip) {
+  /// Creates a row's remark about a value that its replica has just erased, or ignored as it arrived.
+  init(erased chip: Chip, wasStored: Bool = true) {
     let chip = chip.with(.erased)
-    self = Caption(shortening: [[chip]], state: .muted).preferring("erased \(chip.text)")
-      .spoken(as: "erased \(chip.word)")
+    let verb = wasStored ? "erased" : "ignored"
+    self = Caption(shortening: [[chip]], state: .muted).preferring("\(verb) \(chip.text)")
+      .spoken(as: "\(verb) \(chip.word)")
   }
 
   /// Returns a remark about an erased value, followed by one about what the replica lacks. If there's room

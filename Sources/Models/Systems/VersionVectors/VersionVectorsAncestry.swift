@@ -41,7 +41,11 @@ extension VersionVectors {
         !kept.contains { version.isKnown(to: $0) }
       }
       guard !losers.isEmpty else { return }
-      erasures.record(losers.map { Erasures.Victim(copy: $0.copy(of: key)) }, on: step.node, at: step.time)
+      let victims = losers.map { loser in
+        Erasures.Victim(
+          copy: loser.copy(of: key), wasStored: !unseen.contains { $0.clock.dot == loser.clock.dot })
+      }
+      erasures.record(victims, on: step.node, at: step.time)
     }
 
     mutating func observe(_ step: Step<Server>) {

@@ -33,7 +33,7 @@ extension VersionVectors: Illustrated {
         }
       }
       let victim = run.witness(Ancestry.self).erasures.recent(on: NodeID(index), in: run)
-      let erased = victim.map { Caption(erased: chips.chip(for: $0.copy)) }
+      let erased = victim.map { Caption(erased: chips.chip(for: $0.copy), wasStored: $0.wasStored) }
       let lag = remark(keys.map(disk.versions), outcomes)
       return ReplicaTable.Row(
         Card(NodeID(index), ["replica"]), cells: cells, remark: erased?.followed(byLag: lag) ?? lag)

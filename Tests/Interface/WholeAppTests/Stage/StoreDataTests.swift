@@ -184,6 +184,14 @@ import Testing
     #expect(later.contains("kiwi") && !later.contains("erased"))
   }
 
+  @Test(arguments: splits.filter { ["forum", "version-vectors"].contains($0.system) })
+  func `only a replica that had the loser is said to have erased it`(_ split: Split) throws {
+    let world = try StageStill(split.system, split.healed).world
+    let sentences = world.diagram().sentences(in: world)
+    #expect(sentences.count { $0.contains("erased fig") } == 1, "\(sentences)")
+    #expect(sentences.contains { $0.contains("ignored fig") }, "\(sentences)")
+  }
+
   @Test func `a replica that has erased a value still says what it lacks`() throws {
     let lines = [
       "set rule lamport", "op ann write plan fig", "seek 500ms", "set scheduling manual",
