@@ -49,6 +49,17 @@ import Testing
     }
   }
 
+  @Test func `a number in words doesn't keep the others from their keys`() throws {
+    var question = try #require(SampleLesson.greeting.lesson().questions.first { $0.options.count == 3 })
+    question.variants = []
+    for (index, text) in ["3 of them.", "None of them.", "Just one."].enumerated() {
+      question.options[index].text = text
+    }
+    for round in 0..<20 {
+      #expect(question.variant(round: round, in: "a").options.map(\.number) == [3, 2, 1])
+    }
+  }
+
   @Test func `shuffling is deterministic, and answers keep their original option numbers`()
     throws
   {

@@ -53,9 +53,16 @@ extension Question {
 }
 
 extension Question.Option {
-  /// The number in the text, if it has exactly one.
+  /// The number in the text, if it has exactly one. Without digits, that can be a word, as in "None of them".
   fileprivate var soleNumber: Int? {
-    let numbers = text.wholeWords.compactMap { Int($0) }
+    let words = text.wholeWords
+    let digits = words.compactMap { Int($0) }
+    let numbers =
+      digits.isEmpty ? words.compactMap { Self.numberWords.firstIndex(of: $0.lowercased()) } : digits
     return numbers.count == 1 ? numbers[0] : nil
   }
+
+  private static let numberWords: [String] = [
+    "none", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten",
+  ]
 }
