@@ -24,6 +24,11 @@ public struct MessageCaptions: Sendable {
     self.caption = caption
   }
 
+  /// Like `routine`, but the few messages for which `caption` returns a label stand out.
+  public static func routine(except caption: @escaping @Sendable (MessageSnapshot) -> Caption?) -> Self {
+    MessageCaptions(routine: { caption($0) ?? routine.caption($0) })
+  }
+
   private init(routine caption: @escaping @Sendable (MessageSnapshot) -> Caption?) {
     self.init(caption: caption)
     areAllRoutine = true

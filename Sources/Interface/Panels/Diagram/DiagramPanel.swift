@@ -42,8 +42,11 @@ struct DiagramPanel: Panel {
 
   /// Returns the system's own diagram, without the captions that would give a prediction or a goal away.
   private func declaredDiagram(in context: ViewContext) -> Diagram? {
-    let diagram = context.run.declaredDiagram(picture: context.picture)
     let isGoalOpen = context.lesson.map { $0.goal != nil && $0.taskState == .open } ?? false
+    let diagram = context.run.declaredDiagram(picture: context.picture)?.markingCandidates {
+      let offers = isGoalOpen ? context.run.legalMoves(in: context.lesson).offeredRequests : nil
+      return (offers ?? []).compactMap { if case .call(_, let words) = $0.command { words } else { nil } }
+    }
     guard context.isPredictionOpen || openingCaptions != nil || isGoalOpen else { return diagram }
     return diagram?.removingCaptions { caption, node in
       // A muted caption explains how the system works, and often how it fails.

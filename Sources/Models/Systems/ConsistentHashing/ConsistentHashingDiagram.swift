@@ -190,10 +190,23 @@ struct Rebalancing {
     let handoffs = handoffs
     figure.handoffs = handoffs.count <= Self.maxDrawnHandoffs ? handoffs : []
     figure.departure = departure
+    figure.addedTokens = addedTokens
     figure.namedKey = lookup.map { ("key \($0.key)", HashRing.fraction(of: HashRing.position(of: $0.key))) }
     let answer = lookup.map { Caption("The lookup of key \($0.key) returned \($0.owner)", state: .strong) }
     figure.remark = problem(with: handoffs) ?? answer ?? progress ?? imbalance
     return figure
+  }
+
+  /// Works out where a change of weight would put a server. With virtual nodes, that's too many places to show.
+  private var addedTokens: (@Sendable ([Word]) -> [RingFigure.Token])? {
+    guard !isModulo, run.system.virtualNodes == 1 else { return nil }
+    return { [roster = run.roster, membership = newest.disk.membership] words in
+      guard case .change(let name, let weight)? = ConsistentHashing.Request(words: words),
+        let server = roster.id(named: name), !roster.isClient(server)
+      else { return [] }
+      return HashRing.tokens(of: server, count: weight).dropFirst(membership[server])
+        .map { RingFigure.Token(server, at: HashRing.fraction(of: $0.position)) }
+    }
   }
 
   /// The result of the latest request, if it was a successful lookup.

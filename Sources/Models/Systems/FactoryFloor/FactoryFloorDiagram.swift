@@ -4,7 +4,18 @@ import Figures
 extension FactoryFloor: Illustrated {
   static func diagram(of run: Simulation<FactoryFloor>) -> Diagram {
     let moment = Moment(run: run)
-    return Diagram(headlines: moment.headlines, moment.flow, messages: .routine)
+    return Diagram(headlines: moment.headlines, moment.flow, messages: captions(in: run))
+  }
+
+  /// Labels each reading that's in an older format than its sensor's card shows.
+  private static func captions(in run: Simulation<FactoryFloor>) -> MessageCaptions {
+    let upgraded = run.devices(.sensor).filter { $0.disk.version > 1 }.map(\.id)
+    return .routine(except: { view in
+      guard case .frame(let frame)? = message(in: view), upgraded.contains(view.name.from),
+        Int(frame, radix: 16) != nil
+      else { return nil }
+      return Caption("v1 reading", or: "v1", state: .identity(1))
+    })
   }
 
   /// Describes one moment of a run.
@@ -49,7 +60,9 @@ extension FactoryFloor: Illustrated {
         } else {
           ""
         }
-      return Headline(.count(count), label, detail: cause, state: .bad)
+      var headline = Headline(.count(count), label, detail: cause, state: .bad)
+      headline.label = "sensor \(inflected("reading", for: count)) lost"
+      return headline
     }
 
     var flow: Flow {

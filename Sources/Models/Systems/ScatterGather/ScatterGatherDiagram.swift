@@ -179,9 +179,20 @@ extension ScatterGather: Illustrated {
         let delay = Duration.microseconds(reply.delay)
         return Card(server, [line(delay, delay > Self.stragglerDelay ? .waiting : .good)])
       }
-      guard search != nil else { return Card(server) }
+      guard search != nil else { return Card(server, tag: shards(on: server)) }
       let line = wait.map { line($0, missingState) } ?? Card.Line("missed", or: "×", state: .bad)
       return Card(server, [line], state: missingState == .muted ? .normal : missingState)
+    }
+
+    /// Names the shards that a server has copies of, unless each has only its own.
+    private func shards(on server: NodeID) -> Caption? {
+      let copyCount = min(servers.count, run.system.replicationFactor)
+      guard copyCount > 1 else { return nil }
+      // A shard's further copies are on the servers that follow its own.
+      let numbers = (0..<copyCount).reversed().map {
+        "\((server.index - $0 + servers.count) % servers.count + 1)"
+      }
+      return Caption("has shards \(listed(numbers))", or: numbers.map { "s\($0)" }.joined(separator: " "))
     }
 
     private var missingNames: String {

@@ -71,7 +71,7 @@ public struct Flow: Figure, Equatable {
     public let labelWidth: Int
 
     /// Whether the stations lie side by side, with the earlier tiers above them and the later ones below.
-    /// That suits a wide fan-out. Each station shows only its first line.
+    /// That suits a wide fan-out. Each station shows only its first line, or else its tag.
     public let isFanOut: Bool
 
     public let filter: Filter?

@@ -110,6 +110,12 @@ public struct RingFigure: Figure {
   /// The stored keys, sorted by position.
   public var keys: [Key] = []
 
+  /// Returns the positions that a request would add to the ring. Nil if none can.
+  public var addedTokens: (@Sendable ([Word]) -> [Token])?
+
+  /// The positions that the learner is choosing among, sorted.
+  public fileprivate(set) var candidates: [Token] = []
+
   /// The one key that the figure follows.
   public var namedKey: (name: String, position: Double)?
 
@@ -177,7 +183,23 @@ public struct RingFigure: Figure {
       ]
     }
     let all = [placementSentence(in: world.roster)] + facts + [remark.map { "\($0.spokenText)." }]
-    return all.compactMap { $0 } + (routing?.sentences ?? [])
+    return all.compactMap { $0 } + candidateSentences(in: world.roster) + (routing?.sentences ?? [])
+  }
+
+  private func candidateSentences(in roster: Roster) -> [String] {
+    guard case .hashed(let tokens, _) = placement, let first = tokens.first, let last = tokens.last else {
+      return []
+    }
+    return candidates.map { candidate in
+      let start = tokens.last { $0.position < candidate.position } ?? last
+      let end = tokens.first { $0.position >= candidate.position } ?? first
+      func distance(to token: Token) -> Double {
+        token.position - start.position + (token.position > start.position ? 0 : 1)
+      }
+      let share = Percentage(fraction: distance(to: candidate) / distance(to: end))
+      return "A new place for \(roster.name(candidate.node)) would be \(share) of the way from "
+        + "\(roster.name(start.node)) to \(roster.name(end.node))."
+    }
   }
 
   private func placementSentence(in roster: Roster) -> String? {
@@ -191,5 +213,18 @@ public struct RingFigure: Figure {
     case .cycle(let nodes): return "Clockwise, the ring has \(list(nodes))."
     case .modulo(let nodes, _): return "A key's hash mod \(nodes.count) picks one of \(list(nodes))."
     }
+  }
+}
+
+extension Diagram {
+  /// Returns the diagram with a mark on its ring, if it has one, wherever a request would add a position.
+  ///
+  /// - Parameter requests: Returns the requests that the learner is choosing among.
+  public func markingCandidates(of requests: () -> [[Word]]) -> Diagram {
+    guard var ring = figures.first as? RingFigure, let addedTokens = ring.addedTokens else { return self }
+    ring.candidates = requests().flatMap(addedTokens).sorted { $0.position < $1.position }
+    var diagram = self
+    diagram.figures[0] = ring
+    return diagram
   }
 }

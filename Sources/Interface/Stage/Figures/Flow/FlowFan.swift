@@ -93,7 +93,11 @@ struct FlowFan {
       let belowValue = nameArea.y + Self.barOffset
       let gatherBusY = frame.maxY - 1
       let shaft = Rect(x: nameArea.middle.x, y: belowValue, width: 1, height: gatherBusY - belowValue)
-      board.draw(partOf: station.node) { drawBar(of: station, along: shaft, on: &$0) }
+      let belowName = Rect(x: nameArea.x, y: nameArea.maxY, width: nameArea.width, height: shaft.height + 1)
+      board.draw(partOf: station.node) {
+        drawBar(of: station, along: shaft, on: &$0)
+        drawTag(of: station, in: belowName, on: &$0)
+      }
     }
     if let first = nameAreas.first, let last = nameAreas.last {
       drawTitle(on: &board, in: Rect(x: first.x, y: frame.y, width: last.maxX - first.x, height: 1))
@@ -187,12 +191,25 @@ struct FlowFan {
       // name's center, it goes one row lower.
       let x = max(firstFreeX, center - value.text.columns / 2)
       let fitsRow = x <= center && value.text.columns <= nameArea.width + 1
+      // One row lower, it would run into its neighbors' tags, and the name has a mark for any fault.
+      guard fitsRow || station.card.tag == nil else { continue }
       if fitsRow { firstFreeX = x + value.text.columns + 1 }
       let lowerSpot = Spot(center, nameArea.y + Self.barOffset, .center, width: nameArea.width + 2)
       let spots: [Spot] = fitsRow ? [Spot(x, nameArea.y + Self.valueOffset), lowerSpot] : [lowerSpot]
       board.draw(partOf: station.node) { $0.label(value, at: spots, over: .background) }
     }
     return leafColumns
+  }
+
+  /// Writes the tag of a leaf that has no value down its wire, one word to a row, if there's room for all.
+  private func drawTag(of station: Flow.Station, in area: Rect, on board: inout Board) {
+    guard let tag = station.card.tag, CardView(station.card, on: board).summary == nil else { return }
+    let words = tag.shortText.split(separator: " ")
+    guard words.count <= area.height else { return }
+    for (row, word) in words.enumerated() {
+      let spot = Spot(min(area.middle.x - word.count / 2, area.maxX - word.count), area.y + row)
+      board.label(Caption(String(word), state: tag.state), at: [spot], over: .lines)
+    }
   }
 
   /// Draws a leaf's gauge as a bar that rises along its wire. So that any value fits, n marks fill

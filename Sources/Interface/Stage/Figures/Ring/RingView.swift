@@ -102,6 +102,7 @@ struct RingView {
     let arcCells = arcs.draw(on: &board)
     drawKeys(on: &board)
     for token in namePositions { drawNode(at: token, on: &board) }
+    drawCandidates(on: &board)
     drawNamedKey(on: &board)
     drawDeparture(on: &board)
     drawClients(on: &board)
@@ -316,6 +317,29 @@ struct RingView {
       !$0.widened(by: 1).overlaps(anyOf: neighbors)
     }
     view.drawChip(on: &board, at: spot?.origin ?? point)
+  }
+
+  /// Marks each position that the learner could add, as in `E?`. Names are pushed apart to fit, so a mark has
+  /// to move with them, or it could end up in the wrong arc.
+  private func drawCandidates(on board: inout Board) {
+    guard !figure.candidates.isEmpty, case .hashed(_, let labeled) = figure.placement else { return }
+    let names = labeled.sorted { $0.position < $1.position }
+    let gap = 7 / Double(circle.circumference)
+    for index in names.indices {
+      let next = (index + 1) % names.count
+      let wraparound: Double = next == 0 ? 1 : 0
+      let start = names[index].position
+      let marks = figure.candidates
+        .map { RingFigure.Token($0.node, at: $0.position + ($0.position < start ? 1 : 0)) }
+        .filter { $0.position < names[next].position + wraparound }.sorted { $0.position < $1.position }
+      var previous = namePositions[index].position
+      for (rank, mark) in marks.enumerated() {
+        let limit: Double = namePositions[next].position + wraparound - gap * Double(marks.count - rank)
+        previous = min(limit, max(mark.position, previous + gap))
+        let text = "\(board.scene.roster.name(mark.node))?"
+        write(text, .strong, near: circle.cell(at: previous), on: &board)
+      }
+    }
   }
 
   /// Names the owner of each virtual node beside the circle, if there are few enough to tell apart.

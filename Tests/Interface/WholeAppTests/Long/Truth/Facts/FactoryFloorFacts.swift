@@ -5,7 +5,7 @@ import Engine
 extension FactoryFloor: Audited {
   static var facts: [Fact] {
     [
-      Fact("{n} sensor readings lost", .total) { said, evidence in
+      Fact("{n} sensor reading|readings lost", .total) { said, evidence in
         let count = evidence.trace(.lost).count { $0.message?.kind == "frame" } + evidence.unparsedCount
         let missing = evidence.field("missing", of: evidence.nodes[4]).int ?? 0
         return evidence.keepsEveryReading ? said.counts[0] == count : said.counts[0] >= max(count, missing)
