@@ -33,7 +33,7 @@ extension BankBroadcast: Illustrated {
     ]
     return Diagram(
       headlines: headlines, ReplicaRows([table], clients: run.clientCards.map { ReplicaRows.Party($0) }),
-      messages: MessageCaptions(caption: caption))
+      messages: MessageCaptions { [roster = run.roster] in caption(for: $0, in: roster) })
   }
 
   /// Returns whether two replicas have delivered the same updates, and still have different balances.
@@ -41,11 +41,14 @@ extension BankBroadcast: Illustrated {
     first.balance != second.balance && Set(first.log.map(\.id)) == Set(second.log.map(\.id))
   }
 
-  @Sendable private static func caption(for view: MessageSnapshot) -> Caption? {
+  /// The replicas share one wire, so only an update's label can say where it's going.
+  private static func caption(for view: MessageSnapshot, in roster: Roster) -> Caption? {
     switch message(in: view) {
-    case .update(let update), .order(let update): update.caption
-    case .ack: Caption("ack", state: .muted)
-    case nil: nil
+    case .update(let update), .order(let update):
+      let amount = update.caption
+      return Caption("\(amount.text) to \(roster.name(view.name.to))", or: amount.text, state: amount.state)
+    case .ack: return Caption("ack", state: .muted)
+    case nil: return nil
     }
   }
 

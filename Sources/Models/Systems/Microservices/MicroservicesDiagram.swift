@@ -53,7 +53,7 @@ extension Microservices: MultiPicture {
       let recsTitle =
         run.system.fallback
         ? Caption("recommendations (optional)", or: "recs (optional)", "recs")
-        : Caption("recommendations (required)", or: "recs (required)", "recs")
+        : Caption("recommendations", or: "recs")
       // The databases come last, as they do in their rack, so that no server moves between the pictures.
       let tiers = [
         Flow.Tier(run.instances(of: .recs).map(backend), title: isMonolith ? nil : recsTitle, textWidth: 10),
@@ -61,8 +61,7 @@ extension Microservices: MultiPicture {
           web.map(webServer), title: isMonolith ? "monolith" : "web servers", textWidth: 19, labelWidth: 6),
         Flow.Tier(
           run.instances(of: .db).map(backend),
-          title: isMonolith ? nil : Caption("database (required)", or: "database"), textWidth: 10,
-          labelWidth: 6),
+          title: isMonolith ? nil : Caption("database"), textWidth: 10, labelWidth: 6),
       ]
       return Flow(tiers: tiers, links: isMonolith ? [] : web.flatMap(links), remarks: remarks)
     }

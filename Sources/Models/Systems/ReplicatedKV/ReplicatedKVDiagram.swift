@@ -16,7 +16,10 @@ extension ReplicatedKV: Illustrated {
     let isLeaderComplete = !leaderLog.isEmpty && run.lostWrites.isEmpty
     let copies = copies(differing: isLeaderComplete ? remarks.count : nil, in: run)
     if replicas[0].process == nil {
-      remarks.append(.init(Caption("Leader down: no writes", or: "No writes", state: .bad), about: leader))
+      // Until somebody tries a write, this would only give away what's going to happen to it.
+      if run.latestOperations.contains(where: { $0.effect == .write && !$0.isAcknowledged }) {
+        remarks.append(.init(Caption("Leader down: no writes", or: "No writes", state: .bad), about: leader))
+      }
     } else if !isLeaderComplete {
       remarks.append(.init(Caption("The leader has lost data", or: "lost data", state: .bad), about: leader))
     }

@@ -209,12 +209,12 @@ private struct ShardLoads {
       text: counted(count, "follower"))
   }
 
-  /// Shows the people on a shard whom the example user follows.
+  /// Shows whose posts a shard stores, among the people whom the example user follows.
   private func followeesShelf(of node: NodeID) -> MapFigure.Shelf {
     let count = run.system.graph.followees[exampleUser].count { home(of: $0) == node }
     return makeShelf(
-      "one user's friends", on: node, repeating: Mark(.strong, symbol: "@"), count: count,
-      text: "stores \(count) of one user's friends")
+      "friends' posts", on: node, repeating: Mark(.strong, symbol: "@"), count: count,
+      text: "stores the posts of \(count) of one user's friends")
   }
 
   private func followerCount(on node: NodeID) -> Int {

@@ -36,6 +36,8 @@ import Testing
     ("data-locality", "hybrid", "not involved"), ("cdns", "expired", "wait 10 ms"),
     ("design-your-own", "unshipped", "(buy)"), ("raft-commit-rule", "why", "conflict"),
     ("data-locality", "hybrid", "Fan-out on write"), ("gossip", "lists", "agree on a failure"),
+    ("partial-failure", "hook", "required"), ("partial-failure", "shared", "╌  cut off"),
+    ("quorums", "sizes", "+eu"), ("scaling-limits", "near", "user's friends"),
   ])
   func `a picture doesn't contradict its page`(lesson: String, step: String, mistake: String) throws {
     let play = try open(lesson, step: step)
@@ -98,6 +100,8 @@ import Testing
     }
     let text = Golden.text(try board(of: play).canvas)
     #expect(text.contains(words) && !text.contains(" partition "), "\(text)")
+    // A count of retries mustn't run into the cross that ends their arrow.
+    #expect(!text.contains(#/×\d/#), "\(text)")
   }
 
   @Test(arguments: [

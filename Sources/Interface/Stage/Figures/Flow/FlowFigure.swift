@@ -95,10 +95,11 @@ extension Flow: DrawableFigure {
       } else {
         [fullBand]
       }
+    // The zone comes first, so that a partition's words keep off its outline.
+    let lastRow =
+      showsZone && bands.count == 1 ? drawZone(around: bands[0], within: zoneArea, on: &board) : nil
     drawStationsAndWires(of: bands, on: &board, in: rect)
-    guard showsZone, bands.count == 1, let lastRow = drawZone(around: bands[0], within: zoneArea, on: &board)
-    else { return rect }
-    return rect.inset(top: lastRow + 1 - rect.y)
+    return lastRow.map { rect.inset(top: $0 + 1 - rect.y) } ?? rect
   }
 
   private func hasRoomForZone(in rect: Rect) -> Bool {

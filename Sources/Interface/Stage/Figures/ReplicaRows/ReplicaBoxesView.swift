@@ -175,6 +175,9 @@ struct ReplicaBoxesView {
   /// The line around some neighboring members of a quorum.
   private struct Outline {
     let title: Caption
+
+    /// The title in two parts, for an edge that a wire divides. Nil if the outline has the whole quorum.
+    let halves: (size: Caption, others: Caption)?
     let cards: Rect
 
     /// The rows of the top and bottom edges, starting with the one for the title.
@@ -190,10 +193,18 @@ struct ReplicaBoxesView {
       quorum.runs(in: replicas, node: \.node, scene: scene).map { run in
         let cards = run[0].area.union(run[run.count - 1].area)
         let rows = [cards.y - 1, cards.maxY]
-        var caption = title(of: quorum, around: run.map(\.node), in: scene.roster)
+        let others = quorum.members.filter { !run.map(\.node).contains($0) }.map(scene.roster.name)
+          .joined(separator: ", ")
+        var caption = title(of: quorum, with: others)
         // Two green outlines that overlap would look like a single one.
         if index > 0, caption.state == .good { caption.state = .identity(index) }
-        return Outline(title: caption, cards: cards, edgeRows: overlaps && index > 0 ? rows.reversed() : rows)
+        let halves = (
+          size: Caption(quorum.title.shortText, state: caption.state).padded,
+          others: Caption(" with \(others) ", or: "with \(others)", state: caption.state)
+        )
+        return Outline(
+          title: caption, halves: others.isEmpty ? nil : halves, cards: cards,
+          edgeRows: overlaps && index > 0 ? rows.reversed() : rows)
       }
     }
   }
@@ -215,19 +226,20 @@ struct ReplicaBoxesView {
       let edge = Rect(x: outline.cards.x, y: y, width: outline.cards.width, height: 1)
       let spots = (edge.x..<edge.maxX).sorted { abs($0 - edge.middle.x) < abs($1 - edge.middle.x) }
         .map { Spot($0, y, .center) }
-      if board.label(outline.title, at: [Spot(centeredOn: edge, y: y)] + spots, within: edge) != nil {
-        return
-      }
+      let places = [Spot(centeredOn: edge, y: y)] + spots
+      if board.label(outline.title, at: places, within: edge) != nil { return }
+      guard let (size, others) = outline.halves else { continue }
+      let right = edge.inset(left: edge.width / 2)
+      let left = board.label(others, at: spots, within: right).map { edge.inset(right: edge.maxX - $0.x) }
+      if board.label(size, at: places, within: left ?? edge) != nil || left != nil { return }
     }
   }
 
-  /// Returns the padded name for an outline around `nodes`, which says who else is in the quorum.
-  private func title(of quorum: ReplicaTable.Quorum, around nodes: [NodeID], in roster: Roster) -> Caption {
-    let others = quorum.members.filter { !nodes.contains($0) }.map(roster.name).joined(separator: ", ")
+  /// Returns the padded name for an outline, which says who else is in the quorum.
+  private func title(of quorum: ReplicaTable.Quorum, with others: String) -> Caption {
     guard !others.isEmpty else { return quorum.title.padded }
     let size = quorum.title.shortText
     return Caption(
-      " \(quorum.title.text), with \(others) ", or: " \(size), with \(others) ", " \(size) +\(others) ",
-      "\(size) +\(others)", " \(size) ", state: quorum.title.state)
+      " \(quorum.title.text), with \(others) ", or: " \(size), with \(others) ", state: quorum.title.state)
   }
 }

@@ -404,7 +404,10 @@ struct SequenceArrows {
     if message.wasHeld, !arrow.isBent, message.fate == .delivered, arrow.repeatCount == 1 {
       return ["\(message.label.text) (delayed)"] + plain
     }
-    if arrow.repeatCount > 1 { return adding("×\(arrow.repeatCount)") + plain }
+    if arrow.repeatCount > 1 {
+      // A lost message's arrow ends in a cross, which would run together with a count like ×4.
+      return adding(message.fate.isLost ? "(\(arrow.repeatCount) times)" : "×\(arrow.repeatCount)") + plain
+    }
     let counted = "\(arrow.messages.count) × \(message.label.text)"
     let showsCount =
       arrow.hasSeveralSenders && layout.figure.detail != .arrivalOrder && counted.columns + 4 <= length

@@ -115,12 +115,18 @@ extension Kafka {
           lostCount > values.count
           ? counted(lostCount, "payment") : values.map(Record.amount).joined(separator: ", ")
         let brief = "Acknowledged, then lost: \(amounts)"
-        guard state.epoch > 1, activeLeader != nil, run.system.acks != .zero, lostCount == lostWrites.count
+        guard state.epoch > 1, let leader = state.leader, activeLeader != nil, run.system.acks != .zero,
+          lostCount == lostWrites.count
         else {
           return Caption(brief, state: .bad)
         }
+        // A broker that's elected again isn't a new leader.
+        let ownCount = lostWrites.count { $0.node == leader }
+        let isBackEmpty = ownCount == lostCount && run.isWiped(leader)
+        guard ownCount == 0 || isBackEmpty else { return Caption(brief, state: .bad) }
+        let holder = isBackEmpty ? "\(run.roster.name(leader)) came back with" : "the new leader has"
         return Caption(
-          "The producer got an ack for \(amounts), but the new leader has no copy", or: brief, state: .bad)
+          "The producer got an ack for \(amounts), but \(holder) no copy", or: brief, state: .bad)
       }
       let visible = records.suffix(window.count)
       if let record = duplicated.last, visible.contains(record) {
