@@ -10,12 +10,16 @@ package enum TurnPrompt: Equatable, Sendable {
   /// There's some other move to make. The values say which moves start the clock by themselves.
   case move(runsOnRequest: Bool, runsOnLastMove: Bool)
 
-  package var text: StatusText {
+  /// - Parameter isMessageSelected: Whether the moves on a message are in the action bar already.
+  package func text(isMessageSelected: Bool) -> StatusText {
     switch self {
     case .nothingToDecide: return "The clock waits until you \(press: .play)."
     case .messages(let count, let moves):
       let verbs = alternatives(moves.map(\.rawValue))
-      return "You can \(verbs) \(count == 1 ? "the" : "a") message. \(Self.passing(count))"
+      let action = "\(verbs) \(count == 1 ? "the" : "a") message"
+      return isMessageSelected
+        ? "You can \(action). \(Self.passing(count))"
+        : "To \(action), \(press: .selectMessage). \(Self.passing(count))"
     case .move(false, false): return "Make a move, or \(press: .play) to run the clock."
     case .move(true, false): return "Make a move, or \(press: .play) to run the clock. A request runs it too."
     case .move(false, true):

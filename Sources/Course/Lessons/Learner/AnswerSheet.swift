@@ -73,7 +73,7 @@ struct AnswerSheet: Sendable {
 
   /// Returns the ids of the answered predictions that are still waiting for a run when the learner reaches a
   /// page, including the page's own.
-  private func pendingPredictions(at position: PagePosition, in outline: LessonOutline) -> [String] {
+  func pendingPredictions(at position: PagePosition, in outline: LessonOutline) -> [String] {
     var pending: [String] = []
     for entry in outline.entries where entry.position <= position {
       if case .question(let question, isPrediction: true) = entry.page.task {

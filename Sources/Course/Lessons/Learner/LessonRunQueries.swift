@@ -322,6 +322,13 @@ extension LessonRun {
   package var unscoredPredictions: [String] { answerSheet.unscoredPredictions }
   /// The ids of the predictions that this page's run has scored.
   package var scoredPredictions: [String] { pageState.scoredPredictions }
+  /// The same, even if the run scored them on an earlier visit to the page.
+  package var testedPredictions: [String] {
+    guard wasDoneOnOpen, scoredPredictions.isEmpty, page.goal == nil, page.scoresPredictions else {
+      return scoredPredictions
+    }
+    return answerSheet.pendingPredictions(at: position, in: outline).filter { hasVerdict(on: $0) }
+  }
   /// The on-screen number of the selected option, counting from 1.
   package var selectedOption: Int? { pageState.selectedOption }
   package var isQuestionOpen: Bool { page.question != nil && taskState == .open }

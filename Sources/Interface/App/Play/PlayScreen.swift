@@ -489,7 +489,13 @@ extension PlayScreen {
 
   /// - Parameter recovers: Whether a lost attempt goes as far back as it takes to be winnable again.
   mutating func undo(recovering recovers: Bool) -> CommandOutcome? {
-    isShowingSolution ? leaveSolution() : accept(controller.undo(recovering: recovers))
+    defer { returnToSettings() }
+    return isShowingSolution ? leaveSolution() : accept(controller.undo(recovering: recovers))
+  }
+
+  /// A win takes the arrows away from a puzzle's settings, so taking the win back has to return them.
+  private mutating func returnToSettings() {
+    if workspace.focus == .lesson, restingFocus == .settings { workspace.focus = .settings }
   }
 
   /// Takes a lost attempt back, as undo would. Returns nil if that's not on offer.
@@ -512,6 +518,7 @@ extension PlayScreen {
   /// Starts the lesson's step, the scenario or free play over. The learner's settings stay.
   mutating func startOver() -> CommandOutcome {
     guard let scenario = controller.scenarioFile else {
+      defer { returnToSettings() }
       return isShowingSolution ? leaveSolution() : controller.restart()
     }
     _ = controller.restart()

@@ -112,8 +112,10 @@ struct PlayView {
     var line = play.overlay?.statusText.map { StatusLine(text: $0) } ?? play.visibleStatusLine
     guard play.overlay == nil, line.hint == nil, let prompt = play.controller.turnPrompt else { return line }
     if line.text.isEmpty {
-      let bar = StatusBar(text: play.statusWarning + prompt.text, theme: theme)
-      if bar.fullRows(width: rect.width) <= rect.height { line.text = prompt.text }
+      let isMessageSelected = if case .message = play.selection { true } else { false }
+      let text = prompt.text(isMessageSelected: isMessageSelected)
+      let bar = StatusBar(text: play.statusWarning + text, theme: theme)
+      if bar.fullRows(width: rect.width) <= rect.height { line.text = text }
     } else if case .turn(let turn) = play.lastOutcome, turn.message != nil {
       line.hint = prompt.hint
     } else if case .status = play.lastOutcome,

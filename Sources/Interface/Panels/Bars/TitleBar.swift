@@ -98,6 +98,11 @@ package struct TitleBar: Pane {
       }
       return ([Span(title.truncated(to: room), heading[0].style)] + progress, notices + clock)
     }
+    // Beside tabs, so do the moves that are left, and whether the run is playing.
+    let titleRoom = width - 3 - Self.width(of: notices + clock)
+    if fitting == nil, step != nil, titleRoom >= 14 {
+      return ([Span(title.truncated(to: titleRoom), heading[0].style)], notices + clock)
+    }
     // Next to tabs, whose run or view this is matters more than whether it's playing.
     if fitting == nil, !notices.isEmpty, !isLearnersTurn, !isSolved {
       return (heading, notices + clock.suffix(1))

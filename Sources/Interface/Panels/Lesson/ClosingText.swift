@@ -7,7 +7,10 @@ extension PageText {
   var closingBlocks: [Block] {
     guard view.recap.isEmpty else {
       // The page's heading has the headline.
-      return (view.showsRestOfRecap ? [] : [block(addResultsAndReplay)]) + recapBlocks + [block(addOffers)]
+      let recap = recapBlocks
+      guard view.showsRestOfRecap else { return [block(addResultsAndReplay)] + recap + [block(addOffers)] }
+      // The last paragraph goes with the offers, so that they never have a sheet to themselves.
+      return recap.dropLast() + [joined(recap.suffix(1) + [block(addOffers)])]
     }
     let style = view.headlineStyle(in: theme)
     let headline = block { $0.add(view.finalHeadline, prefix: [Span(view.finalMark, style)], style: style) }

@@ -224,7 +224,7 @@ extension LessonView {
     offersHint = run.shouldSuggestHint(in: session)
     addProse(of: run, session)
     scoredPredictions =
-      isTaskDone ? run.scoredPredictions.compactMap { Self.quiz($0, isPrediction: true, in: run) } : []
+      isTaskDone ? run.testedPredictions.compactMap { Self.quiz($0, isPrediction: true, in: run) } : []
     if run.taskState == .open, !run.isQuestionOpen {
       pendingPredictions = run.unscoredPredictions.compactMap { Self.quiz($0, isPrediction: true, in: run) }
     }

@@ -85,6 +85,10 @@ extension TimelinePane {
       Marker($0.instant, .newEpoch, label: "\(epochName) \($0.epoch)")
     }
     var settings = Dictionary(world.schema.parameters.map { ($0.name, $0.value) }) { first, _ in first }
+    // While the learner is still attacking a system, a breach isn't the one that the goal asks for. It may be
+    // of a guarantee that the lesson hasn't even made.
+    let showsBreaches =
+      lesson?.goal == nil || lesson?.taskState != .open || lesson?.page.activity?.permits(.set) == true
     var otherMarkers: [Marker] = []
     lazy var requestLabels = RequestLabels(in: world, lesson: lesson)
     for marker in session.markers.all where marker.kind != .epoch {
@@ -96,7 +100,7 @@ extension TimelinePane {
         label = name
       }
       if case .command(.set(let name, let value)) = marker.kind { settings[name] = value }
-      guard !Self.isSetup(marker) else { continue }
+      guard !Self.isSetup(marker), marker.kind != .violation || showsBreaches else { continue }
       otherMarkers.append(Marker(marker.instant, TimelinePanel.markerKind(of: marker.kind), label: label))
     }
     self.init(markers: epochMarkers + otherMarkers, now: session.now, latest: latest, theme: theme)
