@@ -32,7 +32,8 @@ struct RecoverySearch {
 
   /// Returns whether the rest of the solution wins from the playhead, without taking anything back.
   ///
-  /// - Parameter triesOtherMoves: Whether to try the whole solution again too, and then each move on offer.
+  /// - Parameter triesOtherMoves: Whether to try the whole solution again too, alone and after a repair, and
+  ///   then each move on offer.
   static func findsWin(from point: Session, in puzzle: Puzzle, triesOtherMoves: Bool) -> Bool {
     var search = Self(puzzle: puzzle, solution: puzzle.solutionMoves, eventsLeft: maxEvents)
     var candidates = search.remainders(after: point.movesSoFar)
@@ -41,6 +42,11 @@ struct RecoverySearch {
       let offers = puzzle.legalMoves(in: point).all.map(\.command)
       let moves = offers.filter(\.kind.isRepair) + offers.filter { !$0.kind.isRepair }
       candidates.append(Remainder(moves: search.solution))
+      // A fault that's still in force may be all that keeps the solution from working.
+      let start = search.solution.first?.position ?? Position(point.now)
+      candidates += offers.filter(\.kind.isRepair).map {
+        Remainder(moves: [Timed(start, $0)] + search.solution)
+      }
       candidates += moves.map { Remainder(moves: [Timed(Position(point.now), $0)]) }
     }
     return search.winningPlan(from: point, among: candidates, carriesOn: true) != nil

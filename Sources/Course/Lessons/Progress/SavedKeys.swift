@@ -28,7 +28,17 @@ extension Page {
 }
 
 extension Goal {
-  fileprivate var fingerprint: String { Digest.short(of: parts.map(\.condition.text)) }
+  fileprivate var fingerprint: String {
+    Digest.short(of: parts.map { Self.releasedConditions[$0.condition.text] ?? $0.condition.text })
+  }
+
+  /// How a release worded each of the course's conditions that now accepts more answers. Whoever met the
+  /// stricter one keeps the goal.
+  private static let releasedConditions: [String: String] = [
+    "any(lost_acked) and A.title == B.title and any(ops where client == ben and value == A.title) "
+      + "and no(messages where kind == replicate)":
+      #"any(lost_acked) and A.title == "final" and B.title == "final" and no(messages where kind == replicate)"#
+  ]
 }
 
 extension CourseProgress {

@@ -266,7 +266,10 @@ struct Transcript: Sendable {
     let usesSettingsPanel = play.workspace.actionPanel(in: play.context) == .settings
     if let page, current.isSamePage(as: page) {
       let changes = current.changes(since: page)
-      if let text = describeOutcome(in: play, pageHasChanged: !changes.isEmpty), !text.isEmpty {
+      // A loss is both an outcome and a change.
+      if let text = describeOutcome(in: play, pageHasChanged: !changes.isEmpty), !text.isEmpty,
+        text != current.view.setback || !changes.contains(where: { $0.contains(text) })
+      {
         output.append(text)
       }
       output += changes

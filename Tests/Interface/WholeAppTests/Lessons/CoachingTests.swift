@@ -1,9 +1,9 @@
 import Engine
-import Lessons
 import TUI
 import Testing
 
 @testable import App
+@testable import Lessons
 
 /// A right idea that's slightly off isn't refused, and a win says what its author wrote.
 @Suite struct CoachingTests {
@@ -42,6 +42,61 @@ import Testing
     var play = try play(id, step, keys)
     finish(&play)
     #expect(play.controller.isSolved, "netsplit learn \(id) --step \(step): \(keys). \(play.status)")
+  }
+
+  /// Types commands, and after each, lets the clock run until it waits for the learner.
+  private func enter(_ lines: String, _ id: String, _ step: String) throws -> PlayScreen {
+    var play = try play(id, step, "")
+    for line in lines.split(separator: "; ") {
+      _ = play.run(line: String(line))
+      play.finishLongTask()
+      if line.hasPrefix("op ") { play.setPlaying(true) }
+      if play.controller.isPlaying { play.skipToNextStop() }
+    }
+    return play
+  }
+
+  @Test(arguments: [
+    ("clock-skew", "small", "op ben write title hello; op ann write title update"),
+    ("what-is-a-distributed-system", "split", "partition user miami | rest; op user write greeting bye"),
+    ("heterogeneity", "hook", "set reads v2; op s2 upgrade; op s3 upgrade"),
+  ])
+  func `a right answer that isn't ours wins`(id: String, step: String, lines: String) throws {
+    var play = try enter(lines, id, step)
+    finish(&play)
+    #expect(play.controller.isSolved, "netsplit learn \(id) --step \(step): \(lines). \(play.status)")
+  }
+
+  @Test(arguments: [
+    ("tail-latency", "index", "crash n6; op user search paxos", "other best pages"),
+    (
+      "what-is-a-distributed-system", "split", "isolate miami; isolate user; op user write greeting bye",
+      "can't reach any server"
+    ),
+    ("heterogeneity", "hook", "set reads v2; seek 5.9s; op s2 upgrade", "for 3 seconds"),
+    ("scaling-bottlenecks", "budget", "set databases 2", "only 240 queries"),
+    ("scaling-bottlenecks", "budget", "set web 1", "only 50 pages"),
+    ("hash-ring", "grow", "op admin join K; op admin join K", "already on the ring"),
+    ("lamport-clocks", "hook", "op r local", "hear from another node"),
+    ("secure-channels", "inside", "op recs ask profile movies ana", "about Ben"),
+  ])
+  func `a wrong answer is told its own mistake`(id: String, step: String, lines: String, words: String) throws
+  {
+    var play = try enter(lines, id, step)
+    finish(&play)
+    let reason = play.lesson?.setback(in: play.session)?.reason
+    #expect(reason?.contains(words) == true, "netsplit learn \(id) --step \(step): \(lines). \(play.status)")
+  }
+
+  @Test func `a goal that accepts more answers keeps the key that 1.7 saved it under`() throws {
+    #expect(try play("clock-skew", "small", "").lesson?.page.taskKey == "close-548bf2")
+  }
+
+  @Test func `nobody is sent back who can win by ending their fault and starting again`() throws {
+    var play = try play("what-is-a-distributed-system", "act", "1 c w")
+    finish(&play)
+    let puzzle = try #require(play.lesson?.puzzle)
+    #expect(!play.controller.isSolved && puzzle.canStillWin(play.session))
   }
 
   @Test func `a fault can be ended long after it has done its work`() throws {

@@ -31,6 +31,15 @@ import Testing
     return PlainLearner(app, width: 72, home: home)
   }
 
+  @Test func `a loss is explained once`() throws {
+    let home = Home()
+    var app = home.app()
+    try app.open(lesson: "scaling-bottlenecks", step: "budget")
+    let learner = PlainLearner(app, width: 1_000, home: home)
+    let output = learner.type("set databases 2") + learner.type("play")
+    #expect(output.count { $0.contains("Can you send them") } == 1, "\(output)")
+  }
+
   @Test func `a command that wins at once is echoed, and then the goal is announced once`() throws {
     var play = PlayScreen(
       try .parse(SampleLesson.greeting.text().replacing(/Watch a read get.*\n/, with: "")))
