@@ -12,9 +12,13 @@ package struct Erasures: Sendable {
     /// Where it was in its log, counting from 0, or nil if it wasn't in one.
     package var offset: Int?
 
-    package init(copy: WriteChips.Copy, offset: Int? = nil) {
+    /// False if it had already lost when it arrived, so that the node never had it.
+    package let wasStored: Bool
+
+    package init(copy: WriteChips.Copy, offset: Int? = nil, wasStored: Bool = true) {
       self.copy = copy
       self.offset = offset
+      self.wasStored = wasStored
     }
   }
 
@@ -142,11 +146,12 @@ package struct LogErasures<Record: CallRecord>: Sendable {
 }
 
 extension Caption {
-  /// Creates a row's remark about a value that its replica has just erased.
-  package init(erased chip: Chip) {
+  /// Creates a row's remark about a value that its replica has just erased, or ignored as it arrived.
+  package init(erased chip: Chip, wasStored: Bool = true) {
     let chip = chip.with(.erased)
-    self = Caption(shortening: [[chip]], state: .muted).preferring("erased \(chip.text)")
-      .spoken(as: "erased \(chip.word)")
+    let verb = wasStored ? "erased" : "ignored"
+    self = Caption(shortening: [[chip]], state: .muted).preferring("\(verb) \(chip.text)")
+      .spoken(as: "\(verb) \(chip.word)")
   }
 
   /// Returns a remark about an erased value, followed by one about what the replica lacks. If there's room
