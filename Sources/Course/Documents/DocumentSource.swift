@@ -20,6 +20,15 @@ package struct DocumentSource {
       let end = text.indent + marker.count
       return Line(number: number, text: String(repeating: " ", count: end) + text.dropFirst(end))
     }
+
+    /// Returns the line without its bullet, or nil if it isn't a list item.
+    fileprivate var item: Line? { text.listItem == nil ? nil : blankingPrefix(String(text.trimmed.prefix(2))) }
+
+    /// Whether it's `---`, which an editor may have turned into a longer dash.
+    fileprivate var isRule: Bool {
+      let dashes = text.trimmed
+      return dashes == "---" || dashes.utf8.count >= 3 && dashes.allSatisfy(\.isDash)
+    }
   }
 
   package struct Fence {
@@ -100,7 +109,9 @@ package struct DocumentSource {
       report(1, 1, "this file is larger than \(Self.maxBytes >> 20) MiB, the limit for a document")
       return
     }
-    let lines = Self.lines(of: text)
+    let uncommented = UncommentedLines(Self.lines(of: text))
+    let lines = uncommented.lines.enumerated().map { Line(number: $0 + 1, text: $1) }
+    if let line = uncommented.unclosedLine { report(line, 1, "this comment has no closing -->") }
     reportControlCharacters(in: lines)
     guard problems.isEmpty else { return }
     var rest = lines[...]
@@ -110,15 +121,14 @@ package struct DocumentSource {
 
   /// Reads only the front matter, which is enough to list the lesson.
   package init(headerOf lines: [String]) {
-    let end = lines.dropFirst().firstIndex { $0.trimmed == "---" } ?? lines.count
-    var rest = lines.prefix(end + 1).enumerated().map { Line(number: $0 + 1, text: $1) }[...]
+    var rest = UncommentedLines(lines).lines.enumerated().map { Line(number: $0 + 1, text: $1) }[...]
     readFrontMatter(&rest)
     reportControlCharacters(in: frontMatter)
   }
 
   /// Returns a value from the front matter as it's written, without checking it or the other keys.
   package func field(_ key: String) -> String? {
-    frontMatter.lazy.compactMap { $0.blankingPrefix(key + ":") }.first?.text.trimmed
+    frontMatter.first { $0.text.hasKey(key) }.map { $0.text.drop { $0 != ":" }.dropFirst().trimmed }
   }
 
   private mutating func report(_ line: Int, _ column: Int, _ message: String) {
@@ -126,13 +136,10 @@ package struct DocumentSource {
     problems.append(Diagnostic(line: line, column: column, message))
   }
 
-  private static func lines(of text: String) -> [Line] {
-    var lines: [Line] = []
-    for rawLine in text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
-      let bytes = rawLine.last == UInt8(ascii: "\r") ? rawLine.dropLast() : rawLine
-      lines.append(Line(number: lines.count + 1, text: String(decoding: bytes, as: UTF8.self)))
+  private static func lines(of text: String) -> [String] {
+    text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map { line in
+      String(decoding: line.last == UInt8(ascii: "\r") ? line.dropLast() : line, as: UTF8.self)
     }
-    return lines
   }
 
   /// Reports control characters, which could corrupt the terminal when the text is displayed.
@@ -148,13 +155,14 @@ package struct DocumentSource {
   }
 
   private mutating func readFrontMatter(_ lines: inout ArraySlice<Line>) {
-    guard let first = lines.first, first.text.trimmed == "---" else {
+    lines = lines.drop { $0.text.isBlankOrComment }
+    guard let first = lines.first, first.isRule else {
       report(1, 1, "the file must begin with front matter between two --- lines")
       return
     }
     let body = lines.dropFirst()
-    guard let end = body.firstIndex(where: { $0.text.trimmed == "---" }) else {
-      report(1, 1, "the front matter has no closing --- line")
+    guard let end = body.firstIndex(where: \.isRule) else {
+      report(first.number, 1, "the front matter has no closing --- line")
       lines = []
       return
     }
@@ -169,14 +177,14 @@ package struct DocumentSource {
       steps = [Step(id: Self.challengeStepID, title: "Challenge", line: lines.first?.number ?? 1)]
     }
     while let line = lines.popFirst() {
-      let isFence = line.text.hasPrefix("```")
-      let isHeading = line.text.hasPrefix("#")
-      if isFence || isHeading || line.text.trimmed.isEmpty || (allowsRichText && line.text.hasPrefix("- ")) {
+      let marker = line.text.fenceMarker
+      let isHeading = line.text.hasPrefix("#") || line.text.indent > 0 && line.text.trimmed.hasPrefix("##")
+      if marker != nil || isHeading || line.text.trimmed.isEmpty || allowsRichText && startsItem(line, after: paragraph) {
         addProse(paragraph)
         paragraph = []
       }
-      if isFence {
-        if let fence = readFence(line, &lines) { add(fence, &hasReportedPreamble) }
+      if let marker {
+        if let fence = readFence(line, marker: marker, &lines) { add(fence, &hasReportedPreamble) }
       } else if allowsRichText, let heading = line.blankingPrefix("### ") {
         add([heading], as: .heading)
       } else if isHeading {
@@ -191,6 +199,12 @@ package struct DocumentSource {
     }
     addProse(paragraph)
     if steps.isEmpty, problems.isEmpty { report(1, 1, "the file needs at least one heading: ## id · Title") }
+  }
+
+  /// Only `- ` in the margin interrupts a paragraph, since a sentence can be wrapped before any other mark.
+  private func startsItem(_ line: Line, after paragraph: [Line]) -> Bool {
+    line.text.hasPrefix("- ")
+      || line.text.listItem != nil && (paragraph.first.map { $0.text.indent >= line.text.indent && $0.item != nil } ?? true)
   }
 
   private var allowsRichText: Bool { isAllProse || steps.last?.id == Self.recapID }
@@ -215,7 +229,7 @@ package struct DocumentSource {
   }
 
   private mutating func addProse(_ lines: [Line]) {
-    if allowsRichText, let first = lines.first?.blankingPrefix("- ") {
+    if allowsRichText, let first = lines.first?.item {
       add([first] + lines.dropFirst(), as: .item)
     } else {
       add(lines, as: .body)
@@ -234,22 +248,22 @@ package struct DocumentSource {
 
   /// Parses a heading such as `## id · Title`.
   private mutating func addStep(_ line: Line) {
-    let text = line.text
+    let text = line.text.trimmed
     guard !isChallenge else {
       report(line.number, 1, "a challenge has no headings")
       return
     }
-    guard text.hasPrefix("## ") else {
+    guard text.hasPrefix("##"), !text.hasPrefix("###") else {
       report(line.number, 1, "a step's heading is ## id · Title, and only the recap has ### headings")
       return
     }
-    let pieces = text.dropFirst(3).split(separator: "·", maxSplits: 1, omittingEmptySubsequences: false)
-    let id = pieces[0].trimmed
-    let column = 4 + pieces[0].prefix { $0 == " " }.count
-    guard pieces.count == 2, !pieces[1].trimmed.isEmpty else {
+    let column = line.text.indent + 3 + text.dropFirst(2).indent
+    guard var (id, title) = Self.idAndTitle(inHeading: text) else {
       report(line.number, column, "a step needs an id and a title: ## id · Title")
       return
     }
+    if id.spells(Self.recapID) { id = Self.recapID }
+    if let hashes = title.firstRange(of: /\s#+$/) { title = title[..<hashes.lowerBound].trimmed }
     guard id.isIdentifier(allowingDashes: true) else {
       report(
         line.number, column, "\(quotedForMessage(id)) is not an id (a letter, then letters, digits, -)")
@@ -263,55 +277,87 @@ package struct DocumentSource {
       if problems.last?.message != message { report(line.number, 1, message) }
       return
     }
-    steps.append(Step(id: id, title: pieces[1].trimmed, line: line.number))
+    steps.append(Step(id: id, title: title, line: line.number))
+  }
+
+  /// Splits a heading at its `·`, or at the dash, colon or bullet that's easier to type.
+  private static func idAndTitle(inHeading heading: String) -> (id: String, title: String)? {
+    func isSeparator(_ character: Character) -> Bool { "·•∙⋅・:|".contains(character) || character.isDash }
+    let text = heading.dropFirst(2).trimmed
+    let id = text.prefix { !$0.isBlank && ($0 == "-" || !isSeparator($0)) }
+    let rest = text[id.endIndex...].drop(while: \.isBlank)
+    let separator = rest.first == "·" ? rest.prefix(1) : rest.prefix(while: isSeparator)
+    guard !separator.isEmpty else {
+      // Let the caller say what's wrong with the id.
+      return text.firstIndex(of: "·").map { (text[..<$0].trimmed, text[$0...].dropFirst().trimmed) }
+    }
+    let title = rest[separator.endIndex...].trimmed
+    return title.isEmpty ? nil : (String(id), title)
   }
 
   /// Consumes the body and closing line of the fence that `opening` starts.
-  private mutating func readFence(_ opening: Line, _ lines: inout ArraySlice<Line>) -> Fence? {
-    let fenceLength = opening.text.prefix { $0 == "`" }.count
-    let words = opening.text.words.compactMap { word -> (text: String, column: Int)? in
-      let body = word.text.drop { $0 == "`" }
-      return body.isEmpty ? nil : (String(body), word.column + word.text.count - body.count)
-    }
+  private mutating func readFence(_ opening: Line, marker: Substring, _ lines: inout ArraySlice<Line>) -> Fence? {
+    let fenceLength = marker.count
+    let indent = opening.text.indent
+    var words = opening.blankingPrefix(String(marker))?.text.words ?? []
+    if !words.isEmpty { words[0].text = words[0].text.lowercased() }
     var body: [Line] = []
     while let line = lines.first {
       let text = line.text.trimmed
-      let backtickCount = text.prefix { $0 == "`" }.count
+      let backtickCount = text.prefix { $0 == marker.first }.count
       // Another fence or step starts here, so this fence was never closed.
       if backtickCount >= 3, backtickCount <= fenceLength, backtickCount < text.count { break }
       if line.text.hasPrefix("## "), line.text.contains("·") { break }
       lines.removeFirst()
-      if text.count >= fenceLength, text.allSatisfy({ $0 == "`" }) {
+      if text.count >= fenceLength, backtickCount == text.count {
         return Fence(words: words, line: opening.number, lines: body)
       }
-      body.append(line)
+      // As in Markdown, the contents lose as much indentation as the fence has.
+      let margin = min(indent, line.text.indent)
+      body.append(margin == 0 ? line : Line(number: line.number, text: String(line.text.dropFirst(margin))))
     }
-    report(opening.number, 1, "this fence has no closing \(String(repeating: "`", count: fenceLength))")
+    report(opening.number, 1, "this fence has no closing \(marker)")
     return lines.isEmpty ? nil : Fence(words: words, line: opening.number, lines: body)
   }
 }
 
 extension StringProtocol {
-  /// The text without leading or trailing spaces and tabs.
+  /// The text without leading or trailing spaces of any kind.
   package var trimmed: String {
-    let isBlank = { (byte: UInt8?) in byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }
+    let mayBeBlank = { (byte: UInt8?) in byte.map { $0 <= UInt8(ascii: " ") || $0 >= 0x80 } ?? false }
     // Most text has nothing to trim, and bytes are much cheaper to inspect than characters.
     let whole = String(self)
-    guard isBlank(whole.utf8.first) || isBlank(whole.utf8.last) else { return whole }
-    var text = String(dropFirst(indent))
-    while text.last == " " || text.last == "\t" { text.removeLast() }
-    return text
+    guard mayBeBlank(whole.utf8.first) || mayBeBlank(whole.utf8.last) else { return whole }
+    var text = whole.drop(while: \.isBlank)
+    while text.last?.isBlank == true { text.removeLast() }
+    return String(text)
   }
 
   /// The number of leading spaces and tabs.
-  package var indent: Int { prefix { $0 == " " || $0 == "\t" }.count }
+  package var indent: Int { prefix(while: \.isBlank).count }
+
+  /// What follows the line's bullet, in any of Markdown's styles or a word processor's, if it has one.
+  package var listItem: String? {
+    let text = drop(while: \.isBlank)
+    guard let bullet = text.first, bullet.isDash || "*+•".contains(bullet), text.dropFirst().first?.isBlank == true
+    else { return nil }
+    return text.dropFirst().trimmed
+  }
+
+  /// The line's first word in lowercase, without any colon.
+  package var firstKeyword: String { drop(while: \.isBlank).prefix { !$0.isBlank && $0 != ":" }.lowercased() }
+
+  /// Whether the line starts with a key, in any case, and a colon.
+  package func hasKey(_ key: String) -> Bool {
+    firstIndex(of: ":").map { self[..<$0].trimmed.spells(key) } ?? false
+  }
 
   /// The words separated by spaces or tabs, each with its 1-based column.
   package var words: [(text: String, column: Int)] {
     var words: [(text: String, column: Int)] = []
     var word = ""
     for (offset, character) in self.enumerated() {
-      if character == " " || character == "\t" {
+      if character.isBlank {
         if !word.isEmpty { words.append((word, offset + 1 - word.count)) }
         word = ""
       } else {
@@ -321,6 +367,9 @@ extension StringProtocol {
     if !word.isEmpty { words.append((word, count + 1 - word.count)) }
     return words
   }
+
+  /// Like `words`, but commas separate them too.
+  package var listedWords: [(text: String, column: Int)] { String(map { $0 == "," ? " " : $0 }).words }
 
   /// Whether the text is an ASCII letter followed by letters, digits or `_`, up to 64 characters in all. If
   /// `allowingDashes` is true, `-` is accepted too.

@@ -49,7 +49,7 @@ package struct FrontMatter: ProblemCollector {
     var rest = lines.filter { !Self.strippingComment($0.text).trimmed.isEmpty }[...]
     while let line = rest.popFirst() {
       let continuationLines = rest.prefix {
-        $0.text.indent > line.text.indent || $0.text.trimmed.hasPrefix("- ")
+        $0.text.indent > line.text.indent || $0.text.listItem != nil
       }
       rest = rest.dropFirst(continuationLines.count)
       read(line, continuedBy: continuationLines.map { Self.strippingComment($0.text).trimmed })
@@ -63,7 +63,7 @@ package struct FrontMatter: ProblemCollector {
       report(start, "write each line of the front matter as key: value")
       return
     }
-    let key = text[..<colon].trimmed
+    let key = text[..<colon].trimmed.lowercased()
     let rest = text[colon...].dropFirst()
     guard keys.contains(key) else {
       let suggestion = didYouMean(key, among: keys)
@@ -82,10 +82,10 @@ package struct FrontMatter: ProblemCollector {
       items = Self.split(String(valueText.dropFirst().dropLast()), at: ",").map(\.trimmed).filter {
         !$0.isEmpty
       }
-    } else if valueText.hasPrefix("- "), rest.trimmed.isEmpty,
-      continuationLines.allSatisfy({ $0.hasPrefix("- ") })
-    {
-      items = continuationLines.map { $0.dropFirst().trimmed }
+    } else if !valueText.isEmpty, rest.trimmed.isEmpty, continuationLines.allSatisfy({ $0.listItem != nil }) {
+      items = continuationLines.compactMap(\.listItem)
+    } else if Self.listKeys.contains(key), !valueText.isEmpty, !valueText.contains(where: "[]".contains) {
+      items = Self.split(valueText, at: ",").map(\.trimmed).filter { !$0.isEmpty }
     }
     guard Self.listKeys.contains(key) == (items != nil) else {
       report(location, "write \"\(key)\" as \(key): \(items == nil ? "[a, b]" : "value")")
@@ -107,7 +107,7 @@ package struct FrontMatter: ProblemCollector {
   /// Splits `text` at separators outside of quotes. A quoted string can begin only at the start of a value,
   /// so the apostrophe in `Little's law` doesn't count.
   private static func split(_ text: String, at separator: String) -> [String] {
-    if separator == ",", !text.contains("\""), !text.contains("'") {
+    if separator == ",", !text.contains(where: \.isQuote) {
       return text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     }
     var parts = [""]
@@ -122,14 +122,14 @@ package struct FrontMatter: ProblemCollector {
         continue
       }
       let isEscape = (openQuote == "\"" && next == "\\") || (openQuote == "'" && rest.hasPrefix("''"))
-      if next == openQuote, !isEscape {
+      if next == openQuote || openQuote == "“" && next == "”", !isEscape {
         openQuote = nil
-      } else if openQuote == nil, "\"'".contains(next), ":,[-".contains(lastNonSpace) {
+      } else if openQuote == nil, "\"'“".contains(next), ":,[-".contains(lastNonSpace) {
         openQuote = next
       }
       parts[parts.count - 1] += rest.prefix(isEscape ? 2 : 1)
       rest = rest.dropFirst(isEscape ? 2 : 1)
-      if next != " " { lastNonSpace = next }
+      if !next.isBlank { lastNonSpace = next }
     }
     return parts
   }
@@ -138,7 +138,8 @@ package struct FrontMatter: ProblemCollector {
     if text.count >= 2, text.first == "'", text.last == "'" {
       return String(text.dropFirst().dropLast()).replacing("''", with: "'")
     }
-    guard text.first == "\"", var reader = try? TokenReader(text), let token = reader.take(), reader.isAtEnd
+    guard text.first?.isQuote == true, var reader = try? TokenReader(text), let token = reader.take(), reader.isAtEnd,
+      token.kind == .quoted
     else { return text }
     return token.text
   }

@@ -30,7 +30,13 @@ package struct ProseDocument {
     package let line: Int
     package let lines: [(number: Int, text: String)]
 
-    package var words: [String] { lines.flatMap(\.text.words).map(\.text) }
+    /// The words of a command line, without its comments. An editor may have turned `--` into a long dash.
+    package var words: [String] {
+      lines.flatMap { removingComment(from: $0.text).words }.map { word in
+        let hasLongDash = word.text.first != "-" && word.text.first?.isDash == true
+        return plainSpelling(of: hasLongDash ? "--" + word.text.drop(while: \.isDash) : word.text)
+      }
+    }
   }
 
   package let header: DocumentHeader

@@ -201,11 +201,11 @@ extension Response {
       guard second >= moves.last?.second ?? 0 else {
         throw Diagnostic(line: line.number, column: 1, "list the moves in order of time")
       }
-      let id = words.drop { $0 == "then" }.joined(separator: " ")
+      let id = removingComment(from: words.drop { $0.spells("then") }.joined(separator: " ")).trimmed.lowercased()
       if runbook.unknown(among: [id]) == [id] {
         try require(id, among: runbook.all.map(\.id), line: line.number)
       }
-      if words[0] == "then" { prerequisites[id] = moves.last?.action }
+      if words[0].spells("then") { prerequisites[id] = moves.last?.action }
       moves.append(TimedAction(second: second, action: id))
     }
     let lists = section.fences.filter { $0.kind == "reasonable" }
@@ -231,14 +231,21 @@ extension FollowUp {
 
 /// Splits a line such as `-5s crash web1` into its seconds and at least one more word.
 func splitTime(from line: (number: Int, text: String), earliest: Int) throws(Diagnostic) -> (Int, [String]) {
-  let words = line.text.words.map(\.text)
-  guard words.count > 1, words[0].hasSuffix("s"), let second = Int(words[0].dropLast()),
-    (earliest...600).contains(second)
+  var words = line.text.words[...]
+  if words.first?.text.spells("at") == true { words.removeFirst() }
+  var time = plainSpelling(of: words.popFirst()?.text ?? "")
+  if time.last?.isNumber == true, let unit = words.first?.text, timeUnit(spelled: unit) != nil {
+    time += words.removeFirst().text
+  }
+  var reader = try? TokenReader(String(time.dropFirst(time.first == "-" || time.first == "+" ? 1 : 0)))
+  let length = (try? reader?.time())?.inMicroseconds
+  let second = Int((length ?? 0) / 1_000_000) * (time.first == "-" ? -1 : 1)
+  guard !words.isEmpty, length?.isMultiple(of: 1_000_000) == true, (earliest...600).contains(second)
   else {
     throw Diagnostic(
       line: line.number, column: 1, "write whole seconds from \(earliest)s to 600s, and then what happens")
   }
-  return (second, Array(words.dropFirst()))
+  return (second, words.map(\.text))
 }
 
 /// Throws an error that lists the choices, unless the word is one of them or `known` is nil.
@@ -256,7 +263,7 @@ extension ProseDocument {
     let words = (fields[key] ?? "").split { $0 == " " || $0 == "," }.map(String.init)
     guard !words.isEmpty else { throw Diagnostic(line: 1, column: 1, "the front matter has no \"\(key)\"") }
     let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
-    let index = lines.firstIndex { $0.hasPrefix(key + ":") } ?? 0
+    let index = lines.firstIndex { $0.hasKey(key) } ?? 0
     for word in words { try require(word, among: known, line: index + 1) }
     return words
   }
@@ -347,7 +354,7 @@ extension ProseDocument.Fence {
   }
 
   fileprivate func condition(in scenario: Scenario) throws(Diagnostic) -> CheckedCondition {
-    let text = filledLines.map(\.text).joined(separator: " ")
+    let text = filledLines.map { removingComment(from: plainSpelling(of: $0.text, as: .expression)) }.joined(separator: " ")
     let expression = try ConditionText.parse(text, at: SourceLocation(line + 1, 1))
     let scope = ConditionScope(scenario.system.schema, roster: scenario.roster)
     let condition = try ConditionCheck.check(expression, in: scope)

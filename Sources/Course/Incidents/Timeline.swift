@@ -55,15 +55,17 @@ extension Timeline {
         entries[entries.count - 1].event = .change(text, diff: diff + [margin + row])
         continue
       }
+      if line.text.isBlankOrComment { continue }
       let (second, words) = try splitTime(from: line, earliest: earliest)
       let event: Event
-      if words[0] == "change", words.count > 1 {
+      if words[0].spells("change"), words.count > 1 {
         event = .change(words.dropFirst().joined(separator: " "), diff: [])
-      } else if words[0] == "log", words.count > 2 {
-        try require(words[1], among: scenario.roster.nodes, line: line.number)
-        event = .log(service: words[1], text: words.dropFirst(2).joined(separator: " "))
+      } else if words[0].spells("log"), words.count > 2 {
+        let service = scenario.roster.nodes.spelling(of: words[1]) ?? words[1]
+        try require(service, among: scenario.roster.nodes, line: line.number)
+        event = .log(service: service, text: words.dropFirst(2).joined(separator: " "))
       } else {
-        let column = line.text.words[1].column
+        let column = line.text.words.suffix(words.count).first?.column ?? 1
         let command = String(line.text.dropFirst(column - 1))
         event = .command(try parser.parse(command, at: line.number, column: column))
       }

@@ -15,7 +15,7 @@ extension Lab {
     guard let workload = document.fields["workload"] else {
       throw Diagnostic(line: 1, column: 1, "the front matter has no \"workload\"")
     }
-    self.workload = workload
+    self.workload = workload.lowercased()
     continues = document.fields["continues"]
     id = document.header.id
     title = document.header.title
@@ -48,7 +48,10 @@ extension ProseDocument.Section {
 
   fileprivate func stage(number: Int) throws(Diagnostic) -> Lab.Stage {
     guard fences.map(\.kind) == ["test"] else { throw error("a stage needs one test fence") }
-    let parts = prose.split(separator: .heading("Hint"), omittingEmptySubsequences: false).map(Array.init)
+    let parts = prose.split(omittingEmptySubsequences: false) { line in
+      if case .heading(let text) = line { text.spells("Hint") } else { false }
+    }
+    .map(Array.init)
     guard !parts.contains(where: \.isEmpty) else {
       throw error("a stage's task and each of its hints need some text")
     }

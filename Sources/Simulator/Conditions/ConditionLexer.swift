@@ -30,7 +30,7 @@ package struct ConditionLexer {
   package private(set) var offset = 0
 
   package init(_ text: some StringProtocol, at start: SourceLocation) {
-    characters = Array(text)
+    characters = Array(plainSpelling(of: String(text), as: .expression))
     self.start = start
   }
 
@@ -50,7 +50,7 @@ package struct ConditionLexer {
   package mutating func next() throws(Diagnostic) -> (token: ConditionToken, offset: Int) {
     while offset < characters.count, characters[offset] == " " || characters[offset] == "\t" { offset += 1 }
     let tokenStart = offset
-    guard offset < characters.count else { return (.end, tokenStart) }
+    guard offset < characters.count, characters[offset] != "#" else { return (.end, tokenStart) }
     let character = characters[offset]
     if character.isIdentifierStart {
       while offset < characters.count, characters[offset].isIdentifierBody { offset += 1 }
@@ -101,9 +101,30 @@ package struct ConditionLexer {
     return String(characters[tokenStart..<offset])
   }
 
+  /// Reads a time in a spelling that a command would take, such as `2 seconds` or `00:03.000`. Returns nil for
+  /// anything else, including our own spelling.
+  private mutating func scanTypedTime(from start: Int) -> Duration? {
+    func end(from index: Int, of isPart: (Character) -> Bool) -> Int {
+      characters[index...].firstIndex { !isPart($0) } ?? characters.count
+    }
+    let numberEnd = end(from: offset) { $0.isDigit || $0 == "." || $0 == ":" }
+    let unitStart = end(from: numberEnd, of: \.isBlank)
+    let unitEnd = end(from: unitStart) { $0.isLetter || $0.isDigit || $0 == "_" }
+    let unit = String(characters[unitStart..<unitEnd])
+    let isStopwatch = characters[start..<numberEnd].contains(":")
+    let isTyped = unitStart > numberEnd ? timeUnit(spelled: unit) != nil : !unit.isEmpty && timeUnit(spelled: unit) != unit
+    let timeEnd = isStopwatch ? numberEnd : unitEnd
+    guard isStopwatch || isTyped, var reader = try? TokenReader(String(characters[start..<timeEnd])),
+      let time = try? reader.time()
+    else { return nil }
+    offset = timeEnd
+    return time
+  }
+
   private mutating func scanNumber() throws(Diagnostic) -> Value {
     let tokenStart = offset
     let integerPart = scanDigits()
+    if let time = scanTypedTime(from: tokenStart) { return .time(time) }
     var decimals = ""
     if offset + 1 < characters.count, characters[offset] == ".", characters[offset + 1].isDigit {
       offset += 1

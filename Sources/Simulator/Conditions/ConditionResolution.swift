@@ -52,7 +52,14 @@ extension ConditionChecker {
       let compatibleMeanings = meanings.filter { $0.meaning.type.isComparable(to: expected) }
       if !compatibleMeanings.isEmpty { meanings = compatibleMeanings }
     }
-    guard let first = meanings.first else { throw unknownNameError(name, at: location, expecting: expected) }
+    guard let first = meanings.first else {
+      var names = knownNames
+      if case .symbol(let symbols) = expected { names = symbols + names }
+      guard let known = names.spelling(of: name), known != name else {
+        throw unknownNameError(name, at: location, expecting: expected)
+      }
+      return try resolveName(known, at: location, expecting: expected)
+    }
     guard meanings.count == 1 else { throw ambiguousNameError(name, meanings, at: location) }
     if case .field(let level, let index) = first.meaning.term,
       let frame = frames.first(where: { $0.level == level })
@@ -82,13 +89,16 @@ extension ConditionChecker {
     return error(location, "\(problem); rename one of them")
   }
 
+  private var knownNames: [String] {
+    var names = frames.reversed().flatMap { $0.table.fields.map(\.name) } + scope.roster.names
+    names += scope.schema.globals.map(\.name) + scope.schema.parameters.map(\.name) + scope.goals
+    return names + ["now", "seed", "tries", "idle"]
+  }
+
   private func unknownNameError(_ name: String, at location: SourceLocation, expecting expected: ValueType?)
     -> Diagnostic
   {
     if case .symbol(let symbols) = expected { return unknownSymbolError(name, symbols, at: location) }
-    var knownNames = frames.reversed().flatMap { $0.table.fields.map(\.name) } + scope.roster.names
-    knownNames += scope.schema.globals.map(\.name) + scope.schema.parameters.map(\.name) + scope.goals
-    knownNames += ["now", "seed", "tries", "idle"]
     let suggestion = didYouMean(name, among: knownNames)
     let advice = suggestion.isEmpty && expected == .text ? "; strings need quotes: \"\(name)\"" : suggestion
     return error(location, "unknown name \"\(name)\"\(advice)").caused(by: .unknownSettingOrName)
@@ -145,7 +155,7 @@ extension ConditionChecker {
   func fieldIndex(
     _ name: String, of table: TableSchema, at location: SourceLocation
   ) throws(Diagnostic) -> Int {
-    if let index = table.index(of: name) { return index }
+    if let index = table.index(of: name) ?? table.index(of: name.lowercased()) { return index }
     let suggestion = didYouMean(name, among: table.fields.map(\.name))
     throw error(location, "\(table.name) has no field \"\(name)\"\(suggestion)")
   }
@@ -192,9 +202,10 @@ extension ConditionChecker {
       return TypedTerm(.magnitude(value.term), value.type)
     }
     if name == "linearizable" { return try linearizable(argument) }
-    guard case .name(let commandName, nil) = argument.form else {
+    guard case .name(let written, nil) = argument.form else {
       throw error(argument.location, "\"did\" takes the name of a command, such as crash")
     }
+    let commandName = CommandNames.all.spelling(of: written) ?? written
     guard CommandNames.tracked.contains(commandName) else {
       let suggestion = didYouMean(commandName, among: CommandNames.tracked)
       let problem =

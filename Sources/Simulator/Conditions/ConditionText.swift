@@ -82,7 +82,9 @@ struct ConditionParser {
   }
 
   private func isAtSymbol(_ symbol: String) -> Bool { token == .symbol(symbol) }
-  private func isAtName(_ name: String) -> Bool { token == .name(name) }
+  private func isAtName(_ name: String) -> Bool {
+    if case .name(let word) = token { word.spells(name) } else { false }
+  }
 
   private mutating func expect(_ symbol: String) throws(Diagnostic) {
     guard isAtSymbol(symbol) else { throw unexpectedTokenError("\"\(symbol)\"") }
@@ -141,8 +143,8 @@ struct ConditionParser {
   private func currentOperator() -> Operator? {
     switch token {
     case .symbol(let symbol): Operator(rawValue: symbol)
-    case .name("in"): .isIn
-    case .name("contains"): .contains
+    case .name where isAtName("in"): .isIn
+    case .name where isAtName("contains"): .contains
     default: nil
     }
   }
@@ -243,13 +245,14 @@ struct ConditionParser {
   /// Parses whatever follows a name that was just consumed.
   private mutating func nameOrCall(_ name: String, at start: SourceLocation) throws(Diagnostic) -> Expression
   {
-    switch name {
+    switch ["true", "false", "nil"].spelling(of: name) {
     case "true": return try makeNode(.literal(.bool(true)), at: start)
     case "false": return try makeNode(.literal(.bool(false)), at: start)
     case "nil": return try makeNode(.literal(.none), at: start)
     default: break
     }
     guard isAtSymbol("(") else { return try makeNode(.name(name, arguments: nil), at: start) }
+    let name = ConditionKeyword.callNames.spelling(of: name) ?? name
     switch ConditionKeyword.named(name)?.role {
     case .query(let quantifier): return try query(quantifier, at: start)
     case .aggregate(let aggregate): return try self.aggregate(aggregate, at: start)
@@ -309,9 +312,9 @@ struct ConditionParser {
       table = try identifier("the name of a table")
       start = table.location
     }
-    guard isAtName("where") else { return QuerySource(names, in: table.name, at: start) }
+    guard isAtName("where") else { return QuerySource(names, in: table.name.lowercased(), at: start) }
     try advance()
-    return QuerySource(names, in: table.name, where: try condition(), at: start)
+    return QuerySource(names, in: table.name.lowercased(), where: try condition(), at: start)
   }
 
   private mutating func identifier(_ what: String) throws(Diagnostic) -> (

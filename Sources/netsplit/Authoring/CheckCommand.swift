@@ -13,9 +13,10 @@ struct CheckCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "check", abstract: "Check lessons and other documents without running them.",
     discussion:
-      "Each problem is printed to standard error as file:line:column: message. A lesson that's in the "
+      "Each problem is printed to standard error as file:line:column: message. Advice on style is only a "
+      + "warning, and doesn't fail the check. A lesson that's in the "
       + "course, or in a folder that you pass, is also checked against the others: it can't need a later "
-      + "lesson, or use a term that the course or one of its tracks hasn't taught yet. To verify what a "
+      + "lesson, and shouldn't use a term that the course or one of its tracks hasn't taught yet. To verify what a "
       + "lesson claims about its simulation, use `netsplit prove`. A scenario with captions is the one "
       + "thing that does get run, to see that they all appear. Assignments that you check together need "
       + "different names. In a hosted class, each handout is checked as students would get it, and the end "
@@ -23,10 +24,11 @@ struct CheckCommand: ParsableCommand {
 
   @Argument(
     help: ArgumentHelp(
-      "Folders, assignments, scenarios, or files named ID.KIND.md: lessons, challenges, incidents, alerts, "
+      "Folders, assignments, rosters, scenarios, or files named ID.KIND.md: lessons, challenges, incidents, alerts, "
         + "briefs, labs or tests."),
-    completion: .file(extensions: ["md", "scenario", "txt"]))
+    completion: .file(extensions: ["md", "scenario", "txt", "csv"]))
   var files: [String]
+  @Flag(help: "Fail for warnings too.") var strict: Bool = false
 
   func run() throws {
     if files.count == 1, Catalog.netsplit[files[0]] != nil, FilePath(files[0]).metadata == nil {
@@ -47,6 +49,10 @@ struct CheckCommand: ParsableCommand {
     }
     for (file, order) in checks {
       do {
+        if ClassRoster.isRoster(file) {
+          try check(roster: file)
+          continue
+        }
         let handout = HandoutCheck.of(file)
         let link = try handout?.run()
         if handout?.kind != .assignment {
@@ -63,21 +69,28 @@ struct CheckCommand: ParsableCommand {
     let assignment = AssignmentCheck(path: file)
     if assignment.isAssignment { return try assignment.run(among: files, library: library) }
     let draft = try Draft(at: file, among: files, library: library)
-    let warnings: [Diagnostic] =
-      switch draft {
-      case .lesson(let lesson):
-        lesson.warnings + PageBudget(lesson).warnings + order.problems(in: lesson, at: file)
-          + lesson.curveProblems
-      case .test(let test): test.warnings
-      case .scenario(let scenario):
-        scenario.captionFindings().filter { !$0.holds }.map {
-          Diagnostic(line: $0.line, column: 1, $0.text)
-        }
-      case .incidents, .brief, .lab: []
+    var problems: [Diagnostic] = []
+    var warnings: [Diagnostic] = []
+    switch draft {
+    case .lesson(let lesson):
+      problems = order.problems(in: lesson, at: file) + lesson.curveProblems
+      warnings = lesson.warnings + PageBudget(lesson).warnings + order.warnings(about: lesson, at: file)
+    case .test(let test): warnings = test.warnings
+    case .scenario(let scenario):
+      problems = scenario.captionFindings().filter { !$0.holds }.map {
+        Diagnostic(line: $0.line, column: 1, $0.text)
       }
-    guard warnings.isEmpty else {
-      throw ExitCode(LessonFileError.invalidLesson(file, warnings).report().rawValue)
+    case .incidents, .brief, .lab: break
     }
+    let advice = warnings.map { Diagnostic(line: $0.line, column: $0.column, "warning: \($0.message)") }
+    let status = LessonFileError.invalidLesson(file, advice + problems).report()
+    if !problems.isEmpty || strict && !warnings.isEmpty { throw ExitCode(status.rawValue) }
+  }
+
+  private func check(roster file: String) throws {
+    let roster = try ClassRoster(reading: file)
+    let source = roster.heading.map { ", from the column \(quotedForMessage($0))" } ?? ""
+    printLine("\(printablePath(file)): ok, with \(counted(roster.students.count, "student"))\(source)")
   }
 
   /// Returns the files to check in a folder, or just `path` if it isn't a folder.
@@ -86,10 +99,7 @@ struct CheckCommand: ParsableCommand {
     let folder = ClassFolder(path: FilePath(path))
     // The rest of a class's folder has the students' own files.
     if folder.isForHosting {
-      if folder.roster.metadata != nil {
-        let count = try ClassRoster(reading: folder.roster.string).students.count
-        printLine("\(printablePath(folder.roster.string)): ok, with \(counted(count, "student"))")
-      }
+      if folder.roster.metadata != nil { try check(roster: folder.roster.string) }
       return HandoutCheck.all(in: folder).map(\.path.string)
     }
     let contents = (folder.path.visibleContents ?? []).map(\.string)

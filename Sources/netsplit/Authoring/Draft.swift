@@ -82,6 +82,7 @@ enum Draft {
     guard !path.hasSuffix(".md"), FilePath(path).metadata?.isRegularFile == true,
       let text = try? LessonLibrary.text(at: path)
     else { return false }
-    return !text.hasPrefix("---") && text.split(separator: "\n").contains { $0.hasPrefix("system ") }
+    let lines = text.split(separator: "\n").map(String.init).filter { !$0.isBlankOrComment }
+    return lines.first?.hasPrefix("---") != true && lines.contains { $0.firstKeyword == "system" }
   }
 }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Console
+import Documents
 import Engine
 import Labs
 import Maelstrom
@@ -22,7 +23,7 @@ extension Lab {
 
   private func check(against lines: [String], distinctFrom reserved: [Lab]) throws(Diagnostic) {
     func error(atKey key: String, _ message: String) -> Diagnostic {
-      Diagnostic(line: (lines.firstIndex { $0.hasPrefix("\(key):") } ?? 0) + 1, column: 1, message)
+      Diagnostic(line: (lines.firstIndex { $0.hasKey(key) } ?? 0) + 1, column: 1, message)
     }
     if reserved.contains(where: { $0.id == id && $0 != self }) {
       throw error(atKey: "id", "a built-in lab saves its progress under the id \"\(id)\"; choose another")
@@ -36,7 +37,7 @@ extension Lab {
     }
     for stage in stages {
       guard let problem = stage.problem(with: workload) else { continue }
-      let fence = lines.dropFirst(stage.line).firstIndex { $0.hasPrefix("```test") }
+      let fence = lines.dropFirst(stage.line).firstIndex { $0.lowercased().contains("```test") }
       throw Diagnostic(line: fence.map { $0 + 1 } ?? stage.line, column: 1, "in this test fence: \(problem)")
     }
   }

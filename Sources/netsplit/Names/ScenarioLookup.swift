@@ -1,6 +1,7 @@
 import App
 import ArgumentParser
 import Console
+import Documents
 import Engine
 import Lessons
 import Platform
@@ -30,8 +31,8 @@ func find(scenario name: String, in folder: String? = nil, defersSlowRoles: Bool
     return nil
   }
   let text = try TypedFile.read(name, waitsForWriter: true)
-  let firstWords = text.lines.compactMap { $0.split(whereSeparator: \.isWhitespace).first }
-  if firstWords.first == RecordingText.header.split(separator: " ").first {
+  let firstWords = text.lines.map(\.firstKeyword)
+  if RecordingText.headerIndex(in: text.lines) != nil || firstWords.first == "netsplit" {
     throw ExitStatus.usage.error("\(printablePath(name)) is a recording; open it with `netsplit replay`")
   }
   do {

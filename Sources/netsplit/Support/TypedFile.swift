@@ -11,7 +11,7 @@ enum TypedFile {
   static func read(_ path: String, waitsForWriter: Bool = false) throws -> TextFile {
     let file = try readTextFile(path, waitsForWriter: waitsForWriter)
     // A recording can have longer lines, and the caller has better advice for one.
-    guard file.lines.first?.hasPrefix("netsplit recording") != true,
+    guard RecordingText.headerIndex(in: file.lines) == nil,
       let index = file.lines.firstIndex(where: { $0.utf8.count > maxLineBytes })
     else { return file }
     throw ExitStatus.badInput.error(

@@ -14,9 +14,7 @@ struct AssignmentCheck {
     self.path = path
     // A pipe can be read only once.
     let file = FilePath(path).metadata?.isRegularFile == true ? try? TextFile(reading: path) : nil
-    lines = (file?.lines ?? []).map { line in
-      line.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace).map(String.init)
-    }
+    lines = (file?.lines ?? []).map(Assignment.words)
   }
 
   /// Returns the assignments directly inside a folder, and inside its `assignments`.
@@ -27,7 +25,7 @@ struct AssignmentCheck {
 
   /// Whether the file is meant as an assignment, even if its first line is wrong.
   var isAssignment: Bool {
-    lines.first?.starts(with: ["netsplit", "assignment"]) == true
+    lines.first { !$0.isEmpty }?.starts(with: ["netsplit", "assignment"]) == true
       || path.hasSuffix(".txt") && name != nil && values(of: "system").isEmpty
   }
 
@@ -64,7 +62,7 @@ struct AssignmentCheck {
     }
     let ids = library.entries.compactMap(\.header?.id) + library.challenges.map(\.id)
     for (line, id) in values(of: "lesson") + values(of: "challenge")
-    where !ids.contains(id) && library.successors[id] == nil && (try? LessonLibrary().lesson(id)) != nil {
+    where (ids + library.successors.keys).spelling(of: id) == nil && (try? LessonLibrary().lesson(id)) != nil {
       throw problem(
         at: line, "hosted students have only the built-in course; assign something other than \(id)")
     }
@@ -74,7 +72,7 @@ struct AssignmentCheck {
     guard withholdsSolutions, !other.withholdsSolutions else { return }
     let kinds = ["lesson", "challenge", "lab"] + DrillRecord.Kind.allCases.map(\.rawValue)
     for kind in kinds {
-      for (line, id) in values(of: kind) where other.values(of: kind).contains(where: { $0.word == id }) {
+      for (line, id) in values(of: kind) where other.values(of: kind).contains(where: { $0.word.spells(id) }) {
         let message =
           "warning: \(printablePath(other.path)) also assigns \(id), and shows its solution; add \"withhold "
           + "solutions\" there, or take \(id) out of one of them"

@@ -26,7 +26,9 @@ struct AssignmentCommand: ParsableCommand {
   private static let isHosted = HostedSeat(environment: ProcessInfo.processInfo.environment) != nil
 
   func validate() throws {
-    guard Assignment.isValid(name: id) else { throw ValidationError("An ID has \(Assignment.nameRule).") }
+    guard Assignment.isValid(id: Assignment.id(typed: id)) else {
+      throw ValidationError("An ID has \(Assignment.idRule).")
+    }
     if status { try reject(["--plain": plain, "a lesson": item != nil], with: "--status") }
     if plain, item == nil, !Self.isHosted {
       throw ValidationError("--plain needs a lesson, challenge, alert or brief to open.")
@@ -50,12 +52,12 @@ struct AssignmentCommand: ParsableCommand {
       throw ExitStatus.usage.error(
         "\(quotedForMessage(item)) isn't part of this assignment (\(truncatedList(items)))")
     }
-    let student = id.lowercased()
+    let student = Assignment.id(typed: id)
     let seeds = concurrentMap(ids.count) { assignment.seed(of: student, in: assignment.lessons[$0]) }
     let path = assignment.submissionName(for: student)
     let coursework = Coursework(
       assignment, student: student, seeds: seeds, handInPath: path,
-      command: "netsplit assignment \(shellQuoted(file)) --id \(student)")
+      command: "netsplit assignment \(shellQuoted(file)) --id \(shellQuoted(student))")
     let files = UserFiles(environment: ProcessInfo.processInfo.environment, coursework: coursework)
     guard files.createFolders() else { throw ExitStatus.cannotOpen.error(files.unavailableReason) }
     if plain, !Self.isHosted { list(assignment, for: student) }

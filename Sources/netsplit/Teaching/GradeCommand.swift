@@ -67,8 +67,8 @@ struct GradeCommand: ParsableCommand {
 
     let hosted = try hostedWork(on: assignment)
     let paths = submissions.flatMap { path -> [String] in
-      if let hosted { return hosted.paths(among: Self.files(in: path)) }
-      if LessonLibrary.isFolder(path) { return Self.files(in: path, reportsSkipped: id == nil) }
+      if let hosted { return hosted.paths(among: Self.files(in: path, isQuiet: true)) }
+      if LessonLibrary.isFolder(path) { return Self.files(in: path, reportsSkipped: id == nil, isQuiet: id != nil) }
       // A student could name a file "-", which would otherwise mean standard input.
       return [path == "-" ? "./-" : path]
     }
@@ -157,31 +157,33 @@ struct GradeCommand: ParsableCommand {
     let own = rows.filter {
       $0.student.isEmpty || Assignment.canonical($0.student) == Assignment.canonical(id)
     }
-    let advice = "hand in the \(Submission.fileExtension) file from `netsplit assignment` with --id \(id)"
+    let advice = "hand in the \(Submission.fileExtension) file from `netsplit assignment` with --id \(shellQuoted(id))"
     return own.filter(\.isAccepted).max { $0.points < $1.points } ?? own.first
       ?? GradedSubmission(damaged: "", reason: advice, for: assignment)
   }
 
   /// Returns the submissions in a folder and its subfolders. It skips links, which could lead to another
   /// student's work.
-  private static func files(in folder: String, depth: Int = 0, reportsSkipped: Bool = false) -> [String] {
+  private static func files(in folder: String, depth: Int = 0, reportsSkipped: Bool = false, isQuiet: Bool) -> [String] {
     guard depth < maxFolderDepth else { return [] }
     // Names that aren't UTF-8 can all decode to the name of one folder, which would be searched many times.
     let names = Set((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? [])
     // In one student's own folder, the other files are their programs.
-    let hasOneStudent = names.count { $0.hasSuffix(Submission.fileExtension) } == 1
+    let hasOneStudent = names.count(where: Submission.isNamedLikeOne) == 1
     return names.filter { !$0.hasPrefix(".") }.sorted().flatMap { name -> [String] in
       let path = FilePath(folder).appending(name)
-      let isSubmission = name.hasSuffix(Submission.fileExtension) && !LessonLibrary.isFolder(path.string)
+      let isSubmission = Submission.isNamedLikeOne(name) && !LessonLibrary.isFolder(path.string)
       let found: [String] =
         if path.isSymbolicLink {
           []
         } else if isSubmission {
           [path.string]
         } else {
-          files(in: path.string, depth: depth + 1)
+          files(in: path.string, depth: depth + 1, isQuiet: isQuiet)
         }
-      if found.isEmpty, reportsSkipped,
+      if found.isEmpty, !isQuiet, let reason = reasonToOpen(path) {
+        printError("No row for \(printablePath(path.string)): \(reason).")
+      } else if found.isEmpty, reportsSkipped,
         !hasOneStudent || path.isSymbolicLink || LessonLibrary.isFolder(path.string)
       {
         let isUnreadable = LessonLibrary.isFolder(path.string) && path.visibleContents == nil
@@ -190,5 +192,18 @@ struct GradeCommand: ParsableCommand {
       }
       return found
     }
+  }
+
+  /// Returns what to do with a file that we don't grade, if it may be someone's work.
+  private static func reasonToOpen(_ path: FilePath) -> String? {
+    guard !path.isSymbolicLink, path.metadata?.isRegularFile == true else { return nil }
+    if ["zip", "tar", "gz", "tgz", "7z", "rar", "xz", "bz2"].contains(path.extension?.lowercased()) {
+      return "it's an archive, so unpack it if it has a submission"
+    }
+    let contents = (try? TextFile.utf8(of: path.string, maxBytes: 4 << 20)) ?? []
+    let isOne =
+      path.lastComponent?.string.lowercased().contains(Submission.fileExtension) == true
+      || (try? Submission(parsing: String(decoding: contents, as: UTF8.self))) != nil
+    return isOne ? "it looks like a submission, so to grade it, end its name in \(Submission.fileExtension)" : nil
   }
 }

@@ -91,7 +91,7 @@ struct LabGrader: Sendable {
 
   /// Returns another student whose submission is in the folder, so that the programs may be theirs.
   private static func classmate(of student: String, in folder: DiskImage) -> String? {
-    let works = folder.files.filter { $0.key.hasSuffix(Submission.fileExtension) }.values.compactMap {
+    let works = folder.files.filter { Submission.isNamedLikeOne($0.key) }.values.compactMap {
       try? Submission(parsing: String(decoding: $0, as: UTF8.self))
     }
     return works.map(\.student).filter { Assignment.canonical($0) != Assignment.canonical(student) }.min()

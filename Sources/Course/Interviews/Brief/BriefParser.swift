@@ -90,7 +90,7 @@ extension ProseDocument.Section {
 extension TokenReader {
   /// Reads one of the names that the load has declared so far, and returns its index.
   fileprivate mutating func index(in names: [String]) throws(Diagnostic) -> Int {
-    if let index = names.firstIndex(where: { take(word: $0) }) { return index }
+    if let index = take(anyOf: names).flatMap(names.firstIndex) { return index }
     throw unexpected(
       names.isEmpty ? "a name that was declared earlier" : alternatives(names), suggesting: names)
   }
@@ -105,8 +105,9 @@ extension TokenReader {
   {
     let expected =
       "a number from \(quantityText(range.lowerBound))\(unit) to \(quantityText(range.upperBound))\(unit)"
+    joinUnit()
     let token = try unquotedToken(expected)
-    guard token.text.hasSuffix(unit), let number = Estimate.number(String(token.text.dropLast(unit.count))),
+    guard token.text.lowercased().hasSuffix(unit), let number = Estimate.number(String(token.text.dropLast(unit.count))),
       range.contains(number)
     else { throw unexpected(expected, at: token) }
     return number
@@ -175,6 +176,7 @@ extension Round {
     repeat {
       try statement.expect(word: "key")
       let key = try statement.unquotedToken("a column").text
+      statement.joinUnit()
       let hasSkew = statement.peek?.text.hasSuffix("%") == true
       keys.append(.init(name: key, skew: hasSkew ? try statement.number(in: 0...100, unit: "%") / 100 : 0))
     } while !statement.isAtEnd

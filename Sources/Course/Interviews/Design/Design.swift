@@ -1,4 +1,5 @@
 import Engine
+import Sessions
 
 /// The candidate's choices. One that hasn't been made has its initial option, so `Design()` is the starting
 /// design, and a design carries over to the curveball.
@@ -15,20 +16,21 @@ package struct Design: Hashable, Sendable {
   {
     self = base
     let choices = round.choices
-    for (offset, line) in lines.enumerated() where !line.allSatisfy(\.isWhitespace) {
-      let parts = line.split(separator: ":", maxSplits: 1).map {
-        $0.split(separator: " ").joined(separator: " ")
+    for (offset, line) in lines.enumerated() where !line.isBlankOrComment {
+      let parts = removingComment(from: plainSpelling(of: line)).split(separator: ":", maxSplits: 1).map {
+        $0.split(whereSeparator: \.isBlank).joined(separator: " ")
       }
-      guard parts.count == 2, let choice = choices.first(where: { $0.id == parts[0] }) else {
+      guard parts.count == 2, let id = choices.map(\.id).spelling(of: parts[0]),
+        let choice = choices.first(where: { $0.id == id }) else {
         throw Diagnostic(
           line: firstLine + offset, column: 1,
           "expected `choice: option`, where the choice is \(alternatives(choices.map(\.id)))")
       }
-      guard choice.options.contains(parts[1]) else {
+      guard let option = choice.options.spelling(of: parts[1]) else {
         throw Diagnostic(
           line: firstLine + offset, column: 1, "\(choice.id) can be \(alternatives(choice.options))")
       }
-      self[choice] = parts[1]
+      self[choice] = option
     }
   }
 

@@ -67,7 +67,8 @@ package struct CourseOutline: Equatable, Sendable {
   package init(
     parsing text: String, lessons: [String]? = nil, labs: [String]? = nil, systems: [String]? = nil
   ) {
-    let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map(\.trimmed)
+    let written = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map(String.init)
+    let lines = UncommentedLines(written).lines.map { line in line.listItem.map { "- \($0)" } ?? line.trimmed }
     var section: Section?
     for (number, line) in zip(1..., lines) where !line.isEmpty {
       switch section {
@@ -106,10 +107,10 @@ package struct CourseOutline: Equatable, Sendable {
   }
 
   private mutating func readHeading(_ text: String, at line: Int) -> Section? {
-    if text == Self.chaptersHeading { return .chapters }
-    if text == Self.classicsHeading { return .classicFailures }
+    if text.spells(Self.chaptersHeading) { return .chapters }
+    if text.spells(Self.classicsHeading) { return .classicFailures }
     let name = text.dropFirst(Self.trackPrefix.count).trimmed
-    if !text.hasPrefix(Self.trackPrefix) || name.isEmpty {
+    if !text.lowercased().hasPrefix(Self.trackPrefix.lowercased()) || name.isEmpty {
       report(line, "expected \(Self.chaptersHeading), \(Self.classicsHeading) or \(Self.trackPrefix) Name")
     } else if tracks.contains(where: { $0.name == name }) {
       report(line, "there's already a track called \(quotedForMessage(name)); rename this one")
@@ -126,15 +127,15 @@ package struct CourseOutline: Equatable, Sendable {
     let last = tracks.count - 1
     let label = String(text.prefix { $0 != ":" })
     let value = text.dropFirst(label.count + 1).trimmed
-    if text.hasPrefix(Self.basePrefix) {
+    if text.lowercased().hasPrefix(Self.basePrefix.lowercased()) {
       guard let base = tracks[..<last].first(where: { $0.name == value && !$0.isWholeCourse }) else {
         return report(
           line, "can't build on \(quotedForMessage(value)); name an earlier track that lists lessons")
       }
       tracks[last].assumedLessons += base.assumedLessons + base.lessons
-    } else if text.hasPrefix(Self.advicePrefix) {
+    } else if text.lowercased().hasPrefix(Self.advicePrefix.lowercased()) {
       tracks[last].closingAdvice = value
-    } else if text.hasPrefix(Self.skillPrefix) {
+    } else if text.lowercased().hasPrefix(Self.skillPrefix.lowercased()) {
       tracks[last].skills.append(value)
     } else if let id = readID(of: "lesson", label, at: line, among: lessons, after: tracks[last].lessons) {
       tracks[last].lessons.append(id)

@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import LessonTexts
 
@@ -41,7 +42,9 @@ package enum Glossary {
     var entries: [Entry] = []
     var problems: [Diagnostic] = []
     var lesson = ""
-    for (number, line) in zip(1..., text.split(separator: "\n", omittingEmptySubsequences: false)) {
+    let lines = UncommentedLines(text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init))
+    for (number, written) in zip(1..., lines.lines) {
+      let line = written.listItem.map { "- \($0)" } ?? written.trimmed
       if line.hasPrefix("## ") { lesson = line.dropFirst(3).trimmed }
       guard line.hasPrefix("- ") else { continue }
       guard line.hasPrefix("- **"), let colon = line.firstIndex(of: ":") else {

@@ -37,8 +37,9 @@ package enum LessonFile {
     guard source.problems.isEmpty else { throw .invalidLesson(path, source.problems) }
     var frontMatter = FrontMatter(source.frontMatter, isChallenge: true)
     guard var challenge = Challenge(&frontMatter) else { throw .invalidLesson(path, frontMatter.problems) }
-    let systemLine = lines.drop { !$0.hasPrefix("```scenario") }.first { $0.words.first?.text == "system" }
-    challenge.system = systemLine?.words.dropFirst().first?.text ?? ""
+    let systemLine = lines.drop { !$0.trimmed.drop(while: "`~ ".contains).trimmed.spells("scenario") }
+      .first { $0.firstKeyword == "system" }
+    challenge.system = systemLine?.words.dropFirst().first?.text.lowercased() ?? ""
     return challenge
   }
 
@@ -49,7 +50,7 @@ package enum LessonFile {
   static func firstLines(of path: String) throws(LessonFileError) -> [String] {
     // The menu reads every header at startup, and nearly all of them fit in 1 KB.
     let lines = try text(of: path, firstBytes: 1_024).lines
-    return lines.dropFirst().dropLast().contains("---") ? lines : try text(of: path, firstBytes: 65_536).lines
+    return lines.first == "---" && lines.dropFirst().dropLast().contains("---") ? lines : try text(of: path, firstBytes: 65_536).lines
   }
 
   /// Returns a file's text, or nil if it can't be read. It trusts a built-in file to be printable, because
@@ -90,7 +91,7 @@ package enum LessonFileError: Error, Equatable, Sendable {
 
   /// Returns an error on the line of a file's front matter that has `key`.
   package static func invalidField(_ key: String, at path: String, _ message: String) -> Self {
-    let index = (try? LessonFile.text(of: path))?.lines.firstIndex { $0.hasPrefix(key + ":") }
+    let index = (try? LessonFile.text(of: path))?.lines.firstIndex { $0.hasKey(key) }
     return .invalidLesson(path, [Diagnostic(line: (index ?? 0) + 1, column: 1, message)])
   }
 

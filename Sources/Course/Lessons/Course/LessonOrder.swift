@@ -44,9 +44,7 @@ package struct LessonOrder: Sendable {
 
   /// Returns the ways in which the lesson at `path` comes too early, or none if it isn't part of the course.
   package func problems(in lesson: Lesson, at path: String) -> [Diagnostic] {
-    guard let index = entries.firstIndex(where: { $0.header?.id == lesson.header.id }),
-      Self.file(at: entries[index].path) == Self.file(at: path)
-    else { return [] }
+    guard let index = index(of: lesson, at: path) else { return [] }
     let lines = (try? LessonFile.text(of: path).lines) ?? []
     func diagnostics(_ messages: [String], at key: String) -> [Diagnostic] {
       let line = (lines.firstIndex { $0.hasPrefix(key) } ?? 0) + 1
@@ -58,7 +56,17 @@ package struct LessonOrder: Sendable {
       .filter { id in id != lesson.header.id && entries.contains { $0.header?.id == id } }
       .map { "another lesson still has the id \"\($0)\"; rename that one too, or remove it from formerly" }
     return diagnostics(needs, at: "needs:") + diagnostics(deeper, at: "deeper:")
-      + diagnostics(taken, at: "formerly:") + earlyTerms(in: lesson, at: index)
+      + diagnostics(taken, at: "formerly:")
+  }
+
+  /// Returns advice about the terms that a lesson uses before they've been taught.
+  package func warnings(about lesson: Lesson, at path: String) -> [Diagnostic] {
+    index(of: lesson, at: path).map { earlyTerms(in: lesson, at: $0) } ?? []
+  }
+
+  private func index(of lesson: Lesson, at path: String) -> Int? {
+    let index = entries.firstIndex { $0.header?.id == lesson.header.id }
+    return index.flatMap { Self.file(at: entries[$0].path) == Self.file(at: path) ? $0 : nil }
   }
 
   private func problem(pointingTo id: String, at index: Int) -> String? {

@@ -41,11 +41,13 @@ extension LessonReader {
     }
   }
 
-  /// Returns a fence's nonblank lines, trimmed, with their locations.
+  /// Returns a fence's lines, trimmed, with their locations, and without blank lines or comments.
   func statements(_ fence: DocumentSource.Fence) -> [(text: String, location: SourceLocation)] {
     fence.lines.compactMap { line in
       let text = line.text.trimmed
-      return text.isEmpty ? nil : (text, SourceLocation(line.number, line.text.indent + 1))
+      // A sentence can be wrapped before a number such as #2.
+      let isComment = text.first == "#" && text.dropFirst().first?.isNumber != true
+      return text.isEmpty || isComment ? nil : (text, SourceLocation(line.number, line.text.indent + 1))
     }
   }
 
@@ -60,33 +62,63 @@ extension LessonReader {
     return (text[..<colon].trimmed, rest.trimmed, SourceLocation(location.line, column))
   }
 
+  /// Like `splitAtColon`, for a line whose key is one of ours. That comes back in lowercase, and the rest is
+  /// plainly spelled and without a comment, unless it's a sentence.
+  func setting(
+    in text: String, at location: SourceLocation
+  ) -> (key: String, rest: String, location: SourceLocation)? {
+    guard let (key, rest, start) = splitAtColon(text, at: location) else { return nil }
+    if key.spells("given") { return ("given", rest, start) }
+    let syntax: LineSyntax = key.spells("turns") ? .expression : .words
+    return (key.lowercased(), removingComment(from: plainSpelling(of: rest, as: syntax)).trimmed, start)
+  }
+
+  /// Returns the key of a goal's line in lowercase, or nil if it has a label instead. A label can be one of
+  /// these words too, so what follows has to fit.
+  private static func goalKey(_ label: String, before rest: String) -> String? {
+    let key = label.lowercased()
+    let fits =
+      switch key {
+      case impossibleKey: key == label || rest.firstKeyword == "set"
+      case lostKey: key == label || rest.contains("->")
+      case gradedKey: key == label || ["no", "yes"].contains(rest.lowercased())
+      case winKey: rest.first == "\""
+      default: false
+      }
+    return fits ? key : nil
+  }
+
   mutating func goal(_ fence: DocumentSource.Fence) -> Goal? {
     var parts: [Goal.Part] = []
     var assertions: [ImpossibilityAssertion] = []
     var failures: [Watch] = []
     var winSentence: String?
     var isGraded = true
+    var hasPart = false
     for (text, location) in statements(fence) {
-      guard let (label, rest, start) = splitAtColon(text, at: location), !label.isEmpty else {
+      guard let (label, written, start) = splitAtColon(text, at: location), !label.isEmpty else {
         report(location, "write a goal line as label: condition")
+        hasPart = true
         continue
       }
-      if label == Self.impossibleKey {
+      let rest = removingComment(from: plainSpelling(of: written, as: .expression)).trimmed
+      let key = Self.goalKey(label, before: rest)
+      hasPart = hasPart || key == nil
+      if key == Self.impossibleKey {
         if let assertion = impossibilityAssertion(rest, at: start) { assertions.append(assertion) }
         continue
       }
-      if label == Self.lostKey {
+      if key == Self.lostKey {
         if let failure = failure(rest, at: start) { failures.append(failure) }
         continue
       }
-      // A lesson from before `win:` lines may have a condition with that label.
-      if text.starts(with: Self.winLine) {
+      if key == Self.winKey {
         if winSentence != nil { report(location, "this label appears twice") }
         winSentence = sentence(ofWin: rest, at: start)
         continue
       }
-      if label == Self.gradedKey {
-        if rest != "no" { report(start, "write graded: no, or leave this line out to grade the goal") }
+      if key == Self.gradedKey {
+        if !rest.spells("no") { report(start, "write graded: no, or leave this line out to grade the goal") }
         isGraded = false
         continue
       }
@@ -99,10 +131,6 @@ extension LessonReader {
       guard let condition = condition(rest, at: start) else { continue }
       parts.append(Goal.Part(label: label, condition: condition, line: location.line))
     }
-    let otherKeys = [Self.impossibleKey, Self.lostKey, Self.gradedKey]
-    let hasPart = statements(fence).contains { line in
-      !line.text.starts(with: Self.winLine) && !otherKeys.contains { line.text.hasPrefix($0 + ":") }
-    }
     if !hasPart { report(fence.line, 1, "a goal needs a line: label: condition") }
     guard let id = fence.id, !parts.isEmpty else { return nil }
     let goal = Goal(
@@ -114,7 +142,7 @@ extension LessonReader {
 
   static let lostKey = "lost"
   private static let gradedKey = "graded"
-  private static var winLine: some RegexComponent { /win\s*:\s*"/ }
+  private static let winKey: String = "win"
 
   /// Parses the quoted sentence of a `win:` line.
   private mutating func sentence(ofWin text: String, at location: SourceLocation) -> String? {
@@ -211,7 +239,7 @@ extension LessonReader {
     var hints = Hints(condition: nil, texts: [])
     var hasCondition = false
     for (text, location) in statements(fence) {
-      if let (key, rest, start) = splitAtColon(text, at: location), key == "when" {
+      if let (key, rest, start) = splitAtColon(text, at: location), key == "when" || key.spells("when") && hints.texts.isEmpty {
         if hasCondition || !hints.texts.isEmpty {
           report(location, "put a single when: before the first hint")
         }
@@ -221,7 +249,7 @@ extension LessonReader {
         continue
       }
       let digits = text.prefix { $0.isASCII && $0.isNumber }
-      if !digits.isEmpty, text.dropFirst(digits.count).hasPrefix(".") {
+      if !digits.isEmpty, text.dropFirst(digits.count).hasPrefix(".") || text.hasPrefix("\(hints.texts.count + 1))") {
         let hint = text.dropFirst(digits.count + 1).trimmed
         if Int(digits) != hints.texts.count + 1 {
           report(location, "the next hint is number \(hints.texts.count + 1)")

@@ -7,10 +7,11 @@ import Sessions
 extension LessonReader {
   /// Returns the run name from a `do` fence's `reset:` line, if it has one.
   static func resetName(_ fence: DocumentSource.Fence) -> (text: String, location: SourceLocation)? {
-    for line in fence.lines where line.text.trimmed.hasPrefix("reset:") {
-      guard let word = line.text.words.last, word.text != "reset:" else { continue }
-      let text = word.text.hasPrefix("reset:") ? String(word.text.dropFirst("reset:".count)) : word.text
-      return (text, SourceLocation(line.number, word.column))
+    for line in fence.lines where line.text.hasKey("reset") {
+      let name = removingComment(from: line.text).drop { $0 != ":" }.dropFirst().words.last
+      guard let name else { continue }
+      let column = line.text.prefix { $0 != ":" }.count + 1 + name.column
+      return (name.text, SourceLocation(line.number, column))
     }
     return nil
   }
@@ -19,7 +20,7 @@ extension LessonReader {
     var activity = Activity()
     var seenKeys: [String] = []
     for (text, location) in statements(fence) {
-      let (key, rest, start) = splitAtColon(text, at: location) ?? ("", "", location)
+      let (key, rest, start) = setting(in: text, at: location) ?? ("", "", location)
       switch key {
       case "allow": activity.permissions = permissions(rest, at: start)
       case "settings": activity.allowedSettings = settingNames(rest, at: start)
@@ -32,12 +33,12 @@ extension LessonReader {
         if rest.isEmpty { report(start, "given: needs a sentence about the step's settings and script") }
         activity.given = rest
       case "story":
-        if rest != "hidden" { report(start, "write this line as story: hidden") }
+        if !rest.spells("hidden") { report(start, "write this line as story: hidden") }
         activity.hidesStory = true
       case "forbid":
-        activity.forbiddenRepairs = rest.words.compactMap { Command.Kind(rawValue: $0.text) }.filter(
+        activity.forbiddenRepairs = rest.listedWords.compactMap { Command.Kind(rawValue: $0.text.lowercased()) }.filter(
           \.isRepair)
-        if rest.isEmpty || activity.forbiddenRepairs.count < rest.words.count {
+        if rest.isEmpty || activity.forbiddenRepairs.count < rest.listedWords.count {
           report(start, "forbid: takes only \(listed(Command.Kind.repairs.map(\.rawValue)))")
         }
       case "offer", "values", "turns", "wait":
@@ -73,12 +74,15 @@ extension LessonReader {
     switch key {
     case "offer": activity.offers.append(try offer(text, at: location, commandText))
     case "values":
-      let words = text.words
-      if words.count < 2 { report(location, "write this line as values: SETTING VALUE VALUE ...") }
-      for (value, column) in words.dropFirst() {
-        let prefix = "set \(words[0].text) "
+      var reader = try TokenReader(text, line: location.line, column: location.column)
+      reader.separateList()
+      let prefix = "set \(reader.take()?.text ?? "") "
+      if reader.isAtEnd { report(location, "write this line as values: SETTING VALUE VALUE ...") }
+      while !reader.isAtEnd {
+        reader.joinUnit()
+        guard let value = reader.take() else { break }
         let command = try commandText.parse(
-          prefix + value, at: location.line, column: location.column + column - 1 - prefix.count)
+          prefix + value.source, at: location.line, column: value.column - prefix.count)
         activity.offers.append(Activity.Offer(command: command))
       }
     case "turns": activity.turnRules = (activity.turnRules ?? []) + (try turnRules(text, at: location))
@@ -94,7 +98,7 @@ extension LessonReader {
   {
     let key = text.words.first.flatMap { $0.text.count == 1 ? $0.text.first : nil }
     let offset = key == nil ? 0 : 1
-    let parts = text.dropFirst(offset).split(
+    let parts = text.dropFirst(offset).replacing(" → \"", with: " -> \"").split(
       separator: " -> ", maxSplits: 1, omittingEmptySubsequences: false)
     let command = try parser.parse(String(parts[0]), at: location.line, column: location.column + offset)
     let label = parts.count > 1 ? try Self.quotedText(String(parts[1]), ending: text, at: location) : nil
@@ -127,7 +131,7 @@ extension LessonReader {
   private mutating func turnRules(_ text: String, at location: SourceLocation) throws(Diagnostic)
     -> [TurnRule]
   {
-    if let keyword = text.words.first?.text, ["changes", "unless"].contains(keyword) {
+    if let keyword = text.words.first?.text.lowercased(), ["changes", "unless"].contains(keyword) {
       let isChange = keyword == "changes"
       let start = SourceLocation(location.line, location.column + keyword.count)
       let prefix = try ConditionText.parsePrefix(text.dropFirst(keyword.count), at: start)
@@ -142,6 +146,7 @@ extension LessonReader {
       return [isChange ? .changes(expression, sentence: sentence) : .unless(expression)]
     }
     var reader = try TokenReader(text, line: location.line, column: location.column)
+    reader.separateList()
     switch try reader.choice(of: ["sends", "every", "responses", "changes", "unless", "none"]) {
     case "sends":
       var kinds: [String] = []
@@ -186,7 +191,7 @@ extension LessonReader {
   {
     do throws(Diagnostic) {
       var reader = try TokenReader(text, line: location.line, column: location.column)
-      let hasTime = reader.peek?.text == "at"
+      let hasTime = reader.peek(anyOf: ["at"]) != nil
       if hasTime { activity.start = try reader.position().instant }
       activity.startsPlaying = reader.take(word: "playing")
       if !reader.isAtEnd || !hasTime && !activity.startsPlaying {
@@ -201,21 +206,21 @@ extension LessonReader {
 
   private mutating func permissions(_ text: String, at start: SourceLocation) -> [Permission] {
     if text.isEmpty { report(start, "allow: needs command names; omit it to allow everything") }
-    for (word, column) in text.words where Permission(name: word) == nil {
+    for (word, column) in text.listedWords where Permission(name: word.lowercased()) == nil {
       let suggestion = didYouMean(word, among: Permission.all.map(\.name))
       report(start.line, start.column + column - 1, "\(quotedForMessage(word)) is not a command\(suggestion)")
     }
-    return text.words.compactMap { Permission(name: $0.text) }
+    return text.listedWords.compactMap { Permission(name: $0.text.lowercased()) }
   }
 
   private mutating func settingNames(_ text: String, at start: SourceLocation) -> [String] {
     if text.isEmpty { report(start, "settings: needs the names of settings; omit it to allow all of them") }
     guard let names = scenario?.system.schema.parameters.map(\.name) else { return [] }
-    for (word, column) in text.words where !names.contains(word) {
+    for (word, column) in text.listedWords where names.spelling(of: word) == nil {
       let suggestion = didYouMean(word, among: names)
       report(start.line, start.column + column - 1, "\(quotedForMessage(word)) is not a setting\(suggestion)")
     }
-    return text.words.map(\.text)
+    return text.listedWords.map { names.spelling(of: $0.text) ?? $0.text }
   }
 
   /// Parses one line of a script, such as `every 500ms until 5m op client read greeting`.

@@ -12,6 +12,6 @@ extension LessonReader {
   mutating func headlineChoice(_ fence: DocumentSource.Fence) -> HeadlineChoice {
     let names = statements(fence).map(\.text)
     if names.isEmpty { report(fence.line, 1, "list the headlines to show, one to a line, or write none") }
-    return HeadlineChoice(names: names == ["none"] ? [] : names, line: fence.line)
+    return HeadlineChoice(names: names.map { $0.lowercased() } == ["none"] ? [] : names, line: fence.line)
   }
 }

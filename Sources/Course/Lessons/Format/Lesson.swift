@@ -305,6 +305,8 @@ package struct Solution: Equatable, Sendable {
   package var claims: [Timed<Claim>] = []
   /// The node of the last `node-view` command.
   package var viewedNode: String?
+  /// The script as it was written, if it names a role. `script` has the nodes that had the roles.
+  var scriptWithRoles: Script?
 
   /// When the last command or claim happens.
   var lastActionTime: Instant {

@@ -65,10 +65,12 @@ extension LessonReader {
     var variants: [([Question.Substitution], SourceLocation)] = []
     var staysInLesson = false
     for (text, location) in statements(fence) {
-      if let line = splitAtColon(text, at: location), line.key == "review" {
-        if line.rest != "no" { report(line.location, "write review: no, or leave this line out") }
+      // With a capital, these two words can also start a sentence.
+      let line = splitAtColon(text, at: location)
+      if let line, line.key == "review" || line.key.spells("review") && line.rest.words.count == 1 {
+        if !line.rest.spells("no") { report(line.location, "write review: no, or leave this line out") }
         staysInLesson = true
-      } else if let line = splitAtColon(text, at: location), line.key == "variant" {
+      } else if let line, line.key == "variant" || line.key.spells("variant") && line.rest.contains("=") {
         if let substitutions = parseSubstitutions(line.rest, at: line.location) {
           variants.append((substitutions, line.location))
         }
@@ -78,6 +80,8 @@ extension LessonReader {
         if option.text.isEmpty { report(location, "this option is empty") }
       } else if text.hasPrefix("- [") || text.hasPrefix("-[") {
         report(location, "write an option as - [x] right or - [ ] wrong")
+      } else if Self.resemblesTruth(text), options.isEmpty || line?.key.spells("truth") != true {
+        report(location, "write this line as truth: condition, under the option that it's about")
       } else if options.isEmpty {
         prompt.append(text)
       } else {
@@ -104,9 +108,28 @@ extension LessonReader {
 
   /// Parses the first line of an option, such as `- [x] Yes.`, or returns nil for any other line.
   func optionStart(_ text: String) -> (text: String, isCorrect: Bool)? {
-    if text.hasPrefix("- [x]") || text.hasPrefix("- [X]") { return (text.dropFirst(5).trimmed, true) }
-    if text.hasPrefix("- [ ]") { return (text.dropFirst(5).trimmed, false) }
-    return nil
+    let item = text.listItem ?? (text.first?.isDash == true ? String(text.dropFirst()) : text)
+    guard item.first == "[", let end = item.firstIndex(of: "]") else { return nil }
+    let mark = item[..<end].dropFirst().trimmed.lowercased()
+    // Without a bullet, [] may be part of a sentence.
+    guard mark.isEmpty || mark == "x", item != text || text.hasPrefix("[ ] ") || text.lowercased().hasPrefix("[x] ") else { return nil }
+    return (item[end...].dropFirst().trimmed, mark == "x")
+  }
+
+  /// Whether a line is meant as `truth: condition`. If it were taken for text, it would give the answer away,
+  /// and nothing would check it.
+  private static func resemblesTruth(_ text: String) -> Bool {
+    let start = text.drop { !$0.isLetter }
+    let word = start.prefix(while: \.isLetter).lowercased()
+    guard word.first == "t", word == "true" || word.count >= 4 && closestMatch(to: word, among: ["truth"]) != nil
+    else { return false }
+    let rest = start.dropFirst(word.count)
+    let marks = rest.prefix { $0.isBlank || $0.isDash || "*_:;=".contains($0) }
+    if word == "truth", marks.contains(":") { return true }
+    guard let condition = try? ConditionText.parse(rest[marks.endIndex...], at: SourceLocation(1, 1)) else {
+      return false
+    }
+    return marks.contains(":") && word != "true" || condition.text.contains(where: "(<>=".contains)
   }
 
   /// Parses a line below an option: `why:`, `truth:`, or a continuation of the previous line.
@@ -114,9 +137,12 @@ extension LessonReader {
     _ text: String, at location: SourceLocation, into option: inout OptionDraft, _ isInReason: inout Bool
   ) {
     let line = splitAtColon(text, at: location)
-    switch line?.key {
+    // In the middle of a reason, Why: starts a sentence.
+    let isKey = line?.key.spells("truth") == true || line?.key.spells("why") == true && option.reason == nil
+    let key = isKey ? line?.key.lowercased() : line?.key
+    switch key {
     case "why", "because", "right if":
-      if line?.key != "why" { report(location, "feedback is now written why: followed by a full sentence") }
+      if key != "why" { report(location, "feedback is now written why: followed by a full sentence") }
       if option.reason != nil { report(location, "an option can have only one why: line") }
       if line?.rest.isEmpty ?? true { report(location, "this reason is empty") }
       option.reason = line?.rest

@@ -132,9 +132,11 @@ extension Run {
 /// Parses the `scene` fence.
 extension LessonReader {
   mutating func scene(_ fence: DocumentSource.Fence) -> LessonScene? {
-    guard fence.lines.first?.text.words.first?.text == "system" else { return sceneInScenario(fence) }
+    guard fence.lines.first(where: { !$0.text.isBlankOrComment })?.text.firstKeyword == "system" else {
+      return sceneInScenario(fence)
+    }
     let setup = fence.lines.prefix {
-      !["at", "every", "until", "play", "point"].contains($0.text.words.first?.text)
+      !["at", "every", "until", "play", "point"].contains($0.text.firstKeyword)
     }
     var guest = self
     defer { problems = guest.problems }
@@ -154,10 +156,10 @@ extension LessonReader {
     var callout: Pause.Callout?
     var start: LessonScene.Start?
     var scriptLines: [DocumentSource.Line] = []
-    for line in fence.lines where !line.text.trimmed.isEmpty {
+    for line in fence.lines where !line.text.isBlankOrComment {
       let text = line.text.trimmed
       let location = SourceLocation(line.number, line.text.indent + 1)
-      switch text.words.first?.text {
+      switch text.firstKeyword {
       case "from": earlierRun = sceneSource(text, at: location)
       case "play": start = sceneStart(text, at: location)
       case "point": callout = self.callout(inPointLine: text, at: location)
@@ -184,14 +186,14 @@ extension LessonReader {
   private mutating func sceneSource(_ text: String, at location: SourceLocation) -> LessonScene.Source? {
     let words = text.words
     if words.count == 2 { return .run(words[1].text, at: nil) }
-    guard words.count > 3, ["at", "when"].contains(words[2].text) else {
+    guard words.count > 3, ["at", "when"].contains(words[2].text.lowercased()) else {
       report(
         location, "write this line as from RUN, from RUN at LABEL (a watch's), or from RUN when CONDITION")
       return nil
     }
     let offset = words[3].column - 1
     let rest = text.dropFirst(offset).trimmed
-    if words[2].text == "at" { return .run(words[1].text, at: .pause(rest)) }
+    if words[2].text.spells("at") { return .run(words[1].text, at: .pause(rest)) }
     return condition(rest, at: SourceLocation(location.line, location.column + offset))
       .map { .run(words[1].text, at: .condition($0)) }
   }
@@ -199,7 +201,7 @@ extension LessonReader {
   /// Parses `play from TIME`, `play from LABEL` or `play last DURATION`.
   mutating func sceneStart(_ text: String, at location: SourceLocation) -> LessonScene.Start? {
     let words = text.words
-    if words.count > 2, words[1].text == "from", words[2].text.first?.isLetter == true {
+    if words.count > 2, words[1].text.spells("from"), words[2].text.first?.isLetter == true {
       return .pause(text.dropFirst(words[2].column - 1).trimmed)
     }
     do {

@@ -49,7 +49,8 @@ package enum LessonText {
     reader.checkScenes(steps)
     let problems = reader.sortedProblems
     guard problems.isEmpty, let header else { return (nil, problems) }
-    let lesson = Lesson(header: header, scenarios: reader.parts.compactMap(\.scenario), steps: steps)
+    var lesson = Lesson(header: header, scenarios: reader.parts.compactMap(\.scenario), steps: steps)
+    do { try lesson.resolveRolesInSolutions() } catch { return (nil, [error]) }
     return (lesson, [])
   }
 }
@@ -122,7 +123,7 @@ struct LessonReader: ProblemCollector {
       } catch {
         problems.append(error)
         // Without a valid system, every remaining line would fail too.
-        if line.text.words.first?.text == "system" { return nil }
+        if line.text.firstKeyword == "system" { return nil }
       }
     }
     guard problems.count == problemCount else { return nil }
@@ -253,7 +254,6 @@ struct LessonReader: ProblemCollector {
           id: sourceStep.id, title: sourceStep.title, line: sourceStep.line, part: part, blocks: blocks,
           sourceHash: sourceStep.hash, inheritedHeadlines: steps.last?.finalHeadlines))
     }
-    report(steps.flatMap { $0.pageLengthDiagnostics() })
     return steps
   }
 

@@ -8,10 +8,11 @@ extension Lesson {
     questions.compactMap(\.guessabilityWarning) + steps.flatMap(Page.pages).misplacedPredictions
   }
 
-  /// Everything that `netsplit check` reports for a lesson that parses successfully.
+  /// The advice on style that `netsplit check` gives for a lesson that parses successfully.
   package var warnings: [Diagnostic] {
-    guard challenge == nil else { return [] }
-    return unmentionedConceptWarnings + questionWarnings + handsOnWarnings + reviewWarnings
+    let longPages = steps.flatMap { $0.pageLengthDiagnostics() }
+    guard challenge == nil else { return longPages }
+    return longPages + unmentionedConceptWarnings + questionWarnings + handsOnWarnings + reviewWarnings
       + missingDebriefWarnings + missingRecapWarnings
   }
 

@@ -52,7 +52,7 @@ extension Pause {
   init(parsing text: String, at location: SourceLocation, scenario: Scenario?) throws(Diagnostic) {
     var lexer = ConditionLexer(text, at: location)
     let keyword = try lexer.next().token
-    guard keyword == .name("pause"), case .value(.text(let message)) = try lexer.next().token else {
+    guard case .name(let word) = keyword, word.spells("pause"), case .value(.text(let message)) = try lexer.next().token else {
       throw lexer.error(0, "expected pause \"a sentence\" after \"->\"")
     }
     guard !message.trimmed.isEmpty, message.count <= LessonLimits.maxPauseMessageLength else {
@@ -60,7 +60,7 @@ extension Pause {
         0, "the sentence of a pause has 1 to \(LessonLimits.maxPauseMessageLength) characters")
     }
     let rest = String(lexer.characters[lexer.offset...])
-    guard !rest.trimmed.isEmpty else {
+    guard !rest.isBlankOrComment else {
       self.init(message: message)
       return
     }
@@ -91,13 +91,18 @@ extension Pause.Callout {
 
 extension Pause.Callout.Target {
   fileprivate init(reading reader: inout TokenReader, scenario: Scenario?) throws(Diagnostic) {
-    if reader.take(word: "item") {
+    if scenario?.roster.names.contains(reader.peek?.text ?? "") != true || reader.peek?.text == "item",
+      reader.take(word: "item")
+    {
       self = .item(try Self.label(&reader), node: nil)
       return
     }
     let expected = "a node, a link such as n1>n2, or \"item\""
+    reader.joinLink()
     let token = try reader.unquotedToken(expected)
-    let names = token.text.split(separator: ">", omittingEmptySubsequences: false).map(String.init)
+    let names = token.text.split(separator: ">", omittingEmptySubsequences: false).map {
+      scenario?.roster.names.spelling(of: String($0)) ?? String($0)
+    }
     guard names.count <= 2, Set(names).count == names.count else {
       throw reader.unexpected(expected, at: token)
     }
@@ -130,7 +135,8 @@ extension Pause.Callout.Target {
   {
     let expected = "a kind of message" + (kinds.map { " (\(truncatedList($0)))" } ?? "")
     let token = try reader.unquotedToken(expected)
-    let parts = token.text.split(separator: "#", maxSplits: 1).map(String.init)
+    var parts = token.text.split(separator: "#", maxSplits: 1).map(String.init)
+    parts[0] = kinds?.spelling(of: parts[0]) ?? parts[0]
     let number = parts.count > 1 ? Int(parts[1]) : nil
     guard kinds?.contains(parts[0]) != false, parts.count == 1 || number != nil else {
       throw reader.unexpected(expected, at: token, suggesting: kinds ?? [])

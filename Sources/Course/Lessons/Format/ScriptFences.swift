@@ -8,7 +8,7 @@ extension LessonReader {
   mutating func scriptedRun(_ fence: DocumentSource.Fence) -> ScriptedRun? {
     var start = Instant.zero
     var lines = fence.lines
-    if let index = lines.firstIndex(where: { $0.text.words.first?.text == "play" }) {
+    if let index = lines.firstIndex(where: { $0.text.firstKeyword == "play" }) {
       let line = lines.remove(at: index)
       let location = SourceLocation(line.number, line.text.indent + 1)
       switch sceneStart(line.text.trimmed, at: location) {
@@ -38,7 +38,8 @@ extension LessonReader {
           claims.append(claim)
         } else if let command = try viewCommand(line) {
           viewCommands.append(command)
-          viewedNode = line.text.words.drop { $0.text != "node-view" }.dropFirst().first?.text ?? viewedNode
+          let node = line.text.words.drop { !$0.text.spells("node-view") }.dropFirst().first?.text
+          viewedNode = node.map { scenario?.roster.nodes.spelling(of: $0) ?? $0 } ?? viewedNode
         } else {
           scriptLines.append(line)
         }
@@ -46,7 +47,7 @@ extension LessonReader {
         report([error])
       }
     }
-    let script = script(DocumentSource.Fence(words: fence.words, line: fence.line, lines: scriptLines))
+    let script = script(DocumentSource.Fence(words: fence.words, line: fence.line, lines: scriptLines), acceptsRoles: true)
     guard goalIDs.contains(id) else {
       let column = fence.words[1].column
       report(fence.line, column, "there is no goal \(quotedForMessage(id))\(didYouMean(id, among: goalIDs))")
@@ -55,13 +56,19 @@ extension LessonReader {
     guard problems.count == problemCount, let script else { return nil }
     return Solution(
       goalID: id, script: script, viewCommands: sortedByPosition(viewCommands),
-      claims: sortedByPosition(claims), viewedNode: viewedNode)
+      claims: sortedByPosition(claims), viewedNode: viewedNode,
+      scriptWithRoles: script.roleMoves.isEmpty ? nil : script)
   }
 
   /// Returns the command name in a timed line, such as `crash` in `3s crash n1`.
   private func commandName(in line: DocumentSource.Line) -> String? {
-    let words = line.text.words.map(\.text)
-    return words.dropFirst(words.first == "at" ? 2 : 1).first
+    guard var reader = try? TokenReader(line.text) else { return nil }
+    // If the time is wrong, the caller still has to know whose error that is.
+    var timed = reader
+    if (try? timed.position()) != nil { return timed.peek?.text.lowercased() }
+    guard reader.take(word: "at") || reader.peek?.text.first?.isNumber == true else { return nil }
+    _ = reader.take()
+    return reader.peek?.text.lowercased()
   }
 
   /// The view commands that a solution can contain. They don't affect the run.
@@ -92,9 +99,7 @@ extension LessonReader {
 
   /// Parses a timed line with a view command. Returns nil for any other line.
   private func viewCommand(_ line: DocumentSource.Line) throws(Diagnostic) -> Timed<String>? {
-    guard let first = line.text.words.first?.text, first == "at" || first.first?.isNumber == true,
-      let name = commandName(in: line), Self.solutionViewCommands.contains(name)
-    else { return nil }
+    guard let name = commandName(in: line), Self.solutionViewCommands.contains(name) else { return nil }
     var reader = try TokenReader(line.text, line: line.number)
     let position = try reader.position()
     _ = try reader.unquotedToken("a command")
@@ -105,19 +110,21 @@ extension LessonReader {
     if name == "node-view" {
       let nodes = scenario?.roster.nodes ?? []
       let token = try reader.unquotedToken("a node", suggesting: nodes)
-      guard nodes.isEmpty || nodes.contains(token.text) else {
+      guard nodes.isEmpty || nodes.spelling(of: token.text) != nil else {
         throw reader.unexpected("a node (\(truncatedList(nodes)))", at: token, suggesting: nodes)
       }
     } else if !reader.isAtEnd, name != "step" {
+      reader.joinUnit()
       _ = reader.take()
     }
     try reader.expectEnd()
     return Timed(position, name.replacing("-", with: "_"))
   }
 
-  mutating func script(_ fence: DocumentSource.Fence) -> Script? {
+  mutating func script(_ fence: DocumentSource.Fence, acceptsRoles: Bool = false) -> Script? {
     guard let commandText else { return nil }
     var reader = ScriptReader(commandText: commandText)
+    reader.acceptsRoles = acceptsRoles
     let problemCount = problems.count
     for line in fence.lines {
       do {
@@ -129,14 +136,15 @@ extension LessonReader {
     guard problems.count == problemCount else { return nil }
     do {
       let script = try reader.finish()
-      let end = max(script.until?.instant ?? .zero, script.commands.last?.position.instant ?? .zero)
+      let positions = [script.until, script.commands.last?.position] + script.roleMoves.map(\.position)
+      let end = positions.compactMap { $0?.instant }.max() ?? .zero
       if end - .zero > LessonLimits.maxRunDuration {
         report(
           fence.line, 1,
           "this \(fence.kind) lasts longer than \(LessonLimits.maxRunDuration.text), the limit for a lesson")
         return nil
       }
-      if script.commands.isEmpty, script.until == nil {
+      if script.commands.isEmpty, script.roleMoves.isEmpty, script.until == nil {
         report(fence.line, 1, "this \(fence.kind) needs a line such as 4s heal or until 12s")
         return nil
       }
@@ -166,7 +174,7 @@ extension LessonReader {
   static func replayName(_ fence: DocumentSource.Fence) -> String? {
     for line in fence.lines {
       let words = line.text.words.map(\.text)
-      if words.count > 3, words[0] == "replay", words[2] == "as" { return words[3] }
+      if words.count > 3, words[0].spells("replay"), words[2].spells("as") { return words[3] }
     }
     return nil
   }
@@ -180,7 +188,7 @@ extension LessonReader {
       return nil
     }
     let words = text.words
-    guard words.count > 5, words[0].text == "replay", words[2].text == "as", words[4].text == "with" else {
+    guard words.count > 5, words[0].text.spells("replay"), words[2].text.spells("as"), words[4].text.spells("with") else {
       report(location, "write this line as replay RUN as RUN with COMMAND")
       return nil
     }

@@ -10,7 +10,7 @@ extension LessonReader {
   mutating func layout(_ fence: DocumentSource.Fence) -> Layout? {
     var layout = Layout()
     for (text, location) in statements(fence) {
-      guard let (key, rest, start) = splitAtColon(text, at: location), Self.showKeys.contains(key) else {
+      guard let (key, rest, start) = setting(in: text, at: location), Self.showKeys.contains(key) else {
         report(
           location,
           "write a show line as picture: name, panel: names, stamps: lamport, "
@@ -19,8 +19,8 @@ extension LessonReader {
       }
       switch key {
       case "picture":
-        layout.showsCluster = rest.trimmed != "none"
-        if rest.trimmed != "none" { layout.picture = picture(rest, at: start) }
+        layout.showsCluster = !rest.spells("none")
+        if !rest.spells("none") { layout.picture = picture(rest, at: start) }
       case "topology":
         let names = (scenario?.pictures.entries.filter(\.canDraw).map(\.name) ?? []) + ["none"]
         report(location, "topology: is no longer supported; write picture: with \(alternatives(names))")
@@ -56,7 +56,7 @@ extension LessonReader {
   }
 
   private mutating func picture(_ text: String, at location: SourceLocation) -> PictureChoice? {
-    let choice = PictureChoice(words: text.words.map(\.text))
+    let choice = PictureChoice(words: text.lowercased().listedWords.map(\.text))
     if let problem = scenario?.pictures.problem(with: choice ?? PictureChoice("")) {
       report(location, problem)
     }
@@ -65,7 +65,7 @@ extension LessonReader {
 
   /// Parses a list of panels, each optionally followed by its arguments, as in `bars nodes balance`.
   private mutating func readPanels(_ text: String, at location: SourceLocation, into layout: inout Layout) {
-    for (word, column) in text.words {
+    for (word, column) in text.lowercased().listedWords {
       if panelNames.contains(word) {
         layout.panels.append(word)
         continue
@@ -107,7 +107,7 @@ extension LessonReader {
     _ text: String, among validWords: [String], _ problem: String, at location: SourceLocation
   ) -> [String] {
     var matches: [String] = []
-    for (word, column) in text.words {
+    for (word, column) in text.lowercased().listedWords {
       if validWords.contains(word) {
         matches.append(word)
       } else {
@@ -127,9 +127,10 @@ extension LessonReader {
       do throws(Diagnostic) {
         var reader = try TokenReader(String(part), line: location.line, column: column)
         let start = reader
-        let name = try EventName(&reader)
+        let written = try EventName(&reader)
         try reader.expectEnd()
         let names = scope?.roster.names ?? []
+        let name = EventName(names.spelling(of: written.node) ?? written.node, written.number)
         if !names.isEmpty, !names.contains(name.node) {
           throw start.unexpected("an event of a node or client (\(truncatedList(names)))", suggesting: names)
         }

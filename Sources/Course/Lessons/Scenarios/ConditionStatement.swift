@@ -1,4 +1,5 @@
 import Conditions
+import Documents
 import Engine
 import Sessions
 
@@ -17,40 +18,32 @@ struct ConditionStatement {
 
   /// Fails if the line starts with another keyword.
   init?(_ source: String, line: Int) throws(Diagnostic) {
-    let statement = Self.removingComment(from: source)
+    guard Self.keywords.contains(source.firstKeyword) else { return nil }
+    let statement = removingComment(from: plainSpelling(of: source, as: .expression))
     let words = statement.split(whereSeparator: \.isWhitespace)
-    guard let first = words.first, let last = words.last, Self.keywords.contains(String(first)) else {
-      return nil
-    }
-    keyword = String(first)
+    guard let first = words.first, let last = words.last,
+      let keyword = Self.keywords.spelling(of: String(first.prefix { $0 != ":" })), first.count <= keyword.count + 1
+    else { return nil }
+    self.keyword = keyword
     var start = first.endIndex
-    if words.count > 1, words[1] == "at" {
-      start = words[min(2, words.count - 1)].endIndex
+    var opening = keyword
+    if words.count > 1, String(words[1]).spells("at") {
+      let hasUnit =
+        words.count > 3 && words[2].last?.isNumber == true
+        && timeUnit(spelled: String(words[3].prefix(while: \.isLetter))) != nil
+      start = words[min(hasUnit ? 3 : 2, words.count - 1)].endIndex
       var reader = try TokenReader(String(statement[..<start]), line: line)
       try reader.expect(word: keyword)
-      position = try reader.position()
+      let position = try reader.position()
+      try reader.expectEnd()
+      self.position = position
+      // A time that's already in our spelling stays in its author's unit.
+      let isCanonical = words[2].wholeMatch(of: /\d[\d.]*(us|ms|s|m|h|d)/) != nil
+      opening += " at \(isCanonical ? String(words[2]) : position.text)"
     }
     body = String(statement[start..<last.endIndex])
     location = SourceLocation(line, statement[..<start].count + 1)
-    text = String(statement[first.startIndex..<last.endIndex])
-  }
-
-  fileprivate static func removingComment(from text: String) -> Substring {
-    var isQuoted = false
-    var previous: Character = " "
-    var isEscaped = false
-    for index in text.indices {
-      let character = text[index]
-      if character == "\"", !isEscaped { isQuoted.toggle() }
-      if character == "#", !isQuoted {
-        // A callout can name a message, such as reply#2.
-        let isInName = previous.isLetter && text[index...].dropFirst().first?.isNumber == true
-        if !isInName { return text[..<index] }
-      }
-      isEscaped = character == "\\" && !isEscaped
-      previous = character
-    }
-    return text[...]
+    text = opening + body
   }
 }
 
@@ -67,16 +60,17 @@ struct JoinedLines {
     var length = 0
     for (index, line) in written.enumerated() {
       let indent = line.prefix(while: \.isWhitespace).count
-      let word = String(line.dropFirst(indent).prefix { !$0.isWhitespace })
+      if line.isBlankOrComment { continue }
+      let word = plainSpelling(of: line.firstKeyword, as: .expression)
       if let start, ["and", "or", "->"].contains(word) {
-        let text = " " + ConditionStatement.removingComment(from: line).trimmed
+        let text = " " + removingComment(from: plainSpelling(of: line, as: .expression)).trimmed
         continuations.append((SourceLocation(start + 1, length + 2), SourceLocation(index + 1, indent + 1)))
         lines[start] += text
         length += text.count
         lines[index] = ""
       } else {
         start = ConditionStatement.keywords.contains(word) ? index : nil
-        if start != nil { lines[index] = String(ConditionStatement.removingComment(from: line)) }
+        if start != nil { lines[index] = String(removingComment(from: plainSpelling(of: line, as: .expression))) }
         length = lines[index].count
       }
     }

@@ -109,7 +109,7 @@ private struct Action {
   init(_ text: String) {
     pause = text
     let opening = text.prefix { $0 != "\"" }
-    var words = opening.split(whereSeparator: \.isWhitespace).map(String.init)[...]
+    var words = opening.split(whereSeparator: \.isWhitespace).map { $0.lowercased() }[...]
     guard words != ["pause"], let keyword = words.popLast(), ["pause", "note"].contains(keyword) else {
       return
     }
@@ -138,7 +138,7 @@ extension Expression {
   fileprivate var readsOnlyClock: Bool {
     switch form {
     case .literal: true
-    case .name(let name, _): name == "now"
+    case .name(let name, _): name.spells("now")
     case .not(let operand), .negative(let operand), .temporal(_, let operand), .held(let operand, _),
       .at(_, let operand):
       operand.readsOnlyClock

@@ -37,7 +37,7 @@ struct ScenarioFileReader {
   }
 
   mutating func read(isRecorded: Bool, defersSlowRoles: Bool) throws(Diagnostic) -> ScenarioFile {
-    for (index, text) in lines.enumerated() { try read(text, line: index + 1) }
+    for (index, text) in lines.enumerated() { try read(text, line: index + 1, isRecorded: isRecorded) }
     var file = ScenarioFile(
       try scenarioReader.finish().withRequestedTraffic, title: prose["title"], opening: opening, end: end)
     file.description = prose["description"]
@@ -72,6 +72,11 @@ struct ScenarioFileReader {
     guard let (line, choice) = picture else { return nil }
     let pictures = scenario.pictures
     guard let problem = pictures.problem(with: choice) else { return choice }
+    if let lowercase = PictureChoice(words: choice.words.map { $0.lowercased() }), !isRecorded,
+      pictures.problem(with: lowercase) == nil
+    {
+      return lowercase
+    }
     let titled = pictures.entries.first { UnnamedPictures.line(choice.text, names: $0.title) }
     if let titled, titled.canDraw {
       if isRecorded { return titled.choice }
@@ -82,9 +87,9 @@ struct ScenarioFileReader {
     throw Diagnostic(line: line, column: 1, problem)
   }
 
-  private mutating func read(_ text: String, line: Int) throws(Diagnostic) {
+  private mutating func read(_ text: String, line: Int, isRecorded: Bool) throws(Diagnostic) {
     if let statement = try ConditionStatement(text, line: line) { return try add(statement) }
-    var reader = try TokenReader(text, line: line)
+    var reader = try TokenReader(text, line: line, isStored: isRecorded)
     guard let keyword = reader.peek else { return }
     let repetition = reader.diagnostic("\(keyword.text) appears twice", at: keyword)
     if let name = reader.take(anyOf: Self.proseKeywords) {
@@ -101,14 +106,15 @@ struct ScenarioFileReader {
       times.append((line, position))
     } else if reader.take(word: "picture") {
       guard picture == nil else { throw repetition }
+      reader.separateList()
       picture = (line, try PictureChoice(&reader))
     } else if reader.take(word: "until") {
       guard end == nil else { throw repetition }
       end = try reader.position()
     } else {
       let count = scenarioReader.script.count
-      try scenarioReader.read(text, line: line)
-      if ["nodes", "set"].contains(keyword.text), setupLines.count < Self.maxSetupLines {
+      try scenarioReader.read(text, line: line, isStored: isRecorded)
+      if ["nodes", "set"].contains(keyword.text.lowercased()), setupLines.count < Self.maxSetupLines {
         setupLines.append((line, try scenarioReader.finish()))
       }
       if let last = scenarioReader.script.dropFirst(count).map(\.position).max() {

@@ -36,7 +36,8 @@ struct CommandParser {
   }
 
   /// Parses a line. The column of an error refers to `insertingSelection(into: line)`.
-  func parse(_ line: String) throws(Diagnostic) -> any UserCommand {
+  func parse(_ typed: String) throws(Diagnostic) -> any UserCommand {
+    let line = Self.withPlainName(typed)
     if let command = try Self.parseNamed(line) {
       guard let change = (command as? RerunCommand)?.change else { return command }
       do {
@@ -46,15 +47,23 @@ struct CommandParser {
       }
       return command
     }
-    let line = insertingSelection(into: line)
-    guard isManualScheduling, line.hasPrefix("deliver ") else {
-      return SubmitCommand(all: try targets.parse(line), startsClock: startsClock)
+    let whole = insertingSelection(into: line)
+    guard isManualScheduling, whole.hasPrefix("deliver ") else {
+      return SubmitCommand(all: try targets.parse(whole), startsClock: startsClock)
     }
     // One line can match several messages, and then it delivers all of them.
-    let messages = try commandText.parseAll(line).compactMap { command in
+    let messages = try commandText.parseAll(whole).compactMap { command in
       if case .fault(.deliver(let message)) = command { message } else { nil }
     }
     return DeliverCommand(messages: messages)
+  }
+
+  /// Returns a line with its first word in lowercase, and with plain spaces before its second.
+  static func withPlainName(_ line: String) -> String {
+    let indent = line.prefix(while: \.isBlank)
+    let name = line[indent.endIndex...].prefix { !$0.isBlank }
+    let gap = line[name.endIndex...].prefix(while: \.isBlank)
+    return String((indent + name + gap).map { $0.isBlank ? " " : $0 }).lowercased() + line[gap.endIndex...]
   }
 
   /// Inserts the selected node, link or message into a command that needs one but doesn't name any.
@@ -72,7 +81,8 @@ struct CommandParser {
     /// start with a keyword, a digit or a sign.
     func omitsTarget(keywords: [String]) -> Bool {
       guard let firstArgument, let first = firstArgument.first else { return true }
-      return keywords.contains(firstArgument) || first.isNumber || first == "+" || first == "-"
+      return keywords.contains(firstArgument) || first.isNumber || first == "+" || first.isDash
+        || keywords.contains(firstArgument.lowercased()) && commandText.roster.id(named: firstArgument) == nil
     }
     switch (Target(commandName: commandName), selection) {
     case (.node, .node(let id)):

@@ -21,8 +21,7 @@ struct FaultTargets {
     else { return [try commandText.parse(line)] }
     if let commands = try? commandText.parseAll(line) { return commands }
 
-    reader = try TokenReader(line.replacing(",", with: " "))
-    _ = reader.take()
+    reader.separateList()
     var tokens: [Token] = []
     while let token = reader.peek, target == .node ? isNode(token.text, of: kind) : isLink(token.text) {
       tokens.append(token)
@@ -48,18 +47,19 @@ struct FaultTargets {
   }
 
   /// A name with the wrong number counts too, so that the error lists the nodes.
-  private func isNode(_ word: String, of kind: Command.Kind) -> Bool {
+  private func isNode(_ typed: String, of kind: Command.Kind) -> Bool {
+    let word = typed.lowercased()
     if kind == .fire, commandText.schema?.timers.contains(word) == true { return false }
     let stem = word.filter { !$0.isNumber }
-    let stems = (roster.names + roster.groups.map(\.name)).map { name in name.filter { !$0.isNumber } }
+    let stems = (roster.names + roster.groups.map(\.name)).map { name in name.lowercased().filter { !$0.isNumber } }
     return word == Self.all || stems.contains(stem) || commandText.schema?.isRole(word) == true
   }
 
-  private func isLink(_ word: String) -> Bool { word.contains(">") || word.dropFirst().contains("-") }
+  private func isLink(_ word: String) -> Bool { word.contains(where: ">→".contains) || word.dropFirst().contains("-") }
 
   /// `all` means the servers that the fault applies to, or whatever needs the repair.
   private func nodes(meantBy token: Token, of kind: Command.Kind) throws(Diagnostic) -> [String] {
-    guard token.text == Self.all else { return [token.text] }
+    guard token.text.spells(Self.all), roster.id(named: token.text) == nil else { return [token.text] }
     guard let world else {
       throw Diagnostic(line: 1, column: token.column, "a node can't tell who is up, so name the nodes")
     }
@@ -80,11 +80,11 @@ struct FaultTargets {
 
   /// At one end of a link, `all` means every server that isn't at the other.
   private func links(meantBy word: String) -> [String] {
-    if word.wholeMatch(of: /all[>-]all/) != nil { return [Self.all] }
-    if let match = word.wholeMatch(of: /all([>-])(.+)/) {
+    if word.wholeMatch(of: /(?i)all[>-]all/) != nil { return [Self.all] }
+    if let match = word.wholeMatch(of: /(?i)all([>-])(.+)/) {
       return servers(besides: match.2).map { "\($0)\(match.1)\(match.2)" }
     }
-    guard let match = word.wholeMatch(of: /(.+)([>-])all/) else { return [word] }
+    guard let match = word.wholeMatch(of: /(?i)(.+)([>-])all/) else { return [word] }
     return servers(besides: match.1).map { "\(match.1)\(match.2)\($0)" }
   }
 

@@ -53,7 +53,8 @@ struct PlainInput {
       }
       if ["", "enter", "esc"].contains(line) { return [] }
     }
-    let line = PlainCommand.expandingShorthand(line, in: &play)
+    // The case of a key matters.
+    let line = PlainCommand.expandingShorthand(Key(line) == nil ? CommandParser.withPlainName(line) : line, in: &play)
     if line.isEmpty { return press(.enter, in: &play) }
     let words = line.split(separator: " ", maxSplits: 1).map(String.init)
     if let command = PlainCommand(key: line) ?? PlainCommand(rawValue: words[0]) {

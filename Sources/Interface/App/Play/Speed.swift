@@ -32,8 +32,10 @@ package struct Speed: Hashable, Sendable {
     let words = [automaticText] + Speed.all.map(\.text)
     reader.offer(words: words)
     let token = try reader.unquotedToken(expected)
-    guard words.contains(token.text) else { throw reader.unexpected(expected, at: token, suggesting: words) }
-    return Speed(token.text)
+    guard let word = words.spelling(of: token.text) else {
+      throw reader.unexpected(expected, at: token, suggesting: words)
+    }
+    return Speed(word)
   }
 
   /// The name of the automatic speed, which is nil wherever a speed is optional.

@@ -68,7 +68,7 @@ package struct LoadedRecording: Sendable {
     throws(StoreError)
   {
     let bytes: [UInt8]
-    do { bytes = try TextFile.bytes(of: path) } catch {
+    do { bytes = try TextFile.utf8(of: path, keepsDamage: true).withUnixLineEndings } catch {
       throw StoreError(message: AccessProblem(path)?.notice(about: "This recording") ?? error.description)
     }
     try self.init(bytes, from: path, files: files, library: library, drills: drills)
@@ -114,7 +114,7 @@ package struct LoadedRecording: Sendable {
   /// Returns what comes before the first line that can't be read, and what's wrong with that line.
   private static func intactPart(of bytes: [UInt8], systems: Catalog) -> (Recording, Diagnostic?) {
     var lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-    let isCutOff = lines.popLast()?.isEmpty == false
+    let isCutOff = lines.popLast().map { !String(decoding: $0, as: UTF8.self).isBlankOrComment } == true
     var problem = isCutOff ? Diagnostic(line: lines.count + 1, column: 1, "the line is cut off") : nil
     var texts: [String] = []
     for line in lines {

@@ -120,6 +120,7 @@ package struct Settings: Equatable, Sendable {
     for (index, line) in text.split(separator: "\n", omittingEmptySubsequences: false).enumerated() {
       do throws(Diagnostic) {
         var reader = try TokenReader(String(line))
+        reader.separate(at: "=")
         if reader.isAtEnd { continue }
         guard let name = reader.take(anyOf: Setting.names) else {
           throw reader.unexpected(

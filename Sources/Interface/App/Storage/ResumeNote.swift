@@ -75,7 +75,7 @@ struct ResumeNote: Codable, Equatable, Sendable {
     else { return nil }
     var moves: [Timed<Command>] = []
     for line in moments.shownMoves {
-      guard var reader = try? TokenReader(line), let position = try? reader.position(),
+      guard var reader = try? TokenReader(line, isStored: true), let position = try? reader.position(),
         let command = try? session.commandText.parseOne(&reader)
       else { return nil }
       moves.append(Timed(position, command))

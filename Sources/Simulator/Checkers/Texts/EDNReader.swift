@@ -6,7 +6,8 @@ import Engine
 /// commas count as whitespace.
 ///
 /// It can also parse JSON, which needs only three changes: `null` means nil, colons count as whitespace, and
-/// 1.0 is the integer 1.
+/// 1.0 is the integer 1. For those who type or print a history themselves, it also takes other styles of
+/// quotes, spaces and comments, and Python's `None`, `True` and `False`.
 package struct EDNReader {
   /// The maximum nesting depth of collections, tags and discarded elements.
   package static let maxDepth = 64
@@ -17,6 +18,8 @@ package struct EDNReader {
   private var cursor: Int
   private var line: Int
   private let isJSON: Bool
+  /// Whether any element so far has been an `EDN.Form.unusableNumber`.
+  private(set) var hasUnusableNumber: Bool = false
 
   /// The byte range that hasn't been parsed yet.
   var remainingRange: Range<Int> { cursor..<end }
@@ -37,6 +40,13 @@ package struct EDNReader {
   ///
   /// - Throws: A `Diagnostic` with the line and column of a syntax error. Don't use the reader afterward.
   package mutating func next() throws(Diagnostic) -> EDN? {
+    guard let element = try nextWithAnyNumbers() else { return nil }
+    if hasUnusableNumber { try source.rejectUnusableNumbers(in: element) }
+    return element
+  }
+
+  /// Like `next`, but leaves it to the caller to reject a number that we can't represent.
+  mutating func nextWithAnyNumbers() throws(Diagnostic) -> EDN? {
     try skipTrivia(depth: 1)
     return cursor < end ? try parseElement(depth: 1) : nil
   }
@@ -67,22 +77,38 @@ package struct EDNReader {
     }
   }
 
-  /// Skips whitespace, comments and discarded elements.
-  private mutating func skipTrivia(depth: Int) throws(Diagnostic) {
+  private func isUnusualSpace(at offset: Int) -> Bool { source.bytes[offset] >= 0x80 && source.isSpace(at: offset) }
+
+  mutating func skipSpacesAndComments() {
     while cursor < end {
       let byte = source.bytes[cursor]
-      if byte == UInt8(ascii: ";") {
-        while cursor < end, source.bytes[cursor] != UInt8(ascii: "\n") { cursor += 1 }
-      } else if Self.isWhitespace(byte) || isJSON && byte == UInt8(ascii: ":") {
+      if Self.isWhitespace(byte) || isJSON && byte == UInt8(ascii: ":") || isUnusualSpace(at: cursor) {
         if byte == UInt8(ascii: "\n") { line += 1 }
         cursor += 1
-      } else if byte == UInt8(ascii: "#"), cursor + 1 < end, source.bytes[cursor + 1] == UInt8(ascii: "_") {
-        let start = cursor
-        cursor += 2
-        _ = try parseElement(after: "#_", at: start, depth: depth)
+      } else if source.startsComment(at: cursor) {
+        while cursor < end, source.bytes[cursor] != UInt8(ascii: "\n") { cursor += 1 }
       } else {
         return
       }
+    }
+  }
+
+  /// Skips a bracket, and the spaces and comments after it. Returns false if something else comes next.
+  mutating func take(_ bracket: Unicode.Scalar) -> Bool {
+    guard cursor < end, source.bytes[cursor] == UInt8(ascii: bracket) else { return false }
+    cursor += 1
+    skipSpacesAndComments()
+    return true
+  }
+
+  /// Skips whitespace, comments and discarded elements.
+  private mutating func skipTrivia(depth: Int) throws(Diagnostic) {
+    skipSpacesAndComments()
+    while cursor + 1 < end, source.bytes[cursor] == UInt8(ascii: "#"), source.bytes[cursor + 1] == UInt8(ascii: "_") {
+      let start = cursor
+      cursor += 2
+      _ = try parseElement(after: "#_", at: start, depth: depth)
+      skipSpacesAndComments()
     }
   }
 
@@ -118,7 +144,8 @@ package struct EDNReader {
     case UInt8(ascii: ")"), UInt8(ascii: "]"), UInt8(ascii: "}"):
       let found = quotedForMessage(source.text(cursor..<cursor + 1))
       throw diagnostic("expected an element, found \(found) with no opening bracket", at: cursor)
-    case UInt8(ascii: "\""):
+    case UInt8(ascii: "\""), UInt8(ascii: "'"),
+      0xC2... where source.character(at: cursor).isQuote:
       let literal = try source.parseString(from: cursor, to: end)
       cursor = literal.end
       line += literal.newlineCount
@@ -130,13 +157,14 @@ package struct EDNReader {
     case UInt8(ascii: "#"): return try parseDispatch(depth: depth)
     default:
       let form = try source.parseAtom(scanToken(from: start))
+      if case .tagged = form { hasUnusableNumber = true }
       return isJSON ? form.interpretedAsJSON : form
     }
   }
 
   /// Advances to the next delimiter, and returns the range of the token that began at `start`.
   private mutating func scanToken(from start: Int) -> Range<Int> {
-    while cursor < end, !Self.isDelimiter(source.bytes[cursor]) { cursor += 1 }
+    while cursor < end, !Self.isDelimiter(source.bytes[cursor]), !isUnusualSpace(at: cursor) { cursor += 1 }
     return start..<cursor
   }
 
@@ -213,7 +241,8 @@ extension EDN.Form {
   /// The form reinterpreted by JSON's rules. JSON has a single number type, so 1.0 is the same as 1.
   fileprivate var interpretedAsJSON: EDN.Form {
     switch self {
-    case .symbol("null"): .null
+    case .symbol(let name) where name.spells("null") || name == "None": .null
+    case .symbol(let name) where name.spells("true") || name.spells("false"): .bool(name.spells("true"))
     case .float(let value): Int(exactly: value).map(EDN.Form.int) ?? self
     default: self
     }

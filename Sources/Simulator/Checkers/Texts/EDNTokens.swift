@@ -15,6 +15,10 @@ extension SourceText {
     if isDigit(isSigned ? token.lowerBound + 1 : token.lowerBound, in: token) {
       return try parseNumber(token)
     }
+    if first >= 0x80, character(at: token.lowerBound).isDash {
+      let digits = token.lowerBound + scalarLength(at: token.lowerBound)..<token.upperBound
+      if let number = Int("-" + text(digits)) { return .int(number) }
+    }
     if first == UInt8(ascii: ":") {
       let name = token.lowerBound + 1..<token.upperBound
       guard isName(name) else {
@@ -92,9 +96,7 @@ extension SourceText {
       return try parseInteger(token, digits: start..<integerEnd, radix: 10)
     }
     if matches(anyOf: "/", at: integerEnd, in: token) {
-      throw diagnostic(
-        at: token.lowerBound,
-        "\(quote(token)) is a ratio, which isn't supported; use a decimal")
+      return .unusableNumber(text(token))
     }
     return .float(try parseFloat(token, integerEnd: integerEnd))
   }
@@ -110,9 +112,27 @@ extension SourceText {
     }
     let hasOnlyDigits =
       !digits.isEmpty && digits.allSatisfy { Character(Unicode.Scalar(bytes[$0])).isHexDigit }
-    throw diagnostic(
-      at: token.lowerBound,
-      hasOnlyDigits ? "the integer \(quote(token)) doesn't fit in 64 bits" : invalidNumberMessage(token))
+    guard hasOnlyDigits else { throw diagnostic(at: token.lowerBound, invalidNumberMessage(token)) }
+    return .unusableNumber(text(token))
+  }
+
+  /// Throws for the first `unusableNumber` anywhere in an element.
+  func rejectUnusableNumbers(in element: EDN) throws(Diagnostic) {
+    switch element.form {
+    case .tagged("", let number):
+      let found = quotedForMessage(number.description)
+      throw diagnostic(
+        at: element.offset,
+        number.description.contains("/")
+          ? "\(found) is a ratio, which isn't supported; use a decimal"
+          : "the integer \(found) doesn't fit in 64 bits")
+    case .tagged(_, let inner): try rejectUnusableNumbers(in: inner)
+    case .list(let items), .vector(let items), .set(let items):
+      for item in items { try rejectUnusableNumbers(in: item) }
+    case .map(let entries):
+      for item in entries.flatMap({ [$0.key, $0.value] }) { try rejectUnusableNumbers(in: item) }
+    default: break
+    }
   }
 
   private func invalidNumberMessage(_ token: Range<Int>) -> String {
@@ -201,11 +221,14 @@ extension SourceText {
     from start: Int, to end: Int
   ) throws(Diagnostic) -> (text: String, end: Int, newlineCount: Int) {
     var contents: [UInt8] = []
-    var offset = start + 1
+    var offset = start + scalarLength(at: start)
     var newlineCount = 0
+    let isStandard = bytes[start] == UInt8(ascii: "\"")
     while offset < end {
+      if isStandard ? bytes[offset] == UInt8(ascii: "\"") : closesTypedString(at: offset, before: end) {
+        return (String(decoding: contents, as: UTF8.self), offset + scalarLength(at: offset), newlineCount)
+      }
       switch bytes[offset] {
-      case UInt8(ascii: "\""): return (String(decoding: contents, as: UTF8.self), offset + 1, newlineCount)
       case UInt8(ascii: "\\"):
         let (scalar, next) = try parseEscape(at: offset, to: end)
         contents += Array(String(scalar).utf8)
@@ -217,6 +240,13 @@ extension SourceText {
       }
     }
     throw diagnostic(at: start, "expected \" to close this string, found the end")
+  }
+
+  /// Whether a string in single or curly quotes ends here. An apostrophe within a word doesn't end it.
+  private func closesTypedString(at offset: Int, before end: Int) -> Bool {
+    guard character(at: offset).isQuote else { return false }
+    let next = offset + scalarLength(at: offset)
+    return next >= end || isSpace(at: next) || ",:)]}".utf8.contains(bytes[next])
   }
 
   /// Parses the escape sequence at `offset`, returning its character and the offset just past it.
@@ -262,5 +292,13 @@ extension SourceText {
     throw diagnostic(
       at: offset,
       "\(quotedForMessage(text(offset..<offset + 6))) is an unpaired surrogate")
+  }
+}
+
+extension EDN.Form {
+  /// A ratio, or an integer of more than 64 bits, which is an error only in a field that we read. No file can
+  /// have an empty tag.
+  fileprivate static func unusableNumber(_ text: String) -> EDN.Form {
+    .tagged("", EDN(.symbol(text), offset: 0, line: 0))
   }
 }

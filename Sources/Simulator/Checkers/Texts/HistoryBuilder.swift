@@ -14,6 +14,10 @@ struct HistoryBuilder {
   /// Whether to treat any operation whose value is a list of micro-operations as a `txn`, regardless of its
   /// `:f`.
   private let detectsTransactions: Bool
+  /// The first result of a transaction that nothing invoked, if the history has had no invocations so far.
+  private var firstBareResult: HistoryEvent?
+  /// In a history of bare results, the position at which each process was last free to start another.
+  private var freePositions: [Int: Int] = [:]
 
   init(_ source: SourceText, detectsTransactions: Bool) {
     self.source = source
@@ -34,7 +38,10 @@ struct HistoryBuilder {
       return
     }
     if event.kind == .invoke {
+      if let firstBareResult { throw missingInvocation(of: firstBareResult) }
       try addInvocation(event, process: process)
+    } else if detectsTransactions, event.value?.isTransaction == true, nextPosition == 0 || firstBareResult != nil {
+      addBareResult(event, process: process)
     } else {
       try addCompletion(event, process: process)
     }
@@ -44,6 +51,7 @@ struct HistoryBuilder {
   func build() -> History {
     guard detectsTransactions else { return history }
     var history = history
+    if firstBareResult != nil { history.calls.sort { $0.invoked < $1.invoked } }
     for (index, call) in history.calls.enumerated() where call.outcome != .ok {
       if call.input == .none || call.input.isTransaction { history.calls[index].function = "txn" }
     }
@@ -63,6 +71,24 @@ struct HistoryBuilder {
 
   /// Adds a transaction that has no process or timing, treating it as concurrent with everything else.
   private mutating func addStandaloneTransaction(_ event: HistoryEvent) {
+    history.calls.append(transaction(endingWith: event, process: processIndex(of: "the client of line \(event.line)")))
+  }
+
+  /// Adds a transaction from a history that has only results. All that's known of its start is that its
+  /// process had finished the one before.
+  private mutating func addBareResult(_ event: HistoryEvent, process name: String) {
+    firstBareResult = firstBareResult ?? event
+    var call = transaction(endingWith: event, process: processIndex(of: name))
+    call.invoked = freePositions[call.process] ?? 0
+    if event.kind != .info {
+      call.returned = nextPosition + 1
+      nextPosition += 2
+      freePositions[call.process] = nextPosition
+    }
+    history.calls.append(call)
+  }
+
+  private func transaction(endingWith event: HistoryEvent, process: Int) -> Call {
     let value = event.value ?? .none
     let outcome: Call.Outcome =
       switch event.kind {
@@ -71,11 +97,16 @@ struct HistoryBuilder {
       case .invoke, .info: .unknown
       }
     let function = detectsTransactions ? "txn" : event.function ?? "txn"
-    history.calls.append(
-      Call(
-        process: processIndex(of: "the client of line \(event.line)"), function, input: value,
-        output: outcome == .ok ? value : .none, outcome: outcome, invoked: 0, returned: nil, line: event.line)
-    )
+    return Call(
+      process: process, function, input: value, output: outcome == .ok ? value : .none, outcome: outcome,
+      invoked: 0, returned: nil, line: event.line)
+  }
+
+  private func missingInvocation(of event: HistoryEvent) -> Diagnostic {
+    diagnostic(
+      at: event,
+      "\(event.process ?? "") completes \(event.function.map(quote) ?? "an operation"), but has no pending "
+        + "invocation; every completion needs an earlier :invoke from the same process")
   }
 
   private mutating func addInvocation(_ event: HistoryEvent, process name: String) throws(Diagnostic) {
@@ -109,10 +140,7 @@ struct HistoryBuilder {
 
   private mutating func addCompletion(_ event: HistoryEvent, process name: String) throws(Diagnostic) {
     guard let process = processes.firstIndex(of: name), let index = pendingCalls[process] else {
-      throw diagnostic(
-        at: event,
-        "\(name) completes \(event.function.map(quote) ?? "an operation"), but has no pending invocation; "
-          + "every completion needs an earlier :invoke from the same process")
+      throw missingInvocation(of: event)
     }
     var call = history.calls[index]
     if let function = event.function, function != call.function {

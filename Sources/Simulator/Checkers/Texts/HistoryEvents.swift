@@ -32,25 +32,34 @@ struct HistoryEventReader {
   let hasIndependentKeys: Bool
 
   private static let usualFields: Set<String> = ["process", "type", "f", "value", "key", "time", "index"]
+  private static let usualFunctions: [String] = [
+    "read", "write", "cas", "txn", "get", "put", "append", "add", "enqueue", "dequeue", "acquire", "release",
+  ]
   private static let example = "{:process 0, :type :invoke, :f :write, :value 5}"
 
   /// Parses an event from a map, which may be tagged. Its keys can be keywords or, as in JSON, strings.
   /// Returns nil for nemesis events.
-  func parseEvent(_ element: EDN) throws(Diagnostic) -> HistoryEvent? {
-    if case .tagged(_, let map) = element.form { return try parseEvent(map) }
+  ///
+  /// - Parameter checksNumbers: Whether the map may have a number that we can't represent.
+  func parseEvent(_ element: EDN, checksNumbers: Bool) throws(Diagnostic) -> HistoryEvent? {
+    if case .tagged(_, let map) = element.form { return try parseEvent(map, checksNumbers: checksNumbers) }
     guard case .map(let entries) = element.form else {
       throw source.diagnostic(
         at: element.offset,
         "expected an operation such as \(Self.example), found \(quotedForMessage(element.description))")
     }
     func field(_ name: String) -> EDN? {
-      entries.first { $0.key.form == .keyword(name) || $0.key.form == .text(name) }?.value
+      let exact = entries.first { $0.key.form == .keyword(name) || $0.key.form == .text(name) }
+      return (exact ?? entries.first { $0.key.stringValue?.spells(name) == true })?.value
     }
     let process = field("process")
     if let process, isNemesis(process) { return nil }
+    if checksNumbers {
+      for used in Self.usualFields.sorted().compactMap(field) { try source.rejectUnusableNumbers(in: used) }
+    }
     let value = field("value")
     let isTransaction = value.map(isMicroOperationList) ?? false
-    guard let type = field("type"), process != nil || (isTransaction && type.stringValue != "invoke") else {
+    guard let type = field("type"), process != nil || (isTransaction && type.stringValue?.spells("invoke") != true) else {
       let missingFields = ["process", "type"].filter { field($0) == nil }.map { "no :\($0)" }
       throw source.diagnostic(
         at: element.offset,
@@ -78,7 +87,7 @@ struct HistoryEventReader {
   /// Unknown fields are skipped, so a misspelled one would change the history without a word.
   private func rejectNearMisses(among keys: [EDN]) throws(Diagnostic) {
     let names = keys.map { $0.stringValue ?? "" }
-    for (key, name) in zip(keys, names) where !Self.usualFields.contains(name) {
+    for (key, name) in zip(keys, names) where !Self.usualFields.contains(where: name.spells) {
       let letters = name.lowercased().filter { $0 != " " }.sorted()
       guard
         let meant = ["key", "value", "time"].first(where: { $0.sorted() == letters && !names.contains($0) }),
@@ -90,7 +99,7 @@ struct HistoryEventReader {
   }
 
   func isNemesis(_ process: EDN) -> Bool {
-    process.form == .keyword("nemesis") || process.form == .text("nemesis")
+    process.stringValue?.spells("nemesis") == true
   }
 
   /// Whether the value is a transaction's list of micro-operations, such as `[[:append 1 2] [:r 1 nil]]`.
@@ -149,7 +158,9 @@ struct HistoryEventReader {
   }
 
   private func parseKind(_ element: EDN) throws(Diagnostic) -> HistoryEvent.Kind {
-    if let kind = element.stringValue.flatMap(HistoryEvent.Kind.init) { return kind }
+    if let kind = HistoryEvent.Kind.allCases.first(where: { element.stringValue?.spells($0.rawValue) == true }) {
+      return kind
+    }
     // Match the input's notation in the message: strings for JSON, keywords for EDN.
     var found = element.description
     var prefix = ":"
@@ -166,7 +177,7 @@ struct HistoryEventReader {
 
   private func parseFunctionName(_ element: EDN) throws(Diagnostic) -> String? {
     if element.form == .null { return nil }
-    if let name = element.stringValue { return name }
+    if let name = element.stringValue { return Self.usualFunctions.spelling(of: name) ?? name }
     throw source.diagnostic(
       at: element.offset,
       "expected the name of an operation such as :write, found \(quotedForMessage(element.description))")

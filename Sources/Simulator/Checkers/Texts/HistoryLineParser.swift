@@ -38,6 +38,7 @@ struct HistoryLineParser {
     if let operation { return try parseOperation(operation, lineNumber: lineNumber) }
     let first = source.skipSpaces(from: line.lowerBound, to: line.upperBound)
     if first == line.upperBound || source.bytes[first] == UInt8(ascii: ";") { return nil }
+    if !isLog, source.startsComment(at: first) { return nil }
     if isLog || isInErrorMessage {
       try rejectOperationLookalike(in: line)
       return nil
@@ -67,7 +68,7 @@ struct HistoryLineParser {
     if reader.isNemesis(process) { return nil }
     let type = try ednReader.next()
     let function = try ednReader.next()
-    let requiresValue = type?.form == .keyword("invoke") || type?.form == .keyword("ok")
+    let requiresValue = [":invoke", ":ok"].contains { type?.description.spells($0) == true }
     var value: EDN?
     // In `fail` and `info` events, the value may be an error message that isn't valid EDN.
     do {
@@ -99,15 +100,16 @@ struct HistoryLineParser {
 // MARK: - Finding the operation in a line
 
 extension HistoryLineParser {
-  /// Returns the range of the operation that `jepsen.util` logged on this line, if any.
+  /// Returns the range of the operation that Jepsen logged on this line, if any.
   private static func loggedOperation(in line: Range<Int>, _ source: SourceText) -> Range<Int>? {
     logMessage(in: line, source).flatMap { operationRange(in: $0, source) }
   }
 
-  /// Returns the range of a `jepsen.util` log message, or nil for other loggers. The range excludes the
-  /// separator (`: `, ` - ` or a space) and any timestamp, such as `[ 100 ]`.
+  /// Returns the range of a message from `jepsen.util` or `jepsen.print`, or nil for other loggers. It excludes
+  /// the separator (`: `, ` - ` or a space) and any timestamp, such as `[ 100 ]`.
   private static func logMessage(in line: Range<Int>, _ source: SourceText) -> Range<Int>? {
-    guard var start = source.endOffset(of: "jepsen.util", in: line) else { return nil }
+    guard var start = source.endOffset(of: "jepsen.util", in: line) ?? source.endOffset(of: "jepsen.print", in: line)
+    else { return nil }
     let end = line.upperBound
     if start < end, source.bytes[start] == UInt8(ascii: ":") { start += 1 }
     start = source.skipSpaces(from: start, to: end)

@@ -25,9 +25,7 @@ package enum HistoryText {
     _ text: String, hasIndependentKeys: Bool = false,
     detectsTransactions: Bool = false
   ) throws(Diagnostic) -> History {
-    // Some editors start a file with a byte order mark.
-    let hasByteOrderMark = text.unicodeScalars.first == "\u{FEFF}"
-    var source = SourceText(hasByteOrderMark ? String(text.unicodeScalars.dropFirst()) : text)
+    var source = SourceText(text)
     guard var start = contentStart(of: source) else { return History() }
     if source.bytes[start].isASCIIDigit {
       let line = source.restOfLine(from: start)
@@ -72,12 +70,9 @@ package enum HistoryText {
 
   /// Returns the offset of the first byte that isn't whitespace or part of a comment, if there is one.
   private static func contentStart(of source: SourceText) -> Int? {
-    var isInComment = false
-    return source.bytes.firstIndex { byte in
-      if byte == UInt8(ascii: ";") { isInComment = true }
-      if byte == UInt8(ascii: "\n") { isInComment = false }
-      return !isInComment && !" ,\t\r\n\u{B}\u{C}".utf8.contains(byte)
-    }
+    var reader = EDNReader(source)
+    reader.skipSpacesAndComments()
+    return reader.remainingRange.first
   }
 
   /// Whether an EDN or JSON element starts here, as opposed to a log line such as `[main] INFO`.
@@ -91,8 +86,9 @@ package enum HistoryText {
 
   /// Whether the input looks like JSON, meaning that the first key of its first map is a string.
   private static func isJSON(_ source: SourceText, at start: Int) -> Bool {
-    var bytes = source.bytes[start...].lazy.filter { !" \t\r\n[".utf8.contains($0) }.prefix(2).makeIterator()
-    return bytes.next() == UInt8(ascii: "{") && bytes.next() == UInt8(ascii: "\"")
+    var reader = EDNReader(source, in: start..<source.bytes.count)
+    while reader.take("[") {}
+    return reader.take("{") && reader.remainingRange.first.map { source.character(at: $0).isQuote } == true
   }
 
   /// Parses a history of EDN or JSON maps. Returns the number of events, including nemesis events.
@@ -101,10 +97,11 @@ package enum HistoryText {
   ) throws(Diagnostic) -> Int {
     var elements = EDNReader(reader.source, isJSON: isJSON)
     var count = 0
-    while let element = try elements.next() {
+    while let element = try elements.nextWithAnyNumbers() {
       for map in element.elements ?? [element] {
         count += 1
-        if let event = try reader.parseEvent(map) { try builder.add(event) }
+        guard let event = try reader.parseEvent(map, checksNumbers: elements.hasUnusableNumber) else { continue }
+        try builder.add(event)
       }
     }
     return count

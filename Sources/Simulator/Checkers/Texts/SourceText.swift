@@ -4,7 +4,11 @@ import Engine
 struct SourceText: Sendable {
   private(set) var bytes: [UInt8]
 
-  init(_ text: String) { bytes = Array(text.utf8) }
+  init(_ text: String) {
+    bytes = Array(text.utf8)
+    // Among other line endings, a lone carriage return is part of what some program logged.
+    if !bytes.contains(UInt8(ascii: "\n")) { bytes = bytes.withUnixLineEndings }
+  }
 
   /// Returns a diagnostic with the line and column of the byte at `offset`.
   ///
@@ -21,6 +25,23 @@ struct SourceText: Sendable {
   /// Returns the range from `offset` to the end of its line, excluding the newline.
   func restOfLine(from offset: Int) -> Range<Int> {
     offset..<(bytes[offset...].firstIndex(of: UInt8(ascii: "\n")) ?? bytes.count)
+  }
+
+  /// Returns the Unicode scalar at `offset`, as a character.
+  func character(at offset: Int) -> Character {
+    guard bytes[offset] >= 0x80 else { return Character(Unicode.Scalar(bytes[offset])) }
+    return text(offset..<offset + scalarLength(at: offset)).first ?? "?"
+  }
+
+  /// Whether a comment starts here: `;` as in EDN, or a `#` or `//` that can't be the start of an element.
+  func startsComment(at offset: Int) -> Bool {
+    let next = offset + 1 < bytes.count ? bytes[offset + 1] : UInt8(ascii: " ")
+    return switch bytes[offset] {
+    case UInt8(ascii: ";"): true
+    case UInt8(ascii: "#"): next <= UInt8(ascii: " ")
+    case UInt8(ascii: "/"): next == UInt8(ascii: "/")
+    default: false
+    }
   }
 
   /// Returns the length in bytes of the Unicode scalar at `offset`.
@@ -53,8 +74,18 @@ extension SourceText {
   func isSpace(at offset: Int) -> Bool {
     switch bytes[offset] {
     case UInt8(ascii: " "), 0x09...0x0D: true
+    case 0x80...: isInUnusualSpace(offset)
     default: false
     }
+  }
+
+  /// Whether a byte is part of a no-break space or the like, or of a zero-width one.
+  private func isInUnusualSpace(_ offset: Int) -> Bool {
+    guard let start = (max(0, offset - 2)...offset).last(where: { bytes[$0] >= 0xC0 }),
+      offset < start + scalarLength(at: start)
+    else { return false }
+    let character = character(at: start)
+    return character.isBlank || character == "\u{200B}" || character == "\u{FEFF}"
   }
 
   /// Returns the offset of the first byte that isn't whitespace, or `end` if there is none.

@@ -34,8 +34,12 @@ extension CommandText {
 
   /// Returns a request word, in quotes if it was originally quoted or wouldn't parse without them.
   public func print(_ word: Word) -> String {
-    let canOmitQuotes = !word.text.isEmpty && word.text.utf8.allSatisfy(CommandText.isAllowedUnquoted)
-    return word.isQuoted || !canOmitQuotes ? quotedText(word.text) : word.text
+    word.isQuoted || Self.needsQuotes(word.text) ? quotedText(word.text) : word.text
+  }
+
+  /// A leading apostrophe would be read as a quote.
+  static func needsQuotes(_ text: String) -> Bool {
+    text.isEmpty || text.utf8.first == UInt8(ascii: "'") || !text.utf8.allSatisfy(isAllowedUnquoted)
   }
 
   /// Returns whether a byte is valid in an unquoted word: printable ASCII except space, `"`, `#` and `|`.

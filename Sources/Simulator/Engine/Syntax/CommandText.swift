@@ -91,6 +91,7 @@ public struct CommandText: Sendable {
     case .request: commands = [try call(&reader)]
     case .set: commands = [try setting(&reader)]
     default:
+      reader.separateList()
       var parser = self
       parser.roles?.command = kind
       commands = try parser.faults(kind, &reader).map { .fault($0) }
@@ -120,6 +121,12 @@ extension CommandText {
 
   func id(named name: String) -> NodeID? { ids[name] }
 
+  /// Returns the name of the node, client, group or role that `text` spells, or else `text` itself.
+  private func name(spelled text: String, _ reader: TokenReader) -> String {
+    guard ids[text] == nil else { return text }
+    return reader.spelling(of: text, among: nodeAndGroupNames + ["leader"] + (schema?.roles ?? [])) ?? text
+  }
+
   func unknownNodeDiagnostic(_ token: Token, _ reader: TokenReader, suggesting candidates: [String])
     -> Diagnostic
   {
@@ -131,8 +138,9 @@ extension CommandText {
   func node(_ reader: inout TokenReader) throws(Diagnostic) -> NodeID {
     reader.offer(words: endpointNames)
     let token = try reader.unquotedToken("a node (\(truncatedList(endpointNames)))")
-    if let id = ids[token.text] { return id }
-    guard let id = try roles?.node(token.text, at: token, reader) else {
+    let name = name(spelled: token.text, reader)
+    if let id = ids[name] { return id }
+    guard let id = try roles?.node(name, at: token, reader) else {
       throw unknownNodeDiagnostic(token, reader, suggesting: endpointNames)
     }
     return id
@@ -145,7 +153,8 @@ extension CommandText {
     return try nodes(named: token.text, token, reader)
   }
 
-  func nodes(named name: String, _ token: Token, _ reader: TokenReader) throws(Diagnostic) -> [NodeID] {
+  func nodes(named text: String, _ token: Token, _ reader: TokenReader) throws(Diagnostic) -> [NodeID] {
+    let name = name(spelled: text, reader)
     if let id = ids[name] { return [id] }
     guard let members = groups[name] else {
       if let id = try roles?.node(name, at: token, reader) { return [id] }
@@ -164,9 +173,12 @@ extension CommandText {
   func links(_ reader: inout TokenReader) throws(Diagnostic) -> [LinkSet] {
     let expected = "a link such as \(exampleLink), or all"
     reader.offer(words: allLinkNames + ["all"])
+    reader.joinLink()
     let token = try reader.unquotedToken(expected)
-    if token.text == "all" { return [.all] }
-    guard let separator = linkSeparator(in: token.text) else { throw reader.unexpected(expected, at: token) }
+    if reader.spelling(of: token.text, among: ["all"]) != nil { return [.all] }
+    guard let separator = linkSeparator(in: token.text, reader) else {
+      throw reader.unexpected(expected, at: token)
+    }
     let isOneWay = token.text[separator] == ">"
     let senders = try nodes(named: String(token.text[..<separator]), token, reader)
     let receivers = try nodes(named: String(token.text[token.text.index(after: separator)...]), token, reader)
@@ -190,9 +202,11 @@ extension CommandText {
   }
 
   /// Finds the `>` or `-` between the two ends of a link, whose names may have dashes of their own.
-  private func linkSeparator(in text: String) -> String.Index? {
+  private func linkSeparator(in text: String, _ reader: TokenReader) -> String.Index? {
     let dashes = text.indices.filter { text[$0] == "-" }
-    return text.firstIndex(of: ">") ?? dashes.first { ids[String(text[..<$0])] != nil } ?? dashes.first
+    return text.firstIndex(of: ">")
+      ?? dashes.prefix(TokenReader.maxNameLength).first { ids[name(spelled: String(text[..<$0]), reader)] != nil }
+      ?? dashes.first
   }
 
   private var allLinkNames: [String] {
@@ -207,6 +221,7 @@ extension CommandText {
   func messages(_ reader: inout TokenReader) throws(Diagnostic) -> [MessageName] {
     let expected = "a message such as \(exampleLink) reply#1"
     reader.offer(.messageInFlight)
+    reader.joinLink()
     let token = try reader.unquotedToken(expected)
     let endpoints = token.text.split(separator: ">", omittingEmptySubsequences: false)
     guard endpoints.count == 2 else { throw reader.unexpected(expected, at: token) }

@@ -123,7 +123,8 @@ extension CommandText {
   ) throws(Diagnostic) -> (jump: Duration?, driftPPM: Int?) {
     var jump: Duration?
     reader.offer(words: ["+400ms", "-400ms"])
-    if let token = reader.peek, token.kind == .unquoted, token.text != "drift" {
+    reader.joinUnit()
+    if let token = reader.peek, token.kind == .unquoted, reader.peek(anyOf: ["drift"]) == nil {
       let expected = "a signed jump such as +400ms, or drift"
       guard let sign = token.text.first, sign == "+" || sign == "-" else {
         throw reader.unexpected(expected, suggesting: ["drift"])
@@ -139,10 +140,13 @@ extension CommandText {
     }
     let expected = "a rate from -900000ppm to 900000ppm such as 50ppm"
     reader.offer(words: ["50ppm", "-50ppm"])
+    reader.joinUnit()
     let token = try reader.unquotedToken(expected)
     let isNegative = token.text.first == "-"
     let digits = isNegative || token.text.first == "+" ? token.text.dropFirst() : token.text[...]
-    guard digits.hasSuffix("ppm") else { throw reader.unexpected(expected, at: token) }
+    guard reader.spelling(of: String(digits.suffix(3)), among: ["ppm"]) != nil else {
+      throw reader.unexpected(expected, at: token)
+    }
     let rate = try reader.integer(digits.dropLast(3), of: token, expected, in: 0...900_000)
     try reader.expectEnd()
     return (jump, isNegative ? -rate : rate)
@@ -154,7 +158,7 @@ extension CommandText {
     var change = LinkChange()
     let rateNames = ["loss", "dup", "reorder"]
     reader.offer(words: ["uniform"] + CommandText.unboundedDistributions)
-    if let token = reader.peek, !rateNames.contains(token.text) { change.delay = try delay(&reader) }
+    if !reader.isAtEnd, reader.peek(anyOf: rateNames) == nil { change.delay = try delay(&reader) }
     var unusedRateNames = rateNames
     while let name = reader.take(anyOf: unusedRateNames) {
       unusedRateNames.removeAll { $0 == name }
@@ -241,7 +245,7 @@ extension CommandText {
           throw reader.unexpected("a node on this side", at: token)
         }
         sides.append([])
-      } else if reader.take(word: "rest") {
+      } else if !isExactName(token), reader.take(word: "rest") {
         if rest != nil { throw reader.diagnostic("\"rest\" appears twice", at: token) }
         rest = (sides.count - 1, token)
       } else {
@@ -266,6 +270,10 @@ extension CommandText {
     // Every side but the last is shown as cut off, which should never be said of the rest.
     if let rest { sides.append(sides.remove(at: rest.side)) }
     return .partition(sides)
+  }
+
+  private func isExactName(_ token: Token) -> Bool {
+    id(named: token.text) != nil || roster.groups.contains { $0.name == token.text }
   }
 
   /// Parses the nodes, clients and groups to isolate. They're isolated together, not from each other.

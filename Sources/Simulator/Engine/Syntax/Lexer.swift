@@ -26,12 +26,14 @@ public func quotedText(_ text: String) -> String {
 /// Splits a line into tokens.
 ///
 /// Spaces and tabs separate tokens, `|` is always its own token, and `"..."` is a string. `#` starts a
-/// comment, except inside a string or a message name such as `reply#1`.
+/// comment, except inside a string or a message name such as `reply#1`. Typed text is first given its
+/// `plainSpelling`.
 struct Lexer {
   /// The maximum length of a line, in bytes.
   static let maxLineBytes = 65_536
 
   private let line: Int
+  private let isStored: Bool
   private var column: Int
   private var rest: Substring
   private(set) var tokens: [Token] = []
@@ -42,16 +44,17 @@ struct Lexer {
   /// Tokenizes `text`, which starts at the given line and column of its source.
   ///
   /// - Throws: A `Diagnostic` for a forbidden character, a malformed string, or a line longer than 64 KiB.
-  init(_ text: String, line: Int, column: Int) throws(Diagnostic) {
+  init(_ text: String, line: Int, column: Int, isStored: Bool) throws(Diagnostic) {
     self.line = line
+    self.isStored = isStored
     self.column = column
     endColumn = column
-    rest = text[...]
     let byteCount = text.utf8.count
     guard byteCount <= Lexer.maxLineBytes else {
       throw Diagnostic(
         line: line, column: column, "the line has \(byteCount) bytes; the limit is \(Lexer.maxLineBytes)")
     }
+    rest = (isStored ? text : plainSpelling(of: text))[...]
     while try readToken() {}
   }
 
@@ -84,7 +87,7 @@ struct Lexer {
         throw diagnostic(
           "expected a space before the opening quote", found: rest.base[startIndex..<rest.startIndex])
       }
-      guard let byte = next.asciiValue, (0x21...0x7E).contains(byte) else {
+      guard isAllowedUnquoted(next) else {
         throw invalidCharacterDiagnostic(
           next, "unquoted words can only use a-z, A-Z, 0-9 and punctuation; put it in quotes")
       }
@@ -92,6 +95,13 @@ struct Lexer {
     }
     tokens.append(
       Token(kind: .unquoted, text: String(rest.base[startIndex..<rest.startIndex]), column: startColumn))
+  }
+
+  private func isAllowedUnquoted(_ character: Character) -> Bool {
+    if let byte = character.asciiValue { return (0x21...0x7E).contains(byte) }
+    // An accent without a letter would fuse with a quote when the word is written back.
+    return !isStored && !character.unicodeScalars.contains(where: isForbiddenInText)
+      && "\"\(character)\"".count == 3 && !"\"\\ ".utf8.contains(where: character.utf8.contains)
   }
 
   /// Returns whether the upcoming `#` joins a name to a number, rather than starting a comment.

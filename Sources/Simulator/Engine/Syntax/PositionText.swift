@@ -5,6 +5,7 @@ extension TokenReader {
   public mutating func position() throws(Diagnostic) -> Position {
     let expected = "a time in the run such as 4s or 4s/2"
     _ = take(word: "at")
+    joinUnit()
     let token = try unquotedToken(expected)
     let text = token.text
     // A slash that follows a digit belongs to a fraction, as in `1/2s`.

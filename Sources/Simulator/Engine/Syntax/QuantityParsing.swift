@@ -103,11 +103,6 @@ struct NumberLiteral {
   }
 }
 
-/// The time units and their lengths in microseconds, shortest first.
-let timeUnits: [(name: String, microseconds: UInt64)] = [
-  ("us", 1), ("ms", 1_000), ("s", 1_000_000), ("m", 60_000_000), ("h", 3_600_000_000), ("d", 86_400_000_000),
-]
-
 extension Duration {
   /// The longest duration that the parser accepts: 1,000 days.
   public static let maxParsable = Duration.microseconds(1_000 * 86_400_000_000)
@@ -116,6 +111,7 @@ extension Duration {
 extension TokenReader {
   /// Parses a duration such as `250ms`. It must be a whole number of microseconds, up to 1,000 days.
   public mutating func time(_ expected: String = "a time such as 250ms") throws(Diagnostic) -> Duration {
+    joinUnit()
     let token = try unquotedToken(expected)
     return try time(token.text[...], of: token, expected)
   }
@@ -124,21 +120,22 @@ extension TokenReader {
   func time(_ text: Substring, of token: Token, _ expected: String) throws(Diagnostic) -> Duration {
     let bounds = "times have 1us resolution and go up to 1000d"
     do throws(QuantityError) {
-      let number = try NumberLiteral(text)
-      if let unit = timeUnits.first(where: { $0.name == number.unit }) {
-        let limit = UInt64(Duration.maxParsable.inMicroseconds)
-        return .microseconds(Int64(try number.scaled(by: unit.microseconds, limit: limit)))
-      }
+      let length = isStored ? try microseconds(inCanonical: text) : try microseconds(inTyped: text)
+      if let length { return .microseconds(Int64(length)) }
     } catch {
       throw quantityDiagnostic(error, of: token, expected, bounds: bounds)
     }
     let found = quotedForMessage(token.text)
-    throw diagnostic("expected \(expected), found \(found); the unit must be us, ms, s, m, h or d", at: token)
+    let rule =
+      text.dropLast().contains(",")
+      ? "a number has no commas, so write it as in 1.5s or 1500ms" : "the unit must be us, ms, s, m, h or d"
+    throw diagnostic("expected \(expected), found \(found); \(rule)", at: token)
   }
 
   /// Parses a percentage and returns it in parts per million, so `0.5%` is 5,000. It must be between 0% and
   /// 100%, with at most four decimal places.
   public mutating func percent() throws(Diagnostic) -> Int {
+    joinUnit()
     let token = try unquotedToken("a percentage such as 5%")
     return try percent(of: token)
   }

@@ -29,7 +29,7 @@ extension CommandText {
       guard words.count < CommandText.maxRequestWords else {
         throw reader.diagnostic("a request can have at most \(CommandText.maxRequestWords) words", at: token)
       }
-      words.append(Word(token.text, quoted: token.kind == .quoted))
+      words.append(Word(token.text, quoted: token.kind == .quoted || CommandText.needsQuotes(token.text)))
       _ = reader.take()
     }
     try checkArgumentCount(words, kind, reader)
@@ -55,6 +55,7 @@ extension CommandText {
   /// Parses the arguments of `set`: a parameter name and a value.
   func setting(_ reader: inout TokenReader) throws(Diagnostic) -> Command {
     reader.offer(.parameter)
+    reader.separate(at: "=")
     for builtIn in [ParameterSchema.scheduling(isManual: false), .workload] {
       guard reader.take(word: builtIn.name) else { continue }
       let value = try value(&reader, of: builtIn)
@@ -92,8 +93,10 @@ extension CommandText {
     case .int: reader.offer(words: (0...9).filter { parameter?.isInRange(.int($0)) == true }.map(String.init))
     default: break
     }
+    reader.joinUnit()
     guard let token = reader.peek, token.kind != .pipe else { throw reader.unexpected(expected) }
-    let value = try self.value(of: token, reader, expected)
+    let known = knownValue(of: parameter, token, reader)
+    let value = if let known { known } else { try self.value(of: token, reader, expected) }
     _ = reader.take()
     guard let parameter else { return value }
     guard parameter.isInRange(value) else { throw reader.unexpected(expected, at: token) }
@@ -109,6 +112,22 @@ extension CommandText {
     case (.symbol(let names), _): throw reader.unexpected(expected, at: token, suggesting: names)
     case (.node, _): throw unknownNodeDiagnostic(token, reader, suggesting: endpointNames)
     default: throw reader.unexpected(expected, at: token)
+    }
+  }
+
+  /// Returns the value that a word spells, if the parameter takes only certain words.
+  private func knownValue(of parameter: ParameterSchema?, _ token: Token, _ reader: TokenReader) -> Value? {
+    guard !reader.isStored else { return nil }
+    switch parameter?.type {
+    case .symbol(let names): return names.spelling(of: token.text).map(Value.text)
+    case .node: return endpointNames.spelling(of: token.text).map(Value.text)
+    case .bool:
+      if ["on", "true", "yes"].contains(where: token.text.spells) { return .bool(true) }
+      return ["off", "false", "no"].contains(where: token.text.spells) ? .bool(false) : nil
+    case .time:
+      let length = token.kind == .unquoted ? try? microseconds(inTyped: token.text[...]) : nil
+      return length.map { .time(.microseconds(Int64($0))) }
+    default: return nil
     }
   }
 

@@ -15,6 +15,10 @@ public struct TokenReader: Equatable, Sendable {
   public static let maxNameLength = 32
 
   public let line: Int
+
+  /// Whether the line is from a recording or a submission. Those are read exactly as we wrote them, so that
+  /// `'book'` keeps its quotes. Any other line can be spelled as people type it.
+  public let isStored: Bool
   private var tokens: [Token]
   private let endColumn: Int
   private var nextIndex = 0
@@ -34,11 +38,12 @@ public struct TokenReader: Equatable, Sendable {
   ///   - collectsContinuations: Whether to record `continuations` for completion.
   /// - Throws: A `Diagnostic` for a forbidden character, a malformed string, or a line longer than 64 KiB.
   public init(
-    _ text: String, line: Int = 1, column: Int = 1, collectsContinuations: Bool = false
+    _ text: String, line: Int = 1, column: Int = 1, collectsContinuations: Bool = false, isStored: Bool = false
   ) throws(Diagnostic) {
     continuations = collectsContinuations ? [] : nil
-    let lexer = try Lexer(text, line: line, column: column)
+    let lexer = try Lexer(text, line: line, column: column, isStored: isStored)
     self.line = line
+    self.isStored = isStored
     tokens = lexer.tokens
     endColumn = lexer.endColumn
   }
@@ -67,10 +72,26 @@ public struct TokenReader: Equatable, Sendable {
     if isAtEnd, continuations != nil { continuations? += words().map(Continuation.word) }
   }
 
-  /// Consumes the next token if it's unquoted and equal to `word`. Returns whether it did.
+  /// Returns the one of `words` that `text` is a spelling of.
+  public func spelling(of text: String, among words: [String]) -> String? {
+    isStored ? words.first { $0 == text } : words.spelling(of: text)
+  }
+
+  /// The next token's text if it's unquoted, without the colon or comma that people put after a keyword.
+  private var nextWord: String? {
+    guard let token = peek, token.kind == .unquoted else { return nil }
+    let last = token.text.utf8.last
+    let hasPunctuation = !isStored && (last == UInt8(ascii: ":") || last == UInt8(ascii: ","))
+    return hasPunctuation ? String(token.text.dropLast()) : token.text
+  }
+
+  /// Returns the one of `words` that comes next, without consuming it.
+  public func peek(anyOf words: [String]) -> String? { nextWord.flatMap { spelling(of: $0, among: words) } }
+
+  /// Consumes the next token if it's unquoted and spells `word`. Returns whether it did.
   public mutating func take(word: String) -> Bool {
     offer(.word(word))
-    guard let token = peek, token.kind == .unquoted, token.text == word else { return false }
+    guard let next = nextWord, isStored ? next == word : next.spells(word) else { return false }
     nextIndex += 1
     return true
   }
@@ -82,12 +103,12 @@ public struct TokenReader: Equatable, Sendable {
     return true
   }
 
-  /// Consumes and returns the next token if it's unquoted and is one of `words`. Otherwise returns nil.
+  /// Consumes the next token if it's unquoted and spells one of `words`, and returns that one.
   public mutating func take(anyOf words: [String]) -> String? {
     offer(words: words)
-    guard let token = peek, token.kind == .unquoted, words.contains(token.text) else { return nil }
+    guard let word = peek(anyOf: words) else { return nil }
     nextIndex += 1
-    return token.text
+    return word
   }
 
   /// Consumes one of `words`, or throws a diagnostic that lists them.
@@ -100,14 +121,69 @@ public struct TokenReader: Equatable, Sendable {
   public mutating func choice<Choice: CaseIterable & RawRepresentable<String>>(
     of _: Choice.Type
   ) throws(Diagnostic) -> Choice {
-    let word = peek?.kind == .unquoted ? peek?.text : nil
-    if let choice = Choice.allCases.first(where: { $0.rawValue == word }) {
-      nextIndex += 1
-      return choice
-    }
     let words = Choice.allCases.map(\.rawValue)
-    offer(words: words)
-    throw unexpected(alternatives(words), suggesting: words)
+    guard let choice = take(anyOf: words).flatMap(Choice.init) else {
+      throw unexpected(alternatives(words), suggesting: words)
+    }
+    return choice
+  }
+
+  /// Treats the commas in the rest of the line as spaces, and so too the `and` of `n1, n2 and n3`.
+  public mutating func separateList() {
+    separate(at: ",")
+    guard !isStored, tokens.count > nextIndex + 2 else { return }
+    let inner = (nextIndex + 1..<tokens.count - 1).reversed()
+    for index in inner where tokens[index].kind == .unquoted && tokens[index].text.spells("and") {
+      tokens.remove(at: index)
+    }
+  }
+
+  /// Treats a mark as a space in the rest of the line, except in a string or in a number such as `1,5`.
+  public mutating func separate(at mark: Unicode.Scalar) {
+    func hasMark(_ token: Token) -> Bool { token.kind == .unquoted && token.text.unicodeScalars.contains(mark) }
+    guard !isStored, tokens[nextIndex...].contains(where: hasMark) else { return }
+    let rest = tokens[nextIndex...].flatMap { token -> [Token] in
+      guard hasMark(token) else { return [token] }
+      let characters = Array(token.text)
+      let words = characters.indices.split { index in
+        let isInNumber =
+          index > 0 && index + 1 < characters.count && characters[index - 1].isNumber
+          && characters[index + 1].isNumber
+        return characters[index] == Character(mark) && !(isInNumber && mark == ",")
+      }
+      return words.map {
+        Token(kind: .unquoted, text: String(characters[$0]), column: token.column + $0.lowerBound)
+      }
+    }
+    tokens.replaceSubrange(nextIndex..., with: rest)
+  }
+
+  /// If a number and its unit come next, as in `1.5 s` or `5 %`, makes them one token.
+  public mutating func joinUnit() {
+    guard !isStored, let number = peek, number.text.utf8.allSatisfy("0123456789+-./,".utf8.contains),
+      nextIndex + 1 < tokens.count
+    else { return }
+    let unit = String(tokens[nextIndex + 1].text.prefix { !"/:,".contains($0) })
+    if timeUnit(spelled: unit) != nil || unit == "%" || unit.spells("ppm") { join(2) }
+  }
+
+  /// If a link comes next, as in `n1 -> n2` or `n1 - n2`, makes it one token with `>` or `-` in the middle.
+  public mutating func joinLink() {
+    let arrows = [("<->", "-"), ("↔", "-"), ("-->", ">"), ("->", ">"), ("→", ">")]
+    guard !isStored else { return }
+    if nextIndex + 2 < tokens.count, arrows.contains(where: { [$0, $1].contains(tokens[nextIndex + 1].text) }) {
+      join(3)
+    }
+    guard let token = peek, token.kind == .unquoted, token.text.contains(where: "-↔→".contains) else { return }
+    let text = arrows.reduce(token.text) { $0.replacing($1.0, with: $1.1) }
+    tokens[nextIndex] = Token(kind: .unquoted, text: text, column: token.column)
+  }
+
+  private mutating func join(_ count: Int) {
+    let parts = tokens[nextIndex..<nextIndex + count]
+    guard parts.allSatisfy({ $0.kind == .unquoted }) else { return }
+    let joined = Token(kind: .unquoted, text: parts.map(\.text).joined(), column: column)
+    tokens.replaceSubrange(parts.indices, with: [joined])
   }
 
   /// If the next token has the form `reply#1`, splits it into the tokens `reply` and `1`.
@@ -174,10 +250,14 @@ public struct TokenReader: Equatable, Sendable {
   }
 
   /// Consumes a name of at most `maxNameLength` characters. See `isName` for the syntax.
+  ///
+  /// If it spells one of the `candidates`, the result has that one's text.
   public mutating func name(
     _ expected: String, dashes: Bool = false, suggesting candidates: [String] = []
   ) throws(Diagnostic) -> Token {
-    let token = try unquotedToken(expected, suggesting: candidates)
+    let spelled = peek(anyOf: candidates)
+    let written = try unquotedToken(expected, suggesting: candidates)
+    let token = Token(kind: .unquoted, text: spelled ?? written.text, column: written.column)
     guard isName(token.text, dashes: dashes) else {
       let rule =
         dashes

@@ -1,7 +1,7 @@
 import Platform
 import Engine
 
-/// The contents of a text file, validated as UTF-8 with no control characters other than tabs.
+/// The contents of a text file, which has no control characters other than tabs.
 package struct TextFile: Equatable, Sendable {
   package let path: String
   /// The lines, without their terminators.
@@ -17,8 +17,8 @@ package struct TextFile: Equatable, Sendable {
   package static let maxBytes = 16 << 20
 
   private static let newline = UInt8(ascii: "\n")
-  private static let carriageReturn = UInt8(ascii: "\r")
-  private static let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
+  /// What pasting leaves behind, and nobody can see: soft hyphens, zero-width spaces and direction marks.
+  private static let ignoredScalars: Set<UInt32> = [0xAD, 0x200B, 0x200E, 0x200F, 0x2060, 0xFEFF]
 
   /// Reads and validates a file.
   ///
@@ -28,7 +28,7 @@ package struct TextFile: Equatable, Sendable {
   package init(reading path: String, allowsPartialLastLine: Bool = false, waitsForWriter: Bool = false)
     throws(TextFileError)
   {
-    let bytes = try TextFile.bytes(of: path, waitsForWriter: waitsForWriter)
+    let bytes = try TextFile.utf8(of: path, waitsForWriter: waitsForWriter, keepsDamage: allowsPartialLastLine)
     try self.init(bytes, path: path, allowsPartialLastLine: allowsPartialLastLine)
   }
 
@@ -43,46 +43,68 @@ package struct TextFile: Equatable, Sendable {
 
   /// Reads the complete lines in the first `maxBytes` bytes of a file.
   package init(readingHeadOf path: String, maxBytes: Int = 65_536) throws(TextFileError) {
-    var (bytes, reachedEnd) = try TextFile.readBytes(of: path, maxBytes: maxBytes)
-    if !reachedEnd, let end = bytes.lastIndex(of: Self.newline) { bytes.removeSubrange((end + 1)...) }
-    try self.init(bytes, path: path, allowsPartialLastLine: !reachedEnd)
+    let whole = try TextFile.utf8(of: path).withUnixLineEndings
+    var bytes = Array(whole.prefix(maxBytes))
+    let isCut = whole.count > maxBytes
+    if isCut, let end = bytes.lastIndex(of: Self.newline) { bytes.removeSubrange((end + 1)...) }
+    try self.init(bytes, path: path, allowsPartialLastLine: isCut)
   }
 
-  /// Validates `bytes` and splits them into lines. `path` is only used to identify them in error messages.
+  /// Validates UTF-8 and splits them into lines. `path` is only used to identify them in error messages.
   package init(_ bytes: [UInt8], path: String, allowsPartialLastLine: Bool = false) throws(TextFileError) {
     guard bytes.count <= TextFile.maxBytes else { throw .tooLarge(path) }
-    var rest = bytes[...]
-    if rest.starts(with: Self.byteOrderMark) { rest = rest.dropFirst(Self.byteOrderMark.count) }
+    var rest = bytes.withUnixLineEndings[...]
     guard !rest.isEmpty else { throw .empty(path) }
     var lines: [String] = []
     var isPartial = false
     while !rest.isEmpty {
       let lineEnd = rest.firstNewline
-      var line = rest[..<(lineEnd ?? rest.endIndex)]
+      let line = rest[..<(lineEnd ?? rest.endIndex)]
       isPartial = lineEnd == nil
       rest = rest[(lineEnd.map { $0 + 1 } ?? rest.endIndex)...]
-      if !isPartial, line.last == Self.carriageReturn { line = line.dropLast() }
-      let shouldValidate = !line.isPrintableASCII && !(isPartial && allowsPartialLastLine)
-      if shouldValidate, let invalidIndex = firstInvalidByte(line) {
-        let column = String(decoding: line[..<invalidIndex], as: UTF8.self).count + 1
-        throw .notUTF8(path, line: lines.count + 1, column: column, byte: line[invalidIndex])
+      let needsNoCheck = line.isPrintableASCII || isPartial && allowsPartialLastLine
+      if needsNoCheck {
+        lines.append(String(decoding: line, as: UTF8.self))
+      } else {
+        lines.append(try TextFile.printableText(of: line, path: path, line: lines.count + 1))
       }
-      let text = String(decoding: line, as: UTF8.self)
-      if shouldValidate { try TextFile.validate(text, path: path, line: lines.count + 1) }
-      lines.append(text)
     }
     self.path = path
     self.lines = lines
     hasPartialLastLine = isPartial
   }
 
-  private static func validate(_ text: String, path: String, line: Int) throws(TextFileError) {
+  private static func printableText(of bytes: ArraySlice<UInt8>, path: String, line: Int)
+    throws(TextFileError) -> String
+  {
     func isForbidden(_ scalar: Unicode.Scalar) -> Bool { scalar != "\t" && isForbiddenInText(scalar) }
-    guard text.unicodeScalars.contains(where: isForbidden) else { return }
+    guard var text = String(validating: bytes, as: UTF8.self) else { throw .notUTF8(path, line: line) }
+    guard text.unicodeScalars.contains(where: isForbidden) else { return text }
+    text.unicodeScalars.removeAll { ignoredScalars.contains($0.value) }
     for (index, character) in text.enumerated() {
       guard let scalar = character.unicodeScalars.first(where: isForbidden) else { continue }
       throw .badCharacter(path, line: line, column: index + 1, scalar)
     }
+    return text
+  }
+
+  /// Reads a file in the encoding that its byte-order mark names, or else in UTF-8, and returns it as UTF-8.
+  /// A pipe has to be in UTF-8 already, and comes back unchecked.
+  ///
+  /// - Parameter keepsDamage: Whether a file that isn't valid text comes back as it is. Most of a recording
+  ///   that was cut short, or of a log with stray bytes, can still be used.
+  /// - Throws: `cannotOpen`, `tooLarge` or `notUTF8`.
+  package static func utf8(
+    of path: String, maxBytes: Int = TextFile.maxBytes, waitsForWriter: Bool = false, keepsDamage: Bool = false
+  ) throws(TextFileError) -> [UInt8] {
+    // Foundation has no limit on size, and its errors don't say why a file can't be opened.
+    let bytes = try bytes(of: path, maxBytes: maxBytes, waitsForWriter: waitsForWriter)
+    guard path != "-", FilePath(path).metadata?.isRegularFile == true else { return bytes }
+    var encoding = String.Encoding.utf8
+    if let text = try? String(contentsOfFile: path, usedEncoding: &encoding) { return Array(text.utf8) }
+    if keepsDamage { return bytes }
+    let lines = bytes.split(separator: newline, omittingEmptySubsequences: false)
+    throw .notUTF8(path, line: (lines.firstIndex { String(validating: $0, as: UTF8.self) == nil } ?? 0) + 1)
   }
 
   /// Reads a file's bytes without validating them. The path `-` means standard input.
@@ -93,30 +115,21 @@ package struct TextFile: Equatable, Sendable {
   package static func bytes(
     of path: String, maxBytes: Int = TextFile.maxBytes, waitsForWriter: Bool = false
   ) throws(TextFileError) -> [UInt8] {
-    let (bytes, reachedEnd) = try readBytes(of: path, maxBytes: maxBytes, waitsForWriter: waitsForWriter)
-    guard reachedEnd else { throw .tooLarge(path, maxBytes: maxBytes) }
-    return bytes
-  }
-
-  /// Reads up to `maxBytes` bytes, and reports whether it reached the end of the file.
-  private static func readBytes(
-    of path: String, maxBytes: Int, waitsForWriter: Bool = false
-  ) throws(TextFileError) -> (bytes: [UInt8], reachedEnd: Bool) {
     guard !path.utf8.contains(0) else { throw .cannotOpen(path, reason: "its name contains a null byte") }
+    var bytes: [UInt8] = []
     do {
       let options: FileDescriptor.OpenOptions = waitsForWriter ? .closeOnExec : [.closeOnExec, .nonBlocking]
       let file: FileDescriptor =
         path == "-" ? try .standardInput.duplicate() : try .open(path, .readOnly, options: options)
       defer { try? file.close() }
       file.makeBlocking()
-      var bytes: [UInt8] = []
       while bytes.count <= maxBytes {
         let chunk = try file.read(upTo: 65_536)
-        if chunk.isEmpty { return (bytes, true) }
+        if chunk.isEmpty { return bytes }
         bytes += chunk
       }
-      return (Array(bytes[..<maxBytes]), false)
     } catch { throw .cannotOpen(path, reason: "\(error)") }
+    throw .tooLarge(path, maxBytes: maxBytes)
   }
 }
 
@@ -157,9 +170,10 @@ package enum TextFileError: Error, Equatable, Sendable, CustomStringConvertible 
   case cannotWrite(String, reason: String)
   case tooLarge(String, maxBytes: Int = TextFile.maxBytes)
   case empty(String)
-  /// The file isn't valid UTF-8. Holds the location and value of the first invalid byte.
-  case notUTF8(String, line: Int, column: Int, byte: UInt8)
+  case notUTF8(String, line: Int)
   case badCharacter(String, line: Int, column: Int, Unicode.Scalar)
+
+  private static let advice: String = "save the file as plain text in UTF-8"
 
   package var description: String {
     switch self {
@@ -173,21 +187,22 @@ package enum TextFileError: Error, Equatable, Sendable, CustomStringConvertible 
           line: 1, column: 1, "the file is larger than \(maxBytes >> 20) MiB, which is the limit"
         ))
     case .empty(let path): locatedMessage(path, Diagnostic(line: 1, column: 1, "the file is empty"))
-    case .notUTF8(let path, let line, let column, let byte):
-      locatedMessage(
-        path,
-        Diagnostic(
-          line: line, column: column,
-          "found the byte 0x\(String(byte, radix: 16, uppercase: true)), which isn't valid UTF-8; "
-            + "save the text as UTF-8"
-        ))
+    case .notUTF8(let path, let line):
+      locatedMessage(path, Diagnostic(line: line, column: 1, "this line isn't valid UTF-8; \(Self.advice)"))
     case .badCharacter(let path, let line, let column, let scalar):
       locatedMessage(
         path,
         Diagnostic(
-          line: line, column: column, "found \(scalarName(scalar)); only printable characters are allowed"))
+          line: line, column: column,
+          "found \(scalarName(scalar)); only printable characters are allowed"
+            + (scalar == "\0" ? ", so \(Self.advice)" : "")))
     }
   }
+}
+
+extension String {
+  /// Whether the line has nothing but spaces, and perhaps a comment that starts with `#`.
+  package var isBlankOrComment: Bool { (first { !$0.isBlank } ?? "#") == "#" }
 }
 
 /// Formats a diagnostic as `file:line:column: message`.
@@ -219,19 +234,4 @@ package func escapingControls(_ text: String, keepsNewlines: Bool = false) -> St
     }
   }
   return result
-}
-
-/// Returns the index of the first invalid UTF-8 byte, or nil if there is none. Overlong encodings, surrogates
-/// and values above U+10FFFF are all invalid.
-func firstInvalidByte(_ bytes: ArraySlice<UInt8>) -> Int? {
-  var parser = UTF8.ForwardParser()
-  var iterator = bytes.makeIterator()
-  var index = bytes.startIndex
-  while true {
-    switch parser.parseScalar(from: &iterator) {
-    case .valid(let scalar): index += scalar.count
-    case .error: return index
-    case .emptyInput: return nil
-    }
-  }
 }

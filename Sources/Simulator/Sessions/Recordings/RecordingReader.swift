@@ -45,12 +45,12 @@ struct RecordingReader {
       try outputLogReader.read(text, line: line)
       return
     }
-    var reader = try TokenReader(text, line: line)
+    var reader = try TokenReader(text, line: line, isStored: true)
+    guard let firstToken = reader.peek else { return }
     guard hasHeader else {
       try readHeader(&reader)
       return
     }
-    guard let firstToken = reader.peek else { return }
     let lineStart = reader
     let keywords = [
       "lesson", "run", "undo", "redo", "bookmark", "node-view", "sitting", "title", "attempt", "drill",
@@ -100,21 +100,21 @@ struct RecordingReader {
       recording.scenarioFileLines =
         recording.scenarioFileLines.dropLast() + [String(text.dropFirst(prefix.count))]
     case ShownWords.prefix, RecordedPrediction.wordsPrefix, AttemptSummary.outcomePrefix, RunNote.prefix:
-      var reader = try TokenReader(arguments, line: line)
+      var reader = try TokenReader(arguments, line: line, isStored: true)
       try readWords(&reader, after: prefix)
     case RecordingText.resumePrefix: recording.resumeNote = String(text.dropFirst(prefix.count))
     case RecordingText.pagePrefix:
-      var reader = try TokenReader(arguments, line: line)
+      var reader = try TokenReader(arguments, line: line, isStored: true)
       page = try reader.wholeNumber()
       try RecordingFields(ending: &reader)
       viewHistory = ViewHistory()
       isRunAttempted = false
     case PageOrigin.prefix:
-      var reader = try TokenReader(arguments, line: line)
+      var reader = try TokenReader(arguments, line: line, isStored: true)
       recording.origin = try PageOrigin(&reader)
       try RecordingFields(ending: &reader)
     case "+skew ":
-      var reader = try TokenReader(" " + text.dropFirst(), line: line)
+      var reader = try TokenReader(" " + text.dropFirst(), line: line, isStored: true)
       let lineStart = reader
       try readScenarioLine(&reader, lineStart, text: text)
     default:
@@ -157,7 +157,7 @@ struct RecordingReader {
       let found = partialLine.map(quotedForMessage) ?? "the end of the text"
       throw Diagnostic(line: line, column: 1, "expected \"netsplit recording\", found \(found)")
     }
-    if let partialLine {
+    if let partialLine, !partialLine.isBlankOrComment {
       let message = "the last line is truncated and was skipped: \(quotedForMessage(partialLine))"
       warnings.append(Diagnostic(line: line, column: 1, message))
     }

@@ -29,8 +29,10 @@ package struct RecordingSummary: Equatable, Sendable {
   }
 
   package init?(_ bytes: [UInt8]) {
-    guard bytes.starts(with: "netsplit recording ".utf8) else { return nil }
     let lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).dropLast()
+    guard RecordingText.headerIndex(in: lines.lazy.map { String(decoding: $0, as: UTF8.self) }) != nil else {
+      return nil
+    }
     func argument(of keyword: String) -> String? {
       let prefix = Array("\(keyword) ".utf8)
       return lines.last { $0.starts(with: prefix) }.flatMap {
@@ -116,7 +118,7 @@ package struct RecordingSummary: Equatable, Sendable {
 
   static func reader(_ line: ArraySlice<UInt8>) -> TokenReader? {
     try? TokenReader(
-      escapingControls(String(decoding: line.prefix { $0 != UInt8(ascii: "\r") }, as: UTF8.self)))
+      escapingControls(String(decoding: line.prefix { $0 != UInt8(ascii: "\r") }, as: UTF8.self)), isStored: true)
   }
 
   private static func attempts(in lines: ArraySlice<ArraySlice<UInt8>>) -> [AttemptSummary] {

@@ -133,6 +133,13 @@ package enum RecordingText {
     return String(repeating: "0", count: 16 - digits.count) + digits
   }
 
+  /// Returns the index of the header among a file's lines, or nil if they don't start as a recording does.
+  package static func headerIndex(in lines: some Sequence<String>) -> Int? {
+    guard let first = lines.enumerated().first(where: { !$0.element.isBlankOrComment }) else { return nil }
+    let words = first.element.drop { $0.isBlank || $0 == ">" }.prefix(100).split(whereSeparator: \.isBlank)
+    return words.starts(with: ["netsplit", "recording"]) ? first.offset : nil
+  }
+
   /// A parsed recording and any warnings about it.
   package struct ParseResult: Equatable, Sendable {
     package var recording: Recording
@@ -164,7 +171,9 @@ package enum RecordingText {
       guard lineNumber <= maxLines else {
         throw Diagnostic(line: lineNumber, column: 1, "a recording can have at most \(maxLines) lines")
       }
-      try reader.read(String(Substring(line)), line: lineNumber)
+      do { try reader.read(String(Substring(line)), line: lineNumber) } catch {
+        throw MailDamage(in: text, near: error.line)?.explaining(error) ?? error
+      }
     }
     return try reader.finish(partialLine: rest.isEmpty ? nil : String(Substring(rest)), line: lineNumber + 1)
   }

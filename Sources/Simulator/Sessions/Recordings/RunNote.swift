@@ -97,7 +97,8 @@ package struct RunNote: Equatable, Sendable {
     var lines = recording.split(separator: newline, omittingEmptySubsequences: false)
     lines.removeAll { line in RunNote(line: line).map { outdated.contains(where: $0.hasPlace) } ?? false }
     // Right after the header, they can be read even if the file is damaged or cut off further down.
-    lines.insert(contentsOf: added.map { ArraySlice($0.line.utf8) }, at: 1)
+    let header = RecordingText.headerIndex(in: lines.lazy.map { String(decoding: $0, as: UTF8.self) }) ?? 0
+    lines.insert(contentsOf: added.map { ArraySlice($0.line.utf8) }, at: header + 1)
     return Array(lines.joined(separator: [newline]))
   }
 }

@@ -65,7 +65,7 @@ package struct BackgroundWorkload: Equatable, Sendable {
         throw reader.unexpected("a timer (\(truncatedList(names)))", at: token, suggesting: names)
       }
       timers.append(token.text)
-    } else if reader.peek?.text == "op" {
+    } else if reader.peek(anyOf: ["op"]) != nil {
       requests.append(try commandText.parseOne(&reader))
     } else {
       throw reader.unexpected(

@@ -70,14 +70,20 @@ package struct ScenarioReader {
   /// Whether the scenario names a version of its model that isn't the current one.
   var isForOtherVersion: Bool { version != nil && version != system?.schema.description.version }
 
-  package mutating func read(_ text: String, line: Int) throws(Diagnostic) {
-    var reader = try TokenReader(text, line: line)
+  package mutating func read(_ text: String, line: Int, isStored: Bool = false) throws(Diagnostic) {
+    var reader = try TokenReader(text, line: line, isStored: isStored)
     try read(&reader)
   }
 
   mutating func read(_ reader: inout TokenReader) throws(Diagnostic) {
     lastLine = reader.line
     guard let keyword = reader.peek else { return }
+    var statement = reader
+    statement.separate(at: "=")
+    if statement.peek(anyOf: Self.statementNames + ["skew", "clients"]) != nil {
+      reader = statement
+      reader.separateList()
+    }
     let lineStart = reader
     switch reader.take(anyOf: ScenarioReader.statementNames) {
     case "system": try readSystem(&reader, keyword)
@@ -101,7 +107,7 @@ package struct ScenarioReader {
       let parser = try finishRoster(at: lineStart)
       try workload.read(&reader, with: parser)
     default:
-      if keyword.text == "until" {
+      if reader.peek(anyOf: ["until"]) != nil {
         throw reader.diagnostic("until belongs in a run or a script; a scenario has no end", at: keyword)
       }
       try readCommand(&reader, lineStart)
@@ -167,7 +173,7 @@ package struct ScenarioReader {
   private mutating func readCommand(_ reader: inout TokenReader, _ lineStart: TokenReader) throws(Diagnostic)
   {
     let isTimed = TimedLineParser.isTimedLine(reader)
-    if !isTimed, let token = reader.peek, !CommandText.isCommand(token.text) || token.kind != .unquoted {
+    if !isTimed, reader.peek(anyOf: CommandText.commandNames) == nil {
       let names = otherKeywords + ScenarioReader.statementNames + CommandText.commandNames
       throw reader.unexpected(
         "a statement or a command (\(names.joined(separator: ", ")))", suggesting: names)
@@ -232,6 +238,7 @@ extension ScenarioReader {
     guard commandText == nil, !hasNamedNodes else { return false }
     guard let schema = system?.schema, let parameter = schema.sizeParameter else { return false }
     var lookahead = reader
+    lookahead.separate(at: "=")
     guard lookahead.take(word: "set"), lookahead.take(word: parameter.name) else { return false }
     let roster = roster(of: schema)
     lookahead = reader
@@ -307,10 +314,18 @@ extension ScenarioReader {
       }
       tokens.append(token)
     } while !reader.isAtEnd
-    if let problem = system?.schema.problem(withNodes: names, toleratesRenaming: isRecording) {
-      throw reader.diagnostic(problem.message, at: problem.index.map { tokens[$0] } ?? keyword)
-    }
     nodes = names
+    if let schema = system?.schema, let problem = schema.problem(withNodes: names, toleratesRenaming: isRecording)
+    {
+      // Where the system chooses the names, or how they start, another case means the same node.
+      nodes = names.map { schema.description.nodes.spelling(of: $0) ?? $0.lowercased() }
+      guard !reader.isStored, Set(nodesSoFar).count == names.count,
+        schema.problem(withNodes: nodesSoFar, toleratesRenaming: isRecording) == nil
+      else {
+        nodes = nil
+        throw reader.diagnostic(problem.message, at: problem.index.map { tokens[$0] } ?? keyword)
+      }
+    }
     hasNamedNodes = true
   }
 
@@ -378,10 +393,10 @@ extension ScenarioReader {
   private func readNodeName(_ reader: inout TokenReader) throws(Diagnostic) -> String {
     let expected = "a node (\(truncatedList(nodesSoFar)))"
     let token = try reader.unquotedToken(expected)
-    guard nodesSoFar.contains(token.text) else {
+    guard let name = reader.spelling(of: token.text, among: nodesSoFar) else {
       throw reader.unexpected(expected, at: token, suggesting: nodesSoFar)
     }
-    return token.text
+    return name
   }
 
   /// Parses a name that's neither reserved nor in `taken`. `expected` describes it in error messages.

@@ -23,7 +23,8 @@ package struct ScriptReader {
   private var lastPositionPerLine: [(line: Int, position: Position)] = []
   private var until: Position?
   private var roleMoves: [RoleMove] = []
-  fileprivate var acceptsRoles = false
+  /// Whether a move can name a role. If so, the caller has to add the script's `roleMoves` to its run.
+  package var acceptsRoles = false
 
   package init(commandText: CommandText) { parser = TimedLineParser(commandText: commandText) }
 
@@ -37,7 +38,7 @@ package struct ScriptReader {
       return
     }
     guard TimedLineParser.isTimedLine(reader) else {
-      if firstToken.kind == .unquoted, ScenarioReader.statementNames.contains(firstToken.text) {
+      if reader.peek(anyOf: ScenarioReader.statementNames) != nil {
         throw reader.diagnostic(
           "\(firstToken.text) belongs in a scenario; a script has only timed lines and until", at: firstToken)
       }

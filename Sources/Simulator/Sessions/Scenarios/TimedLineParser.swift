@@ -18,7 +18,7 @@ struct TimedLineParser {
   /// Returns true if the line starts with a time, `at` or `every`.
   static func isTimedLine(_ reader: TokenReader) -> Bool {
     guard let token = reader.peek, token.kind == .unquoted else { return false }
-    return token.text == "at" || token.text == "every" || startsWithDigit(token.text)
+    return startsWithDigit(token.text) || token.text.first == "." || reader.peek(anyOf: ["at", "every"]) != nil
   }
 
   static func startsWithDigit(_ text: String) -> Bool {
@@ -53,7 +53,10 @@ struct TimedLineParser {
 
   /// Returns whether a word is a role, or a link with one at either end.
   private func namesRole(_ token: Token) -> Bool {
-    token.text.split { $0 == ">" || $0 == "-" }.contains { commandText.schema?.isRole(String($0)) == true }
+    guard let roles = commandText.schema?.roles else { return false }
+    return token.text.split(whereSeparator: "<>-,→↔".contains).contains { word in
+      (["leader"] + roles).contains(where: String(word).spells)
+    }
   }
 
   /// Returns a line's moves if it can't be parsed without knowing who has a role, and otherwise nil.

@@ -57,13 +57,15 @@ struct Account {
   private static func readPairs(_ file: FilePath) throws -> [String: String] {
     guard file.metadata != nil else { return [:] }
     var pairs: [String: String] = [:]
-    for (index, line) in try readTextFile(file.string).lines.enumerated() where !line.isEmpty {
-      let fields = line.split(separator: ",").map { String($0) }
+    for (index, line) in try readTextFile(file.string).lines.enumerated() where !line.isBlankOrComment {
+      // A spreadsheet may have saved it again, with quotes or another separator.
+      let separator = line.first(where: CSV.separators.contains) ?? ","
+      let fields = (try? CSV.rows(of: [line], separator: separator))?.first?.cells.filter { !$0.isEmpty } ?? []
       guard fields.count == 2 else {
         throw ExitStatus.badInput.error(
           withLocation: "\(printablePath(file.string)):\(index + 1): expected two fields; delete this line")
       }
-      pairs[fields[0]] = fields[1]
+      pairs[fields[0].lowercased()] = fields[1]
     }
     return pairs
   }

@@ -19,11 +19,13 @@ struct ClassFolder {
   /// The roster that was last hosted, or else the usual one.
   var roster: FilePath {
     let name = (try? TextFile(reading: rosterNote.string))?.lines.first
-    return path.appending(name.flatMap { FilePath.Component($0) } ?? "roster.txt")
+    if let name = name.flatMap({ FilePath.Component($0) }) { return path.appending(name) }
+    let usual = ["roster.txt", "roster.csv", "roster.tsv"].map { path.appending($0) }
+    return usual.first { $0.metadata != nil } ?? usual[0]
   }
 
   var studentsWithFolders: [String] {
-    (students.visibleContents ?? []).compactMap(\.lastComponent?.string).filter(Assignment.isValid(name:))
+    (students.visibleContents ?? []).compactMap(\.lastComponent?.string).filter(Assignment.isValid(id:))
   }
 
   /// Whether a class has been hosted here, or is about to be.
@@ -80,11 +82,21 @@ struct ClassFolder {
 struct ClassRoster {
   let path: FilePath
   /// Their IDs, in lowercase.
-  private(set) var students: [String] = []
+  let students: [String]
+  /// The heading of the column that they're from, if it has one.
+  let heading: String?
+
+  private static let spreadsheetExtensions: [String] = ["xlsx", "ods", "numbers"]
 
   var folder: ClassFolder { ClassFolder(path: path.removingLastComponent()) }
 
-  /// Reads a file with one ID per line.
+  /// Whether a file's name says that it's a roster.
+  static func isRoster(_ file: String) -> Bool {
+    let path = FilePath(file.lowercased())
+    return path.lastComponent == "roster.txt" || (["csv", "tsv", "xls"] + spreadsheetExtensions).contains(path.extension ?? "")
+  }
+
+  /// Reads a list of IDs, or a table that has them.
   ///
   /// - Throws: An exit code, after printing what's wrong.
   init(reading file: String) throws {
@@ -92,22 +104,16 @@ struct ClassRoster {
     guard file != "-", path.metadata?.isStream != true else {
       throw ExitStatus.cannotOpen.error("the roster has to be a file, not a pipe")
     }
-    var seen: [String: String] = [:]
-    for (index, line) in try TypedFile.read(file).lines.enumerated() {
-      let words = line.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace)
-      let id = words.joined(separator: " ").lowercased()
-      guard !id.isEmpty else { continue }
-      let subject = "\(printablePath(file)):\(index + 1): \(quotedForMessage(id))"
-      guard Assignment.isValid(name: id) else {
-        throw ExitStatus.badInput.error(
-          withLocation: "\(subject) isn't an ID. Each line needs one, which has \(Assignment.nameRule).")
-      }
-      if let other = seen.updateValue(id, forKey: Assignment.canonical(id)) {
-        throw ExitStatus.badInput.error(
-          withLocation: "\(subject) would be graded as the same student as \(other). Change one of them.")
-      }
-      students.append(id)
+    guard !Self.spreadsheetExtensions.contains(path.extension?.lowercased() ?? "") else {
+      throw ExitStatus.badInput.error("\(printablePath(file)) is a workbook; export it as CSV in UTF-8")
     }
+    let lines = try TypedFile.read(file).lines
+    let list: ClassList
+    do { list = try ClassList(parsing: lines) } catch {
+      throw ExitStatus.badInput.error(withLocation: "\(printablePath(file)):\(error.line): \(error.message)")
+    }
+    students = list.students
+    heading = list.heading
     guard !students.isEmpty else {
       throw ExitStatus.badInput.error("\(printablePath(file)) has no students; add one ID per line")
     }

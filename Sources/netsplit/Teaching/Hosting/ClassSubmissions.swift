@@ -61,7 +61,7 @@ struct ClassSubmissions {
   /// A link doesn't count, since it could lead to a classmate's work.
   private func file(of student: String) -> String? {
     let path = path(of: student)
-    guard Assignment.isValid(name: student), !path.isSymbolicLink else { return nil }
+    guard Assignment.isValid(id: student), !path.isSymbolicLink else { return nil }
     // In a folder that we can't read, the file may well be there, so let grading report the real error.
     let parent = path.removingLastComponent()
     return path.metadata != nil || parent.metadata != nil && parent.visibleContents == nil ? path.string : nil

@@ -11,7 +11,7 @@ struct HostCommand: ParsableCommand {
     commandName: "host", abstract: "Host the course for a class, who need only a browser.",
     discussion: "This needs Linux, bubblewrap, Caddy and ttyd. `netsplit help hosting` explains the rest.")
 
-  @Argument(help: "A file with one student ID per line, in a folder for the class.", completion: .file())
+  @Argument(help: "A list of student IDs, or a CSV file, in a folder for the class.", completion: .file())
   var roster: String
   @Option(help: "Serve this domain to the network, over HTTPS. By default, only this machine can connect.")
   var domain: String?

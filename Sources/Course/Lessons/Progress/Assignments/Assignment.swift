@@ -46,12 +46,13 @@ package struct Assignment: Sendable {
     readLab: (String) throws -> (id: String, path: String)? = { _ in nil }
   ) throws {
     self.drillJudge = drillJudge
-    guard lines.first == Self.header else {
-      throw Diagnostic(line: 1, column: 1, "an assignment starts with the line \"\(Self.header)\"")
+    let statements = zip(1..., lines).map { Line($1, number: $0) }.filter { !$0.words.isEmpty }
+    guard statements.first?.words.joined(separator: " ").spells(Self.header) == true else {
+      throw Diagnostic(
+        line: statements.first?.number ?? 1, column: 1, "an assignment starts with the line \"\(Self.header)\"")
     }
     let idsByKind = assignableIDs(in: library, labs: knownLabs)
-    for (number, text) in zip(1..., lines).dropFirst() {
-      let line = Line(text, number: number)
+    for line in statements.dropFirst() {
       guard let keyword = line.words.first else { continue }
       if line.words == ["withhold", "solutions"] {
         withholdsSolutions = true
@@ -74,6 +75,20 @@ package struct Assignment: Sendable {
     }
   }
 
+  /// Returns the words on a line of the file, as we'd spell them, and without its comment.
+  package static func words(in line: String) -> [String] {
+    let text = plainSpelling(of: String(line.prefix { $0 != "#" }))
+    var words = text.split(whereSeparator: \.isWhitespace).map { word in
+      let bare = word.last == "," || word.last == ":" ? word.dropLast() : word
+      return String(bare.count > 1 && bare.first == "\"" && bare.last == "\"" ? bare.dropFirst().dropLast() : bare)
+    }
+    words.removeAll { $0.isEmpty || $0 == "=" }
+    guard let keyword = words.first?.lowercased() else { return [] }
+    if ["netsplit", "withhold"].contains(keyword) { return words.map { $0.lowercased() } }
+    if words.count == 4, ["points", "point", "pts"].contains(words[3].lowercased()) { words.removeLast() }
+    return [keyword] + words.dropFirst()
+  }
+
   /// A line of the file, without its comment.
   private struct Line {
     let number: Int
@@ -81,7 +96,7 @@ package struct Assignment: Sendable {
 
     init(_ text: String, number: Int) {
       self.number = number
-      words = text.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace).map(String.init)
+      words = Assignment.words(in: text)
     }
 
     var keyword: String { words[0] }
@@ -114,7 +129,7 @@ package struct Assignment: Sendable {
   private func resolveIDs(
     on line: Line, among knownIDs: [String], customLabID: String?, library: LessonLibrary
   ) throws -> [String] {
-    let listedID = line.argument
+    let listedID = (knownIDs + library.successors.keys).spelling(of: line.argument) ?? line.argument
     let replacements = library.successors[listedID]?.filter(knownIDs.contains) ?? []
     let ids: [String]
     if let customLabID {
@@ -152,7 +167,9 @@ package struct Assignment: Sendable {
     }
     // A lesson's weight is its number of graded goals. Anything else weighs 1.
     if points > 0, parts.allSatisfy({ $0.work.weight == 0 }) {
-      throw line.error("\(line.argument) has no goals to grade, so give it 0 points")
+      throw line.error(
+        "\(line.argument) has no goals to grade, so give it 0 points; a goal is graded only if it starts a run of "
+          + "its own, with reset: NAME in its do fence")
     }
     return AssignedItem.sharing(points, among: parts, kind: line.keyword)
   }
@@ -171,7 +188,21 @@ package struct Assignment: Sendable {
     "up to \(maxNameLength) letters, digits, dots, dashes, underscores or @ signs, "
     + "and starts with a letter or a digit"
 
-  /// Whether a word can be an assignment's name or a student's ID, both of which become file names.
+  /// What `isValid(id:)` accepts.
+  package static let idRule: String =
+    "up to \(maxNameLength) letters from a to z, digits or any of . - _ @ + ', and starts with a letter or a digit"
+
+  /// Whether a word can be a student's ID, which may be an address. It needs quoting in a shell.
+  package static func isValid(id: String) -> Bool {
+    isValid(name: String(id.map { $0 == "'" || $0 == "+" ? "-" : $0 }))
+  }
+
+  /// Returns an ID in lowercase, with the plain apostrophes and dashes that an editor may have replaced.
+  package static func id(typed text: String) -> String {
+    String(text.lowercased().map { $0 == "’" || $0 == "‘" ? "'" : $0.isDash ? "-" : $0 })
+  }
+
+  /// Whether a word can be an assignment's name, which becomes part of file names and links.
   package static func isValid(name: String) -> Bool {
     guard name.utf8.count <= maxNameLength, let first = name.first, first.isLetter || first.isNumber else {
       return false
@@ -277,6 +308,8 @@ extension Lesson {
         lesson.steps[stepIndex].blocks[index].content = .activity(activity)
       }
     }
+    // If nobody has a role on this seed, the solution keeps its nodes, and is unlikely to pass its proof.
+    try? lesson.resolveRolesInSolutions()
     return lesson
   }
 }

@@ -157,7 +157,9 @@ package struct GradedSubmission: Codable, Sendable {
   /// Whether the file's name has the ID as a whole word. Course websites add their own words around it.
   private var isNamedAfterStudent: Bool {
     let name = Assignment.canonical(path.split(separator: "/").last ?? "")
-    return !student.isEmpty && " \(name) ".contains(" \(Assignment.canonical(student)) ")
+    // They also drop the marks that they don't allow in a name.
+    let spellings = [student, student.filter { !"'+".contains($0) }, student.filter { !"'+@".contains($0) }]
+    return !student.isEmpty && spellings.contains { " \(name) ".contains(" \(Assignment.canonical($0)) ") }
   }
 
   private static func fingerprints(of submission: Submission, for assignment: Assignment) -> [UInt64] {

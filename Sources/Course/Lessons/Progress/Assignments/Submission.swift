@@ -45,6 +45,11 @@ package struct Submission: Equatable, Sendable {
     self.student = student
   }
 
+  /// Whether a file's name is a submission's, even after a browser or an editor has added its own ending.
+  package static func isNamedLikeOne(_ name: String) -> Bool {
+    name.lowercased().contains(/\.submission( ?\(\d+\)|-\d+)?(\.txt|\.json)?$/)
+  }
+
   func hasRead(_ lesson: Lesson) -> Bool { lesson.header.allIDs.contains(where: readLessons.contains) }
 
   /// Adds a win, replacing any earlier one of the same goal on the same version.
@@ -118,7 +123,7 @@ extension Submission: VersionedJSON {
       try TextFile.requireRegularFile(path)
     } catch { throw Rejection(.damaged, error.description) }
     do {
-      file = try TextFile(TextFile.bytes(of: path, maxBytes: Self.maxBytes), path: path)
+      file = try TextFile(TextFile.utf8(of: path, maxBytes: Self.maxBytes), path: path)
     } catch {
       if case .cannotOpen = error { throw Rejection(.cannotOpen, error.description) }
       throw Rejection(.damaged, error.description)
@@ -158,7 +163,7 @@ extension Submission: VersionedJSON {
 
   package func validate() throws(FormatError) {
     guard Assignment.isValid(name: assignment) else { throw .invalidField("assignment") }
-    guard Assignment.isValid(name: student) else { throw .invalidField("student") }
+    guard Assignment.isValid(id: student) else { throw .invalidField("student") }
     guard readLessons.count <= Self.maxItemCount else { throw .invalidField("readLessons") }
     // A line break within a line would get a recording past the limits on its size.
     let hasLineBreak = wins.flatMap(\.lines).contains { $0.contains(where: \.isNewline) }

@@ -38,6 +38,7 @@ struct ExportRunCommand: NamedCommand {
     while let word = words.first {
       let isFormat = ExportFormat(rawValue: String(word)) != nil
       let isTime = options.last == "from" || options.last == "until"
+        || options.last?.last?.isNumber == true && timeUnit(spelled: String(word)) != nil
       guard isFormat || isTime || keywords.contains(String(word)) else { break }
       options.append(words.removeFirst())
       if isFormat { break }

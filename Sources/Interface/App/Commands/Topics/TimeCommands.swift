@@ -198,6 +198,7 @@ struct SeekCommand: NamedCommand {
     if reader.take(word: "start") { return Self(target: .start) }
     if reader.take(word: "end") { return Self(target: .end) }
     reader.offer(words: ["+1s", "-1s"])
+    reader.joinUnit()
     guard let token = reader.peek, let sign = token.text.first, sign == "+" || sign == "-" else {
       return Self(target: .time(try reader.time("a time such as 4s, +1s, -1s, start or end")))
     }

@@ -1,0 +1,58 @@
+import Engine
+
+/// A document's lines without their `<!-- comments -->`. Every line keeps its number.
+package struct UncommentedLines {
+  package private(set) var lines: [String]
+  /// The number of the line that starts a comment that never ends.
+  package private(set) var unclosedLine: Int?
+
+  package init(_ written: [String]) {
+    lines = written
+    let mayHaveComment = { (line: String) in line.utf8.contains(UInt8(ascii: "<")) && line.contains("<!--") }
+    guard written.contains(where: mayHaveComment) else { return }
+    var fence: (marker: Substring, isCode: Bool)?
+    for (index, line) in written.enumerated() {
+      let marker = unclosedLine == nil ? line.fenceMarker : nil
+      if let marker, let open = fence {
+        if marker.starts(with: open.marker) { fence = nil }
+      } else if let marker {
+        fence = (marker, line.trimmed.dropFirst(marker.count).trimmed.spells("text"))
+      }
+      // The other fences aren't code, so a comment in a quiz is no more for the learner than one in prose.
+      guard fence?.isCode != true, unclosedLine != nil || mayHaveComment(line) else { continue }
+      lines[index] = uncommented(line, number: index + 1, isInFence: fence != nil || marker != nil)
+    }
+  }
+
+  private mutating func uncommented(_ line: String, number: Int, isInFence: Bool) -> String {
+    var kept = ""
+    var rest = line[...]
+    var isLiteral = false
+    while let character = rest.first {
+      if unclosedLine != nil {
+        guard let end = rest.firstRange(of: "-->") else { break }
+        rest = rest[end.upperBound...]
+        unclosedLine = nil
+        if kept.last?.isBlank == true, rest.first?.isLetter != true { kept.removeLast() }
+      } else if !isLiteral, rest.hasPrefix("<!--") {
+        rest = rest.dropFirst("<!".count)
+        unclosedLine = number
+      } else {
+        if character == (isInFence ? "\"" : "`") { isLiteral.toggle() }
+        kept.append(rest.removeFirst())
+      }
+    }
+    return kept
+  }
+}
+
+extension String {
+  /// The backticks or tildes with which the line opens or closes a fence, if it does.
+  var fenceMarker: Substring? {
+    let first = utf8.first { $0 != UInt8(ascii: " ") && $0 != UInt8(ascii: "\t") }
+    guard let first, first == UInt8(ascii: "`") || first == UInt8(ascii: "~") || first >= 0x80 else { return nil }
+    let text = drop(while: \.isBlank)
+    let marker = text.prefix { $0 == text.first && ($0 == "`" || $0 == "~") }
+    return marker.count >= 3 ? marker : nil
+  }
+}
