@@ -22,7 +22,9 @@ package struct DocumentSource {
     }
 
     /// Returns the line without its bullet, or nil if it isn't a list item.
-    fileprivate var item: Line? { text.listItem == nil ? nil : blankingPrefix(String(text.trimmed.prefix(2))) }
+    fileprivate var item: Line? {
+      text.listItem == nil ? nil : blankingPrefix(String(text.trimmed.prefix(2)))
+    }
 
     /// Whether it's `---`, which an editor may have turned into a longer dash.
     fileprivate var isRule: Bool {
@@ -179,7 +181,9 @@ package struct DocumentSource {
     while let line = lines.popFirst() {
       let marker = line.text.fenceMarker
       let isHeading = line.text.hasPrefix("#") || line.text.indent > 0 && line.text.trimmed.hasPrefix("##")
-      if marker != nil || isHeading || line.text.trimmed.isEmpty || allowsRichText && startsItem(line, after: paragraph) {
+      if marker != nil || isHeading || line.text.trimmed.isEmpty
+        || allowsRichText && startsItem(line, after: paragraph)
+      {
         addProse(paragraph)
         paragraph = []
       }
@@ -204,7 +208,8 @@ package struct DocumentSource {
   /// Only `- ` in the margin interrupts a paragraph, since a sentence can be wrapped before any other mark.
   private func startsItem(_ line: Line, after paragraph: [Line]) -> Bool {
     line.text.hasPrefix("- ")
-      || line.text.listItem != nil && (paragraph.first.map { $0.text.indent >= line.text.indent && $0.item != nil } ?? true)
+      || line.text.listItem != nil
+        && (paragraph.first.map { $0.text.indent >= line.text.indent && $0.item != nil } ?? true)
   }
 
   private var allowsRichText: Bool { isAllProse || steps.last?.id == Self.recapID }
@@ -296,7 +301,9 @@ package struct DocumentSource {
   }
 
   /// Consumes the body and closing line of the fence that `opening` starts.
-  private mutating func readFence(_ opening: Line, marker: Substring, _ lines: inout ArraySlice<Line>) -> Fence? {
+  private mutating func readFence(_ opening: Line, marker: Substring, _ lines: inout ArraySlice<Line>)
+    -> Fence?
+  {
     let fenceLength = marker.count
     let indent = opening.text.indent
     var words = opening.blankingPrefix(String(marker))?.text.words ?? []
@@ -339,9 +346,31 @@ extension StringProtocol {
   /// What follows the line's bullet, in any of Markdown's styles or a word processor's, if it has one.
   package var listItem: String? {
     let text = drop(while: \.isBlank)
-    guard let bullet = text.first, bullet.isDash || "*+•".contains(bullet), text.dropFirst().first?.isBlank == true
+    guard let bullet = text.first, bullet.isDash || "*+•".contains(bullet),
+      text.dropFirst().first?.isBlank == true
     else { return nil }
     return text.dropFirst().trimmed
+  }
+
+  /// The parts of a line such as `- [x] Yes.`, if it is one.
+  package var checkbox: (text: String, isChecked: Bool)? {
+    let text = trimmed
+    let item = text.listItem ?? (text.first?.isDash == true ? String(text.dropFirst()) : text)
+    guard item.first == "[", let end = item.firstIndex(of: "]") else { return nil }
+    let mark = item[..<end].dropFirst().trimmed.lowercased()
+    // Without a bullet, [] may be part of a sentence.
+    let isBox = item != text || text.hasPrefix("[ ] ") || text.lowercased().hasPrefix("[x] ")
+    guard isBox, mark.isEmpty || mark == "x" else { return nil }
+    return (item[end...].dropFirst().trimmed, mark == "x")
+  }
+
+  /// The words of a name such as `timeout 1s`, plainly spelled, in lowercase, and without a comment.
+  package var plainName: String {
+    let words = removingComment(from: plainSpelling(of: String(self))).lowercased().words.map(\.text)
+    return words.reduce("") { name, word in
+      let unit = name.last?.isNumber == true ? timeUnit(spelled: word) : nil
+      return name + (unit ?? (name.isEmpty ? word : " \(word)"))
+    }
   }
 
   /// The line's first word in lowercase, without any colon.

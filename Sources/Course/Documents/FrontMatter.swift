@@ -138,7 +138,8 @@ package struct FrontMatter: ProblemCollector {
     if text.count >= 2, text.first == "'", text.last == "'" {
       return String(text.dropFirst().dropLast()).replacing("''", with: "'")
     }
-    guard text.first?.isQuote == true, var reader = try? TokenReader(text), let token = reader.take(), reader.isAtEnd,
+    guard text.first?.isQuote == true, var reader = try? TokenReader(text), let token = reader.take(),
+      reader.isAtEnd,
       token.kind == .quoted
     else { return text }
     return token.text

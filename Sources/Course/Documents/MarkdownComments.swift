@@ -50,7 +50,9 @@ extension String {
   /// The backticks or tildes with which the line opens or closes a fence, if it does.
   var fenceMarker: Substring? {
     let first = utf8.first { $0 != UInt8(ascii: " ") && $0 != UInt8(ascii: "\t") }
-    guard let first, first == UInt8(ascii: "`") || first == UInt8(ascii: "~") || first >= 0x80 else { return nil }
+    guard let first, first == UInt8(ascii: "`") || first == UInt8(ascii: "~") || first >= 0x80 else {
+      return nil
+    }
     let text = drop(while: \.isBlank)
     let marker = text.prefix { $0 == text.first && ($0 == "`" || $0 == "~") }
     return marker.count >= 3 ? marker : nil

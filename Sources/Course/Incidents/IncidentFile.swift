@@ -177,9 +177,11 @@ extension Incident {
     var random = Random(seed: seed, stream: "variables")
     var text = template
     for line in fences.filter({ $0.kind == "vary" }).flatMap(\.filledLines) {
-      let halves = line.text.split(separator: ":", maxSplits: 1)
-      let names = halves.first?.split(separator: " ") ?? []
-      let options = halves.dropFirst().flatMap { $0.split(separator: "|") }.map { $0.split(separator: " ") }
+      let halves = line.text.replacing(#/\s+#\s.*/#, with: "").split(separator: ":", maxSplits: 1)
+      let names = halves.first?.split(whereSeparator: \.isBlank) ?? []
+      let options = halves.dropFirst().flatMap { $0.split(separator: "|") }.map {
+        $0.split(whereSeparator: \.isBlank)
+      }
       guard !options.isEmpty, options.allSatisfy({ $0.count == names.count }) else {
         throw Diagnostic(
           line: line.number, column: 1, "give each name a value in each option, as in a b: 1 2 | 3 4")
@@ -201,7 +203,8 @@ extension Response {
       guard second >= moves.last?.second ?? 0 else {
         throw Diagnostic(line: line.number, column: 1, "list the moves in order of time")
       }
-      let id = removingComment(from: words.drop { $0.spells("then") }.joined(separator: " ")).trimmed.lowercased()
+      let written = words.drop { $0.spells("then") }.joined(separator: " ")
+      let id = runbook.unknown(among: [written]).isEmpty ? written : written.plainName
       if runbook.unknown(among: [id]) == [id] {
         try require(id, among: runbook.all.map(\.id), line: line.number)
       }
@@ -210,10 +213,10 @@ extension Response {
     }
     let lists = section.fences.filter { $0.kind == "reasonable" }
     let others = lists.flatMap(\.filledLines)
-    for line in others { try require(line.text.trimmed, among: runbook.all.map(\.id), line: line.number) }
+    for line in others { try require(line.text.plainName, among: runbook.all.map(\.id), line: line.number) }
     self.init(
       title: section.title, moves: moves, prerequisites: prerequisites,
-      reasonableActions: lists.isEmpty ? nil : others.map(\.text.trimmed), explanation: section.text,
+      reasonableActions: lists.isEmpty ? nil : others.map(\.text.plainName), explanation: section.text,
       line: section.line)
   }
 }
@@ -350,11 +353,12 @@ extension ProseDocument.Section {
 
 extension ProseDocument.Fence {
   var filledLines: [(number: Int, text: String)] {
-    lines.filter { !$0.text.allSatisfy(\.isWhitespace) && !$0.text.hasPrefix("#") }
+    lines.filter { !$0.text.isBlankOrComment }
   }
 
   fileprivate func condition(in scenario: Scenario) throws(Diagnostic) -> CheckedCondition {
-    let text = filledLines.map { removingComment(from: plainSpelling(of: $0.text, as: .expression)) }.joined(separator: " ")
+    let text = filledLines.map { removingComment(from: plainSpelling(of: $0.text, as: .expression)) }.joined(
+      separator: " ")
     let expression = try ConditionText.parse(text, at: SourceLocation(line + 1, 1))
     let scope = ConditionScope(scenario.system.schema, roster: scenario.roster)
     let condition = try ConditionCheck.check(expression, in: scope)

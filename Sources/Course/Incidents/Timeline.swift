@@ -48,7 +48,8 @@ extension Timeline {
   init(_ fence: ProseDocument.Fence, in scenario: Scenario, earliest: Int = -45) throws(Diagnostic) {
     self.init()
     let parser = CommandText(roster: scenario.roster, schema: scenario.system.schema)
-    for line in fence.filledLines {
+    // A change's diff can have a comment of its own, which is indented like the rest.
+    for line in fence.lines where !line.text.trimmed.isEmpty && !line.text.hasPrefix("#") {
       if line.text.indent > 0, case .change(let text, let diff)? = entries.last?.event {
         let row = line.text.trimmed
         let margin = row.hasPrefix("+") || row.hasPrefix("-") ? "" : "  "

@@ -101,8 +101,8 @@ package struct ConditionLexer {
     return String(characters[tokenStart..<offset])
   }
 
-  /// Reads a time in a spelling that a command would take, such as `2 seconds` or `00:03.000`. Returns nil for
-  /// anything else, including our own spelling.
+  /// Reads a time in a spelling that a command would take, such as `2 seconds` or `00:03.000`. Returns nil
+  /// for anything else, including our own spelling.
   private mutating func scanTypedTime(from start: Int) -> Duration? {
     func end(from index: Int, of isPart: (Character) -> Bool) -> Int {
       characters[index...].firstIndex { !isPart($0) } ?? characters.count
@@ -112,7 +112,9 @@ package struct ConditionLexer {
     let unitEnd = end(from: unitStart) { $0.isLetter || $0.isDigit || $0 == "_" }
     let unit = String(characters[unitStart..<unitEnd])
     let isStopwatch = characters[start..<numberEnd].contains(":")
-    let isTyped = unitStart > numberEnd ? timeUnit(spelled: unit) != nil : !unit.isEmpty && timeUnit(spelled: unit) != unit
+    let isTyped =
+      unitStart > numberEnd
+      ? timeUnit(spelled: unit) != nil : !unit.isEmpty && timeUnit(spelled: unit) != unit
     let timeEnd = isStopwatch ? numberEnd : unitEnd
     guard isStopwatch || isTyped, var reader = try? TokenReader(String(characters[start..<timeEnd])),
       let time = try? reader.time()

@@ -63,7 +63,8 @@ public func plainSpelling(of line: String, as syntax: LineSyntax = .words) -> St
   while let character = rest.first {
     if character == "#", result.last?.isBlank != false { break }
     let opensString =
-      character.isDoubleQuote || character.isSingleQuote && mayHaveSingleQuotes && syntax.separates(result.last)
+      character.isDoubleQuote
+      || character.isSingleQuote && mayHaveSingleQuotes && syntax.separates(result.last)
     if opensString {
       if let end = closingQuote(in: rest, as: syntax) {
         let contents = rest[..<end].dropFirst()

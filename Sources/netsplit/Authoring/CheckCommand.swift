@@ -16,16 +16,16 @@ struct CheckCommand: ParsableCommand {
       "Each problem is printed to standard error as file:line:column: message. Advice on style is only a "
       + "warning, and doesn't fail the check. A lesson that's in the "
       + "course, or in a folder that you pass, is also checked against the others: it can't need a later "
-      + "lesson, and shouldn't use a term that the course or one of its tracks hasn't taught yet. To verify what a "
-      + "lesson claims about its simulation, use `netsplit prove`. A scenario with captions is the one "
-      + "thing that does get run, to see that they all appear. Assignments that you check together need "
+      + "lesson, and shouldn't use a term that the course or one of its tracks hasn't taught yet. To verify "
+      + "what a lesson claims about its simulation, use `netsplit prove`. A scenario with captions is the "
+      + "one thing that does get run, to see that they all appear. Assignments that you check together need "
       + "different names. In a hosted class, each handout is checked as students would get it, and the end "
       + "of its link is printed.")
 
   @Argument(
     help: ArgumentHelp(
-      "Folders, assignments, rosters, scenarios, or files named ID.KIND.md: lessons, challenges, incidents, alerts, "
-        + "briefs, labs or tests."),
+      "Folders, assignments, rosters, scenarios, or files named ID.KIND.md: lessons, challenges, "
+        + "incidents, alerts, briefs, labs or tests."),
     completion: .file(extensions: ["md", "scenario", "txt", "csv"]))
   var files: [String]
   @Flag(help: "Fail for warnings too.") var strict: Bool = false
@@ -49,11 +49,11 @@ struct CheckCommand: ParsableCommand {
     }
     for (file, order) in checks {
       do {
-        if ClassRoster.isRoster(file) {
+        let handout = HandoutCheck.of(file)
+        if handout == nil, ClassRoster.isRoster(file) {
           try check(roster: file)
           continue
         }
-        let handout = HandoutCheck.of(file)
         let link = try handout?.run()
         if handout?.kind != .assignment {
           try check(file, among: checks.map(\.file), library: library, order: order)

@@ -100,7 +100,8 @@ struct HistoryCommand: ParsableCommand {
       let text: String
       // Don't validate the characters, because a Jepsen log also has arbitrary output from other loggers.
       do {
-        let bytes = try TextFile.utf8(of: file, maxBytes: Self.maxFileBytes, waitsForWriter: true, keepsDamage: true)
+        let bytes = try TextFile.utf8(
+          of: file, maxBytes: Self.maxFileBytes, waitsForWriter: true, keepsDamage: true)
         text = String(decoding: bytes, as: UTF8.self)
       } catch { throw .unreadable(error) }
       var bounds = Bounds.timeLimited(seconds: seconds)

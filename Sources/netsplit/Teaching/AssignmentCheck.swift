@@ -62,7 +62,8 @@ struct AssignmentCheck {
     }
     let ids = library.entries.compactMap(\.header?.id) + library.challenges.map(\.id)
     for (line, id) in values(of: "lesson") + values(of: "challenge")
-    where (ids + library.successors.keys).spelling(of: id) == nil && (try? LessonLibrary().lesson(id)) != nil {
+    where (ids + library.successors.keys).spelling(of: id) == nil && (try? LessonLibrary().lesson(id)) != nil
+    {
       throw problem(
         at: line, "hosted students have only the built-in course; assign something other than \(id)")
     }
@@ -72,7 +73,8 @@ struct AssignmentCheck {
     guard withholdsSolutions, !other.withholdsSolutions else { return }
     let kinds = ["lesson", "challenge", "lab"] + DrillRecord.Kind.allCases.map(\.rawValue)
     for kind in kinds {
-      for (line, id) in values(of: kind) where other.values(of: kind).contains(where: { $0.word.spells(id) }) {
+      for (line, id) in values(of: kind) where other.values(of: kind).contains(where: { $0.word.spells(id) })
+      {
         let message =
           "warning: \(printablePath(other.path)) also assigns \(id), and shows its solution; add \"withhold "
           + "solutions\" there, or take \(id) out of one of them"

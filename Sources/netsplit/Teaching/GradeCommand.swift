@@ -68,7 +68,9 @@ struct GradeCommand: ParsableCommand {
     let hosted = try hostedWork(on: assignment)
     let paths = submissions.flatMap { path -> [String] in
       if let hosted { return hosted.paths(among: Self.files(in: path, isQuiet: true)) }
-      if LessonLibrary.isFolder(path) { return Self.files(in: path, reportsSkipped: id == nil, isQuiet: id != nil) }
+      if LessonLibrary.isFolder(path) {
+        return Self.files(in: path, reportsSkipped: id == nil, isQuiet: id != nil)
+      }
       // A student could name a file "-", which would otherwise mean standard input.
       return [path == "-" ? "./-" : path]
     }
@@ -157,14 +159,17 @@ struct GradeCommand: ParsableCommand {
     let own = rows.filter {
       $0.student.isEmpty || Assignment.canonical($0.student) == Assignment.canonical(id)
     }
-    let advice = "hand in the \(Submission.fileExtension) file from `netsplit assignment` with --id \(shellQuoted(id))"
+    let advice =
+      "hand in the \(Submission.fileExtension) file from `netsplit assignment` with --id \(shellQuoted(id))"
     return own.filter(\.isAccepted).max { $0.points < $1.points } ?? own.first
       ?? GradedSubmission(damaged: "", reason: advice, for: assignment)
   }
 
   /// Returns the submissions in a folder and its subfolders. It skips links, which could lead to another
   /// student's work.
-  private static func files(in folder: String, depth: Int = 0, reportsSkipped: Bool = false, isQuiet: Bool) -> [String] {
+  private static func files(in folder: String, depth: Int = 0, reportsSkipped: Bool = false, isQuiet: Bool)
+    -> [String]
+  {
     guard depth < maxFolderDepth else { return [] }
     // Names that aren't UTF-8 can all decode to the name of one folder, which would be searched many times.
     let names = Set((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? [])
@@ -204,6 +209,7 @@ struct GradeCommand: ParsableCommand {
     let isOne =
       path.lastComponent?.string.lowercased().contains(Submission.fileExtension) == true
       || (try? Submission(parsing: String(decoding: contents, as: UTF8.self))) != nil
-    return isOne ? "it looks like a submission, so to grade it, end its name in \(Submission.fileExtension)" : nil
+    return isOne
+      ? "it looks like a submission, so to grade it, end its name in \(Submission.fileExtension)" : nil
   }
 }

@@ -110,7 +110,7 @@ import Testing
     ("tries = 2", "7: \"=\" is not valid in a condition; did you mean \"==\"?"),
     ("tries > 1 && idle > 1s", "11: \"&\" is not valid in a condition; did you mean \"and\"?"),
     ("1 < tries < 3", "11: comparisons do not chain; join two with \"and\""),
-    ("idle > 1sec", "9: unknown unit \"sec\"; units are us ms s m h d % ppm"),
+    ("idle > 1sek", "9: unknown unit \"sek\"; units are us ms s m h d % ppm"),
     ("idle > 0.1us", "8: the smallest supported step is 1us"),
     ("load > 1234567890123456", "8: this number has more than 15 digits or 9 decimals"),
     ("idle > 999999999999d", "8: this number is too large"),

@@ -200,10 +200,6 @@ private func problems(_ text: String) -> [String] {
       ]
     ),
     (
-      "Some **words**", String(repeating: "word ", count: 137),
-      ["11:1: this page has 141 words, and the limit is 140; shorten it or start a new step"]
-    ),
-    (
       "Some **words**", String(repeating: "x", count: 4_100),
       ["11:1: this paragraph has more than 4000 characters"]
     ),

@@ -73,10 +73,11 @@ import Testing
 
   @Test func `the word limit applies to each page, but not to the recap`() {
     let fullPage = words(LessonLimits.maxWordsPerPage)
-    #expect(
-      parse("\(fullPage)\n## next · Next\n\(fullPage)\n## recap · Recap\n\(fullPage)\n\n\(fullPage)").problems
-        == [])
-    #expect(parse("\(fullPage)\n\nmore").problems.map(\.line) == [14])
+    func longPages(_ text: String) -> [Int]? {
+      parse(text).lesson?.warnings.filter { $0.message.contains("words, and the limit") }.map(\.line)
+    }
+    #expect(longPages("\(fullPage)\n## next · Next\n\(fullPage)\n## recap · Recap\n\(fullPage)\n\n\(fullPage)") == [])
+    #expect(longPages("\(fullPage)\n\nmore") == [14])
   }
 
   @Test func `advice asks for a recap and for every concept to be mentioned`() throws {

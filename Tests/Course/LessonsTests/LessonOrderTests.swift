@@ -43,7 +43,8 @@ import Testing
     let library = LessonLibrary(paths, systems: .netsplit, panels: PanelInfo.lessonNames)
     let path = "\(folder.path)/\(place)/\(name).lesson.md"
     let lesson = try LessonFile.read(path, systems: .netsplit, panels: PanelInfo.lessonNames)
-    return LessonOrder(library, folder: "\(folder.path)/\(place)").problems(in: lesson, at: path)
+    let order = LessonOrder(library, folder: "\(folder.path)/\(place)")
+    return (order.problems(in: lesson, at: path) + order.warnings(about: lesson, at: path))
       .map { $0.description.replacing(folder.path, with: "") }
   }
 

@@ -42,8 +42,8 @@ import Testing
       "7:17: expected a time such as 3s, found \"3\"; the unit must be us, ms, s, m, h or d"
     ),
     (
-      "freeze n2 for 3sec",
-      "7:17: expected a time such as 3s, found \"3sec\"; the unit must be us, ms, s, m, h or d"
+      "freeze n2 for 3sek",
+      "7:17: expected a time such as 3s, found \"3sek\"; the unit must be us, ms, s, m, h or d"
     ),
     ("freeze n2 for 1001d", "7:17: \"1001d\" is too large; times have 1us resolution and go up to 1000d"),
     ("freeze n2 for 0.1us", "7:17: \"0.1us\" is too precise; times have 1us resolution and go up to 1000d"),

@@ -128,7 +128,7 @@ import Testing
     let example = try #require(readme.components(separatedBy: "````markdown\n").dropFirst().first)
     let lesson = try #require(example.components(separatedBy: "````").first)
     let path = try program.write("first.lesson.md", lesson)
-    let checkResult = try program.run("check", path)
+    let checkResult = try program.run("check", "--strict", path)
     let proveResult = try program.run("prove", path, "--seeds", "0...4")
     #expect(
       checkResult.exitCode == 0 && proveResult.exitCode == 0, "\(checkResult.errors)\(proveResult.errors)")

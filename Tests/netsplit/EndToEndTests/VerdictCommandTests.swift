@@ -138,7 +138,7 @@ import Testing
     #expect(try program.run("run", program.write("one.scenario", text), "--no-story").exitCode == status)
   }
 
-  @Test(arguments: [("key", 0), ("Key", 65), ("kye", 65), ("note", 0)])
+  @Test(arguments: [("key", 0), ("Key", 0), ("kye", 65), ("note", 0)])
   func `a history's misspelled field is refused`(field: String, status: Int32) throws {
     let program = try Program()
     let lines = ["invoke", "ok"].map {

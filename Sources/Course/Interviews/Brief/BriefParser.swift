@@ -107,7 +107,8 @@ extension TokenReader {
       "a number from \(quantityText(range.lowerBound))\(unit) to \(quantityText(range.upperBound))\(unit)"
     joinUnit()
     let token = try unquotedToken(expected)
-    guard token.text.lowercased().hasSuffix(unit), let number = Estimate.number(String(token.text.dropLast(unit.count))),
+    guard token.text.lowercased().hasSuffix(unit),
+      let number = Estimate.number(String(token.text.dropLast(unit.count))),
       range.contains(number)
     else { throw unexpected(expected, at: token) }
     return number
@@ -246,7 +247,7 @@ extension Round {
   }
 
   private func fact(_ name: String, line: Int) throws(Diagnostic) -> Double {
-    if let value = facts[name] { return value }
+    if let value = facts[name] ?? facts[name.lowercased()] { return value }
     throw Diagnostic(
       line: line, column: 1, "expected \(alternatives(facts.keys.sorted())), not \(quotedForMessage(name))")
   }

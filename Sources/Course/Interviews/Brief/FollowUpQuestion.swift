@@ -1,6 +1,7 @@
 import Documents
 import Engine
 import Lessons
+import Sessions
 
 /// A multiple-choice question that the interviewer asks once the design is done.
 package struct FollowUpQuestion: Sendable {
@@ -23,12 +24,11 @@ package struct FollowUpQuestion: Sendable {
     self.question = question
     lesson = fence.arguments.last ?? ""
     line = fence.line
-    for (number, raw) in fence.lines where !raw.allSatisfy(\.isWhitespace) {
-      let text = raw.drop(while: \.isWhitespace)
-      if text.hasPrefix("- [ ] ") || text.hasPrefix("- [x] ") {
-        options.append(Option(text: String(text.dropFirst(6)), isRight: text.hasPrefix("- [x]")))
-      } else if text.hasPrefix("why: "), options.last?.reason == "" {
-        options[options.count - 1].reason = String(text.dropFirst(5))
+    for (number, text) in fence.lines where !text.isBlankOrComment {
+      if let option = text.checkbox, !option.text.isEmpty {
+        options.append(Option(text: option.text, isRight: option.isChecked))
+      } else if text.hasKey("why"), options.last?.reason == "" {
+        options[options.count - 1].reason = text.drop { $0 != ":" }.dropFirst().trimmed
       } else {
         throw Diagnostic(
           line: number, column: 1, "expected `- [ ] OPTION`, `- [x] OPTION` or its one `why:` line")

@@ -1,3 +1,4 @@
+import Documents
 import Engine
 import Sessions
 
@@ -21,12 +22,15 @@ package struct Design: Hashable, Sendable {
         $0.split(whereSeparator: \.isBlank).joined(separator: " ")
       }
       guard parts.count == 2, let id = choices.map(\.id).spelling(of: parts[0]),
-        let choice = choices.first(where: { $0.id == id }) else {
+        let choice = choices.first(where: { $0.id == id })
+      else {
         throw Diagnostic(
           line: firstLine + offset, column: 1,
           "expected `choice: option`, where the choice is \(alternatives(choices.map(\.id)))")
       }
-      guard let option = choice.options.spelling(of: parts[1]) else {
+      guard
+        let option = choice.options.spelling(of: parts[1]) ?? choice.options.spelling(of: parts[1].plainName)
+      else {
         throw Diagnostic(
           line: firstLine + offset, column: 1, "\(choice.id) can be \(alternatives(choice.options))")
       }

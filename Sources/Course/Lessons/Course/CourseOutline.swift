@@ -68,7 +68,8 @@ package struct CourseOutline: Equatable, Sendable {
     parsing text: String, lessons: [String]? = nil, labs: [String]? = nil, systems: [String]? = nil
   ) {
     let written = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map(String.init)
-    let lines = UncommentedLines(written).lines.map { line in line.listItem.map { "- \($0)" } ?? line.trimmed }
+    let lines = UncommentedLines(written).lines.map { line in line.listItem.map { "- \($0)" } ?? line.trimmed
+    }
     var section: Section?
     for (number, line) in zip(1..., lines) where !line.isEmpty {
       switch section {

@@ -42,7 +42,8 @@ package enum Glossary {
     var entries: [Entry] = []
     var problems: [Diagnostic] = []
     var lesson = ""
-    let lines = UncommentedLines(text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init))
+    let lines = UncommentedLines(
+      text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init))
     for (number, written) in zip(1..., lines.lines) {
       let line = written.listItem.map { "- \($0)" } ?? written.trimmed
       if line.hasPrefix("## ") { lesson = line.dropFirst(3).trimmed }

@@ -50,7 +50,8 @@ package enum LessonFile {
   static func firstLines(of path: String) throws(LessonFileError) -> [String] {
     // The menu reads every header at startup, and nearly all of them fit in 1 KB.
     let lines = try text(of: path, firstBytes: 1_024).lines
-    return lines.first == "---" && lines.dropFirst().dropLast().contains("---") ? lines : try text(of: path, firstBytes: 65_536).lines
+    return lines.first == "---" && lines.dropFirst().dropLast().contains("---")
+      ? lines : try text(of: path, firstBytes: 65_536).lines
   }
 
   /// Returns a file's text, or nil if it can't be read. It trusts a built-in file to be printable, because

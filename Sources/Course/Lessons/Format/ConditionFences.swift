@@ -239,7 +239,9 @@ extension LessonReader {
     var hints = Hints(condition: nil, texts: [])
     var hasCondition = false
     for (text, location) in statements(fence) {
-      if let (key, rest, start) = splitAtColon(text, at: location), key == "when" || key.spells("when") && hints.texts.isEmpty {
+      if let (key, rest, start) = splitAtColon(text, at: location),
+        key == "when" || key.spells("when") && hints.texts.isEmpty
+      {
         if hasCondition || !hints.texts.isEmpty {
           report(location, "put a single when: before the first hint")
         }
@@ -249,7 +251,9 @@ extension LessonReader {
         continue
       }
       let digits = text.prefix { $0.isASCII && $0.isNumber }
-      if !digits.isEmpty, text.dropFirst(digits.count).hasPrefix(".") || text.hasPrefix("\(hints.texts.count + 1))") {
+      if !digits.isEmpty,
+        text.dropFirst(digits.count).hasPrefix(".") || text.hasPrefix("\(hints.texts.count + 1))")
+      {
         let hint = text.dropFirst(digits.count + 1).trimmed
         if Int(digits) != hints.texts.count + 1 {
           report(location, "the next hint is number \(hints.texts.count + 1)")

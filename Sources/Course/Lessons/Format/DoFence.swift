@@ -36,7 +36,9 @@ extension LessonReader {
         if !rest.spells("hidden") { report(start, "write this line as story: hidden") }
         activity.hidesStory = true
       case "forbid":
-        activity.forbiddenRepairs = rest.listedWords.compactMap { Command.Kind(rawValue: $0.text.lowercased()) }.filter(
+        activity.forbiddenRepairs = rest.listedWords.compactMap {
+          Command.Kind(rawValue: $0.text.lowercased())
+        }.filter(
           \.isRepair)
         if rest.isEmpty || activity.forbiddenRepairs.count < rest.listedWords.count {
           report(start, "forbid: takes only \(listed(Command.Kind.repairs.map(\.rawValue)))")

@@ -14,7 +14,7 @@ package enum LessonLimits {
   static let maxPauseMessageLength = 160
   static let maxCalloutLength = 28
 
-  /// The most words that a page can have without a warning. Authors should aim for about 120. The recap has no limit.
+  /// The most words on a page without a warning. Authors should aim for about 120. The recap has no limit.
   package static let maxWordsPerPage = 140
   /// The maximum duration of a run that a lesson plays, in simulated time.
   package static let maxRunDuration = Duration.seconds(86_400)

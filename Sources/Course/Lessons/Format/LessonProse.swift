@@ -74,8 +74,8 @@ extension LessonReader {
         if let substitutions = parseSubstitutions(line.rest, at: line.location) {
           variants.append((substitutions, line.location))
         }
-      } else if let option = optionStart(text) {
-        options.append(OptionDraft(text: option.text, isCorrect: option.isCorrect, line: location.line))
+      } else if let option = text.checkbox {
+        options.append(OptionDraft(text: option.text, isCorrect: option.isChecked, line: location.line))
         isInReason = false
         if option.text.isEmpty { report(location, "this option is empty") }
       } else if text.hasPrefix("- [") || text.hasPrefix("-[") {
@@ -106,22 +106,13 @@ extension LessonReader {
     return question
   }
 
-  /// Parses the first line of an option, such as `- [x] Yes.`, or returns nil for any other line.
-  func optionStart(_ text: String) -> (text: String, isCorrect: Bool)? {
-    let item = text.listItem ?? (text.first?.isDash == true ? String(text.dropFirst()) : text)
-    guard item.first == "[", let end = item.firstIndex(of: "]") else { return nil }
-    let mark = item[..<end].dropFirst().trimmed.lowercased()
-    // Without a bullet, [] may be part of a sentence.
-    guard mark.isEmpty || mark == "x", item != text || text.hasPrefix("[ ] ") || text.lowercased().hasPrefix("[x] ") else { return nil }
-    return (item[end...].dropFirst().trimmed, mark == "x")
-  }
-
   /// Whether a line is meant as `truth: condition`. If it were taken for text, it would give the answer away,
   /// and nothing would check it.
   private static func resemblesTruth(_ text: String) -> Bool {
     let start = text.drop { !$0.isLetter }
     let word = start.prefix(while: \.isLetter).lowercased()
-    guard word.first == "t", word == "true" || word.count >= 4 && closestMatch(to: word, among: ["truth"]) != nil
+    guard word.first == "t",
+      word == "true" || word.count >= 4 && closestMatch(to: word, among: ["truth"]) != nil
     else { return false }
     let rest = start.dropFirst(word.count)
     let marks = rest.prefix { $0.isBlank || $0.isDash || "*_:;=".contains($0) }

@@ -52,7 +52,9 @@ extension Pause {
   init(parsing text: String, at location: SourceLocation, scenario: Scenario?) throws(Diagnostic) {
     var lexer = ConditionLexer(text, at: location)
     let keyword = try lexer.next().token
-    guard case .name(let word) = keyword, word.spells("pause"), case .value(.text(let message)) = try lexer.next().token else {
+    guard case .name(let word) = keyword, word.spells("pause"),
+      case .value(.text(let message)) = try lexer.next().token
+    else {
       throw lexer.error(0, "expected pause \"a sentence\" after \"->\"")
     }
     guard !message.trimmed.isEmpty, message.count <= LessonLimits.maxPauseMessageLength else {

@@ -38,7 +38,8 @@ extension LessonReader {
           claims.append(claim)
         } else if let command = try viewCommand(line) {
           viewCommands.append(command)
-          let node = line.text.words.drop { !$0.text.spells("node-view") }.dropFirst().first?.text
+          let node = plainSpelling(of: line.text).words.drop { !$0.text.spells("node-view") }.dropFirst()
+            .first?.text
           viewedNode = node.map { scenario?.roster.nodes.spelling(of: $0) ?? $0 } ?? viewedNode
         } else {
           scriptLines.append(line)
@@ -47,7 +48,8 @@ extension LessonReader {
         report([error])
       }
     }
-    let script = script(DocumentSource.Fence(words: fence.words, line: fence.line, lines: scriptLines), acceptsRoles: true)
+    let script = script(
+      DocumentSource.Fence(words: fence.words, line: fence.line, lines: scriptLines), acceptsRoles: true)
     guard goalIDs.contains(id) else {
       let column = fence.words[1].column
       report(fence.line, column, "there is no goal \(quotedForMessage(id))\(didYouMean(id, among: goalIDs))")
@@ -81,13 +83,14 @@ extension LessonReader {
   /// any other line.
   private func claim(_ line: DocumentSource.Line) throws(Diagnostic) -> Timed<Claim>? {
     guard let name = commandName(in: line), Claim.commandNames.contains(name) else { return nil }
-    var reader = try TokenReader(line.text, line: line.number)
+    let names = scenario?.roster.names ?? []
+    let text = line.text.replacing(/\w+/) { names.spelling(of: String($0.output)) ?? String($0.output) }
+    var reader = try TokenReader(text, line: line.number)
     let position = try reader.position()
     var start = reader
     _ = start.take()
     let claim = try Claim(&reader)
     try reader.expectEnd()
-    let names = scenario?.roster.names ?? []
     for event in claim.events where !names.isEmpty && !names.contains(event.node) {
       throw start.unexpected("events of nodes or clients (\(truncatedList(names)))", suggesting: names)
     }
@@ -188,7 +191,9 @@ extension LessonReader {
       return nil
     }
     let words = text.words
-    guard words.count > 5, words[0].text.spells("replay"), words[2].text.spells("as"), words[4].text.spells("with") else {
+    guard words.count > 5, words[0].text.spells("replay"), words[2].text.spells("as"),
+      words[4].text.spells("with")
+    else {
       report(location, "write this line as replay RUN as RUN with COMMAND")
       return nil
     }

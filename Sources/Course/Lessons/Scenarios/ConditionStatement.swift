@@ -22,7 +22,8 @@ struct ConditionStatement {
     let statement = removingComment(from: plainSpelling(of: source, as: .expression))
     let words = statement.split(whereSeparator: \.isWhitespace)
     guard let first = words.first, let last = words.last,
-      let keyword = Self.keywords.spelling(of: String(first.prefix { $0 != ":" })), first.count <= keyword.count + 1
+      let keyword = Self.keywords.spelling(of: String(first.prefix { $0 != ":" })),
+      first.count <= keyword.count + 1
     else { return nil }
     self.keyword = keyword
     var start = first.endIndex
@@ -70,7 +71,9 @@ struct JoinedLines {
         lines[index] = ""
       } else {
         start = ConditionStatement.keywords.contains(word) ? index : nil
-        if start != nil { lines[index] = String(removingComment(from: plainSpelling(of: line, as: .expression))) }
+        if start != nil {
+          lines[index] = String(removingComment(from: plainSpelling(of: line, as: .expression)))
+        }
         length = lines[index].count
       }
     }

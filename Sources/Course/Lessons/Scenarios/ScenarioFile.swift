@@ -164,6 +164,8 @@ extension Scenario {
   fileprivate var shortestStatements: [String] {
     var target = self
     target.version = nil
+    target.script = script.map { Timed($0.position, $0.content.quotedForTyping) }
+    target.workload.requests = workload.requests.map(\.quotedForTyping)
     // Without a workload, the switch does nothing, but in a file, it would bring in free play's.
     if !hasWorkload {
       target.script.removeAll { [.workload(isOn: true), .workload(isOn: false)].contains($0.content) }

@@ -51,11 +51,15 @@ struct FaultTargets {
     let word = typed.lowercased()
     if kind == .fire, commandText.schema?.timers.contains(word) == true { return false }
     let stem = word.filter { !$0.isNumber }
-    let stems = (roster.names + roster.groups.map(\.name)).map { name in name.lowercased().filter { !$0.isNumber } }
+    let stems = (roster.names + roster.groups.map(\.name)).map { name in
+      name.lowercased().filter { !$0.isNumber }
+    }
     return word == Self.all || stems.contains(stem) || commandText.schema?.isRole(word) == true
   }
 
-  private func isLink(_ word: String) -> Bool { word.contains(where: ">→".contains) || word.dropFirst().contains("-") }
+  private func isLink(_ word: String) -> Bool {
+    word.contains(where: ">→".contains) || word.dropFirst().contains("-")
+  }
 
   /// `all` means the servers that the fault applies to, or whatever needs the repair.
   private func nodes(meantBy token: Token, of kind: Command.Kind) throws(Diagnostic) -> [String] {

@@ -41,7 +41,8 @@ struct NoteFile: Sendable {
   }
 
   private func contents(with notes: [RunNote]) throws -> [UInt8] {
-    let bytes = RunNote.replacing(saved, with: notes, in: try TextFile.utf8(of: path, keepsDamage: true).withUnixLineEndings)
+    let bytes = RunNote.replacing(
+      saved, with: notes, in: try TextFile.utf8(of: path, keepsDamage: true).withUnixLineEndings)
     guard bytes.count <= RecordingText.maxBytes else { throw StoreError(message: "the recording is full") }
     return bytes
   }

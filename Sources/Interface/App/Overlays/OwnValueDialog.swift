@@ -70,7 +70,8 @@ struct OwnValueDialog: Sendable {
       value, quoted: !value.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) })
     do {
       // Reading it back holds it to the same rules as a typed command, so that a recording can store it.
-      let command = try play.commandText.parse(play.commandText.print(Command.call(form.sender, words)))
+      let command = try play.commandText.parse(
+        play.commandText.print(Command.call(form.sender, words).quotedForTyping))
       return [.close, .run(SubmitCommand(command, startsClock: true))]
     } catch {
       advice = error.message.capitalizedFirst

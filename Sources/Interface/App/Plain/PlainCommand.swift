@@ -32,9 +32,9 @@ enum PlainCommand: String, CaseIterable, Sendable {
   /// Returns the command that a line is short for, or else the line itself.
   static func expandingShorthand(_ line: String, in play: inout PlayScreen) -> String {
     if let match = line.wholeMatch(of: /play (\d.*)/) { return seek(playingFor: String(match.1), in: &play) }
-    if ["reset", "start over"].contains(line) { return ResetCommand(scope: .step).text }
+    if ["reset", "start over"].contains(line.lowercased()) { return ResetCommand(scope: .step).text }
     guard play.isFreePlay else { return line }
-    if let match = line.wholeMatch(of: /traffic (on|off)/), StatusReport(play).traffic != nil {
+    if let match = line.lowercased().wholeMatch(of: /traffic (on|off)/), StatusReport(play).traffic != nil {
       return "set workload \(match.1)"
     }
     if let match = line.wholeMatch(of: /inspect( .*|)/) { return "\(status)\(match.1)" }

@@ -19,7 +19,7 @@ struct PlainInput {
   /// Collapses whitespace and drops the prompt's colon. A single non-Latin letter becomes the letter on the
   /// same key of a Latin keyboard, and a line of only whitespace becomes `space`.
   static func normalize(_ rawLine: String) -> String {
-    let line = rawLine.split { $0 == " " || $0 == "\t" || $0 == "\r" }.joined(separator: " ")
+    let line = rawLine.split { $0.isBlank || $0 == "\r" || $0 == "\u{FEFF}" }.joined(separator: " ")
     if line.isEmpty, !rawLine.isEmpty { return "space" }
     var keyboard = Keyboard()
     if line.unicodeScalars.count == 1, let letter = line.unicodeScalars.first,
@@ -46,6 +46,7 @@ struct PlainInput {
   }
 
   mutating func run(_ line: String, in play: inout PlayScreen) -> [Request] {
+    if line.hasPrefix("# ") { return [] }
     if case .picker(let picker) = play.overlay {
       play.closeOverlay()
       if let number = Int(line), number > 0, number <= picker.rows.count {
@@ -54,7 +55,8 @@ struct PlainInput {
       if ["", "enter", "esc"].contains(line) { return [] }
     }
     // The case of a key matters.
-    let line = PlainCommand.expandingShorthand(Key(line) == nil ? CommandParser.withPlainName(line) : line, in: &play)
+    let line = PlainCommand.expandingShorthand(
+      Key(line) == nil ? CommandParser.withPlainName(line) : line, in: &play)
     if line.isEmpty { return press(.enter, in: &play) }
     let words = line.split(separator: " ", maxSplits: 1).map(String.init)
     if let command = PlainCommand(key: line) ?? PlainCommand(rawValue: words[0]) {
@@ -87,7 +89,7 @@ struct PlainInput {
     if command.isHiddenInNodeView, play.controller.audience != .everyone {
       return play.show(.invalid("That's hidden in a node's view. Type node-view off to exit."))
     }
-    switch (command, argument) {
+    switch (command, [.story, .help, .settings].contains(command) ? argument?.lowercased() : argument) {
     case (.help, nil): output += PlainHelp(play: play).overview
     case (.help, let name?): output += PlainHelp(play: play).entries(for: name)
     case (.story, nil), (.story, "details"):

@@ -110,7 +110,7 @@ struct StatusReport {
         "And \($0) more. Type messages NODE for one node's."
       }
     }
-    guard let node = roster.id(named: name) else { return [unknownNodeMessage(name)] }
+    guard let node = roster.id(spelled: name) else { return [unknownNodeMessage(name)] }
     let lines = world.inFlightMessages.filter { [$0.name.from, $0.name.to].contains(node) }.map(listItem)
     return lines.isEmpty
       ? ["No messages are in flight to or from \(name)."]
@@ -130,7 +130,7 @@ struct StatusReport {
 
   /// Returns one node's recent events, numbered the way the `label` command expects.
   func recentEvents(of name: String) -> [String] {
-    guard let node = roster.id(named: name) else { return [unknownNodeMessage(name)] }
+    guard let node = roster.id(spelled: name) else { return [unknownNodeMessage(name)] }
     guard world.audience.canSee(node) else { return ["\(name) is hidden in this node's view."] }
     let events = (0..<world.traceCount).lazy.map(world.traceEvent).filter {
       $0.isOnTimeline && $0.node == node

@@ -77,7 +77,9 @@ package struct EDNReader {
     }
   }
 
-  private func isUnusualSpace(at offset: Int) -> Bool { source.bytes[offset] >= 0x80 && source.isSpace(at: offset) }
+  private func isUnusualSpace(at offset: Int) -> Bool {
+    source.bytes[offset] >= 0x80 && source.isSpace(at: offset)
+  }
 
   mutating func skipSpacesAndComments() {
     while cursor < end {
@@ -104,7 +106,9 @@ package struct EDNReader {
   /// Skips whitespace, comments and discarded elements.
   private mutating func skipTrivia(depth: Int) throws(Diagnostic) {
     skipSpacesAndComments()
-    while cursor + 1 < end, source.bytes[cursor] == UInt8(ascii: "#"), source.bytes[cursor + 1] == UInt8(ascii: "_") {
+    while cursor + 1 < end, source.bytes[cursor] == UInt8(ascii: "#"),
+      source.bytes[cursor + 1] == UInt8(ascii: "_")
+    {
       let start = cursor
       cursor += 2
       _ = try parseElement(after: "#_", at: start, depth: depth)

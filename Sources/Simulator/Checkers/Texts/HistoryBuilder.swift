@@ -40,7 +40,9 @@ struct HistoryBuilder {
     if event.kind == .invoke {
       if let firstBareResult { throw missingInvocation(of: firstBareResult) }
       try addInvocation(event, process: process)
-    } else if detectsTransactions, event.value?.isTransaction == true, nextPosition == 0 || firstBareResult != nil {
+    } else if detectsTransactions, event.value?.isTransaction == true,
+      nextPosition == 0 || firstBareResult != nil
+    {
       addBareResult(event, process: process)
     } else {
       try addCompletion(event, process: process)
@@ -71,7 +73,8 @@ struct HistoryBuilder {
 
   /// Adds a transaction that has no process or timing, treating it as concurrent with everything else.
   private mutating func addStandaloneTransaction(_ event: HistoryEvent) {
-    history.calls.append(transaction(endingWith: event, process: processIndex(of: "the client of line \(event.line)")))
+    history.calls.append(
+      transaction(endingWith: event, process: processIndex(of: "the client of line \(event.line)")))
   }
 
   /// Adds a transaction from a history that has only results. All that's known of its start is that its

@@ -59,7 +59,9 @@ struct HistoryEventReader {
     }
     let value = field("value")
     let isTransaction = value.map(isMicroOperationList) ?? false
-    guard let type = field("type"), process != nil || (isTransaction && type.stringValue?.spells("invoke") != true) else {
+    guard let type = field("type"),
+      process != nil || (isTransaction && type.stringValue?.spells("invoke") != true)
+    else {
       let missingFields = ["process", "type"].filter { field($0) == nil }.map { "no :\($0)" }
       throw source.diagnostic(
         at: element.offset,
@@ -158,7 +160,8 @@ struct HistoryEventReader {
   }
 
   private func parseKind(_ element: EDN) throws(Diagnostic) -> HistoryEvent.Kind {
-    if let kind = HistoryEvent.Kind.allCases.first(where: { element.stringValue?.spells($0.rawValue) == true }) {
+    if let kind = HistoryEvent.Kind.allCases.first(where: { element.stringValue?.spells($0.rawValue) == true }
+    ) {
       return kind
     }
     // Match the input's notation in the message: strings for JSON, keywords for EDN.

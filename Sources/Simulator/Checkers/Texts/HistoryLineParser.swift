@@ -105,10 +105,12 @@ extension HistoryLineParser {
     logMessage(in: line, source).flatMap { operationRange(in: $0, source) }
   }
 
-  /// Returns the range of a message from `jepsen.util` or `jepsen.print`, or nil for other loggers. It excludes
-  /// the separator (`: `, ` - ` or a space) and any timestamp, such as `[ 100 ]`.
+  /// Returns the range of a message from `jepsen.util` or `jepsen.print`, or nil for other loggers. It
+  /// excludes the separator (`: `, ` - ` or a space) and any timestamp, such as `[ 100 ]`.
   private static func logMessage(in line: Range<Int>, _ source: SourceText) -> Range<Int>? {
-    guard var start = source.endOffset(of: "jepsen.util", in: line) ?? source.endOffset(of: "jepsen.print", in: line)
+    guard
+      var start = source.endOffset(of: "jepsen.util", in: line)
+        ?? source.endOffset(of: "jepsen.print", in: line)
     else { return nil }
     let end = line.upperBound
     if start < end, source.bytes[start] == UInt8(ascii: ":") { start += 1 }

@@ -100,7 +100,9 @@ package enum HistoryText {
     while let element = try elements.nextWithAnyNumbers() {
       for map in element.elements ?? [element] {
         count += 1
-        guard let event = try reader.parseEvent(map, checksNumbers: elements.hasUnusableNumber) else { continue }
+        guard let event = try reader.parseEvent(map, checksNumbers: elements.hasUnusableNumber) else {
+          continue
+        }
         try builder.add(event)
       }
     }

@@ -34,12 +34,11 @@ extension CommandText {
 
   /// Returns a request word, in quotes if it was originally quoted or wouldn't parse without them.
   public func print(_ word: Word) -> String {
-    word.isQuoted || Self.needsQuotes(word.text) ? quotedText(word.text) : word.text
+    word.isQuoted || !Self.canOmitQuotes(around: word.text) ? quotedText(word.text) : word.text
   }
 
-  /// A leading apostrophe would be read as a quote.
-  static func needsQuotes(_ text: String) -> Bool {
-    text.isEmpty || text.utf8.first == UInt8(ascii: "'") || !text.utf8.allSatisfy(isAllowedUnquoted)
+  fileprivate static func canOmitQuotes(around text: String) -> Bool {
+    !text.isEmpty && text.utf8.allSatisfy(isAllowedUnquoted)
   }
 
   /// Returns whether a byte is valid in an unquoted word: printable ASCII except space, `"`, `#` and `|`.
@@ -94,6 +93,22 @@ extension CommandText {
     let duplication = change.duplicatePPM.map { " dup \(percentText(ppm: $0))" } ?? ""
     let reordering = change.reorderPPM.map { " reorder \(percentText(ppm: $0))" } ?? ""
     return delay + loss + duplication + reordering
+  }
+}
+
+extension Command {
+  /// The command with quotes around each word that needs them in a typed line.
+  ///
+  /// A recording can have a bare `'book'`, whose quotes are part of the value. It stays bare there, since the
+  /// run's digest covers its text.
+  public var quotedForTyping: Command {
+    guard case .call(let id, let words) = self else { return self }
+    let quoted = words.map { word in
+      let needsQuotes =
+        word.text.utf8.first == UInt8(ascii: "'") || !CommandText.canOmitQuotes(around: word.text)
+      return Word(word.text, quoted: word.isQuoted || needsQuotes)
+    }
+    return .call(id, quoted)
   }
 }
 

@@ -52,6 +52,12 @@ public struct CommandText: Sendable {
     return try parseOne(&reader)
   }
 
+  /// Parses a line that `print` wrote, by the rules of a recording. Returns nil if it doesn't fit this run.
+  public func parse(printed line: String) -> Command? {
+    guard var reader = try? TokenReader(line, isStored: true) else { return nil }
+    return try? parseOne(&reader)
+  }
+
   /// Returns the completions for a partial command, in the order in which the parser tries them.
   public func continuations(after text: String) -> [Continuation] {
     guard var reader = try? TokenReader(text, collectsContinuations: true) else { return [] }
@@ -205,7 +211,9 @@ extension CommandText {
   private func linkSeparator(in text: String, _ reader: TokenReader) -> String.Index? {
     let dashes = text.indices.filter { text[$0] == "-" }
     return text.firstIndex(of: ">")
-      ?? dashes.prefix(TokenReader.maxNameLength).first { ids[name(spelled: String(text[..<$0]), reader)] != nil }
+      ?? dashes.prefix(TokenReader.maxNameLength).first {
+        ids[name(spelled: String(text[..<$0]), reader)] != nil
+      }
       ?? dashes.first
   }
 

@@ -60,7 +60,7 @@ struct Lexer {
 
   /// Reads the next token. Returns false at the end of the line or the start of a comment.
   private mutating func readToken() throws(Diagnostic) -> Bool {
-    while let first = rest.first, first == " " || first == "\t" { advance() }
+    while let first = rest.first, first.isBlank { advance() }
     guard let first = rest.first, first != "#" else { return false }
     switch first {
     case "|":
@@ -81,7 +81,7 @@ struct Lexer {
   private mutating func readUnquoted() throws(Diagnostic) {
     let startColumn = column
     let startIndex = rest.startIndex
-    while let next = rest.first, !" \t|".contains(next) {
+    while let next = rest.first, !next.isBlank, next != "|" {
       if next == "#", !hashContinuesName(after: rest.base[startIndex..<rest.startIndex]) { break }
       guard next != "\"" else {
         throw diagnostic(
@@ -117,7 +117,7 @@ struct Lexer {
     while let next = rest.first {
       if next == "\"" {
         advance()
-        if let following = rest.first, !" \t|#".contains(following) {
+        if let following = rest.first, !following.isBlank, following != "|", following != "#" {
           throw diagnostic("expected a space after the closing quote", found: rest.prefix(1))
         }
         tokens.append(Token(kind: .quoted, text: text, column: startColumn))

@@ -29,11 +29,11 @@ extension CommandText {
       guard words.count < CommandText.maxRequestWords else {
         throw reader.diagnostic("a request can have at most \(CommandText.maxRequestWords) words", at: token)
       }
-      words.append(Word(token.text, quoted: token.kind == .quoted || CommandText.needsQuotes(token.text)))
+      words.append(Word(token.text, quoted: token.kind == .quoted))
       _ = reader.take()
     }
     try checkArgumentCount(words, kind, reader)
-    return .call(id, words)
+    return reader.isStored ? .call(id, words) : Command.call(id, words).quotedForTyping
   }
 
   /// Checks the number of arguments against the request's usages, in which `[X]` is optional and `X...` can

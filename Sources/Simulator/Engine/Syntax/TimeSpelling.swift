@@ -16,14 +16,17 @@ public func timeUnit(spelled word: String) -> String? {
 /// Returns the microseconds in a time such as `250ms`, `.5s`, `2seconds`, `1m30s` or `01:30.000`, or nil if
 /// it has no known unit.
 func microseconds(inTyped text: Substring) throws(QuantityError) -> UInt64? {
-  if text.first != ".", !text.utf8.contains(UInt8(ascii: ":")), let length = try microseconds(inCanonical: text) {
+  if text.first != ".", !text.utf8.contains(UInt8(ascii: ":")),
+    let length = try microseconds(inCanonical: text)
+  {
     return length
   }
   var rest = text.first == "." ? "0" + text : text
   if rest.last == "," || rest.last == ":" { rest.removeLast() }
   let fields = rest.split(separator: ":", omittingEmptySubsequences: false)
   if fields.count > 1 {
-    guard fields.count <= 3, fields.dropFirst().allSatisfy({ $0.prefix { $0 != "." }.count == 2 && $0 < "6" }),
+    guard fields.count <= 3,
+      fields.dropFirst().allSatisfy({ $0.prefix { $0 != "." }.count == 2 && $0 < "6" }),
       fields.dropLast().allSatisfy({ !$0.contains(".") }), fields.joined().allSatisfy({ !$0.isLetter })
     else { throw .malformed }
     rest = zip(fields, ["h", "m", "s"].suffix(fields.count)).map { String($0) + $1 }.joined()[...]

@@ -38,7 +38,8 @@ public struct TokenReader: Equatable, Sendable {
   ///   - collectsContinuations: Whether to record `continuations` for completion.
   /// - Throws: A `Diagnostic` for a forbidden character, a malformed string, or a line longer than 64 KiB.
   public init(
-    _ text: String, line: Int = 1, column: Int = 1, collectsContinuations: Bool = false, isStored: Bool = false
+    _ text: String, line: Int = 1, column: Int = 1, collectsContinuations: Bool = false,
+    isStored: Bool = false
   ) throws(Diagnostic) {
     continuations = collectsContinuations ? [] : nil
     let lexer = try Lexer(text, line: line, column: column, isStored: isStored)
@@ -140,7 +141,9 @@ public struct TokenReader: Equatable, Sendable {
 
   /// Treats a mark as a space in the rest of the line, except in a string or in a number such as `1,5`.
   public mutating func separate(at mark: Unicode.Scalar) {
-    func hasMark(_ token: Token) -> Bool { token.kind == .unquoted && token.text.unicodeScalars.contains(mark) }
+    func hasMark(_ token: Token) -> Bool {
+      token.kind == .unquoted && token.text.unicodeScalars.contains(mark)
+    }
     guard !isStored, tokens[nextIndex...].contains(where: hasMark) else { return }
     let rest = tokens[nextIndex...].flatMap { token -> [Token] in
       guard hasMark(token) else { return [token] }
@@ -171,10 +174,14 @@ public struct TokenReader: Equatable, Sendable {
   public mutating func joinLink() {
     let arrows = [("<->", "-"), ("↔", "-"), ("-->", ">"), ("->", ">"), ("→", ">")]
     guard !isStored else { return }
-    if nextIndex + 2 < tokens.count, arrows.contains(where: { [$0, $1].contains(tokens[nextIndex + 1].text) }) {
+    if nextIndex + 2 < tokens.count,
+      arrows.contains(where: { [$0, $1].contains(tokens[nextIndex + 1].text) })
+    {
       join(3)
     }
-    guard let token = peek, token.kind == .unquoted, token.text.contains(where: "-↔→".contains) else { return }
+    guard let token = peek, token.kind == .unquoted, token.text.contains(where: "-↔→".contains) else {
+      return
+    }
     let text = arrows.reduce(token.text) { $0.replacing($1.0, with: $1.1) }
     tokens[nextIndex] = Token(kind: .unquoted, text: text, column: token.column)
   }

@@ -94,6 +94,9 @@ public struct Roster: Equatable, Sendable {
     return clients.firstIndex { $0.name == name }.map { NodeID(nodes.count + $0) }
   }
 
+  /// Like `id(named:)`, for a name that someone typed, in any case.
+  public func id(spelled name: String) -> NodeID? { names.spelling(of: name).flatMap(id(named:)) }
+
   /// Returns the node that a client starts out with, or nil if `id` isn't a client.
   public func nearestNode(to id: NodeID) -> NodeID? { client(id).flatMap { self.id(named: $0.nearestNode) } }
 

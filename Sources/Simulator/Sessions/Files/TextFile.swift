@@ -17,8 +17,10 @@ package struct TextFile: Equatable, Sendable {
   package static let maxBytes = 16 << 20
 
   private static let newline = UInt8(ascii: "\n")
-  /// What pasting leaves behind, and nobody can see: soft hyphens, zero-width spaces and direction marks.
-  private static let ignoredScalars: Set<UInt32> = [0xAD, 0x200B, 0x200E, 0x200F, 0x2060, 0xFEFF]
+  /// What pasting leaves behind, and nobody can see: soft hyphens, zero-width characters and direction marks.
+  private static let ignoredScalars: Set<UInt32> = [
+    0xAD, 0x200B, 0x200C, 0x200D, 0x200E, 0x200F, 0x202A, 0x202B, 0x202C, 0x2060, 0xFEFF,
+  ]
 
   /// Reads and validates a file.
   ///
@@ -28,7 +30,8 @@ package struct TextFile: Equatable, Sendable {
   package init(reading path: String, allowsPartialLastLine: Bool = false, waitsForWriter: Bool = false)
     throws(TextFileError)
   {
-    let bytes = try TextFile.utf8(of: path, waitsForWriter: waitsForWriter, keepsDamage: allowsPartialLastLine)
+    let bytes = try TextFile.utf8(
+      of: path, waitsForWriter: waitsForWriter, keepsDamage: allowsPartialLastLine)
     try self.init(bytes, path: path, allowsPartialLastLine: allowsPartialLastLine)
   }
 
@@ -95,11 +98,14 @@ package struct TextFile: Equatable, Sendable {
   ///   that was cut short, or of a log with stray bytes, can still be used.
   /// - Throws: `cannotOpen`, `tooLarge` or `notUTF8`.
   package static func utf8(
-    of path: String, maxBytes: Int = TextFile.maxBytes, waitsForWriter: Bool = false, keepsDamage: Bool = false
+    of path: String, maxBytes: Int = TextFile.maxBytes, waitsForWriter: Bool = false,
+    keepsDamage: Bool = false
   ) throws(TextFileError) -> [UInt8] {
     // Foundation has no limit on size, and its errors don't say why a file can't be opened.
     let bytes = try bytes(of: path, maxBytes: maxBytes, waitsForWriter: waitsForWriter)
     guard path != "-", FilePath(path).metadata?.isRegularFile == true else { return bytes }
+    // Foundation crashes on some four-byte files that start with zeros, as no text does.
+    guard !bytes.starts(with: [0, 0]) else { return bytes }
     var encoding = String.Encoding.utf8
     if let text = try? String(contentsOfFile: path, usedEncoding: &encoding) { return Array(text.utf8) }
     if keepsDamage { return bytes }

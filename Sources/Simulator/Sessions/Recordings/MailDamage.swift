@@ -9,11 +9,14 @@ enum MailDamage: String {
   /// The widths at which mail programs break lines.
   private static let widths: ClosedRange<Int> = 40...100
 
-  /// Fails unless the text shows signs of it at a line, which counts from 1.
-  init?(in text: String, near line: Int) {
+  /// Fails unless the text shows signs of it where the error is.
+  init?(in text: String, near error: Diagnostic) {
+    let line = error.line
     let lines = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).lazy
       .map { String(Substring($0)) }
-    guard let header = RecordingText.headerIndex(in: lines), lines.indices.contains(line - 1) else { return nil }
+    guard let header = RecordingText.headerIndex(in: lines), header < line, line <= lines.count else {
+      return nil
+    }
     if lines[header].first?.isLetter == false {
       self = .indented
       return
@@ -23,8 +26,9 @@ enum MailDamage: String {
     guard Self.widths.contains(width) else { return nil }
     let wasBroken = (max(header, line - 2)..<min(line, lines.count - 1)).contains { index in
       let next = lines[index + 1].drop(while: \.isBlank).prefix { !$0.isBlank }
-      let continuesLine = index == line - 2 || index == header || lines[index].count { $0 == "\"" } % 2 == 1
-      return (continuesLine || next.contains("=")) && !next.isEmpty && lines[index].count + 1 + next.count > width
+      let isUnfinished = error.column > lines[index].count || lines[index].count { $0 == "\"" } % 2 == 1
+      return (index == line - 2 || isUnfinished || next.contains("=")) && !next.isEmpty
+        && lines[index].count + 1 + next.count > width
     }
     guard wasBroken else { return nil }
     self = .rewrapped
@@ -33,6 +37,8 @@ enum MailDamage: String {
   func explaining(_ error: Diagnostic) -> Diagnostic {
     Diagnostic(
       line: error.line, column: error.column,
-      "the recording seems to have been \(rawValue), as by mail, so ask for it as an attachment (\(error.message))")
+      "the recording seems to have been \(rawValue), as by mail, so ask for it as an attachment "
+        + "(\(error.message))"
+    )
   }
 }

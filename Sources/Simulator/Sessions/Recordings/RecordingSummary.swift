@@ -118,7 +118,8 @@ package struct RecordingSummary: Equatable, Sendable {
 
   static func reader(_ line: ArraySlice<UInt8>) -> TokenReader? {
     try? TokenReader(
-      escapingControls(String(decoding: line.prefix { $0 != UInt8(ascii: "\r") }, as: UTF8.self)), isStored: true)
+      escapingControls(String(decoding: line.prefix { $0 != UInt8(ascii: "\r") }, as: UTF8.self)),
+      isStored: true)
   }
 
   private static func attempts(in lines: ArraySlice<ArraySlice<UInt8>>) -> [AttemptSummary] {

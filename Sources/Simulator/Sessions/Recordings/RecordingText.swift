@@ -172,7 +172,7 @@ package enum RecordingText {
         throw Diagnostic(line: lineNumber, column: 1, "a recording can have at most \(maxLines) lines")
       }
       do { try reader.read(String(Substring(line)), line: lineNumber) } catch {
-        throw MailDamage(in: text, near: error.line)?.explaining(error) ?? error
+        throw MailDamage(in: text, near: error)?.explaining(error) ?? error
       }
     }
     return try reader.finish(partialLine: rest.isEmpty ? nil : String(Substring(rest)), line: lineNumber + 1)

@@ -315,7 +315,8 @@ extension ScenarioReader {
       tokens.append(token)
     } while !reader.isAtEnd
     nodes = names
-    if let schema = system?.schema, let problem = schema.problem(withNodes: names, toleratesRenaming: isRecording)
+    if let schema = system?.schema,
+      let problem = schema.problem(withNodes: names, toleratesRenaming: isRecording)
     {
       // Where the system chooses the names, or how they start, another case means the same node.
       nodes = names.map { schema.description.nodes.spelling(of: $0) ?? $0.lowercased() }

@@ -87,7 +87,7 @@ package enum ScriptText {
 
   /// Formats a script as lines that `read` parses back to an equal value.
   package static func print(_ script: Script, commandText: CommandText) -> [String] {
-    script.commands.map { "\($0.position.text) \(commandText.print($0.content))" }
+    script.commands.map { "\($0.position.text) \(commandText.print($0.content.quotedForTyping))" }
       + (script.until.map { ["until \($0.text)"] } ?? [])
   }
 }

@@ -18,7 +18,8 @@ struct TimedLineParser {
   /// Returns true if the line starts with a time, `at` or `every`.
   static func isTimedLine(_ reader: TokenReader) -> Bool {
     guard let token = reader.peek, token.kind == .unquoted else { return false }
-    return startsWithDigit(token.text) || token.text.first == "." || reader.peek(anyOf: ["at", "every"]) != nil
+    return startsWithDigit(token.text) || token.text.first == "."
+      || reader.peek(anyOf: ["at", "every"]) != nil
   }
 
   static func startsWithDigit(_ text: String) -> Bool {

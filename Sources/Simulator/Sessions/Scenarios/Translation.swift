@@ -19,7 +19,7 @@ extension Command {
   package func translated(from oldRoster: Roster, to newRoster: Roster) -> Command? {
     guard oldRoster.names != newRoster.names else { return self }
     guard case .fault(.partition(let sides)) = self else {
-      return try? CommandText(roster: newRoster).parse(CommandText(roster: oldRoster).print(self))
+      return CommandText(roster: newRoster).parse(printed: CommandText(roster: oldRoster).print(self))
     }
     var newSides = sides.map { $0.map(oldRoster.name).compactMap(newRoster.id(named:)) }
     if oldRoster.names.sorted() == newRoster.names.sorted() { return .fault(.partition(newSides)) }

@@ -60,7 +60,8 @@ struct Account {
     for (index, line) in try readTextFile(file.string).lines.enumerated() where !line.isBlankOrComment {
       // A spreadsheet may have saved it again, with quotes or another separator.
       let separator = line.first(where: CSV.separators.contains) ?? ","
-      let fields = (try? CSV.rows(of: [line], separator: separator))?.first?.cells.filter { !$0.isEmpty } ?? []
+      let fields =
+        (try? CSV.rows(of: [line], separator: separator))?.first?.cells.filter { !$0.isEmpty } ?? []
       guard fields.count == 2 else {
         throw ExitStatus.badInput.error(
           withLocation: "\(printablePath(file.string)):\(index + 1): expected two fields; delete this line")

@@ -93,7 +93,8 @@ struct ClassRoster {
   /// Whether a file's name says that it's a roster.
   static func isRoster(_ file: String) -> Bool {
     let path = FilePath(file.lowercased())
-    return path.lastComponent == "roster.txt" || (["csv", "tsv", "xls"] + spreadsheetExtensions).contains(path.extension ?? "")
+    return path.lastComponent == "roster.txt"
+      || (["csv", "tsv", "xls"] + spreadsheetExtensions).contains(path.extension ?? "")
   }
 
   /// Reads a list of IDs, or a table that has them.

@@ -15,7 +15,7 @@ import Testing
         "new", "lesson", "about-\(system)", "--system", system, "--in", program.folder)
       let path = "\(program.folder)/about-\(system).lesson.md"
       #expect(creation.exitCode == 0 && creation.output == "\(path)\n", "\(creation.errors)")
-      let checkResult = try program.run("check", path)
+      let checkResult = try program.run("check", "--strict", path)
       #expect(checkResult.exitCode == 0, "netsplit new lesson x --system \(system): \(checkResult.errors)")
       let proveResult = try program.run("prove", path, "--seeds", Sample.depth("0", full: "0...4"))
       #expect(proveResult.exitCode == 0, "netsplit new lesson x --system \(system): \(proveResult.errors)")
@@ -109,7 +109,7 @@ import Testing
       #expect(document.contains("\nsystem \(name)\n"))
       let path = try program.write(
         "new.\(kind).md", document.replacing("system \(name)\n", with: "system token-ring\n"))
-      #expect(try program.run("check", path).exitCode == 0)
+      #expect(try program.run("check", "--strict", path).exitCode == 0)
       #expect(try program.run("prove", path, "--seeds", "0").exitCode == 0)
     }
   }

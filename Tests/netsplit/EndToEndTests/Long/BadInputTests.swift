@@ -188,7 +188,7 @@ struct BadInputTests {
     let files: [(String, Data, String)] = [
       ("empty", Data(), ":1:1: the file is empty"),
       ("binary", Data((0...255).map { UInt8($0) }), ":1:1: found the character U+0000"),
-      ("invalid UTF-8", Data([0x61, 0xFF]) + validBytes, ":1:2: found the byte 0xFF"),
+      ("invalid UTF-8", Data([0x61, 0xFF]) + validBytes, ":1:1: this line isn't valid UTF-8"),
       ("17 MiB", validBytes + Data(repeating: 0x0A, count: 17 << 20), ":1:1: the file is larger than 16 MiB"),
       ("a line of 15 MiB", validBytes + Data(repeating: 0x61, count: 15 << 20) + Data([0x0A]), ":"),
       ("only newlines", Data(repeating: 0x0A, count: 1 << 20), ":"),

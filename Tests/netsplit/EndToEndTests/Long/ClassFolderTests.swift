@@ -65,6 +65,31 @@ import Testing
     #expect(result.outputLines.count { $0.contains("?open=") } == 2)
   }
 
+  @Test func `a real address goes from an exported roster to the gradebook`() throws {
+    try run("rm class/roster.txt")
+    _ = try home.write("class/roster.csv", "Name,Email\r\n\"O'Neil, Tip\",O'Neil+ds@example.edu\r\n")
+    #expect(try run("netsplit check class").output.contains("1 student, from the column \"Email\""))
+    try submit(as: "o\\'neil+ds@example.edu")
+    #expect(try rows() == ["o'neil+ds@example.edu ok"])
+  }
+
+  @Test func `a file that looks like a submission gets a row or a warning`() throws {
+    for student in ["ada", "grace"] { try submit(as: student) }
+    try run("mkdir in; cp class/students/*/*.submission in; cd in; touch eve.zip echo.py")
+    try run("cd in; cp week-ada.submission ada.doc; mv week-grace.submission week-grace.submission.txt")
+    let result = try run("netsplit grade class/assignments/week.txt in")
+    #expect(result.output.contains("week-grace.submission.txt,grace,ok"))
+    let errors = try run("rm in/*.txt; netsplit grade class/assignments/week.txt in").errors
+    #expect(errors.contains("eve.zip") && errors.contains("ada.doc") && !errors.contains("echo.py"))
+  }
+
+  @Test func `style is only advice, unless the check is strict`() throws {
+    let header = "---\nid: short\ntitle: Short\nminutes: 1\n---\n"
+    _ = try home.write("short.lesson.md", header + "## one - One\nWords.\n```scenario\nsystem raft\n```\n")
+    #expect(try run("netsplit check short.lesson.md").errors.contains(": warning: "))
+    try run("netsplit check --strict short.lesson.md", status: 65)
+  }
+
   @Test func `check warns if one assignment shows what another withholds`() throws {
     let exam = "netsplit assignment 1\nname exam\nwithhold solutions\non-call timeouts\n"
     _ = try home.write("class/assignments/exam.txt", exam)

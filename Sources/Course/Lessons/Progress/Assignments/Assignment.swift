@@ -49,7 +49,8 @@ package struct Assignment: Sendable {
     let statements = zip(1..., lines).map { Line($1, number: $0) }.filter { !$0.words.isEmpty }
     guard statements.first?.words.joined(separator: " ").spells(Self.header) == true else {
       throw Diagnostic(
-        line: statements.first?.number ?? 1, column: 1, "an assignment starts with the line \"\(Self.header)\"")
+        line: statements.first?.number ?? 1, column: 1,
+        "an assignment starts with the line \"\(Self.header)\"")
     }
     let idsByKind = assignableIDs(in: library, labs: knownLabs)
     for line in statements.dropFirst() {
@@ -80,7 +81,8 @@ package struct Assignment: Sendable {
     let text = plainSpelling(of: String(line.prefix { $0 != "#" }))
     var words = text.split(whereSeparator: \.isWhitespace).map { word in
       let bare = word.last == "," || word.last == ":" ? word.dropLast() : word
-      return String(bare.count > 1 && bare.first == "\"" && bare.last == "\"" ? bare.dropFirst().dropLast() : bare)
+      return String(
+        bare.count > 1 && bare.first == "\"" && bare.last == "\"" ? bare.dropFirst().dropLast() : bare)
     }
     words.removeAll { $0.isEmpty || $0 == "=" }
     guard let keyword = words.first?.lowercased() else { return [] }
@@ -168,8 +170,8 @@ package struct Assignment: Sendable {
     // A lesson's weight is its number of graded goals. Anything else weighs 1.
     if points > 0, parts.allSatisfy({ $0.work.weight == 0 }) {
       throw line.error(
-        "\(line.argument) has no goals to grade, so give it 0 points; a goal is graded only if it starts a run of "
-          + "its own, with reset: NAME in its do fence")
+        "\(line.argument) has no goals to grade, so give it 0 points; a goal is graded only if it starts a "
+          + "run of its own, with reset: NAME in its do fence")
     }
     return AssignedItem.sharing(points, among: parts, kind: line.keyword)
   }
@@ -190,7 +192,8 @@ package struct Assignment: Sendable {
 
   /// What `isValid(id:)` accepts.
   package static let idRule: String =
-    "up to \(maxNameLength) letters from a to z, digits or any of . - _ @ + ', and starts with a letter or a digit"
+    "up to \(maxNameLength) letters from a to z, digits or any of . - _ @ + ', "
+    + "and starts with a letter or a digit"
 
   /// Whether a word can be a student's ID, which may be an address. It needs quoting in a shell.
   package static func isValid(id: String) -> Bool {

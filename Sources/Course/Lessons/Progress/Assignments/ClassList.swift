@@ -12,41 +12,61 @@ package struct ClassList: Equatable, Sendable {
   /// The headings of the columns that can identify a student, best first, without spaces or punctuation.
   private static let headings: [[String]] = [
     ["email", "emailaddress", "emails", "emailaddresses", "mail", "studentemail", "primaryemail"],
-    ["sisloginid", "loginid", "login", "logins", "username", "usernames", "netid", "netids", "user", "users"],
-    ["studentid", "studentids", "studentnumber", "idnumber", "sid", "sisuserid", "userid", "orgdefinedid"],
+    [
+      "sisloginid", "loginid", "login", "logins", "username", "usernames", "netid", "netids",
+    ],
+    ["studentid", "studentids", "studentnumber", "idnumber", "SID", "sisuserid", "userid", "orgdefinedid"],
     ["id", "ids"],
   ]
   /// The headings that can be above a list of IDs, but that mean a person's name in a table.
-  private static let listHeadings: [String] = ["student", "students", "name", "names", "roster", "address"]
-  /// How the rows that course sites add to the students start.
-  private static let otherRows: [String] = ["pointspossible", "points", "date", "studenttest", "teststudent"]
+  private static let listHeadings: [String] = [
+    "student", "students", "user", "users", "name", "names", "roster", "address",
+  ]
+  /// The labels of the rows that a course site or a spreadsheet adds to the students.
+  private static let summaryLabels: [String] = [
+    "pointspossible", "points", "date", "total", "totals", "average", "classaverage", "mean", "count",
+  ]
+  /// What Canvas calls the account with which a teacher tries out a course.
+  private static let testStudents: [String] = ["Student, Test", "Test Student"]
 
   /// - Throws: A diagnostic for the first row that doesn't clearly have a new student's ID.
   package init(parsing lines: [String]) throws(Diagnostic) {
     var rows = try Self.rows(of: lines)
     let isTable = rows.contains { $0.cells.count > 1 }
     let column = try findColumn(in: &rows, isTable: isTable)
+    let hasAddresses = rows.contains { Self.isAddress($0.cells.dropFirst(column).first ?? "") }
+    let needsAddresses = hasAddresses && (heading.map { Self.letters(of: $0).contains("mail") } ?? isTable)
     var seen: [String: String] = [:]
     for row in rows {
       func error(_ message: String) -> Diagnostic { Diagnostic(line: row.line, column: 1, message) }
       let cell = row.cells.dropFirst(column).first ?? ""
+      // Two lists may have been pasted together.
+      if cell == heading { continue }
       let isHeadingNote = students.isEmpty && cell.isEmpty && row.cells.prefix(2).allSatisfy(\.isEmpty)
-      if isTable, isHeadingNote || column > 0 && Self.otherRows.contains(Self.letters(of: row.cells[0])) { continue }
+      let isSummary = cell.isEmpty && Self.summaryLabels.contains(Self.letters(of: row.cells[0]))
+      if isTable, isHeadingNote || isSummary || Self.testStudents.contains(row.cells[0]) { continue }
       guard !cell.isEmpty else {
         let subject = heading.map { "nothing under \(quotedForMessage($0))" } ?? "no address"
         throw error("this row has \(subject). Fill that in, or delete the row.")
       }
       let id = Self.id(in: cell)
       guard id.wholeMatch(of: /\d[.,]?\d*e\+\d+/) == nil else {
-        throw error("a spreadsheet has rounded this ID to \(cell). Format its column as text, and export it again.")
+        throw error(
+          "a spreadsheet has rounded this ID to \(cell). Format its column as text, and export it again.")
       }
       guard Assignment.isValid(id: id) else {
-        throw error("\(quotedForMessage(id)) isn't an ID. Each line needs one, which has \(Assignment.idRule).")
+        throw error(
+          "\(quotedForMessage(id)) isn't an ID. Each line needs one, which has \(Assignment.idRule).")
+      }
+      guard !needsAddresses || Self.isAddress(id) else {
+        throw error(
+          "\(quotedForMessage(cell)) isn't an address, as the others are. Fix it, or delete the row.")
       }
       if let other = seen.updateValue(id, forKey: Assignment.canonical(id)) {
         // A table has a row for each section that a student is in.
         if isTable, other == id, Self.isAddress(id) { continue }
-        throw error("\(quotedForMessage(id)) would be graded as the same student as \(other). Change one of them.")
+        throw error(
+          "\(quotedForMessage(id)) would be graded as the same student as \(other). Change one of them.")
       }
       students.append(id)
     }
@@ -57,12 +77,10 @@ package struct ClassList: Equatable, Sendable {
     let lines = written.map { line in
       // A number sign can also be a column's heading, or come before an ID.
       let isComment = line.trimmed.hasPrefix("#") && line.wholeMatch(of: /\s*#\w*[,;\t]\S.*/) == nil
-      return isComment || line.trimmed.lowercased().hasPrefix("sep=") ? "" : line
+      return isComment || line.hasPrefix("```") || line.trimmed.lowercased().hasPrefix("sep=") ? "" : line
     }
     let uncommented = lines.map { String($0.prefix { $0 != "#" }).trimmed }
-    if uncommented.allSatisfy({ !$0.contains { $0 == "\"" || CSV.separators.contains($0) } }),
-      !lines.contains(where: { $0.trimmed.hasPrefix("#") })
-    {
+    if uncommented.allSatisfy({ !$0.contains { $0 == "\"" || CSV.separators.contains($0) } }) {
       return zip(1..., uncommented).filter { !$1.isEmpty }.map { CSV.Row(line: $0, cells: [$1]) }
     }
     // Names can have commas, so another mark that's on most lines is the separator.
@@ -88,16 +106,20 @@ package struct ClassList: Equatable, Sendable {
     // Only a title can be above the heading, and a title isn't an ID.
     let firstID = isTable ? nil : rows.firstIndex { Assignment.isValid(id: $0.cells[0]) }
     let top = rows.prefix(firstAddress ?? rows.count).prefix((firstID ?? 20) + 1)
-    for names in known {
-      for (index, row) in top.enumerated() {
-        guard let column = row.cells.firstIndex(where: { names.contains(Self.letters(of: $0)) }),
-          rows[(index + 1)...].contains(where: { $0.cells.dropFirst(column).first?.isEmpty == false })
-            || index == rows.count - 1
+    let candidates = top.indices.filter {
+      top[$0].cells.contains { known.joined().contains(Self.letters(of: $0)) }
+    }
+    // A title can have one of those words too, but it has fewer cells.
+    let width = candidates.map { rows[$0].cells.count }.max()
+    if let index = candidates.first(where: { rows[$0].cells.count == width }) {
+      let below = rows[(index + 1)...]
+      // A site's own numbers are the last resort, even if the addresses have a heading that we don't know.
+      for names in known where names != ["id", "ids"] || !isTable || firstAddress == nil {
+        guard let column = rows[index].cells.firstIndex(where: { names.contains(Self.letters(of: $0)) }),
+          below.isEmpty || below.contains(where: { $0.cells.dropFirst(column).first?.isEmpty == false })
         else { continue }
-        // A site's own numbers are the last resort, even if the addresses have a heading that we don't know.
-        if names == ["id", "ids"], isTable, firstAddress != nil { continue }
-        heading = row.cells[column]
-        rows.removeFirst(index + 1)
+        heading = rows[index].cells[column]
+        rows = Array(below)
         return column
       }
     }
@@ -116,8 +138,8 @@ package struct ClassList: Equatable, Sendable {
       } else if rows.count > 2 {
         throw Diagnostic(
           line: rows[0].line, column: 1,
-          "\(quotedForMessage(cell)) may be a heading, since the rest are addresses. If so, change it to Email. "
-            + "If it's a student, move it down.")
+          "\(quotedForMessage(cell)) may be a heading, since the rest are addresses. "
+            + "If so, change it to Email. If it's a student, move it down.")
       }
       return 0
     }
@@ -128,7 +150,8 @@ package struct ClassList: Equatable, Sendable {
         line: row.line, column: 1,
         "it isn't clear which column has the students' IDs. Put the heading Email or Username above it.")
     }
-    if let index = rows[..<first].lastIndex(where: { $0.cells.dropFirst(columns[0]).first?.isEmpty == false }) {
+    if let index = rows[..<first].lastIndex(where: { $0.cells.dropFirst(columns[0]).first?.isEmpty == false })
+    {
       let cell = rows[index].cells[columns[0]]
       // Further down, it's a student whose address is wrong.
       if rows[..<index].allSatisfy({ $0.cells.count == 1 }), !cell.contains(/\w\.\w+$/) {
@@ -140,7 +163,9 @@ package struct ClassList: Equatable, Sendable {
   }
 
   private static func letters(of cell: String) -> String {
-    cell.contains(where: \.isNumber) ? cell : cell.lowercased().filter(\.isLetter)
+    let letters = cell.lowercased().filter(\.isLetter)
+    // Sid is a name, unlike SID.
+    return cell.contains(where: \.isNumber) || letters == "sid" ? cell : letters
   }
 
   private static func isAddress(_ cell: String) -> Bool {
@@ -154,7 +179,9 @@ package struct ClassList: Equatable, Sendable {
     if let open = text.lastIndex(of: "<"), text.last == ">" { text = text[open...].dropFirst().dropLast() }
     if let comment = text.firstRange(of: " #") { text = text[..<comment.lowerBound] }
     if text.hasPrefix("=\"") { text.removeFirst() }
-    if text.count > 1, text.first?.isQuote == true, text.last?.isQuote == true { text = text.dropFirst().dropLast() }
+    if text.count > 1, text.first?.isQuote == true, text.last?.isQuote == true {
+      text = text.dropFirst().dropLast()
+    }
     return Assignment.id(typed: String(text.trimmed.trimmingPrefix("mailto:").trimmingPrefix("#")))
   }
 }

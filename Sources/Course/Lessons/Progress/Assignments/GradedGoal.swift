@@ -102,7 +102,7 @@ package struct GradedGoal: Sendable {
     let printer = CommandText(roster: attempt.run.scenario.roster)
     let parser = CommandText(roster: scenario.roster, schema: scenario.system.schema)
     let moves = attempt.run.commands.compactMap { move in
-      (try? parser.parse(printer.print(move.content))).map { Timed(move.position, $0) }
+      parser.parse(printed: printer.print(move.content)).map { Timed(move.position, $0) }
     }
     // A recording stops at the moment of its win, which may come later now. Claims are about the run so far.
     let canWait = attempt.claims.isEmpty

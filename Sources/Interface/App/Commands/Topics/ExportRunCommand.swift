@@ -37,7 +37,8 @@ struct ExportRunCommand: NamedCommand {
     var options: [Substring] = []
     while let word = words.first {
       let isFormat = ExportFormat(rawValue: String(word)) != nil
-      let isTime = options.last == "from" || options.last == "until"
+      let isTime =
+        options.last == "from" || options.last == "until"
         || options.last?.last?.isNumber == true && timeUnit(spelled: String(word)) != nil
       guard isFormat || isTime || keywords.contains(String(word)) else { break }
       options.append(words.removeFirst())

@@ -144,7 +144,7 @@ struct FocusCommand: NamedCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     let focusable = play.workspace.focusablePanels(in: play.context)
-    guard let panel = PanelID(named: panelName), focusable.contains(panel) else {
+    guard let panel = PanelID(named: panelName.lowercased()), focusable.contains(panel) else {
       return .invalid(StatusText(unknownNameMessage("No panel", panelName, among: focusable.map(\.rawValue))))
     }
     play.focus(on: panel)
@@ -172,15 +172,16 @@ enum SelectCommand: NamedCommand {
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
     reader.offer(.endpoint)
     if reader.take(word: "message") { return .nextMessage }
+    reader.joinLink()
     return .named(try reader.unquotedToken("a node such as n2, a link such as n1>n2, or message").text)
   }
 
   /// Returns the node or link with a name such as `n2`, `n1>n2` or `n1-n2`.
   static func target(named name: String, in roster: Roster) -> Selection? {
-    if let id = roster.id(named: name) { return .node(id) }
+    if let id = roster.id(spelled: name) { return .node(id) }
     // A name such as `lin-kv` has a dash of its own, so try every place to split.
     for index in name.indices where ">-".contains(name[index]) {
-      let ends = [name[..<index], name[index...].dropFirst()].compactMap { roster.id(named: String($0)) }
+      let ends = [name[..<index], name[index...].dropFirst()].compactMap { roster.id(spelled: String($0)) }
       if ends.count == 2, ends[0] != ends[1] { return .link(Direction(ends[0], ends[1])) }
     }
     return nil

@@ -184,6 +184,8 @@ struct FilterCommand: NamedCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     play.focus(on: .events)
+    var filter = filter
+    filter.node = filter.node.map { play.roster.names.spelling(of: $0) ?? $0 }
     play.send(.filter(filter), to: .events)
     return nil
   }
@@ -220,7 +222,7 @@ struct NodeViewCommand: NamedCommand {
       play.show(to: .everyone)
       return .message("Showing everything again. No node in the system has this view.")
     }
-    guard let id = play.roster.id(named: node) else {
+    guard let id = play.roster.id(spelled: node) else {
       play.show(.invalid(StatusText(unknownNameMessage("No node", node, among: play.roster.names))))
       return .ignored
     }
