@@ -76,7 +76,9 @@ import Testing
     func longPages(_ text: String) -> [Int]? {
       parse(text).lesson?.warnings.filter { $0.message.contains("words, and the limit") }.map(\.line)
     }
-    #expect(longPages("\(fullPage)\n## next · Next\n\(fullPage)\n## recap · Recap\n\(fullPage)\n\n\(fullPage)") == [])
+    #expect(
+      longPages("\(fullPage)\n## next · Next\n\(fullPage)\n## recap · Recap\n\(fullPage)\n\n\(fullPage)")
+        == [])
     #expect(longPages("\(fullPage)\n\nmore") == [14])
   }
 

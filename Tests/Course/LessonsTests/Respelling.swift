@@ -17,7 +17,9 @@ struct Respelling {
     random.element(of: [word, word, word.uppercased(), word.capitalizedFirst])
   }
 
-  private mutating func space() -> String { random.element(of: [" ", " ", "  ", "\t", "\u{A0}", "\u{202F}"]) }
+  private mutating func space() -> String {
+    random.element(of: [" ", " ", "  ", "\t", "\u{A0}", "\u{202F}"])
+  }
 
   private mutating func quoted(_ string: Substring) -> String {
     let contents = string.dropFirst().dropLast()
@@ -39,7 +41,9 @@ struct Respelling {
     let words = removingComment(from: line).matches(of: /"(?:\\.|[^"\\])*"|[^\s"]+/).map(\.output)
     let isCondition = ["expect", "caption", "closing", "and", "or", "->"].contains(words.first)
     if isCondition { return condition(line) }
-    let keyword = words.first { !["at", "every", "until", "from"].contains($0) && $0.first?.isLetter == true }
+    let keyword = words.first {
+      !["at", "every", "until", "from"].contains($0) && $0.first?.isLetter == true
+    }
     // Values, and the names that a line declares, keep their case.
     let kept: Range<Int> =
       if let op = words.firstIndex(of: "op") {
@@ -77,13 +81,16 @@ struct Respelling {
         fence = nil
       } else if let open = fence {
         lines.append(open.indent + self.line(line, inFence: open.kind))
-        if open.kind != "text", sometimes() { lines.append(random.element(of: ["", "# later", "<!-- hm -->"])) }
+        if open.kind != "text", sometimes() {
+          lines.append(random.element(of: ["", "# later", "<!-- hm -->"]))
+        }
       } else if let match = line.wholeMatch(of: /```(\w+)(.*)/) {
         let (indent, marker) = (random.element(of: ["", "  ", "   "]), random.element(of: ["```", "~~~"]))
         fence = (String(match.1), indent, marker)
         lines.append(indent + marker + recased(String(match.1)) + match.2)
       } else if line.hasPrefix("## ") {
-        lines.append(line.replacing(" · ", with: random.element(of: [" - ", ": ", " — ", " • "]), maxReplacements: 1))
+        lines.append(
+          line.replacing(" · ", with: random.element(of: [" - ", ": ", " — ", " • "]), maxReplacements: 1))
         if sometimes() { lines += ["<!-- The answer", "is secret. -->"] }
       } else {
         lines.append(ruleCount == 1 ? line.replacing(/^\w+:/) { recased(String($0.output)) } : line)
@@ -100,7 +107,7 @@ struct Respelling {
       let label = line.prefix { $0 != ":" }
       return label + condition(String(line[label.endIndex...]))
     case "quiz", "predict":
-      return line.replacing(/^- /, with: random.element(of: ["- ", "* ", "– "]))
+      return line.replacing(#/^- /#, with: random.element(of: ["- ", "* ", "– "]))
         .replacing(/^\s*(?:why|truth):/) { $0.output.uppercased() }
     default: return line
     }

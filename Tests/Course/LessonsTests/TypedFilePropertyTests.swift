@@ -51,12 +51,15 @@ import Testing
       let lines = text.split(separator: "\n").map { respelling.statement(String($0)) }
       let comment = Comment(rawValue: lines.joined(separator: "\n"))
       #expect(throws: Never.self, comment) {
-        let typed = try ScenarioFile.read(read(respelling.saving(["", "# Mine"] + lines)).text, systems: .netsplit)
+        let typed = try ScenarioFile.read(
+          read(respelling.saving(["", "# Mine"] + lines)).text, systems: .netsplit)
         #expect(typed.run == clean.run && typed.title == clean.title, comment)
         #expect(typed.captions.map(\.pause) == clean.captions.map(\.pause), comment)
         #expect(typed.captions.map(\.timing) == clean.captions.map(\.timing), comment)
-        #expect(typed.expectations.map { $0.text.lowercased() } == clean.expectations.map { $0.text.lowercased() })
-        let stored = try ScenarioFile.read(typed.lines.joined(separator: "\n"), systems: .netsplit, isRecorded: true)
+        #expect(
+          typed.expectations.map { $0.text.lowercased() } == clean.expectations.map { $0.text.lowercased() })
+        let stored = try ScenarioFile.read(
+          typed.lines.joined(separator: "\n"), systems: .netsplit, isRecorded: true)
         #expect(stored.run == clean.run, comment)
       }
     }
@@ -68,10 +71,13 @@ import Testing
 
   @Test(.long) func `so does every respelled example`() throws {
     let examples = projectRoot.appending(path: "lessons/examples").path
-    let names = try FileManager.default.contentsOfDirectory(atPath: examples).filter { $0.hasSuffix(".scenario") }
+    let names = try FileManager.default.contentsOfDirectory(atPath: examples).filter {
+      $0.hasSuffix(".scenario")
+    }
     #expect(!names.isEmpty)
     for name in names.sorted() {
-      try expectSameRun(of: try TextFile(reading: "\(examples)/\(name)").text, seeds: 0..<Sample.count(2, full: 30))
+      try expectSameRun(
+        of: try TextFile(reading: "\(examples)/\(name)").text, seeds: 0..<Sample.count(2, full: 30))
     }
   }
 
@@ -81,7 +87,8 @@ import Testing
       switch block.content {
       case .run(let run): ["\(run.name) \(run.script.commands) \(run.script.until?.text ?? "")"]
       case .solution(let solution): ["\(solution.script.commands) \(solution.end) \(solution.viewCommands)"]
-      case .activity(let activity): ["\(activity.permissions) \(activity.settings) \(activity.newRunName ?? "")"]
+      case .activity(let activity):
+        ["\(activity.permissions) \(activity.settings) \(activity.newRunName ?? "")"]
       case .goal(let goal): block.content.visibleText + goal.parts.map { $0.condition.text.lowercased() }
       case .quiz(let question), .predict(let question):
         block.content.visibleText + question.options.map { "\($0.isCorrect) \($0.truth?.text ?? "")" }
@@ -91,14 +98,17 @@ import Testing
     return lesson.steps.map { "\($0.id) \($0.title)" } + blocks
   }
 
-  @Test(arguments: SampleLesson.allCases) func `a respelled lesson is the same lesson`(sample: SampleLesson) throws {
+  @Test(arguments: SampleLesson.allCases) func `a respelled lesson is the same lesson`(sample: SampleLesson)
+    throws
+  {
     let clean = try #require(parseLesson(try sample.text()).lesson)
     for seed in 0..<Sample.count(UInt64(3), full: 200) {
       var respelling = Respelling(seed: seed)
       let lines = respelling.lesson(try sample.text())
       let file = try read(respelling.saving(lines))
       let (lesson, problems) = parseLesson(file.text)
-      let typed = try #require(lesson, "seed \(seed): \(problems.map { "\($0) in \(file.lines[$0.line - 1])" })")
+      let typed = try #require(
+        lesson, "seed \(seed): \(problems.map { "\($0) in \(file.lines[$0.line - 1])" })")
       #expect(typed.header == clean.header && typed.scenarios == clean.scenarios, "seed \(seed)")
       #expect(contents(of: typed) == contents(of: clean), "seed \(seed)")
       #expect(try LessonFile.header(of: file.path) == clean.header, "seed \(seed)")
@@ -112,8 +122,10 @@ import Testing
     switch format {
     case .scenario: return Self.scenario.split(separator: "\n").map { respelling.statement(String($0)) }
     case .lesson: return respelling.lesson(try SampleLesson.allCases[0].text())
-    case .assignment: return ["Netsplit Assignment 1", "Name: “week-1”", "withhold solutions", "Lab Echo, 20 points"]
-    case .roster: return ["Name;ID;E-mail", "\"Lovelace; Ada\";1;ada@example.edu", "Tip;2;o’neil+ds@example.edu"]
+    case .assignment:
+      return ["Netsplit Assignment 1", "Name: “week-1”", "withhold solutions", "Lab Echo, 20 points"]
+    case .roster:
+      return ["Name;ID;E-mail", "\"Lovelace; Ada\";1;ada@example.edu", "Tip;2;o’neil+ds@example.edu"]
     case .recording:
       let run = try ScenarioFile.read(Self.scenario, systems: .netsplit).run
       return ["", RecordingText.header] + RecordingText.lines(of: run)
@@ -153,9 +165,10 @@ import Testing
         let problems = problems(in: file, as: format)
         errorCount += problems.count
         let lines = 1...file.lines.count + 1
-        #expect(problems.allSatisfy { lines.contains($0.line) && !$0.message.isEmpty }, "seed \(seed): \(problems)")
+        #expect(
+          problems.allSatisfy { lines.contains($0.line) && !$0.message.isEmpty }, "seed \(seed): \(problems)")
       } catch let error as TextFileError {
-        #expect(error.description.contains(/typed:\d+:\d+: /), "seed \(seed)")
+        #expect(error.description.contains(/typed:\d+:\d+:/), "seed \(seed)")
       }
     }
     #expect(errorCount > 0)

@@ -18,10 +18,12 @@ import Testing
     ("freeze n1 for 01:30.5", "freeze n1 for 90500ms"), ("freeze n1 for 1m30s", "freeze n1 for 90s"),
     ("link all .5 sec, loss 5 %", "link all 500ms loss 5%"), ("set wait = 2 Seconds", "set wait 2s"),
     ("op ann write x 'book'", #"op ann write x "book""#), ("op ann write x Ab,c's", "op ann write x Ab,c's"),
-    ("op ann write x f('a')", "op ann write x f('a')"), ("op ann write x 'tis # 'n'", #"op ann write x "'tis""#),
+    ("op ann write x f('a')", "op ann write x f('a')"),
+    ("op ann write x 'tis # 'n'", #"op ann write x "'tis""#),
     ("op ann write ‘the nodes’ logs’ 'b'", #"op ann write "the nodes’ logs" "b""#),
     (#"op ann write “say "hi" now”"#, #"op ann write "say \"hi\" now""#),
-    (#"op ann write "“a” – 'b'""#, #"op ann write "“a” – 'b'""#), ("op ann write café", #"op ann write "café""#),
+    (#"op ann write "“a” – 'b'""#, #"op ann write "“a” – 'b'""#),
+    ("op ann write café", #"op ann write "café""#),
   ])
   func `a typed command means what the clean one does, and prints back`(typed: String, clean: String) throws {
     let command = try parser.parse(typed)
@@ -31,18 +33,24 @@ import Testing
   }
 
   @Test(arguments: [
-    ("freeze n1 for 1,5s", "no commas"), ("freeze n1 for 1,500 ms", "no commas"), ("freeze n1 for 1:75", "a time"),
-    ("freeze n1 for 30s1m", "the unit"), ("slow n1 1,000", "1,000"), ("op ann write “book", "end of the string"),
+    ("freeze n1 for 1,5s", "no commas"), ("freeze n1 for 1,500 ms", "no commas"),
+    ("freeze n1 for 1:75", "a time"),
+    ("freeze n1 for 30s1m", "the unit"), ("slow n1 1,000", "1,000"),
+    ("op ann write “book", "end of the string"),
   ])
   func `an ambiguous command is refused`(typed: String, cause: String) {
     #expect(#expect(throws: Diagnostic.self) { try parser.parse(typed) }?.message.contains(cause) == true)
   }
 
   @Test func `a name that could be either of two is refused`() {
-    #expect(throws: Diagnostic.self) { try CommandText(roster: Roster(nodes: ["ab", "Ab"])).parse("crash AB") }
+    #expect(throws: Diagnostic.self) {
+      try CommandText(roster: Roster(nodes: ["ab", "Ab"])).parse("crash AB")
+    }
   }
 
-  @Test(arguments: [40, 4_800, 61_000, 2_100_000, 150_000_000, 1_200_000_000, 10_800_000_000, 604_800_000_000])
+  @Test(arguments: [
+    40, 4_800, 61_000, 2_100_000, 150_000_000, 1_200_000_000, 10_800_000_000, 604_800_000_000,
+  ])
   func `every time that we print can be typed`(microseconds: Int64) throws {
     let time = Duration.microseconds(microseconds)
     let stopwatch = microseconds.isMultiple(of: 1_000) ? [stopwatchText(.zero + time)] : []
@@ -67,7 +75,9 @@ import Testing
   @Test func `a recording keeps the quotes that it stored, even when it's written again`() throws {
     let run = try RecordingText.read("\n# From Ann\n" + Self.recording + " ", systems: .netsplit)
     #expect(run.warnings == [])
-    guard case .call(_, let words) = run.recording.runs[0].commands[0].content else { throw CancellationError() }
+    guard case .call(_, let words) = run.recording.runs[0].commands[0].content else {
+      throw CancellationError()
+    }
     #expect(words.last?.text == "'book'")
     // The digest covers this text.
     #expect(RecordingText.lines(of: run.recording.runs[0]).contains("1s op ann write x 'book'"))
@@ -79,7 +89,9 @@ import Testing
     #expect(file.lines.contains { $0.hasSuffix(#""'book'""#) })
   }
 
-  @Test(arguments: [("\n", "\n  ", "indented"), ("\n", "\n> ", "indented"), (" break it", "\nbreak it", "rewrapped")])
+  @Test(arguments: [
+    ("\n", "\n  ", "indented"), ("\n", "\n> ", "indented"), (" break it", "\nbreak it", "rewrapped"),
+  ])
   func `a recording that mail has changed says so`(old: String, new: String, cause: String) {
     let error = #expect(throws: Diagnostic.self) {
       try RecordingText.read(("\n" + Self.recording).replacing(old, with: new), systems: .netsplit)
@@ -90,7 +102,8 @@ import Testing
   // MARK: Lessons
 
   private func lesson(_ body: String) -> (lesson: Lesson?, problems: [Diagnostic]) {
-    parseLesson("---\nid: a\ntitle: A\nminutes: 1\n---\n## one · One\n```scenario\nsystem raft\n```\n\(body)\n")
+    parseLesson(
+      "---\nid: a\ntitle: A\nminutes: 1\n---\n## one · One\n```scenario\nsystem raft\n```\n\(body)\n")
   }
 
   private func quiz(_ line: String) -> String {
@@ -103,12 +116,16 @@ import Testing
     #expect(option.truth?.text == "now > 1s" && option.reason == "Yes.")
   }
 
-  @Test(arguments: ["truht: now > 1s", "truth now > 1s", "**truth:** now > 1s", "- truth: n1.up", "true: now > 1s"])
+  @Test(arguments: [
+    "truht: now > 1s", "truth now > 1s", "**truth:** now > 1s", "- truth: n1.up", "true: now > 1s",
+  ])
   func `a near miss of one is refused`(line: String) {
     #expect(lesson(quiz(line)).problems.map(\.line) == [14])
   }
 
-  @Test(arguments: ["True: it was never sent.", "truth is hard to come by.", "Why: it's late.", "#2 was lost."])
+  @Test(arguments: [
+    "True: it was never sent.", "truth is hard to come by.", "Why: it's late.", "#2 was lost.",
+  ])
   func `a sentence is still a sentence`(line: String) {
     #expect(lesson(quiz(line)).lesson?.questions.first?.options.first?.reason == "Yes. \(line)")
   }
@@ -137,7 +154,8 @@ import Testing
     let seeded = (1...6).map(parsed.seeded)
     #expect(seeded.allSatisfy { $0.gradedGoals.map(\.isSolvable) == [true] })
     #expect(Set(seeded.map { $0.solution(of: "none_left")?.script.commands.map(\.content) }).count > 1)
-    #expect(lesson(body.replacing("at 2s", with: "at 0s")).problems.first?.message.contains("no leader") == true)
+    #expect(
+      lesson(body.replacing("at 2s", with: "at 0s")).problems.first?.message.contains("no leader") == true)
   }
 
   // MARK: Rosters
@@ -148,30 +166,42 @@ import Testing
     "Ada Lovelace <ada@example.edu>; Tip O'Neil <o'neil+ds@example.edu>",
     "Ada,Lovelace,ada@example.edu\nTip,O'Neil,o'neil+ds@example.edu",
     "sep=;\nNom;Courriel\nLovelace, Ada;ada@example.edu\nO'Neil, Tip;o'neil+ds@example.edu\n;",
-    "Fall term\t\t\n\n#\tID\tEmail\n1\t7\tada@example.edu\n2\t8\to'neil+ds@example.edu\n3\t7\tada@example.edu",
+    "Fall term\t\t\n\n#\tID\tEmail\n1\t7\tada@example.edu\n"
+      + "2\t8\to'neil+ds@example.edu\n3\t7\tada@example.edu",
     "\"First name\",Surname,\"ID number\",\"Email address\"\nAda,\"Love\nlace\",,ada@example.edu\n"
       + "\"Tip \"\"T\"\"\",O'Neil,,o'neil+ds@example.edu",
     "Student,ID,SIS User ID,SIS Login ID,Quiz (12)\n,,,,Manual Posting\n    Points Possible,,,,10\n"
-      + "\"Lovelace, Ada\",1,,ada@example.edu,\n\"O'Neil, Tip\",2,,o'neil+ds@example.edu,\n\"Student, Test\",3,,a1f,",
+      + "\"Lovelace, Ada\",1,,ada@example.edu,\n\"O'Neil, Tip\",2,,o'neil+ds@example.edu,\n"
+      + "\"Student, Test\",3,,a1f,",
   ])
   func `a roster is whatever a spreadsheet or a course site exports`(text: String) throws {
-    let list = try ClassList(parsing: text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init))
+    let list = try ClassList(
+      parsing: text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init))
     #expect(list.students == ["ada@example.edu", "o'neil+ds@example.edu"])
   }
 
-  @Test(arguments: ["ada\ngrace", "Student ID\nada\ngrace", "#ada,old\nada\ngrace # Hopper, G.", "Username,X\n#ada,#\n#grace,#"])
+  @Test(arguments: [
+    "ada\ngrace", "Student ID\nada\ngrace", "First,Last,ID\nSid,Date,ada\nTest,User,grace",
+    "#ada,old\nada\ngrace # Hopper, G.",
+    "Username,X\n#ada,#\n#grace,#",
+  ])
   func `plain IDs are a roster too`(text: String) throws {
-    #expect(try ClassList(parsing: text.split(separator: "\n").map(String.init)).students == ["ada", "grace"])
+    #expect(
+      try ClassList(parsing: text.split(separator: "\n").map(String.init)).students == ["ada", "grace"])
   }
 
   @Test(arguments: [
-    ("Name,Email\nAda,a@example.edu\nGrace,", 3, "nothing under"), ("Lovelace,Ada\nHopper,Grace", 1, "which column"),
+    ("Name,Email\nAda,a@example.edu\nGrace,", 3, "nothing under"),
+    ("Lovelace,Ada\nHopper,Grace", 1, "which column"),
     ("Ada,a@example.edu,b@example.edu", 1, "which column"), ("ID\n1.23457E+11", 2, "rounded"),
     ("Kurs\na@example.edu\nb@example.edu", 1, "heading"), ("Ada,\nGrace,g@example.edu", 1, "no address"),
     ("Email,Name\na@example.edu,\"Ada\nb@example.edu,Bo", 2, "closing quote"), ("=cmd()", 1, "isn't an ID"),
+    ("Email\na@example.edu\nEmail\nTBD", 4, "isn't an address"),
   ])
   func `a roster never loses or invents a student`(text: String, line: Int, cause: String) {
-    let error = #expect(throws: Diagnostic.self) { try ClassList(parsing: text.split(separator: "\n").map(String.init)) }
+    let error = #expect(throws: Diagnostic.self) {
+      try ClassList(parsing: text.split(separator: "\n").map(String.init))
+    }
     #expect(error?.line == line && error?.message.contains(cause) == true)
   }
 }

@@ -13,7 +13,8 @@ import Testing
     """
 
   private static let respellings: [@Sendable (String) -> String] = [
-    { $0.replacing(/"(\w+)"/) { "“\($0.1)”" } }, { $0.replacing("\"", with: "'").replacing("null", with: "None") },
+    { $0.replacing(/"(\w+)"/) { "“\($0.1)”" } },
+    { $0.replacing("\"", with: "'").replacing("null", with: "None") },
     { $0.replacing(/\b[a-z]{2,7}\b/.wordBoundaryKind(.simple)) { $0.output.uppercased() } },
     { $0.replacing(" ", with: "\u{A0}") }, { $0.replacing("-", with: "−") }, { $0 + " // checked" },
   ]
@@ -50,13 +51,16 @@ import Testing
   }
 
   @Test func `a current Jepsen log is read`() throws {
-    let lines = ["0\t:invoke\t:write\t3", "0\t:ok\t:write\t3"].map { "INFO\t[jepsen worker 0] jepsen.print: \($0)\n" }
+    let lines = ["0\t:invoke\t:write\t3", "0\t:ok\t:write\t3"].map {
+      "INFO\t[jepsen worker 0] jepsen.print: \($0)\n"
+    }
     #expect(try HistoryText.read(lines.joined()).calls.map(\.input) == [.int(3)])
   }
 
   @Test(arguments: ["99999999999999999999N", "1/3"])
   func `a number that we can't hold matters only where we read it`(number: String) throws {
-    let skipped = "{:process :nemesis :type :info :value [\(number)]} {:process 0 :type :invoke :f :write :note \(number)"
+    let skipped =
+      "{:process :nemesis :type :info :value [\(number)]} {:process 0 :type :invoke :f :write :note \(number)"
     #expect(try HistoryText.read(skipped + " :value 1}").calls.count == 1)
     #expect(throws: Diagnostic.self) { try HistoryText.read(skipped + " :value [\(number)]}") }
   }
@@ -67,7 +71,8 @@ import Testing
     let firstEnd = try #require(calls[0].returned)
     #expect(calls.map(\.process) == [0, 1, 0] && calls[1].invoked < firstEnd && calls[2].invoked > firstEnd)
     let error = #expect(throws: Diagnostic.self) {
-      try HistoryText.read(results + "{:process 1 :type :invoke :f :txn :value []}", detectsTransactions: true)
+      try HistoryText.read(
+        results + "{:process 1 :type :invoke :f :txn :value []}", detectsTransactions: true)
     }
     #expect(error?.line == 1)
   }

@@ -34,7 +34,9 @@ import Testing
         == "f.txt:2:1: this line isn't valid UTF-8; save the file as plain text in UTF-8")
     let rule = "only printable characters are allowed"
     #expect(errorMessage("a\nb\u{1B}[2J") == "f.txt:2:2: found the character U+001B; \(rule)")
-    #expect(errorMessage("\0") == "f.txt:1:1: found the character U+0000; \(rule), so save the file as plain text in UTF-8")
+    #expect(
+      errorMessage("\0")
+        == "f.txt:1:1: found the character U+0000; \(rule), so save the file as plain text in UTF-8")
     #expect(errorMessage("ab\u{9B}") == "f.txt:1:3: found the character U+009B; \(rule)")
     #expect(errorMessage("ab\u{202E}") == "f.txt:1:3: found the character U+202E; \(rule)")
     #expect(errorMessage("ü\u{2066}") == "f.txt:1:2: found the character U+2066; \(rule)")
