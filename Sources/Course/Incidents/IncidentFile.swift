@@ -177,9 +177,11 @@ extension Incident {
     var random = Random(seed: seed, stream: "variables")
     var text = template
     for line in fences.filter({ $0.kind == "vary" }).flatMap(\.filledLines) {
-      let halves = line.text.split(separator: ":", maxSplits: 1)
-      let names = halves.first?.split(separator: " ") ?? []
-      let options = halves.dropFirst().flatMap { $0.split(separator: "|") }.map { $0.split(separator: " ") }
+      let halves = line.text.replacing(#/\s+#\s.*/#, with: "").split(separator: ":", maxSplits: 1)
+      let names = halves.first?.split(whereSeparator: \.isBlank) ?? []
+      let options = halves.dropFirst().flatMap { $0.split(separator: "|") }.map {
+        $0.split(whereSeparator: \.isBlank)
+      }
       guard !options.isEmpty, options.allSatisfy({ $0.count == names.count }) else {
         throw Diagnostic(
           line: line.number, column: 1, "give each name a value in each option, as in a b: 1 2 | 3 4")
@@ -201,19 +203,20 @@ extension Response {
       guard second >= moves.last?.second ?? 0 else {
         throw Diagnostic(line: line.number, column: 1, "list the moves in order of time")
       }
-      let id = words.drop { $0 == "then" }.joined(separator: " ")
+      let written = words.drop { $0.spells("then") }.joined(separator: " ")
+      let id = runbook.unknown(among: [written]).isEmpty ? written : written.plainName
       if runbook.unknown(among: [id]) == [id] {
         try require(id, among: runbook.all.map(\.id), line: line.number)
       }
-      if words[0] == "then" { prerequisites[id] = moves.last?.action }
+      if words[0].spells("then") { prerequisites[id] = moves.last?.action }
       moves.append(TimedAction(second: second, action: id))
     }
     let lists = section.fences.filter { $0.kind == "reasonable" }
     let others = lists.flatMap(\.filledLines)
-    for line in others { try require(line.text.trimmed, among: runbook.all.map(\.id), line: line.number) }
+    for line in others { try require(line.text.plainName, among: runbook.all.map(\.id), line: line.number) }
     self.init(
       title: section.title, moves: moves, prerequisites: prerequisites,
-      reasonableActions: lists.isEmpty ? nil : others.map(\.text.trimmed), explanation: section.text,
+      reasonableActions: lists.isEmpty ? nil : others.map(\.text.plainName), explanation: section.text,
       line: section.line)
   }
 }
@@ -231,14 +234,21 @@ extension FollowUp {
 
 /// Splits a line such as `-5s crash web1` into its seconds and at least one more word.
 func splitTime(from line: (number: Int, text: String), earliest: Int) throws(Diagnostic) -> (Int, [String]) {
-  let words = line.text.words.map(\.text)
-  guard words.count > 1, words[0].hasSuffix("s"), let second = Int(words[0].dropLast()),
-    (earliest...600).contains(second)
+  var words = line.text.words[...]
+  if words.first?.text.spells("at") == true { words.removeFirst() }
+  var time = plainSpelling(of: words.popFirst()?.text ?? "")
+  if time.last?.isNumber == true, let unit = words.first?.text, timeUnit(spelled: unit) != nil {
+    time += words.removeFirst().text
+  }
+  var reader = try? TokenReader(String(time.dropFirst(time.first == "-" || time.first == "+" ? 1 : 0)))
+  let length = (try? reader?.time())?.inMicroseconds
+  let second = Int((length ?? 0) / 1_000_000) * (time.first == "-" ? -1 : 1)
+  guard !words.isEmpty, length?.isMultiple(of: 1_000_000) == true, (earliest...600).contains(second)
   else {
     throw Diagnostic(
       line: line.number, column: 1, "write whole seconds from \(earliest)s to 600s, and then what happens")
   }
-  return (second, Array(words.dropFirst()))
+  return (second, words.map(\.text))
 }
 
 /// Throws an error that lists the choices, unless the word is one of them or `known` is nil.
@@ -256,7 +266,7 @@ extension ProseDocument {
     let words = (fields[key] ?? "").split { $0 == " " || $0 == "," }.map(String.init)
     guard !words.isEmpty else { throw Diagnostic(line: 1, column: 1, "the front matter has no \"\(key)\"") }
     let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
-    let index = lines.firstIndex { $0.hasPrefix(key + ":") } ?? 0
+    let index = lines.firstIndex { $0.hasKey(key) } ?? 0
     for word in words { try require(word, among: known, line: index + 1) }
     return words
   }
@@ -343,11 +353,12 @@ extension ProseDocument.Section {
 
 extension ProseDocument.Fence {
   var filledLines: [(number: Int, text: String)] {
-    lines.filter { !$0.text.allSatisfy(\.isWhitespace) && !$0.text.hasPrefix("#") }
+    lines.filter { !$0.text.isBlankOrComment }
   }
 
   fileprivate func condition(in scenario: Scenario) throws(Diagnostic) -> CheckedCondition {
-    let text = filledLines.map(\.text).joined(separator: " ")
+    let text = filledLines.map { removingComment(from: plainSpelling(of: $0.text, as: .expression)) }.joined(
+      separator: " ")
     let expression = try ConditionText.parse(text, at: SourceLocation(line + 1, 1))
     let scope = ConditionScope(scenario.system.schema, roster: scenario.roster)
     let condition = try ConditionCheck.check(expression, in: scope)

@@ -73,10 +73,13 @@ import Testing
 
   @Test func `the word limit applies to each page, but not to the recap`() {
     let fullPage = words(LessonLimits.maxWordsPerPage)
+    func longPages(_ text: String) -> [Int]? {
+      parse(text).lesson?.warnings.filter { $0.message.contains("words, and the limit") }.map(\.line)
+    }
     #expect(
-      parse("\(fullPage)\n## next · Next\n\(fullPage)\n## recap · Recap\n\(fullPage)\n\n\(fullPage)").problems
+      longPages("\(fullPage)\n## next · Next\n\(fullPage)\n## recap · Recap\n\(fullPage)\n\n\(fullPage)")
         == [])
-    #expect(parse("\(fullPage)\n\nmore").problems.map(\.line) == [14])
+    #expect(longPages("\(fullPage)\n\nmore") == [14])
   }
 
   @Test func `advice asks for a recap and for every concept to be mentioned`() throws {

@@ -90,7 +90,7 @@ extension ProseDocument.Section {
 extension TokenReader {
   /// Reads one of the names that the load has declared so far, and returns its index.
   fileprivate mutating func index(in names: [String]) throws(Diagnostic) -> Int {
-    if let index = names.firstIndex(where: { take(word: $0) }) { return index }
+    if let index = take(anyOf: names).flatMap(names.firstIndex) { return index }
     throw unexpected(
       names.isEmpty ? "a name that was declared earlier" : alternatives(names), suggesting: names)
   }
@@ -105,8 +105,10 @@ extension TokenReader {
   {
     let expected =
       "a number from \(quantityText(range.lowerBound))\(unit) to \(quantityText(range.upperBound))\(unit)"
+    joinUnit()
     let token = try unquotedToken(expected)
-    guard token.text.hasSuffix(unit), let number = Estimate.number(String(token.text.dropLast(unit.count))),
+    guard token.text.lowercased().hasSuffix(unit),
+      let number = Estimate.number(String(token.text.dropLast(unit.count))),
       range.contains(number)
     else { throw unexpected(expected, at: token) }
     return number
@@ -175,6 +177,7 @@ extension Round {
     repeat {
       try statement.expect(word: "key")
       let key = try statement.unquotedToken("a column").text
+      statement.joinUnit()
       let hasSkew = statement.peek?.text.hasSuffix("%") == true
       keys.append(.init(name: key, skew: hasSkew ? try statement.number(in: 0...100, unit: "%") / 100 : 0))
     } while !statement.isAtEnd
@@ -244,7 +247,7 @@ extension Round {
   }
 
   private func fact(_ name: String, line: Int) throws(Diagnostic) -> Double {
-    if let value = facts[name] { return value }
+    if let value = facts[name] ?? facts[name.lowercased()] { return value }
     throw Diagnostic(
       line: line, column: 1, "expected \(alternatives(facts.keys.sorted())), not \(quotedForMessage(name))")
   }

@@ -26,12 +26,14 @@ public func quotedText(_ text: String) -> String {
 /// Splits a line into tokens.
 ///
 /// Spaces and tabs separate tokens, `|` is always its own token, and `"..."` is a string. `#` starts a
-/// comment, except inside a string or a message name such as `reply#1`.
+/// comment, except inside a string or a message name such as `reply#1`. Typed text is first given its
+/// `plainSpelling`.
 struct Lexer {
   /// The maximum length of a line, in bytes.
   static let maxLineBytes = 65_536
 
   private let line: Int
+  private let isStored: Bool
   private var column: Int
   private var rest: Substring
   private(set) var tokens: [Token] = []
@@ -42,22 +44,23 @@ struct Lexer {
   /// Tokenizes `text`, which starts at the given line and column of its source.
   ///
   /// - Throws: A `Diagnostic` for a forbidden character, a malformed string, or a line longer than 64 KiB.
-  init(_ text: String, line: Int, column: Int) throws(Diagnostic) {
+  init(_ text: String, line: Int, column: Int, isStored: Bool) throws(Diagnostic) {
     self.line = line
+    self.isStored = isStored
     self.column = column
     endColumn = column
-    rest = text[...]
     let byteCount = text.utf8.count
     guard byteCount <= Lexer.maxLineBytes else {
       throw Diagnostic(
         line: line, column: column, "the line has \(byteCount) bytes; the limit is \(Lexer.maxLineBytes)")
     }
+    rest = (isStored ? text : plainSpelling(of: text))[...]
     while try readToken() {}
   }
 
   /// Reads the next token. Returns false at the end of the line or the start of a comment.
   private mutating func readToken() throws(Diagnostic) -> Bool {
-    while let first = rest.first, first == " " || first == "\t" { advance() }
+    while let first = rest.first, first.isBlank { advance() }
     guard let first = rest.first, first != "#" else { return false }
     switch first {
     case "|":
@@ -78,13 +81,13 @@ struct Lexer {
   private mutating func readUnquoted() throws(Diagnostic) {
     let startColumn = column
     let startIndex = rest.startIndex
-    while let next = rest.first, !" \t|".contains(next) {
+    while let next = rest.first, !next.isBlank, next != "|" {
       if next == "#", !hashContinuesName(after: rest.base[startIndex..<rest.startIndex]) { break }
       guard next != "\"" else {
         throw diagnostic(
           "expected a space before the opening quote", found: rest.base[startIndex..<rest.startIndex])
       }
-      guard let byte = next.asciiValue, (0x21...0x7E).contains(byte) else {
+      guard isAllowedUnquoted(next) else {
         throw invalidCharacterDiagnostic(
           next, "unquoted words can only use a-z, A-Z, 0-9 and punctuation; put it in quotes")
       }
@@ -92,6 +95,13 @@ struct Lexer {
     }
     tokens.append(
       Token(kind: .unquoted, text: String(rest.base[startIndex..<rest.startIndex]), column: startColumn))
+  }
+
+  private func isAllowedUnquoted(_ character: Character) -> Bool {
+    if let byte = character.asciiValue { return (0x21...0x7E).contains(byte) }
+    // An accent without a letter would fuse with a quote when the word is written back.
+    return !isStored && !character.unicodeScalars.contains(where: isForbiddenInText)
+      && "\"\(character)\"".count == 3 && !"\"\\ ".utf8.contains(where: character.utf8.contains)
   }
 
   /// Returns whether the upcoming `#` joins a name to a number, rather than starting a comment.
@@ -107,7 +117,7 @@ struct Lexer {
     while let next = rest.first {
       if next == "\"" {
         advance()
-        if let following = rest.first, !" \t|#".contains(following) {
+        if let following = rest.first, !following.isBlank, following != "|", following != "#" {
           throw diagnostic("expected a space after the closing quote", found: rest.prefix(1))
         }
         tokens.append(Token(kind: .quoted, text: text, column: startColumn))
