@@ -11,6 +11,16 @@ import Testing
     #expect(result.outputLines.map { $0.prefix { $0 != " " } }.contains("heartbeat-failover"))
   }
 
+  @Test func `inspect gives a setting the range that a run accepts`() throws {
+    let program = try Program()
+    let output = try program.run("inspect", "web-tiers").output
+    let most = try #require(output.firstMatch(of: #/  web = .*\(1 to (\d+)/#).flatMap { Int($0.1) })
+    let statuses = try [most, most + 1].map {
+      try program.run("run", "web-tiers", "--set", "web=\($0)", "--until", "10ms").exitCode
+    }
+    #expect(statuses == [0, 64])
+  }
+
   @Test func `inspect says when each guarantee holds`() throws {
     let output = try Program().run("inspect", "token-ring").output
     #expect(output.contains("Guarantees, at all times\n  at most one station holds the token\n"))
