@@ -15,6 +15,7 @@ struct Netsplit: ParsableCommand {
       \(Overview.wayIn)
 
         netsplit learn cap-theorem   Take a lesson.
+        netsplit continue            Go back to whatever you were doing last.
         netsplit play raft           Crash nodes, and partition the network.
         netsplit replay              Watch what you did.
         netsplit ask what is paxos   Look something up.

@@ -88,7 +88,11 @@ struct CourseExport: ParsableArguments {
     var tests: [String: TrackTest] = [:]
     for track in library.outline.tracks { tests[track.name] = try library.test(of: track) }
     let examples = try library.examples.map { try SiteExample($0, systems: library.systems) }
-    let manuals = try manuals(in: library).map { Manual(name: $0, parsing: try LessonLibrary.text(at: $1)) }
+    let manuals = try manuals(in: library).map { name, path in
+      Manual(name: name, parsing: try LessonLibrary.text(at: path)) { picture in
+        try? LessonLibrary.text(at: String(path.dropLast("\(name).md".count)) + picture)
+      }
+    }
     let site = CourseSite(
       lessons: headers, challenges: library.challenges, examples: examples, manuals: manuals,
       outline: library.outline, tests: tests, projectURL: projectURL)

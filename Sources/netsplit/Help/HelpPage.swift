@@ -11,13 +11,22 @@ enum HelpPage {
     ([manual.title.uppercased()] + manual.blocks.flatMap { [""] + lines(of: $0) }).joined(separator: "\n")
   }
 
+  /// Every topic and its summary.
+  static var index: String {
+    let sections = Manual.sections.flatMap { title, names in
+      ["", title.uppercased(), ""] + table(names.compactMap(Manual.named).map { ($0.name, $0.summary) })
+    }
+    let opening = "Read a topic with `netsplit help TOPIC`, or search them all with `netsplit ask`."
+    return ([opening] + sections).joined(separator: "\n")
+  }
+
   /// Lays out names and their descriptions. A long name gets a line of its own.
   static func table(_ entries: [(name: String, summary: String)]) -> [String] {
     let nameWidth = entries.map(\.name.count).filter { $0 <= maxNameWidth }.max() ?? 2
     return entries.flatMap { name, summary in
       // In a subcommand's help, ArgumentParser would wrap a full line again.
       var rows = wrapped(summary, width: width - 1, indent: nameWidth + 4)
-      guard name.count <= nameWidth else { return ["  " + name] + rows }
+      guard name.count <= nameWidth else { return wrapped(name, width: width - 1, indent: 2) + rows }
       rows[0] = "  " + name.padded(to: nameWidth + 2) + rows[0].dropFirst(nameWidth + 4)
       return rows
     }
@@ -30,8 +39,10 @@ enum HelpPage {
     case .paragraph(let text): wrapped(Manual.replacingLinks(in: text), width: width)
     case .list(let items): items.flatMap(listItem)
     case .code(let lines, _): lines.map { $0.isEmpty ? "" : "  " + $0 }
+    case .picture(let description, _, _): wrapped("[Picture: \(description)]", width: width)
     case .table(_, let rows) where rows.allSatisfy { $0.count == 2 }:
-      table(rows.map { (withoutBackticks($0[0]), Manual.replacingLinks(in: $0[1])) })
+      table(
+        rows.map { (withoutBackticks(Manual.replacingLinks(in: $0[0])), Manual.replacingLinks(in: $0[1])) })
     case .table(_, let rows): Array(rows.map(stacked).joined(separator: [""]))
     }
   }

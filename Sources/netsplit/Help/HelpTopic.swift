@@ -12,6 +12,8 @@ enum HelpTopic {
     guard arguments.count == 2, arguments[0] == "help", !arguments[1].hasPrefix("-") else { return nil }
     let name = arguments[1]
     if let manual = Manual.named(name) { return manual }
+    // The overview lists `continue`, though it's only a way to start `learn`.
+    if ResumeWord(name) == .lastRun { return Manual.named("learning") }
     guard name != "help", Netsplit.subcommand(named: name) == nil else { return nil }
     let similar = closestMatch(to: name, among: Manual.names + Netsplit.subcommandNames)
     throw ExitStatus.usage.error(

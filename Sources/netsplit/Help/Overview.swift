@@ -1,6 +1,5 @@
 import ArgumentParser
 import Engine
-import Lessons
 import TextLayout
 
 /// What `netsplit --help` prints: the commands that a learner needs, on one 80x24 screen.
@@ -25,14 +24,17 @@ enum Overview {
   ]
 
   static let wayIn = "Run netsplit by itself to start the course, and press ? to see what you can do."
-  static let topics = "`netsplit help TOPIC` has \(Manual.names.joined(separator: ", "))."
+  static let topics: String =
+    "`netsplit help topics` is the manual's index, with pages such as `netsplit help keys` and "
+    + "`netsplit help troubleshooting`."
 
-  /// Returns the overview or the list of every command, if that's what a command line asks for.
+  /// Returns the overview, or the list of every command or topic, if that's what a command line asks for.
   static func requested(by arguments: [String]) -> String? {
     guard let first = arguments.first, ["help", "--help", "-h"].contains(first) else { return nil }
     return switch arguments.dropFirst().joined(separator: " ") {
     case "": text
     case "--all", "-a", "all": Netsplit.helpMessage()
+    case "topics", "index", "manual": HelpPage.index
     default: nil
     }
   }

@@ -34,7 +34,7 @@ struct UnknownCommand {
     "theme color colors no-color": Suggestion("help terminals", "Choose colors and symbols"),
     "shortcuts keybindings controls hint quit exit": Suggestion("help keys", "See the keys"),
     "completion completions": Suggestion("--generate-completion-script bash", "Also zsh or fish"),
-    "man manual docs usage about h ?": overview,
+    "man manual docs": Suggestion("help topics", "List the manual's pages"), "usage about h ?": overview,
   ]
 
   /// Verbs that leave it to the next word to say what's wanted, as in `list systems`.

@@ -132,7 +132,7 @@ struct NemesisArguments: ParsableArguments {
 struct RaftArguments: ParsableArguments {
   @Flag(help: "For lin-kv: check the nodes' state reports against Raft's rules, and allow no services.")
   var raft = false
-  @Option(help: "Faults that aim at Raft's rules, separated by commas. See `netsplit help nodes`.")
+  @Option(help: "Faults that aim at Raft's rules, separated by commas. See `netsplit help raft-nodes`.")
   var schedule: String?
 
   var words: [String] { (raft ? ["--raft"] : []) + optionWords(["--schedule": schedule]) }

@@ -28,7 +28,7 @@ struct LabRunner: Sendable {
     }
     let alternative =
       "If each student already has a container of their own, as on Gradescope, add --no-sandbox. "
-      + "`netsplit help teaching` says what you'd risk."
+      + "`netsplit help grading-labs` says what you'd risk."
     guard sandbox != nil || !isSandboxed else {
       throw ExitStatus.cannotOpen.error(
         "students' programs run in a sandbox, which needs Linux and bubblewrap, but there's no bwrap in "

@@ -226,6 +226,16 @@ import Testing
     #expect(links == (isOnGitHub ? ["https://github.com/a/b/blob/HEAD/lessons/README.md"] : []))
   }
 
+  @Test func `a manual's picture is published with it, or else described`() throws {
+    let text = "# A\n\n![A \"ring\"](pictures/ring.svg)\n\n![A queue](pictures/gone.svg)"
+    let manual = Manual(name: "a", parsing: text) { $0 == "pictures/ring.svg" ? "<svg/>" : nil }
+    let files = CourseSite(lessons: [], manuals: [manual]).files(with: [])
+    #expect(files.filter { $0.path.hasSuffix(".svg") }.map(\.path) == ["manual/pictures/ring.svg"])
+    let page = try #require(files.first { $0.path == "manual/a.html" }).text
+    #expect(page.contains("src=\"pictures/ring.svg\" alt=\"A &quot;ring&quot;\""))
+    #expect(page.contains("<p>A queue</p>") && !page.contains("gone.svg"))
+  }
+
   @Test func `the same lesson gives the same bytes`() throws {
     #expect(try files(of: sampleLesson()) == files(of: sampleLesson()))
   }

@@ -101,7 +101,7 @@ class SiteTests(BrowserTest):
 
     def test_no_page_scrolls_sideways(self):
         pages = sorted(SITE.rglob("*.html"))
-        self.assertEqual(len(pages), 12 + len(list(BUILT_IN.glob("manual/*.md"))))
+        self.assertEqual(len(pages), 12 + len(list(BUILT_IN.glob("manual/[a-z]*.md"))))
         for page in pages:
             for width in [375, 1280]:
                 with self.subTest(page=page.name, width=width):

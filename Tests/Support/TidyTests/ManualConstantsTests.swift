@@ -6,14 +6,19 @@ import Testing
 @Suite struct ManualConstantsTests {
   /// For each manual, a constant as `File.name`, and the phrase that has its value in place of `#`.
   private static let quotations = [
-    "commands": ["FreePlayScenario.maxOffsetMilliseconds": "1 to # ms"],
-    "files": ["ExitStatus.cannotOpen": "exits with status #.", "Truncation.maxOutputBytes": "up to # MiB"],
-    "histories": ["ExitStatus.checkFailed": "is # for not ok", "ExitStatus.unknown": "and # for unknown"],
+    "files": ["ExitStatus.cannotOpen": "exits with status #."],
+    "grading-labs": [
+      "Assignment.header": "```text\n#\n", "LabWorker.maxGigabytes": "get # GB of memory",
+      "LabWorker.maxTasks": ", # processes", "LabWorkerProcess.maxMinutesPerStep": "and # minutes per stage",
+      "Sandbox.maxDiskGigabytes": ", # GB of disk",
+    ],
+    "histories": ["ExitStatus.checkFailed": "not ok (#)", "ExitStatus.unknown": "unknown (#)"],
     "hosting": [
-      "Caddyfile.screenReaderQuery": "`/?#`, or add `&#`", "HostedSeat.maxFileMegabytes": "can have # MB",
-      "HostingLog.maxKilobytes": "reaches # KB", "StudentTerminal.maxConnections": "than # connections",
+      "Caddyfile.screenReaderQuery": "`/?#`, or add `&#`", "HostingLog.maxKilobytes": "reaches # KB",
+      "StudentTerminal.maxConnections": "than # connections",
       "StudentTerminal.maxMegabytes": "needs more than # MB",
     ],
+    "labs": ["TestPlan.quietPeriod": "get # s of quiet", "TrialShrinker.maxRuns": "up to # runs"],
     "limits": [
       "TextFile.maxBytes": "text file | # MiB", "TypedFile.maxLineBytes": "# bytes in a line",
       "TimedLineParser.maxNodes": "| # nodes", "TimedLineParser.maxClients": ", # clients",
@@ -36,17 +41,15 @@ import Testing
       "Submission.maxItemCount": "# items", "LabWorker.maxGigabytes": "lab | # GB",
       "LabWorker.maxTasks": "# processes and", "HostedSeat.maxFileMegabytes": "# MB in a file",
     ],
-    "nodes": ["TestPlan.quietPeriod": "get # s of quiet", "TrialShrinker.maxRuns": "up to # runs"],
-    "replay": ["RunNote.maxLength": "up to # characters"],
+    "on-call": ["Shift.timeLimit": "have # simulated seconds"],
+    "plain": ["ExitStatus.noTerminal": "with status # if", "PlainText.comfortableWidth": "most # columns"],
+    "playing": ["FreePlayScenario.maxOffsetMilliseconds": "1 to # ms"],
+    "presenting": ["RunNote.maxLength": "up to # characters"],
+    "replay": ["Truncation.maxOutputBytes": "Up to # MiB"],
     "scenarios": ["LessonLimits.maxPauseMessageLength": "up to # characters"],
     "teaching": [
-      "Assignment.defaultPoints": "is # points", "Assignment.header": "echo '#\n",
-      "GradingWorker.maxGigabytes": "exceeds # GB", "LabWorker.maxGigabytes": "get # GB of memory",
-      "LabWorker.maxTasks": ", # processes", "LabWorkerProcess.maxMinutesPerStep": "and # minutes per stage",
-      "Sandbox.maxDiskGigabytes": ", # GB of disk",
-    ],
-    "terminals": [
-      "ExitStatus.noTerminal": "with status # if", "PlainText.comfortableWidth": "most # columns",
+      "Assignment.defaultPoints": "is # points", "Assignment.header": "```text\n#\n",
+      "GradingWorker.maxGigabytes": "exceeds # GB",
     ],
   ]
 

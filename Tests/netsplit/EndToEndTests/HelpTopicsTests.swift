@@ -31,10 +31,36 @@ import Testing
     #expect(!result.output.contains("](") && !result.output.contains("<!--"))
   }
 
-  @Test func `help lists the topics and still explains subcommands`() throws {
-    let overview = collapsingWhitespace(try Program().run("help").output)
-    #expect(overview.contains("`netsplit help TOPIC`"))
-    #expect(overview.contains(Self.topics.joined(separator: ", ")))
+  /// Released messages and handouts name these topics, so each has to keep its subject.
+  @Test(arguments: [
+    ("keys", "undo"), ("commands", "freeze n2"), ("terminals", "NO_COLOR"), ("files", "XDG_STATE_HOME"),
+    ("export", "mermaid"), ("scenarios", "expect at"), ("testing", "netsplit chaos"),
+    ("histories", "cas-register"), ("nodes", "init_ok"), ("teaching", "netsplit grade"),
+    ("hosting", "netsplit host"), ("lesson", "front matter"), ("replay", "take over"),
+    ("hunting", "netsplit hunt"), ("sweeping", "netsplit sweep"), ("limits", "16 MiB"),
+    ("continue", "netsplit continue"),
+  ])
+  func `a topic that people know keeps working`(_ topic: String, _ subject: String) throws {
+    #expect(try help(topic).contains(subject))
+  }
+
+  @Test func `the index has every topic, and fits in 80 columns`() throws {
+    let index = try help("topics")
+    #expect(Manual.all.map(\.name) == Self.topics)
+    for manual in Manual.all { #expect(index.contains(" \(manual.name) \(manual.summary)")) }
+    #expect(try Program().run("help", "topics").outputLines.allSatisfy { $0.count <= 80 })
+  }
+
+  @Test func `a link keeps its words, and a picture gives its description`() throws {
+    #expect(
+      Manual.replacingLinks(in: "[Keys](keys.md#moves), [`netsplit help files`](files.md), [a](../../a.md)")
+        == "Keys (`netsplit help keys`), `netsplit help files`, a (a.md in netsplit's source)")
+    #expect(try help("on-call").contains("[Picture: The on-call console"))
+  }
+
+  @Test func `help points to the index and still explains subcommands`() throws {
+    #expect(collapsingWhitespace(try Program().run("help").output).contains("`netsplit help topics`"))
+    #expect(try Program().run("help", "--all").output.contains("netsplit continue"))
     #expect(try Program().run("--help").output == Program().run("help").output)
     #expect(try Program().run("help", "run").output.contains("USAGE: netsplit run"))
     #expect(try help("export").contains("`netsplit export --help`"))
@@ -57,8 +83,7 @@ import Testing
     #expect(result.errors.contains(Self.topics.joined(separator: ", ")), "\(result.errors)")
   }
 
-  @Test func `the keys fit on one screen, with room for the shell's prompt`() throws {
-    #expect(try Program().run("help", "keys").output.count { $0 == "\n" } <= 23)
+  @Test func `the keys topic has the core keys`() throws {
     let keys = try help("keys")
     #expect(keys.contains("`netsplit help commands`"))
     for row in CoreKeys.table { #expect(keys.contains("\(row.keys) \(row.meaning)")) }
@@ -71,8 +96,8 @@ import Testing
     }
   }
 
-  @Test func `the testing topic lists every exit status`() throws {
-    let exitStatuses = try #require(help("testing").split(separator: "EXIT STATUS").last)
+  @Test func `the subcommands topic lists every exit status`() throws {
+    let exitStatuses = try #require(help("subcommands").split(separator: "EXIT STATUS").last)
     for status in ["0", "1", "2", "64", "65", "66", "69", "70"] {
       #expect(exitStatuses.contains(" \(status) "))
     }

@@ -7,8 +7,9 @@ import PackagePlugin
 /// added or removed.
 @main
 struct EmbedLessons: BuildToolPlugin {
-  /// Markdown, examples and the labs' starters. The Swift ones end in `.txt`, or SwiftPM would compile them.
-  private static let extensions = ["md", "scenario", "go", "js", "py", "txt"]
+  /// Markdown, the manual's pictures, examples and the labs' starters. The Swift starters end in `.txt`, or
+  /// SwiftPM would compile them.
+  private static let extensions = ["md", "svg", "scenario", "go", "js", "py", "txt"]
 
   func createBuildCommands(context: PluginContext, target: Target) async throws -> [Command] {
     guard let target = target.sourceModule else { return [] }

@@ -15,16 +15,32 @@ package struct Manual: Sendable {
     case list([String])
     case table(header: [String], rows: [[String]])
     case code([String], language: String)
+    /// An SVG file in the `pictures` folder. Its description stands in wherever it can't be shown.
+    case picture(description: String, path: String, svg: String?)
   }
 
   /// The manuals' folder within the lessons folder.
   package static let folder = "manual"
 
-  /// The names of the manuals, in reading order.
-  package static let names = [
-    "keys", "commands", "terminals", "files", "replay", "scenarios", "export", "hunting", "sweeping",
-    "testing", "histories", "nodes", "teaching", "hosting", "lesson", "limits",
+  /// The sections of the index, with the names of their manuals in reading order.
+  package static let sections: [(title: String, names: [String])] = [
+    (
+      "Learning",
+      [
+        "learning", "playing", "keys", "commands", "stories", "replay", "presenting", "export", "on-call",
+        "interviews",
+      ]
+    ),
+    ("Experimenting", ["hunting", "sweeping", "scenarios", "testing", "histories"]),
+    ("Writing your own nodes", ["labs", "nodes", "raft-nodes", "isolation"]),
+    ("Teaching", ["teaching", "grading-labs", "hosting", "lesson"]),
+    (
+      "Setting up",
+      ["installing", "upgrading", "troubleshooting", "files", "terminals", "plain", "subcommands", "limits"]
+    ),
   ]
+
+  package static let names: [String] = sections.flatMap(\.names)
 
   package static let all = names.compactMap(named)
 
@@ -38,11 +54,15 @@ package struct Manual: Sendable {
 
   /// Returns a built-in manual, or nil if none has this name.
   package static func named(_ name: String) -> Manual? {
-    LessonTexts.text(at: "\(folder)/\(name).md").map { Manual(name: name, parsing: $0) }
+    LessonTexts.text(at: "\(folder)/\(name).md").map { text in
+      Manual(name: name, parsing: text) { LessonTexts.text(at: "\(folder)/\($0)") }
+    }
   }
 
   /// Parses a manual. Markdown that `Block` has no case for becomes a paragraph.
-  package init(name: String, parsing text: String) {
+  ///
+  /// - Parameter readPicture: Returns the file at a path that's relative to the manual, if there is one.
+  package init(name: String, parsing text: String, readPicture: (String) -> String? = { _ in nil }) {
     self.name = name
     var lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)[...]
     while let line = lines.popFirst() {
@@ -50,19 +70,30 @@ package struct Manual: Sendable {
         title = line.dropFirst().trimmed
       } else if line.hasPrefix("<!-- summary:") {
         summary = line.trimmingPrefix("<!-- summary:").dropLast("-->".count).trimmed
+      } else if line.hasPrefix("!["),
+        let picture = line.wholeMatch(of: #/!\[(.+)\]\((pictures/[a-z0-9-]+\.svg)\)/#)
+      {
+        let path = String(picture.2)
+        blocks.append(.picture(description: String(picture.1), path: path, svg: readPicture(path)))
       } else if !line.isEmpty, !line.hasPrefix("<!--") {
         blocks.append(Self.block(startingWith: line, consuming: &lines))
       }
     }
   }
 
-  /// Replaces a link to a manual with the command that prints it. Any other link says where it leads.
+  /// Replaces each link with its text and where it leads, which for a manual is the command that prints it.
   package static func replacingLinks(in text: String) -> String {
     guard text.contains("](") else { return text }
     return text.replacing(#/\[([^\[\]]+)\]\(([^)#]*)[^)]*\)/#) { link -> String in
       let target = link.2
-      if let name = names.first(where: { $0 + ".md" == target }) { return "`netsplit help \(name)`" }
-      if target.hasPrefix("../") { return "\(link.1) (lessons/\(target.dropFirst(3)) in netsplit's source)" }
+      if let name = names.first(where: { $0 + ".md" == target }) {
+        let command = "`netsplit help \(name)`"
+        return link.1 == command ? command : "\(link.1) (\(command))"
+      }
+      if target.hasPrefix("../") {
+        let path = target.hasPrefix("../../") ? String(target.dropFirst(6)) : "lessons/\(target.dropFirst(3))"
+        return "\(link.1) (\(path) in netsplit's source)"
+      }
       return target.isEmpty ? String(link.1) : "\(link.1) (\(target))"
     }
   }

@@ -145,6 +145,7 @@ package struct PassageList: Sendable {
       case .list(let items): items.map { [.item(Manual.replacingLinks(in: $0))] }
       case .table(_, let rows): rows.map { [.item(Manual.replacingLinks(in: $0.joined(separator: ": ")))] }
       case .code(let lines, _): [lines.map { $0.isEmpty ? .text("") : .code($0) }]
+      case .picture: []
       }
     }
     add(paragraphs, at: .manual(name: manual.name), title: manual.title)

@@ -86,7 +86,8 @@ package struct CourseSite: Sendable {
         path: SiteSearch.indexPath, text: SiteSearch.index(of: search, pages: titledPages, path: link(to:))),
       File(path: "player.css", text: WebPlayer.styleSheet), File(path: "player.js", text: WebPlayer.script),
     ]
-    return documents.map(file) + resources + examples.map(\.download) + pages.map(\.file)
+    let downloads: [File] = manuals.pictures + examples.map(\.download)
+    return documents.map(file) + resources + downloads + pages.map(\.file)
   }
 
   /// Returns the page of a lesson or a challenge.
@@ -173,7 +174,7 @@ package struct CourseSite: Sendable {
     var sections: [(title: String, path: String)] = []
     if !challenges.isEmpty { sections.append(("Challenges", "challenges.html")) }
     if !examples.isEmpty { sections.append(("Examples", SiteExample.indexPath)) }
-    if !manuals.all.isEmpty { sections.append(("Manuals", SiteManuals.indexPath)) }
+    if !manuals.all.isEmpty { sections.append(("Manual", SiteManuals.indexPath)) }
     return File(path: page.path, text: page.document(sections: sections).source)
   }
 

@@ -18,10 +18,30 @@ struct SiteManuals: Sendable {
   /// The list of manuals, and a page for each.
   var pages: [SitePage] {
     guard !all.isEmpty else { return [] }
-    let index = SitePage(
-      path: Self.indexPath, title: "Manuals", summary: "How to use netsplit, test with it and teach with it.",
-      listing: all.map { CourseIndex.item($0.title, summary: $0.summary, at: Self.path(of: $0)) })
+    let summary = "How to use netsplit, test with it and teach with it."
+    let sections = Manual.sections.compactMap { title, names -> HTML? in
+      let items = all.filter { names.contains($0.name) }.map {
+        CourseIndex.item($0.title, summary: $0.summary, at: Self.path(of: $0))
+      }
+      guard !items.isEmpty else { return nil }
+      return "<section class=\"chapter\">\n<h2>\(title)</h2>\n\(CourseIndex.list(items))\n</section>"
+    }
+    let content: HTML = """
+      <header class="title"><h1>Manual</h1><p class="subtitle">\(summary)</p></header>
+      \(sections)
+      """
+    let index = SitePage(path: Self.indexPath, title: "Manual", summary: summary, content: content)
     return [index] + all.map(page(of:))
+  }
+
+  /// The pictures that the pages show.
+  var pictures: [CourseSite.File] {
+    var files: [CourseSite.File] = []
+    for case .picture(_, let path, let svg?) in all.flatMap(\.blocks) {
+      let file = CourseSite.File(path: "manual/\(path)", text: svg)
+      if !files.contains(where: { $0.path == file.path }) { files.append(file) }
+    }
+    return files
   }
 
   /// Returns the link to a section, or to the top if there's no such heading. It's nil without the manual.
@@ -82,6 +102,9 @@ struct SiteManuals: Sendable {
     case .paragraph(let text): return "<p>\(inline(text))</p>"
     case .list(let items): return "<ul>\n\(items.map { "<li>\(inline($0))</li>" as HTML })\n</ul>"
     case .code(let lines, _): return "<pre tabindex=\"0\"><code>\(lines.joined(separator: "\n"))</code></pre>"
+    case .picture(let description, _, svg: nil): return "<p>\(description)</p>"
+    case .picture(let description, let path, _):
+      return "<img class=\"screen\" src=\"\(path)\" alt=\"\(description)\">"
     case .table(let header, let rows):
       let head: HTML = "<tr>\(header.map { "<th>\(inline($0))</th>" as HTML })</tr>"
       let body = rows.map { row -> HTML in "<tr>\(row.map { "<td>\(inline($0))</td>" as HTML })</tr>" }

@@ -13,7 +13,7 @@ import Testing
 @testable import Panels
 @testable import Stage
 
-/// The command table is consistent, and agrees with the README, the help and the lessons.
+/// The command table is consistent, and agrees with the manual, the help and the lessons.
 @Suite struct KeyTableTests {
   @Test func `no two rows share a key for the same panel`() {
     let panels: [PanelID?] = [nil] + PanelID.allCases
@@ -107,19 +107,16 @@ import Testing
     PanelID.allCases.contains { CommandTable.binding(for: key, in: $0) != nil } || Key.moveKeys.contains(key)
   }
 
-  @Test func `every key in the README is in the table`() throws {
-    let text = try String(contentsOf: projectRoot.appending(path: "README.md"), encoding: .utf8)
-    let rows = text.split(separator: "\n").drop { !$0.hasPrefix("| keys ") }.dropFirst(2)
-      .prefix { $0.hasPrefix("|") }
-    let keyNames = rows.flatMap { row -> [String] in
-      let cell = row.split(separator: "|")[0]
-      return cell.matches(of: #/`([^`]+)`/#).map { String($0.output.1) }
+  @Test func `the manual's tables have every key of a run, and no others`() throws {
+    let text = try String(contentsOf: projectRoot.appending(path: "lessons/manual/keys.md"), encoding: .utf8)
+    let keys = try text.split(separator: "\n").filter { $0.hasPrefix("| `") }.flatMap { row in
+      try row.split(separator: "|")[0].matches(of: #/`([^`]+)`/#).map {
+        try #require(Key(String($0.output.1)), "keys.md names the key \($0.output.1)")
+      }
     }
-    #expect(keyNames.count >= 10)
-    for name in keyNames {
-      let key = try #require(Key(name), "README names the key \(name)")
-      #expect(Self.isInUse(key), "README names the key \(name)")
-    }
+    #expect(keys.filter { !Self.isInUse($0) } == [])
+    let bound = CommandTable.bindings.filter { $0.panel == nil }.compactMap(\.keys.first)
+    #expect((bound + Array(Key.moveKeys)).filter { $0.digit == nil && !keys.contains($0) } == [])
   }
 
   @Test func `every core key is bound, and no panel gives it or a move's letter a second meaning`() {

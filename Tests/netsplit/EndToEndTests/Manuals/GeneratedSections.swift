@@ -25,6 +25,23 @@ enum GeneratedSections {
     $0.merge($1) { first, _ in first }
   }
 
+  /// The page that GitHub shows for the folder. It isn't a topic, since `netsplit help` has its own index.
+  static var index: String {
+    let opening = """
+      # The manual
+
+      <!-- ManualFilesTests generates this file from the pages' summaries. -->
+
+      These pages are also built in. `netsplit help topics` lists them, `netsplit help keys` prints \
+      [keys.md](keys.md), and `netsplit ask how do I rewind` searches them.
+      """
+    let sections = Manual.sections.map { title, names in
+      let rows: Rows = names.compactMap(Manual.named).map { ["[\($0.title)](\($0.name).md)", $0.summary] }
+      return "## \(title)\n\n" + table(["Page", "What it covers"], rows)
+    }
+    return ([opening] + sections).joined(separator: "\n\n") + "\n"
+  }
+
   /// Returns the names of the sections that a manual has markers for.
   static func names(in text: String) -> [String] { text.split(separator: "\n").compactMap(name) }
 
@@ -79,9 +96,22 @@ enum GeneratedSections {
     return [
       "saved files": table(["Name", "Contents"], rows(\UserFiles.StateItem.summary)),
       "formats": table(["Format", "What you get"], rows(\ExportFormat.summary)),
+      "subcommands": subcommands,
       "exit statuses": table(["Status", "Meaning"], statuses),
       "isolation levels": list(IsolationLevel.allCases.map { code($0.rawValue) }),
     ]
+  }
+
+  /// A table for each group in `netsplit help --all`.
+  private static var subcommands: String {
+    let help = ((try? Program().run("help", "--all").output) ?? "").replacing(#/\n {10,}/#, with: " ")
+    return help.matches(of: #/([A-Z]+) SUBCOMMANDS:\n((?:  .+\n)+)/#).map { group in
+      let rows: Rows = group.2.matches(of: #/(?m)^  ([a-z-]+)(?: \(default\))? +(.+)$/#).map {
+        [code($0.1), String($0.2)]
+      }
+      return "## \(group.1.prefix(1))\(group.1.dropFirst().lowercased())\n\n"
+        + table(["Subcommand", "What it does"], rows)
+    }.joined(separator: "\n\n")
   }
 
   private static var nodes: [String: String] {

@@ -27,13 +27,30 @@ import Testing
 
   @Test func `every file is a topic, with a title, a summary and complete tables`() throws {
     let files = try FileManager.default.contentsOfDirectory(atPath: "\(Program.lessonsFolder)/manual")
-    #expect(Set(files.filter { $0.hasSuffix(".md") }) == Set(Manual.all.map { $0.name + ".md" }))
+    #expect(
+      Set(files.filter { $0.hasSuffix(".md") }) == Set(Manual.all.map { $0.name + ".md" } + ["README.md"]))
     for manual in Manual.all {
       #expect(!manual.title.isEmpty && !manual.summary.isEmpty, "\(manual.name)")
       for case .table(let header, let rows) in manual.blocks {
         #expect(rows.filter { $0.count != header.count } == [], "\(manual.name)")
       }
     }
+  }
+
+  @Test func `the folder's index is up to date`() throws {
+    try GoldenFile(inProject: "\(Self.folder)/README.md").check(
+      GeneratedSections.index, hint: "UPDATE_GOLDEN=1 swift test --filter ManualFilesTests")
+  }
+
+  @Test func `every picture is built in, and is on a page`() throws {
+    var shown: Set<String> = []
+    for case .picture(_, let path, let svg) in Manual.all.flatMap(\.blocks) {
+      #expect(svg?.contains("<svg") == true, "\(path)")
+      shown.insert(path)
+    }
+    let files = try FileManager.default.contentsOfDirectory(
+      atPath: "\(Program.lessonsFolder)/manual/pictures")
+    #expect(!shown.isEmpty && shown == Set(files.map { "pictures/" + $0 }))
   }
 
   @Test func `the histories manual has the checker's models and guarantees`() throws {

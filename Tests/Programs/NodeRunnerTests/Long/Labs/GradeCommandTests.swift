@@ -82,10 +82,11 @@ struct GradeCommandTests {
   }
 
   @Test(.sandbox) func `the help's example and its autograder work as written`() throws {
-    let blocks = try shell.require("netsplit help teaching").split(separator: "\n\n")
+    let blocks = try shell.require("netsplit help grading-labs").split(separator: "\n\n")
     let examples = blocks.filter { $0.hasPrefix("  ") }.map { $0.dropFirst(2).replacing("\n  ", with: "\n") }
-    try shell.require("set -e\n" + examples.prefix(2).joined(separator: "\n"))
-    #expect(try columns([1, 2, 3, 4], of: "cat grades.csv") == [["ada", "ok", "0", "100"]])
+    try write("week-3.txt", String(examples[0]))
+    try shell.require("set -e\n\(examples[1])")
+    #expect(try columns([1, 2, 3, 4], of: "cat grades.csv") == [["ada", "ok", "0", "50"]])
 
     try write("run_autograder", String(try #require(examples.first { $0.hasPrefix("#!") })))
     try handInEcho(in: "submission")
@@ -97,7 +98,7 @@ struct GradeCommandTests {
       let results = try #require(try JSONSerialization.jsonObject(with: Data(text.utf8)) as? [String: Any])
       let tests = try #require(results["tests"] as? [[String: Any]])
       #expect(results["score"] as? Int == score && tests.last?["score"] as? Int == score, "\(text)")
-      #expect(tests.map { $0["max_score"] as? Int } == [20, 10, 20, 20, 30])
+      #expect(tests.map { $0["max_score"] as? Int } == [20, 30])
       #expect(Set(results.keys) == ["score", "output", "tests", "extra_data"])
     }
   }
