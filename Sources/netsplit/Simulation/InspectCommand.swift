@@ -34,19 +34,7 @@ struct InspectCommand: ParsableCommand {
     }
     printTable(
       "Examples (netsplit play ID)", LessonLibrary().examples(ofSystem: entry.name).map { ($0.id, $0.title) })
-    // A setting that counts nodes can't go past those that the run has.
-    let usual = entry.makeWorld(Setup(seed: 1, roster: schema.roster())).parameters
-    printTable(
-      "Settings (set NAME VALUE)",
-      schema.parameters.map { setting in
-        var range = setting.rangeText
-        if setting.name != schema.sizeParameter?.name,
-          let narrower = usual.first(where: { $0.name == setting.name })?.rangeText, narrower != range
-        {
-          range = "\(narrower), or more if a scenario lists more nodes"
-        }
-        return ("\(setting.name) = \(setting.value)", "\(setting.summary) (\(range))")
-      })
+    printSettings(of: entry)
     printTable("Requests (op CLIENT ...)", schema.requests.map { ($0.text, $0.summary) })
     printPictures(of: entry)
     let kinds = schema.requests.isEmpty ? schema.messageKinds : schema.allMessageKinds
@@ -76,6 +64,23 @@ struct InspectCommand: ParsableCommand {
           return ("\(field.name): \(field.type.displayName)", field.summary + remark)
         })
     }
+  }
+
+  private func printSettings(of entry: SystemEntry) {
+    let schema = entry.schema
+    // A setting that counts nodes can't go past those that the run has.
+    let usual = entry.makeWorld(Setup(seed: 1, roster: schema.roster())).parameters
+    printTable(
+      "Settings (set NAME VALUE)",
+      schema.parameters.map { setting in
+        var range = setting.rangeText
+        if setting.name != schema.sizeParameter?.name,
+          let narrower = usual.first(where: { $0.name == setting.name })?.rangeText, narrower != range
+        {
+          range = "\(narrower), or more if a scenario lists more nodes"
+        }
+        return ("\(setting.name) = \(setting.value)", "\(setting.summary) (\(range))")
+      })
   }
 
   private func printPictures(of system: SystemEntry) {
