@@ -3,6 +3,7 @@ import Sampling
 import Sessions
 import Testing
 
+@testable import CoreSystems
 @testable import Systems
 
 /// Tests the behavior described in `ScatterGather`'s documentation.

@@ -42,7 +42,7 @@ package struct CallLog<Element: CallRecord>: Sendable {
   package func contains(call number: Int) -> Bool { lastIndex(ofCall: number) != nil }
 
   /// Returns those of some calls that the log has a record of. It takes one pass, however many they are.
-  func calls(among numbers: [Int]) -> Set<Int> {
+  package func calls(among numbers: [Int]) -> Set<Int> {
     guard let lowest = numbers.min() else { return [] }
     let first = indices.partitioningIndex { slots[$0].highestCall >= lowest }
     return Set(self[first...].compactMap(\.loggedCall)).intersection(numbers)
