@@ -3,7 +3,6 @@ import Sampling
 import Sessions
 import Testing
 
-@testable import CoreSystems
 @testable import Systems
 
 /// Tests the behavior described in `ScatterGather`'s documentation.
