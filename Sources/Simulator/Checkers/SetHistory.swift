@@ -30,7 +30,7 @@ extension History {
   package var staleSetReadCount: Int {
     let updates = calls.filter { $0.function != "read" && $0.outcome != .fail }
     let updatesByKey = Dictionary(grouping: updates, by: \.key).mapValues {
-      Dictionary(grouping: $0, by: \.input)
+      Dictionary(grouping: $0, by: \.input).mapValues { Dictionary(grouping: $0, by: \.function) }
     }
     return calls.count { read in
       guard read.function == "read", read.outcome == .ok, case .list(let items) = read.output else {
@@ -38,13 +38,16 @@ extension History {
       }
       let present = Set(items)
       return updatesByKey[read.key, default: [:]].contains { item, updates in
-        let seen = present.contains(item) ? "add" : "remove"
-        guard let missed = updates.last(where: { $0.function != seen && $0.precedes(read) }) else {
+        /// The updates that began before the read ended. They're in order, so the rest needn't be scanned.
+        func begun(_ function: String) -> ArraySlice<Call> {
+          let all: [Call] = updates[function] ?? []
+          return all[..<all.partitioningIndex { read.precedes($0) }]
+        }
+        let isPresent: Bool = present.contains(item)
+        guard let missed = begun(isPresent ? "remove" : "add").last(where: { $0.precedes(read) }) else {
           return false
         }
-        return !updates.reversed().contains {
-          $0.function == seen && !$0.precedes(missed) && !read.precedes($0)
-        }
+        return begun(isPresent ? "add" : "remove").reversed().allSatisfy { $0.precedes(missed) }
       }
     }
   }
