@@ -54,7 +54,13 @@ package struct Footage: Sendable {
 
   private mutating func findCaptions() {
     play.findCaptions(upTo: end)
-    pauses = play.controller.cues.filter { $0.time <= end }.map(play.paused)
+    // Each pause takes up the story where the one before left it, instead of telling it from the start.
+    var narrated: PlayScreen = play
+    pauses = play.controller.cues.filter { $0.time <= end }.map { cue in
+      let pause: Pause = narrated.paused(at: cue)
+      narrated.adoptStory(pause.play.controller.storyTracker)
+      return pause
+    }
   }
 
   /// Takes part of a lesson, with the panels that its page opens.
