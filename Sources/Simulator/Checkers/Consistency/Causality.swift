@@ -71,6 +71,10 @@ extension Consistency.Accesses {
     guard let source = sources[read] else { return nil }
     for otherWrite in writesByKey[all[read].key] where causalOrder.orders(otherWrite, before: read) {
       try budget.countStep()
+      // Finding the path takes a search, so rule out the harmless writes first.
+      if case .write(let write) = source {
+        guard write != otherWrite, causalOrder.orders(write, before: otherWrite) else { continue }
+      }
       let path = causalOrder.path(from: otherWrite, to: read)
       let cycle = [Consistency.Edge(read, otherWrite, .antiDependency)] + path
       switch source {
@@ -80,14 +84,13 @@ extension Consistency.Accesses {
           explanation: "\(describe(read)) saw the initial value, although \(describe(otherWrite)) "
             + "causally precedes it: \(explain(path))"
         )
-      case .write(let write) where write != otherWrite && causalOrder.orders(write, before: otherWrite):
+      case .write(let write):
         return makeFinding(
           .overwrittenRead, cycle: cycle,
           explanation:
             "\(describe(read)) saw \(describe(write)), although \(describe(otherWrite)) overwrote it "
             + "and causally precedes the read: "
             + explain(causalOrder.path(from: write, to: otherWrite) + path))
-      case .write: continue
       }
     }
     return nil
