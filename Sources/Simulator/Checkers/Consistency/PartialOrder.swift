@@ -69,12 +69,19 @@ extension Consistency {
       if orders(edge.to, before: edge.from) { return [edge] + path(from: edge.to, to: edge.from) }
       edges[edge.from].append(edge)
       guard !orders(edge.from, before: edge.to) else { return nil }
-      for access in accesses.all.indices where access == edge.from || orders(access, before: edge.from) {
+      // The loop reads the bits itself, because in a debug build, each call to `orders` would copy `self`.
+      let fromBit: UInt64 = 1 << UInt64(edge.from % 64)
+      let toBit: UInt64 = 1 << UInt64(edge.to % 64)
+      let toRow: Int = edge.to * wordsPerRow
+      let usedWords: [Int] = (0..<wordsPerRow).filter { closure[toRow + $0] != 0 }
+      for access in accesses.all.indices {
+        let row: Int = access * wordsPerRow
+        guard access == edge.from || closure[row + edge.from / 64] & fromBit != 0 else { continue }
         try budget.countStep()
-        for word in 0..<wordsPerRow {
-          closure[access * wordsPerRow + word] |= closure[edge.to * wordsPerRow + word]
-        }
-        closure[access * wordsPerRow + edge.to / 64] |= 1 << UInt64(edge.to % 64)
+        // An access that precedes the edge's end already precedes everything after it.
+        guard closure[row + edge.to / 64] & toBit == 0 else { continue }
+        for word in usedWords { closure[row + word] |= closure[toRow + word] }
+        closure[row + edge.to / 64] |= toBit
       }
       return nil
     }
