@@ -8,6 +8,9 @@ struct TransitionCache {
   /// The number of entries in each row of `denseTable`.
   private let actionCount: Int
 
+  /// The row that a new state starts with. Copying it is much faster than appending its entries one by one.
+  private let emptyRow: [Int32]
+
   private var stateCount = 1
   private var denseTable: [Int32]
   private var overflow = TransitionTable()
@@ -24,7 +27,8 @@ struct TransitionCache {
   init(_ model: NumberedModel) {
     self.model = model
     actionCount = model.actionCount
-    denseTable = Array(repeating: Self.notComputed, count: actionCount)
+    emptyRow = Array(repeating: Self.notComputed, count: actionCount)
+    denseTable = emptyRow
   }
 
   @inline(__always)
@@ -45,7 +49,7 @@ struct TransitionCache {
       // The model has discovered a new state. Give it a row if the dense table still has capacity.
       let hasRowForEveryState = denseTable.count == stateCount * actionCount
       if hasRowForEveryState, denseTable.count + actionCount <= Self.maxDenseEntries {
-        denseTable.append(contentsOf: repeatElement(Self.notComputed, count: actionCount))
+        denseTable.append(contentsOf: emptyRow)
       }
       stateCount += 1
     }
