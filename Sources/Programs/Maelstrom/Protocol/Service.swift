@@ -184,10 +184,12 @@ private struct LastWriteWinsStore: Equatable {
   struct Replica: Equatable {
     var clock = 0
     var entries: [JSON: Entry] = [:]
+    /// What it has written since the other replica last merged from it. The other has seen everything else.
+    var unsynced: [JSON: Entry] = [:]
 
     mutating func merge(_ other: Replica) {
       clock = max(clock, other.clock)
-      entries.merge(other.entries) { ours, theirs in theirs.supersedes(ours) ? theirs : ours }
+      entries.merge(other.unsynced) { ours, theirs in theirs.supersedes(ours) ? theirs : ours }
     }
   }
 
@@ -199,14 +201,20 @@ private struct LastWriteWinsStore: Equatable {
 
   mutating func serve(_ request: KeyValueRequest, random: inout Random) -> JSON {
     let count = Int64(replicas.count)
-    let source = replicas[Int(random.below(count))]
-    replicas[Int(random.below(count))].merge(source)
+    let source: Int = Int(random.below(count))
+    let target: Int = Int(random.below(count))
+    if source != target {
+      let sender: Replica = replicas[source]
+      replicas[target].merge(sender)
+      replicas[source].unsynced = [:]
+    }
     let index = Int(random.below(count))
     let outcome = request.outcome(given: replicas[index].entries[request.key]?.value)
     if let written = outcome.written {
       replicas[index].clock += 1
-      replicas[index].entries[request.key] = Entry(
-        value: written, timestamp: replicas[index].clock, origin: index)
+      let entry: Entry = Entry(value: written, timestamp: replicas[index].clock, origin: index)
+      replicas[index].entries[request.key] = entry
+      replicas[index].unsynced[request.key] = entry
     }
     return outcome.reply
   }
