@@ -46,7 +46,7 @@ private struct JSONParser {
     if take("{") { return try object(depth: depth + 1) }
     if take("[") { return try array(depth: depth + 1) }
     if take("\"") { return .string(try string()) }
-    if next == "-" || isAtDigit { return try number() }
+    if next == "-" || isAtDigit { return try number(isKept: depth <= keptLevels) }
     if take(word: "true") { return .bool(true) }
     if take(word: "false") { return .bool(false) }
     if take(word: "null") { return .null }
@@ -84,7 +84,7 @@ private struct JSONParser {
     return .array(elements)
   }
 
-  private mutating func number() throws(JSON.SyntaxError) -> JSON {
+  private mutating func number(isKept: Bool) throws(JSON.SyntaxError) -> JSON {
     let start = index
     _ = take("-")
     if !take("0") { try skipDigits() }
@@ -93,6 +93,7 @@ private struct JSONParser {
       _ = take("+") || take("-")
       try skipDigits()
     }
+    guard isKept else { return .null }
     let literal = String(decoding: bytes[start..<index], as: UTF8.self)
     return Int(literal).map(JSON.int) ?? .number(literal)
   }
