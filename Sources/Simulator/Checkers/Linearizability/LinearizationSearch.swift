@@ -244,7 +244,8 @@ private struct VisitedConfigurations {
   /// A pseudorandom key for each operation. A set's hash is the XOR of its members' keys.
   private let zobristKeys: [UInt64]
 
-  /// One row per configuration: `wordCount` words for the bitmap, then one for the state.
+  /// One row per configuration: `wordCount` words for the bitmap, then a tag. The tag's upper half is the
+  /// configuration's hash, so that growing needn't work it out again, and its lower half is the state.
   private var rows: [UInt64] = []
 
   private var count = 0
@@ -294,14 +295,15 @@ private struct VisitedConfigurations {
   /// Records the current set with `state`, and returns whether that configuration is new.
   private mutating func insert(_ state: UInt64) -> Bool {
     let mask = slots.count - 1
-    var slot = Int(truncatingIfNeeded: combinedHash(hash, state)) & mask
+    let tag: UInt64 = combinedHash(hash, state) << 32 | state
+    var slot = Int(truncatingIfNeeded: tag >> 32) & mask
     while slots[slot] != Self.emptySlot {
-      if rowMatchesCurrentSet(Int(slots[slot]), state: state) { return false }
+      if rowMatchesCurrentSet(Int(slots[slot]), tag: tag) { return false }
       slot = (slot + 1) & mask
     }
     slots[slot] = UInt32(count)
     for word in 0..<wordCount { rows.append(currentSet[word]) }
-    rows.append(state)
+    rows.append(tag)
     count += 1
     if 2 * count > slots.count { grow() }
     return true
@@ -314,9 +316,9 @@ private struct VisitedConfigurations {
   }
 
   @inline(__always)
-  private func rowMatchesCurrentSet(_ number: Int, state: UInt64) -> Bool {
+  private func rowMatchesCurrentSet(_ number: Int, tag: UInt64) -> Bool {
     let start = number * (wordCount + 1)
-    if rows[start + wordCount] != state { return false }
+    if rows[start + wordCount] != tag { return false }
     for word in 0..<wordCount where rows[start + word] != currentSet[word] { return false }
     return true
   }
@@ -325,16 +327,8 @@ private struct VisitedConfigurations {
     slots = Array(repeating: Self.emptySlot, count: slots.count * 2)
     let mask = slots.count - 1
     for number in 0..<count {
-      let start = number * (wordCount + 1)
-      var hash: UInt64 = 0
-      for word in 0..<wordCount {
-        var bits = rows[start + word]
-        while bits != 0 {
-          hash ^= zobristKeys[word * 64 + bits.trailingZeroBitCount]
-          bits &= bits - 1
-        }
-      }
-      var slot = Int(truncatingIfNeeded: combinedHash(hash, rows[start + wordCount])) & mask
+      let tag: UInt64 = rows[number * (wordCount + 1) + wordCount]
+      var slot = Int(truncatingIfNeeded: tag >> 32) & mask
       while slots[slot] != Self.emptySlot { slot = (slot + 1) & mask }
       slots[slot] = UInt32(number)
     }
