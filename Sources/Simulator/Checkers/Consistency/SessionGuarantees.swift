@@ -185,7 +185,8 @@ extension Consistency.Accesses {
     var order = try Consistency.PartialOrder(self, includesSessionOrder: false, budget)
     for keyWrites in writesByKey {
       for (index, write) in keyWrites.enumerated() {
-        for earlierWrite in keyWrites[..<index] {
+        // Going from the newest leaves the older writes already ordered, so their edges cost little.
+        for earlierWrite in keyWrites[..<index].reversed() {
           try budget.countStep()
           if precedesInSession(earlierWrite, write) {
             _ = try order.insert(.init(earlierWrite, write, .sessionOrder), &budget)
