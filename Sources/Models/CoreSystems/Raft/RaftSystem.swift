@@ -109,8 +109,7 @@ extension RaftSystem {
       guard let log = holder.disk?.log else { return nil }
       return (log.snapshot.state.applyCounts, run.requestNumbers(in: log, of: holder.id))
     }
-    return .writes { write in
-      contents.contains { $0.logged.contains(write.number) || $0.applied[write.number] != nil }
+    return .numbered { number in contents.contains { $0.logged.contains(number) || $0.applied[number] != nil }
     }
   }
 

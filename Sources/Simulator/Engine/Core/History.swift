@@ -182,6 +182,7 @@ private struct SurvivingWriteIndex {
   init(_ writes: SurvivingWrites, count: Int) {
     switch writes {
     case .writes(let isSurvivor): predicate = isSurvivor
+    case .numbered(let isSurvivor): predicate = { isSurvivor($0.number) }
     case .numbers(let survivors):
       survivorFlags = Array(repeating: false, count: count)
       for number in survivors where survivorFlags.indices.contains(number) { survivorFlags[number] = true }

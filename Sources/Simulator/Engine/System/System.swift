@@ -248,6 +248,8 @@ extension System {
 public enum SurvivingWrites {
   /// The writes' operation numbers (`CallID.number`). This distinguishes writes with equal content.
   case numbers([Int])
+  /// The same, for a system that can look a number up faster than it can list them all.
+  case numbered((Int) -> Bool)
   /// A predicate that decides from a write's content whether it survives.
   case writes((Operation) -> Bool)
 }

@@ -31,8 +31,13 @@ extension Core {
   fileprivate func falseRefusals(
     among refused: [Operation], survivors: SurvivingWrites, initialValue: (String) -> Value
   ) -> [FalseRefusal] {
-    // A predicate goes by content, so it can't tell a refused write from another one with the same value.
-    let stored: Set<Int> = if case .numbers(let numbers) = survivors { Set(numbers) } else { [] }
+    let isStored: (Int) -> Bool
+    switch survivors {
+    case .numbers(let numbers): isStored = Set(numbers).contains
+    case .numbered(let isSurvivor): isStored = isSurvivor
+    // Content can't tell a refused write from another one with the same value.
+    case .writes: isStored = { _ in false }
+    }
     var acknowledged: Set<Int> = []
     for case .reply(let reply, let call) in trace.clientMessages where reply.status == .ok {
       acknowledged.insert(call.number)
@@ -43,7 +48,7 @@ extension Core {
       if let read = candidates?.first(where: { $0.endTraceIndex ?? 0 >= operation.startTraceIndex }) {
         return FalseRefusal(operation: operation, evidence: .read(read))
       }
-      if stored.contains(operation.number) { return FalseRefusal(operation: operation, evidence: .stored) }
+      if isStored(operation.number) { return FalseRefusal(operation: operation, evidence: .stored) }
       guard acknowledged.contains(operation.number) else { return nil }
       return FalseRefusal(operation: operation, evidence: .acknowledged)
     }

@@ -105,7 +105,9 @@ extension TraceSource {
   public var epoch: Int? { epochChangeCount == 0 ? nil : epochChange(epochChangeCount - 1).epoch }
 
   /// - Complexity: Linear in the length of the trace.
-  package func traceCount(of kind: TraceEntry.Kind) -> Int { (0..<traceCount).count { traceKind($0) == kind } }
+  package func traceCount(of kind: TraceEntry.Kind) -> Int {
+    (0..<traceCount).count { traceKind($0) == kind }
+  }
 }
 
 /// The clients' requests and their responses.

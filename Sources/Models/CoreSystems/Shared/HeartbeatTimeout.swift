@@ -6,7 +6,7 @@ extension Simulation {
   /// there's still time for one.
   ///
   /// - Parameter lastHeard: When the last heartbeat arrived, by the observer's monotonic clock.
-  func timeLeft(of timeout: Duration, at observer: NodeID, lastHeard: Instant, interval: Duration)
+  package func timeLeft(of timeout: Duration, at observer: NodeID, lastHeard: Instant, interval: Duration)
     -> Duration?
   {
     guard condition(of: observer) == .up else { return nil }
