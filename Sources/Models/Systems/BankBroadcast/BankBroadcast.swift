@@ -38,9 +38,9 @@ struct BankBroadcast: System {
   ]
 
   static let invariants = [
-    Invariant<Branch>("the replicas deliver updates in the same order") { branches in
-      let longest = branches.map(\.disk.log).max { $0.count < $1.count } ?? []
-      return branches.allSatisfy { longest.starts(with: $0.disk.log) { $0.id == $1.id } }
+    Invariant<Branch>("the replicas deliver updates in the same order", reading: { $0.disk.order }) { logs in
+      let longest = logs.max { $0.count < $1.count } ?? []
+      return logs.allSatisfy(longest.hasPrefix)
     }
   ]
 

@@ -1,6 +1,11 @@
 import Engine
 
 extension BankBroadcast {
+  /// An update's ID, which is the same at every replica.
+  struct Delivery: CallRecord {
+    let loggedCall: Int?
+  }
+
   /// A request on its way to all the replicas.
   struct Update: Hashable, Sendable, Inspectable {
     /// The number of the client's operation, which is unique.
@@ -53,6 +58,8 @@ extension BankBroadcast {
       var balance = 1_000
       /// The delivered updates, in order.
       var log: [Update] = []
+      /// The same order, in a form that the invariant can compare without reading it all.
+      var order: CallLog<Delivery> = []
       /// The updates that have been received, but can't be delivered yet.
       var heldBack: [Update] = []
       /// The IDs of the updates received so far, and whether each has come with its position.
@@ -131,6 +138,7 @@ extension BankBroadcast {
 
     private mutating func deliver(_ update: Update, _ io: inout Effects<Self>) {
       disk.log.append(update)
+      disk.order.append(Delivery(loggedCall: update.id))
       disk.deliveredCounts[update.origin.index] += 1
       disk.balance = update.request.applied(to: disk.balance)
       io.report(BankBroadcastDecision.deliver(update, balance: disk.balance))
