@@ -122,7 +122,7 @@ import Testing
 
   @Test func `a broker that's elected again isn't called the new leader`() throws {
     var play = try open("kafka-replication", step: "all", Size(120, 35))
-    try make(["crash n2", "crash n3"], in: &play) { $0.controller.isSolved }
+    try make(["crash n2", "crash n3"], in: &play) { $0.session.now >= .zero + .seconds(6) }
     let text = DiagramPanel().describe(in: play.context).joined()
     #expect(text.contains("n1 came back with no copy") && !text.contains("new leader"), "\(text)")
   }

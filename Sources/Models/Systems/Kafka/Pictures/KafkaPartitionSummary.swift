@@ -122,7 +122,7 @@ extension Kafka {
         }
         // A broker that's elected again isn't a new leader.
         let ownCount = lostWrites.count { $0.node == leader }
-        let isBackEmpty = ownCount == lostCount && run.isWiped(leader)
+        let isBackEmpty = ownCount == lostCount
         guard ownCount == 0 || isBackEmpty else { return Caption(brief, state: .bad) }
         let holder = isBackEmpty ? "\(run.roster.name(leader)) came back with" : "the new leader has"
         return Caption(

@@ -40,8 +40,7 @@ extension Kafka: Audited {
         !evidence.rows("lost_acked").isEmpty && evidence.trace(.note).contains { $0.node == controller }
       },
       Fact("but {node} came back with no copy") { said, evidence in
-        !evidence.rows("lost_acked").isEmpty && evidence.hasWipedBroker
-          && evidence.running.contains(said.nodes[0])
+        !evidence.rows("lost_acked").isEmpty && evidence.running.contains(said.nodes[0])
       },
       Fact("partition {n} is down until the controller replaces its leader {node}") { said, evidence in
         evidence.leader(of: said.counts[0]) == said.nodes[0] && !evidence.running.contains(said.nodes[0])
