@@ -183,7 +183,7 @@ import Testing
   @Test(arguments: [
     "ada\ngrace", "Student ID\nada\ngrace", "First,Last,ID\nSid,Date,ada\nTest,User,grace",
     "#ada,old\nada\ngrace # Hopper, G.",
-    "Username,X\n#ada,#\n#grace,#",
+    "Username,X\n#ada,#\n#grace,#", "Username\n#ada\n#grace", "Username,X\n#bob,1\nada,2\ngrace,3",
   ])
   func `plain IDs are a roster too`(text: String) throws {
     #expect(
@@ -191,6 +191,23 @@ import Testing
   }
 
   @Test(arguments: [
+    ("ismail\ng@x.edu", "ismail g@x.edu"), ("ada.gmail.com\ng@x.edu", "ada.gmail.com g@x.edu"),
+    ("Username,Last\n#ada.l,Lovelace\n#bob,X", "ada.l bob"), ("123\n456", "123 456"),
+    ("#Ada,Lovelace,a@x.edu\nGrace,Hopper,g@x.edu", "g@x.edu"),
+    ("OrgDefinedId,Username\n#1,#ada\n,#bob", "ada bob"),
+    ("Name,Section,Email\nAda,1,a@x.edu\nAda,2,a@x.edu", "a@x.edu"),
+  ])
+  func `a student isn't taken for a heading or a comment`(text: String, ids: String) throws {
+    let list = try ClassList(parsing: text.split(separator: "\n").map(String.init))
+    #expect(list.students.joined(separator: " ") == ids)
+  }
+
+  @Test(arguments: [
+    ("Kurs\na@x.edu", 1, "may be a heading"), ("Ada,TBD\nGrace,g@x.edu", 1, "may be a heading"),
+    ("Name,Email\nAda,a@x.edu\nGrace,a@x.edu", 3, "same student"),
+    ("Name,ID,Advisor Email\nAda,1,a@x.edu", 1, "may be a heading"),
+    ("Matrikelnummer\n1234567\n7654321", 1, "may be a heading"),
+    ("Name,Username\nAda,#ada\nBob,bob", 2, "isn't an ID"),
     ("Name,Email\nAda,a@example.edu\nGrace,", 3, "nothing under"),
     ("Lovelace,Ada\nHopper,Grace", 1, "which column"),
     ("Ada,a@example.edu,b@example.edu", 1, "which column"), ("ID\n1.23457E+11", 2, "rounded"),

@@ -11,7 +11,14 @@ package struct ClassList: Equatable, Sendable {
 
   /// The headings of the columns that can identify a student, best first, without spaces or punctuation.
   private static let headings: [[String]] = [
-    ["email", "emailaddress", "emails", "emailaddresses", "mail", "studentemail", "primaryemail"],
+    [
+      "email", "emailaddress", "emails", "emailaddresses", "mail", "studentemail", "primaryemail",
+      "studentemailaddress", "schoolemail", "universityemail", "campusemail", "emailid", "courriel",
+      "courriels",
+      "adressecourriel", "adressedecourriel", "adresseemail", "adressemail", "emailadresse", "mailadresse",
+      "emailadres", "epost", "correo",
+      "correoelectrónico", "correoelectronico", "direccióndecorreo", "indirizzoemail", "endereçodeemail",
+    ],
     [
       "sisloginid", "loginid", "login", "logins", "username", "usernames", "netid", "netids",
     ],
@@ -26,17 +33,27 @@ package struct ClassList: Equatable, Sendable {
   private static let summaryLabels: [String] = [
     "pointspossible", "points", "date", "total", "totals", "average", "classaverage", "mean", "count",
   ]
+  /// Words in the headings of the columns that can differ between one student's rows.
+  private static let sectionWords: [String] = [
+    "section", "group", "course", "class", "team", "role", "timestamp",
+  ]
   /// What Canvas calls the account with which a teacher tries out a course.
   private static let testStudents: [String] = ["Student, Test", "Test Student"]
 
   /// - Throws: A diagnostic for the first row that doesn't clearly have a new student's ID.
   package init(parsing lines: [String]) throws(Diagnostic) {
-    var rows = try Self.rows(of: lines)
+    let allRows = try Self.rows(of: lines)
+    var rows = allRows
     let isTable = rows.contains { $0.cells.count > 1 }
     let column = try findColumn(in: &rows, isTable: isTable)
     let hasAddresses = rows.contains { Self.isAddress($0.cells.dropFirst(column).first ?? "") }
-    let needsAddresses = hasAddresses && (heading.map { Self.letters(of: $0).contains("mail") } ?? isTable)
+    let needsAddresses =
+      hasAddresses && (heading.map { Self.headings[0].contains(Self.letters(of: $0)) } ?? isTable)
+    let headingRow: [String] = allRows.dropLast(rows.count).last?.cells ?? []
+    let cells: [String] = rows.compactMap { $0.cells.dropFirst(column).first }
+    let allowsPrefix = cells.allSatisfy { $0.isEmpty || $0 == heading || $0.hasPrefix("#") }
     var seen: [String: String] = [:]
+    var details: [String: [String]] = [:]
     for row in rows {
       func error(_ message: String) -> Diagnostic { Diagnostic(line: row.line, column: 1, message) }
       let cell = row.cells.dropFirst(column).first ?? ""
@@ -54,29 +71,60 @@ package struct ClassList: Equatable, Sendable {
         throw error(
           "a spreadsheet has rounded this ID to \(cell). Format its column as text, and export it again.")
       }
-      guard Assignment.isValid(id: id) else {
+      guard Assignment.isValid(id: id), allowsPrefix || !cell.hasPrefix("#") else {
+        let shown = cell.hasPrefix("#") ? cell : id
         throw error(
-          "\(quotedForMessage(id)) isn't an ID. Each line needs one, which has \(Assignment.idRule).")
+          "\(quotedForMessage(shown)) isn't an ID. Each line needs one, which has \(Assignment.idRule).")
       }
       guard !needsAddresses || Self.isAddress(id) else {
         throw error(
           "\(quotedForMessage(cell)) isn't an address, as the others are. Fix it, or delete the row.")
       }
+      let detail = Self.details(in: row, besides: column, under: headingRow)
       if let other = seen.updateValue(id, forKey: Assignment.canonical(id)) {
         // A table has a row for each section that a student is in.
-        if isTable, other == id, Self.isAddress(id) { continue }
+        if isTable, other == id, Self.isAddress(id), details[id] == detail { continue }
         throw error(
           "\(quotedForMessage(id)) would be graded as the same student as \(other). Change one of them.")
       }
+      details[id] = detail
       students.append(id)
     }
   }
 
+  /// Returns the cells that say who a row is about, other than the ID.
+  private static func details(in row: CSV.Row, besides column: Int, under headingRow: [String]) -> [String] {
+    row.cells.indices.compactMap { (index: Int) -> String? in
+      guard index != column, !row.cells[index].isEmpty else { return nil }
+      if index < headingRow.count {
+        let title = headingRow[index].lowercased()
+        if title == "#" || sectionWords.contains(where: { title.contains($0) }) { return nil }
+      }
+      return row.cells[index].lowercased()
+    }
+  }
+
+  /// Whether the first column has IDs, and every row under its heading starts with a number sign, as some
+  /// course sites write them. Otherwise, such a row is commented out.
+  private static func hasPrefixedIDs(_ lines: [String]) -> Bool {
+    let starts: [Substring] = lines.map { (line: String) -> Substring in
+      line.drop { $0.isWhitespace || $0 == "\"" || CSV.separators.contains($0) }
+    }
+    guard let last = starts.last(where: { !$0.isEmpty && !$0.hasPrefix("#") && !$0.hasPrefix("```") })
+    else { return false }
+    let title = String(last.prefix { !CSV.separators.contains($0) })
+    return headings.joined().contains(letters(of: title))
+  }
+
   /// Returns the rows that have something in them, without any empty cells at their ends.
   private static func rows(of written: [String]) throws(Diagnostic) -> [CSV.Row] {
-    let lines = written.map { line in
-      // A number sign can also be a column's heading, or come before an ID.
-      let isComment = line.trimmed.hasPrefix("#") && line.wholeMatch(of: /\s*#\w*[,;\t]\S.*/) == nil
+    let isPrefixed = hasPrefixedIDs(written)
+    let lines = written.map { (line: String) -> String in
+      if isPrefixed, line.wholeMatch(of: /\s*#[^\s#,;]+\s*(?:[,;\t].*)?/) != nil {
+        return String(line.trimmed.dropFirst())
+      }
+      // A number sign can also be a column's heading.
+      let isComment = line.trimmed.hasPrefix("#") && line.wholeMatch(of: /\s*#[,;\t]\S.*/) == nil
       return isComment || line.hasPrefix("```") || line.trimmed.lowercased().hasPrefix("sep=") ? "" : line
     }
     let uncommented = lines.map { String($0.prefix { $0 != "#" }).trimmed }
@@ -113,7 +161,7 @@ package struct ClassList: Equatable, Sendable {
     let width = candidates.map { rows[$0].cells.count }.max()
     if let index = candidates.first(where: { rows[$0].cells.count == width }) {
       let below = rows[(index + 1)...]
-      // A site's own numbers are the last resort, even if the addresses have a heading that we don't know.
+      // Beside addresses with a heading that we don't know, a site's own numbers may not be what's meant.
       for names in known where names != ["id", "ids"] || !isTable || firstAddress == nil {
         guard let column = rows[index].cells.firstIndex(where: { names.contains(Self.letters(of: $0)) }),
           below.isEmpty || below.contains(where: { $0.cells.dropFirst(column).first?.isEmpty == false })
@@ -123,23 +171,33 @@ package struct ClassList: Equatable, Sendable {
         return column
       }
     }
-    return try findAddresses(in: &rows, from: firstAddress, isTable: isTable)
+    return try findAddresses(in: rows, from: firstAddress, isTable: isTable)
   }
 
-  /// Does the same where no heading says which column it is.
-  private mutating func findAddresses(in rows: inout [CSV.Row], from first: Int?, isTable: Bool)
+  /// Returns the index of the column that has the IDs, where no heading says which it is.
+  private func findAddresses(in rows: [CSV.Row], from first: Int?, isTable: Bool)
     throws(Diagnostic) -> Int
   {
     guard isTable else {
-      guard first == 1, rows.dropFirst().allSatisfy({ Self.isAddress($0.cells[0]) }) else { return 0 }
+      guard rows.count > 1 else { return 0 }
       let cell = rows[0].cells[0]
-      if Self.letters(of: cell).contains("mail") || !Assignment.isValid(id: cell) {
-        heading = rows.removeFirst().cells[0]
-      } else if rows.count > 2 {
-        throw Diagnostic(
+      let others: [String] = rows.dropFirst().map { $0.cells[0] }
+      func doubt(_ kind: String, _ title: String) -> Diagnostic {
+        Diagnostic(
           line: rows[0].line, column: 1,
-          "\(quotedForMessage(cell)) may be a heading, since the rest are addresses. "
-            + "If so, change it to Email. If it's a student, move it down.")
+          "\(quotedForMessage(cell)) may be a heading, since the rest are \(kind). "
+            + "If so, change it to \(title). If it's a student, move it down.")
+      }
+      let isWord = !cell.contains { $0.isNumber || $0 == "." }
+      // One address says little about the line above it, unless that has a capital.
+      let looksLikeHeading = isWord && (others.count > 1 || cell.first?.isUppercase == true)
+      if first == 1, others.allSatisfy(Self.isAddress), looksLikeHeading || !Assignment.isValid(id: cell) {
+        throw doubt("addresses", "Email")
+      }
+      if first == nil, !cell.contains(where: \.isNumber),
+        others.allSatisfy({ Self.id(in: $0).allSatisfy(\.isNumber) })
+      {
+        throw doubt("numbers", "ID")
       }
       return 0
     }
@@ -155,8 +213,10 @@ package struct ClassList: Equatable, Sendable {
       let cell = rows[index].cells[columns[0]]
       // Further down, it's a student whose address is wrong.
       if rows[..<index].allSatisfy({ $0.cells.count == 1 }), !cell.contains(/\w\.\w+$/) {
-        heading = cell
-        rows.removeFirst(index + 1)
+        throw Diagnostic(
+          line: rows[index].line, column: 1,
+          "\(quotedForMessage(cell)) may be a heading, or a student's missing address. Fill in the address, "
+            + "or put the heading Email or Username above the students' own IDs.")
       }
     }
     return columns[0]
