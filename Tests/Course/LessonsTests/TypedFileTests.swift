@@ -125,9 +125,31 @@ import Testing
 
   @Test(arguments: [
     "True: it was never sent.", "truth is hard to come by.", "Why: it's late.", "#2 was lost.",
+    "#general was quiet.",
   ])
   func `a sentence is still a sentence`(line: String) {
     #expect(lesson(quiz(line)).lesson?.questions.first?.options.first?.reason == "Yes. \(line)")
+  }
+
+  @Test func `a goal's label can start with a number sign`() throws {
+    let body = """
+      ```do
+      reset: mine
+      ```
+      ```goal one
+      # note: reword this
+      Late: now > 1s
+      # of leaders: count(nodes where role == leader) > 0
+      ```
+      ```solution one
+      until 2s
+      ```
+      """
+    let labels = try #require(lesson(body).lesson).steps.flatMap(\.blocks).flatMap { block -> [String] in
+      guard case .goal(let goal) = block.content else { return [] }
+      return goal.parts.map(\.label)
+    }
+    #expect(labels == ["Late", "# of leaders"])
   }
 
   @Test func `comments are hidden, except in code`() throws {

@@ -45,10 +45,22 @@ extension LessonReader {
   func statements(_ fence: DocumentSource.Fence) -> [(text: String, location: SourceLocation)] {
     fence.lines.compactMap { line in
       let text = line.text.trimmed
-      // A sentence can be wrapped before a number such as #2.
-      let isComment = text.first == "#" && text.dropFirst().first?.isNumber != true
-      return text.isEmpty || isComment ? nil : (text, SourceLocation(line.number, line.text.indent + 1))
+      let isSkipped = text.isEmpty || isComment(text, inFence: fence.kind.lowercased())
+      return isSkipped ? nil : (text, SourceLocation(line.number, line.text.indent + 1))
     }
+  }
+
+  private func isComment(_ text: String, inFence kind: String) -> Bool {
+    guard text.first == "#" else { return false }
+    guard let next = text.dropFirst().first else { return true }
+    // A sentence can be wrapped before #2 or #general.
+    if ["quiz", "predict", "hint"].contains(kind) { return next.isWhitespace }
+    if next.isNumber { return false }
+    // A label can start with a number sign, as in "# of leaders".
+    guard kind == "goal", let line = splitAtColon(text, at: SourceLocation(1, 1)) else { return true }
+    let rest = removingComment(from: plainSpelling(of: line.rest, as: .expression)).trimmed
+    guard let expression = try? ConditionText.parse(rest, at: line.location) else { return true }
+    return !readsRun(expression)
   }
 
   /// Splits `key: rest` at the first colon, or returns nil if there's none. The returned location is where
