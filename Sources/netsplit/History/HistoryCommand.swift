@@ -97,13 +97,16 @@ struct HistoryCommand: ParsableCommand {
       _ file: String, _ specification: HistorySpecification, _ initial: Value?, memoryLimit: Int
     ) throws(HistoryFileError) -> (Verdict, HistoryReport) {
       let name = file == "-" ? "standard input" : file
-      let text: String
-      // Don't validate the characters, because a Jepsen log also has arbitrary output from other loggers.
+      let bytes: [UInt8]
       do {
-        let bytes = try TextFile.utf8(
+        bytes = try TextFile.utf8(
           of: file, maxBytes: Self.maxFileBytes, waitsForWriter: true, keepsDamage: true)
-        text = String(decoding: bytes, as: UTF8.self)
       } catch { throw .unreadable(error) }
+      let text = String(decoding: bytes, as: UTF8.self)
+      // Damage makes different values equal, but a Jepsen log also has arbitrary output from other loggers.
+      if !text.utf8.elementsEqual(bytes), !HistoryText.isJepsenLog(text) {
+        throw .unreadable(.notUTF8(name, line: TextFile.firstDamagedLine(in: bytes)))
+      }
       var bounds = Bounds.timeLimited(seconds: seconds)
       bounds.steps = steps ?? .max
       bounds.memory = memoryLimit

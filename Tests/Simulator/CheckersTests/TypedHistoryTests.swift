@@ -50,6 +50,17 @@ import Testing
     #expect(errorCount > 0)
   }
 
+  @Test(arguments: [("'a \"b\" c d'", "a \"b\" c d"), ("“the nodes’ logs”", "the nodes’ logs")])
+  func `a string ends only at its own kind of quote`(typed: String, value: String) throws {
+    let text = "{'process': 1, 'type': 'invoke', 'f': 'write', 'value': \(typed)}"
+    #expect(try HistoryText.read(text).calls.map(\.input) == [.text(value)])
+  }
+
+  @Test func `only a log counts as Jepsen's log`() {
+    #expect(HistoryText.isJepsenLog("INFO\t[jepsen worker 0] jepsen.print: 0\t:invoke\t:write\t3\n"))
+    #expect(!HistoryText.isJepsenLog("#jepsen.history.Op{:process 0 :type :invoke :f :write :value 3}\n"))
+  }
+
   @Test func `a current Jepsen log is read`() throws {
     let lines = ["0\t:invoke\t:write\t3", "0\t:ok\t:write\t3"].map {
       "INFO\t[jepsen worker 0] jepsen.print: \($0)\n"

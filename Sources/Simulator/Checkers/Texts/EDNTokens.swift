@@ -225,7 +225,9 @@ extension SourceText {
     var newlineCount = 0
     let isStandard = bytes[start] == UInt8(ascii: "\"")
     while offset < end {
-      if isStandard ? bytes[offset] == UInt8(ascii: "\"") : closesTypedString(at: offset, before: end) {
+      if isStandard
+        ? bytes[offset] == UInt8(ascii: "\"") : closesTypedString(from: start, at: offset, before: end)
+      {
         return (String(decoding: contents, as: UTF8.self), offset + scalarLength(at: offset), newlineCount)
       }
       switch bytes[offset] {
@@ -243,8 +245,9 @@ extension SourceText {
   }
 
   /// Whether a string in single or curly quotes ends here. An apostrophe within a word doesn't end it.
-  private func closesTypedString(at offset: Int, before end: Int) -> Bool {
-    guard character(at: offset).isQuote else { return false }
+  private func closesTypedString(from start: Int, at offset: Int, before end: Int) -> Bool {
+    func isSingle(at position: Int) -> Bool { "'‘’‚‛".contains(character(at: position)) }
+    guard character(at: offset).isQuote, isSingle(at: offset) == isSingle(at: start) else { return false }
     let next = offset + scalarLength(at: offset)
     return next >= end || isSpace(at: next) || ",:)]}".utf8.contains(bytes[next])
   }

@@ -68,6 +68,9 @@ package enum HistoryText {
     return history
   }
 
+  /// Whether the text is Jepsen's log, which also has arbitrary output from other loggers.
+  package static func isJepsenLog(_ text: String) -> Bool { HistoryLineParser.isJepsenLog(SourceText(text)) }
+
   /// Returns the offset of the first byte that isn't whitespace or part of a comment, if there is one.
   private static func contentStart(of source: SourceText) -> Int? {
     var reader = EDNReader(source)

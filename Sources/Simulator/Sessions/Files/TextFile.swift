@@ -19,8 +19,10 @@ package struct TextFile: Equatable, Sendable {
   private static let newline = UInt8(ascii: "\n")
   /// What pasting leaves behind, and nobody can see: soft hyphens, zero-width characters and direction marks.
   private static let ignoredScalars: Set<UInt32> = [
-    0xAD, 0x200B, 0x200C, 0x200D, 0x200E, 0x200F, 0x202A, 0x202B, 0x202C, 0x2060, 0xFEFF,
+    0xAD, 0x200B, 0x200E, 0x200F, 0x202A, 0x202B, 0x202C, 0x2060, 0xFEFF,
   ]
+  /// The zero-width joiner and non-joiner, which change the meaning of emoji and of some scripts.
+  private static let joiners: Set<UInt32> = [0x200C, 0x200D]
 
   /// Reads and validates a file.
   ///
@@ -53,7 +55,7 @@ package struct TextFile: Equatable, Sendable {
     try self.init(bytes, path: path, allowsPartialLastLine: isCut)
   }
 
-  /// Validates UTF-8 and splits them into lines. `path` is only used to identify them in error messages.
+  /// Validates UTF-8 bytes and splits them into lines. `path` only identifies them in error messages.
   package init(_ bytes: [UInt8], path: String, allowsPartialLastLine: Bool = false) throws(TextFileError) {
     guard bytes.count <= TextFile.maxBytes else { throw .tooLarge(path) }
     var rest = bytes.withUnixLineEndings[...]
@@ -83,7 +85,13 @@ package struct TextFile: Equatable, Sendable {
     func isForbidden(_ scalar: Unicode.Scalar) -> Bool { scalar != "\t" && isForbiddenInText(scalar) }
     guard var text = String(validating: bytes, as: UTF8.self) else { throw .notUTF8(path, line: line) }
     guard text.unicodeScalars.contains(where: isForbidden) else { return text }
-    text.unicodeScalars.removeAll { ignoredScalars.contains($0.value) }
+    let scalars: [Unicode.Scalar] = Array(text.unicodeScalars).filter { !ignoredScalars.contains($0.value) }
+    func isASCII(at index: Int) -> Bool { !scalars.indices.contains(index) || scalars[index].isASCII }
+    text = ""
+    for (index, scalar) in scalars.enumerated() {
+      let isStray = joiners.contains(scalar.value) && (isASCII(at: index - 1) || isASCII(at: index + 1))
+      if !isStray { text.unicodeScalars.append(scalar) }
+    }
     for (index, character) in text.enumerated() {
       guard let scalar = character.unicodeScalars.first(where: isForbidden) else { continue }
       throw .badCharacter(path, line: line, column: index + 1, scalar)
@@ -104,13 +112,22 @@ package struct TextFile: Equatable, Sendable {
     // Foundation has no limit on size, and its errors don't say why a file can't be opened.
     let bytes = try bytes(of: path, maxBytes: maxBytes, waitsForWriter: waitsForWriter)
     guard path != "-", FilePath(path).metadata?.isRegularFile == true else { return bytes }
+    // Plain UTF-8 needs no conversion, so it isn't read again.
+    if !bytes.starts(with: [0xEF, 0xBB, 0xBF]), String(validating: bytes, as: UTF8.self) != nil {
+      return bytes
+    }
     // Foundation crashes on some four-byte files that start with zeros, as no text does.
-    guard !bytes.starts(with: [0, 0]) else { return bytes }
+    guard bytes.count != 4 || !bytes.starts(with: [0, 0]) else { return bytes }
     var encoding = String.Encoding.utf8
     if let text = try? String(contentsOfFile: path, usedEncoding: &encoding) { return Array(text.utf8) }
     if keepsDamage { return bytes }
+    throw .notUTF8(path, line: firstDamagedLine(in: bytes))
+  }
+
+  /// Returns the number of the first line that isn't valid UTF-8.
+  package static func firstDamagedLine(in bytes: [UInt8]) -> Int {
     let lines = bytes.split(separator: newline, omittingEmptySubsequences: false)
-    throw .notUTF8(path, line: (lines.firstIndex { String(validating: $0, as: UTF8.self) == nil } ?? 0) + 1)
+    return (lines.firstIndex { String(validating: $0, as: UTF8.self) == nil } ?? 0) + 1
   }
 
   /// Reads a file's bytes without validating them. The path `-` means standard input.

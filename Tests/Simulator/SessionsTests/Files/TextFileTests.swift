@@ -70,6 +70,11 @@ import Testing
     #expect(try lines([0x61, 0x0A, 0xC3], isCut: true).first == "a")
   }
 
+  @Test func `a joiner is dropped beside ASCII, and refused where it has a meaning`() throws {
+    #expect(try read(Array("a\u{200D}b\u{200C}".utf8)).lines == ["ab"])
+    #expect(throws: TextFileError.self) { try read(Array("👩\u{200D}💻".utf8)) }
+  }
+
   @Test func `a partial last line can end in the middle of a character`() throws {
     let file = try read([0x61, 0x0A, 0x62, 0xC3], allowsPartialLastLine: true)
     #expect(file.lines.count == 2 && file.hasPartialLastLine)
