@@ -67,9 +67,11 @@ struct GradeCommand: ParsableCommand {
 
     let hosted = try hostedWork(on: assignment)
     let paths = submissions.flatMap { path -> [String] in
-      if let hosted { return hosted.paths(among: Self.files(in: path, isQuiet: true)) }
+      if let hosted {
+        return hosted.paths(among: Self.files(in: path, isQuiet: hosted.folder.isWrittenBySeats))
+      }
       if LessonLibrary.isFolder(path) {
-        return Self.files(in: path, reportsSkipped: id == nil, isQuiet: id != nil)
+        return Self.files(in: path, reportsSkipped: id == nil, isQuiet: { _ in id != nil })
       }
       // A student could name a file "-", which would otherwise mean standard input.
       return [path == "-" ? "./-" : path]
@@ -167,7 +169,9 @@ struct GradeCommand: ParsableCommand {
 
   /// Returns the submissions in a folder and its subfolders. It skips links, which could lead to another
   /// student's work.
-  private static func files(in folder: String, depth: Int = 0, reportsSkipped: Bool = false, isQuiet: Bool)
+  private static func files(
+    in folder: String, depth: Int = 0, reportsSkipped: Bool = false, isQuiet: (FilePath) -> Bool
+  )
     -> [String]
   {
     guard depth < maxFolderDepth else { return [] }
@@ -186,7 +190,7 @@ struct GradeCommand: ParsableCommand {
         } else {
           files(in: path.string, depth: depth + 1, isQuiet: isQuiet)
         }
-      if found.isEmpty, !isQuiet, let reason = reasonToOpen(path) {
+      if found.isEmpty, !isQuiet(path), let reason = reasonToOpen(path) {
         printError("No row for \(printablePath(path.string)): \(reason).")
       } else if found.isEmpty, reportsSkipped,
         !hasOneStudent || path.isSymbolicLink || LessonLibrary.isFolder(path.string)

@@ -91,9 +91,13 @@ struct LabGrader: Sendable {
 
   /// Returns another student whose submission is in the folder, so that the programs may be theirs.
   private static func classmate(of student: String, in folder: DiskImage) -> String? {
-    let works = folder.files.filter { Submission.isNamedLikeOne($0.key) }.values.compactMap {
-      try? Submission(parsing: String(decoding: $0, as: UTF8.self))
+    let texts = folder.files.filter { Submission.isNamedLikeOne($0.key) }.values.flatMap { data -> [String] in
+      // These bytes have no path, which the call that follows a byte-order mark needs.
+      let encodings: [String.Encoding] = [.utf16, .utf32]
+      return [String(decoding: data, as: UTF8.self)]
+        + encodings.compactMap { String(data: data, encoding: $0) }
     }
+    let works = texts.compactMap { try? Submission(parsing: $0) }
     return works.map(\.student).filter { Assignment.canonical($0) != Assignment.canonical(student) }.min()
   }
 

@@ -72,8 +72,13 @@ struct Account {
   }
 
   private static func write(_ pairs: [String: String], to file: FilePath) throws {
+    // `CSV.cell` could add an apostrophe, which would change a password.
+    func field(_ text: String) -> String {
+      guard text.contains(where: { $0 == "\"" || CSV.separators.contains($0) }) else { return text }
+      return "\"" + text.replacing("\"", with: "\"\"") + "\""
+    }
     do {
-      try file.replaceFile(with: pairs.map { "\($0),\($1)\n" }.sorted().joined())
+      try file.replaceFile(with: pairs.map { "\(field($0.key)),\(field($0.value))\n" }.sorted().joined())
     } catch { throw ExitStatus.cannotOpen.error("cannot write \(printablePath(file.string)): \(error)") }
   }
 }

@@ -7,7 +7,7 @@ import Sessions
 /// A hosted class's work on one assignment. Each student has one file, in their own folder. Their other files
 /// are ignored, and nothing that's in a file can put it in a classmate's row.
 struct ClassSubmissions {
-  private let folder: ClassFolder
+  let folder: ClassFolder
   private let assignment: Assignment
   /// Those on the roster, in its order, and then those who've left it but did some work.
   private var students: [String] = []
