@@ -213,10 +213,16 @@ extension Response {
     }
     let lists = section.fences.filter { $0.kind == "reasonable" }
     let others = lists.flatMap(\.filledLines)
-    for line in others { try require(line.text.plainName, among: runbook.all.map(\.id), line: line.number) }
+    var reasonable: [String] = []
+    for line in others {
+      let written = line.text.trimmed
+      let id = runbook.all.map(\.id).contains(written) ? written : line.text.plainName
+      try require(id, among: runbook.all.map(\.id), line: line.number)
+      reasonable.append(id)
+    }
     self.init(
       title: section.title, moves: moves, prerequisites: prerequisites,
-      reasonableActions: lists.isEmpty ? nil : others.map(\.text.plainName), explanation: section.text,
+      reasonableActions: lists.isEmpty ? nil : reasonable, explanation: section.text,
       line: section.line)
   }
 }

@@ -47,7 +47,7 @@ package struct LessonOrder: Sendable {
     guard let index = index(of: lesson, at: path) else { return [] }
     let lines = (try? LessonFile.text(of: path).lines) ?? []
     func diagnostics(_ messages: [String], at key: String) -> [Diagnostic] {
-      let line = (lines.firstIndex { $0.hasPrefix(key) } ?? 0) + 1
+      let line = (lines.firstIndex { $0.hasKey(key) } ?? 0) + 1
       return messages.map { Diagnostic(line: line, column: 1, $0) }
     }
     let needs = lesson.header.prerequisites.compactMap { problem(needing: $0, at: index) }
@@ -55,8 +55,8 @@ package struct LessonOrder: Sendable {
     let taken = lesson.header.formerIDs
       .filter { id in id != lesson.header.id && entries.contains { $0.header?.id == id } }
       .map { "another lesson still has the id \"\($0)\"; rename that one too, or remove it from formerly" }
-    return diagnostics(needs, at: "needs:") + diagnostics(deeper, at: "deeper:")
-      + diagnostics(taken, at: "formerly:")
+    return diagnostics(needs, at: "needs") + diagnostics(deeper, at: "deeper")
+      + diagnostics(taken, at: "formerly")
   }
 
   /// Returns advice about the terms that a lesson uses before they've been taught.

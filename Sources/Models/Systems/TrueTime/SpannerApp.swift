@@ -196,7 +196,8 @@ extension TrueTime {
         self = .transfer(words[1] == "x" ? 10 : -10)
       case ("audit", 3) where words[2] == "now": self = .audit(words[1], at: nil)
       case ("audit", 3):
-        guard var reader = try? TokenReader(words[2], line: 1), let time = try? reader.time() else {
+        guard var reader = try? TokenReader(words[2], line: 1, isStored: true), let time = try? reader.time()
+        else {
           return nil
         }
         self = .audit(words[1], at: .zero + time)

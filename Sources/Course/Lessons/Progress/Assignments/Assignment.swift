@@ -57,7 +57,7 @@ package struct Assignment: Sendable {
     }
     let idsByKind = assignableIDs(in: library, labs: knownLabs)
     for line in statements.dropFirst() {
-      guard let keyword = line.words.first else { continue }
+      let keyword = line.keyword
       if line.words == ["withhold", "solutions"] {
         withholdsSolutions = true
       } else if keyword == "name", line.words.count == 2 {
