@@ -11,6 +11,10 @@ package struct History: Equatable, Sendable {
   /// Process names, such as `c1` or `process 3`, indexed by `Call.process`.
   package var processes: [String]
 
+  /// Whether calls of different processes are known to be in the order of their positions. A file with only
+  /// results gives just each process's own order.
+  var hasRealTimeOrder: Bool = true
+
   package init(_ calls: [Call] = [], processes: [String] = []) {
     self.calls = calls
     self.processes = processes

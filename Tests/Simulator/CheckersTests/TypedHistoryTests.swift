@@ -76,6 +76,18 @@ import Testing
     #expect(throws: Diagnostic.self) { try HistoryText.read(skipped + " :value [\(number)]}") }
   }
 
+  @Test func `results without invocations are judged only on each process's order`() throws {
+    func verdict(_ processes: [Int], _ level: IsolationLevel) throws -> Verdict {
+      let steps = ["[:append :k 1]", "[:r :other []]", "[:r :k []]", "[:r :k [1]]"]
+      let text = zip(processes, steps).map { "{:process \($0) :type :ok :f :txn :value [\($1)]}\n" }.joined()
+      let history = try HistoryText.read(text, detectsTransactions: true)
+      return try Transactions.check(history, as: .listAppend, isolation: level).verdict
+    }
+    #expect(try verdict([1, 2, 2, 2], .strictSerializable) == .unknown)
+    #expect(try verdict([1, 2, 2, 2], .strongSessionSerializable) == .ok)
+    #expect(try verdict([1, 2, 1, 2], .strictSerializable) == .notOk)
+  }
+
   @Test func `results without invocations keep each process's order, and overlap otherwise`() throws {
     let results = [1, 2, 1].map { "{:process \($0) :type :ok :f :txn :value [[:r :k nil]]}\n" }.joined()
     let calls = try HistoryText.read(results, detectsTransactions: true).calls

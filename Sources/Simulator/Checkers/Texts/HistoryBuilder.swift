@@ -53,7 +53,10 @@ struct HistoryBuilder {
   func build() -> History {
     guard detectsTransactions else { return history }
     var history = history
-    if firstBareResult != nil { history.calls.sort { $0.invoked < $1.invoked } }
+    if firstBareResult != nil {
+      history.calls.sort { $0.invoked < $1.invoked }
+      history.hasRealTimeOrder = history.processes.count == 1
+    }
     for (index, call) in history.calls.enumerated() where call.outcome != .ok {
       if call.input == .none || call.input.isTransaction { history.calls[index].function = "txn" }
     }

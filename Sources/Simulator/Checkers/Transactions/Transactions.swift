@@ -40,7 +40,7 @@ package enum Transactions {
     var graph = DependencyGraph(transactionCount: indexedHistory.transactions.count)
     lists?.addDependencies(to: &graph)
     registers?.addDependencies(to: &graph)
-    registers?.addRealTimeDependencies(to: &graph)
+    if history.hasRealTimeOrder { registers?.addRealTimeDependencies(to: &graph) }
     graph.addOrderingEdges(from: indexedHistory)
     graph.seal()
 
@@ -51,7 +51,10 @@ package enum Transactions {
       unknownReason = "The search for cycles timed out."
     }
     var steps = 0
-    if let rules = isolation.orderRules, !anomalies.all.contains(where: isolation.forbids) {
+    if var rules = isolation.orderRules, !anomalies.all.contains(where: isolation.forbids) {
+      if rules.timing == .realTime, !history.hasRealTimeOrder {
+        rules = OrderRules(cycles: rules.cycles, timing: .session)
+      }
       var check = OrderCheck(indexedHistory, lists: lists, rules: rules, within: bounds)
       switch check.run() {
       case .valid: break
@@ -78,6 +81,12 @@ package enum Transactions {
     if history.hasUnknownWrites, let element = history.elements.firstIndex(where: { $0.writer == nil }) {
       return "\(history.describeElement(element)) was read, which only a transaction whose operations "
         + "weren't recorded could have written."
+    }
+    if let rules = isolation.orderRules, rules.timing == .realTime, !history.base.hasRealTimeOrder {
+      let weaker: IsolationLevel =
+        rules.cycles == .all ? .strongSessionSerializable : .strongSessionSnapshotIsolation
+      return "The history has results but no invocations, which \(isolation.rawValue) depends on. "
+        + "To check the rest, pass --consistency \(weaker.rawValue)."
     }
     guard let rules = isolation.orderRules, rules.timing != .none,
       let untimed = history.acknowledgedTransactions.first(where: { history.call(of: $0).returned == nil })
@@ -191,7 +200,7 @@ extension DependencyGraph {
         tree.link(member, firstLater..<sortedMembers.count, kind, Label(), in: &self)
       }
     }
-    link(committedTransactions, .realtime)
+    if history.base.hasRealTimeOrder { link(committedTransactions, .realtime) }
     var transactionsByProcess = [[Int]](repeating: [], count: history.base.processes.count)
     for member in committedTransactions {
       transactionsByProcess[history.call(of: member).process].append(member)
