@@ -50,6 +50,17 @@ import Testing
     #expect(errorCount > 0)
   }
 
+  @Test(arguments: [("'a \"b\" c d'", "a \"b\" c d"), ("“the nodes’ logs”", "the nodes’ logs")])
+  func `a string ends only at its own kind of quote`(typed: String, value: String) throws {
+    let text = "{'process': 1, 'type': 'invoke', 'f': 'write', 'value': \(typed)}"
+    #expect(try HistoryText.read(text).calls.map(\.input) == [.text(value)])
+  }
+
+  @Test func `only a log counts as Jepsen's log`() {
+    #expect(HistoryText.isJepsenLog("INFO\t[jepsen worker 0] jepsen.print: 0\t:invoke\t:write\t3\n"))
+    #expect(!HistoryText.isJepsenLog("#jepsen.history.Op{:process 0 :type :invoke :f :write :value 3}\n"))
+  }
+
   @Test func `a current Jepsen log is read`() throws {
     let lines = ["0\t:invoke\t:write\t3", "0\t:ok\t:write\t3"].map {
       "INFO\t[jepsen worker 0] jepsen.print: \($0)\n"
@@ -63,6 +74,18 @@ import Testing
       "{:process :nemesis :type :info :value [\(number)]} {:process 0 :type :invoke :f :write :note \(number)"
     #expect(try HistoryText.read(skipped + " :value 1}").calls.count == 1)
     #expect(throws: Diagnostic.self) { try HistoryText.read(skipped + " :value [\(number)]}") }
+  }
+
+  @Test func `results without invocations are judged only on each process's order`() throws {
+    func verdict(_ processes: [Int], _ level: IsolationLevel) throws -> Verdict {
+      let steps = ["[:append :k 1]", "[:r :other []]", "[:r :k []]", "[:r :k [1]]"]
+      let text = zip(processes, steps).map { "{:process \($0) :type :ok :f :txn :value [\($1)]}\n" }.joined()
+      let history = try HistoryText.read(text, detectsTransactions: true)
+      return try Transactions.check(history, as: .listAppend, isolation: level).verdict
+    }
+    #expect(try verdict([1, 2, 2, 2], .strictSerializable) == .unknown)
+    #expect(try verdict([1, 2, 2, 2], .strongSessionSerializable) == .ok)
+    #expect(try verdict([1, 2, 1, 2], .strictSerializable) == .notOk)
   }
 
   @Test func `results without invocations keep each process's order, and overlap otherwise`() throws {
