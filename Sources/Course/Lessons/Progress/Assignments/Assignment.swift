@@ -259,8 +259,9 @@ package struct Assignment: Sendable {
 
   /// Returns a record that the search has chosen a seed.
   ///
-  /// It's a hash of the seed and of everything that the search depends on. So one that's been edited, copied
-  /// from a friend or left over from another version stands for no seed at all.
+  /// It's a hash of the seed and of everything that the search depends on. So one that's copied from a
+  /// friend or left over from another version doesn't match. A student can forge one, but graders never load
+  /// receipts.
   package func receipt(for seed: UInt64, of student: String, in lesson: Lesson) -> String {
     let version = LessonVersion(of: lesson)
     let facts = [name, Self.canonical(student), version.release, version.hash, "\(seed)"]
