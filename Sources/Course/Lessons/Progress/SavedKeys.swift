@@ -29,13 +29,29 @@ extension Page {
 
 extension Goal {
   fileprivate var fingerprint: String {
-    Digest.short(of: parts.map { Self.releasedConditions[$0.condition.text] ?? $0.condition.text })
+    Digest.short(of: asReleased.parts.map { Self.releasedConditions[$0.condition.text] ?? $0.condition.text })
   }
+
+  /// The goal without the parts and `lost:` lines that would take a released win away.
+  var asReleased: Goal {
+    var goal = self
+    goal.parts.removeAll { Self.addedConditions.contains($0.condition.text) }
+    goal.failures.removeAll { Self.addedConditions.contains($0.condition.text) }
+    return goal
+  }
+
+  /// The course's conditions that refuse an answer that a release accepted.
+  private static let addedConditions: Set<String> = [
+    #"count(hits) >= 5 and any(hits where page == "Two-phase commit")"#,
+    "now >= 5s and held(reads == v2 and (s2.version == 1 or s3.version == 1) "
+      + "or reads == v1 and (s2.version == 2 or s3.version == 2), 3s)",
+  ]
 
   /// How a release worded each of the course's conditions that now accepts more answers. Whoever met the
   /// stricter one keeps the goal.
   private static let releasedConditions: [String: String] = [
-    "any(lost_acked) and A.title == B.title and any(ops where client == ben and value == A.title) "
+    "any(lost_acked) and A.title == B.title "
+      + #"and (any(ops where client == ben and value == A.title) or A.title == "final") "#
       + "and no(messages where kind == replicate)":
       #"any(lost_acked) and A.title == "final" and B.title == "final" and no(messages where kind == replicate)"#
   ]

@@ -1,4 +1,5 @@
 import Engine
+import Sessions
 import TUI
 import Testing
 
@@ -60,6 +61,9 @@ import Testing
     ("clock-skew", "small", "op ben write title hello; op ann write title update"),
     ("what-is-a-distributed-system", "split", "partition user miami | rest; op user write greeting bye"),
     ("heterogeneity", "hook", "set reads v2; op s2 upgrade; op s3 upgrade"),
+    ("heterogeneity", "hook", "set reads v2; seek 2s; op s2 upgrade; seek 3.5s; op s3 upgrade"),
+    ("tail-latency", "index", "crash n6; op user search paxos; op user search majority vote"),
+    ("secure-channels", "inside", "op recs ask profile movies ana; op recs ask profile movies ben"),
   ])
   func `a right answer that isn't ours wins`(id: String, step: String, lines: String) throws {
     var play = try enter(lines, id, step)
@@ -68,7 +72,6 @@ import Testing
   }
 
   @Test(arguments: [
-    ("tail-latency", "index", "crash n6; op user search paxos", "other best pages"),
     (
       "what-is-a-distributed-system", "split", "isolate miami; isolate user; op user write greeting bye",
       "can't reach any server"
@@ -78,7 +81,6 @@ import Testing
     ("scaling-bottlenecks", "budget", "set web 1", "only 50 pages"),
     ("hash-ring", "grow", "op admin join K; op admin join K", "already on the ring"),
     ("lamport-clocks", "hook", "op r local", "hear from another node"),
-    ("secure-channels", "inside", "op recs ask profile movies ana", "about Ben"),
   ])
   func `a wrong answer is told its own mistake`(id: String, step: String, lines: String, words: String) throws
   {
@@ -86,6 +88,42 @@ import Testing
     finish(&play)
     let reason = play.lesson?.setback(in: play.session)?.reason
     #expect(reason?.contains(words) == true, "netsplit learn \(id) --step \(step): \(lines). \(play.status)")
+  }
+
+  @Test func `a search for other words does not win`() throws {
+    var play = try enter("crash n6; op user search paxos", "tail-latency", "index")
+    finish(&play)
+    #expect(!play.controller.isSolved)
+  }
+
+  @Test func `asking about someone else is pointed out, and neither wins nor loses`() throws {
+    let play = try enter("op recs ask profile movies ana", "secure-channels", "inside")
+    #expect(play.controller.undecidedPuzzle != nil && play.status.contains("about Ben"), "\(play.status)")
+  }
+
+  @Test(arguments: [
+    ("heterogeneity", "silent", "1000 set reads v2; 2000 op s2 upgrade; 3500 op s3 upgrade"),
+    ("heterogeneity", "silent", "1000 set reads v2; 5900 op s2 upgrade; 5900 op s3 upgrade"),
+    ("secure-channels", "private", "0 op recs ask profile movies ana; 2500 op recs ask profile movies ben"),
+    ("tail-latency", "vanish", "0 crash n6; 0 op user search paxos"),
+  ])
+  func `moves that won in 1.7 keep their credit`(id: String, goalID: String, lines: String) throws {
+    let lesson = try AppFlowTests.Home().app().library.lesson(id)
+    let goal = try #require(lesson.gradedGoals.first { $0.id == goalID })
+    var attempt = try #require(goal.modelWin).parse(in: lesson)
+    let scenario = attempt.run.scenario
+    let parser = CommandText(roster: scenario.roster, schema: scenario.system.schema)
+    var moves = attempt.run.commands
+    moves.removeAll()
+    for line in lines.split(separator: "; ") {
+      let words = line.split(separator: " ", maxSplits: 1)
+      let time = try #require(Int(words[0]))
+      let command = try parser.parse(String(words[1]))
+      moves.append(Timed(Position(Instant.zero + .milliseconds(time)), command))
+    }
+    let end = Position(Instant.zero + .seconds(8))
+    attempt.run = Run(name: "main", scenario: scenario, branches: Branches(commands: moves, end: end))
+    #expect(try goal.judge(movesOf: goal.win(attempt)) > 0)
   }
 
   @Test func `a goal that accepts more answers keeps the key that 1.7 saved it under`() throws {

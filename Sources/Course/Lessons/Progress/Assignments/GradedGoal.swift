@@ -49,7 +49,7 @@ package struct GradedGoal: Sendable {
   package var modelWin: Submission.Win? { modelAttempt.map(win) }
 
   /// Whether the author's solution reaches the goal.
-  var isSolvable: Bool { modelAttempt.flatMap { try? replay($0) } != nil }
+  var isSolvable: Bool { modelAttempt.flatMap { try? replay($0, toward: goal) } != nil }
 
   private var modelAttempt: Attempt? {
     guard let solution = lesson.solution(of: id) else { return nil }
@@ -84,7 +84,7 @@ package struct GradedGoal: Sendable {
     } else {
       attempt.run = discussedRun ?? Run(name: "main", scenario: lesson.scenarios[entry.page.part])
     }
-    let world = try replay(attempt)
+    let world = try replay(attempt, toward: goal)
     guard !entry.page.hasOwnRun || attempt.run.isInSync(with: world) == true else {
       throw Rejection(.invalidRun, "the run doesn't replay as it was recorded")
     }
@@ -92,7 +92,8 @@ package struct GradedGoal: Sendable {
   }
 
   /// Makes the moves of a win from another version in this goal's own scenario, and returns their number.
-  /// The recorded scenario is ignored, since a student could have made it easier.
+  /// The recorded scenario is ignored, since a student could have made it easier. So is anything that
+  /// the course has added to the goal since a release accepted such moves.
   ///
   /// - Throws: `Rejection` unless the moves are allowed and reach the goal.
   func judge(movesOf win: Submission.Win) throws(Rejection) -> Int {
@@ -110,12 +111,14 @@ package struct GradedGoal: Sendable {
     let end = canWait ? Position(attempt.run.end.instant + extraTime) : attempt.run.end
     attempt.run = Run(name: "main", scenario: scenario, branches: Branches(commands: moves, end: end))
     try checkMoves(of: attempt.run)
-    _ = try replay(attempt, stopsAtGoal: canWait)
+    _ = try replay(attempt, toward: goal.asReleased, stopsAtGoal: canWait)
     return lesson.moveCount(of: attempt.run)
   }
 
   /// Returns the world at the end of an attempt, provided that it reaches the goal.
-  private func replay(_ attempt: Attempt, stopsAtGoal: Bool = false) throws(Rejection) -> any World {
+  private func replay(_ attempt: Attempt, toward goal: Goal, stopsAtGoal: Bool = false) throws(Rejection)
+    -> any World
+  {
     let run = attempt.run
     var state = LearnerState(commandNames: run.commands.map(\.content.name))
     if attempt.hasUsedNodeView { state.commandNames.append("node_view") }

@@ -3,7 +3,7 @@ import Sessions
 
 /// The version of a lesson or a challenge on which a goal was reached.
 ///
-/// A student can forge it, so it only explains why a run earns nothing, and never earns anything itself.
+/// A student can forge it, so it earns nothing itself: the moves still have to meet a released goal.
 struct LessonVersion: Codable, Equatable, Sendable {
   let release: String
   /// A hash of the lesson's ids, its steps and the versions of its models.
