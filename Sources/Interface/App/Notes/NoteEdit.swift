@@ -18,6 +18,14 @@ struct NoteEdit {
     if outdated.isEmpty { return nil }
   }
 
+  /// Returns what to tell the learner once the edit has reached some copies, or nil if there were none.
+  func summary(copyCount: Int) -> String? {
+    guard copyCount > 0 else { return nil }
+    let isChange = current.contains { note in outdated.contains { $0.hasPlace(of: note) } }
+    let others = counted(copyCount, "other recording")
+    return isChange ? "Changed here. Also changed in \(others)." : "Deleted here. Also deleted in \(others)."
+  }
+
   /// Makes the same edit in whichever of some recordings have a copy.
   ///
   /// - Returns: How many had one, and what to tell the learner if any still does.

@@ -16,8 +16,9 @@ struct NoteFile: Sendable {
   private var isCopy: Bool = false
   /// The notes that we know it has.
   private var saved: [RunNote]
-  /// The learner's files, if this is one of their recordings. Others among them may have the same notes.
-  private var files: UserFiles?
+
+  /// Whether the file is outside the learner's folders of recordings.
+  var isOutside: Bool { !isOwn || isCopy }
 
   init(ownAt path: String, with notes: [RunNote]) {
     self.path = path
@@ -34,10 +35,9 @@ struct NoteFile: Sendable {
     isOwn =
       folder.lastComponent == recordings.lastComponent
       && folder.starts(with: recordings.removingLastComponent())
-    if isOwn { self.files = files }
   }
 
-  /// Returns where the notes went, if that isn't where the recording was, or why they couldn't be saved.
+  /// Returns where the notes went, if it wasn't only to the recording, or why they couldn't be saved.
   mutating func save(_ notes: [RunNote]) -> String? {
     do {
       try TextFile.requireRegularFile(path)
@@ -45,7 +45,11 @@ struct NoteFile: Sendable {
       let edit = NoteEdit(from: saved, to: notes)
       saved = notes
       if isCopy { return "Saved in a copy that you can send: \(printablePath(path).asLiteralMarkup)" }
-      return edit?.apply(toRecordingsAt: files?.listRecordings().map(\.path) ?? []).problem
+      guard let edit else { return nil }
+      let neighbors = UserFiles.listRecordings(
+        in: FilePath(path).removingLastComponent().resolvingSymlinks().string)
+      let (copyCount, problem) = edit.apply(toRecordingsAt: neighbors.map(\.path))
+      return problem ?? edit.summary(copyCount: copyCount)
     } catch {
       return "The note isn't saved: \(error). Once that's fixed, edit any note to try again."
     }

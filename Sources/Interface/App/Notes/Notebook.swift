@@ -7,6 +7,8 @@ struct Notebook: Sendable {
   private(set) var notes: [RunNote]
   /// The notes that it began with, which an earlier sitting's recording has too.
   private let inherited: [RunNote]
+  /// Whether that recording is outside the learner's folder, where edits don't reach.
+  var isFromOutside: Bool = false
   /// The captions of the run that's on the screen, which every frame asks for.
   private var placed: (run: Run, cues: [CaptionTrack.Cue])?
   /// The last run that went into the recording only because it got a note, and its number there.

@@ -681,6 +681,7 @@ extension PlayScreen {
     controller.writeNote(text, in: workspace.stage.rawValue)
   }
   mutating func setNotes(_ notes: [RunNote]) { controller.notebook = Notebook(notes) }
+  mutating func markNotesAsFromOutside() { controller.notebook.isFromOutside = true }
   mutating func skipComingFaults() -> CommandOutcome { controller.skipComingFaults() }
   mutating func returnToMainLine() -> CommandOutcome { controller.returnToMainLine() }
   mutating func markAsTakenFromPlayer() { controller.mainLine.isInPlayer = true }

@@ -236,11 +236,13 @@ struct Launcher {
       $0.step != progress.currentStep(in: $0.lesson)
         && LessonSittings(lesson: $0.lesson, files: files, library: library).isTakeover(at: path)
     }
+    let isOutside = NoteFile(files.path(typed: path), with: [], files: files).isOutside
     return { [library, progress] job in
       job.start("Replaying the run to where you left off")
       var launch = Resumption(of: run, in: recording, library: library, progress: progress, job: job)
         .launch(isOwn: recording.endsWithOwnMoves)
       launch.wayBack = wayBack
+      if isOutside { launch.play.markNotesAsFromOutside() }
       if isTakeover == true { launch.markAsTakeover(isOwn: recording.endsWithOwnMoves) }
       let leftBehind = recording.runNotes.filter { $0.time(in: run) == nil }
       if launch.play.lesson == nil, !leftBehind.isEmpty {
@@ -281,6 +283,7 @@ struct Launcher {
   {
     let unchecked = (player as? ReplayScreen)?.loader
     let watched = (player as? ReplayScreen)?.shownRun
+    let isOutside = (player as? ReplayScreen)?.recording.noteFile?.isOutside == true
     return { [library, progress] job in
       if case .failure = unchecked?.awaitResult(progress: job) { return nil }
       job.start("Replaying the run up to here")
@@ -291,6 +294,7 @@ struct Launcher {
       .launch(isOwn: isOwn)
       if let watched { launch.play.adopt(ViewState(of: watched)) }
       launch.markAsTakeover(isOwn: isOwn)
+      if isOutside { launch.play.markNotesAsFromOutside() }
       if watched != nil { launch.play.markAsTakenFromPlayer() }
       launch.play.status =
         isOwn && watched?.lesson == nil || launch.play.lesson != nil

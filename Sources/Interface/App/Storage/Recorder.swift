@@ -12,7 +12,7 @@ struct Recorder {
     /// It starts with a run from another recording, whose moves may be someone else's.
     case continuation(named: String, isOwn: Bool = true)
     /// It goes on in a file that was closed while the learner was away, or failing that, as a continuation.
-    case sameFile(path: String, notes: NoteTaker, named: String, isOwn: Bool)
+    case sameFile(path: String, notes: NoteTaker, earlierPaths: [String], named: String, isOwn: Bool)
   }
 
   /// How often, in wall-clock time, a playing run records how far it has played.
@@ -30,6 +30,8 @@ struct Recorder {
   private var endedWriters: [RecordingWriter] = []
   /// The recordings that have been saved in full since the program started, oldest first.
   private var savedPaths: [String] = []
+  /// The files that this sitting was recorded in before the current one.
+  private var earlierPaths: [String] = []
   /// Whether the learner was last told that a recording is incomplete.
   private var isBehind = false
   private var notice: String?
@@ -80,8 +82,9 @@ struct Recorder {
       start(named: name, title: title, from: file, lines: play.takeFullRecording().dropFirst())
       beganWithMoves = !play.session.branches.commands.isEmpty
       play.inheritMoves(areOwn: isOwn)
-    case .sameFile(let path, let notes, let name, let isOwn):
+    case .sameFile(let path, let notes, let paths, let name, let isOwn):
       start(.continuation(named: name, isOwn: isOwn), for: &play)
+      earlierPaths = paths + [path]
       writer?.runNotes = play.controller.notebook.notes
       // A file that's behind may end in the middle of a line.
       guard !endedWriters.contains(where: { $0.file?.path == path }),
@@ -96,7 +99,7 @@ struct Recorder {
   /// Returns where to record the current run, if the learner leaves it for another and then comes back.
   func destinationOnReturn(named name: String, isOwn: Bool) -> Destination {
     guard let path = writer?.file?.path else { return .continuation(named: name, isOwn: isOwn) }
-    return .sameFile(path: path, notes: noteTaker, named: name, isOwn: isOwn)
+    return .sameFile(path: path, notes: noteTaker, earlierPaths: earlierPaths, named: name, isOwn: isOwn)
   }
 
   /// Starts recording a drill. Unless the previous recording was closed, it's another attempt in that one.
@@ -110,6 +113,7 @@ struct Recorder {
   ) {
     self.name = name
     beganWithMoves = false
+    earlierPaths = []
     openingLines = [RecordingText.sittingLine(title: title)] + (file?.recordingLines ?? [])
     drillAttempts = DrillAttempts()
     noteTaker = NoteTaker()
@@ -136,11 +140,13 @@ struct Recorder {
     guard let edit else { return }
     // A note from this sitting can only be in the files that it has rolled over from.
     let isInherited = edit.outdated.contains(where: notebook.inherits)
-    let paths = isInherited ? files.listRecordings().map(\.path) : savedPaths
+    let paths = isInherited ? files.listRecordings().map(\.path) : earlierPaths
     let (copyCount, problem) = edit.apply(toRecordingsAt: paths.filter { $0 != writer?.file?.path })
     if let problem {
       writer?.notice = problem
-    } else if isInherited, copyCount == 0 {
+    } else if let summary = edit.summary(copyCount: copyCount) {
+      writer?.notice = summary
+    } else if isInherited, notebook.isFromOutside {
       writer?.notice = "Saved here. A recording that isn't one of your own keeps its copy of the note."
     }
   }
@@ -167,6 +173,7 @@ struct Recorder {
     if !isEnabled, play.controller.hasActivity { hasMissedRun = true }
     if writer?.hasRoom(for: lines) == false {
       if writer?.file?.truncation != nil { truncationNotice = nil }
+      if let path = writer?.file?.path { earlierPaths.append(path) }
       close()
       writer = RecordingWriter(named: name, in: files, startingWith: openingLines)
       lines = Array(play.takeFullRecording().dropFirst())

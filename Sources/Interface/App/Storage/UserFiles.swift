@@ -206,12 +206,15 @@ package struct UserFiles: Sendable {
   }
 
   /// Returns the recordings, newest first. Anything that isn't a regular file is skipped.
-  package func listRecordings() -> [RecordingEntry] {
+  package func listRecordings() -> [RecordingEntry] { Self.listRecordings(in: recordingsPath) }
+
+  /// Returns the recordings in a folder, newest first.
+  static func listRecordings(in folder: String) -> [RecordingEntry] {
     let suffix = Self.recordingSuffix
     let manager = FileManager.default
-    let names = (try? manager.contentsOfDirectory(atPath: recordingsPath)) ?? []
+    let names = (try? manager.contentsOfDirectory(atPath: folder)) ?? []
     let entries = names.filter { $0.hasSuffix(suffix) }.compactMap { name -> RecordingEntry? in
-      let path = recordingsPath + "/" + name
+      let path = folder + "/" + name
       // Foundation's file attributes also look up the owner's name, which took 100 ms for 1,000 files.
       guard let status = try? path.withCString({ try Stat($0) }), status.type == .regular else { return nil }
       let seconds = Double(status.st_mtim.tv_sec) + Double(status.st_mtim.tv_nsec) / 1e9

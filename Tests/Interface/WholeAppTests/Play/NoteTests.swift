@@ -106,9 +106,10 @@ import Testing
     try #require(try count(of: "secret") == 3)
     desk.note("private")
     #expect(try count(of: "secret") == 0 && count(of: "private") == 3)
+    #expect(try desk.play.status.contains("Also changed in 2 other recordings."))
     desk.note("")
     #expect(try count(of: "private") == 0 && count(of: "unrelated") == 1)
-    #expect(try desk.play.status.contains("Deleted the note."))
+    #expect(try desk.play.status.contains("Also deleted in 2 other recordings."))
     for entry in desk.home.files.listRecordings() {
       #expect(try desk.app.recording(at: entry.path).damage == nil)
     }
@@ -121,8 +122,39 @@ import Testing
     try #require(try count(of: "secret") == 2)
     var recording = try desk.recording
     let notice = recording.save([])
-    #expect(notice == nil)
+    #expect(notice == "Deleted here. Also deleted in 1 other recording.")
     #expect(try count(of: "secret") == 0)
+  }
+
+  @Test func `a new note in place of your own old one has no copies`() throws {
+    desk.note("old")
+    try resume(desk.path)
+    for text in ["", "new", "newer"] { desk.note(text) }
+    #expect(try desk.play.status.contains("Changed the note."))
+  }
+
+  @Test func `the same note in an unrelated sitting is left alone`() throws {
+    desk.note("twin")
+    try desk.app.openIdle(system: "raft")
+    desk.run("seek 500ms")
+    desk.note("twin")
+    try #require(try count(of: "twin") == 2)
+    desk.note("")
+    #expect(try count(of: "twin") == 1)
+  }
+
+  @Test func `an edit in an assignment's recording reaches the copies beside it`() throws {
+    desk.note("secret")
+    desk.app.close()
+    let files = desk.home.files
+    let recordings = URL(fileURLWithPath: files.recordingsPath)
+    let folder = recordings.deletingLastPathComponent().path + "/week/" + recordings.lastPathComponent
+    try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+    for name in ["a", "b"] { try TextFile.create("\(folder)/\(name).netsplit", desk.file) }
+    var recording = try desk.app.recording(at: folder + "/a.netsplit")
+    _ = recording.save([])
+    #expect(try !TextFile(reading: folder + "/b.netsplit").text.contains("secret"))
+    #expect(try count(of: "secret") == 1)
   }
 
   @Test func `someone else's recording keeps its note, and the status says so`() throws {
