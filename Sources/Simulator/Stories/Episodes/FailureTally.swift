@@ -48,7 +48,7 @@ package struct FailureTally: Equatable, Sendable {
 
   /// The `mainCause`, unless it takes a rerun to rule out another fault. A request can run into one fault,
   /// and yet have been doomed by the other.
-  private var certainCause: CauseTally.Share? {
+  var certainCause: CauseTally.Share? {
     guard let share = mainCause, unweighedFaults.count > 1 else { return mainCause }
     return share.cause.kinds.count == 1 && share.cause.moves.isSuperset(of: unweighedFaults) ? share : nil
   }

@@ -124,7 +124,13 @@ extension StoryTracker {
     return episodes.dropFirst(skipsOpening ? 1 : 0).map { episode in
       let own = explanation?.episode.span == episode.span ? explanation : nil
       let impact = own?.impact ?? episode.impact
-      let lines = isWhole ? episode.lines.map(\.withRoles) : episode.outline.lines
+      let unweighed = isWhole ? episode.lines.map(\.withRoles) : episode.outline.lines
+      let weighed = own?.agreeingWithTable(unweighed) ?? unweighed
+      // With one client and no cause to give, a tally would only repeat the impact.
+      let lines = weighed.filter { line in
+        guard !isWhole, world.roster.clients.count == 1, let tally = line.tally else { return true }
+        return tally.certainCause != nil
+      }
       var sentences = [episode.breachSentence].compactMap(\.self)
       if episode.hasMoves {
         sentences += impact.harms + impact.remarks
@@ -133,8 +139,7 @@ extension StoryTracker {
       }
       return Story.Passage(
         episode: episode, impact: sentences.isEmpty ? nil : sentences.joined(separator: " "),
-        lines: own?.agreeingWithTable(lines) ?? lines,
-        detailCount: isWhole ? 0 : episode.outline.detailCount)
+        lines: lines, detailCount: isWhole ? 0 : episode.outline.detailCount + weighed.count - lines.count)
     }
   }
 }
