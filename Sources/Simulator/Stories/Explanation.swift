@@ -28,7 +28,8 @@ package struct Explanation: Sendable {
   private var blame = Blame()
 
   /// The records of the moves that the reruns show not to be the main cause of the failed requests.
-  private var sparedByTallies: Set<Int> = []
+  /// Nil unless some reruns have weighed them.
+  private var sparedByTallies: Set<Int>?
 
   /// Nil until the reruns are done, or if there can't be any.
   package private(set) var whatIfs: WhatIfTable?
@@ -96,7 +97,7 @@ package struct Explanation: Sendable {
 
   /// Returns some of the episode's lines, with no tally giving a cause that the reruns contradict.
   func agreeingWithTable(_ lines: [Story.Line]) -> [Story.Line] {
-    lines.map { isReasonSettled || isReason($0) ? $0.sparing(sparedByTallies) : $0 }
+    lines.map { sparedByTallies != nil || isReason($0) ? $0.sparing(sparedByTallies ?? []) : $0 }
   }
 
   /// Returns whether a line is the `reason`.
@@ -245,7 +246,7 @@ package struct Explanation: Sendable {
     let failures = impact.costs.firstIndex { cost in
       cost.requests.contains { world.operation($0).status == .timeout }
     }
-    guard let whatIfs, let failures else { return }
+    guard let whatIfs, let failures, !omissions.isEmpty else { return }
     sparedByTallies = Blame(for: failures, in: whatIfs, omissions: omissions).lesser
   }
 
