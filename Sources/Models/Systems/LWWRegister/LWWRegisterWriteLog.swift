@@ -74,7 +74,7 @@ extension LWWRegister {
       if new.node != step.node {
         copies[new.callNumber]?.append(step.node)
       } else if new == step.process.recentWrites.last?.version, new != writes[step.node]?.last?.version {
-        // Otherwise, it's only getting back a write that it lost with its disk.
+        // It has just accepted this write, as opposed to getting back one that it lost with its disk.
         copies[new.callNumber] = []
       }
       guard let old = before.first(where: { $0.key == new.key }), old.node == step.node, old < new,

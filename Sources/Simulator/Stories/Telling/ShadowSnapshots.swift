@@ -10,7 +10,8 @@ struct ShadowSnapshots: Sendable {
   private var beforeMoves: [ShadowRun] = []
 
   /// From the time in which those moves' effects are measured, so that the actual version needn't be played
-  /// all over again.
+  /// all over again. Until there's a move after time zero, that time has no end, so one is taken at every
+  /// `spacing`.
   private var afterMoves: [ShadowRun] = []
 
   /// Keeps a snapshot if it may be of use.
