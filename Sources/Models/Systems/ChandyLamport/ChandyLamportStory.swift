@@ -85,10 +85,10 @@ extension ChandyLamport: Narrated {
   }
 
   @Sendable private static func miscount(in run: Simulation<Self>) -> Symptom? {
-    // If coins have been lost or duplicated, a wrong total isn't the audit's fault.
     guard let audit = run.recentAudits.last(where: \.isComplete), audit.rule == .naive,
-      audit.total != run.totalCoins, coinCount(in: run) == run.totalCoins
+      audit.total != run.totalCoins
     else { return nil }
+    guard coinCount(in: run) == run.totalCoins else { return undercount(by: audit, in: run) }
     let errors = miscounts(of: audit, in: run, expected: run.totalCoins).values
     let missed = errors.filter { $0 > 0 }.reduce(0, +)
     let doubled = -errors.filter { $0 < 0 }.reduce(0, +)
@@ -101,6 +101,21 @@ extension ChandyLamport: Narrated {
     return Symptom(
       fact: "The audit counted \(coins(audit.total)), but the bank had \(groupedText(run.totalCoins))."
         + reason)
+  }
+
+  /// Once coins have been lost or duplicated, a wrong total needn't be the audit's fault. It is if it's less
+  /// than what the bank still has, and nothing can have added a coin since the audit began.
+  private static func undercount(by audit: Branch.Audit, in run: Simulation<Self>) -> Symptom? {
+    let count = coinCount(in: run)
+    guard audit.total < count else { return nil }
+    if run.landmarkCount > 0 {
+      let lastMove = run.traceEvent(run.traceIndex(ofLandmark: run.landmarkCount - 1))
+      guard lastMove.time <= run.operation(audit.call.number).invoked else { return nil }
+    }
+    guard links(in: run).allSatisfy({ $0.duplicatePPM == 0 }) else { return nil }
+    return Symptom(
+      fact: "The audit counted \(coins(audit.total)), but the bank had \(groupedText(count)). "
+        + "It only asked each branch for its balance, so it missed coins in transit.")
   }
 
   @Sendable private static func stalledAudit(in run: Simulation<Self>) -> Symptom? {
@@ -167,9 +182,13 @@ extension ChandyLamport: Narrated {
 
   /// Returns how long an audit can take on the links that the run began with: two markers, and then a report.
   private static func usualAuditTime(in run: Simulation<Self>) -> Duration {
-    let ids = run.replicas.map(\.id)
-    let links = ids.flatMap { id in ids.filter { $0 != id }.map { run.link(from: id, to: $0) } }
+    let links = Self.links(in: run)
     return .microseconds(links.map(\.defaultDelay.typical).max() ?? 0) * 3 + .milliseconds(50)
+  }
+
+  private static func links(in run: Simulation<Self>) -> [LinkSnapshot] {
+    let ids = run.replicas.map(\.id)
+    return ids.flatMap { id in ids.filter { $0 != id }.map { run.link(from: id, to: $0) } }
   }
 
   private static func coins(_ count: Int) -> String {

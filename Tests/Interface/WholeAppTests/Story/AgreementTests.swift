@@ -122,6 +122,13 @@ import Testing
     #expect(isTold == !crash.isEmpty)
   }
 
+  @Test(arguments: ["naive", "markers"])
+  func `an audit that misses coins in transit is told even after others are lost`(rule: String) throws {
+    let script = "0s set audit \(rule); 100ms crash rome wipe; 200ms restart rome; until 7s"
+    let texts = try lines("chandy-lamport", script).map(\.text)
+    #expect(texts.contains { $0.contains("missed coins in transit") } == (rule == "naive"), "\(texts)")
+  }
+
   // MARK: Claims about the users
 
   @Test(arguments: [("g-counter", false), ("pn-counter", true)])
