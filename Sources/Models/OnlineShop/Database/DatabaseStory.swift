@@ -162,11 +162,25 @@ extension Simulation<Shop> {
         } else {
           ", and \(names(standbys)) hadn't taken over"
         }
+      let wiped = primary == nil ? wipedPrimary(among: replicas) : nil
+      let demotion = wiped.map {
+        "\(name($0)) had restarted with an empty disk, so it came back as a replica. "
+      }
       return Symptom(
-        fact: "\(subject) had no working primary\(reason).", now: "\(subject) has no working primary.",
-        about: replicas)
+        fact: "\(demotion ?? "")\(subject) had no working primary\(reason).",
+        now: "\(subject) has no working primary.",
+        about: replicas, stage: wiped == nil ? 0 : 1)
     }
     return nil
+  }
+
+  /// Returns the owner of a shard's newest epoch, if it's running but has lost that role with its disk.
+  private func wipedPrimary(among replicas: [NodeID]) -> NodeID? {
+    let epochs: [Int] = replicas.compactMap { latest(Shop.Database.self, at: $0)?.storage.epoch }
+    let owner = Shop.Replication.owner(ofEpoch: epochs.max() ?? 1, among: replicas)
+    guard let storage = running(Shop.Database.self, at: owner)?.storage else { return nil }
+    // Otherwise, it takes a newer epoch to depose a primary, and a candidate has claimed one.
+    return !storage.isPrimary && storage.epoch == 1 && storage.log.count == 0 ? owner : nil
   }
 
   fileprivate var blockedPrimary: Symptom? {

@@ -129,6 +129,12 @@ import Testing
     #expect(texts.contains { $0.contains("missed coins in transit") } == (rule == "naive"), "\(texts)")
   }
 
+  @Test(.long, arguments: [" wipe", ""])
+  func `a primary that comes back as a replica says why`(crash: String) throws {
+    let texts = try lines("shop", "500ms crash db1a\(crash); 1500ms restart db1a; until 2500ms").map(\.text)
+    #expect(texts.contains { $0.hasPrefix("db1a had restarted with an empty disk") } == !crash.isEmpty)
+  }
+
   // MARK: Claims about the users
 
   @Test(arguments: [("g-counter", false), ("pn-counter", true)])
