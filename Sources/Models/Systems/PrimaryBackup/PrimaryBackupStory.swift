@@ -161,13 +161,16 @@ extension PrimaryBackup: Narrated {
     guard let id = run.lonePrimary(waiting: true) else { return nil }
     guard let cause = run.replicationOutage(from: id) else { return .unwitnessed }
     let write = run.latestProcess(at: id)?.pending.last { !$0.isRead }.map { run.operation($0.call.number) }
-    return Symptom(
+    let symptom = Symptom(
       "\(run.name(id)) couldn't acknowledge a write, because synchronous replication waits for "
         + "the backup, and \(cause.clause).",
       now: "\(run.name(id)) can't acknowledge a write without its backup.", witness: .request(write),
       about: [id]
     ).citing(cause)
-      .otherwise(fact: "Synchronous replication waits for the backup, and \(cause.clause).").citing(cause)
+    // The rule holds nothing up while no write can get as far as the primary.
+    guard !run.isCutOffFromClients(id) else { return symptom }
+    return symptom.otherwise(fact: "Synchronous replication waits for the backup, and \(cause.clause).")
+      .citing(cause)
   }
 
   @Sendable private static func unprotectedPrimary(in run: Simulation<Self>) -> Symptom? {

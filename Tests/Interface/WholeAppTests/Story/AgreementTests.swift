@@ -96,6 +96,15 @@ import Testing
     #expect(texts.contains { $0.hasPrefix("west stopped") && $0.contains("north's higher ballot") })
   }
 
+  @Test(arguments: [("n2 user", false), ("n2", true)])
+  func `a primary isn't said to wait for its backup if no write can reach it`(side: String, isTold: Bool)
+    throws
+  {
+    let script = "1s partition \(side) | rest; 1500ms crash n1; 2s restart n1; until 4s"
+    let texts = try lines("primary-backup", script).map(\.text)
+    #expect(texts.contains { $0.contains("waits for the backup") } == isTold, "\(texts)")
+  }
+
   // MARK: Wiped disks
 
   @Test func `a write that comes back to a wiped replica isn't in conflict with the next one`() throws {
