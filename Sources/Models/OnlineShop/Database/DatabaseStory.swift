@@ -179,7 +179,7 @@ extension Simulation<Shop> {
     let epochs: [Int] = replicas.compactMap { latest(Shop.Database.self, at: $0)?.storage.epoch }
     let owner = Shop.Replication.owner(ofEpoch: epochs.max() ?? 1, among: replicas)
     guard let storage = running(Shop.Database.self, at: owner)?.storage else { return nil }
-    // Otherwise, it takes a newer epoch to depose a primary, and a candidate has claimed one.
+    // A deposed primary or a candidate would have a later epoch than the first.
     return !storage.isPrimary && storage.epoch == 1 && storage.log.count == 0 ? owner : nil
   }
 
