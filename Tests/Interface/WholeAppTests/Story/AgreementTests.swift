@@ -96,6 +96,15 @@ import Testing
     #expect(texts.contains { $0.hasPrefix("west stopped") && $0.contains("north's higher ballot") })
   }
 
+  @Test(arguments: [("n2 user", false), ("n2", true)])
+  func `a primary isn't said to wait for its backup if no write can reach it`(side: String, isTold: Bool)
+    throws
+  {
+    let script = "1s partition \(side) | rest; 1500ms crash n1; 2s restart n1; until 4s"
+    let texts = try lines("primary-backup", script).map(\.text)
+    #expect(texts.contains { $0.contains("waits for the backup") } == isTold, "\(texts)")
+  }
+
   // MARK: Wiped disks
 
   @Test func `a write that comes back to a wiped replica isn't in conflict with the next one`() throws {
@@ -120,6 +129,19 @@ import Testing
     let script = "0s set mode local; 1600ms crash n1\(crash); 2900ms restart n1; until 4s"
     let isTold = try lines("replicated-register", script).contains { $0.text.contains("a lower timestamp") }
     #expect(isTold == !crash.isEmpty)
+  }
+
+  @Test(arguments: ["naive", "markers"])
+  func `an audit that misses coins in transit is told even after others are lost`(rule: String) throws {
+    let script = "0s set audit \(rule); 100ms crash rome wipe; 200ms restart rome; until 7s"
+    let texts = try lines("chandy-lamport", script).map(\.text)
+    #expect(texts.contains { $0.contains("missed coins in transit") } == (rule == "naive"), "\(texts)")
+  }
+
+  @Test(.long, arguments: [" wipe", ""])
+  func `a primary that comes back as a replica says why`(crash: String) throws {
+    let texts = try lines("shop", "500ms crash db1a\(crash); 1500ms restart db1a; until 2500ms").map(\.text)
+    #expect(texts.contains { $0.hasPrefix("db1a had restarted with an empty disk") } == !crash.isEmpty)
   }
 
   // MARK: Claims about the users
