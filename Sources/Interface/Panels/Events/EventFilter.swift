@@ -31,7 +31,7 @@ package struct EventFilter: Hashable, Sendable {
 
   /// Returns a function that tests the event at a trace index, leaving the slow criteria for last.
   func predicate(in world: any WorldView, _ wording: EventWording) -> (Int) -> Bool {
-    let id = node.flatMap(world.roster.id)
+    let id = node.flatMap(world.roster.id(named:))
     let needle = text?.lowercased()
     return { index in
       if let kind, world.traceKind(index) != kind { return false }
