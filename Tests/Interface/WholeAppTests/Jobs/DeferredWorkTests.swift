@@ -20,8 +20,8 @@ import Testing
     let home = AppFlowTests.Home()
     var app = home.app()
     var terminal = MemoryTerminal(Size(120, 36))
-    app.resize(to: terminal.size)
     try app.openIdle(system: "heartbeat-failover")
+    app.resize(to: terminal.size)
     _ = app.updatePlay { $0.run(line: "seek 6s") }
     var now = ContinuousClock.now
     var loop = EventLoop(frameInterval: .zero) {
