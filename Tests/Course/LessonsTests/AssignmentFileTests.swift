@@ -24,7 +24,11 @@ import Testing
     ("name a; name b", "the assignment already has a name"), ("name a/b", "a name has up to"),
     ("lab echo; lab echo", "echo is listed twice"), ("lab echo -1", "points are a whole number from 0 to "),
     ("lesson broken", "broken can't be loaded: "),
-    ("lesson reading", "reading has no goals to grade, so give it 0 points"),
+    (
+      "lesson reading",
+      "reading has no goals to grade, so give it 0 points; a goal is graded only if it starts a "
+        + "run of its own, with reset: NAME in its do fence"
+    ),
   ])
   func `a mistake is reported on its line`(script: String, opening: String) throws {
     let folder = try TemporaryFolder()

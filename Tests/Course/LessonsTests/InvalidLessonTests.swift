@@ -99,7 +99,7 @@ private func problems(_ text: String) -> [String] {
           + "breaks, concepts, deeper, formerly, aliases, curve; did you mean \"needs\"?"
       ]
     ),
-    ("needs: [hello]", "needs: hello", ["5:8: write \"needs\" as needs: [a, b]"]),
+    ("needs: [hello]", "needs: [hello", ["5:8: write \"needs\" as needs: [a, b]"]),
     ("minutes: 5", "minutes: 5\ntitle: Again", ["3:1: the key \"title\" appears twice, first here"]),
     (
       "breaks: [M1, M2]", "breaks: [M1, X]",

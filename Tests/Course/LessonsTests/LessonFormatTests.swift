@@ -74,7 +74,9 @@ import Testing
   @Test func `the word limit applies to each page, but not to the recap`() {
     let fullPage = words(LessonLimits.maxWordsPerPage)
     func longPages(_ text: String) -> [Int]? {
-      parse(text).lesson?.warnings.filter { $0.message.contains("words, and the limit") }.map(\.line)
+      parse(text).lesson?.warnings.filter {
+        $0.message == "this page has 141 words, and the limit is 140; shorten it or start a new step"
+      }.map(\.line)
     }
     #expect(
       longPages("\(fullPage)\n## next · Next\n\(fullPage)\n## recap · Recap\n\(fullPage)\n\n\(fullPage)")

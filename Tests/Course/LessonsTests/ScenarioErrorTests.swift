@@ -7,7 +7,7 @@ import Testing
   @Test(arguments: [
     ("at 5s heal\nuntil 4s", 2, "5s is after the end, until 4s"),
     ("picture \"Map\"", 2, "no picture \"Map\"; "),
-    ("picture \"Logs\"", 2, "a picture goes by its name; write \"picture logs\""),
+    ("picture \"Log repair\"", 2, "a picture goes by its name; write \"picture log-repair\""),
     (
       "expect count(labels) > 0", 2,
       "an expectation is about the run; only a lesson can ask what the learner did"

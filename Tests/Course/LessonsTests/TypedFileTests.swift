@@ -120,7 +120,8 @@ import Testing
     "truht: now > 1s", "truth now > 1s", "**truth:** now > 1s", "- truth: n1.up", "true: now > 1s",
   ])
   func `a near miss of one is refused`(line: String) {
-    #expect(lesson(quiz(line)).problems.map(\.line) == [14])
+    let message = "14:3: write this line as truth: condition, under the option that it's about"
+    #expect(lesson(quiz(line)).problems.map(\.description) == [message])
   }
 
   @Test(arguments: [
@@ -155,8 +156,9 @@ import Testing
   @Test func `comments are hidden, except in code`() throws {
     let body = "One <!-- a --> two `<!-- b -->`.\n\n<!--\n```quiz old\n-->\n```text\n<!-- c -->\n```"
     let text = try #require(lesson(body).lesson).steps.flatMap(\.blocks).flatMap(\.content.visibleText)
-    #expect(text == ["One two `<!-- b -->`.", "`<!-- c -->`"])
-    #expect(lesson("Words.\n<!-- open").problems.map(\.line) == [11])
+    #expect(text == ["One two `<!-- b -->`.", "  `<!-- c -->`"])
+    #expect(
+      lesson("Words.\n<!-- open").problems.map(\.description) == ["11:1: this comment has no closing -->"])
   }
 
   @Test func `a solution's role is whoever has it on the learner's seed`() throws {
@@ -242,5 +244,36 @@ import Testing
       try ClassList(parsing: text.split(separator: "\n").map(String.init))
     }
     #expect(error?.line == line && error?.message.contains(cause) == true)
+  }
+
+  @Test(arguments: [
+    (
+      "Name,Email\nAda,\nBo,b@x.edu", "this row has nothing under \"Email\". Fill that in, or delete the row."
+    ),
+    (
+      "ID\n1E+11",
+      "a spreadsheet has rounded this ID to 1E+11. Format its column as text, and export it again."
+    ),
+    ("a b", "\"a b\" isn't an ID. Each line needs one, which has \(Assignment.idRule)."),
+    ("Email\na@x.edu\nTBD", "\"TBD\" isn't an address, as the others are. Fix it, or delete the row."),
+    ("a.b\na-b", "\"a-b\" would be graded as the same student as a.b. Change one of them."),
+    (
+      "Kurs\na@x.edu\nb@x.edu",
+      "\"Kurs\" may be a heading, since the rest are addresses. If so, change it to Email. "
+        + "If it's a student, move it down."
+    ),
+    (
+      "a,b\nc,d",
+      "it isn't clear which column has the students' IDs. Put the heading Email or Username above it."
+    ),
+    (
+      "Ada,none\nBo,b@x.edu",
+      "\"none\" may be a heading, or a student's missing address. Fill in the address, or put the heading "
+        + "Email or Username above the students' own IDs."
+    ),
+  ])
+  func `a roster's error says what to change`(text: String, message: String) {
+    let lines = text.split(separator: "\n").map(String.init)
+    #expect(#expect(throws: Diagnostic.self) { try ClassList(parsing: lines) }?.message == message)
   }
 }

@@ -112,10 +112,6 @@ package struct TextFile: Equatable, Sendable {
     // Foundation has no limit on size, and its errors don't say why a file can't be opened.
     let bytes = try bytes(of: path, maxBytes: maxBytes, waitsForWriter: waitsForWriter)
     guard path != "-", FilePath(path).metadata?.isRegularFile == true else { return bytes }
-    // Plain UTF-8 needs no conversion, so it isn't read again.
-    if !bytes.starts(with: [0xEF, 0xBB, 0xBF]), String(validating: bytes, as: UTF8.self) != nil {
-      return bytes
-    }
     // Foundation crashes on some four-byte files that start with zeros, as no text does.
     guard bytes.count != 4 || !bytes.starts(with: [0, 0]) else { return bytes }
     var encoding = String.Encoding.utf8
