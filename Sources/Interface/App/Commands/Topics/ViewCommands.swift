@@ -226,11 +226,12 @@ struct NodeViewCommand: NamedCommand {
       play.show(.invalid(StatusText(unknownNameMessage("No node", node, among: play.roster.names))))
       return .ignored
     }
+    let name = play.roster.name(id)
     play.show(to: .node(id))
     play.selection = .node(id)
     let other = play.hasScreen ? "v on" : "node-view with"
     return .message(
-      "Showing only what \(node) knows. \(press: .leaveNodeView) to exit, or \(other) another node to switch."
+      "Showing only what \(name) knows. \(press: .leaveNodeView) to exit, or \(other) another node to switch."
     )
   }
 }
