@@ -18,7 +18,7 @@ struct TimedLineParser {
   /// Returns true if the line starts with a time, `at` or `every`.
   static func isTimedLine(_ reader: TokenReader) -> Bool {
     guard let token = reader.peek, token.kind == .unquoted else { return false }
-    return startsWithDigit(token.text) || token.text.first == "."
+    return token.text == "at" || startsWithDigit(token.text) || token.text.first == "."
       || reader.peek(anyOf: ["at", "every"]) != nil
   }
 
@@ -55,9 +55,11 @@ struct TimedLineParser {
   /// Returns whether a word is a role, or a link with one at either end.
   private func namesRole(_ token: Token) -> Bool {
     guard let roles = commandText.schema?.roles else { return false }
-    return token.text.split(whereSeparator: "<>-,→↔".contains).contains { word in
-      (["leader"] + roles).contains(where: String(word).spells)
-    }
+    func isRole(_ word: String) -> Bool { word.spells("leader") || roles.spelling(of: word) != nil }
+    // Most words are plain names or numbers, and splitting each would double the time to read a script.
+    if isName(token.text) { return isRole(token.text) }
+    guard !Self.startsWithDigit(token.text) else { return false }
+    return token.text.split(whereSeparator: "<>-,→↔".contains).contains { isRole(String($0)) }
   }
 
   /// Returns a line's moves if it can't be parsed without knowing who has a role, and otherwise nil.
