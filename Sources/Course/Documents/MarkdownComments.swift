@@ -10,6 +10,10 @@ package struct UncommentedLines {
     lines = written
     let mayHaveComment = { (line: String) in line.utf8.contains(UInt8(ascii: "<")) && line.contains("<!--") }
     guard written.contains(where: mayHaveComment) else { return }
+    var closesInParagraph = Array(repeating: false, count: written.count)
+    for index in written.indices.dropFirst().reversed() where !written[index].trimmed.isEmpty {
+      closesInParagraph[index - 1] = closesInParagraph[index] || written[index].contains("-->")
+    }
     var fence: (marker: Substring, isCode: Bool)?
     for (index, line) in written.enumerated() {
       let marker = unclosedLine == nil ? line.fenceMarker : nil
@@ -21,6 +25,11 @@ package struct UncommentedLines {
       // The other fences aren't code, so a comment in a quiz is no more for the learner than one in prose.
       guard fence?.isCode != true, unclosedLine != nil || mayHaveComment(line) else { continue }
       lines[index] = uncommented(line, number: index + 1, isInFence: fence != nil || marker != nil)
+      // As in Markdown, a mark in the middle of a line is just text unless its paragraph closes it.
+      if unclosedLine == index + 1, !closesInParagraph[index], !line.trimmed.hasPrefix("<!--") {
+        lines[index] = line
+        unclosedLine = nil
+      }
     }
   }
 

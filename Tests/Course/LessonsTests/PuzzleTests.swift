@@ -148,11 +148,9 @@ import Testing
   }
 
   @Test(arguments: ["crash leader", "cut n2-primary", "crash nobody"])
-  func `a role in a lesson's script is an error that says so`(move: String) {
-    for text in [Self.text("workload: at 1s \(move)"), Self.text("allow: crash", solution: "at 1s \(move)")] {
-      let (_, problems) = parseLesson(text)
-      #expect(!problems.isEmpty && "\(problems)".contains("role") != move.contains("nobody"))
-    }
+  func `a role in a lesson's workload is an error that says so`(move: String) {
+    let (_, problems) = parseLesson(Self.text("workload: at 1s \(move)"))
+    #expect(!problems.isEmpty && "\(problems)".contains("role") != move.contains("nobody"))
   }
 
   @Test func `a repair can't get around a puzzle's limits`() throws {

@@ -105,10 +105,10 @@ import Testing
   }
 
   @Test func `only a recording may still name a picture by its title`() throws {
-    let text = "system raft\npicture Logs\nuntil 10ms"
-    #expect(try ScenarioFile.read(text, systems: .netsplit, isRecorded: true).picture?.name == "logs")
+    let text = "system raft\npicture Log repair\nuntil 10ms"
+    #expect(try ScenarioFile.read(text, systems: .netsplit, isRecorded: true).picture?.name == "log-repair")
     let error = #expect(throws: Diagnostic.self) { try ScenarioFile.read(text, systems: .netsplit) }
-    #expect(error?.message.contains("picture logs") == true)
+    #expect(error?.message.contains("picture log-repair") == true)
   }
 
   @Test func `a recording keeps the notes`() throws {
