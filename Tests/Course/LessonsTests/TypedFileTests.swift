@@ -161,6 +161,11 @@ import Testing
       lesson("Words.\n<!-- open").problems.map(\.description) == ["11:1: this comment has no closing -->"])
   }
 
+  @Test func `a comment mark that its paragraph doesn't close is text`() throws {
+    let blocks = try #require(lesson("Type <!-- first.\n\nThen -->.").lesson).steps.flatMap(\.blocks)
+    #expect(blocks.flatMap(\.content.visibleText) == ["Type <!-- first.", "Then -->."])
+  }
+
   @Test func `a solution's role is whoever has it on the learner's seed`() throws {
     let body = """
       ```do
