@@ -44,10 +44,12 @@ public struct FaultHistory {
   /// - Complexity: O(n), where n is the number of commands, not counting a background workload's requests.
   public init(_ world: any WorldView) {
     self.world = world
-    (moves, outages) = RunMemo.consult("faults", blank: FaultLog()) { log in
+    let log: FaultLog = RunMemo.consult("faults", blank: FaultLog()) { log in
       log.update(to: world)
-      return (log.moves, log.outages)
+      return log
     }
+    moves = log.moves
+    outages = log.outages
   }
 
   /// Returns what has become of a message so far.

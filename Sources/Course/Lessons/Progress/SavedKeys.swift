@@ -53,7 +53,8 @@ extension Goal {
     "any(lost_acked) and A.title == B.title "
       + #"and (any(ops where client == ben and value == A.title) or A.title == "final") "#
       + "and no(messages where kind == replicate)":
-      #"any(lost_acked) and A.title == "final" and B.title == "final" and no(messages where kind == replicate)"#
+      #"any(lost_acked) and A.title == "final" and B.title == "final" "#
+      + "and no(messages where kind == replicate)"
   ]
 }
 

@@ -197,7 +197,7 @@ struct Rebalancing {
     return figure
   }
 
-  /// Works out where a change of weight would put a server. With virtual nodes, that's too many places to show.
+  /// Works out where a change of weight would put a server. Virtual nodes have too many places to show.
   private var addedTokens: (@Sendable ([Word]) -> [RingFigure.Token])? {
     guard !isModulo, run.system.virtualNodes == 1 else { return nil }
     return { [roster = run.roster, membership = newest.disk.membership] words in

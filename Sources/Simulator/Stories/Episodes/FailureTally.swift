@@ -13,7 +13,7 @@ package struct FailureTally: Equatable, Sendable {
   private var failures: Set<RequestFailure>
   private var causes = CauseTally()
 
-  /// The records of the faults that were in force while any of them was open, until reruns have weighed those.
+  /// The records of the faults in force while any of the requests was open, until reruns have weighed them.
   private var unweighedFaults: Set<Int>
 
   init(

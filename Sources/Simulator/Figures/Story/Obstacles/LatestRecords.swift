@@ -13,7 +13,10 @@ private struct LatestRecords: Sendable {
   private var end: Int
   private(set) var found: [Int] = []
 
-  init(at record: Int) { (start, end) = (record, record) }
+  init(at record: Int) {
+    start = record
+    end = record
+  }
 
   mutating func update(_ query: Query, since oldest: Int, in world: any World) {
     let present = world.traceCount
