@@ -365,13 +365,15 @@ package struct CourseProgress: VersionedJSON, Hashable, Sendable {
     }
     var unmatchedCounts: [Answer: Int] = [:]
     for answer in answers { unmatchedCounts[answer, default: 0] += 1 }
+    var missing: [Answer] = []
     for answer in other.answers {
       if let count = unmatchedCounts[answer], count > 0 {
         unmatchedCounts[answer] = count - 1
       } else {
-        insert(answer)
+        missing.append(answer)
       }
     }
+    insert(missing)
   }
 
   /// Returns whether this has everything that `other` does, so that replacing it would lose no work.
@@ -396,10 +398,17 @@ package struct CourseProgress: VersionedJSON, Hashable, Sendable {
     return reachedGoals(in: lesson).count + Set(questions).count
   }
 
-  /// Inserts an answer after all answers from the same day or earlier.
-  private mutating func insert(_ answer: Answer) {
-    let predecessor = answers.lastIndex { $0.occasion.day <= answer.occasion.day }
-    answers.insert(answer, at: predecessor.map { $0 + 1 } ?? 0)
+  /// Inserts each answer after all answers from the same day or earlier.
+  private mutating func insert(_ others: [Answer]) {
+    var earlier: [Answer] = others.sorted { $0.occasion.day < $1.occasion.day }
+    var newestFirst: [Answer] = []
+    for answer in answers.reversed() {
+      while let other = earlier.last, other.occasion.day >= answer.occasion.day {
+        newestFirst.append(earlier.removeLast())
+      }
+      newestFirst.append(answer)
+    }
+    answers = earlier + newestFirst.reversed()
   }
 
   /// Returns the index of a lesson's record, creating the record if necessary.
