@@ -139,6 +139,7 @@ import Testing
       ```
       ```goal one
       # note: reword this
+      ## Early: now < 1s
       Late: now > 1s
       # of leaders: count(nodes where role == leader) > 0
       ```
@@ -151,6 +152,8 @@ import Testing
       return goal.parts.map(\.label)
     }
     #expect(labels == ["Late", "# of leaders"])
+    let problems = lesson(body.replacing("## Early", with: "# Early")).problems.map(\.description)
+    #expect(problems.count == 1 && problems[0].contains("could be a comment or a part"), "\(problems)")
   }
 
   @Test func `comments are hidden, except in code`() throws {

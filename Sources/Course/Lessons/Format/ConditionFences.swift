@@ -57,7 +57,9 @@ extension LessonReader {
     if ["quiz", "predict", "hint"].contains(kind) { return next.isWhitespace }
     if next.isNumber { return false }
     // A label can start with a number sign, as in "# of leaders".
-    guard kind == "goal", let line = splitAtColon(text, at: SourceLocation(1, 1)) else { return true }
+    guard kind == "goal", next != "#", let line = splitAtColon(text, at: SourceLocation(1, 1)) else {
+      return true
+    }
     let rest = removingComment(from: plainSpelling(of: line.rest, as: .expression)).trimmed
     guard let expression = try? ConditionText.parse(rest, at: line.location) else { return true }
     return !readsRun(expression)
@@ -100,6 +102,14 @@ extension LessonReader {
     return fits ? key : nil
   }
 
+  private static func problem(withLabel label: String) -> String? {
+    if label.first == "#", label.dropFirst().first?.isNumber != true, !label.lowercased().hasPrefix("# of ") {
+      return "this could be a comment or a part of the goal; start a comment with ##, or a label with a word"
+    }
+    guard label.count > LessonLimits.maxLabelLength else { return nil }
+    return "a label has at most \(LessonLimits.maxLabelLength) characters, found \(label.count)"
+  }
+
   mutating func goal(_ fence: DocumentSource.Fence) -> Goal? {
     var parts: [Goal.Part] = []
     var assertions: [ImpossibilityAssertion] = []
@@ -134,9 +144,8 @@ extension LessonReader {
         isGraded = false
         continue
       }
-      guard label.count <= LessonLimits.maxLabelLength else {
-        report(
-          location, "a label has at most \(LessonLimits.maxLabelLength) characters, found \(label.count)")
+      if let problem = Self.problem(withLabel: label) {
+        report(location, problem)
         continue
       }
       if parts.contains(where: { $0.label == label }) { report(location, "this label appears twice") }
