@@ -26,7 +26,10 @@ enum HelpPage {
     return entries.flatMap { name, summary in
       // In a subcommand's help, ArgumentParser would wrap a full line again.
       var rows = wrapped(summary, width: width - 1, indent: nameWidth + 4)
-      guard name.count <= nameWidth else { return wrapped(name, width: width - 1, indent: 2) + rows }
+      // A command is never broken across lines, so a long one needs the room under the name.
+      let fits: Bool = rows.allSatisfy { $0.columns <= width }
+      if !fits { rows = wrapped(summary, width: width - 1, indent: 6) }
+      guard fits, name.count <= nameWidth else { return wrapped(name, width: width - 1, indent: 2) + rows }
       rows[0] = "  " + name.padded(to: nameWidth + 2) + rows[0].dropFirst(nameWidth + 4)
       return rows
     }

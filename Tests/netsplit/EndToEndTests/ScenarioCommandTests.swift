@@ -7,7 +7,8 @@ import Testing
   @Test func `the help's example passes, and fails with what was found once it's changed`() throws {
     let program = try Program()
     let help = try program.run("help", "scenarios").outputLines
-    let example = help.drop { !$0.hasPrefix("  title") }.prefix { $0.hasPrefix("  ") }.joined(separator: "\n")
+    let lines = help.drop { !$0.hasPrefix("  title") }.prefix { !$0.hasPrefix("  netsplit check") }
+    let example = lines.joined(separator: "\n")
     let passing = try program.run("run", program.write("exercise", example), "--table", "nodes")
     #expect(
       passing.exitCode == 0 && passing.output.contains("[2,2,2]"), "\(passing.output)\(passing.errors)")
