@@ -36,7 +36,10 @@ package struct Manual: Sendable {
     ("Teaching", ["teaching", "grading-labs", "hosting", "lesson"]),
     (
       "Setting up",
-      ["installing", "upgrading", "troubleshooting", "files", "terminals", "plain", "subcommands", "limits"]
+      [
+        "installing", "upgrading", "troubleshooting", "files", "typing", "terminals", "plain", "subcommands",
+        "limits",
+      ]
     ),
   ]
 
