@@ -25,11 +25,16 @@ struct Blockchain: Sendable, CustomStringConvertible {
 
   /// Returns the height of the last block that both chains have, or 0 if there is none.
   func sharedHeight(_ other: Blockchain) -> Int {
-    (0..<min(height, other.height)).partitioningIndex { blocks[$0].hash != other.blocks[$0].hash }
+    let shorter: Int = min(height, other.height)
+    guard conflicts(with: other) else { return shorter }
+    return (0..<shorter).partitioningIndex { blocks[$0].hash != other.blocks[$0].hash }
   }
 
   /// Returns whether neither chain is just the start of the other.
-  func conflicts(with other: Blockchain) -> Bool { sharedHeight(other) < min(height, other.height) }
+  func conflicts(with other: Blockchain) -> Bool {
+    let last: Int = min(height, other.height) - 1
+    return last >= 0 && blocks[last].hash != other.blocks[last].hash
+  }
 
   func adding(_ payments: [Payment], minedBy miner: NodeID, hash: UInt64) -> Blockchain {
     var chain = self
