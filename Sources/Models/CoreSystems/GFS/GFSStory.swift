@@ -98,18 +98,31 @@ extension GFS: Narrated {
           now: "No disk has a good replica of \(lost).")
       }
     ).explaining("failed", "degraded for"),
+    offlineChunks("chunks are offline", areIdle: false).explaining("failed", "delayed"),
+    offlineChunks("idle chunks are offline", areIdle: true),
+  ]
+
+  /// - Parameter areIdle: Whether there's traffic, but none of it for those chunks, so that it isn't harmed.
+  private static func offlineChunks(_ name: String, areIdle: Bool) -> Concern<Self> {
     .condition(
-      "chunks are offline", .stuck,
+      name, .stuck,
       remedy: Remedy(
         racks, limit: "A chunk can only be read or copied from a server that has it.", lesson: "gfs"),
       report: { run in
-        guard let offline = chunkList(.offline, in: run) else { return nil }
+        guard let offline = chunkList(.offline, in: run), hasOnlyIdleChunksOffline(run) == areIdle else {
+          return nil
+        }
         return Symptom(
           fact: "No replica of \(offline) was within reach.", now: "No replica of \(offline) is within reach."
         )
-      }
-    ).explaining("failed", "delayed"),
-  ]
+      })
+  }
+
+  private static func hasOnlyIdleChunksOffline(_ run: Simulation<Self>) -> Bool {
+    let busy: [Int] = (0..<run.operationCount).suffix(16).map { chunk(of: run.operation($0).key ?? "") }
+    return busy.count >= 8
+      && !chunkHealth(in: run).contains { $0.status == .offline && busy.contains($0.chunk) }
+  }
 
   private static let requestConcerns: [Concern<Self>] = [
     .condition(
@@ -243,7 +256,7 @@ extension GFS: Narrated {
     guard !ids.isEmpty else { return nil }
     return Symptom(
       "An append needs all of its replicas, so one had to wait while the master still counted on "
-        + "\(run.names(ids)).",
+        + "\(ids.count == 1 ? run.names(ids) : "servers that were out of reach").",
       witness: .sent("add", "store", to: ids).and(.waited("append", over: normalLatency)), about: ids)
   }
 

@@ -93,7 +93,8 @@ extension BankBroadcast: Narrated {
             + "delivered \(label(mine)), \(run.name(second.id)) delivered \(rival).",
           about: [first.id, second.id])
       }
-      let cause = run.system.guarantee == .total ? "" : " Only total order broadcast rules that out."
+      let cause =
+        run.system.guarantee == .total ? "" : " Only total order broadcast rules out every such case."
       return Symptom(
         fact: "The replicas disagreed on the order: where \(run.name(first.id)) delivered \(label(mine)), "
           + "\(run.name(second.id)) delivered \(rival).\(cause)", about: [first.id, second.id])

@@ -33,7 +33,7 @@ extension HeartbeatFailover: Narrated {
 
   private static let majority = Safeguard(
     "Requiring a majority", set: "rule majority",
-    tradeoff: "Only one side of a partition can have a majority, so the other side has to stop serving.",
+    tradeoff: "A side without a majority has to stop serving, and requests can fail during an election.",
     lesson: "split-brain")
 
   private static let persistence = Safeguard(

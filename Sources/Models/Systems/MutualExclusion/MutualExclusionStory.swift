@@ -42,8 +42,8 @@ extension MutualExclusion: Narrated {
     .condition(
       "an OK can't come", .stuck, lasting: .milliseconds(500),
       remedy: Remedy(
-        limit: "This algorithm depends on every process. A real lock service only needs a majority of its "
-          + "servers, and its locks expire.", lesson: "leases-and-fencing"),
+        limit: "This algorithm is safe only with every process's OK. A real lock service only needs a "
+          + "majority of its servers, and its locks expire.", lesson: "leases-and-fencing"),
       report: blockage,
       recovery: { run, _ in
         run.canAllTalk(run.replicas.map(\.id))

@@ -58,7 +58,8 @@ package struct FailureTally: Equatable, Sendable {
     let period = times.count == 1 ? "at \(times[0])" : "between \(listed(times))"
     let predicate = failures.count == 1 ? failures.first?.predicate(for: count) : nil
     let cause = certainCause.map { share in
-      ", \(share.count < count ? "mostly " : "")because \(share.cause.clause(in: roster))"
+      let isWhole: Bool = share.count >= count && !share.cause.isPartial
+      return ", \(isWhole ? "" : "mostly ")because \(share.cause.clause(in: roster))"
     }
     return "\(counted(count, "request")) that \(roster.list(clients)) sent \(period) "
       + "\(predicate ?? "failed")\(cause ?? "")."

@@ -70,8 +70,11 @@ struct Blame: Sendable {
       if schema.kind == .outcome, table.actual.costs[indicator].isOngoing { return }
       // Two faults that merely add up each leave about half, so it takes three quarters.
       let excess = table.actual.costs[indicator].count - least
-      if singles.allSatisfy({ ($0.costs[indicator].count - least) * 4 >= excess * 3 }) {
+      let slight: [WhatIf] = singles.filter { ($0.costs[indicator].count - least) * 4 >= excess * 3 }
+      if slight.count == singles.count {
         redundantCount = all.omittedRecords.count
+      } else {
+        lesser = Set(slight.flatMap(\.omittedRecords))
       }
       // With more than two moves, no rerun has shown that one of them is enough alone.
       guard tried.count > 2 else { return }

@@ -94,9 +94,8 @@ struct RequestTrouble {
     if let told { return told }
     let clients = alike.map(\.client).uniqued().sorted()
     let subject = "\(counted(alike.count, "request")) from \(world.names(clients))"
-    let entry = StoryEntry(
-      kind: .traffic, time: time, record: record, text: "\(subject) \(predicate), because \(clause).",
-      nodes: clients)
+    let text: String = "\(subject) \(predicate), \(main.cause.isPartial ? "mostly " : "")because \(clause)."
+    let entry = StoryEntry(kind: .traffic, time: time, record: record, text: text, nodes: clients)
     return Story.Line(entry: entry, last: entry)
   }
 }

@@ -12,9 +12,14 @@ struct TimeoutCause: Equatable, Sendable {
     let node: NodeID
     /// The index of the responsible move's trace record, if that's known.
     var move: Int?
+    /// The side of a partition that was cut off.
+    var side: [NodeID] = []
   }
 
   private var parts: Set<Part> = []
+
+  /// Whether the requests also ran into a move that has since been spared.
+  private(set) var isPartial: Bool = false
 
   /// What it has in common with a cause that differs only in its nodes.
   var kinds: Set<Kind> { Set(parts.map(\.kind)) }
@@ -82,22 +87,34 @@ struct TimeoutCause: Equatable, Sendable {
       default: .lateRequest
       }
     let node = hop.isolatedSide.contains(message.from) ? message.from : message.to
-    parts.insert(Part(kind: kind, node: node, move: move))
+    parts.insert(Part(kind: kind, node: node, move: move, side: hop.isolatedSide))
   }
 
-  mutating func formUnion(_ other: TimeoutCause) { parts.formUnion(other.parts) }
+  mutating func formUnion(_ other: TimeoutCause) {
+    parts.formUnion(other.parts)
+    isPartial = isPartial || other.isPartial
+  }
 
   /// Returns the cause without what some moves did, or nil if that leaves nothing.
   func sparing(_ moves: Set<Int>) -> TimeoutCause? {
     var cause = self
     cause.parts = parts.filter { $0.move.map(moves.contains) != true }
+    cause.isPartial = isPartial || cause.parts != parts
     return cause.parts.isEmpty ? nil : cause
+  }
+
+  private func nodes(thatWere kind: Kind, in roster: Roster) -> [NodeID] {
+    let alike: Set<Part> = parts.filter { $0.kind == kind }
+    let named = Set(alike.map(\.node))
+    // A list of servers reads as complete, and one that it left out may have mattered the most.
+    guard named.count > 1, !named.contains(where: roster.isClient) else { return named.sorted() }
+    return named.union(alike.flatMap(\.side).filter { !roster.isClient($0) }).sorted()
   }
 
   /// Returns the words that complete "because".
   func clause(in roster: Roster) -> String {
     let clauses = Kind.allCases.compactMap { kind -> String? in
-      let ids = Set(parts.filter { $0.kind == kind }.map(\.node)).sorted()
+      let ids: [NodeID] = nodes(thatWere: kind, in: roster)
       guard !ids.isEmpty else { return nil }
       let names = roster.list(ids)
       let verb = inflected("was", plural: "were", for: ids.count)

@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import Lessons
 import Sessions
 import StoryRuns
 import Systems
@@ -44,6 +45,57 @@ import Testing
   ) throws {
     let tally = try #require(try lines("replicated-kv", "\(faults); until 6s").first { $0.tally != nil })
     #expect(tally.text.contains("because") == hasCause, "\(tally.text)")
+  }
+
+  /// Returns the reason, the lines and the comments of a scenario's story, as they're shown.
+  private func told(_ scenario: String) throws -> (reason: String, whole: String) {
+    let text = "system " + scenario.replacing("; ", with: "\n")
+    let file = try ScenarioFile.read(text, systems: .netsplit)
+    let explanation = try #require(ToldRun(file.run).explanation)
+    let lines = explanation.agreeingWithTable(explanation.episode.lines).map(\.text) + explanation.comments
+    return (explanation.reason?.text ?? "", lines.joined(separator: "\n"))
+  }
+
+  @Test(
+    .long,
+    arguments: [
+      (
+        "rpc; seed 754; set workload on; 4.1s cut user>server; 5.7s crash server; 7.4s restore user>server; "
+          + "8.8s restart server; until 12s", "mostly because a link to server was down"
+      ),
+      (
+        "bigtable; seed 832; set workload on; set lease 1s; 3.8s cut chubby>t1; "
+          + "4.3s partition master gfs t3 | rest; until 14s", "t3, master and gfs were cut off"
+      ),
+      (
+        "bigtable; seed 832; set workload on; set lease 1s; 3.8s cut chubby>t1; "
+          + "4.3s partition master gfs t3 | rest; until 7s", "needs a lock, and the replies from chubby to t1"
+      ),
+    ])
+  func `a cause that was only one of several doesn't pass for all of them`(scenario: String, words: String)
+    throws
+  {
+    let story = try told(scenario).whole
+    #expect(story.contains(words), "\(story)")
+  }
+
+  @Test(
+    .long,
+    arguments: [
+      (
+        "mutual-exclusion; seed 23; set workload on; 2.8s partition p2 | rest; 4.1s crash p2; 5.4s heal; "
+          + "6.4s restart p2; until 12s", "cut off"
+      ),
+      (
+        "gfs; seed 326; set workload on; 3.6s partition s3 s1 s6 | rest; 3.7s crash s4; 7.6s heal; "
+          + "7.7s restart s4; until 14s", "No replica of"
+      ),
+    ])
+  func `a trouble that did little of the harm is told, but not as the reason`(scenario: String, words: String)
+    throws
+  {
+    let story = try told(scenario)
+    #expect(story.whole.contains(words) && !story.reason.contains(words), "\(story)")
   }
 
   @Test func `a tally keeps faults that each did their share`() throws {

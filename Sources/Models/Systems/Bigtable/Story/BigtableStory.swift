@@ -243,7 +243,8 @@ extension Bigtable: Narrated {
     let server = run.condition(of: owner) == .up ? run.latestProcess(at: owner) : nil
     if server?.replaying.contains(where: { $0.index == tablet }) == true { return nil }
     // An owner that has stopped, or can't keep its lock, will be replaced by any server that's able.
-    let isStaying = run.canSend("renew", from: owner, to: chubby, reply: "renewed")
+    // Chubby goes on renewing a lock even if its replies are lost.
+    let isStaying = run.canSend("renew", from: owner, to: chubby)
     let candidates = isStaying ? [owner] : tabletServers.filter { run.condition(of: $0) == .up }
     func loaders(needing service: NodeID) -> [NodeID] {
       isStaying || !candidates.contains { run.canTalk($0, service) } ? candidates : []

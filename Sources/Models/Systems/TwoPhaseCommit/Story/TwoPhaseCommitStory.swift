@@ -258,7 +258,7 @@ extension TwoPhaseCommit: Narrated {
 
   static func summary(of run: Simulation<Self>) -> String? {
     guard run.total != openingTotal else { return "The accounts add up to \(run.total), as they should." }
-    let reason = run.permanentSurplus == 0 ? ", because a transfer is only half applied" : ""
+    let reason = run.permanentSurplus == 0 ? ", because at least one transfer is only half applied" : ""
     return "The accounts add up to \(run.total), not \(openingTotal)\(reason)."
   }
 
