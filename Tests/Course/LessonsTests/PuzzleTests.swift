@@ -182,13 +182,13 @@ import Testing
   @Test func `a target that isn't offered can't be reached by typing either`() throws {
     let game = try Game("allow: crash\noffer: crash n2")
     #expect(game.offered == ["crash n2"])
-    #expect(try game.refusal(of: "crash n1") == .offLimits)
+    #expect(try game.refusal(of: "crash n1") == .offLimits(offered: []))
   }
 
   @Test func `a typed request has to come from someone whose requests are offered`() throws {
-    let game = try Game("allow: op crash\noffer: op west read cart")
+    let game = try Game("allow: op crash\noffer: op west read cart -> \"Read it\"")
     #expect(try game.refusal(of: "op west write cart book") == nil)
-    #expect(try game.refusal(of: "op n1 read cart") == .offLimits)
+    #expect(try game.refusal(of: "op n1 read cart") == .offLimits(offered: ["Read it"]))
   }
 
   @Test func `a request keeps its key when another one is unavailable`() throws {

@@ -132,10 +132,13 @@ package struct Activity: Equatable, Sendable {
     guard permits(command.kind) else {
       return .notAllowed(allowed: listedKinds)
     }
-    if case .fault(let fault) = command, isOffLimits(fault) { return .offLimits }
+    var offLimits: MoveRefusal {
+      .offLimits(offered: offers.filter { $0.command.kind == command.kind }.compactMap(\.label))
+    }
+    if case .fault(let fault) = command, isOffLimits(fault) { return offLimits }
     switch command {
     case .call(let sender, _) where !offeredSenders.isEmpty && !offeredSenders.contains(sender):
-      if !permissions.isEmpty { return .offLimits }
+      if !permissions.isEmpty { return offLimits }
     case .set(let name, _) where !permitsSetting(name): return .fixedSetting(allowed: allowedSettings)
     case .fault(.crash(_, .wipe)) where !permits(.wipe): return .diskDamage
     // Losing the last write can undo any acknowledgment, which would make most goals trivial.

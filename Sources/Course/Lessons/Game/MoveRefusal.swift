@@ -11,8 +11,9 @@ package enum MoveRefusal: Error, Equatable, Sendable {
   case permanent
   /// The repair would end one of the puzzle's own faults, along with the learner's.
   case repairsPuzzle
-  /// The step allows this kind of move, but not for this node, client or link.
-  case offLimits
+  /// The step allows this kind of move, but not for this node, client or link. It has the labels of the moves
+  /// of that kind that are on offer.
+  case offLimits(offered: [String])
   /// The step has no fault for this node or client right now, though it may for others.
   case notATarget(node: String, targets: [String])
   case staysDown(node: String)
@@ -32,7 +33,9 @@ package enum MoveRefusal: Error, Equatable, Sendable {
     case .settingConflict(let reason): "\(reason)."
     case .permanent: "In this puzzle, that fault is permanent. \(press: .undo) to take a move back."
     case .repairsPuzzle: "That would also repair the puzzle's own fault. \(press: .undo) to take a move back."
-    case .offLimits: "That target is off limits in this puzzle."
+    case .offLimits([]): "This puzzle takes only the moves that it offers, and that isn't one of them."
+    case .offLimits(let labels):
+      "This puzzle takes only what it offers, such as \(alternatives(labels.prefix(2).map(quotedText)))."
     case .notATarget(let node, []): "This puzzle has no faults for \(node) right now."
     case .notATarget(let node, let targets):
       "\(node) is off limits here. Try \(targets.count > 4 ? "another node" : alternatives(targets))."
