@@ -78,7 +78,7 @@ extension RunController {
       mainLine.moveHere()
       keepRunInRecording()
     }
-    let advice: StatusText = "\(key: .nextNote) and \(key: .previousNote) present the notes."
+    let advice: StatusText = "\(press: .nextNote) to present the notes, and \(key: .previousNote) to go back."
     return .message(
       old == nil ? "Added the note." : "Changed the note.", hint: lesson == nil || isReplay ? advice : nil)
   }
