@@ -132,7 +132,7 @@ import Testing
     play.answerCorrectly()
     for _ in 0..<5 where play.lesson?.step.id == "again" { _ = play.update(.enter) }
     _ = play.update(.backspace)
-    #expect(play.showsInLesson("again, with Reads") && play.showsInLesson("It gets no answer at all."))
+    #expect(play.showsInLesson("You've seen this run") && play.showsInLesson("It gets no answer at all."))
   }
 
   @Test func `a recap's offers never have a sheet to themselves`() throws {
