@@ -190,7 +190,8 @@ package struct DocumentSource {
       if let marker {
         if let fence = readFence(line, marker: marker, &lines) { add(fence, &hasReportedPreamble) }
       } else if allowsRichText, let heading = line.blankingPrefix("### ") {
-        add([heading], as: .heading)
+        let title = String(repeating: " ", count: heading.text.indent) + heading.text.trimmed
+        add([Line(number: heading.number, text: title)], as: .heading)
       } else if isHeading {
         addStep(line)
       } else if !line.text.trimmed.isEmpty {

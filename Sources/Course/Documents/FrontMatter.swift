@@ -182,7 +182,10 @@ package struct FrontMatter: ProblemCollector {
       case ("summary", .scalar(let text)): header.summary = parseSingleLine(text, key, limit: 240, location)
       case ("chapter", .scalar(let text)):
         header.chapter = parseNumber(text, DocumentHeader.chapterNumbers, key, location)
-      case ("minutes", .scalar(let text)): header.minutes = parseNumber(text, 1...240, key, location)
+      case ("minutes", .scalar(let text)):
+        let number: Substring = text.prefix(while: \.isNumber)
+        let hasUnit: Bool = timeUnit(spelled: text.dropFirst(number.count).trimmed) == "m"
+        header.minutes = parseNumber(hasUnit ? String(number) : text, 1...240, key, location)
       case ("needs", .list(let items)): header.prerequisites = items.map { parseIdentifier($0, location) }
       case ("deeper", .list(let items)): header.deeperLessons = items.map { parseIdentifier($0, location) }
       case ("formerly", .list): header.formerIDs = identifiers(in: key)

@@ -59,7 +59,7 @@ package struct ProseDocument {
 
   /// Returns the section with this id, or throws if there is none.
   package func section(_ id: String) throws(Diagnostic) -> Section {
-    if let section = sections.first(where: { $0.id == id }) { return section }
+    if let section = sections.first(where: { $0.id.spells(id) }) { return section }
     throw Diagnostic(line: 1, column: 1, "this file needs a section that starts with ## \(id) · Title")
   }
 }

@@ -269,7 +269,9 @@ extension ProseDocument {
   fileprivate func list(_ key: String, in text: String, among known: [String]? = nil) throws(Diagnostic)
     -> [String]
   {
-    let words = (fields[key] ?? "").split { $0 == " " || $0 == "," }.map(String.init)
+    let words = (fields[key] ?? "").split { $0 == " " || $0 == "," }.map { word in
+      known?.spelling(of: String(word)) ?? String(word)
+    }
     guard !words.isEmpty else { throw Diagnostic(line: 1, column: 1, "the front matter has no \"\(key)\"") }
     let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
     let index = lines.firstIndex { $0.hasKey(key) } ?? 0
@@ -329,7 +331,9 @@ extension ProseDocument {
 extension ProseDocument.Section {
   /// Its id, or a pattern such as `action-NAME` if there can be several like it.
   fileprivate var kind: String {
-    ["action-", "tempting-", "handoff-", "follow-up-"].first(where: id.hasPrefix).map { $0 + "NAME" } ?? id
+    let id: String = id.lowercased()
+    return ["action-", "tempting-", "handoff-", "follow-up-"].first(where: id.hasPrefix).map { $0 + "NAME" }
+      ?? id
   }
 
   /// Returns options for a diagnosis. One with the id of an earlier one replaces it.

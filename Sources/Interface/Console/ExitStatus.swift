@@ -44,11 +44,13 @@ package enum ExitStatus: Int32, CaseIterable {
 /// - Parameter mayBeTruncated: Whether the file may end in the middle of a character, as an append-only file
 ///   can.
 /// - Throws: Exit code 66 if the file can't be opened, or 65 if it isn't valid text.
-package func readTextFile(_ path: String, mayBeTruncated: Bool = false, waitsForWriter: Bool = false) throws
-  -> TextFile
-{
+package func readTextFile(
+  _ path: String, mayBeTruncated: Bool = false, waitsForWriter: Bool = false, dropsJoiners: Bool = false
+) throws -> TextFile {
   do {
-    return try TextFile(reading: path, allowsPartialLastLine: mayBeTruncated, waitsForWriter: waitsForWriter)
+    return try TextFile(
+      reading: path, allowsPartialLastLine: mayBeTruncated, waitsForWriter: waitsForWriter,
+      dropsJoiners: dropsJoiners)
   } catch {
     if case .cannotOpen = error { throw ExitStatus.cannotOpen.error(error.description) }
     throw ExitStatus.badInput.error(withLocation: error.description)

@@ -123,6 +123,16 @@ package struct ConditionLexer {
     return time
   }
 
+  /// A `%` after a space is the remainder, unless nothing follows it to divide by.
+  private mutating func skipSpaceBeforePercentSign() {
+    guard let sign = characters[offset...].firstIndex(where: { !$0.isBlank }), characters[sign] == "%" else {
+      return
+    }
+    let next = String(characters[(sign + 1)...].drop(while: \.isBlank).prefix(4)).lowercased()
+    let endings: [String] = [")", "]", ",", "#", "=", "!", "<", ">", "->", "and ", "or "]
+    if next.isEmpty || endings.contains(where: next.hasPrefix) { offset = sign }
+  }
+
   private mutating func scanNumber() throws(Diagnostic) -> Value {
     let tokenStart = offset
     let integerPart = scanDigits()
@@ -137,6 +147,7 @@ package struct ConditionLexer {
     else {
       throw error(tokenStart, "this number has more than 15 digits or 9 decimals")
     }
+    skipSpaceBeforePercentSign()
     let unitStart = offset
     if offset < characters.count, characters[offset] == "%" {
       offset += 1

@@ -8,8 +8,10 @@ enum TypedFile {
   /// Reads one, and refuses an overlong line before any parser spends time on it.
   ///
   /// - Throws: An exit code, after printing what's wrong.
-  static func read(_ path: String, waitsForWriter: Bool = false) throws -> TextFile {
-    let file = try readTextFile(path, waitsForWriter: waitsForWriter)
+  static func read(_ path: String, waitsForWriter: Bool = false, dropsJoiners: Bool = false) throws
+    -> TextFile
+  {
+    let file = try readTextFile(path, waitsForWriter: waitsForWriter, dropsJoiners: dropsJoiners)
     // A recording can have longer lines, and the caller has better advice for one.
     guard RecordingText.headerIndex(in: file.lines) == nil,
       let index = file.lines.firstIndex(where: { $0.utf8.count > maxLineBytes })

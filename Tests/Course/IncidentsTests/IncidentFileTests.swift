@@ -72,6 +72,11 @@ import Testing
     #expect(shift.recentChanges.map { $0.diff.map(\.first) } == [[" ", "-", "+"]])
   }
 
+  @Test func `a section and a node can be named in any case`() throws {
+    let typed = try starter([("## best", "## Best"), ("origin: payments", "origin: Payments")])
+    #expect(try typed.truth == starter().truth && typed.best.moves == starter().best.moves)
+  }
+
   @Test func `an unknown lesson is an error`() throws {
     let incident = try starter([("origin:", "lessons: timeouts gremlins\norigin:")])
     #expect(throws: LessonFileError.self) { try incident.checkLessons(in: course) }

@@ -46,6 +46,15 @@ extension Brief {
     #expect(error?.column == column)
   }
 
+  @Test func `a budget can have a dollar sign, and an estimate the signs that we print`() throws {
+    let text = try LessonLibrary.text(at: "\(projectRoot.path)/lessons/interviews/url-shortener.brief.md")
+    let typed = try Brief(
+      parsing: text.replacing("budget 16000", with: "budget $16,000").replacing("\nx ", with: "\n× "))
+    let clean = try brief("url-shortener")
+    #expect(typed.round.budget == clean.round.budget)
+    #expect(typed.estimates.map(\.value) == clean.estimates.map(\.value))
+  }
+
   @Test(.long, arguments: Sample.of(briefIDs, examples: ["url-shortener"])) func claimsHold(id: String) throws
   {
     for claim in BriefProof.findings(for: try brief(id), seeds: 0..<Sample.count(1, full: 20)) {

@@ -229,7 +229,7 @@ import Testing
   @Test(arguments: [
     ("version", "2", FormatError.newerVersion), ("version", "0", .invalidField("version")),
     ("format", "\"x\"", .otherFormat(expected: "netsplit progress")),
-    ("option", "?", .notJSON),
+    ("option", "?", .notJSON), ("step", "“one”", .pasted),
     ("option", "0", .invalidField("answers.0")), ("option", "true", .invalidField("answers.0.option")),
     ("day", "\(Int.max)", .invalidField("answers.0")), ("moveCount", "-1", .invalidField("wins.0")),
     ("lessonsFinished", "\(Int.min)", .invalidField("answers.0")),

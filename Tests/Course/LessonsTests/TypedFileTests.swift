@@ -12,7 +12,8 @@ import Testing
     roster: Roster(nodes: ["n1", "n2", "a", "A", "Rest"], clients: [Client(name: "ann", near: "n1")]))
 
   @Test(arguments: [
-    ("Crash N1", "crash n1"), ("crash A", "crash A"), ("crash a", "crash a"), ("cut n1 -> N2", "cut n1>n2"),
+    ("Crash N1", "crash n1"), ("`crash n1` ", "crash n1"), ("crash A", "crash A"), ("crash a", "crash a"),
+    ("cut n1 -> N2", "cut n1>n2"),
     ("cut n1 – n2", "cut n1-n2"), ("isolate n1,n2 and a", "isolate n1 n2 a"),
     ("partition Rest | REST", "partition Rest | n1 n2 a A ann"), ("clock n1 −1.5 s", "clock n1 -1500ms"),
     ("freeze n1 for 01:30.5", "freeze n1 for 90500ms"), ("freeze n1 for 1m30s", "freeze n1 for 90s"),
@@ -34,7 +35,8 @@ import Testing
 
   @Test(arguments: [
     ("freeze n1 for 1,5s", "no commas"), ("freeze n1 for 1,500 ms", "no commas"),
-    ("freeze n1 for 1:75", "a time"),
+    ("freeze n1 for 1:75", "a time"), ("freeze n1 for 1s,then", "put a space"),
+    ("heal // at last", "a comment starts with #"),
     ("freeze n1 for 30s1m", "the unit"), ("slow n1 1,000", "1,000"),
     ("op ann write “book", "end of the string"),
   ])
@@ -91,6 +93,7 @@ import Testing
 
   @Test(arguments: [
     ("\n", "\n  ", "indented"), ("\n", "\n> ", "indented"), (" break it", "\nbreak it", "rewrapped"),
+    ("'book'", "“book”", "curly quotes"),
   ])
   func `a recording that mail has changed says so`(old: String, new: String, cause: String) {
     let error = #expect(throws: Diagnostic.self) {
@@ -154,6 +157,25 @@ import Testing
     #expect(labels == ["Late", "# of leaders"])
     let problems = lesson(body.replacing("## Early", with: "# Early")).problems.map(\.description)
     #expect(problems.count == 1 && problems[0].contains("could be a comment or a part"), "\(problems)")
+  }
+
+  @Test(arguments: ["### In a minute", "### In a minute  ", "###  in a Minute\u{A0}"])
+  func `a recap's summary ends at its next heading`(heading: String) throws {
+    let body = "Words.\n## recap · Recap\n\(heading)\nShort.\n\n### How it works\nLong."
+    let step = try #require(lesson(body).lesson?.steps.last)
+    #expect(Page.pages(of: step).last?.prose.summaryCount == 2)
+  }
+
+  @Test func `a scenario can be pasted with its fence, and a percent sign can follow a space`() throws {
+    let clean = "system raft\nexpect 5% < 10% and 7 % 4 == 3\nuntil 1s"
+    let typed = "```text\nsystem raft\nexpect 5 % < 10 % and 7 % 4 == 3\nuntil 1s\n```"
+    let files = try [clean, typed].map { try ScenarioFile.read($0, systems: .netsplit) }
+    #expect(files[0].expectations.map(\.text) == files[1].expectations.map(\.text))
+  }
+
+  @Test(arguments: ["- On call timeouts (20 pts)", "on-call timeouts 20.0", "• on-call timeouts 20 points"])
+  func `an assignment's item can be written as in a syllabus`(line: String) {
+    #expect(Assignment.words(in: line) == ["on-call", "timeouts", "20"])
   }
 
   @Test func `comments are hidden, except in code`() throws {
@@ -241,7 +263,7 @@ import Testing
     ("Matrikelnummer\n1234567\n7654321", 1, "may be a heading"),
     ("Name,Username\nAda,#ada\nBob,bob", 2, "isn't an ID"),
     ("Name,Email\nAda,a@example.edu\nGrace,", 3, "nothing under"),
-    ("Lovelace,Ada\nHopper,Grace", 1, "which column"),
+    ("Lovelace,Ada\nHopper,Grace", 1, "which column"), ("ada, grace, linus", 1, "a line of its own"),
     ("Ada,a@example.edu,b@example.edu", 1, "which column"), ("ID\n1.23457E+11", 2, "rounded"),
     ("Kurs\na@example.edu\nb@example.edu", 1, "heading"), ("Ada,\nGrace,g@example.edu", 1, "no address"),
     ("Email,Name\na@example.edu,\"Ada\nb@example.edu,Bo", 2, "closing quote"), ("=cmd()", 1, "isn't an ID"),

@@ -35,6 +35,12 @@ import Testing
     }
   }
 
+  @Test func `a history can be pasted with its fence, or with a long dash in its log`() throws {
+    #expect(try HistoryText.read("```json\n\(Self.json)\n```") == HistoryText.read("\n" + Self.json))
+    let log = "INFO jepsen.util - 0 :invoke :write 1\nINFO jepsen.util - 0 :ok :write 1"
+    #expect(try HistoryText.read(log.replacing("-", with: "–")) == HistoryText.read(log))
+  }
+
   @Test func `a damaged history gives a result, or an error with its line`() {
     var errorCount = 0
     for seed in 0..<Sample.count(UInt64(100), full: 20_000) {

@@ -107,8 +107,9 @@ extension TokenReader {
       "a number from \(quantityText(range.lowerBound))\(unit) to \(quantityText(range.upperBound))\(unit)"
     joinUnit()
     let token = try unquotedToken(expected)
-    guard token.text.lowercased().hasSuffix(unit),
-      let number = Estimate.number(String(token.text.dropLast(unit.count))),
+    let text: String = String(token.text.trimmingPrefix("$")).replacing("×", with: "x")
+    guard text.lowercased().hasSuffix(unit),
+      let number = Estimate.number(String(text.dropLast(unit.count))),
       range.contains(number)
     else { throw unexpected(expected, at: token) }
     return number
@@ -304,7 +305,9 @@ extension Round {
     var steps: [String] = []
     var figures: [String] = []
     for var statement in try section.statements("estimate") {
-      let sign = steps.isEmpty ? "" : try statement.choice(of: ["x", "/", "="])
+      let symbol: String? = steps.isEmpty ? "" : statement.take(anyOf: ["×", "*", "÷"])
+      let sign = if let symbol { symbol } else { try statement.choice(of: ["x", "/", "="]) }
+      let divides: Bool = sign == "/" || sign == "÷"
       if sign == "=" {
         let unit = statement.remainingWords().joined(separator: " ")
         let working = (steps + ["=", quantityText(value), unit]).joined(separator: " ")
@@ -313,11 +316,11 @@ extension Round {
       let term = try statement.unquotedToken("a number").text
       let number =
         if let number = Estimate.number(term) { number } else { try fact(term, line: statement.line) }
-      value = sign == "/" ? value / number : value * number
+      value = divides ? value / number : value * number
       guard value > 0, value < 1e18 else {
         throw Diagnostic(line: statement.line, column: 1, "the result is zero or too large")
       }
-      if !steps.isEmpty { steps.append(sign == "/" ? "÷" : "×") }
+      if !steps.isEmpty { steps.append(divides ? "÷" : "×") }
       let figure = ([quantityText(number)] + statement.remainingWords()).joined(separator: " ")
       steps.append(figure)
       if !["web.capacity", "database.reads", "database.writes"].contains(term) { figures.append(figure) }

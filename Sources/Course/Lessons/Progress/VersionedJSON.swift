@@ -19,6 +19,8 @@ package struct FileFormat: Codable, Sendable {
 /// Why some text isn't a saved value.
 package enum FormatError: Error, Equatable, Sendable, CustomStringConvertible {
   case notJSON
+  /// It isn't JSON, and has the typography that mail and word processors add.
+  case pasted
   case otherFormat(expected: String)
   case newerVersion
   /// The field with this path, such as `answers.3.option`, is missing or has a wrong value.
@@ -27,6 +29,8 @@ package enum FormatError: Error, Equatable, Sendable, CustomStringConvertible {
   package var description: String {
     switch self {
     case .notJSON: "it isn't valid JSON"
+    case .pasted:
+      "it has curly quotes or no-break spaces, as if it was pasted from a message; use the original file"
     case .otherFormat(let expected): "it isn't a \(expected) file"
     case .newerVersion: "a newer netsplit wrote it; upgrade to read it"
     case .invalidField(let path): "\(path) is missing or invalid"
@@ -71,7 +75,10 @@ extension VersionedJSON {
   package init(parsing text: String) throws(FormatError) {
     do {
       self = try JSONDecoder().decode(Document<Self>.self, from: Data(text.utf8)).value
-    } catch { throw error as? FormatError ?? FormatError(error) }
+    } catch {
+      let problem: FormatError = error as? FormatError ?? FormatError(error)
+      throw problem == .notJSON && text.contains(where: "“”\u{A0}".contains) ? .pasted : problem
+    }
     try validate()
   }
 

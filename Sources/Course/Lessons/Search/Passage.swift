@@ -25,7 +25,7 @@ package struct Passage: Equatable, Sendable {
   var keywords: [String] = []
 
   /// Whether it's from the part of a recap that gives the short answer.
-  package var isSummary: Bool { heading == "In a minute" }
+  package var isSummary: Bool { heading.spells("In a minute") }
 
   /// The text on one line, with its markup.
   package var text: String { lines.map(\.content).filter { !$0.isEmpty }.joined(separator: " ") }

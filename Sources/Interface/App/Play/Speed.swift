@@ -32,7 +32,8 @@ package struct Speed: Hashable, Sendable {
     let words = [automaticText] + Speed.all.map(\.text)
     reader.offer(words: words)
     let token = try reader.unquotedToken(expected)
-    guard let word = words.spelling(of: token.text) else {
+    let decimal: Speed? = Speed.all.first { $0.rate == Double(token.text) }
+    guard let word = words.spelling(of: token.text) ?? decimal?.text else {
       throw reader.unexpected(expected, at: token, suggesting: words)
     }
     return Speed(word)

@@ -65,9 +65,17 @@ package enum Setting: Hashable, Sendable {
     case "glyphs": self = .glyphs(try reader.choice(of: GlyphLevel.self))
     case "theme": self = .theme(try reader.choice(of: Palette.Name.self))
     case "stamps": self = .stamps(try reader.choice(of: TimestampKind.self))
-    case "motion": self = .motion(try reader.choice(of: ["on", "off"]) == "on")
-    default: self = .mouse(try reader.choice(of: ["on", "off"]) == "on")
+    case "motion": self = .motion(try Self.isOn(&reader))
+    default: self = .mouse(try Self.isOn(&reader))
     }
+  }
+
+  private static func isOn(_ reader: inout TokenReader) throws(Diagnostic) -> Bool {
+    guard let word = reader.peek(anyOf: ["true", "yes", "false", "no"]) else {
+      return try reader.choice(of: ["on", "off"]) == "on"
+    }
+    _ = reader.take()
+    return word == "true" || word == "yes"
   }
 
   /// The message that the status line shows after the setting is applied.
@@ -119,9 +127,11 @@ package struct Settings: Equatable, Sendable {
     var problems: [Diagnostic] = []
     for (index, line) in text.split(separator: "\n", omittingEmptySubsequences: false).enumerated() {
       do throws(Diagnostic) {
-        var reader = try TokenReader(String(line))
+        // No value needs its quotes.
+        var reader = try TokenReader(String(line.map { $0.isQuote ? " " : $0 }))
         reader.separate(at: "=")
         if reader.isAtEnd { continue }
+        _ = reader.take(anyOf: ["set", ":set"])
         guard let name = reader.take(anyOf: Setting.names) else {
           throw reader.unexpected(
             "a setting (\(Setting.names.joined(separator: ", ")))", suggesting: Setting.names)

@@ -115,8 +115,9 @@ extension HistoryLineParser {
     let end = line.upperBound
     if start < end, source.bytes[start] == UInt8(ascii: ":") { start += 1 }
     start = source.skipSpaces(from: start, to: end)
-    if start + 1 < end, source.bytes[start] == UInt8(ascii: "-"), source.isSpace(at: start + 1) {
-      start = source.skipSpaces(from: start + 1, to: end)
+    if start < end, source.character(at: start).isDash {
+      let next: Int = start + source.scalarLength(at: start)
+      if next < end, source.isSpace(at: next) { start = source.skipSpaces(from: next, to: end) }
     }
     if start < end, source.bytes[start] == UInt8(ascii: "["),
       let close = source.bytes[start..<end].firstIndex(of: UInt8(ascii: "]")),

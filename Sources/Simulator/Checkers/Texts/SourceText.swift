@@ -33,12 +33,13 @@ struct SourceText: Sendable {
     return text(offset..<offset + scalarLength(at: offset)).first ?? "?"
   }
 
-  /// Whether a comment starts here: `;` as in EDN, or a `#` or `//` that can't be the start of an element.
+  /// Whether a comment starts here: `;` as in EDN, a Markdown fence, or a `#` or `//` that starts no element.
   func startsComment(at offset: Int) -> Bool {
     let next = offset + 1 < bytes.count ? bytes[offset + 1] : UInt8(ascii: " ")
     return switch bytes[offset] {
     case UInt8(ascii: ";"): true
     case UInt8(ascii: "#"): next <= UInt8(ascii: " ")
+    case UInt8(ascii: "`"): bytes[offset...].starts(with: "```".utf8)
     case UInt8(ascii: "/"): next == UInt8(ascii: "/")
     default: false
     }

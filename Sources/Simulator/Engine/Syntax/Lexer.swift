@@ -11,6 +11,9 @@ public struct Token: Equatable, Sendable {
 
   /// The token as it would appear in source text, with quotes and escapes.
   public var source: String { kind == .quoted ? quotedText(text) : text }
+
+  /// What to add to an error's message, if the token starts a comment in other languages.
+  var commentAdvice: String? { kind == .unquoted && text.hasPrefix("//") ? "; a comment starts with #" : nil }
 }
 
 /// Returns `text` in double quotes, with quotes and backslashes escaped.
@@ -54,8 +57,18 @@ struct Lexer {
       throw Diagnostic(
         line: line, column: column, "the line has \(byteCount) bytes; the limit is \(Lexer.maxLineBytes)")
     }
-    rest = (isStored ? text : plainSpelling(of: text))[...]
+    rest = (isStored ? text : plainSpelling(of: Lexer.withoutCodeMarks(text)))[...]
     while try readToken() {}
+  }
+
+  /// Blanks the backticks that come along when a line is copied from Markdown.
+  private static func withoutCodeMarks(_ text: String) -> String {
+    guard text.utf8.first == UInt8(ascii: "`") else { return text }
+    if text.hasPrefix("```") { return "" }
+    guard let end = text.dropFirst().lastIndex(of: "`"), text[end...].dropFirst().allSatisfy(\.isBlank) else {
+      return text
+    }
+    return " " + text[..<end].dropFirst()
   }
 
   /// Reads the next token. Returns false at the end of the line or the start of a comment.

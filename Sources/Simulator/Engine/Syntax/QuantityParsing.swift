@@ -126,9 +126,12 @@ extension TokenReader {
       throw quantityDiagnostic(error, of: token, expected, bounds: bounds)
     }
     let found = quotedForMessage(token.text)
-    let rule =
-      text.dropLast().contains(",")
-      ? "a number has no commas, so write it as in 1.5s or 1500ms" : "the unit must be us, ms, s, m, h or d"
+    let rule: String =
+      switch text.drop(while: { $0 != "," }).dropFirst().first?.isNumber {
+      case true?: "a number has no commas, so write it as in 1.5s or 1500ms"
+      case false?: "put a space after the time, in place of the comma"
+      case nil: "the unit must be us, ms, s, m, h or d"
+      }
     throw diagnostic("expected \(expected), found \(found); \(rule)", at: token)
   }
 

@@ -18,6 +18,7 @@ extension CommandText {
       throw reader.unexpected(kinds.isEmpty ? noneAvailable : expected, at: kind, suggesting: kinds)
     }
     var words = [Word(kind.text)]
+    var advice: String?
     while let token = reader.peek {
       guard token.kind != .pipe else { throw reader.unexpected("a word, a number or a quoted string") }
       guard token.text.count <= CommandText.maxWordLength else {
@@ -29,27 +30,30 @@ extension CommandText {
       guard words.count < CommandText.maxRequestWords else {
         throw reader.diagnostic("a request can have at most \(CommandText.maxRequestWords) words", at: token)
       }
+      advice = advice ?? token.commentAdvice
       words.append(Word(token.text, quoted: token.kind == .quoted))
       _ = reader.take()
     }
-    try checkArgumentCount(words, kind, reader)
+    if let problem = wrongArgumentCount(in: words) {
+      throw reader.diagnostic(problem + (advice ?? ""), at: kind)
+    }
     return reader.isStored ? .call(id, words) : Command.call(id, words).quotedForTyping
   }
 
   /// Checks the number of arguments against the request's usages, in which `[X]` is optional and `X...` can
   /// repeat.
-  private func checkArgumentCount(_ words: [Word], _ kind: Token, _ reader: TokenReader) throws(Diagnostic) {
-    guard let schema else { return }
-    let usages = schema.requests.filter { $0.kind == kind.text }
+  private func wrongArgumentCount(in words: [Word]) -> String? {
+    guard let schema else { return nil }
+    let usages = schema.requests.filter { $0.kind == words[0].text }
     let matchesUsage = usages.contains { usage in
       let minCount = usage.arguments.count { !$0.hasPrefix("[") }
       let maxCount = usage.arguments.contains { $0.contains("...") } ? Int.max : usage.arguments.count
       return (minCount...max(minCount, maxCount)).contains(words.count - 1)
     }
-    guard !matchesUsage else { return }
+    guard !matchesUsage else { return nil }
     let usage = alternatives(usages.map(\.text))
     let found = words.dropFirst().isEmpty ? "no argument" : counted(words.count - 1, "argument")
-    throw reader.diagnostic("expected \(usage), found \(found)", at: kind)
+    return "expected \(usage), found \(found)"
   }
 
   /// Parses the arguments of `set`: a parameter name and a value.

@@ -234,7 +234,8 @@ public struct TokenReader: Equatable, Sendable {
         line: line, column: endColumn, "expected \(expected), found the end of the line")
     }
     let prefix = token.kind == .quoted ? "the string " : ""
-    let suggestion = token.kind == .unquoted ? didYouMean(token.text, among: candidates) : ""
+    let suggestion =
+      token.kind == .unquoted ? token.commentAdvice ?? didYouMean(token.text, among: candidates) : ""
     return diagnostic(
       "expected \(expected), found \(prefix)\(quotedForMessage(token.text))\(suggestion)", at: token)
   }

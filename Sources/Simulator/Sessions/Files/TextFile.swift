@@ -28,12 +28,16 @@ package struct TextFile: Equatable, Sendable {
   ///
   /// - Parameter allowsPartialLastLine: Whether to skip validating an unterminated last line. Use this for
   ///   append-only files, where an interrupted write can end in the middle of a character.
+  /// - Parameter dropsJoiners: Whether to drop the zero-width joiners that some names have, instead of
+  ///   refusing them. Use this only if no such text is kept.
   /// - Throws: `cannotOpen`, `tooLarge`, `empty`, `notUTF8` or `badCharacter`.
-  package init(reading path: String, allowsPartialLastLine: Bool = false, waitsForWriter: Bool = false)
-    throws(TextFileError)
-  {
-    let bytes = try TextFile.utf8(
+  package init(
+    reading path: String, allowsPartialLastLine: Bool = false, waitsForWriter: Bool = false,
+    dropsJoiners: Bool = false
+  ) throws(TextFileError) {
+    var bytes = try TextFile.utf8(
       of: path, waitsForWriter: waitsForWriter, keepsDamage: allowsPartialLastLine)
+    for joiner in ["\u{200C}", "\u{200D}"] where dropsJoiners { bytes.replace(joiner.utf8, with: []) }
     try self.init(bytes, path: path, allowsPartialLastLine: allowsPartialLastLine)
   }
 

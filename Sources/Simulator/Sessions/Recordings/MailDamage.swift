@@ -5,6 +5,7 @@ import Engine
 enum MailDamage: String {
   case indented = "indented or quoted"
   case rewrapped
+  case curled = "given curly quotes"
 
   /// The widths at which mail programs break lines.
   private static let widths: ClosedRange<Int> = 40...100
@@ -19,6 +20,10 @@ enum MailDamage: String {
     }
     if lines[header].first?.isLetter == false {
       self = .indented
+      return
+    }
+    if lines[line - 1].dropFirst(max(0, error.column - 1)).first.map("“”".contains) == true {
+      self = .curled
       return
     }
     // A line was broken if the word that follows it would have made it the longest.

@@ -89,7 +89,7 @@ struct RecordingReader {
   /// Parses a line that starts with `+`. One of an unknown kind is skipped, since a later release may have
   /// written it, but a mistake in one that we know is an error.
   private mutating func readOptionalLine(_ text: String, line: Int) throws(Diagnostic) {
-    let keyword = String(text.prefix { $0 != " " })
+    let keyword = String(text.prefix { !$0.isBlank })
     let prefix = keyword + " "
     // Blanking the start of the line keeps the columns right.
     let arguments = String(repeating: " ", count: keyword.count) + text.dropFirst(keyword.count)

@@ -108,7 +108,7 @@ struct ClassRoster {
     guard !Self.spreadsheetExtensions.contains(path.extension?.lowercased() ?? "") else {
       throw ExitStatus.badInput.error("\(printablePath(file)) is a workbook; export it as CSV in UTF-8")
     }
-    let lines = try TypedFile.read(file).lines
+    let lines = try TypedFile.read(file, dropsJoiners: true).lines
     let list: ClassList
     do { list = try ClassList(parsing: lines) } catch {
       throw ExitStatus.badInput.error(withLocation: "\(printablePath(file)):\(error.line): \(error.message)")

@@ -67,7 +67,7 @@ import Testing
 
   @Test func `a real address goes from an exported roster to the gradebook`() throws {
     try run("rm class/roster.txt")
-    _ = try home.write("class/roster.csv", "Name,Email\r\n\"O'Neil, Tip\",O'Neil+ds@example.edu\r\n")
+    _ = try home.write("class/roster.csv", "Name,Email\r\n\"O'Neil, ع\u{200C}ل\",O'Neil+ds@example.edu\r\n")
     #expect(try run("netsplit check class").output.contains("1 student, from the column \"Email\""))
     try submit(as: "o\\'neil+ds@example.edu")
     #expect(try rows() == ["o'neil+ds@example.edu ok"])

@@ -60,9 +60,9 @@ package struct Assignment: Sendable {
       let keyword = line.keyword
       if line.words == ["withhold", "solutions"] {
         withholdsSolutions = true
-      } else if keyword == "name", line.words.count == 2 {
+      } else if keyword == "name", line.words.count > 1 {
         try setName(from: line)
-      } else if let knownIDs = idsByKind[keyword], (2...3).contains(line.words.count) {
+      } else if let knownIDs = idsByKind[keyword], line.words.count > 1 {
         let namesLabFile = keyword == "lab" && line.argument.hasSuffix(".md")
         let customLab = namesLabFile ? try readLab(line.argument) : nil
         let ids = try resolveIDs(on: line, among: knownIDs, customLabID: customLab?.id, library: library)
@@ -88,9 +88,14 @@ package struct Assignment: Sendable {
         bare.count > 1 && bare.first == "\"" && bare.last == "\"" ? bare.dropFirst().dropLast() : bare)
     }
     words.removeAll { $0.isEmpty || $0 == "=" }
-    guard let keyword = words.first?.lowercased() else { return [] }
+    if let bullet = words.first, ["-", "*", "•"].contains(bullet) { words.removeFirst() }
+    if words.count > 1, (words[0] + words[1]).spells("oncall") { words[0...1] = ["on-call"] }
+    guard let keyword = words.first?.lowercased(), !keyword.hasPrefix("```") else { return [] }
     if ["netsplit", "withhold"].contains(keyword) { return words.map { $0.lowercased() } }
-    if words.count == 4, ["points", "point", "pts"].contains(words[3].lowercased()) { words.removeLast() }
+    let written: String = words.dropFirst(2).joined(separator: " ").lowercased()
+    if keyword != "name", let points = written.wholeMatch(of: /\(?(\d+)(?:\.00?)? ?(?:points?|pts)?\)?/) {
+      words[2...] = [String(points.1)]
+    }
     return [keyword] + words.dropFirst()
   }
 
@@ -107,7 +112,9 @@ package struct Assignment: Sendable {
     var keyword: String { words[0] }
     var argument: String { words[1] }
     /// The default if the line gives no points, or nil if they aren't a whole number.
-    var points: Int? { words.count == 3 ? Int(words[2]) : Assignment.defaultPoints }
+    var points: Int? {
+      words.count > 2 ? Int(words[2...].joined(separator: " ")) : Assignment.defaultPoints
+    }
 
     func error(_ message: String) -> Diagnostic { Diagnostic(line: number, column: 1, message) }
   }
@@ -125,6 +132,9 @@ package struct Assignment: Sendable {
 
   private mutating func setName(from line: Line) throws {
     guard name.isEmpty else { throw line.error("the assignment already has a name") }
+    guard line.words.count == 2 else {
+      throw line.error("a name can't have spaces, so write it as in week-3")
+    }
     guard Self.isValid(name: line.argument) else { throw line.error("a name has \(Self.nameRule)") }
     name = line.argument
   }

@@ -206,7 +206,9 @@ package struct ClassList: Equatable, Sendable {
     guard let first, columns.count == 1 else {
       throw Diagnostic(
         line: row.line, column: 1,
-        "it isn't clear which column has the students' IDs. Put the heading Email or Username above it.")
+        rows.count == 1 && first == nil
+          ? "this could be one student's row, or a list of students. Put each ID on a line of its own."
+          : "it isn't clear which column has the students' IDs. Put the heading Email or Username above it.")
     }
     if let index = rows[..<first].lastIndex(where: { $0.cells.dropFirst(columns[0]).first?.isEmpty == false })
     {
