@@ -2,7 +2,7 @@
 struct InvariantChecker<N: Node>: Sendable {
   private var invariants: [Invariant<N>]
   /// What each invariant last read from the nodes, if it's over readings.
-  private var readings: [(any NodeReadings<N>)?]
+  private var readings: [NodeReadings<N>?]
   /// Whether each node was running at the last check.
   private var wasRunning: [Bool]
   /// The nodes that may have changed since the last check.
@@ -51,35 +51,38 @@ struct InvariantChecker<N: Node>: Sendable {
       return holds
     case .eachNode(let holds): return changedNodes.allSatisfy { !wasRunning[$0] || holds(processes[$0]) }
     case .readings:
-      return readings[index]?.holds(afterChangesAt: changedNodes, in: processes, running: wasRunning) != false
+      guard let change = readings[index]?.update(changedNodes, processes, wasRunning) else { return true }
+      readings[index] = change.readings
+      return change.holds
     case .steps: return invariants[index].holds([])
     }
   }
 }
 
-/// Hides the type of what an invariant reads from each node.
-protocol NodeReadings<N>: Sendable {
-  associatedtype N: Node
+/// What an invariant last read from each node. A closure hides the readings' type, because the compiler
+/// specializes closures, but not a generic type behind a protocol.
+struct NodeReadings<N: Node>: Sendable {
+  typealias Change = (readings: NodeReadings, holds: Bool)
 
-  /// Reads some nodes again, and returns false if that shows that the invariant has stopped holding.
-  mutating func holds(afterChangesAt nodes: [Int], in processes: UniqueBuffer<N>, running: [Bool]) -> Bool
-}
+  /// Reads some nodes again, given which are running, and returns nil if no reading has changed.
+  let update: @Sendable ([Int], UniqueBuffer<N>, [Bool]) -> Change?
 
-struct LatestReadings<N: Node, Reading: Equatable & Sendable>: NodeReadings {
-  let read: @Sendable (N) -> Reading
-  let check: @Sendable ([Reading]) -> Bool
-  /// Indexed by node, with nil for one that's down. It's empty until the first check.
-  var latest: [Reading?] = []
-
-  mutating func holds(afterChangesAt nodes: [Int], in processes: UniqueBuffer<N>, running: [Bool]) -> Bool {
-    var hasChanged = latest.isEmpty
-    if hasChanged { latest = Array(repeating: nil, count: running.count) }
-    for node in nodes {
-      let reading: Reading? = running[node] ? read(processes[node]) : nil
-      guard reading != latest[node] else { continue }
-      latest[node] = reading
-      hasChanged = true
+  /// - Parameter latest: Indexed by node, with nil for one that's down. It's empty until the first check.
+  init<Reading: Equatable & Sendable>(
+    _ latest: [Reading?], read: @escaping @Sendable (N) -> Reading,
+    check: @escaping @Sendable ([Reading]) -> Bool
+  ) {
+    update = { nodes, processes, running in
+      var hasChanged: Bool = latest.isEmpty
+      var current: [Reading?] = hasChanged ? Array(repeating: nil, count: running.count) : latest
+      for node in nodes {
+        let reading: Reading? = running[node] ? read(processes[node]) : nil
+        guard reading != current[node] else { continue }
+        current[node] = reading
+        hasChanged = true
+      }
+      guard hasChanged else { return nil }
+      return (NodeReadings(current, read: read, check: check), check(current.compactMap { $0 }))
     }
-    return !hasChanged || check(latest.compactMap { $0 })
   }
 }

@@ -1,17 +1,20 @@
-/// Describes a run's messages in order. Reflection is slow, so the copies of a broadcast share one text.
+/// Describes a run's messages in order. Reflection is slow, so a repeated message reuses its text.
 struct MessageTexts<S: System> {
   let store: MessageStore<S>
   let abridgesLogs: Bool
-  /// The latest message of each kind.
-  var latest: [Int: (message: S.Process.Message, text: String)] = [:]
+  /// The latest few different messages of each kind, oldest first.
+  var recent: [Int: [(message: S.Process.Message, text: String)]] = [:]
+
+  private static var maxRecent: Int { 6 }
 
   /// - Parameter index: An index in `Trace.messages`.
   mutating func text(ofMessage index: Int) -> String {
     guard case .message(let message) = store.receivedContent(index) else { return describe(index) }
     let kind: Int = message.kind
-    if let previous = latest[kind], Self.haveSameBytes(previous.message, message) { return previous.text }
+    if let twin = recent[kind]?.last(where: { Self.haveSameBytes($0.message, message) }) { return twin.text }
     let text: String = describe(index)
-    latest[kind] = (message, text)
+    if recent[kind]?.count == Self.maxRecent { recent[kind]?.removeFirst() }
+    recent[kind, default: []].append((message, text))
     return text
   }
 
