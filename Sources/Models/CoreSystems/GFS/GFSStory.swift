@@ -98,30 +98,24 @@ extension GFS: Narrated {
           now: "No disk has a good replica of \(lost).")
       }
     ).explaining("failed", "degraded for"),
-    offlineChunks("chunks are offline", areIdle: false).explaining("failed", "delayed"),
-    offlineChunks("idle chunks are offline", areIdle: true),
-  ]
-
-  /// - Parameter areIdle: Whether there's traffic, but none of it for those chunks, so that it isn't harmed.
-  private static func offlineChunks(_ name: String, areIdle: Bool) -> Concern<Self> {
     .condition(
-      name, .stuck,
+      "chunks are offline", .stuck,
       remedy: Remedy(
         racks, limit: "A chunk can only be read or copied from a server that has it.", lesson: "gfs"),
-      report: { run in
-        guard let offline = chunkList(.offline, in: run), hasOnlyIdleChunksOffline(run) == areIdle else {
-          return nil
-        }
-        return Symptom(
-          fact: "No replica of \(offline) was within reach.", now: "No replica of \(offline) is within reach."
-        )
-      })
-  }
+      report: offlineChunks
+    ).explaining("failed", "delayed"),
+  ]
 
-  private static func hasOnlyIdleChunksOffline(_ run: Simulation<Self>) -> Bool {
+  @Sendable private static func offlineChunks(in run: Simulation<Self>) -> Symptom? {
+    guard let offline = chunkList(.offline, in: run) else { return nil }
     let busy: [Int] = (0..<run.operationCount).suffix(16).map { chunk(of: run.operation($0).key ?? "") }
-    return busy.count >= 8
-      && !chunkHealth(in: run).contains { $0.status == .offline && busy.contains($0.chunk) }
+    // Traffic that leaves those chunks alone isn't harmed by them.
+    let areIdle: Bool =
+      busy.count >= 4 && !chunkHealth(in: run).contains { $0.status == .offline && busy.contains($0.chunk) }
+    let symptom: Symptom = Symptom(
+      fact: "No replica of \(offline) was within reach.", now: "No replica of \(offline) is within reach.",
+      stage: areIdle ? -1 : 0)
+    return areIdle ? symptom.asCoping : symptom
   }
 
   private static let requestConcerns: [Concern<Self>] = [

@@ -81,7 +81,7 @@ struct Blame: Sendable {
       let outdone = singles.filter { version in
         singles.contains { schema.isWorse(version.costs[indicator], than: $0.costs[indicator]) }
       }
-      lesser = Set(outdone.flatMap(\.omittedRecords))
+      lesser.formUnion(outdone.flatMap(\.omittedRecords))
     }
   }
 }
