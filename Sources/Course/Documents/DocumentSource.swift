@@ -275,7 +275,7 @@ package struct DocumentSource {
         line.number, column, "\(quotedForMessage(id)) is not an id (a letter, then letters, digits, -)")
       return
     }
-    if let duplicate = steps.first(where: { $0.id == id }) {
+    if let duplicate = steps.first(where: { isAllProse ? $0.id.spells(id) : $0.id == id }) {
       report(line.number, column, "the step \"\(id)\" already exists on line \(duplicate.line)")
     }
     guard steps.count < Self.maxSteps else {

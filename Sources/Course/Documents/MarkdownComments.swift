@@ -24,17 +24,21 @@ package struct UncommentedLines {
       }
       // The other fences aren't code, so a comment in a quiz is no more for the learner than one in prose.
       guard fence?.isCode != true, unclosedLine != nil || mayHaveComment(line) else { continue }
-      lines[index] = uncommented(line, number: index + 1, isInFence: fence != nil || marker != nil)
+      let isInFence: Bool = fence != nil || marker != nil
+      let (kept, unclosed) = uncommented(line, number: index + 1, isInFence: isInFence)
+      lines[index] = kept
       // As in Markdown, a mark in the middle of a line is just text unless its paragraph closes it.
-      if unclosedLine == index + 1, !closesInParagraph[index], !line.trimmed.hasPrefix("<!--") {
-        lines[index] = line
+      if unclosedLine == index + 1, !isInFence, !closesInParagraph[index], !kept.trimmed.isEmpty {
+        lines[index] = kept + unclosed
         unclosedLine = nil
       }
     }
   }
 
-  private mutating func uncommented(_ line: String, number: Int, isInFence: Bool) -> String {
+  /// Returns what isn't in a comment, and the rest of the line from where its last comment starts.
+  private mutating func uncommented(_ line: String, number: Int, isInFence: Bool) -> (String, Substring) {
     var kept = ""
+    var lastComment: Substring = ""
     var rest = line[...]
     var isLiteral = false
     while let character = rest.first {
@@ -44,6 +48,7 @@ package struct UncommentedLines {
         unclosedLine = nil
         if kept.last?.isBlank == true, rest.first?.isLetter != true { kept.removeLast() }
       } else if !isLiteral, rest.hasPrefix("<!--") {
+        lastComment = rest
         rest = rest.dropFirst("<!".count)
         unclosedLine = number
       } else {
@@ -51,7 +56,7 @@ package struct UncommentedLines {
         kept.append(rest.removeFirst())
       }
     }
-    return kept
+    return (kept, lastComment)
   }
 }
 

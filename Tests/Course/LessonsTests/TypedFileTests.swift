@@ -187,7 +187,8 @@ import Testing
   }
 
   @Test func `a comment mark that its paragraph doesn't close is text`() throws {
-    let blocks = try #require(lesson("Type <!-- first.\n\nThen -->.").lesson).steps.flatMap(\.blocks)
+    let blocks = try #require(lesson("Type <!-- B --> <!-- first.\n\nThen -->.").lesson).steps.flatMap(
+      \.blocks)
     #expect(blocks.flatMap(\.content.visibleText) == ["Type <!-- first.", "Then -->."])
   }
 
