@@ -269,7 +269,8 @@ package struct Explanation: Sendable {
     // A lesser harm's reason can stand in for the main one's, as long as the same moves are behind both.
     for (harm, own) in zip(harms, blames) where own.mainCulprits.isDisjoint(with: blame.spared) {
       reason = finder.reason(for: harm, blame: own)
-      if reason != nil { return }
+      let moves: [Int] = reason?.entry.citations.map(\.move) ?? []
+      if reason != nil, moves.isEmpty || !blame.lesser.isSuperset(of: moves) { return }
     }
     reason = RequestTrouble.frozenWaiter(in: episode, at: world)
   }
