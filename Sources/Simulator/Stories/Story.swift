@@ -102,6 +102,12 @@ package struct Story: Equatable, Sendable {
     }
   }
 
+  /// Drops the lines that can't change anymore, so that later entries needn't be sorted along with them.
+  mutating func forgetSettledLines() {
+    settled = []
+    tallies = tallies.suffix(1)
+  }
+
   private mutating func fold(_ entry: StoryEntry) {
     if entry.tally != nil {
       if isOutageOver {

@@ -18,6 +18,7 @@ extension StoryTracker {
       guard hasNews, index == entries.count - 1 || entries[index + 1].timeTold > entry.timeTold else {
         continue
       }
+      story.forgetSettledLines()
       story.append(entries[toldCount...index])
       for var line in story.lines where line.entry.timeTold == entry.timeTold {
         // A film stops for a broken guarantee where the run does.
