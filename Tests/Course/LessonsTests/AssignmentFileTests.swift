@@ -23,7 +23,8 @@ import Testing
     ("essay cap", "expected \"name NAME\", \"withhold solutions\" or \"KIND ID [POINTS]\", where KIND is "),
     ("name a; name b", "the assignment already has a name"), ("name a/b", "a name has up to"),
     ("lab echo; lab echo", "echo is listed twice"), ("lab echo -1", "points are a whole number from 0 to "),
-    ("name Week 3", "a name can't have spaces"), ("lab echo 1 0", "points are a whole number"),
+    ("name Week 3", "a name can't have spaces, so write it as in week-3"),
+    ("lab echo 1 0", "points are a whole number"),
     ("lab echo 1.000", "points are a whole number"),
     ("lesson broken", "broken can't be loaded: "),
     (

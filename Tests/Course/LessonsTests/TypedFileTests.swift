@@ -35,13 +35,18 @@ import Testing
 
   @Test(arguments: [
     ("freeze n1 for 1,5s", "no commas"), ("freeze n1 for 1,500 ms", "no commas"),
-    ("freeze n1 for 1:75", "a time"), ("freeze n1 for 1s,then", "put a space"),
+    ("freeze n1 for 1:75", "a time"),
     ("heal // at last", "a comment starts with #"),
     ("freeze n1 for 30s1m", "the unit"), ("slow n1 1,000", "1,000"),
     ("op ann write “book", "end of the string"),
   ])
   func `an ambiguous command is refused`(typed: String, cause: String) {
     #expect(#expect(throws: Diagnostic.self) { try parser.parse(typed) }?.message.contains(cause) == true)
+  }
+
+  @Test func `a comma after a time isn't taken for a decimal one`() {
+    let error = #expect(throws: Diagnostic.self) { try Position(parsing: "500ms,heal") }
+    #expect(error?.message.contains("put a space") == true)
   }
 
   @Test func `a name that could be either of two is refused`() {
@@ -264,7 +269,7 @@ import Testing
     ("Matrikelnummer\n1234567\n7654321", 1, "may be a heading"),
     ("Name,Username\nAda,#ada\nBob,bob", 2, "isn't an ID"),
     ("Name,Email\nAda,a@example.edu\nGrace,", 3, "nothing under"),
-    ("Lovelace,Ada\nHopper,Grace", 1, "which column"), ("ada, grace, linus", 1, "a line of its own"),
+    ("Lovelace,Ada\nHopper,Grace", 1, "which column"),
     ("Ada,a@example.edu,b@example.edu", 1, "which column"), ("ID\n1.23457E+11", 2, "rounded"),
     ("Kurs\na@example.edu\nb@example.edu", 1, "heading"), ("Ada,\nGrace,g@example.edu", 1, "no address"),
     ("Email,Name\na@example.edu,\"Ada\nb@example.edu,Bo", 2, "closing quote"), ("=cmd()", 1, "isn't an ID"),
@@ -287,6 +292,7 @@ import Testing
     ),
     ("a b", "\"a b\" isn't an ID. Each line needs one, which has \(Assignment.idRule)."),
     ("Email\na@x.edu\nTBD", "\"TBD\" isn't an address, as the others are. Fix it, or delete the row."),
+    ("a, b, c", "this could be one student's row, or a list of students. Put each ID on a line of its own."),
     ("a.b\na-b", "\"a-b\" would be graded as the same student as a.b. Change one of them."),
     (
       "Kurs\na@x.edu\nb@x.edu",

@@ -132,7 +132,8 @@ import Testing
     play.answerCorrectly()
     for _ in 0..<5 where play.lesson?.step.id == "again" { _ = play.update(.enter) }
     _ = play.update(.backspace)
-    #expect(play.showsInLesson("You've seen this run") && play.showsInLesson("It gets no answer at all."))
+    try #require(play.lesson?.step.id == "again" && play.lesson?.page.question == nil)
+    #expect(play.showsInLesson("It gets no answer at all."), "\(screen(of: play))")
   }
 
   @Test func `a recap's offers never have a sheet to themselves`() throws {
