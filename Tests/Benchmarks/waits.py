@@ -27,7 +27,8 @@ ASSIGNMENT = "netsplit assignment 1\nname week-3\nlesson what-is-a-distributed-s
 def command_cost(home, *command):
     process = subprocess.Popen(command, cwd=home, env={"HOME": home}, stdout=subprocess.DEVNULL)
     _, status, usage = os.wait4(process.pid, 0)
-    if status != 0:
+    # Status 1 means that a guarantee broke.
+    if os.waitstatus_to_exitcode(status) not in (0, 1):
         raise RuntimeError(f"{command} failed")
     return usage.ru_utime + usage.ru_stime
 
@@ -138,13 +139,33 @@ def print_row(name, contenders, runs):
     print(f"| {name} | " + " | ".join(f"{median(costs):.2f}" for costs in zip(*rounds)) + " |", flush=True)
 
 
+def print_story_ratios(programs):
+    """Prints how many times as long a run takes with its story, at the median system and at worst."""
+
+    def words(*command):
+        return [line.split() for line in subprocess.check_output([programs[0], *command], text=True).splitlines()]
+
+    def ratio(scenario, program):
+        return in_new_home(run(scenario), program) / in_new_home(run(scenario, "--no-story"), program)
+
+    systems = [line[0] for line in words("systems")]
+    nodes = [next(line[1] for line in words("inspect", name) if line[:1] == ["Nodes:"]) for name in systems]
+    for name, moves in [("no faults", ""), ("a crash", "at 5s crash {0}\nat 10s restart {0}\n")]:
+        scenarios = [f"system {s}\nset workload on\n{moves.format(n)}until 20s\n" for s, n in zip(systems, nodes)]
+        ratios = zip(*([ratio(scenario, program) for program in programs] for scenario in scenarios))
+        print(f"| {name} | " + " | ".join(f"{median(r):.1f}, up to {max(r):.1f}" for r in ratios) + " |", flush=True)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("programs", nargs="+", type=os.path.abspath, help="builds of netsplit")
     parser.add_argument("--runs", type=int, default=3)
     parser.add_argument("--only", default="", metavar="TEXT", help="time the rows whose names contain this")
     parser.add_argument("--etcd", action="store_true", help="add a row for the last build's Raft, and etcd's")
+    parser.add_argument("--stories", action="store_true", help="time every system with and without its story instead")
     arguments = parser.parse_args()
+    if arguments.stories:
+        return print_story_ratios(arguments.programs)
     for name, measure in WAITS.items():
         if arguments.only in name:
             print_row(name, [(measure, program) for program in arguments.programs], arguments.runs)
