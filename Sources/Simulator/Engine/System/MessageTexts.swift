@@ -1,20 +1,17 @@
-/// Describes a run's messages in order. Reflection is slow, so a repeated message reuses its text.
+/// Describes a run's messages in order. Reflection is slow, so the copies of a broadcast share one text.
 struct MessageTexts<S: System> {
   let store: MessageStore<S>
   let abridgesLogs: Bool
-  /// The latest few different messages of each kind, oldest first.
-  var recent: [Int: [(message: S.Process.Message, text: String)]] = [:]
-
-  private static var maxRecent: Int { 6 }
+  /// The latest message of each kind.
+  var latest: [Int: (message: S.Process.Message, text: String)] = [:]
 
   /// - Parameter index: An index in `Trace.messages`.
   mutating func text(ofMessage index: Int) -> String {
     guard case .message(let message) = store.receivedContent(index) else { return describe(index) }
     let kind: Int = message.kind
-    if let twin = recent[kind]?.last(where: { Self.haveSameBytes($0.message, message) }) { return twin.text }
+    if let previous = latest[kind], Self.haveSameBytes(previous.message, message) { return previous.text }
     let text: String = describe(index)
-    if recent[kind]?.count == Self.maxRecent { recent[kind]?.removeFirst() }
-    recent[kind, default: []].append((message, text))
+    latest[kind] = (message, text)
     return text
   }
 
