@@ -1,10 +1,10 @@
 import Engine
-import Lessons
 import Sessions
 import TUI
 import Testing
 
 @testable import App
+@testable import Lessons
 @testable import Panels
 
 /// A goal's page shows what the goal depends on, offers only keys that work, and gives nothing away.
@@ -132,7 +132,7 @@ import Testing
     play.answerCorrectly()
     for _ in 0..<5 where play.lesson?.step.id == "again" { _ = play.update(.enter) }
     _ = play.update(.backspace)
-    try #require(play.lesson?.step.id == "again" && play.lesson?.page.question == nil)
+    try #require(play.lesson?.step.id == "again" && play.lesson?.page.isReplay == true)
     #expect(play.showsInLesson("It gets no answer at all."), "\(screen(of: play))")
   }
 
