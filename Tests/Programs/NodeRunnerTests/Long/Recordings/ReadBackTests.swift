@@ -162,7 +162,7 @@ struct ReadBackTests {
 
   /// Every key with a binding, except those that can leave the run or take seconds.
   private static let keys = CommandTable.bindings.flatMap(\.keys).filter { key in
-    !["q", "?", "X", "ctrl-c", "ctrl-z", "E", "]"].map(Key.init).contains(key)
+    !["q", "?", "X", "ctrl-c", "ctrl-z", "E", "O", "]"].map(Key.init).contains(key)
   }
 
   private static func act(in recorded: inout RecordedApp, _ random: inout Random) throws {
