@@ -28,7 +28,9 @@ package struct UncommentedLines {
       let (kept, unclosed) = uncommented(line, number: index + 1, isInFence: isInFence)
       lines[index] = kept
       // As in Markdown, a mark in the middle of a line is just text unless its paragraph closes it.
-      if unclosedLine == index + 1, !isInFence, !closesInParagraph[index], !kept.trimmed.isEmpty {
+      if unclosedLine == index + 1, !isInFence, !closesInParagraph[index], !kept.trimmed.isEmpty,
+        !line.trimmed.hasPrefix("<!--")
+      {
         lines[index] = kept + unclosed
         unclosedLine = nil
       }
@@ -40,20 +42,23 @@ package struct UncommentedLines {
     var kept = ""
     var lastComment: Substring = ""
     var rest = line[...]
-    var isLiteral = false
     while let character = rest.first {
       if unclosedLine != nil {
         guard let end = rest.firstRange(of: "-->") else { break }
         rest = rest[end.upperBound...]
         unclosedLine = nil
         if kept.last?.isBlank == true, rest.first?.isLetter != true { kept.removeLast() }
-      } else if !isLiteral, rest.hasPrefix("<!--") {
+      } else if rest.hasPrefix("<!--") {
         lastComment = rest
         rest = rest.dropFirst("<!".count)
         unclosedLine = number
       } else {
-        if character == (isInFence ? "\"" : "`") { isLiteral.toggle() }
-        kept.append(rest.removeFirst())
+        // Code and strings are literal. A mark with no partner is one end of a span that was wrapped.
+        let isMark: Bool = character == "`" || isInFence && character == "\""
+        let partner: String.Index? = isMark ? rest.dropFirst().firstIndex(of: character) : nil
+        let end: String.Index = rest.index(after: partner ?? rest.startIndex)
+        kept += rest[..<end]
+        rest = rest[end...]
       }
     }
     return (kept, lastComment)

@@ -191,6 +191,11 @@ import Testing
       lesson("Words.\n<!-- open").problems.map(\.description) == ["11:1: this comment has no closing -->"])
   }
 
+  @Test(arguments: [("Type `<!--`.", "Type `<!--`."), ("It was late.\" <!-- B -->", "It was late.\"")])
+  func `a quiz hides its comments, but not its code`(line: String, shown: String) {
+    #expect(lesson(quiz(line)).lesson?.questions.first?.options.first?.reason == "Yes. \(shown)")
+  }
+
   @Test func `a comment mark that its paragraph doesn't close is text`() throws {
     let blocks = try #require(lesson("Type <!-- B --> <!-- first.\n\nThen -->.").lesson).steps.flatMap(
       \.blocks)
