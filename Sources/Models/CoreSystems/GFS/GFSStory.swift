@@ -113,8 +113,9 @@ extension GFS: Narrated {
     let areIdle: Bool =
       busy.count >= 4 && !chunkHealth(in: run).contains { $0.status == .offline && busy.contains($0.chunk) }
     let symptom: Symptom = Symptom(
-      fact: "No replica of \(offline) was within reach.", now: "No replica of \(offline) is within reach.",
-      stage: areIdle ? -1 : 0)
+      fact:
+        "No replica of \(offline) was within reach\(areIdle ? ", but no recent request needed one" : "").",
+      now: "No replica of \(offline) is within reach.", stage: areIdle ? -1 : 0)
     return areIdle ? symptom.asCoping : symptom
   }
 

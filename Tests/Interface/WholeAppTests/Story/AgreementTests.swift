@@ -88,7 +88,7 @@ import Testing
       ),
       (
         "gfs; seed 326; set workload on; 3.6s partition s3 s1 s6 | rest; 3.7s crash s4; 7.6s heal; "
-          + "7.7s restart s4; until 14s", "No replica of"
+          + "7.7s restart s4; until 14s", "no recent request needed one"
       ),
     ])
   func `a trouble that did little of the harm is told, but not as the reason`(scenario: String, words: String)
