@@ -10,10 +10,16 @@ package struct UncommentedLines {
     lines = written
     let mayHaveComment = { (line: String) in line.utf8.contains(UInt8(ascii: "<")) && line.contains("<!--") }
     guard written.contains(where: mayHaveComment) else { return }
-    var closesInParagraph = Array(repeating: false, count: written.count)
-    for index in written.indices.dropFirst().reversed() where !written[index].trimmed.isEmpty {
-      closesInParagraph[index - 1] = closesInParagraph[index] || written[index].contains("-->")
+    /// Returns, for each line, whether a later one closes a comment before the block ends.
+    func closings(until isEnd: (String) -> Bool) -> [Bool] {
+      var closes: [Bool] = Array(repeating: false, count: written.count)
+      for index in written.indices.dropFirst().reversed() where !isEnd(written[index]) {
+        closes[index - 1] = closes[index] || written[index].contains("-->")
+      }
+      return closes
     }
+    let closesInParagraph: [Bool] = closings { $0.trimmed.isEmpty }
+    let closesInFence: [Bool] = closings { $0.fenceMarker != nil }
     var fence: (marker: Substring, isCode: Bool)?
     for (index, line) in written.enumerated() {
       let marker = unclosedLine == nil ? line.fenceMarker : nil
@@ -27,10 +33,9 @@ package struct UncommentedLines {
       let isInFence: Bool = fence != nil || marker != nil
       let (kept, unclosed) = uncommented(line, number: index + 1, isInFence: isInFence)
       lines[index] = kept
-      // As in Markdown, a mark in the middle of a line is just text unless its paragraph closes it.
-      if unclosedLine == index + 1, !isInFence, !closesInParagraph[index], !kept.trimmed.isEmpty,
-        !line.trimmed.hasPrefix("<!--")
-      {
+      // As in Markdown, a mark in the middle of a line is just text unless its block closes it.
+      let isClosed: Bool = isInFence ? closesInFence[index] : closesInParagraph[index]
+      if unclosedLine == index + 1, !isClosed, !kept.trimmed.isEmpty, !line.trimmed.hasPrefix("<!--") {
         lines[index] = kept + unclosed
         unclosedLine = nil
       }

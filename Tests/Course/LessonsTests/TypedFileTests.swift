@@ -191,7 +191,10 @@ import Testing
       lesson("Words.\n<!-- open").problems.map(\.description) == ["11:1: this comment has no closing -->"])
   }
 
-  @Test(arguments: [("Type `<!--`.", "Type `<!--`."), ("It was late.\" <!-- B -->", "It was late.\"")])
+  @Test(arguments: [
+    ("Type `<!--`.", "Type `<!--`."), ("Type <!--.", "Type <!--."), ("So. <!-- B\n\n-->", "So."),
+    ("It was late.\" <!-- B -->", "It was late.\""),
+  ])
   func `a quiz hides its comments, but not its code`(line: String, shown: String) {
     #expect(lesson(quiz(line)).lesson?.questions.first?.options.first?.reason == "Yes. \(shown)")
   }
