@@ -33,7 +33,8 @@ package struct UncommentedLines {
       let isInFence: Bool = fence != nil || marker != nil
       let (kept, unclosed) = uncommented(line, number: index + 1, isInFence: isInFence)
       lines[index] = kept
-      // As in Markdown, a mark in the middle of a line is just text unless its block closes it.
+      // As in Markdown, a mark in the middle of a line is just text unless its block closes it, or
+      // the line starts with a comment, which makes all of it HTML.
       let isClosed: Bool = isInFence ? closesInFence[index] : closesInParagraph[index]
       if unclosedLine == index + 1, !isClosed, !kept.trimmed.isEmpty, !line.trimmed.hasPrefix("<!--") {
         lines[index] = kept + unclosed
@@ -58,9 +59,11 @@ package struct UncommentedLines {
         rest = rest.dropFirst("<!".count)
         unclosedLine = number
       } else {
-        // Code and strings are literal. A mark with no partner is one end of a span that was wrapped.
+        // Code and strings are literal. A mark that follows a word ends a span that was wrapped.
         let isMark: Bool = character == "`" || isInFence && character == "\""
-        let partner: String.Index? = isMark ? rest.dropFirst().firstIndex(of: character) : nil
+        let opens: Bool = isMark && kept.last.map { $0.isBlank || "([=,*".contains($0) } != false
+        let partner: String.Index? = opens ? rest.dropFirst().firstIndex(of: character) : nil
+        if opens, partner == nil, character == "`" { return (kept + rest, lastComment) }
         let end: String.Index = rest.index(after: partner ?? rest.startIndex)
         kept += rest[..<end]
         rest = rest[end...]

@@ -199,6 +199,13 @@ import Testing
     #expect(lesson(quiz(line)).lesson?.questions.first?.options.first?.reason == "Yes. \(shown)")
   }
 
+  @Test func `a span that's wrapped neither exposes a comment nor becomes one`() throws {
+    let quoted = lesson(quiz("It was \"too\nlate.\" <!-- pick \"B\" -->")).lesson
+    #expect(quoted?.questions.first?.options.first?.reason == "Yes. It was \"too late.\"")
+    let blocks = try #require(lesson("Write `<!-- a\nnote -->` so.").lesson).steps.flatMap(\.blocks)
+    #expect(blocks.flatMap(\.content.visibleText) == ["Write `<!-- a note -->` so."])
+  }
+
   @Test func `a comment mark that its paragraph doesn't close is text`() throws {
     let blocks = try #require(lesson("Type <!-- B --> <!-- first.\n\nThen -->.").lesson).steps.flatMap(
       \.blocks)
