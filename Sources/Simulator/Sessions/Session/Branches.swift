@@ -72,6 +72,8 @@ package struct Branches: Equatable, Sendable {
 
   /// Adds a command, replacing everything after `position`, and clears the redo history.
   package mutating func submit(_ command: Command, at position: Position) {
+    // A run has come as far as its next move, even if nobody said so, and that's where undo returns to.
+    if end.precedes(position) { end = position }
     var sharedCount = commands.count
     while sharedCount > 0, position.precedes(commands[sharedCount - 1].position) { sharedCount -= 1 }
     undoStack.append(

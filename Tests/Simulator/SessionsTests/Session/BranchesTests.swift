@@ -68,13 +68,22 @@ import Testing
     #expect(branches.end == at(9_000))
   }
 
+  @Test func `undo returns to its move, even if the run was never said to have come that far`() {
+    var branches = Branches()
+    branches.submit(crash, at: at(4_000))
+    #expect(branches.undo() == at(4_000) && branches.end == at(4_000))
+  }
+
   @Test func `random commands can be undone and redone one by one`() {
     var random = Random(seed: 3, stream: "branches")
     for _ in 0..<50 {
       var branches = Branches()
       var states = [branches]
       for _ in 0..<20 {
-        branches.submit(crash, at: at(random.below(10)))
+        let position = at(random.below(10))
+        // Undo returns to where the move was made.
+        states[states.count - 1].extend(to: position)
+        branches.submit(crash, at: position)
         states.append(branches)
       }
       #expect(
