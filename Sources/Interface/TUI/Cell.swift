@@ -82,8 +82,9 @@ package struct Cell: Hashable, Sendable {
   }
 
   private mutating func add(mark: Unicode.Scalar) {
-    // In some terminals, a variation selector or a joiner changes the width of its character.
+    // In some terminals, a variation selector, a joiner or a skin tone changes the width of its character.
     guard !mark.properties.isVariationSelector, !mark.properties.isJoinControl,
+      !mark.properties.isEmojiModifier,
       let shift = Self.markShifts.first(where: { marks >> $0 == 0 })
     else { return }
     marks |= UInt64(mark.value) << shift

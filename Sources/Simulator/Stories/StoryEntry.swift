@@ -159,5 +159,21 @@ package func storyTimeText(_ time: Instant) -> String {
   RoundedDuration(time - Instant.zero + .microseconds(9_999), in: .seconds, places: 2).description
 }
 
+/// Does the same for a line that's beside a clock. Rounding up mustn't date it later than the clock reads.
+package func storyTimeText(_ time: Instant, beside now: Instant) -> String {
+  guard time <= now, (time.microseconds + 9_999) / 10_000 * 10_000 > now.microseconds else {
+    return storyTimeText(time)
+  }
+  return isRoundedPast(now, time) ? "now" : eventTimeText(time) + "s"
+}
+
+package func eventTimeText(_ time: Instant, beside now: Instant) -> String {
+  isRoundedPast(now, time) ? "now" : eventTimeText(time)
+}
+
+private func isRoundedPast(_ now: Instant, _ time: Instant) -> Bool {
+  time <= now && (time.microseconds + 999) / 1_000 * 1_000 > now.microseconds
+}
+
 /// Formats an event's time as `timestampText` does a clock's, but rounded up, for the same reason.
 package func eventTimeText(_ time: Instant) -> String { timestampText(time + .microseconds(999)) }

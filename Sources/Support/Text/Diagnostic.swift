@@ -96,15 +96,34 @@ public func quotedForMessage(_ text: some StringProtocol) -> String {
   return result + "\""
 }
 
+extension String {
+  /// The text without the zero-width joiners and non-joiners that can't be joining anything, because they're
+  /// beside ASCII or at an end. Pasting leaves those behind.
+  public var withoutStrayJoiners: String {
+    guard unicodeScalars.contains(where: { !$0.isASCII && $0.properties.isJoinControl }) else { return self }
+    var kept: UnicodeScalarView = UnicodeScalarView()
+    var joiners: [Unicode.Scalar] = []
+    for scalar in unicodeScalars {
+      if scalar.properties.isJoinControl {
+        joiners.append(scalar)
+        continue
+      }
+      kept += (!scalar.isASCII && kept.last?.isASCII == false ? joiners : []) + [scalar]
+      joiners = []
+    }
+    return String(kept)
+  }
+}
+
 /// Returns whether a scalar is banned from input because it's invisible or could control the terminal.
 ///
 /// This covers control characters (including tab), line and paragraph separators, bidirectional marks,
-/// zero-width formatting characters and tag characters.
+/// zero-width formatting characters and tag characters. Joiners are part of words and emoji, so they're allowed.
 public func isForbiddenInText(_ scalar: Unicode.Scalar) -> Bool {
   switch scalar.value {
   case 0x20..<0x7F: false
   case 0..<0x20, 0x7F...0x9F: true
-  case 0xAD, 0x61C, 0x180E, 0x200B...0x200F, 0x2028...0x202E, 0x2060...0x206F: true
+  case 0xAD, 0x61C, 0x180E, 0x200B, 0x200E, 0x200F, 0x2028...0x202E, 0x2060...0x206F: true
   case 0xFEFF, 0xFFF9...0xFFFB, 0xE0000...0xE007F: true
   default: false
   }

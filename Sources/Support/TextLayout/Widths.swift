@@ -8,13 +8,13 @@ extension Unicode.Scalar {
   /// The number of columns that a terminal gives the scalar: 0 for a combining mark, and 2 for most of
   /// Chinese, Japanese and Korean. It's nil if the scalar isn't safe to print.
   public var printedWidth: Int? {
-    // Persian, Indic scripts and emoji use the zero-width joiner and non-joiner in ordinary text.
-    if isForbiddenInText(self) { return properties.isJoinControl ? 0 : nil }
+    if isForbiddenInText(self) { return nil }
     if isASCII { return 1 }
+    // Only some terminals join emoji, or merge a skin tone into one, so the screen leaves both out.
+    if value >= 0x200C, properties.isJoinControl || properties.isEmojiModifier { return 0 }
     let width =
       value < Self.commonWidths.count ? Self.commonWidths[Int(value)] : platform_character_width(value)
-    // Only some terminals merge a skin tone into the emoji before it.
-    return width < 0 || width == 2 && properties.isEmojiModifier ? nil : Int(width)
+    return width < 0 ? nil : Int(width)
   }
 
   /// The number of columns on the screen, where an unprintable scalar is replaced with `?`.

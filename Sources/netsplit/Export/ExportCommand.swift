@@ -98,14 +98,19 @@ struct ExportCommand: ParsableCommand {
   {
     var excerpt: Excerpt
     if let recording = try source.sitting(subject, unless: picture.runOptions) {
-      let isWhole = extent == .whole && source.attempt == nil
-      let index = try source.chosenIndex(among: recording.attempts)
-      excerpt =
-        isWhole
-        ? .sitting(recording)
-        : .attempt(
-          try recording.simulate(attempt: index, progress: progress), recording.heading(ofAttempt: index),
-          extent)
+      if extent == .whole, source.attempt == nil {
+        excerpt = .sitting(recording.forExport)
+        if case let count = recording.sideNoteCount, count > 0 {
+          printError(
+            "This is the main line, which leaves out \(counted(count, "note")). For another take, add --attempt."
+          )
+        }
+      } else {
+        let (shown, index) =
+          try source.chosenIndex(among: recording.attempts).map { (recording, $0) } ?? recording.mainAttempt
+        excerpt = .attempt(
+          try shown.simulate(attempt: index, progress: progress), shown.heading(ofAttempt: index), extent)
+      }
     } else {
       let view = try picture.stagedView()
       var footage = try source.footage(

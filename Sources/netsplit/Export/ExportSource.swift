@@ -101,9 +101,9 @@ struct ExportSource: ParsableArguments {
     return recording
   }
 
-  /// Returns the index of the attempt that `--attempt` names, or else of the last that was played.
-  func chosenIndex(among attempts: [RecordedAttempt]) throws -> Int {
-    guard let attempt else { return attempts.lastPlayedIndex }
+  /// Returns the index of the attempt that `--attempt` names, if it was passed.
+  func chosenIndex(among attempts: [RecordedAttempt]) throws -> Int? {
+    guard let attempt else { return nil }
     let choices = attempts.isEmpty ? [RecordingSummary.savedRun] : attempts.map(\.summary)
     return try attemptIndex(numbered: attempt, among: choices)
   }
@@ -141,9 +141,9 @@ struct ExportSource: ParsableArguments {
     let (recording, lastRun) = try loadRecording(path)
     if run != nil { try reject(["--attempt": attempt != nil], with: "--run") }
     let attempts = recording.attempts ?? []
-    let content = attempts[ifPresent: try chosenIndex(among: attempts)]?.content
-    // A sitting's last run can be a scene, or the author's solution.
-    let played = if case .run(let run, _) = content { run } else { lastRun }
+    let played =
+      try chosenIndex(among: attempts).flatMap { attempts[ifPresent: $0]?.run } ?? recording.mainRun
+      ?? lastRun
     guard let chosenRun = run == nil ? played : run.flatMap(recording.run(named:)) else {
       throw unknownRun(among: (recording.bookmarks + recording.runs).map(\.name))
     }

@@ -69,18 +69,17 @@ struct ReplayCommand: ParsableCommand {
     if trace.replacesReport { try replay.requireSuccess() } else { try replay.run() }
   }
 
-  /// As with `export`, a time without an attempt is in the last one that was played.
-  private func start(among attempts: [RecordedAttempt]) throws -> ReplayMoment {
+  /// As with `export`, a time without an attempt is on the main line, or else in the last one that was played.
+  private func start(in recording: LoadedRecording) throws -> ReplayMoment? {
+    let attempts = recording.attempts
     let chosen = try attempt.map { try attemptIndex(numbered: $0, among: attempts.map(\.summary)) }
-    guard let time = try instant(at, of: "--at") else { return ReplayMoment(attempt: chosen ?? 0) }
-    let index = chosen ?? attempts.lastPlayedIndex
+    guard let time = try instant(at, of: "--at") else { return chosen.map { ReplayMoment(attempt: $0) } }
+    let index = chosen ?? recording.mainIndex
     if let end = attempts[index].end, time > end {
       throw ExitStatus.usage.error(
         "--at \(Position(time).text): attempt \(index + 1) runs from 0s to \(Position(end).text)")
     }
-    // The clock shows whole milliseconds, so include whatever happened while it showed this one.
-    let rest = Duration.microseconds(time.microseconds.isMultiple(of: 1_000) ? 999 : 0)
-    return ReplayMoment(attempt: index, time: min(time + rest, attempts[index].end ?? time))
+    return recording.moment(reading: time, inAttempt: index)
   }
 
   private func watch(_ file: String) throws {
@@ -94,7 +93,7 @@ struct ReplayCommand: ParsableCommand {
         throw ExitStatus.badInput.error(withLocation: error.message)
       }
       recording.allowsReruns = rerun
-      app.watch(recording, from: try start(among: recording.attempts), isLooping: loop)
+      app.watch(recording, from: try start(in: recording), isLooping: loop)
       // The recording has used up standard input, so take the keys from the terminal that we draw on.
       if ["-", "/dev/stdin"].contains(file), FileDescriptor.standardOutput.isTerminal {
         _ = try? FileDescriptor.standardOutput.duplicate(as: .standardInput)

@@ -134,11 +134,7 @@ struct SweepCommand: ParsableCommand {
 
   private func playedRun(in path: String) throws -> Run {
     let (recording, lastRun) = try loadRecording(path)
-    let attempts = recording.attempts ?? []
-    // A sitting's last run can be a scene, or the author's solution.
-    return if case .run(let run, _) = attempts[ifPresent: attempts.lastPlayedIndex]?.content { run } else {
-      lastRun
-    }
+    return recording.mainRun ?? lastRun
   }
 
   private func applyingSettings(to original: Run) throws -> Run {

@@ -345,6 +345,9 @@ package struct LessonRun: Sendable {
   /// - Parameter snapshot: A copy of this value from before the restart.
   package mutating func undoRestart(from snapshot: LessonRun, in session: inout Session) {
     stepState.actions = snapshot.stepState.actions
+    // The snapshot of a resumed lesson is from after the restart.
+    stepState.actions.commandNames =
+      (stepState.actions.commandNames + session.branches.commands.map(\.content.name)).uniqued()
     resetObserver(in: &session)
   }
 

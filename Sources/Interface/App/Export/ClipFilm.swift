@@ -130,11 +130,13 @@ struct ClipFilm {
       film.markers.append(Highlight(line).marker(atFrame: film.frames.count))
       view.spotlit = spotlit
       let told = beats[..<index].suffix(view.captionSize.height).filter { $0.spotlit == nil }.map(\.line)
-      let pane = NarrationPane(lines: [line], end: replayed.end, theme: view.camera.theme)
+      let pane = NarrationPane(lines: [line], end: replayed.end, now: replayed.now, theme: view.camera.theme)
       if pane.minRows(width: view.captionSize.width) <= view.captionSize.height {
         show(.story(told + [line]), saying: line.text, over: replayed)
       } else {
-        show(view.pages(of: [line.text]), titled: storyTimeText(line.onset), over: replayed)
+        show(
+          view.pages(of: [line.text]), titled: storyTimeText(line.onset, beside: replayed.now), over: replayed
+        )
       }
       if spotlit != nil {
         // A lesson's remark is in the present tense, so it's only true of this picture.

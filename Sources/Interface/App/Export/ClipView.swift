@@ -70,7 +70,8 @@ struct ClipView {
     switch caption {
     case .story(let lines):
       let inside = drawBox(titled: "", on: &canvas, in: box)
-      NarrationPane(lines: lines, end: replayed.end, theme: theme).draw(on: &canvas, in: inside)
+      NarrationPane(lines: lines, end: replayed.end, now: replayed.now, theme: theme).draw(
+        on: &canvas, in: inside)
     case .page(let title, let rows):
       let inside = drawBox(titled: title, on: &canvas, in: box)
       TextRows(rows, width: inside.width, theme: theme).draw(on: &canvas, in: inside)

@@ -45,13 +45,13 @@ package enum Excerpt: Sendable {
     }
   }
 
-  /// Returns the same excerpt as an attempt, or a sitting's last one.
+  /// Returns the same excerpt as an attempt, or the one that stands for a sitting.
   func lastAttempt(progress: (any ProgressReporting)?) throws(ReplayError)
     -> (replayed: any ReplayedAttempt, heading: ReplayHeading, extent: Extent)
   {
     switch self {
     case .sitting(let recording):
-      let index = recording.attempts.lastPlayedIndex
+      let (recording, index) = recording.mainAttempt
       let replayed = try recording.simulate(attempt: index, progress: progress)
       return (replayed, recording.heading(ofAttempt: index), .whole)
     case .attempt(let replayed, let heading, let extent): return (replayed, heading, extent)

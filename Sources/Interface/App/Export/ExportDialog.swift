@@ -68,7 +68,7 @@ struct ExportDialog: Sendable {
       .moment: marks.firstIndex { $0.time == attempt.now } ?? 0,
     ]
     part =
-      if subject.isWholeRecording && subject.sitting != nil {
+      if subject.isWholeRecording, let sitting = subject.sitting, sitting.presentedIndex == nil {
         .sitting
       } else if marks.count > 1 {
         .attempt
@@ -87,6 +87,7 @@ struct ExportDialog: Sendable {
   func label(of part: Part) -> String {
     switch part {
     case .attempt where subject.attempt is ReplayedComparison: "Both runs"
+    case .attempt where subject.isWholeRecording && subject.sitting?.contents.mainLine != nil: "Main line"
     case .attempt: subject.isWholeRecording && subject.sitting != nil ? "Last attempt" : "This attempt"
     case .range: "Part of it"
     case .moment: "One moment"

@@ -19,7 +19,7 @@ struct ExportSubject: Sendable {
   /// Prepares a subject, which can take as long as simulating the attempt.
   typealias Loader = @Sendable (JobProgress) throws -> ExportSubject
 
-  /// The attempt on the screen, at the playhead. In the list of recordings, it's the end of the last one.
+  /// The attempt on the screen, at the playhead. In the list of recordings, it's the end of the main one.
   let attempt: any ReplayedAttempt
   let heading: ReplayHeading
   let fileStem: String
@@ -54,9 +54,11 @@ struct ExportSubject: Sendable {
       guard case .recording(let source) = menu.selectedItem else { return nil }
       return { progress in
         let recording = try replays.recording(of: source)
-        var replayed = try Excerpt.sitting(recording).lastAttempt(progress: progress).replayed
+        let main = recording.mainAttempt
+        var replayed = try main.recording.simulate(attempt: main.index, progress: progress)
         replayed.seek(to: replayed.end)
-        var subject = ExportSubject(replayed, at: recording.attempts.lastPlayedIndex, of: recording)
+        var subject = ExportSubject(replayed, at: main.index, of: main.recording)
+        if main.recording.attempts != recording.attempts { subject.sitting = recording }
         subject.isWholeRecording = true
         return subject
       }

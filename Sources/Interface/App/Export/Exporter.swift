@@ -25,7 +25,7 @@ package struct Exporter: Sendable {
     if format == .svg { self.camera.budget = min(camera.budget, Self.svgBudget) }
   }
 
-  /// A PNG of a range shows its end. A PNG, a diagram or a scenario of a sitting has its last attempt.
+  /// A PNG of a range shows its end. A PNG, a diagram or a scenario of a sitting has its main line.
   ///
   /// - Throws: `ReplayError` if an attempt can't be played, `FFmpegError`, or `ExportError`.
   package func contents(of excerpt: Excerpt, progress: (any ProgressReporting)? = nil) throws -> [UInt8] {

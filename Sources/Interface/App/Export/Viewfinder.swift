@@ -47,8 +47,10 @@ struct Viewfinder {
       let (title, belowTitle) = stage.split(top: 1)
       let (aboveCaption, status) = belowTitle.split(bottom: captionRows)
       let (rest, story) = aboveCaption.split(bottom: storyRows)
-      NarrationPane(lines: play.controller.latestNarration, end: play.session.end, theme: theme)
-        .draw(on: &canvas, in: story.inset(left: 1, right: 1))
+      NarrationPane(
+        lines: play.controller.latestNarration, end: play.session.end, now: context.now, theme: theme
+      )
+      .draw(on: &canvas, in: story.inset(left: 1, right: 1))
       titleBar(of: play, now: context.now).draw(on: &canvas, in: title)
       StatusBar(text: StatusText(caption), theme: theme).draw(on: &canvas, in: status)
       stage = rest

@@ -28,6 +28,8 @@ struct JobRunner {
   var maxWait: Duration?
   /// The keys that were pressed while the program was busy, oldest first.
   var queuedKeys: [Key] = []
+  /// Whether the key that's being handled opens a field, so that the letters after it are text.
+  var isOpeningField: Bool = false
   private var job: RunningJob?
   /// The canceled jobs that may still be cleaning up.
   private var stoppingJobs: [RunningJob] = []
@@ -59,6 +61,7 @@ struct JobRunner {
   mutating func takeCompletion(within timeout: Duration) -> Completion? {
     guard let completion = job?.poll(timeout) else { return nil }
     job = nil
+    isOpeningField = false
     return completion
   }
 
@@ -67,6 +70,7 @@ struct JobRunner {
     job?.progress.cancel()
     if let job, job.needsCleanup { stoppingJobs.append(job) }
     job = nil
+    isOpeningField = false
   }
 
   /// Keeps a key for when the program is no longer busy. By then, a click could land on something else.
@@ -80,7 +84,8 @@ struct JobRunner {
   /// Returns whether a key stops the work whose progress is on the screen. After other keys, q may be a
   /// letter in a command.
   func isCanceled(by key: Key, isTyping: Bool) -> Bool {
-    key == .escape || key == .character("q") && !isTyping && queuedKeys.allSatisfy { $0 == key }
+    key == .escape
+      || key == .character("q") && !isTyping && !isOpeningField && queuedKeys.allSatisfy { $0 == key }
   }
 
   /// Cancels the job, and drops the keys that counted on it. Returns a notice if there were any.

@@ -341,7 +341,7 @@ extension Menu {
     if let id = lesson, progress.state(of: id) == .done {
       guard progress.currentStep(in: id) != nil, summary.step != steps.last?.id else { return }
     }
-    var place = stopwatchText(summary.end)
+    var place = stopwatchText(ResumeNote(json: summary.resumeNote).playheadTime ?? summary.end)
     if steps.count > 1, let index = steps.firstIndex(where: { $0.id == summary.step }) {
       place = "step \(index + 1) of \(steps.count), \"\(steps[index].title)\""
     }

@@ -3,20 +3,15 @@ import Lessons
 import Sessions
 
 /// The run that free play has left to try something else, and what it takes to undo going to and fro.
-struct MainLine: Sendable {
+struct MainLine: Equatable, Sendable {
   /// A run, and where its playhead was.
-  struct Place: Sendable {
+  struct Place: Equatable, Sendable {
     let run: Run
     let position: Position
-
-    init(_ session: Session) {
-      run = session.run
-      position = Position(session.now, eventCount: session.world.eventsAtNow)
-    }
   }
 
   /// A change of run that undo takes back, once any later moves have been undone.
-  fileprivate struct Switch: Sendable {
+  struct Switch: Equatable, Sendable {
     let origin: Place
     let result: Run
     let restartCount: Int
@@ -25,8 +20,10 @@ struct MainLine: Sendable {
   }
 
   /// Where it was left, or nil if it never was.
-  fileprivate var place: Place?
-  fileprivate var switches: [Switch] = []
+  var place: Place?
+  /// Whether that run is no longer the main line, and is kept only for the notes that were left there.
+  var isFormer: Bool = false
+  var switches: [Switch] = []
   /// How many times starting over has replaced the run, which undo has to take back first.
   var restartCount: Int = 0
   /// Whether the run has been presented, so that even a move at its end is a detour.
@@ -35,8 +32,9 @@ struct MainLine: Sendable {
   var isInPlayer: Bool = false
 
   /// Makes the current run the main line, since that's the one that someone is writing on.
-  mutating func moveHere() {
-    place = nil
+  mutating func moveHere(canReturn: Bool) {
+    if !canReturn { place = nil }
+    isFormer = canReturn
     isPresented = false
   }
 
@@ -49,15 +47,32 @@ struct MainLine: Sendable {
   }
 }
 
+extension MainLine.Place {
+  init(_ session: Session) {
+    self.init(run: session.run, position: Position(session.now, eventCount: session.world.eventsAtNow))
+  }
+}
+
 extension RunController {
   /// The place to return to, unless the run is the main line.
   var placeOnMainLine: MainLine.Place? {
     mainLine.place.flatMap { lesson == nil && !$0.run.hasMoves(of: session.run) ? $0 : nil }
   }
 
+  /// Says how many notes are at that place and not in this run, if any are, and how to get to them.
+  var notesAtPlaceOnMainLine: StatusText? {
+    guard let place = placeOnMainLine else { return nil }
+    let run: Run = session.run
+    let count: Int = notebook.notes.count { $0.time(in: place.run) != nil && $0.time(in: run) == nil }
+    guard count > 0 else { return nil }
+    return
+      "\(counted(count, "note")) \(count == 1 ? "is" : "are") in the take that you left. \(press: .mainLine) to go back."
+  }
+
   /// Whether this branch has no more notes or captions to present, and the main line does.
   var isNextNoteOnMainLine: Bool {
-    guard let place = placeOnMainLine, !cues.contains(where: { $0.time > session.now }) else { return false }
+    guard let place = placeOnMainLine, !mainLine.isFormer, !cues.contains(where: { $0.time > session.now })
+    else { return false }
     let time = place.position.instant
     if notebook.cues(in: place.run).contains(where: { $0.time > time }) { return true }
     // Finding a scenario's captions would take simulating the main line.
@@ -68,16 +83,29 @@ extension RunController {
   /// Remembers where the main line was left, if a command has just done that.
   mutating func noteDeparture(from origin: MainLine.Place) {
     let (old, new) = (origin.run, session.run)
-    guard lesson == nil, !new.hasMoves(of: old), mainLine.place?.run.hasMoves(of: old) ?? true else { return }
+    guard lesson == nil, !new.hasMoves(of: old),
+      mainLine.isFormer || mainLine.place?.run.hasMoves(of: old) ?? true
+    else { return }
     let carriesOn =
       !origin.position.precedes(old.end) && new.scenario == old.scenario
       && new.commands.starts(with: old.commands)
-    mainLine.place = carriesOn && !mainLine.isPresented && scenarioFile == nil ? nil : origin
+    let staysOnMainLine = carriesOn && !mainLine.isPresented && scenarioFile == nil
+    if staysOnMainLine, mainLine.isFormer { return }
+    mainLine.place = staysOnMainLine ? nil : origin
+    mainLine.isFormer = false
   }
 
   mutating func returnToMainLine() -> CommandOutcome {
     guard let place = placeOnMainLine else { return .ignored }
+    let origin = MainLine.Place(session)
     switchRun(to: place.run, at: place.position, skipping: [])
+    if mainLine.isFormer {
+      // Each of the two takes has notes of its own, so the key goes to and fro.
+      mainLine.place = origin
+      if let rest = notesAtPlaceOnMainLine { return .message("This is the main line again. \(rest)") }
+      mainLine.place = place
+      mainLine.isFormer = false
+    }
     return .message("Back on the main line, where you left it.", hint: "\(press: .undo) to undo.")
   }
 
@@ -97,6 +125,7 @@ extension RunController {
   /// Undoes the last switch, if nothing has been done since. Returns nil otherwise.
   mutating func undoSwitch() -> CommandOutcome? {
     guard canUndoSwitch, let last = mainLine.switches.popLast() else { return nil }
+    if mainLine.isFormer, last.skipped.isEmpty { mainLine.place = MainLine.Place(session) }
     open(last.origin.run, at: last.origin.position)
     return .message(
       last.skipped.isEmpty ? "Back where you were, off the main line." : "The script's faults are back.")

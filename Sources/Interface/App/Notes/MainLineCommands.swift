@@ -55,7 +55,8 @@ struct MainLineCommand: SimpleCommand {
   static func hint(in play: PlayScreen) -> KeyHint? {
     if play.controller.mainLine.isInPlayer { return (Advice.mainLine.key, "replay") }
     let isPresenter = play.controller.mainLine.isPresented || !play.controller.notebook.notes.isEmpty
-    return isPresenter && play.controller.placeOnMainLine != nil ? (Advice.mainLine.key, "main line") : nil
+    guard isPresenter, play.controller.placeOnMainLine != nil else { return nil }
+    return (Advice.mainLine.key, play.controller.mainLine.isFormer ? "other take" : "main line")
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {

@@ -30,12 +30,13 @@ struct NoteCommand: NamedCommand {
       return .invalid("You can't write a note on our solution, since your recording would give it away.")
     }
     play.pause()
-    let current = play.controller.cues.first { $0.time == play.session.now }?.caption
+    let time = play.controller.noteTime
+    let current = play.controller.cues.first { $0.time == time }?.caption
     guard let words else {
       guard play.hasScreen else {
         return .message("Type note and then what you want to say here, or note \(Self.empty) to delete it.")
       }
-      return .present(.note(NoteEditor(current?.note ?? "", at: play.session.now)), message: "")
+      return .present(.note(NoteEditor(current?.note ?? "", at: time)), message: "")
     }
     let text = NoteEditor.storable(words)
     guard !text.isEmpty || words.allSatisfy(\.isWhitespace) else {

@@ -20,6 +20,10 @@ struct NoteEdit {
 
   /// Returns what to tell the learner once the edit has reached some copies, or nil if there were none.
   func summary(copyCount: Int) -> String? {
+    if outdated.contains(where: { $0.id == nil }) {
+      return
+        "Saved here. This note is from an older netsplit, so any copy in another recording stays as it is."
+    }
     guard copyCount > 0 else { return nil }
     let isChange = current.contains { note in outdated.contains { $0.hasPlace(of: note) } }
     let others = counted(copyCount, "other recording")
@@ -30,14 +34,17 @@ struct NoteEdit {
   ///
   /// - Returns: How many had one, and what to tell the learner if any still does.
   func apply(toRecordingsAt paths: [String]) -> (copyCount: Int, problem: String?) {
-    let lines = outdated.map(\.line)
+    // The same words at the same time can be another sitting's own note, so only an identity counts.
+    let ids: [UInt64] = outdated.compactMap(\.id)
     var result: (copyCount: Int, problem: String?) = (0, nil)
-    for path in paths {
+    for path in paths where !ids.isEmpty {
       guard let file = try? TextFile(reading: path, allowsPartialLastLine: true) else { continue }
-      let copies = zip(outdated, lines).filter { file.lines.contains($1) }.map(\.0)
+      let copies = file.lines.compactMap { RunNote(line: ArraySlice($0.utf8)) }.filter {
+        $0.id.map(ids.contains) == true
+      }
       guard !copies.isEmpty else { continue }
       result.copyCount += 1
-      let replacements = current.filter { copies.contains(where: $0.hasPlace) }
+      let replacements = current.filter { note in copies.contains { $0.id == note.id } }
       do { try NoteFile(ownAt: path, with: copies).rewrite(with: replacements) } catch {
         result.problem = "\(printablePath(path).asLiteralMarkup) still has the old note: \(error)."
       }

@@ -7,8 +7,6 @@ import TUI
 /// The box in which a note is typed. It leaves the picture that the note is about in view.
 struct NoteEditor: Sendable {
   static let footer: [KeyHint] = [("enter", "save (empty deletes)"), ("esc", "cancel")]
-  /// A recording can't hold these, and they only affect how their neighbors are drawn.
-  private static let joiners: Set<Unicode.Scalar> = ["\u{200C}", "\u{200D}"]
 
   private(set) var field: TextField
   private let time: Instant
@@ -25,8 +23,6 @@ struct NoteEditor: Sendable {
     func singleSpaced(_ text: String) -> String {
       text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
     }
-    var text = text
-    text.unicodeScalars.removeAll { joiners.contains($0) }
     // Storing it can drop a stray accent, and leave the space that was next to it.
     return singleSpaced(RecordingText.storable(singleSpaced(text)))
   }
@@ -41,7 +37,6 @@ struct NoteEditor: Sendable {
     case .enter where length > RunNote.maxLength: problem = "That's too long. Shorten it to save it."
     case .enter: return [.close, .run(NoteCommand(words: field.text))]
     case .paste(let text): field.handle(.paste(Self.storable(text)))
-    case .character(let scalar) where Self.joiners.contains(scalar): problem = "A note can't have joiners."
     default:
       field.handle(key)
       if field == before { problem = "Type the note, and press Enter to save it." }

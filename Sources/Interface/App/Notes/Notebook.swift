@@ -19,20 +19,17 @@ struct Notebook: Sendable {
     inherited = notes
   }
 
-  /// Returns whether it began with a note in this one's place.
-  func inherits(_ note: RunNote) -> Bool { inherited.contains { $0.hasPlace(of: note) } }
+  /// Returns whether it began with this note, in any wording.
+  func inherits(_ note: RunNote) -> Bool { inherited.contains { $0.id == note.id } }
 
   /// Returns a run's notes in order, including any that it hasn't come to yet.
   func cues(in run: Run) -> [CaptionTrack.Cue] {
     guard !notes.isEmpty else { return [] }
     if let placed, placed.run.hasMoves(of: run) { return placed.cues }
-    var cues: [CaptionTrack.Cue] = []
-    for note in notes {
-      guard let time = note.time(in: run) else { continue }
-      cues.removeAll { $0.time == time }
-      cues.append(CaptionTrack.Cue(time: time, caption: ScenarioCaption(note, at: time)))
+    let timed: [(Instant, RunNote)] = notes.compactMap { note in note.time(in: run).map { ($0, note) } }
+    return Dictionary(timed) { $1 }.sorted { $0.key < $1.key }.map {
+      CaptionTrack.Cue(time: $0.key, caption: ScenarioCaption($0.value, at: $0.key))
     }
-    return cues.sorted { $0.time < $1.time }
   }
 
   mutating func follow(_ run: Run) {
@@ -49,15 +46,10 @@ struct Notebook: Sendable {
   }
 }
 
-extension Run {
-  /// Returns whether two runs differ at most in how far they've come.
-  func hasMoves(of other: Run) -> Bool { commands == other.commands && scenario == other.scenario }
-}
-
 extension RunController {
   /// Writes, changes or, if the text is empty, deletes the note at the playhead. The run stays as it is.
   mutating func writeNote(_ text: String, in view: String) -> CommandOutcome {
-    let (run, now) = (session.run, session.now)
+    let (run, now) = (session.run, noteTime)
     let old = notebook.note(at: now, in: run)
     guard !text.isEmpty else {
       notebook.write(nil, at: now, in: run)
@@ -68,19 +60,24 @@ extension RunController {
       return .invalid("A recording can have at most \(RunNote.maxCount) notes. Delete one first.")
     }
     var note = old ?? RunNote(text, atEndOf: session.runUpToPlayhead(named: session.name))
+    if old == nil { note.id = .random(in: .min ... .max) }
     note.text = text
     note.view = view
     note.picture = picture?.words ?? []
     guard note.isStorable else { return .invalid("A recording can't hold that note, so it isn't saved.") }
     notebook.write(note, at: now, in: run)
+    let isWhatIf: Bool = placeOnMainLine != nil && !mainLine.isFormer
     if !isReplay {
       isKeptByLearner = true
-      mainLine.moveHere()
+      mainLine.moveHere(canReturn: notesAtPlaceOnMainLine != nil)
       keepRunInRecording()
     }
+    let news: StatusText = old == nil ? "Added the note." : "Changed the note."
+    if isWhatIf, let rest = notesAtPlaceOnMainLine {
+      return .message("\(news) This is now the main line. \(rest)")
+    }
     let advice: StatusText = "\(press: .nextNote) to present the notes, and \(key: .previousNote) to go back."
-    return .message(
-      old == nil ? "Added the note." : "Changed the note.", hint: lesson == nil || isReplay ? advice : nil)
+    return .message(news, hint: lesson == nil || isReplay ? advice : nil)
   }
 }
 

@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import TUI
 
 /// Steps through a run's notes and captions, as a clicker steps through slides. The end of the run is the
 /// last stop. A live run and the player each move their own playhead as it says.
@@ -16,6 +17,15 @@ struct Presentation: Sendable {
   static let underWay: Presentation = Presentation(hasBegun: true)
 
   init(hasBegun: Bool = false) { self.hasBegun = hasBegun }
+
+  /// A clicker's other buttons send `.` and F5, which mustn't give an answer away. Nothing on a slide is where
+  /// the usual screen has it, so the wheel does nothing either.
+  static func ignores(_ key: Key) -> Bool {
+    key == .character(".") || key == .f(5) || key.isMouse && key.click == nil
+  }
+
+  /// Any other key brings back the usual screen. All but these then act on it.
+  static func isOnlyClosed(by key: Key) -> Bool { key == .escape || key == .character("q") || key.isMouse }
 
   /// Handles PgDn or PgUp. Returns the time to jump to, or nil to play toward `target`, if there is one.
   mutating func press(isForward: Bool, at now: Instant, among stops: [Instant], in span: ClosedRange<Instant>)

@@ -104,7 +104,7 @@ extension SlideView {
       play: play, title: play.controller.scenarioFile?.file.title ?? play.world.schema.description.title,
       timeline: timeline, isMoving: play.isAnimating, theme: theme)
     hasSequel = play.controller.isNextNoteOnMainLine
-    if MainLineCommand.refusal(in: play) == nil {
+    if MainLineCommand.refusal(in: play) == nil, !play.controller.mainLine.isFormer {
       ending += " \(Advice.mainLine.key) returns to the main line."
     }
   }

@@ -1,6 +1,7 @@
 import Engine
 import Figures
 import Lessons
+import Sessions
 import Stage
 
 /// A lesson or free play in plain mode, where output is only ever appended.
@@ -78,7 +79,9 @@ package struct PlainRun {
   }
 
   package var farewell: [String] {
-    if let recordingPath, app.autosaver.recorder.failure == nil {
+    if let recordingPath, app.autosaver.recorder.failure == nil,
+      RecordingSummary(reading: recordingPath)?.attempts.isEmpty == false
+    {
       return formatter.lines(of: [
         "Recorded. Run this to play it back, or add --headless for just its results:"
       ])

@@ -332,13 +332,6 @@ extension Run {
     commands.last.map { $0.content.kind == .set && $0.position.instant == end.instant } ?? false
   }
 
-  /// Returns whether the other run is this one, up to some moment.
-  fileprivate func includes(_ other: Run) -> Bool {
-    commands.starts(with: other.commands) && !end.precedes(other.end)
-      && commands[ifPresent: other.commands.count]?.position.precedes(other.end) != true
-      && scenario == other.scenario
-  }
-
   /// A phrase such as `2 crashes, 1 partition`.
   fileprivate var tally: String {
     var (crashes, partitions, requests, others) = (0, 0, 0, 0)

@@ -11,6 +11,7 @@ extension RunController {
     let captions = script?.track.flatMap { $0.applies(to: session.run) ? $0.cues : nil } ?? []
     guard !notebook.notes.isEmpty else { return captions }
     let notes = notebook.cues(in: session.run)
+    guard !captions.isEmpty else { return notes }
     return (notes + captions.filter { caption in !notes.contains { $0.time == caption.time } }).sorted {
       $0.time < $1.time
     }
@@ -18,6 +19,17 @@ extension RunController {
 
   /// The caption that describes the moment at the playhead.
   var cue: CaptionTrack.Cue? { cues.first { $0.time == session.now && !isAhead($0) } }
+  /// The time of the note to write or edit. One that's a moment old counts if the clock still reads its time,
+  /// or the later one that the story gives it, and no move has been made since.
+  var noteTime: Instant {
+    let (now, lastMove) = (session.now, session.movesSoFar.last?.position.instant ?? .zero)
+    let clock: Int64 = now.microseconds / 1_000
+    return notebook.cues(in: session.run).map(\.time).last { time in
+      let readings: [Int64] = [time.microseconds / 1_000, (time.microseconds + 9_999) / 10_000 * 10]
+      return lastMove <= time && time <= now && readings.contains(clock)
+    } ?? now
+  }
+
   var nextCue: CaptionTrack.Cue? { cues.first(where: isAhead) }
   var hasEarlierCaptions: Bool { cues.contains { $0.time < session.now } }
 
@@ -53,7 +65,9 @@ extension PlayScreen {
     guard case .alert = lastOutcome, overlay == nil, !controller.isPlaying, visibleStatusLine.isPause else {
       return nil
     }
-    return controller.cue?.caption.pause
+    guard let cue = controller.cue else { return nil }
+    // A note that names a node may be about the rest of the picture too.
+    return cue.isNote && cue.caption.pause.callout == nil ? nil : cue.caption.pause
   }
 
   /// Returns the screen as it is when playback pauses at a caption.

@@ -115,3 +115,14 @@ struct ExperimentRun: Sendable {
     }
   }
 }
+
+extension ExperimentRun {
+  /// Recreates as much of an earlier sitting's experiment as undo and redo need.
+  init(resuming title: String, _ commands: [Timed<Command>], in scenario: Scenario, replacedRun: Bool) {
+    self.title = title
+    self.commands = commands
+    self.scenario = scenario
+    self.replacedRun = replacedRun
+    originalScenario = scenario
+  }
+}

@@ -29,17 +29,21 @@ struct MoveBatches: Sendable {
   init() {}
 
   /// Restores the batches that `ranges(in:)` returned.
-  init(at ranges: [Range<Int>], in session: Session) {
-    let commands = session.branches.commands
-    batches = ranges.filter { $0.clamped(to: commands.indices) == $0 }.map {
-      Batch(start: $0.lowerBound, moves: Array(commands[$0]))
+  init(at ranges: [Range<Int>], in index: MoveIndex) {
+    batches = ranges.filter { !$0.isEmpty && $0.clamped(to: index.entries.indices) == $0 }.map {
+      Batch(start: index.entries[$0.lowerBound].index, moves: index.entries[$0].map(\.move))
     }
   }
 
-  /// Returns where the batches that haven't been undone are among the run's commands.
-  func ranges(in session: Session) -> [Range<Int>] {
-    batches.filter { session.branches.commands.dropFirst($0.start).starts(with: $0.moves) }
-      .map { $0.start..<$0.start + $0.moves.count }
+  /// Returns where the batches are among some moves.
+  func ranges(in index: MoveIndex) -> [Range<Int>] {
+    batches.compactMap { batch in
+      let first: Int? = index.entries.indices.first {
+        index.entries[$0].index == batch.start
+          && index.entries[$0...].lazy.map(\.move).starts(with: batch.moves)
+      }
+      return first.map { $0..<$0 + batch.moves.count }
+    }
   }
 
   /// Returns the batch that undo or redo has stopped in the middle of, if any.

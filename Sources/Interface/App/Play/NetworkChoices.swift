@@ -5,17 +5,7 @@ import Sessions
 ///
 /// They're ordinary commands, and `heal` keeps its meaning, so a recording needs nothing else to replay.
 struct NetworkChoices: Sendable {
-  private var moves: [Timed<Command>] = []
-
-  init() {}
-
-  /// Restores the choices that `indices(in:)` returned.
-  init(at indices: [Int], in session: Session) {
-    moves = indices.compactMap { session.branches.commands[ifPresent: $0] }
-  }
-
-  /// Returns where the choices are among the run's commands.
-  func indices(in session: Session) -> [Int] { moves.compactMap(session.branches.commands.firstIndex) }
+  private(set) var moves: [Timed<Command>] = []
 
   mutating func add(_ made: some Sequence<Timed<Command>>) { moves += made }
 

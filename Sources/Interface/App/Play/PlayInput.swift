@@ -12,9 +12,7 @@ extension PlayScreen {
   package mutating func update(_ key: Key, on size: Size) -> [Request] {
     takeInput { play in
       switch key {
-      // Nothing on a slide is where the usual screen has it.
-      case .mouse(let mouse) where play.presentation != nil:
-        if mouse.action == .press { play.stopPresenting() }
+      case .mouse where play.presentation != nil: return play.update(key)
       case .mouse(let mouse): return play.update(mouse, on: play.pointer.target, loss: play.pointer.loss)
       case .paste(let text):
         play.stopPresenting()
@@ -29,8 +27,14 @@ extension PlayScreen {
     if let request = Request(terminalKey: key) { return [request] }
     noteActivity()
     countKey()
-    if presentation != nil, overlay == nil, key == .pageDown || key == .pageUp {
-      return perform(PresentCommand(isForward: key == .pageDown))
+    if presentation != nil, overlay == nil {
+      if key == .pageDown || key == .pageUp { return perform(PresentCommand(isForward: key == .pageDown)) }
+      if Presentation.ignores(key) { return [] }
+      if Presentation.isOnlyClosed(by: key) {
+        stopPresenting()
+        pause()
+        return []
+      }
     }
     stopPresenting()
     if overlay != nil { return passToOverlay(key) }

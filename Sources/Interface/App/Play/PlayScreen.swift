@@ -708,7 +708,8 @@ extension PlayScreen {
     awaitScenario()
     controller.findCaptions(upTo: controller.presentedEnd)
     // The end of a what-if isn't the end of a rehearsal, from which PgDn goes to the start.
-    let isWhatIf = controller.mainLine.isPresented && controller.placeOnMainLine != nil
+    let isWhatIf =
+      controller.mainLine.isPresented && controller.placeOnMainLine != nil && !controller.mainLine.isFormer
     var next = presentation ?? Presentation(hasBegun: isWhatIf)
     controller.mainLine.isPresented = true
     if isForward, next.target == nil, controller.isNextNoteOnMainLine {
@@ -1095,7 +1096,8 @@ extension PlayScreen {
   init(resuming recording: Recording, _ session: Session, _ lesson: LessonRun?, story: StoryTracker? = nil) {
     self.init(
       controller: RunController(resuming: recording, session, isFreePlay: lesson == nil, story: story))
-    controller.restore(ResumeNote(in: recording))
+    let aside = AsideRuns(json: recording.asideNote, beside: session.run)
+    controller.restore(ResumeNote(json: recording.resumeNote), aside)
     if let lesson, let step = recording.lesson?.step {
       controller.mode = .lesson(lesson)
       focus(on: .lesson)
@@ -1104,6 +1106,8 @@ extension PlayScreen {
       statusText =
         self.lesson?.taskState == .done ? "Welcome back. \(press: .enter) to continue." : "Welcome back."
     }
+    controller.restore(aside)
+    if self.lesson == nil { controller.findCaptions(upTo: self.session.now) }
     showClocks(recording.view?.clocks.flatMap(ClockKind.init))
     guard let name = recording.viewedNode, let node = roster.id(named: name) else { return }
     show(to: .node(node))
@@ -1263,7 +1267,7 @@ extension PlayScreen {
   mutating func takeLines() -> [String] { controller.session.takeLines() }
   mutating func takeAttemptLines() -> [String] { controller.takeAttemptLines() }
   mutating func takeWatchedLine(title: String) -> String { controller.takeWatchedLine(title: title) }
-  mutating func takeFullRecording() -> [String] { controller.takeFullRecording() }
+  mutating func takeFullRecording() -> [String] { controller.takeFullRecording(keepsHistory: true) }
 }
 
 // MARK: - For the player and the exports, which keep time themselves

@@ -11,17 +11,7 @@ struct TrafficStops: Sendable {
   /// A system that finishes its work has probably done so already, and left the request nothing to decide.
   static let freshRunAdvice: StatusText = "\(press: .startOver) for a fresh run."
 
-  private var stops: [Timed<Command>] = []
-
-  init() {}
-
-  /// Restores the stops that `indices(in:)` returned.
-  init(at indices: [Int], in session: Session) {
-    stops = indices.compactMap { session.branches.commands[ifPresent: $0] }
-  }
-
-  /// Returns where the stops are among the run's commands.
-  func indices(in session: Session) -> [Int] { stops.compactMap(session.branches.commands.firstIndex) }
+  private(set) var stops: [Timed<Command>] = []
 
   /// Submits a command in free play, after stopping the traffic if it calls for that.
   ///

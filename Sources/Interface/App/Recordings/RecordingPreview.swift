@@ -6,7 +6,7 @@ import Sessions
 struct RecordingPreview: Sendable {
   struct Contents: Sendable {
     var recording: LoadedRecording?
-    /// The last attempt that was won, or else the last one, at its end.
+    /// The last attempt that was won, or else the main line, at its end.
     var picture: (any ReplayedAttempt)?
     var problem: String?
     var canBeOpened = true
@@ -56,9 +56,9 @@ struct RecordingPreview: Sendable {
     do {
       let recording = try loader.recording(of: source)
       contents = Contents(recording: recording, problem: recording.damage)
-      let index =
-        recording.attempts.lastIndex { $0.summary.result == .won } ?? recording.attempts.lastPlayedIndex
-      var replayed = try recording.simulate(attempt: index, progress: progress)
+      let win = recording.attempts.lastIndex { $0.summary.result == .won }
+      let (shown, index) = win.map { (recording, $0) } ?? recording.mainAttempt
+      var replayed = try shown.simulate(attempt: index, progress: progress)
       if var run = replayed as? ReplayedRun {
         run.showOnlyPictures()
         replayed = run

@@ -181,7 +181,12 @@ package struct Autoplay: Sendable {
   /// Roughly how much of the attempt has been played, from 0 to 1.
   var completedFraction: Double { Double(stops.count { $0 <= replayed.now }) / Double(stops.count) }
   /// Changes whenever the screen does, except for the time.
-  var shot: [Int] { [scenes.count, viewTrack.openCount, replayed.narrationSoFar.count, replayed.movesMade] }
+  var shot: [Int] {
+    [
+      scenes.count, viewTrack.openCount, replayed.narrationSoFar.count, replayed.movesMade,
+      (replayed as? ReplayedRun)?.dueCount ?? 0,
+    ]
+  }
 
   private var viewTrack: ViewTrack { (replayed as? ReplayedRun)?.viewTrack ?? ViewTrack() }
   private var isViewDue: Bool { viewTrack.isDue(at: replayed.now) }

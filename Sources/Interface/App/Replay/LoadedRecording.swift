@@ -9,7 +9,7 @@ import Stories
 package struct LoadedRecording: Sendable {
   package let title: String
   /// There's at least one.
-  package let attempts: [RecordedAttempt]
+  package private(set) var attempts: [RecordedAttempt]
   /// Where and why the file stops making sense, as a sentence; nil if it's intact.
   package private(set) var damage: String?
   /// Whether the learner made these moves. If not, the narration doesn't say "you", and taking over earns
@@ -102,6 +102,26 @@ package struct LoadedRecording: Sendable {
     if path != "-" { noteFile = NoteFile(files.path(typed: path), with: recording.runNotes, files: files) }
   }
 
+  /// The attempt that stands for the sitting, which is its main line if it has one, and a recording with it.
+  package var mainAttempt: (recording: LoadedRecording, index: Int) {
+    guard let mainLine = contents.mainLine else { return (self, attempts.lastPlayedIndex) }
+    if let index = contents.mainIndex, attempts[index] == mainLine { return (self, index) }
+    return (with(only: mainLine), 0)
+  }
+
+  /// The index of the attempt that comes closest to that.
+  package var mainIndex: Int { contents.mainIndex ?? attempts.lastPlayedIndex }
+
+  /// What an export of the whole sitting shows. Whoever wrote notes on the main line meant just that.
+  package var forExport: LoadedRecording { presentedIndex.map { with(only: attempts[$0]) } ?? self }
+
+  private func with(only attempt: RecordedAttempt) -> LoadedRecording {
+    var copy: LoadedRecording = self
+    copy.attempts = [attempt]
+    copy.contents.keepOnly(attempt)
+    return copy
+  }
+
   /// Replaces the notes, and saves them. Returns what there is to say about the file, if anything.
   mutating func save(_ notes: [RunNote]) -> String? {
     contents.runNotes = notes
@@ -114,6 +134,7 @@ package struct LoadedRecording: Sendable {
   /// Returns what comes before the first line that can't be read, and what's wrong with that line.
   private static func intactPart(of bytes: [UInt8], systems: Catalog) -> (Recording, Diagnostic?) {
     var lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+    if lines.last.map(RecordingText.isWhole) == true { lines.append([]) }
     let isCutOff = lines.popLast().map { !String(decoding: $0, as: UTF8.self).isBlankOrComment } == true
     var problem = isCutOff ? Diagnostic(line: lines.count + 1, column: 1, "the line is cut off") : nil
     var texts: [String] = []
@@ -253,7 +274,8 @@ package struct LoadedRecording: Sendable {
     if let drill = replayed as? ReplayedDrill { return [.openDrill(.practice(drill.record))] }
     guard let run = replayed as? ReplayedRun else { return [] }
     let isOwnAttempt = isOwn && attempts[index].inheritedCount == 0
-    let part = run.recordingSoFar(in: self, keepsOpeningMoves: keepsOpeningMoves)
+    var part = run.recordingSoFar(in: self, keepsOpeningMoves: keepsOpeningMoves)
+    part.resumeNote = ResumeNote(json: attempts[index].resumeNote).forTakeover.json
     return [.takeOver(part, isOwn: isOwnAttempt, hasLostLesson: run.hasLostLesson)]
   }
 

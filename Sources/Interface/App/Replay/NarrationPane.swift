@@ -11,6 +11,8 @@ struct NarrationPane: Pane {
   let lines: [NarrationLine]
   /// When the run ends, which decides how much room the times take.
   let end: Instant
+  /// What the clock beside it reads.
+  let now: Instant
   let theme: Theme
   /// How things stand, which follows the lines unless that would push out the latest news.
   var ending: [String] = []
@@ -53,7 +55,7 @@ struct NarrationPane: Pane {
     for line in lines.reversed() {
       let isLatest = line.time == lines.last?.time
       let more = rows(
-        line.text, label: storyTimeText(line.onset), mark: mark(of: line),
+        line.text, label: storyTimeText(line.onset, beside: now), mark: mark(of: line),
         style: style(of: line, isLatest: isLatest))
       if isLatest, more.count + shown.count + closing.count > rect.height { closing = [] }
       guard shown.isEmpty || more.count + shown.count + closing.count <= rect.height else { break }

@@ -47,14 +47,14 @@ package struct ReplayScreen: CommandScreen {
   private var clocks: ClockKind?
 
   init(
-    _ recording: LoadedRecording, from start: ReplayMoment = .start, settings: Settings = Settings(),
+    _ recording: LoadedRecording, from start: ReplayMoment? = nil, settings: Settings = Settings(),
     isLooping: Bool = false
   ) {
     isPlaying = settings.isMotionSmooth || isLooping
     self.isLooping = isLooping
     timestampKind = settings.timestampKind
     self.recording = recording
-    go(to: start)
+    go(to: start ?? ReplayMoment(attempt: recording.presentedIndex ?? 0))
   }
 
   var replayed: (any ReplayedAttempt)? { autoplay?.replayed }
@@ -214,10 +214,11 @@ package struct ReplayScreen: CommandScreen {
   package mutating func update(_ key: Key, on size: Size) -> [Request] {
     guard presentation != nil else { return lookUp(key, on: size) }
     if key == .pageDown || key == .pageUp { return perform(.present(isForward: key == .pageDown), on: size) }
-    // Nothing on a slide is where the usual screen has it.
-    if key.isMouse, key.click == nil { return [] }
+    if Presentation.ignores(key) { return [] }
     presentation = nil
-    return key.isMouse ? [] : lookUp(key, on: size)
+    guard Presentation.isOnlyClosed(by: key) else { return lookUp(key, on: size) }
+    isPlaying = false
+    return []
   }
 
   package mutating func perform(_ action: Action, on size: Size) -> [Request] {
@@ -500,9 +501,11 @@ package struct ReplayScreen: CommandScreen {
     var next = presentation ?? Presentation()
     let stops = run.cues.map(\.time)
     let isAtEdge = isForward ? run.now >= end : !stops.contains { $0 < run.now }
-    if next.target == nil, isAtEdge || stops.isEmpty,
-      let moment = recording.nearestNote(toAttempt: attemptIndex, isNext: isForward)
-    {
+    var elsewhere = presentation == nil ? recording.openingNote(insteadOfAttempt: attemptIndex) : nil
+    if elsewhere == nil, next.target == nil, isAtEdge || stops.isEmpty {
+      elsewhere = recording.nearestNote(toAttempt: attemptIndex, isNext: isForward)
+    }
+    if let moment = elsewhere {
       presentation = .underWay
       return go(to: moment)
     }
@@ -581,6 +584,7 @@ package struct ReplayScreen: CommandScreen {
     view.speed = speed
     view.status = statusText
     view.cache = cache
+    view.noteCount = recording.contents.runNotes.count
     return view
   }
 

@@ -60,6 +60,8 @@ struct ReplayView: Pane {
   var window: Size?
   /// Remembers what can be clicked. It's nil in an export, which has no tabs or selection either.
   var cache: DiagramCache?
+  /// How many notes the whole recording has, for the player's title.
+  var noteCount: Int = 0
 
   /// The attempt on screen. While the previous attempt is being rewound, it's that one, and a card can
   /// bring its own.
@@ -133,7 +135,8 @@ struct ReplayView: Pane {
     guard let replayed else { return nil }
     let note = noteForStatus
     return NarrationPane(
-      lines: replayed.narrationSoFar.filter { $0 != note }, end: replayed.end, theme: theme)
+      lines: replayed.narrationSoFar.filter { $0 != note }, end: replayed.end, now: replayed.now, theme: theme
+    )
   }
 
   private var card: ReferenceCard? { isComparing ? nil : autoplay?.card }
@@ -454,10 +457,14 @@ struct ReplayView: Pane {
     return bar
   }
 
-  /// Says that this is a rerun, or else how much of the replay has been prepared, if it isn't ready yet.
+  /// Says that this is a rerun, or how much of it has been prepared, or else that there are notes to read.
   private var titleNotice: String? {
     if replayed?.rerunNotice != nil { return "Rerun" }
-    guard let preview = replayedRun?.preview else { return nil }
+    guard let preview = replayedRun?.preview else {
+      guard noteCount > 0 else { return nil }
+      let ownCount = replayedRun?.cues.count(where: \.isNote) ?? 0
+      return counted(noteCount, "note") + (ownCount < noteCount ? ", \(ownCount) here" : "")
+    }
     let fractionReady = (preview.ready - .zero) / (preview.end - .zero)
     return preparationNotice(fractionReady)
   }

@@ -12,7 +12,7 @@ import TUI
 struct ReplayedRun: ReplayedAttempt {
   @Boxed private(set) var play: PlayScreen
   private(set) var narration: [NarrationLine] = []
-  /// The notices, a scenario's captions and the verdict, which aren't part of the story.
+  /// The notices, a scenario's captions and the verdict, which aren't part of the story. They're in order.
   private(set) var announcements: [NarrationLine] = []
   private var finalState: [String] = []
   /// What the viewer should know, such as that the recording was cut short.
@@ -128,6 +128,7 @@ struct ReplayedRun: ReplayedAttempt {
     finished = play.session
     narration = lines
     announcements = cues.map { NarrationLine($0) } + [footage.outcome].compactMap(\.self)
+    announcements.sort { $0.time < $1.time }
     finalState = play.controller.visibleRun.storyEnding
     rerunNotice = footage.rerunNotice
     testFailure = footage.testFailure
@@ -177,6 +178,7 @@ struct ReplayedRun: ReplayedAttempt {
       play.adoptStory(nil)
       remark = remark ?? "The story is hidden, because it could give the answer away."
     }
+    announcements.sort { $0.time < $1.time }
     narration = merging(announcements, into: lines)
   }
 
@@ -184,7 +186,7 @@ struct ReplayedRun: ReplayedAttempt {
   private func merging(_ announcements: [NarrationLine], into lines: [NarrationLine]) -> [NarrationLine] {
     let later = lines.drop { $0.kind != .move || $0.time != afterthoughtTime }
     let first = announcements.filter { $0.time <= later.first?.time ?? $0.time }
-    let last = announcements.filter { !first.contains($0) }
+    let last = announcements.filter { $0.time > later.first?.time ?? $0.time }
     return [Array(lines.dropLast(later.count)), first, Array(later), last].joined().sorted {
       $0.time < $1.time
     }
@@ -266,7 +268,7 @@ struct ReplayedRun: ReplayedAttempt {
       if session.now < start { session.advance(by: start - session.now) }
     }
     part.runs = [session.runUpToPlayhead(named: play.session.name)]
-    part.runNotes = play.controller.notebook.notes
+    part.runNotes = play.controller.notebook.notes.filter { $0.time(in: part.runs[0]) != nil }
     guard recording.isOwn, play.lesson != nil, watched == nil else {
       part.origin = PageOrigin(leaving: play)
       return part
@@ -283,14 +285,21 @@ struct ReplayedRun: ReplayedAttempt {
 
   var narrationSoFar: [NarrationLine] {
     var lines = play.controller.latestNarration
-    if !narration.contains(where: \.isSetup) { lines.removeAll(where: \.isSetup) }
+    if lines.contains(where: \.isSetup), !narration.contains(where: \.isSetup) {
+      lines.removeAll(where: \.isSetup)
+    }
     if play.hidesStory {
       lines = Array(
         narration.filter { $0.kind == .move && $0.time <= now }.prefix(play.session.movesSoFar.count))
     }
     guard !isInNodeView else { return lines }
-    let due = announcements.filter { $0.time < now || $0.time == now && !isBetweenMoves }
-    return merging(due, into: lines)
+    return merging(Array(announcements.prefix(dueCount).suffix(NarrationPane.maxRows)), into: lines)
+  }
+
+  /// How many of the announcements have been made.
+  var dueCount: Int {
+    let (now, isBetweenMoves) = (now, isBetweenMoves)
+    return announcements.partitioningIndex { $0.time > now || $0.time == now && isBetweenMoves }
   }
 
   /// The note at the playhead. An attempt can end before its last instant does, and that note counts too.

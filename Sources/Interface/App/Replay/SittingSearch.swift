@@ -7,8 +7,6 @@ import Stories
 
 /// A place in a recording. As a command, it takes the player there.
 package struct ReplayMoment: Equatable, Sendable {
-  package static let start = ReplayMoment(attempt: 0)
-
   /// The attempt's index.
   let attempt: Int
   /// When to pause, or nil to play the attempt from its start.

@@ -148,7 +148,7 @@ package struct App {
 
   /// Plays a recording. With reduced motion, or at a particular time, it opens paused.
   package mutating func watch(
-    _ recording: LoadedRecording, from start: ReplayMoment = .start, isLooping: Bool = false
+    _ recording: LoadedRecording, from start: ReplayMoment? = nil, isLooping: Bool = false
   ) {
     close()
     screens.show(ReplayScreen(recording, from: start, settings: settings, isLooping: isLooping))
@@ -297,6 +297,7 @@ package struct App {
     if case .export(let job) = delivered { return run(job) }
     recordPosition()
     if case .key(.mouse(let mouse)) = delivered { screens.top.locate(mouse.point, in: frameCache.diagram) }
+    defer { jobs.isOpeningField = jobs.isRunning && Key.list(": ? / N").contains(latinKey) }
     return changeScreen { [size] in delivered.deliver(to: &$0, on: size) }
   }
 
@@ -477,7 +478,8 @@ package struct App {
     case .openSystem(let name): try open(system: name)
     case .openExample(let example): open(try example.file(systems: library.systems), named: example.system)
     case .openRecording(let path): try resume(path)
-    case .watch(let path, let attempt): watch(try recording(at: path), from: ReplayMoment(attempt: attempt))
+    case .watch(let path, let attempt):
+      watch(try recording(at: path), from: attempt.map { ReplayMoment(attempt: $0) })
     case .watchMoment(let path, let moment): watch(try recording(at: path), from: moment)
     case .returnToPlayer: returnToPlayer()
     case .returnToTakeover: returnToTakeover()

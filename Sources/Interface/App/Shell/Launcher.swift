@@ -244,11 +244,8 @@ struct Launcher {
       launch.wayBack = wayBack
       if isOutside { launch.play.markNotesAsFromOutside() }
       if isTakeover == true { launch.markAsTakeover(isOwn: recording.endsWithOwnMoves) }
-      let leftBehind = recording.runNotes.filter { $0.time(in: run) == nil }
-      if launch.play.lesson == nil, !leftBehind.isEmpty {
-        launch.play.announceNotesLeftBehind(count: leftBehind.count)
-      }
-      if text.hasPartialLastLine {
+      launch.play.announceNotesLeftBehind()
+      if text.hasPartialLastLine, !RecordingText.isWhole(Array(text.lines[text.lines.count - 1].utf8)[...]) {
         launch.play.statusText =
           "\(launch.play.statusText) The last line of \(printablePath(path)) was cut off."
       }
@@ -288,7 +285,7 @@ struct Launcher {
       if case .failure = unchecked?.awaitResult(progress: job) { return nil }
       job.start("Replaying the run up to here")
       var launch = Resumption(
-        of: recording.runs[0], in: recording, watched: watched?.controller, library: library,
+        of: recording.runs[0].compacted, in: recording, watched: watched?.controller, library: library,
         progress: progress, job: job
       )
       .launch(isOwn: isOwn)
@@ -316,7 +313,8 @@ struct Launcher {
       var recording = Recording()
       recording.origin = PageOrigin(leaving: page)
       var launch = Resumption(
-        of: start.run, in: recording, watched: watched, library: library, progress: progress, job: job
+        of: start.run.compacted, in: recording, watched: watched, library: library, progress: progress,
+        job: job
       )
       .launch(isOwn: start.isOwn)
       launch.play.adopt(ViewState(of: page))

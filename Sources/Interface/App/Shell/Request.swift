@@ -38,8 +38,8 @@ package enum Request: Equatable, Sendable {
   case openExample(ExampleScenario)
   /// Continue the recording at this path, as a new sitting.
   case openRecording(String)
-  /// Play the recording at this path from the attempt with this index.
-  case watch(String, attempt: Int = 0)
+  /// Play the recording at this path from the attempt with this index, or else from where it opens.
+  case watch(String, attempt: Int? = nil)
   /// Open the recording at this path, paused at a moment.
   case watchMoment(String, ReplayMoment)
   /// Play the open lesson's recording from its last win, and return when the learner leaves the player.

@@ -44,6 +44,7 @@ struct Recorder {
   private var noteTaker = NoteTaker()
   /// The last note that was written about the current run.
   private var resumeNote = ResumeNote()
+  private var asideRuns: AsideRuns = AsideRuns()
   private var timeSinceCheckpoint = Duration.zero
 
   /// - Parameter storageProblem: Why nothing can be saved; nil if the files are writable.
@@ -118,6 +119,7 @@ struct Recorder {
     drillAttempts = DrillAttempts()
     noteTaker = NoteTaker()
     resumeNote = ResumeNote()
+    asideRuns = AsideRuns()
     if isEnabled { writer = RecordingWriter(named: name, in: files, startingWith: openingLines + lines) }
   }
 
@@ -188,9 +190,12 @@ struct Recorder {
   }
 
   private mutating func writeResumeNote(of play: PlayScreen, after lines: [String]) {
-    if NoteTaker.startsRun(lines) { resumeNote = ResumeNote() }
+    if NoteTaker.startsRun(lines) { (resumeNote, asideRuns) = (ResumeNote(), AsideRuns()) }
+    let aside = AsideRuns(of: play.controller)
+    if aside != asideRuns { write(notes: [RecordingText.asidePrefix + aside.json(beside: play.session.run)]) }
+    asideRuns = aside
     let note = ResumeNote(of: play)
-    if note != resumeNote { write(notes: [note.line]) }
+    if note != resumeNote { write(notes: [RecordingText.resumePrefix + note.json]) }
     resumeNote = note
   }
 
@@ -279,20 +284,17 @@ extension RunController {
   /// Ends the recording of the run.
   mutating func finishRecording() {
     guard hasActivity else { return }
-    // Undoing a wait only moves the playhead, so without this, continuing would bring the loss back.
-    let run = session.runUpToPlayhead(named: session.name)
-    if undecidedPuzzle != nil, lesson?.taskState == .open, !session.isAtLatest, !run.commands.isEmpty,
-      run.commands == session.branches.commands
-    {
-      session.open(run)
+    // Someone who continued a sitting only to undo a move has still made this their latest run.
+    if lesson == nil, attempts.count == 0, attempts.latestMoves != session.branches.commands {
+      keepRunInRecording()
     }
     session.finish()
   }
 
   /// Returns a recording of the whole run. It includes the other things that goals depend on: the learner's
   /// claims, and whether they looked at a node's view. The session's later lines continue this recording.
-  mutating func takeFullRecording() -> [String] {
-    let lines = session.takeFullRecording(in: lesson?.stepReference)
+  mutating func takeFullRecording(keepsHistory: Bool) -> [String] {
+    let lines = session.takeFullRecording(in: lesson?.stepReference, keepsHistory: keepsHistory)
     for claim in lesson?.learnerState.claims.map(\.claim) ?? claims { session.record(claim) }
     if audience != .everyone {
       session.record(audience)

@@ -21,65 +21,71 @@ struct ResumeNote: Codable, Equatable, Sendable {
   /// Each note repeats the last, so only the latest actions are kept together.
   private static let maxActions = 32
 
-  /// Where an open puzzle is waiting, if that's in the past. Undoing a wait only moves the playhead.
+  fileprivate struct Experiment: Codable, Equatable, Sendable {
+    let title: String
+    let moves: [Int]
+    var replacedRun: Bool
+  }
+
+  /// Where free play or an open puzzle is, if that's in the past. Undoing a wait only moves the playhead.
   fileprivate var playhead: String?
-  /// The indices of the commands that one undo takes back together.
+  /// The indices of the commands that one undo takes back together. Like the others, they're in a `MoveIndex`.
   fileprivate var batches: [Range<Int>]?
   /// The indices of the commands that stopped the traffic to make way for a request.
   fileprivate var trafficStops: [Int]?
   /// The indices of the commands that changed the network's settings.
   fileprivate var networkChoices: [Int]?
+  fileprivate var experiment: Experiment?
   private var moments: Moments?
 
   init() {}
 
   init(of play: PlayScreen) {
     let session = play.session
-    if play.controller.undecidedPuzzle != nil, play.lesson?.taskState == .open, !session.isAtLatest {
-      playhead = session.runUpToPlayhead(named: session.name).end.text
-    }
-    var ranges = play.controller.batches.ranges(in: session)
-    if let steps = play.controller.experiment?.commands, steps.count > 1 {
-      ranges += session.branches.commands.ranges(of: steps)
-    }
+    let controller = play.controller
+    let isOpen = play.lesson == nil || controller.undecidedPuzzle != nil && play.lesson?.taskState == .open
+    if isOpen, !session.isAtLatest { playhead = session.runUpToPlayhead(named: session.name).end.text }
+    let index = MoveIndex([session.run] + AsideRuns(of: controller).runs)
+    let ranges = controller.batches.ranges(in: index)
     if !ranges.isEmpty { batches = ranges.suffix(Self.maxActions) }
-    let stops = play.controller.trafficStops.indices(in: session)
+    let stops = index.indices(of: controller.trafficStops.stops)
     if !stops.isEmpty { trafficStops = stops.suffix(Self.maxActions) }
-    let choices = play.controller.networkChoices.indices(in: session)
+    let choices = index.indices(of: controller.networkChoices.moves)
     if !choices.isEmpty { networkChoices = choices.suffix(Self.maxActions) }
+    if let latest = controller.experiment, case let moves = index.indices(of: latest.commands), !moves.isEmpty
+    {
+      experiment = Experiment(title: latest.title, moves: moves, replacedRun: latest.replacedRun)
+    }
     guard let both = play.controller.source.moments else { return }
     let (shown, early) = (both.shown, both.early)
     let isShown = session.scenario == shown.scenario
     guard isShown || session.scenario == early.scenario else { return }
     moments = Moments(
-      shownMoves: shown.commands.map { "\($0.position.text) \(session.commandText.print($0.content))" },
+      shownMoves: shown.commands.map(session.commandText.line),
       shownEnd: shown.end.text, earlyEnd: early.end.text,
       scriptedCount: isShown ? 0 : shown.commands.count - early.commands.count, isOwn: both.isOwn)
   }
 
-  /// Reads the note about a recording's last run. One that makes no sense counts as empty.
-  init(in recording: Recording) {
-    self =
-      recording.resumeNote.flatMap { try? JSONDecoder().decode(Self.self, from: Data($0.utf8)) } ?? Self()
-  }
+  /// Reads a recording's note. One that makes no sense counts as empty.
+  init(json: String?) { self = Self.decoded(from: json) ?? Self() }
 
-  var line: String {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-    let json = (try? encoder.encode(self)) ?? Data()
-    return RecordingText.resumePrefix + String(decoding: json, as: UTF8.self)
+  var playheadTime: Instant? { playhead.flatMap { try? Position(parsing: $0) }?.instant }
+
+  /// What still holds for someone who takes over part way: which of the moves so far go together.
+  var forTakeover: ResumeNote {
+    var note: ResumeNote = self
+    note.playhead = nil
+    note.moments = nil
+    note.experiment?.replacedRun = false
+    return note
   }
 
   fileprivate func detourMoments(in session: Session) -> DetourMoments? {
-    guard let moments, let end = Self.position(moments.shownEnd), let early = Self.position(moments.earlyEnd)
+    guard let moments, let end = try? Position(parsing: moments.shownEnd),
+      let early = try? Position(parsing: moments.earlyEnd)
     else { return nil }
-    var moves: [Timed<Command>] = []
-    for line in moments.shownMoves {
-      guard var reader = try? TokenReader(line, isStored: true), let position = try? reader.position(),
-        let command = try? session.commandText.parseOne(&reader)
-      else { return nil }
-      moves.append(Timed(position, command))
-    }
+    let moves = moments.shownMoves.compactMap(session.commandText.move)
+    guard moves.count == moments.shownMoves.count else { return nil }
     var scenario = session.scenario
     for move in moves.suffix(max(0, moments.scriptedCount)) {
       guard let index = scenario.script.lastIndex(of: move) else { return nil }
@@ -88,22 +94,62 @@ struct ResumeNote: Codable, Equatable, Sendable {
     let shown = Run(name: session.name, scenario: scenario, branches: Branches(commands: moves, end: end))
     return DetourMoments(shown: shown, rewoundTo: early.instant, isOwn: moments.isOwn)
   }
-
-  fileprivate static func position(_ text: String) -> Position? {
-    guard var reader = try? TokenReader(text) else { return nil }
-    return try? reader.position()
-  }
 }
 
 extension RunController {
   /// Restores what a note says to a run that has just been replayed to its end.
-  mutating func restore(_ note: ResumeNote) {
-    if let position = note.playhead.flatMap(ResumeNote.position), position.precedes(session.branches.end) {
+  mutating func restore(_ note: ResumeNote, _ aside: AsideRuns) {
+    if let position = note.playhead.flatMap({ try? Position(parsing: $0) }),
+      position.precedes(session.branches.end)
+    {
       session.seek(to: position)
     }
-    batches = MoveBatches(at: note.batches ?? [], in: session)
-    trafficStops = TrafficStops(at: note.trafficStops ?? [], in: session)
-    networkChoices = NetworkChoices(at: note.networkChoices ?? [], in: session)
+    let index = MoveIndex([session.run] + aside.runs)
+    batches = MoveBatches(at: note.batches ?? [], in: index)
+    trafficStops = TrafficStops(stops: index.moves(at: note.trafficStops ?? []))
+    networkChoices = NetworkChoices(moves: index.moves(at: note.networkChoices ?? []))
+    experiment = note.experiment.map {
+      ExperimentRun(
+        resuming: $0.title, index.moves(at: $0.moves), in: session.scenario, replacedRun: $0.replacedRun)
+    }
     source.moments = note.detourMoments(in: session)
+  }
+}
+
+/// Numbers every move that undo and redo can come to, starting with those of the current branch.
+struct MoveIndex {
+  let entries: [(index: Int, move: Timed<Command>)]
+
+  init(_ runs: [Run]) { entries = runs.flatMap(\.branches.everyMove) }
+
+  func indices(of moves: [Timed<Command>]) -> [Int] {
+    moves.compactMap { move in entries.firstIndex { $0.move == move } }
+  }
+  func moves(at indices: [Int]) -> [Timed<Command>] { indices.compactMap { entries[ifPresent: $0]?.move } }
+}
+
+extension CommandText {
+  func line(of move: Timed<Command>) -> String { "\(move.position.text) \(print(move.content))" }
+
+  func move(in line: String) -> Timed<Command>? {
+    guard var reader = try? TokenReader(line, isStored: true), let position = try? reader.position(),
+      let command = try? parseOne(&reader)
+    else { return nil }
+    return Timed(position, command)
+  }
+}
+
+extension Encodable {
+  /// One line, which is the same for equal values.
+  var json: String {
+    let encoder = JSONEncoder()
+    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+    return String(decoding: (try? encoder.encode(self)) ?? Data(), as: UTF8.self)
+  }
+}
+
+extension Decodable {
+  static func decoded(from json: String?) -> Self? {
+    json.flatMap { try? JSONDecoder().decode(Self.self, from: Data($0.utf8)) }
   }
 }

@@ -18,8 +18,6 @@ struct Resumption: Sendable {
     of run: Run, in recording: Recording, watched: RunController? = nil, library: LessonLibrary,
     progress: CourseProgress, job: JobProgress
   ) {
-    var recording = recording
-    recording.runNotes.removeAll { $0.time(in: run) == nil }
     guard let lessonStep = recording.lesson, let lesson = try? library.lesson(at: lessonStep) else {
       self.init(freePlayOf: run, in: recording, watched: watched, job: job)
       return
@@ -31,8 +29,9 @@ struct Resumption: Sendable {
       self.init(restarting: lessonRun, at: lessonStep, edit.summary)
       return
     }
-    let session = Session(resuming: run.compacted, bookmarks: recording.bookmarks, reusing: watched?.session)
-    { _ = job.report($0) }
+    let session = Session(resuming: run, bookmarks: recording.bookmarks, reusing: watched?.session) {
+      _ = job.report($0)
+    }
     let mismatch = ReplayMismatch(of: run, replayedAs: session.world)
     if let mismatch, mismatch.isInSync != true {
       self.init(
@@ -66,8 +65,9 @@ struct Resumption: Sendable {
   }
 
   private init(freePlayOf run: Run, in recording: Recording, watched: RunController?, job: JobProgress) {
-    let session = Session(resuming: run.compacted, bookmarks: recording.bookmarks, reusing: watched?.session)
-    { _ = job.report($0) }
+    let session = Session(resuming: run, bookmarks: recording.bookmarks, reusing: watched?.session) {
+      _ = job.report($0)
+    }
     let changes = [
       recording.lesson.map { "The lesson \($0.lesson) is missing or has errors, so this is free play" },
       ReplayMismatch(of: run, replayedAs: session.world).map { $0.rerunNotice ?? $0.summary },
@@ -119,10 +119,13 @@ extension PlayScreen {
     resumeNotice = message
   }
 
-  /// Says where the notes of a sitting's other branches are, since only its last run is resumed.
-  mutating func announceNotesLeftBehind(count: Int) {
-    let notes: String = counted(count, "other note")
-    let news: StatusText = "The earlier recording has \(notes). Open it from Recordings in the menu."
+  /// Says where the notes of a sitting's other takes are, if it has any.
+  mutating func announceNotesLeftBehind() {
+    let count: Int = controller.notebook.notes.count { $0.time(in: session.run) == nil }
+    guard lesson == nil, count > 0 else { return }
+    let news: StatusText =
+      controller.notesAtPlaceOnMainLine
+      ?? "The earlier recording has \(counted(count, "other note")). Open it from Recordings in the menu."
     guard let earlier = resumeNotice else { return announce(news) }
     announce("\(earlier) \(news)")
   }

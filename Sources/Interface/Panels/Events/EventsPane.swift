@@ -27,6 +27,8 @@ package struct EventsPane: Pane {
   /// What the filter lets through, and how many events that is. It's nil if there's no filter.
   var filter: (summary: String, count: String)?
   var wording = EventWording()
+  /// What the clock beside it reads, if there is one.
+  var clock: Instant = .zero
 
   package init(
     _ records: [TraceEntry], count: Int, roster: Roster, theme: Theme, selected: Int? = nil,
@@ -153,7 +155,7 @@ package struct EventsPane: Pane {
     _ record: TraceEntry, isNow: Bool, endpointsWidth: Int, on canvas: inout Canvas, in rect: Rect
   ) {
     let timeStyle = isNow ? theme.style(.accent) : theme.style(.muted)
-    let timestamp = eventTimeText(record.time)
+    let timestamp = eventTimeText(record.time, beside: clock)
     let isFailure = record.kind == .lost || record.kind == .violation
     let spans = [
       Span(timestamp.rightAligned(to: 7), timeStyle),

@@ -115,6 +115,7 @@ struct EventsPanel: Panel {
       records, count: world.traceCount, roster: context.roster, theme: theme,
       selected: isFocused ? selected : nil,
       audience: context.audience, isFocused: isFocused)
+    pane.clock = context.now
     pane.showsNow = records.last?.index == world.traceCount - 1
     pane.usesSingleRows = selected != nil
     if records.contains(where: { $0.kind == .command || $0.kind == .serve }) {

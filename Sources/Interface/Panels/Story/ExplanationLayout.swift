@@ -36,7 +36,8 @@ struct ExplanationLayout {
     self.outcome = outcome
     let items = Self.items(of: explanation, in: context).filter { $0.target?.entry != outcome?.entry }
     let ending = context.storyTab.bookmark.map(StoryItem.back) ?? Self.ending(of: explanation, in: context)
-    steps = items.map { $0.muted(after: context.now) } + [ending].compactMap(\.self)
+    steps =
+      items.map { $0.muted(after: context.now).dated(beside: context.now) } + [ending].compactMap(\.self)
   }
 
   /// Returns the steps with the reason pointed out, and the moves that mattered in bold.

@@ -35,7 +35,7 @@ package struct LatestLines: Pane {
       lines.dropLast(Self.maxCount).filter { $0.entry.isSame(as: newest) } + lines.suffix(Self.maxCount)
     let dated = recent.withTalliesAtTheirEnds
     let told = context.run.concerns.map { concerns in dated.map { StoryItem($0, concerns: concerns) } } ?? []
-    var items = told.interleaved(with: context.run.programProblems)
+    var items = told.map { $0.dated(beside: context.now) }.interleaved(with: context.run.programProblems)
     guard let last = items.last else { return ([StoryItem(text: StoryPanel.emptyMessage, state: .muted)], 0) }
     let index = items.lastIndex { last.target == nil || $0.target?.entry?.isSame(as: newest) == true } ?? 0
     for other in items.indices { items[other].isOld = other != index }

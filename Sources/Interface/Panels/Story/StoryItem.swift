@@ -93,6 +93,14 @@ extension StoryItem {
       target: .ending)
   }
 
+  /// Returns the item with a time that's no later than the clock's.
+  func dated(beside now: Instant) -> StoryItem {
+    guard case .line(let line) = target else { return self }
+    var item: StoryItem = self
+    item.label = storyTimeText(line.time, beside: now)
+    return item
+  }
+
   /// Returns the item in gray if the reader has jumped back to before it.
   func muted(after now: Instant) -> StoryItem {
     guard let entry = target?.entry, entry.time > now else { return self }

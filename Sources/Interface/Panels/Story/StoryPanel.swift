@@ -93,7 +93,7 @@ struct StoryPanel: Panel {
       if !hasOpenedSteps, layout.needsSummary(size) { return layout.summary(size, theme: theme) }
       return layout.page(size, cursor: cursor, theme: theme)
     }
-    var items = listing(in: context).items
+    var items = listing(in: context).items.map { $0.dated(beside: context.now) }
     if let bookmark = context.storyTab.bookmark {
       if context.audience == .everyone { items = items.map { $0.muted(after: context.now) } }
       items.append(.back(to: bookmark))

@@ -42,7 +42,9 @@ enum ReactionText {
   }
 
   private static func escaped(_ text: String) -> String {
-    func needsEscape(_ scalar: Unicode.Scalar) -> Bool { scalar == "%" || isForbiddenInText(scalar) }
+    func needsEscape(_ scalar: Unicode.Scalar) -> Bool {
+      scalar == "%" || isForbiddenInText(scalar) || !scalar.isASCII && scalar.properties.isJoinControl
+    }
     guard text.unicodeScalars.contains(where: needsEscape) else { return text }
     return text.unicodeScalars.map { needsEscape($0) ? "%\(String($0.value, radix: 16));" : String($0) }
       .joined()

@@ -57,7 +57,7 @@ struct Lexer {
       throw Diagnostic(
         line: line, column: column, "the line has \(byteCount) bytes; the limit is \(Lexer.maxLineBytes)")
     }
-    rest = (isStored ? text : plainSpelling(of: Lexer.withoutCodeMarks(text)))[...]
+    rest = (isStored ? text : plainSpelling(of: Lexer.withoutCodeMarks(text)).withoutStrayJoiners)[...]
     while try readToken() {}
   }
 

@@ -21,15 +21,13 @@ package struct TextFile: Equatable, Sendable {
   private static let ignoredScalars: Set<UInt32> = [
     0xAD, 0x200B, 0x200E, 0x200F, 0x202A, 0x202B, 0x202C, 0x2060, 0xFEFF,
   ]
-  /// The zero-width joiner and non-joiner, which change the meaning of emoji and of some scripts.
-  private static let joiners: Set<UInt32> = [0x200C, 0x200D]
 
   /// Reads and validates a file.
   ///
   /// - Parameter allowsPartialLastLine: Whether to skip validating an unterminated last line. Use this for
   ///   append-only files, where an interrupted write can end in the middle of a character.
-  /// - Parameter dropsJoiners: Whether to drop the zero-width joiners that some names have, instead of
-  ///   refusing them. Use this only if no such text is kept.
+  /// - Parameter dropsJoiners: Whether to drop the zero-width joiners that some names have, so that
+  ///   nobody has to type one to log in.
   /// - Throws: `cannotOpen`, `tooLarge`, `empty`, `notUTF8` or `badCharacter`.
   package init(
     reading path: String, allowsPartialLastLine: Bool = false, waitsForWriter: Bool = false,
@@ -88,19 +86,13 @@ package struct TextFile: Equatable, Sendable {
   {
     func isForbidden(_ scalar: Unicode.Scalar) -> Bool { scalar != "\t" && isForbiddenInText(scalar) }
     guard var text = String(validating: bytes, as: UTF8.self) else { throw .notUTF8(path, line: line) }
-    guard text.unicodeScalars.contains(where: isForbidden) else { return text }
-    let scalars: [Unicode.Scalar] = Array(text.unicodeScalars).filter { !ignoredScalars.contains($0.value) }
-    func isASCII(at index: Int) -> Bool { !scalars.indices.contains(index) || scalars[index].isASCII }
-    text = ""
-    for (index, scalar) in scalars.enumerated() {
-      let isStray = joiners.contains(scalar.value) && (isASCII(at: index - 1) || isASCII(at: index + 1))
-      if !isStray { text.unicodeScalars.append(scalar) }
-    }
+    guard text.unicodeScalars.contains(where: isForbidden) else { return text.withoutStrayJoiners }
+    text.unicodeScalars.removeAll { ignoredScalars.contains($0.value) }
     for (index, character) in text.enumerated() {
       guard let scalar = character.unicodeScalars.first(where: isForbidden) else { continue }
       throw .badCharacter(path, line: line, column: index + 1, scalar)
     }
-    return text
+    return text.withoutStrayJoiners
   }
 
   /// Reads a file in the encoding that its byte-order mark names, or else in UTF-8, and returns it as UTF-8.

@@ -97,7 +97,7 @@ package struct RecordedAttempt: Equatable, Sendable {
   }
 
   package let summary: AttemptSummary
-  package let content: Content
+  package internal(set) var content: Content
   /// How many of a run's first commands were someone else's, before the learner took over.
   package let inheritedCount: Int
   /// What the learner looked at along the way. Before release 1.4, that left out the opening view.
@@ -110,6 +110,8 @@ package struct RecordedAttempt: Equatable, Sendable {
   package var words: ShownWords?
   /// What came of it, in a sentence or two of its story, if that was told.
   package internal(set) var outcome: String?
+  /// What `Recording.resumeNote` was at the time, for someone who takes over.
+  package internal(set) var resumeNote: String?
   /// Nil unless the run goes on past its verdict.
   package private(set) var verdictMark: VerdictMark?
 
@@ -150,8 +152,10 @@ package struct RecordedAttempt: Equatable, Sendable {
     return number
   }
 
+  /// Nil for a drill.
+  package var run: Run? { if case .run(let run, _) = content { run } else { nil } }
   /// When its run ends, or nil for a drill.
-  package var end: Instant? { if case .run(let run, _) = content { run.end.instant } else { nil } }
+  package var end: Instant? { run?.end.instant }
 
   var lineCount: Int {
     switch content {

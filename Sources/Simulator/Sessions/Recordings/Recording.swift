@@ -99,6 +99,7 @@ extension Run {
       }
     }
     run.branches = Branches(commands: moves, end: end)
+    run.branches = run.compacted.branches
     return run
   }
 }
@@ -167,6 +168,12 @@ package struct Recording: Equatable, Sendable {
   package var hasUsedNodeView = false
   /// The rest of the current run's last `+resume` line, such as which moves are undone together.
   package var resumeNote: String?
+  /// The rest of its last `+aside` line, which has the other runs that undo can bring back.
+  package var asideNote: String?
+  /// In free play, the run that stood at the end. See `findMainLine()`.
+  package internal(set) var mainLine: RecordedAttempt?
+  /// The index of the attempt that has the main line, or the start of it.
+  package internal(set) var mainIndex: Int?
 
   package init() {}
 
@@ -187,6 +194,8 @@ package enum RecordingLine: Equatable, Sendable {
   /// A command that's part of the scenario and executes at the start of the run.
   case scenarioCommand(Command)
   case undo, redo
+  /// The commands so far came with the run, and can't be undone.
+  case settled
   case bookmark(String, at: Position?)
   case claim(Claim)
   /// A switch to the named node's view, or back to the global view if the name is nil.

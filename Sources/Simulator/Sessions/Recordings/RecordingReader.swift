@@ -102,7 +102,10 @@ struct RecordingReader {
     case ShownWords.prefix, RecordedPrediction.wordsPrefix, AttemptSummary.outcomePrefix, RunNote.prefix:
       var reader = try TokenReader(arguments, line: line, isStored: true)
       try readWords(&reader, after: prefix)
-    case RecordingText.resumePrefix: recording.resumeNote = String(text.dropFirst(prefix.count))
+    case RecordingText.resumePrefix: addResumeNote(String(text.dropFirst(prefix.count)))
+    case RecordingText.asidePrefix: recording.asideNote = String(text.dropFirst(prefix.count))
+    case RecordingText.settledLine + " ":
+      if let run = currentRun?.run { currentRun?.run = run.copy(named: run.name) }
     case RecordingText.pagePrefix:
       var reader = try TokenReader(arguments, line: line, isStored: true)
       page = try reader.wholeNumber()
@@ -122,6 +125,16 @@ struct RecordingReader {
       let message = "the line is of no known kind and was skipped: \(quotedForMessage(text))"
       warnings.append(Diagnostic(line: line, column: 1, message))
     }
+  }
+
+  /// The note follows the attempt's line, and is about that attempt too, unless its moves have been undone.
+  private mutating func addResumeNote(_ note: String) {
+    recording.resumeNote = note
+    guard isRunAttempted, let index = recording.attempts?.indices.last,
+      let moves = recording.attempts?[index].run?.commands,
+      currentRun?.run?.commands.starts(with: moves) == true
+    else { return }
+    recording.attempts?[index].resumeNote = note
   }
 
   /// Parses a line of text about the runs, which has no effect on them.
@@ -172,6 +185,7 @@ struct RecordingReader {
       recording.runs = recording.runs.map(\.withoutObsoleteMoves)
       recording.bookmarks = recording.bookmarks.map(\.withoutObsoleteMoves)
     }
+    recording.findMainLine()
     return RecordingText.ParseResult(recording: recording, warnings: warnings)
   }
 
@@ -224,6 +238,7 @@ struct RecordingReader {
       step: recording.lesson, drill: drillRecord)
     if let end = attempt.end { attempt.views = viewHistory.views.filter { $0.time <= end } }
     attempt.page = page
+    attempt.resumeNote = recording.resumeNote
     attempt.words = recording.words
     removeAttempt(numbered: attempt.summary.number)
     var attempts = recording.attempts.take() ?? []
@@ -256,6 +271,7 @@ struct RecordingReader {
     viewHistory = ViewHistory()
     isRunAttempted = false
     recording.resumeNote = nil
+    recording.asideNote = nil
     let name = try reader.identifier("the name of a run")
     // Every restart adds another run with the same name. At the limit, make room by dropping the oldest run
     // whose name was reused later.

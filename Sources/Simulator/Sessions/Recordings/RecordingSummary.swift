@@ -21,6 +21,9 @@ package struct RecordingSummary: Equatable, Sendable {
   package let outcome: String?
   /// Whether it's free play in which nobody made a move, wrote a note or gave anything a name.
   package let isIdle: Bool
+  package let noteCount: Int
+  /// See `Recording.resumeNote`.
+  package let resumeNote: String?
 
   /// Returns nil if the file can't be read, isn't a recording, or has nothing in it yet.
   package init?(reading path: String) {
@@ -29,7 +32,8 @@ package struct RecordingSummary: Equatable, Sendable {
   }
 
   package init?(_ bytes: [UInt8]) {
-    let lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).dropLast()
+    var lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)[...]
+    if lines.last.map(RecordingText.isWhole) == false { lines.removeLast() }
     guard RecordingText.headerIndex(in: lines.lazy.map { String(decoding: $0, as: UTF8.self) }) != nil else {
       return nil
     }
@@ -49,12 +53,18 @@ package struct RecordingSummary: Equatable, Sendable {
     attempts = sitting == nil ? [Self.savedRun] : Self.attempts(in: lines)
     end = system == nil ? .zero : lines.reversed().lazy.compactMap(Self.reachedTime).first ?? .zero
     outcome = attempts.last { !$0.isWatched }.flatMap { Self.outcome(of: $0.number, in: lines) }
+    let resume = lines.last {
+      $0.starts(with: RecordingText.resumePrefix.utf8) || $0.starts(with: "run ".utf8)
+    }
+    resumeNote = resume.flatMap { Self.words(after: String(RecordingText.resumePrefix.dropLast()), in: $0) }
+      .map {
+        String(decoding: $0, as: UTF8.self)
+      }
+    noteCount = lines.count { $0.starts(with: RunNote.prefix.utf8) }
     isIdle =
       lesson == nil && attempts.allSatisfy { $0.detail == AttemptSummary.noMoves }
-      && argument(of: "title") == nil
-      && !lines.contains {
-        $0.starts(with: RunNote.prefix.utf8) || Self.words(after: "bookmark", in: $0) != nil
-      }
+      && argument(of: "title") == nil && noteCount == 0
+      && !lines.contains { Self.words(after: "bookmark", in: $0) != nil }
   }
 
   /// Returns what a search can find in a file: its notes, its outcomes, its bookmarks and its requests.
@@ -89,8 +99,10 @@ package struct RecordingSummary: Equatable, Sendable {
   /// The only attempt of a file that holds one run, such as a failed test's.
   package static let savedRun = AttemptSummary(number: 1, result: .played, title: "A saved run", detail: "")
 
-  /// A few words, such as `3 goals, 5 attempts` or `2 crashes, 1 partition`.
-  package var line: String {
+  /// A few words, such as `3 goals, 5 attempts` or `2 notes, 1 partition`.
+  package var line: String { noteCount == 0 ? tally : "\(counted(noteCount, "note")), \(tally)" }
+
+  private var tally: String {
     if lesson == nil, attempts.count == 1, !attempts[0].detail.isEmpty { return attempts[0].detail }
     let goalCount = lesson == nil ? 0 : Set(attempts.filter { $0.result == .won }.map(\.title)).count
     let watchedCount = attempts.count(where: \.isWatched)

@@ -23,6 +23,9 @@ package enum RecordingText {
 
   /// Starts a line that only matters to someone who goes on playing the run. Each replaces the last.
   package static let resumePrefix = "+resume "
+  /// The same, for the runs that have been set aside, which are larger and seldom change.
+  package static let asidePrefix: String = "+aside "
+  static let settledLine: String = "+settled"
 
   /// Formats a line, without a trailing newline. `commandText` must use the run's roster.
   package static func line(_ line: RecordingLine, in commandText: CommandText) -> String {
@@ -35,6 +38,7 @@ package enum RecordingText {
     case .scenarioCommand(let command): commandText.print(command)
     case .undo: "undo"
     case .redo: "redo"
+    case .settled: settledLine
     case .bookmark(let name, let position): (position.map { "\($0.text) " } ?? "") + "bookmark \(name)"
     case .claim(let claim): claim.text
     case .nodeView(let node): "node-view \(node ?? "off")"
@@ -49,29 +53,35 @@ package enum RecordingText {
   }
 
   /// Returns the lines for a run's scenario and current branch. Undone commands are omitted.
-  package static func lines(of run: Run) -> [String] {
+  ///
+  /// - Parameter keepsHistory: Whether to include whatever undo and redo can bring back, after all.
+  package static func lines(of run: Run, keepsHistory: Bool = false) -> [String] {
     let commandText = CommandText(roster: run.scenario.roster)
     let lastLine = run.digest.map { RecordingLine.end(run.end, digest: $0) } ?? .reached(run.end)
     // Releases that don't know `skew` can still open the recording if they skip it.
     let scenario = ScenarioText.print(run.scenario).map { $0.hasPrefix("skew ") ? "+\($0)" : $0 }
+    let actions: [RecordingLine] = keepsHistory ? run.branches.history : run.commands.map { .command($0) }
     return [line(.run(run.name, from: nil), in: commandText)] + scenario
-      + run.commands.map { line(.command($0), in: commandText) } + [line(lastLine, in: commandText)]
+      + (actions + [lastLine]).map { line($0, in: commandText) }
   }
 
   /// Returns a complete, compacted recording of a session: its bookmarks, then its current run and digest.
   package static func lines(of session: Session, in lesson: StepReference?) -> [String] {
     var cursor = OutputLogCursor()
-    return lines(of: session, in: lesson, advancing: &cursor)
+    return lines(of: session, in: lesson, keepsHistory: false, advancing: &cursor)
   }
 
-  static func lines(of session: Session, in lesson: StepReference?, advancing cursor: inout OutputLogCursor)
+  static func lines(
+    of session: Session, in lesson: StepReference?, keepsHistory: Bool,
+    advancing cursor: inout OutputLogCursor
+  )
     -> [String]
   {
     var run = session.run
     let world = session.worldAtEnd
     run.digest = RunDigest(of: world)
     // The current run gets the first claim on the room for output.
-    var runLines = lines(of: run)
+    var runLines = lines(of: run, keepsHistory: keepsHistory)
     runLines.insertOutputLog(run.scenario.system.outputLog?.lines(toReach: world, from: &cursor) ?? [])
     let bookmarkLines = session.bookmarks.flatMap { bookmark in
       // Most bookmarks share their past with the current run, so measure each of them against it.
@@ -104,6 +114,7 @@ package enum RecordingText {
   /// Returns text as it is once it has been written and read back.
   package static func storable(_ text: String) -> String {
     freeingDelimiters(in: escapingControls(String(text.unicodeScalars.prefix(1_000))))
+      .withoutStrayJoiners
   }
 
   /// Drops whatever would make one character with a quote or a backslash, such as an accent that has no
@@ -140,6 +151,16 @@ package enum RecordingText {
     return words.starts(with: ["netsplit", "recording"]) ? first.offset : nil
   }
 
+  /// Returns whether a last line can be trusted without its newline, which editors and mail often drop. One
+  /// that ends in a bare word can't, since `crash n1` may be what's left of `crash n12`.
+  package static func isWhole(_ line: ArraySlice<UInt8>) -> Bool {
+    if line.starts(with: RunNote.prefix.utf8) { return RunNote(line: line) != nil }
+    guard var reader = RecordingSummary.reader(line) else { return false }
+    if reader.take(word: OpenedView.keyword) { return (try? OpenedView(&reader)) != nil }
+    let text: String = String(decoding: line, as: UTF8.self)
+    return text.contains(#/ events=[0-9a-f]{16}$|^(\+|title ).*"$/#)
+  }
+
   /// A parsed recording and any warnings about it.
   package struct ParseResult: Equatable, Sendable {
     package var recording: Recording
@@ -150,7 +171,7 @@ package enum RecordingText {
   /// Parses a recording.
   ///
   /// Since the program can be killed in the middle of a write, an unterminated last line is skipped with a
-  /// warning. So is a final run that has no `system` line yet.
+  /// warning, unless it `isWhole`. So is a final run that has no `system` line yet.
   /// A run from another version of its model may have lines that no longer apply; see `Run.obsoleteLines`.
   ///
   /// - Throws: A diagnostic for the first invalid line, or if the recording exceeds a size limit.
@@ -174,6 +195,11 @@ package enum RecordingText {
       do { try reader.read(String(Substring(line)), line: lineNumber) } catch {
         throw MailDamage(in: text, near: error)?.explaining(error) ?? error
       }
+    }
+    if isWhole(Array(rest)[...]) {
+      lineNumber += 1
+      try reader.read(String(Substring(rest)), line: lineNumber)
+      rest = rest.prefix(0)
     }
     return try reader.finish(partialLine: rest.isEmpty ? nil : String(Substring(rest)), line: lineNumber + 1)
   }

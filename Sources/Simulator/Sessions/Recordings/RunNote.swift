@@ -2,7 +2,7 @@ import Engine
 
 /// What someone wrote about an instant of a run. In a recording, it's a line such as:
 /// ```
-/// +note 1500ms "Can the old leader still commit?" moves=1 past=9f3c61d2a07be845 view=diagram shows=logs
+/// +note 1500ms "Can the old leader still commit?" moves=1 past=9f3c61d2a07be845 id=51c0e2a79b3d4f68
 /// ```
 /// It belongs to every run that has the same past, so its place in the file doesn't matter.
 package struct RunNote: Equatable, Sendable {
@@ -12,6 +12,8 @@ package struct RunNote: Equatable, Sendable {
   package static let maxCount: Int = 500
 
   package let time: Instant
+  /// What its copies in other recordings have in common. It's nil if it was written before notes had any.
+  package var id: UInt64?
   /// It has no markup.
   package var text: String
   /// What the interface calls the view that was open.
@@ -37,12 +39,13 @@ package struct RunNote: Equatable, Sendable {
     let fields = try RecordingFields(ending: &reader)
     moveCount = try fields.positiveNumber("moves") ?? 0
     past = try fields.hash("past")
+    id = fields["id"] == nil ? nil : try fields.hash("id")
     view = fields["view"]
     picture = fields["shows"]?.split(separator: "+").map(String.init) ?? []
   }
 
   /// Fails unless the line is a valid note.
-  init?(line: ArraySlice<UInt8>) {
+  package init?(line: ArraySlice<UInt8>) {
     guard line.starts(with: Self.prefix.utf8),
       var reader = RecordingSummary.reader(line.dropFirst(Self.prefix.utf8.count))
     else { return nil }
@@ -52,7 +55,8 @@ package struct RunNote: Equatable, Sendable {
   package var line: String {
     let words: [String?] = [
       Position(time).text, RecordingText.quoted(text), moveCount > 0 ? "moves=\(moveCount)" : nil,
-      "past=\(RecordingText.digestText(past))", view.map { "view=\($0)" },
+      "past=\(RecordingText.digestText(past))", id.map { "id=\(RecordingText.digestText($0))" },
+      view.map { "view=\($0)" },
       picture.isEmpty ? nil : "shows=" + picture.joined(separator: "+"),
     ]
     return Self.prefix + words.compactMap(\.self).joined(separator: " ")

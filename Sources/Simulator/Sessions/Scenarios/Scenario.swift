@@ -40,7 +40,7 @@ package struct Scenario: Equatable, Sendable {
   package var hasWorkload: Bool { workload != BackgroundWorkload() }
 
   /// A copy of the scenario with `version` set to the system's current version.
-  var withCurrentVersion: Scenario {
+  package var withCurrentVersion: Scenario {
     var copy = self
     copy.version = system.schema.description.version
     return copy

@@ -63,6 +63,27 @@ package struct Branches: Equatable, Sendable {
     return copy
   }
 
+  /// Every move that it has or that undo and redo can bring back, each with its index in its own branch. The
+  /// current branch's come first.
+  package var everyMove: [(index: Int, move: Timed<Command>)] {
+    zip(0..., commands).map { ($0, $1) }
+      + (undoStack + redoStack.reversed()).flatMap { zip($0.sharedCount..., $0.commands).map { ($0, $1) } }
+  }
+
+  /// The lines that give a recording's reader the same branches, so that a later undo means the same to both.
+  var history: [RecordingLine] {
+    var earlier: Branches = self
+    while earlier.redo() != nil {}
+    var reversed: [RecordingLine] = []
+    while earlier.canUndo, let move = earlier.commands.last {
+      reversed += [.reached(earlier.end), .command(move)]
+      _ = earlier.undo()
+    }
+    let settled: [RecordingLine] =
+      earlier.commands.isEmpty ? [] : earlier.commands.map { .command($0) } + [.settled]
+    return settled + [.reached(earlier.end)] + reversed.reversed() + redoStack.map { _ in .undo }
+  }
+
   /// Returns true if a command at `position` would be in the past, and so would start a new branch.
   package func wouldFork(at position: Position) -> Bool {
     if position.precedes(end) { return true }

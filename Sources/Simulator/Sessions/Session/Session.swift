@@ -428,22 +428,15 @@ package struct Session: Sendable {
     if world.eventCount >= maxEvents { branches = runUpToPlayhead(named: name).branches }
     let printer = commandText
     for timed in branches.commands { pendingLines.append(RecordingText.line(.command(timed), in: printer)) }
+    if !branches.commands.isEmpty { pendingLines.append(format(.settled)) }
     pendingLines.append(format(.reached(driver.position)))
   }
 
   /// Does the same, but its moves can still be undone, each back to whatever it replaced.
   package mutating func restore(_ run: Run) {
-    var rebuilt = run.branches
-    var history: [(move: Timed<Command>, end: Position)] = []
-    while rebuilt.canUndo, let move = rebuilt.commands.last {
-      history.append((move, rebuilt.end))
-      _ = rebuilt.undo()
-    }
     start(run.scenario, name: run.name)
-    // Whoever reads the recording has to make the same moves in the same order, for an undo to mean the same.
-    pendingLines += rebuilt.commands.map { format(.command($0)) } + [format(.reached(rebuilt.end))]
-    for (move, end) in history.reversed() { pendingLines += [format(.command(move)), format(.reached(end))] }
     branches = run.branches.withoutRedo
+    pendingLines += branches.history.map(format)
     replayToEnd()
   }
 
@@ -456,10 +449,12 @@ package struct Session: Sendable {
     return pendingLines
   }
 
-  /// Returns a complete, compacted recording in place of the waiting lines. Later lines continue that one.
-  package mutating func takeFullRecording(in lesson: StepReference?) -> [String] {
+  /// Returns a complete recording in place of the waiting lines.
+  ///
+  /// - Parameter keepsHistory: Whether it has what undo and redo need, as it must if later lines continue it.
+  package mutating func takeFullRecording(in lesson: StepReference?, keepsHistory: Bool) -> [String] {
     var cursor = OutputLogCursor()
-    let lines = RecordingText.lines(of: self, in: lesson, advancing: &cursor)
+    let lines = RecordingText.lines(of: self, in: lesson, keepsHistory: keepsHistory, advancing: &cursor)
     pendingLines = []
     outputLogCursor = cursor
     return lines

@@ -147,7 +147,8 @@ import Testing
     "Version1.2/sitting", "Version1.2/free-play", "Version1.2/example", "Version1.3/sitting",
     "Version1.3/free-play", "Version1.3/example", "Version1.4/sitting", "Version1.4/free-play",
     "Version1.4/example", "Version1.5/sitting", "Version1.5/free-play", "Version1.5/example",
-    "Version1.6/sitting", "Version1.6/free-play",
+    "Version1.6/sitting", "Version1.6/free-play", "Version1.8/sitting", "Version1.8/free-play",
+    "Version1.8/detour",
   ])
   func `an old sitting plays exactly, or offers a rerun on a newer model`(name: String) throws {
     try expectExactReplayOrRerun(of: name)
@@ -158,6 +159,7 @@ import Testing
       "Version1Recordings/interview", "Version1Recordings/incident", "Version1Recordings/retry-storm",
       "Version1Recordings/payments-ledger", "Version1.1/incident", "Version1.2/incident",
       "Version1.3/incident", "Version1.4/incident", "Version1.5/incident", "Version1.6/incident",
+      "Version1.8/incident",
     ])
   func `an old drill plays exactly, or offers a rerun on a newer model`(name: String) throws {
     try expectExactReplayOrRerun(of: name)

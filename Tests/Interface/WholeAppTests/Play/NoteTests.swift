@@ -60,10 +60,18 @@ import Testing
   @Test(arguments: [
     ("\u{FE0F} a", "a"), ("\u{301}e\u{301}", "e\u{301}"), ("a\u{600}", "a"),
     ("a\u{600}\"\u{301}b\\\u{301}c", "a\"b\\c"), ("a\u{200D}b\u{200C}c", "abc"),
+    ("می\u{200C}رود", "می\u{200C}رود"), ("👩\u{200D}💻 👍🏽", "👩\u{200D}💻 👍🏽"),
   ])
   func `no character in a note or a lesson damages a recording`(typed: String, stored: String) throws {
     desk.note(typed)
     #expect(try desk.recording.damage == nil && notes(desk.recording) == [stored])
+    desk.run("seek 600ms", "seek 500ms")
+    #expect(desk.screen.split(separator: "\n").contains { $0.contains("Note: ") && !$0.contains("?") })
+    let file = try Exporter(.scenario).contents(of: .sitting(desk.recording))
+    #expect(
+      try ScenarioFile.read(TextFile(file, path: "").text, systems: .netsplit).cues().map(\.caption.note) == [
+        stored
+      ])
     var words = ShownWords()
     words[.goal] = [typed]
     let lines = [RecordingText.header] + words.lines(replacing: nil) + [""]
@@ -138,9 +146,30 @@ import Testing
     try desk.app.openIdle(system: "raft")
     desk.run("seek 500ms")
     desk.note("twin")
-    try #require(try count(of: "twin") == 2)
+    try resume(desk.path)
+    try #require(try count(of: "twin") == 3)
     desk.note("")
     #expect(try count(of: "twin") == 1)
+  }
+
+  @Test func `a note without an identity is changed only where it's open`() throws {
+    desk.note("twin")
+    desk.app.close()
+    let (path, text) = (try desk.path, try desk.file.replacing(#/ id=\w+/#, with: ""))
+    try text.write(toFile: path, atomically: true, encoding: .utf8)
+    try resume(path)
+    desk.note("")
+    #expect(try count(of: "twin") == 1 && desk.play.status.contains("stays as it is"))
+  }
+
+  @Test func `a note on the last line needs no newline`() throws {
+    desk.run("note Mine.", "save-run \(desk.home.folder)/a.netsplit")
+    let text = String(try TextFile(reading: desk.home.folder + "/a.netsplit").text.dropLast())
+    try TextFile.create(desk.home.folder + "/b.netsplit", text)
+    let recording = try desk.app.recording(at: desk.home.folder + "/b.netsplit")
+    #expect(try recording.damage == nil && notes(recording) == ["Mine."])
+    #expect(try RecordingText.read(text, systems: .netsplit).warnings == [])
+    #expect(try RecordingText.read(text + "\n1s crash n1", systems: .netsplit).warnings.count == 1)
   }
 
   @Test func `an edit in an assignment's recording reaches the copies beside it`() throws {
@@ -322,7 +351,9 @@ import Testing
     try desk.install(nil)
     try desk.app.resume(path)
     desk.press("")
-    #expect(try desk.play.status.contains("The earlier recording has 1 other note."))
+    #expect(try desk.play.status.contains("1 note is in the take that you left."))
+    desk.press("Z")
+    #expect(try desk.play.controller.cues.count == 2)
   }
 
   @Test func `a note in a lesson is replayed, even before any move`() throws {

@@ -55,6 +55,18 @@ import Testing
     #expect(progress.hasPassed(track: "Introduction") && !progress.hasPassed(track: "Interview prep"))
   }
 
+  @Test func `recordings from 1.8 keep their notes, their main line and their way back`() throws {
+    func recording(_ name: String) throws -> Recording {
+      try RecordingText.read(text(of: "../Version1.8/\(name).netsplit"), systems: .netsplit).recording
+    }
+    let (free, detour) = (try recording("free-play"), try recording("detour"))
+    let main = try #require(free.mainRun)
+    #expect(free.attempts?.count == 2 && free.mainIndex == 0 && main.commands.count == 2)
+    #expect(free.notes(in: main).map(\.note.text) == ["Who leads?", "Two are down."])
+    #expect(try recording("sitting").runNotes.count == 2)
+    #expect(detour.origin?.lesson == "takeover" && detour.runNotes.map(\.text) == ["What if a backup dies?"])
+  }
+
   @Test func `a scenario from 1.2 keeps its notes and its moves`() throws {
     let file = try ScenarioFile.read(text(of: "../Version1.2/example.scenario"), systems: .netsplit)
     #expect([file.title, file.description, file.source, file.suggestion].allSatisfy { $0 != nil })
@@ -77,7 +89,7 @@ import Testing
     #expect(assignment.withholdsSolutions)
   }
 
-  @Test(arguments: ["1.1", "1.2", "1.3", "1.4", "1.5", "1.6"])
+  @Test(arguments: ["1.1", "1.2", "1.3", "1.4", "1.5", "1.6", "1.8"])
   func `a recording, a progress file and a submission keep their wins`(release: String) throws {
     let files = "../Version\(release)"
     let replay = try LoadedRecording(

@@ -70,9 +70,9 @@ import Testing
     #expect(try lines([0x61, 0x0A, 0xC3], isCut: true).first == "a")
   }
 
-  @Test func `a joiner is dropped beside ASCII, and refused where it has a meaning`() throws {
+  @Test func `a joiner is dropped beside ASCII, and kept where it has a meaning`() throws {
     #expect(try read(Array("a\u{200D}b\u{200C}".utf8)).lines == ["ab"])
-    #expect(throws: TextFileError.self) { try read(Array("👩\u{200D}💻".utf8)) }
+    #expect(try read(Array("👩\u{200D}💻\u{200D}\u{200C}!".utf8)).lines == ["👩\u{200D}💻!"])
   }
 
   @Test func `a partial last line can end in the middle of a character`() throws {

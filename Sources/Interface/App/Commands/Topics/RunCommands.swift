@@ -191,7 +191,7 @@ struct SaveRunCommand: NamedCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     // Work on a copy, so that the automatic recording carries on where it was.
     var controller = play.controller
-    var lines = controller.takeFullRecording()
+    var lines = controller.takeFullRecording(keepsHistory: false)
     if let file = controller.scenarioFile?.file {
       lines += [file.title].compactMap(\.self).map(RecordingText.titleLine) + file.recordingLines
     }

@@ -30,7 +30,8 @@ package struct LiveSpaceTime: Pane {
       framing, request: nil, in: world,
       captions: context.run.declaredDiagram(picture: context.picture)?.messages ?? MessageCaptions(),
       stamps: nil)
-    StoryDiagramPane(diagram: diagram, roster: context.roster, theme: theme).draw(on: &canvas, in: rect)
+    StoryDiagramPane(diagram: diagram, roster: context.roster, theme: theme, clock: context.now).draw(
+      on: &canvas, in: rect)
   }
 
   /// Returns where the messages end in the trace. Under load they'd be a blur, so while the run plays, they

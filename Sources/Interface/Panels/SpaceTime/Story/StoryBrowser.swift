@@ -61,7 +61,8 @@ struct StoryBrowser: Sendable {
   func pane(_ clocks: Clocks, in context: ViewContext, _ theme: Theme) -> StoryDiagramPane? {
     diagram(clocks, in: context).map {
       StoryDiagramPane(
-        diagram: $0, roster: context.roster, theme: theme, firstRow: firstRow, clockName: clocks.kind.name,
+        diagram: $0, roster: context.roster, theme: theme, clock: context.now, firstRow: firstRow,
+        clockName: clocks.kind.name,
         arrowsScroll: context.followedRequest != nil)
     }
   }

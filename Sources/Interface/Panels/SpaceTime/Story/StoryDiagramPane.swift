@@ -31,6 +31,8 @@ struct StoryDiagramPane: Pane {
   let diagram: StoryDiagram
   let roster: Roster
   let theme: Theme
+  /// What the clock beside it reads, if there is one.
+  var clock: Instant = .zero
   /// The row that the learner has scrolled to, or nil to keep the focus in view.
   var firstRow: Int?
   /// The heading of the logical clocks' column, or nil if they're turned off.
@@ -179,7 +181,7 @@ struct StoryDiagramPane: Pane {
       }
       lifelines.draw(row, isSelected: index == selected, on: &canvas, y: y)
       // A message that hasn't ended has no time of its own.
-      let time = row.record == .max ? "now" : eventTimeText(row.time)
+      let time = row.record == .max ? "now" : eventTimeText(row.time, beside: clock)
       canvas.write(time.rightAligned(to: timeWidth), at: Point(body.x, y), style: theme.style(.muted))
       canvas.write(row.stamp, at: Point(body.x + timeWidth + 2, y), style: theme.style(.accent))
       if index == selected {

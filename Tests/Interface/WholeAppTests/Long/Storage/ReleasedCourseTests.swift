@@ -77,10 +77,11 @@ import Testing
     }
   }
 
-  @Test func `a perfect submission keeps its full score`() throws {
+  @Test(arguments: ["1.7", "1.8"]) func `a perfect submission keeps its full score`(release: String) throws {
     let lines = try TextFile(reading: Self.fixtures + "/1.7/course.txt").text.split(separator: "\n")
     let assignment = try Assignment(parsing: lines.map(String.init), library: library, knownLabs: [])
-    let graded = GradedSubmission(reading: Self.fixtures + "/1.7/course-ada.submission", for: assignment)
+    let graded = GradedSubmission(
+      reading: Self.fixtures + "/\(release)/course-ada.submission", for: assignment)
     #expect(graded.rejections == [] && graded.scores.count > 70)
     for (lesson, score) in zip(assignment.lessons, graded.scores) {
       #expect(score.isSolved, "\(lesson.header.id): \(score.text)")

@@ -81,7 +81,8 @@ import Testing
       NarrationLine(time: .zero, kind: .event, text: String(repeating: "\($0) ", count: 75))
     }
     var canvas = Canvas(Size(78, height))
-    NarrationPane(lines: lines, end: .zero, theme: Theme()).draw(on: &canvas, in: Rect(canvas.size))
+    NarrationPane(lines: lines, end: .zero, now: .zero, theme: Theme()).draw(
+      on: &canvas, in: Rect(canvas.size))
     let counts = ["a", "b"].map { (letter: Character) in canvas.rows.joined().count { $0 == letter } }
     #expect(counts == [height == 6 ? 75 : 0, 75])
   }

@@ -82,9 +82,8 @@ import Testing
     var app = home.app()
     try app.open(system: "replicated-kv")
     var play = try #require(app.play)
-    var recording = Recording()
-    recording.resumeNote = note
-    play.staged.controller.restore(ResumeNote(in: recording))
+    let aside = AsideRuns(json: note, beside: play.session.run)
+    play.staged.controller.restore(ResumeNote(json: note), aside)
     #expect(ResumeNote(of: play) == ResumeNote() && play.session.now == app.play?.session.now)
   }
 }

@@ -91,7 +91,7 @@ struct ReadBackTests {
     recorded.type("crash n1 n2")
     let note = ResumeNote(of: try recorded.play)
     let recording = try #require(try recorded.quit().first)
-    #expect(note != ResumeNote() && ResumeNote(in: recording) == note)
+    #expect(note != ResumeNote() && ResumeNote(json: recording.resumeNote) == note)
   }
 
   @Test func `the longest names that a lesson allows`() throws {
