@@ -15,6 +15,7 @@ import Testing
 private struct Digits: Drill {
   var record: DrillRecord
   var statusText: StatusText = ""
+  var dialogs = DialogStack()
   var length = 3
 
   var result: DrillResult? {

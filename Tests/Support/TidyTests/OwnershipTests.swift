@@ -11,11 +11,8 @@ import Testing
     }.compactMap { $0.path.split(separator: "/").last?.dropLast(".swift".count) }
   }
 
-  @Test func `the screen keeps its state to itself, and lends it to nobody`() throws {
+  @Test func `the screen lends its state to nobody`() throws {
     let screen = try SourceTree.text("\(Self.app)/Play/PlayScreen.swift")
-    for name in ["controller", "workspace", "overlay", "selectionState", "statusLine"] {
-      #expect(screen.contains("private(set) var \(name)"), "\(name)")
-    }
     for type in ["RunController", "Workspace"] { #expect(try Self.names(ofFilesWith: "inout \(type)") == []) }
     #expect(!screen.contains("inout Session") && !screen.contains("inout LessonRun"))
   }

@@ -5,7 +5,7 @@ import Stage
 import TUI
 
 /// Shows a passage in its recap or its manual, over whatever the learner was doing.
-struct PassageReader {
+struct PassageReader: Dialog {
   private var card: OpenCard
   private let label: String
   /// What Enter does, if the passage's lesson can be opened from here.
@@ -21,30 +21,27 @@ struct PassageReader {
     card.scroll(toLine: line, on: size, theme: theme)
   }
 
-  private var footer: [KeyHint] {
+  var style: DialogStyle { .page }
+
+  func footer(in context: some DialogContext) -> [KeyHint] {
     var keys: [KeyHint] = [("up down", "scroll"), ("q", "back")]
     if tryOut != nil { keys.insert(("enter", "try it in the lesson"), at: 1) }
     return keys
   }
 
-  /// Handles a key. Returns what to do after closing, or nil if the reader stays open.
-  mutating func handle(_ key: Key, on size: Size) -> [Request]? {
-    if [.escape, .backspace, .character("q")].contains(key) { return [] }
-    if key == .enter, let tryOut { return [tryOut] }
-    if key.isMouseRelease { return nil }
-    card.resize(to: size, theme: Theme())
-    let hints = footer
+  mutating func handle(_ key: Key, in context: some DialogContext) -> [DialogIntent] {
+    if [.escape, .backspace, .character("q")].contains(key) { return [.close] }
+    if key == .enter, let tryOut { return [.close, .request(tryOut)] }
+    card.resize(to: context.size, theme: Theme())
+    let hints = footer(in: context)
     advice = card.scroll(with: key, offering: hints)
-    return nil
+    return []
   }
 
-  func draw(on canvas: inout Canvas, theme: Theme) {
-    let screen = Rect(canvas.size)
+  func draw(on canvas: inout Canvas, in area: Rect, _ context: some DialogContext, theme: Theme) {
     var pane = CardPane(card.card, offset: card.offset, status: StatusText(advice ?? ""), theme: theme)
     pane.label = label
-    canvas.removeButtons(in: screen)
-    pane.draw(on: &canvas, in: screen)
-    FooterBar(items: footer, theme: theme).draw(on: &canvas, in: screen.split(bottom: 1).1)
+    pane.draw(on: &canvas, in: Rect(canvas.size))
   }
 }
 

@@ -31,8 +31,8 @@ indirect enum CommandOutcome: Sendable {
   /// such as ordering two events, and false if the run itself changed.
   case goalReached(byAnswer: Bool)
 
-  /// The command opens an overlay, to ask for more input or to show a long task's progress.
-  case present(Overlay, message: StatusText? = nil)
+  /// The command opens a dialog, to ask for more input or to show a long task's progress.
+  case present(any Dialog, message: StatusText? = nil)
   /// The command needs something that only `App` can do.
   case request(Request, confirmation: String? = nil)
   /// The command delegates to another command, which runs in its place.
@@ -74,8 +74,8 @@ indirect enum CommandOutcome: Sendable {
 
   var isWin: Bool { if case .goalReached = self { true } else { false } }
 
-  /// The overlay that this outcome opens, if any.
-  var overlay: Overlay? { if case .present(let overlay, _) = self { overlay } else { nil } }
+  /// The dialog that this outcome opens, if any.
+  var dialog: (any Dialog)? { if case .present(let dialog, _) = self { dialog } else { nil } }
 
   /// Returns the full-screen interface's wording, or nil to leave the status line as it is.
   func statusLine(in play: PlayScreen) -> StatusLine? {

@@ -6,7 +6,7 @@ import Stage
 import TUI
 
 /// Asks what to export, in which format, and to which file. It's the same on every screen.
-struct ExportDialog: Sendable {
+struct ExportDialog: Dialog {
   enum Field: String, Sendable {
     case part = "What"
     case from = "From"
@@ -19,21 +19,11 @@ struct ExportDialog: Sendable {
 
   enum Part: Sendable { case attempt, range, moment, sitting }
 
-  /// What the learner has decided to do.
-  enum Decision {
-    case cancel
-    case export(ExportJob)
-  }
-
   /// A moment at which a clip can start or end.
   struct Mark: Sendable {
     let time: Instant
     let text: String
   }
-
-  static let footer: [KeyHint] = [
-    ("enter", "export"), ("up down", "select"), ("left right", "change"), ("esc", "cancel"),
-  ]
 
   private let subject: ExportSubject
   private let camera: Camera
@@ -119,31 +109,40 @@ struct ExportDialog: Sendable {
 
   // MARK: Input
 
-  /// Returns nil while the dialog stays open.
-  mutating func handle(_ key: Key, on size: Size) -> Decision? {
+  var typedText: String? { focus == .file ? fileName.text : nil }
+
+  func footer(in context: some DialogContext) -> [KeyHint] {
+    [("enter", "export"), ("up down", "select"), ("left right", "change"), ("esc", "cancel")]
+  }
+
+  func draw(on canvas: inout Canvas, in area: Rect, _ context: some DialogContext, theme: Theme) {
+    ExportPane(dialog: self, theme: theme).draw(on: &canvas, in: Prompt.area(in: canvas.size))
+  }
+
+  mutating func handle(_ key: Key, in context: some DialogContext) -> [DialogIntent] {
     if let point = key.click {
-      guard let target = ExportPane(dialog: self, theme: Theme()).target(at: point, on: size) else {
-        return nil
+      guard let target = ExportPane(dialog: self, theme: Theme()).target(at: point, on: context.size) else {
+        return []
       }
       focus = target.field
       change(by: target.offset)
-      return nil
+      return []
     }
-    if !key.isMouse { problem = "" }
+    problem = ""
     let step = key == .up || key == .backTab || key == .left ? -1 : 1
     switch key {
-    case .escape: return .cancel
-    case .enter: return job().map(Decision.export)
+    case .escape: return [.close]
+    case .enter: return job().map { [.close, .request(.runExport($0))] } ?? []
     case .up, .down, .tab, .backTab: focus = fields.neighbor(of: focus, by: step)
     case _ where focus == .file: fileName.handle(key)
     case .left, .right:
       let before = (part, format, isUnedited, markIndices)
       change(by: step)
       if before == (part, format, isUnedited, markIndices) { problem = KeyAdvice.atEdge }
-    case .character("q"): return .cancel
-    default: if !key.isMouse { problem = KeyAdvice.text(for: key, offering: Self.footer) }
+    case .character("q"): return [.close]
+    default: problem = KeyAdvice.text(for: key, offering: footer(in: context))
     }
-    return nil
+    return []
   }
 
   private mutating func change(by offset: Int) {

@@ -7,7 +7,7 @@ import TUI
 
 /// Exports something from inside the program. The slow part touches no file of the learner's, so canceling it
 /// leaves nothing behind.
-struct ExportJob: Sendable {
+package struct ExportJob: Equatable, Sendable {
   /// What there is to do on the main thread once the job has run.
   enum Outcome: Sendable {
     case ask(ExportDialog)
@@ -42,6 +42,8 @@ struct ExportJob: Sendable {
     self.init(choices, camera: camera, files: replays.files, load: load)
   }
 
+  package static func == (a: Self, b: Self) -> Bool { a.choices == b.choices }
+
   @Sendable func run(_ progress: JobProgress) -> Outcome {
     do {
       progress.start("Preparing the export")
@@ -72,7 +74,7 @@ extension ExportJob.Outcome {
   /// Opens the dialog, or writes the file and says where it is.
   func apply(to screens: inout ScreenStack) {
     switch self {
-    case .ask(let dialog): screens.open(dialog)
+    case .ask(let dialog): screens.top.dialogs.present(dialog)
     case .fail(let message): screens.top.status = message
     case .write(let contents, let file, let format, let files):
       do {

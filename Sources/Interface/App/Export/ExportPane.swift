@@ -115,9 +115,6 @@ struct ExportPane: Pane {
 
   /// Returns the end of the file's name if all of it doesn't fit, and the cursor's column in that.
   private func visibleName(in box: Rect) -> (text: String, cursor: Int) {
-    let field = dialog.fileName
-    var before = field.text.prefix(field.cursor)
-    while !before.isEmpty, String(before).columns >= box.width - Self.labelWidth - 6 { before.removeFirst() }
-    return (String(field.text[before.startIndex...]), String(before).columns)
+    dialog.fileName.window(width: box.width - Self.labelWidth - 6)
   }
 }

@@ -1,44 +1,68 @@
 import Engine
 import ManyRuns
 import Panels
+import Sessions
 import Stage
 import TUI
 
 /// Shows a hunt as it fills in: a row for each set of faults, and the details of the selected one.
-struct HuntDialog: Sendable {
+struct HuntDialog: Dialog {
+  /// What it was asked about, which still has free play's traffic.
+  let scenario: Scenario
+  private var search: Background<Hunt>
   /// Nil until the learner chooses one, so that the selection follows the search.
   private var chosenRow: Int?
   private var offset: Int = 0
   /// The answer to the last key, if that did nothing.
   private var advice: String = ""
 
-  func footer(for search: HuntSearch) -> [KeyHint] {
-    let found = search.hunt.found
+  init(_ scenario: Scenario) {
+    self.scenario = scenario
+    search = Background(Hunt(scenario)) { hunt, progress in
+      if !hunt.isFinished { hunt.advance { !progress.isCanceled } }
+      return !hunt.isFinished
+    }
+  }
+
+  var hunt: Hunt { search.value }
+  var style: DialogStyle { .page }
+  var isWorking: Bool { search.isRunning }
+  var outlastsClosing: Bool { true }
+
+  mutating func poll(waiting timeout: Duration) { search.poll(waiting: timeout) }
+  mutating func stop() { search.stop { $0.stop() } }
+
+  func plainForm(in play: PlayScreen, _ commands: SuggestedCommands) -> PlainForm {
+    var lines: [String] = hunt.paragraphs
+    if hunt.found != nil { lines.append("Type hunt watch to open that run.") }
+    if hunt.found?.safeguard != nil { lines.append("Type hunt safeguard to hunt again with the safeguard.") }
+    return .text(lines)
+  }
+
+  func footer(in context: some DialogContext) -> [KeyHint] {
+    let found = hunt.found
     let hints: [(hint: KeyHint, isOffered: Bool)] = [
       (("enter", "watch"), found != nil), (("W", "why"), found != nil),
       (("s", "try the safeguard"), found?.safeguard != nil),
-      (("up down", "select"), search.hunt.rows.count > 1), (("a", "settings"), true),
+      (("up down", "select"), hunt.rows.count > 1), (("a", "settings"), true),
       (("esc", "stop"), search.isRunning), (("q", "back"), true),
     ]
     return hints.filter(\.isOffered).map(\.hint)
   }
 
-  mutating func handle(_ key: Key, for search: HuntSearch, on size: Size) -> [OverlayIntent] {
-    if key.isMouseRelease { return [] }
-    let hunt = search.hunt
+  mutating func handle(_ key: Key, in context: some DialogContext) -> [DialogIntent] {
     advice = ""
     switch key {
     case .enter where hunt.found != nil: return [.run(FindBreakCommand.watch)]
     case .character("W") where hunt.found != nil: return [.run(FindBreakCommand.explain)]
     case .character("s") where hunt.found?.safeguard != nil: return [.run(FindBreakCommand.withSafeguard)]
-    case .escape where search.isRunning: return [.run(StopHuntCommand())]
-    case .escape, .character("q"): return [.run(StopHuntCommand()), .close]
-    case .character("a"):
-      return [.run(StopHuntCommand()), .close, .run(ShowViewCommand(view: StagedView(panel: .settings)))]
+    case .escape where search.isRunning: stop()
+    case .escape, .character("q"): return [.close]
+    case .character("a"): return [.close, .run(ShowViewCommand(view: StagedView(panel: .settings)))]
     case .enter: advice = search.isRunning ? "There's no break to watch yet." : "There's no break to watch."
     default:
-      if !move(by: key.resolvingVimKeys, in: hunt, on: size) {
-        advice = KeyAdvice.text(forScrolling: key, offering: footer(for: search))
+      if !move(by: key.resolvingVimKeys, in: hunt, on: context.size) {
+        advice = KeyAdvice.text(forScrolling: key, offering: footer(in: context))
       }
     }
     return []
@@ -79,11 +103,9 @@ struct HuntDialog: Sendable {
     return (title, table, details, status)
   }
 
-  func draw(_ search: HuntSearch, on canvas: inout Canvas, theme: Theme) {
-    let hunt = search.hunt
+  func draw(on canvas: inout Canvas, in area: Rect, _ context: some DialogContext, theme: Theme) {
     let screen = Rect(canvas.size).split(bottom: 1).0
     let regions = Self.regions(in: canvas.size, rowCount: hunt.obstacle == nil ? hunt.rows.count : 0)
-    canvas.fill(screen)
     for (index, line) in wrapped(hunt.title, width: regions.title.width).prefix(2).enumerated() {
       canvas.write(line, at: Point(regions.title.x, index), style: Style(attributes: .bold))
     }

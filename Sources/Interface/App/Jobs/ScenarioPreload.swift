@@ -79,7 +79,7 @@ struct ScenarioPreload: Sendable {
   /// Says how the run turns out. That's about the whole of it, and isn't worth interrupting anything for.
   func conclusion(in play: PlayScreen) -> [PlayEffect] {
     guard let result, play.controller.audience == .everyone, !play.controller.mode.isComparing,
-      !play.visibleStatusLine.isPause || play.overlay != nil
+      !play.visibleStatusLine.isPause || play.dialog != nil
     else { return [] }
     if let verdict = result.verdict {
       let isUntouched = play.session.now == .zero && !play.controller.isPlaying
@@ -87,7 +87,7 @@ struct ScenarioPreload: Sendable {
     }
     guard let failure = result.notes.first(where: \.isUrgent) else { return [] }
     let warning: StatusText = "\(failure.title). \(press: .about) to see them."
-    if case .openingCard = play.overlay { return [.warnOnOpeningCard(warning)] }
+    if play.dialog is OpeningCard { return [.warnOnOpeningCard(warning)] }
     return play.controller.scenarioFile?.opensWithNotes == true ? [.show(.message(warning))] : []
   }
 }

@@ -9,6 +9,8 @@ import TUI
 
 /// The home screen, with a tab each for the lessons, practice, free play and recordings.
 package struct Menu: Screen {
+  package var dialogs: DialogStack = DialogStack()
+
   /// What a row opens.
   package enum Item: Equatable, Sendable {
     case resume(path: String)

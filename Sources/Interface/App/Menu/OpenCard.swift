@@ -20,12 +20,10 @@ struct OpenCard: Sendable {
   /// Scrolls the card. Returns what to say if the key doesn't, and otherwise nil.
   mutating func scroll(with key: Key, offering hints: [KeyHint]) -> String? {
     let pagingKeys: [Key: Key] = [.left: .pageUp, .right: .pageDown]
-    guard let rows = (pagingKeys[key] ?? key.resolvingVimKeys).scrollDistance(pageHeight: 12) else {
-      return key.isMouse ? nil : KeyAdvice.text(for: key, offering: hints)
-    }
-    let previous = offset
-    offset = (offset + rows).clamped(toLast: maxOffset)
-    return offset == previous ? KeyAdvice.atEdge : nil
+    var scroller = Scroller(offset: offset)
+    scroller.handle(pagingKeys[key] ?? key, pageHeight: 12, maxOffset: maxOffset, offering: hints)
+    offset = scroller.offset
+    return scroller.advice.isEmpty ? nil : scroller.advice
   }
 
   /// Scrolls one of the card's lines to near the top of the screen, leaving some of what precedes it in view.

@@ -36,7 +36,7 @@ struct NoteCommand: NamedCommand {
       guard play.hasScreen else {
         return .message("Type note and then what you want to say here, or note \(Self.empty) to delete it.")
       }
-      return .present(.note(NoteEditor(current?.note ?? "", at: time)), message: "")
+      return .present(NoteEditor(current?.note ?? "", at: time), message: "")
     }
     let text = NoteEditor.storable(words)
     guard !text.isEmpty || words.allSatisfy(\.isWhitespace) else {

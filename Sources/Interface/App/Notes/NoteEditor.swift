@@ -5,10 +5,8 @@ import Stage
 import TUI
 
 /// The box in which a note is typed. It leaves the picture that the note is about in view.
-struct NoteEditor: Sendable {
-  static let footer: [KeyHint] = [("enter", "save (empty deletes)"), ("esc", "cancel")]
-
-  private(set) var field: TextField
+struct NoteEditor: Dialog {
+  private var field: TextField
   private let time: Instant
   /// Why the last key did nothing.
   private var problem: String = ""
@@ -29,11 +27,20 @@ struct NoteEditor: Sendable {
 
   private var length: Int { Self.storable(field.text).count }
 
-  mutating func handle(_ key: Key) -> [OverlayIntent] {
+  var style: DialogStyle { .floating }
+  var statusText: StatusText? { nil }
+  var typedText: String? { field.text }
+
+  func footer(in context: some DialogContext) -> [KeyHint] {
+    [("enter", "save (empty deletes)"), ("esc", "cancel")]
+  }
+
+  mutating func handle(_ key: Key, in context: some DialogContext) -> [DialogIntent] {
     let before = field
     problem = ""
     switch key {
     case .escape: return [.close]
+    case .mouse: break
     case .enter where length > RunNote.maxLength: problem = "That's too long. Shorten it to save it."
     case .enter: return [.close, .run(NoteCommand(words: field.text))]
     case .paste(let text): field.handle(.paste(Self.storable(text)))
@@ -44,8 +51,9 @@ struct NoteEditor: Sendable {
     return []
   }
 
-  /// Draws the box at the bottom of an area.
-  func draw(on canvas: inout Canvas, in area: Rect, theme: Theme) {
+  /// Draws the box just above the footer.
+  func draw(on canvas: inout Canvas, in _: Rect, _ context: some DialogContext, theme: Theme) {
+    let area = Prompt.area(in: canvas.size)
     let (rows, cursor) = rows(width: max(2, area.width - 4))
     let box = area.split(bottom: max(2, rows.count) + 2).1
     canvas.fill(box)

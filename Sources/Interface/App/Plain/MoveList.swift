@@ -6,6 +6,8 @@ import Stage
 
 /// The legal moves as lines to type, which take the place of the action bar in plain mode.
 struct MoveList {
+  static let advice: StatusText = "Type the whole command. To list them, type moves."
+
   let play: PlayScreen
   /// How many moves of one kind to spell out.
   var limit = 6

@@ -5,11 +5,8 @@ import Panels
 import Sessions
 import TUI
 
-/// Carries out a line in plain mode, and gives the text for any report or overlay that it opens.
+/// Carries out a line in plain mode, and gives the text for any report or dialog that it opens.
 struct PlainInput {
-  /// A menu with more moves than this isn't read out.
-  private static let maxMenuLength = 16
-
   let commands: SuggestedCommands
   /// The lesson's page, as it was last read out.
   let page: PageNarration?
@@ -47,23 +44,23 @@ struct PlainInput {
 
   mutating func run(_ line: String, in play: inout PlayScreen) -> [Request] {
     if line.hasPrefix("# ") { return [] }
-    if case .picker(let picker) = play.overlay {
-      play.closeOverlay()
-      if let number = Int(line), number > 0, number <= picker.rows.count {
-        return play.perform(picker.rows[number - 1].command)
+    if let picker = play.dialog as? Picker {
+      play.closeDialogs()
+      if let number = Int(line), number > 0, let command = picker.rows[ifPresent: number - 1]?.command {
+        return play.perform(command)
       }
       if ["", "enter", "esc"].contains(line) { return [] }
     }
     // The case of a key matters.
     let line = PlainCommand.expandingShorthand(
       Key(line) == nil ? CommandParser.withPlainName(line) : line, in: &play)
-    if line.isEmpty { return press(.enter, in: &play) }
+    if line.isEmpty { return play.update(.enter) }
     let words = line.split(separator: " ", maxSplits: 1).map(String.init)
     if let command = PlainCommand(key: line) ?? PlainCommand(rawValue: words[0]) {
       run(command, argument: words[ifPresent: 1], in: &play)
       return []
     }
-    if let key = Key(line) { return press(key, in: &play) }
+    if let key = Key(line) { return play.update(key) }
     if let message = PlainCommand.unknownCommandMessage(for: line) {
       play.show(.invalid(StatusText(message)))
       return []
@@ -72,7 +69,6 @@ struct PlainInput {
     let waits = !line.hasSuffix(" &")
     let requests = play.run(line: waits ? line : String(line.dropLast(2)), isTyped: waits)
     if !waits { play.pause() }
-    if case .picker(let picker) = play.overlay { list(picker) }
     if words[0] == FollowCommand.name, play.lastOutcome?.isFailure != true {
       output += play.workspace.describe([.spaceTime], in: play.context)
       // Only the choice stays, for `follow next`.
@@ -128,74 +124,32 @@ struct PlainInput {
     }
   }
 
-  /// Presses a key. If the key opens an overlay, this explains how to give the same input as a line of text.
-  private mutating func press(_ key: Key, in play: inout PlayScreen) -> [Request] {
-    let requests = play.update(key)
-    switch play.overlay {
-    case .picker(let picker): list(picker)
-    case .moveMenu(let menu) where play.isFreePlay && menu.moves.count <= Self.maxMenuLength:
-      let rows = menu.moves.map {
-        Picker.Row(
-          title: $0.label, detail: play.commandText.print($0.command),
-          command: SubmitCommand($0.command, startsClock: true))
+  /// Replaces a dialog with text. Only a picker stays open, so that the next line can choose a row by number.
+  mutating func replaceDialogWithText(in play: inout PlayScreen) {
+    if play.hasLongTask { return finishLongTask(in: &play) }
+    while play.dialogs.isWorking { play.dialogs.poll(waiting: .seconds(1)) }
+    guard let form = play.dialog?.plainForm(in: play, commands) else { return }
+    play.closeDialogs()
+    switch form {
+    case .text(let lines): output += lines
+    case .status(let text): play.show(.message(text))
+    case .choice(var picker):
+      if !picker.isListed {
+        output.append("\(picker.title). Type a number to choose, or press Enter to cancel.")
+        output += numberedList(picker.rows.map { $0.detail.isEmpty ? $0.title : "\($0.title), \($0.detail)" })
       }
-      let picker = Picker(title: menu.title, rows: rows)
-      play.show(.present(.picker(picker)))
-      list(picker)
-    case .moveMenu, .partitionEditor:
-      play.closeOverlay()
-      play.show(.message("Type the whole command. To list them, type moves."))
-    case .prompt, .note, .notices, .openingCard, .hunt, .sweep, .ownValue, .task, nil: break
+      picker.isListed = true
+      play.dialogs.present(picker)
     }
-    return requests
   }
 
-  private mutating func list(_ picker: Picker) {
-    output.append("\(picker.title). Type a number to choose, or press Enter to cancel.")
-    output += numberedList(picker.rows.map { $0.detail.isEmpty ? $0.title : "\($0.title), \($0.detail)" })
-  }
-
-  /// Replaces an overlay with text. Only a picker stays open, so that the next line can choose a row by
-  /// number.
-  mutating func replaceOverlayWithText(in play: inout PlayScreen) {
-    switch play.overlay {
-    case .prompt(let prompt) where !prompt.definedTerms.isEmpty:
-      play.closeOverlay()
-      for entry in prompt.definedTerms {
-        let command = play.terms.otherLesson(teaching: entry).map { " (\(commands.lesson($0.id)))" } ?? ""
-        output.append("- \(entry.term): \(entry.definition) \(play.terms.source(of: entry))\(command)")
-      }
-    case .prompt(let prompt):
-      play.closeOverlay()
-      play.show(.message("Type the whole command, starting with: \(prompt.text)"))
-    case .notices(let dialog):
-      play.closeOverlay()
-      for notice in dialog.notices {
-        output.append(notice.title + (dialog.showsTimes ? ", at \(timestampText(notice.time))s:" : ":"))
-        output += notice.text.split(separator: "\n").map(String.init)
-      }
-    case .hunt:
-      play.closeOverlay()
-      while play.huntSearch?.isRunning == true { play.pollHunt(waiting: .seconds(1)) }
-      guard let hunt = play.huntSearch?.hunt else { return }
-      output += hunt.paragraphs
-      if hunt.found != nil { output.append("Type hunt watch to open that run.") }
-      if hunt.found?.safeguard != nil {
-        output.append("Type hunt safeguard to hunt again with the safeguard.")
-      }
-    case .sweep:
-      play.closeOverlay()
-      while play.sweepSearch?.isRunning == true { play.pollSweep(waiting: .seconds(1)) }
-      output += play.sweepSearch?.paragraphs ?? []
-    case .task where play.isFreePlay:
-      let eventLimit = play.world.eventCount + play.controller.maxEventsPerLine
-      while play.hasLongTask, play.world.eventCount < eventLimit { play.advanceLongTask() }
-      guard play.hasLongTask else { return }
-      play.closeOverlay()
-      play.status =
-        "Stopped early, at \(stopwatchText(play.visibleWorld.now)): that's a lot to simulate at once."
-    case .task: play.finishLongTask()
-    default: break
-    }
+  private func finishLongTask(in play: inout PlayScreen) {
+    guard play.isFreePlay else { return play.finishLongTask() }
+    let eventLimit = play.world.eventCount + play.controller.maxEventsPerLine
+    while play.hasLongTask, play.world.eventCount < eventLimit { play.advanceLongTask() }
+    guard play.hasLongTask else { return }
+    play.closeDialogs()
+    play.status =
+      "Stopped early, at \(stopwatchText(play.visibleWorld.now)): that's a lot to simulate at once."
   }
 }

@@ -67,7 +67,7 @@ struct Transcript: Sendable {
     let didSubmit = play.session.branches.commands.count > commandCount
     narrateDemonstration(in: &play)
     if !asksToPlay, !didSubmit { Self.cancelAutoplay(in: &play) }
-    interpret { $0.replaceOverlayWithText(in: &play) }
+    interpret { $0.replaceDialogWithText(in: &play) }
     if play.showsRestOfRecap {
       output += page?.restOfRecap ?? []
       play.toggleRestOfRecap()
@@ -151,12 +151,12 @@ struct Transcript: Sendable {
       output.append("Type q to go back to your own run.")
     }
     // The introduction includes the notes that the screen opens with.
-    if play.controller.scenarioFile != nil { play.closeOverlay() }
+    if play.controller.scenarioFile != nil { play.closeDialogs() }
     if let end = play.controller.script?.end {
       output.append(
         "Type mark next to jump to each event on the timeline, or seek end for \(stopwatchText(end)).")
     }
-    interpret { $0.replaceOverlayWithText(in: &play) }
+    interpret { $0.replaceDialogWithText(in: &play) }
     describeChanges(in: play, mentionsTraffic: false)
     if let caption = play.shownCaption { output.append(caption.message) }
   }
@@ -179,7 +179,7 @@ struct Transcript: Sendable {
       play.clearOutcome()
       play.perform(AdvanceFreePlayCommand())
     }
-    interpret { $0.replaceOverlayWithText(in: &play) }
+    interpret { $0.replaceDialogWithText(in: &play) }
     let news = feed.news(in: &play, detail: StoryFeed.Detail(for: play))
     output += news
     if case .describeCurrentEvent = play.lastOutcome, !news.isEmpty { play.show(.seekFinished) }

@@ -62,7 +62,7 @@ extension RunController {
 extension PlayScreen {
   /// The caption that the status line shows, and that the stage points out.
   var shownCaption: Pause? {
-    guard case .alert = lastOutcome, overlay == nil, !controller.isPlaying, visibleStatusLine.isPause else {
+    guard case .alert = lastOutcome, dialog == nil, !controller.isPlaying, visibleStatusLine.isPause else {
       return nil
     }
     guard let cue = controller.cue else { return nil }

@@ -65,7 +65,7 @@ struct ClockAccess {
 
   /// Whether the learner has asked for the strip, but nothing under the picture can spare a row.
   var isWaitingForRoom: Bool {
-    guard (play.workspace.clocks.own ?? .off) != .off, isAllowed, play.overlay == nil else {
+    guard (play.workspace.clocks.own ?? .off) != .off, isAllowed, play.dialog == nil else {
       return false
     }
     let layout = play.layout

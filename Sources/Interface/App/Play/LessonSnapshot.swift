@@ -48,7 +48,7 @@ struct LessonSnapshot {
       now: play.session.now, commandCount: play.session.branches.commands.count,
       isPlaying: play.controller.isPlaying, selection: play.selectionState.isDefault ? nil : play.selection,
       stage: play.workspace.stage, audience: play.controller.audience,
-      isEditingPartition: play.overlay?.partitionEditor != nil, isComparing: play.controller.mode.isComparing)
+      isEditingPartition: play.partitionEditor != nil, isComparing: play.controller.mode.isComparing)
     focus = play.workspace.focus
     verdictCount = lesson.scoredPredictions.count
     hintLevel = lesson.hintLevel

@@ -282,21 +282,11 @@ extension PlayScreen {
 
   func numbersNodes(withFocusOn focus: PanelID) -> Bool {
     if lesson?.isFinished == true, !course.deeperLessons.isEmpty { return false }
-    return overlay?.partitionEditor != nil || lesson?.isQuestionOpen != true && focus != .deliveries
+    return partitionEditor != nil || lesson?.isQuestionOpen != true && focus != .deliveries
   }
 
   /// The moves that the action bar lists, including those in its menus and those that don't fit.
   var offeredMoves: [Move] { RunKeys(self).groups.flatMap(\.bindings).flatMap { $0.action?.moves ?? [] } }
-
-  /// Returns the choices of an overlay that has taken over the action bar, if there is one.
-  func menuBar(theme: Theme) -> ActionBar? {
-    switch overlay {
-    case .moveMenu(let menu): menu.pages(in: self).bar(cursor: menu.cursor, theme: theme)
-    case .partitionEditor(let editor):
-      editor.checklist(in: self).pages.bar(cursor: editor.cursor, theme: theme)
-    default: nil
-    }
-  }
 
   /// Returns what can be done to something. In a node's view that's nothing, since a move such as Restart
   /// would give away what the node can't know.

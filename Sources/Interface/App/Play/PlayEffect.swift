@@ -6,7 +6,7 @@ import Stories
 /// What one of the play screen's parts wants to happen. A part changes only its own state, and returns these
 /// for `PlayScreen` to carry out, in order.
 enum PlayEffect {
-  /// Says something in the status line, or opens an overlay.
+  /// Says something in the status line, or opens a dialog.
   case show(CommandOutcome)
   /// Adds a warning to the card that a scenario opens with.
   case warnOnOpeningCard(StatusText)

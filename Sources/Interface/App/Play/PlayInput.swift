@@ -5,7 +5,7 @@ import Sessions
 import Stage
 import TUI
 
-/// Works out who a key, a click or a typed line is for: an overlay, a panel or a command.
+/// Works out who a key, a click or a typed line is for: a dialog, a panel or a command.
 extension PlayScreen {
   // MARK: Keys and text
 
@@ -27,7 +27,7 @@ extension PlayScreen {
     if let request = Request(terminalKey: key) { return [request] }
     noteActivity()
     countKey()
-    if presentation != nil, overlay == nil {
+    if presentation != nil, dialog == nil {
       if key == .pageDown || key == .pageUp { return perform(PresentCommand(isForward: key == .pageDown)) }
       if Presentation.ignores(key) { return [] }
       if Presentation.isOnlyClosed(by: key) {
@@ -37,7 +37,7 @@ extension PlayScreen {
       }
     }
     stopPresenting()
-    if overlay != nil { return passToOverlay(key) }
+    if dialog != nil { return passToDialog(key) }
     if key.digit == nil { endKeySequence() }
     if let time = controller.playback.timeSinceMove, controller.isPlaying, demonstration == nil {
       // Someone who follows a request with Space means to run the clock, and hasn't seen it start yet.
@@ -137,7 +137,7 @@ extension PlayScreen {
         return []
       }
     }
-    if overlay?.isDialog == true { return passToOverlay(mouse) }
+    if isCoveredByDialog { return passToDialog(.mouse(mouse)) }
     guard let (panel, _) = layout.visiblePanels.first(where: { $0.1.contains(mouse.point) }) else {
       return []
     }
@@ -145,8 +145,8 @@ extension PlayScreen {
     // A comparison covers the panels.
     case .press where !controller.mode.isComparing:
       return click(Click(at: mouse.point, target: target, loss: loss), on: panel)
-    case .wheelUp where overlay == nil: scroll(.up, over: panel)
-    case .wheelDown where overlay == nil: scroll(.down, over: panel)
+    case .wheelUp where dialog == nil: scroll(.up, over: panel)
+    case .wheelDown where dialog == nil: scroll(.down, over: panel)
     default: break
     }
     return []
@@ -154,14 +154,14 @@ extension PlayScreen {
 
   private mutating func click(_ click: Click, on panel: PanelID) -> [Request] {
     guard let rect = layout[panel], panel != .actions, panel != .footer else { return [] }
-    if overlay?.partitionEditor == nil || panel != .diagram { closeOverlay() }
+    if partitionEditor == nil || panel != .diagram { closeDialogs() }
     if panel == .tabs {
       return layout.tabs.panel(atColumn: click.point.x, in: rect).map { perform(OpenTabCommand(panel: $0)) }
         ?? []
     }
     if let tab = panel.fullView { return perform(OpenTabCommand(panel: tab)) }
     if panel == .lesson, let prompt = TermsInView(play: self).definition(at: click.point) {
-      show(.present(.prompt(prompt)))
+      show(.present(prompt))
       return []
     }
     guard let info = panel.info else { return [] }

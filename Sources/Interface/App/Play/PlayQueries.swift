@@ -33,10 +33,14 @@ extension PlayScreen {
 
   /// Whether simulated time is advancing, so that frames have to be drawn even without input.
   package var isAnimating: Bool {
-    overlay == nil && (demonstration.map { !$0.isPaused } ?? controller.isPlaying)
+    dialog == nil && (demonstration.map { !$0.isPaused } ?? controller.isPlaying)
   }
   /// Whether a long task is in progress.
-  var hasLongTask: Bool { if case .task = overlay { true } else { false } }
+  var hasLongTask: Bool { dialog is LongSeek }
+  var dialog: (any Dialog)? { dialogs.top }
+  /// Whether a dialog is drawn over the panels, and not just in the action bar.
+  var isCoveredByDialog: Bool { dialog.map { $0.style != .bar } ?? false }
+  var partitionEditor: PartitionEditor? { dialog as? PartitionEditor }
   /// Whether a panel is still catching up with a long run.
   var isLoadingPanels: Bool {
     !controller.mode.isComparing
@@ -47,7 +51,7 @@ extension PlayScreen {
     workspace.focus == .story && storyController.state.explanation != nil && !controller.mode.isComparing
   }
   /// Whether the page would offer a hint if the learner stayed idle.
-  var mayOfferHint: Bool { overlay == nil && !controller.isPlaying && lesson?.hasUnopenedHints == true }
+  var mayOfferHint: Bool { dialog == nil && !controller.isPlaying && lesson?.hasUnopenedHints == true }
   /// Whether Enter advances the lesson, because the focused panel has no use for it.
   var advancesLessonOnEnter: Bool {
     lesson != nil && !workspace.status(of: workspace.focus, in: context).handlesEnter
@@ -58,12 +62,12 @@ extension PlayScreen {
   var context: ViewContext {
     var context = ViewContext(
       run: controller.visibleRun, lesson: lesson, workspace: workspace, size: size, progress: progress)
-    context.selection = overlay?.partitionEditor?.current.map(Selection.node) ?? selection
+    context.selection = partitionEditor?.current.map(Selection.node) ?? selection
     context.isSelectionDefault = selectionState.isDefault
     if numbersNodes { context.nodeNumbers = nodeNumbers }
     context.hasActionBar = takesMoves
     context.hasScreen = hasScreen
-    context.isMenuOpen = overlay?.isDialog == false
+    context.isMenuOpen = dialog?.style == .bar
     context.isPlaying = controller.isPlaying
     context.isBeforeRun = controller.isBeforeScriptedRun
     context.picture = controller.picture
@@ -75,8 +79,8 @@ extension PlayScreen {
     context.searchText = search.text
     context.storyTab = storyController.state
     context.mayFollowRequests = FollowCommand.refusal(in: self) == nil
-    context.status = overlay?.isDialog == true ? nil : visibleStatusLine.prefixed(with: statusWarning)
-    context.partitionSides = overlay?.partitionEditor?.sides
+    context.status = isCoveredByDialog ? nil : visibleStatusLine.prefixed(with: statusWarning)
+    context.partitionSides = partitionEditor?.sides
     context.solutionCaption = demonstration?.caption
     context.advice = coach.advice(in: self)
     context.caption = shownCaption
@@ -133,10 +137,10 @@ extension PlayScreen: BackgroundScreen {
   var isAlwaysWorking: Bool { isAnimating && lesson == nil }
   package var hasPendingWork: Bool {
     hasLongTask || isLoadingPanels || activePreload != nil || linearizability.isDue(in: self)
-      || coach.isDue(in: self) || huntSearch?.isRunning == true || sweepSearch?.isRunning == true
+      || coach.isDue(in: self)
   }
-  package var isEditingText: Bool { overlay?.typedText != nil }
-  package var hasTypedText: Bool { overlay?.typedText?.isEmpty == false }
+  package var isEditingText: Bool { dialog?.typedText != nil }
+  package var hasTypedText: Bool { dialog?.typedText?.isEmpty == false }
   package var menuItem: Menu.Item? { lesson.map { Menu.Item($0.lesson) } }
 
   package func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {

@@ -23,11 +23,9 @@ package struct PlayScreen: Sendable {
   @Boxed private(set) var controller: RunController
   private(set) var workspace = Workspace()
   private(set) var selectionState: SelectionState
-  private(set) var overlay: Overlay?
   /// Nil unless the run is being presented.
   @Boxed private(set) var presentation: Presentation? = nil
   private(set) var search = PanelSearch()
-  private(set) var promptHistory = PromptHistory()
   /// Whether a page's scene plays by itself. It's false until the user's settings are known to allow motion.
   private(set) var playsScenes = false
   /// Whether the lesson's last page shows the rest of the recap, in place of its summary.
@@ -42,8 +40,6 @@ package struct PlayScreen: Sendable {
   private(set) var linearizability = LinearizabilityCheck()
   @Boxed private(set) var scenarioPreload: ScenarioPreload? = nil
   @Boxed private(set) var demonstration: Demonstration? = nil
-  @Boxed private(set) var huntSearch: HuntSearch? = nil
-  @Boxed private(set) var sweepSearch: SweepSearch? = nil
 
   // The status line
   /// The outcome that it describes.
@@ -68,6 +64,7 @@ package struct PlayScreen: Sendable {
   /// If this run was resumed in a changed lesson or system, a message that says what has changed since then.
   var resumeNotice: StatusText?
   var isAutosaveFailing = false
+  package var dialogs: DialogStack = DialogStack()
 
   // What the last refresh saw
   /// The index of the lesson step that `stagePanels(of:)` last handled.
@@ -174,8 +171,6 @@ extension PlayScreen {
       return
     }
     let wait = Duration.milliseconds(25)
-    if huntSearch?.isRunning == true { return pollHunt(waiting: wait) }
-    if sweepSearch?.isRunning == true { return pollSweep(waiting: wait) }
     pollCoach(waiting: wait)
     if storyController.isWorking {
       storyController.collectExplanation(within: wait)
@@ -201,7 +196,7 @@ extension PlayScreen {
 
   private mutating func refreshSelectionAndPanels() {
     if let node = controller.audience.node, node.index >= roster.count { controller.audience = .everyone }
-    if overlay == nil, abilities.changesRun { show(controller.reportNewProblems()) }
+    if dialog == nil, abilities.changesRun { show(controller.reportNewProblems()) }
     // A command or a seek can lose the goal, too.
     let isGoalOutOfReach = controller.isGoalOutOfReach
     if isGoalOutOfReach, !wasGoalOutOfReach { pause() }
@@ -249,10 +244,10 @@ extension PlayScreen {
   }
 }
 
-// MARK: - Doing what the controller, the panels, the overlays and the parts ask
+// MARK: - Doing what the controller, the panels, the dialogs and the parts ask
 
 extension PlayScreen {
-  /// Shows an outcome's message and opens its overlay. Every status message goes through this method.
+  /// Shows an outcome's message and opens its dialog. Every status message goes through this method.
   mutating func show(_ outcome: CommandOutcome?) {
     guard let outcome else { return }
     if case .alert = outcome { openViewOfCaption() }
@@ -261,7 +256,7 @@ extension PlayScreen {
       statusTime = session.now
       lastOutcome = outcome
     }
-    if let newOverlay = outcome.overlay { overlay = newOverlay }
+    if let dialog = outcome.dialog { dialogs.present(dialog) }
     // Enter should continue the lesson now, not pick another event, deliver a message or change a setting.
     if case .goalReached(let byAnswer) = outcome,
       byAnswer || [.spaceTime, .deliveries, .settings].contains(workspace.focus)
@@ -298,10 +293,7 @@ extension PlayScreen {
     for effect in effects {
       switch effect {
       case .show(let outcome): show(outcome)
-      case .warnOnOpeningCard(let warning):
-        guard case .openingCard(var card) = overlay else { break }
-        card.warning = warning.onScreen
-        overlay = .openingCard(card)
+      case .warnOnOpeningCard(let warning): dialogs.update(OpeningCard.self) { $0.warning = warning.onScreen }
       case .intent(let intent): apply(intent)
       case .send(let event, let panel): send(event, to: panel)
       case .perform(let command): perform(command)
@@ -358,7 +350,7 @@ extension PlayScreen {
     case .open(let panel): perform(OpenTabCommand(panel: panel))
     case .closeView where RunLayer(topOf: self) == .view: show(close(.view))
     case .closeView: putOnStage(.cluster)
-    case .prompt(let text): overlay = .prompt(Prompt(text, in: self))
+    case .prompt(let text): show(.present(Prompt(text, in: self)))
     case .run(let command): perform(ForwardToPanelCommand(payload: command))
     case .select(let target): perform(SelectTargetCommand(target: target))
     case .highlight(let target): selection = target
@@ -380,66 +372,56 @@ extension PlayScreen {
     case .sweep(let name): perform(DrawCurveCommand.start(name: name, values: ""))
     case .submit(let command): perform(SubmitCommand(command, startsClock: true))
     case .deliver(let messages): perform(DeliverCommand(messages: messages))
-    case .switchSide(let node): _ = apply(overlay?.partitionEditor?.switchSide(of: node) ?? [])
+    case .switchSide(let node):
+      _ = apply(dialogs.update(PartitionEditor.self) { $0.switchSide(of: node) } ?? [])
     case .record(let claim): controller.record(claim)
     case .showText: showText()
     case .pick(let option): controller.mode.lesson?.selectOption(option)
     }
   }
 
-  /// Does what an overlay asks.
-  mutating func apply(_ intents: [OverlayIntent]) -> [Request] {
+  /// Does what a dialog asks.
+  private mutating func apply(_ intents: [DialogIntent]) -> [Request] {
     var requests: [Request] = []
     for intent in intents {
       switch intent {
-      case .close: closeOverlay()
       case .show(let outcome): show(outcome)
       case .run(let command): requests += perform(command)
-      case .press(let binding): requests += binding.key.map { update($0) } ?? []
-      case .addToHistory(let line): promptHistory.add(line)
-      case .discardPastedLines: promptHistory.discardPastedLines()
+      case .press(let binding, _): requests += binding.key.map { update($0) } ?? []
+      case .request(let request): requests.append(request)
+      case .close where hasLongTask: closeDialogs()
+      default: dialogs.carryOut(intent)
       }
     }
     return requests
   }
 
-  mutating func closeOverlay() {
+  mutating func closeDialogs() {
     let hadLongTask = hasLongTask
-    overlay = nil
+    dialogs.closeAll()
     if hadLongTask { refresh() }
   }
 
-  mutating func passToOverlay(_ key: Key) -> [Request] {
-    guard var overlay else { return [] }
-    let intents = overlay.handle(key, in: self)
-    self.overlay = overlay
-    return apply(intents)
-  }
-
-  mutating func passToOverlay(_ mouse: Mouse) -> [Request] {
-    guard var overlay else { return [] }
-    let intents = overlay.handle(mouse, in: self)
-    self.overlay = overlay
-    return apply(intents)
+  mutating func passToDialog(_ key: Key) -> [Request] {
+    let context = self
+    return apply(dialogs.handle(key, in: context))
   }
 
   /// Puts the first line of pasted text in the prompt, and queues the others to follow one by one.
   mutating func paste(_ text: String) {
     let play = self
-    switch overlay {
-    case nil: show(promptHistory.paste(text, into: Prompt(in: play), in: play))
-    case .prompt(let prompt): show(promptHistory.paste(text, into: prompt, in: play))
-    case .ownValue(var entry):
-      entry.field.handle(.paste(text))
-      overlay = .ownValue(entry)
-    case .note, .sweep: _ = passToOverlay(.paste(text))
-    default: status = "Close this first, then paste at the prompt."
+    if let prompt = dialog == nil ? Prompt(in: play) : dialog as? Prompt {
+      show(dialogs.history.paste(text, into: prompt, in: play))
+    } else {
+      _ = passToDialog(.paste(text))
     }
   }
 
-  /// Opens the prompt with the next pasted line, unless an overlay is open.
+  /// Opens the prompt with the next pasted line, unless a dialog is open.
   mutating func openNextPastedLine() {
-    if overlay == nil, let prompt = promptHistory.takeNextPasted(in: self) { overlay = .prompt(prompt) }
+    guard dialog == nil, !promptHistory.pastedLines.isEmpty else { return }
+    let play = self
+    if let prompt = dialogs.history.takeNextPasted(in: play) { dialogs.present(prompt) }
   }
 }
 
@@ -540,31 +522,6 @@ extension PlayScreen {
 
   mutating func highlightOtherRun() -> CommandOutcome? { controller.mode.comparison?.highlightOtherRun() }
   mutating func endComparison() -> CommandOutcome? { controller.endComparison() }
-}
-
-// MARK: - Actions: hunting and sweeping
-
-extension PlayScreen {
-  mutating func startHunt(in scenario: Scenario) -> CommandOutcome {
-    stopHunt()
-    pause()
-    huntSearch = HuntSearch(scenario)
-    return .present(.hunt(HuntDialog()), message: "")
-  }
-
-  mutating func pollHunt(waiting timeout: Duration) { huntSearch?.poll(waiting: timeout) }
-  mutating func stopHunt() { huntSearch?.stop() }
-
-  mutating func startSweep(_ sweep: Sweep, measure: Int?, selecting point: Int = 0) -> CommandOutcome {
-    stopSweep()
-    pause()
-    sweepSearch = SweepSearch(sweep, measure: measure)
-    return .present(.sweep(SweepDialog(selecting: point)), message: "")
-  }
-
-  mutating func pollSweep(waiting timeout: Duration) { sweepSearch?.poll(waiting: timeout) }
-  mutating func stopSweep() { sweepSearch?.stop() }
-  mutating func showMeasure(_ measure: Int) { sweepSearch?.chosenMeasure = measure }
 
   mutating func changeNetwork(by change: LinkChange) -> CommandOutcome? {
     let commands = roster.commands(making: change)
@@ -606,6 +563,10 @@ extension PlayScreen {
 
   /// Pauses, and passes `reason` through so that callers can return it.
   mutating func pause(with reason: CommandOutcome?) -> CommandOutcome? { controller.pause(with: reason) }
+
+  mutating func pause(toPresent dialog: any Dialog) -> CommandOutcome? {
+    pause(with: .present(dialog, message: ""))
+  }
 
   /// Pauses, and keeps requests from starting the clock until the learner does.
   mutating func startStepping() { controller.playback.startStepping() }
@@ -653,14 +614,13 @@ extension PlayScreen {
 
   /// Does one slice of the long task.
   mutating func advanceLongTask() {
-    guard case .task(var task, let elapsed) = overlay else { return }
-    switch task.advance(in: &self) {
-    case .unfinished: overlay = .task(task, elapsed: elapsed)
-    case .finished(let outcome):
-      overlay = nil
-      show(outcome)
-      refresh()
-    }
+    guard let seek = dialog as? LongSeek,
+      let outcome = controller.simulate(
+        to: seek.end, maxEvents: min(LongSeek.eventsPerSlice, controller.eventBudget))
+    else { return }
+    dialogs.closeAll()
+    show(seek.caption.map { .message(StatusText($0)) } ?? outcome)
+    refresh()
   }
 
   /// Runs the long task to its end, with no chance to stop it.
@@ -723,7 +683,7 @@ extension PlayScreen {
     presentation = next
     controller.playback.setPlaying(next.target != nil)
     let outcome = time.flatMap { controller.seek(toTime: $0) }
-    return outcome?.overlay != nil
+    return outcome?.dialog != nil
       ? outcome : next.target == nil ? controller.captionOutcome ?? .message("") : .message("")
   }
 
@@ -766,7 +726,7 @@ extension PlayScreen {
     selectionState.replaceIfMissing(in: world)
     workspace.pageDidChange(in: context)
     workspace.detail = nil
-    if overlay?.isDialog == false { overlay = nil }
+    if dialog?.style == .bar { dialogs.closeAll() }
     controller.playback.forgetRequest()
     demonstration = nil
     workspace.isReading = !lesson.isBareRun
@@ -1146,7 +1106,7 @@ extension PlayScreen {
     if ![.diagram, .lesson].contains(view.focus) { focus(on: view.focus) }
     setSpeed(view.speed)
     playsScenes = view.playsScenes
-    promptHistory = view.promptHistory
+    dialogs.history = view.promptHistory
     size = view.size
     updateSelection(isNewPage: true)
     if !view.selection.isDefault || lesson == nil { selection = view.selection.selection }
@@ -1185,7 +1145,7 @@ extension PlayScreen {
     statusText = scenario.instructions
     goToOpening(of: scenario, waitsForEnd: waitsForEnd)
     if scenario.hasNotes, scenario.opensWithNotes || controller.hasEarlierCaptions {
-      overlay = .openingCard(OpeningCard(of: scenario, in: controller))
+      dialogs.present(OpeningCard(of: scenario, in: controller))
     }
     collectScenario()
     show(controller.captionOutcome)
@@ -1244,8 +1204,8 @@ extension PlayScreen {
     pause()
     // Only the job's copy of the screen has closed the palette.
     guard isEditingText else { return }
-    overlay = nil
-    promptHistory.discardPastedLines()
+    dialogs.closeAll()
+    dialogs.history.discardPastedLines()
   }
 
   package mutating func locate(_ point: Point, in picture: DiagramCache) {
@@ -1257,7 +1217,7 @@ extension PlayScreen {
 
   /// Adds wall-clock time to the long task's running time.
   package mutating func record(workTime: Duration) {
-    if case .task(let task, let elapsed) = overlay { overlay = .task(task, elapsed: elapsed + workTime) }
+    dialogs.update(LongSeek.self) { $0.elapsed += workTime }
   }
 
   mutating func startSitting(resuming earlier: Attempts? = nil) { controller.startSitting(resuming: earlier) }
@@ -1285,14 +1245,14 @@ extension PlayScreen {
   mutating func becomeReplay(of recorded: Session) {
     cut(to: recorded)
     controller.isReplay = true
-    overlay = nil
+    dialogs = DialogStack()
     clearOutcome()
     workspace.openPanels = (workspace.stage, detail: nil, focus: .diagram)
   }
 
   /// Puts away whatever a film mustn't show, and stops the lesson from reacting as the playhead moves.
   mutating func prepareForFilming() {
-    overlay = nil
+    dialogs = DialogStack()
     controller.mode.comparison = nil
     controller.session.removeObserver()
     // A callout needs its sentence, which only a pause shows.

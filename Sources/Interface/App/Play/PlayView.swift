@@ -5,7 +5,7 @@ import Sessions
 import Stage
 import TUI
 
-/// Draws a run: its panels or a comparison, its bars, and any overlay.
+/// Draws a run: its panels or a comparison, its bars, and any dialog.
 struct PlayView {
   private let play: PlayScreen
   private let context: ViewContext
@@ -21,7 +21,7 @@ struct PlayView {
 
   /// - Parameter keys: What the bars show, if that's already known.
   func draw(on canvas: inout Canvas, keys: Keymap<Void>? = nil) {
-    if play.presentation != nil, play.overlay == nil {
+    if play.presentation != nil, play.dialog == nil {
       return SlideView(play, theme: theme).draw(on: &canvas)
     }
     let layout = play.workspace.layout(for: canvas.size, in: context)
@@ -43,25 +43,26 @@ struct PlayView {
         on: &canvas, in: rect, theme: theme, offersKeys: !play.abilities.ownsBars && play.lesson == nil)
     }
     if let rect = layout.headlines, comparison == nil { draw(.diagram, on: &canvas, in: rect) }
-    // An overlay takes every key, so the ones behind it would no longer do what they say.
-    if play.overlay != nil { canvas.removeButtons(in: Rect(canvas.size)) }
+    // A dialog takes every key, so the ones behind it would no longer do what they say.
+    if play.dialog != nil { canvas.removeButtons(in: Rect(canvas.size)) }
     // The player has keys of its own.
     if play.abilities.ownsBars { drawKeys(keys ?? play.shownKeys, on: &canvas, in: layout) }
-    if let overlay = play.overlay, let bottom = layout.barsBottom {
-      overlay.draw(on: &canvas, above: bottom, in: play, theme: theme)
-    }
+    guard play.dialog != nil, let bottom = layout.barsBottom else { return }
+    // The status line stays bright, since a dialog can put its own words there.
+    let (area, timeline) = Rect(canvas.size).inset(bottom: 1).split(top: bottom)
+    play.dialogs.draw(on: &canvas, in: area, dimming: [area.inset(bottom: 1), timeline], play, theme: theme)
   }
 
   private func drawKeys(_ keymap: Keymap<Void>, on canvas: inout Canvas, in layout: ScreenLayout) {
     var movesBottom = layout.settingsBar?.maxY
     if let rect = layout[.actions] {
-      var bar = play.menuBar(theme: theme) ?? keymap.actionBar(theme: theme)
+      var bar = play.dialog?.actionBar(in: play, theme: theme) ?? keymap.actionBar(theme: theme)
       bar.offersMore = play.lesson != nil
       bar.fillsKeys = play.lesson != nil && !play.isExplaining
       bar.draw(on: &canvas, in: rect)
       if layout.block != nil { movesBottom = bar.bottom(in: rect) ?? movesBottom }
     }
-    if play.overlay == nil {
+    if play.dialog == nil {
       play.workspace.drawPageKeys(on: &canvas, in: layout, below: movesBottom, context, theme: theme)
     }
     if let rect = layout[.footer] { keymap.footerBar(theme: theme).draw(on: &canvas, in: rect) }
@@ -109,8 +110,8 @@ struct PlayView {
 
   /// Room that the status doesn't need says what a puzzle's clock is waiting for.
   private func statusLine(in rect: Rect) -> StatusLine {
-    var line = play.overlay?.statusText.map { StatusLine(text: $0) } ?? play.visibleStatusLine
-    guard play.overlay == nil, line.hint == nil, let prompt = play.controller.turnPrompt else { return line }
+    var line = play.dialog?.statusText.map { StatusLine(text: $0) } ?? play.visibleStatusLine
+    guard play.dialog == nil, line.hint == nil, let prompt = play.controller.turnPrompt else { return line }
     if line.text.isEmpty {
       let isMessageSelected = if case .message = play.selection { true } else { false }
       let text = prompt.text(isMessageSelected: isMessageSelected)

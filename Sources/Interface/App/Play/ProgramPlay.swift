@@ -29,7 +29,7 @@ extension RunController {
     guard first.isUrgent else { return .message("\(first.title). \(press: .problems) to read more.") }
     return pause(
       with: .present(
-        .notices(NoticeDialog(newProblems)), message: "\(first.title). \(press: .problems) to read it again.")
+        NoticeDialog(newProblems), message: "\(first.title). \(press: .problems) to read it again.")
     )
   }
 }

@@ -23,7 +23,7 @@ struct RunKeys {
 
   var keymap: Keymap<RunAction> {
     var keymap = bars
-    guard play.overlay == nil else { return keymap }
+    guard play.dialog == nil else { return keymap }
     if play.abilities.hasPanels, play.isInList || play.isOnPage || !play.takesMoves {
       keymap.addUnlessShown(MoveCommand.vimBindings.map { $0.resolved(in: play) })
     }
@@ -33,8 +33,8 @@ struct RunKeys {
 
   /// The keymap without the commands that neither bar shows.
   var bars: Keymap<RunAction> {
-    if let overlay = play.overlay {
-      let footer = RunBinding.input(overlay.footer(in: play)).map { $0.pinned($0.key == .escape) }
+    if let dialog = play.dialog {
+      let footer = RunBinding.input(dialog.footer(in: play)).map { $0.pinned($0.key == .escape) }
       var keymap = Keymap(footer: footer)
       keymap.offersHelp = false
       return keymap
@@ -54,7 +54,7 @@ struct RunKeys {
     return keymap
   }
 
-  /// The action bar's buttons, as they are while no overlay is open.
+  /// The action bar's buttons, as they are while no dialog is open.
   var groups: [Keymap<RunAction>.Group] { MoveBindings(play, keys: self).groups }
 
   private var storyGroup: Keymap<RunAction>.Group {

@@ -2,7 +2,7 @@ import Lessons
 import Panels
 import Sessions
 
-/// Something that the learner has opened over a run, and that Esc or `q` closes. An `Overlay` comes before
+/// Something that the learner has opened over a run, and that Esc or `q` closes. A `Dialog` comes before
 /// any of these, and handles those keys itself.
 enum RunLayer {
   case comparison, explanation

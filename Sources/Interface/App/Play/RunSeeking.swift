@@ -50,7 +50,7 @@ extension RunController {
     let end = min(lesson?.playbackEnd ?? time, time)
     guard end > start else { return .seekFinished }
     return simulate(to: end, maxEvents: eventBudget)
-      ?? .present(.task(LongSeek(start: start, end: end)), message: "Seeking.")
+      ?? .present(LongSeek(start: start, end: end), message: "Seeking.")
   }
 
   /// Pauses at the event with this index in the whole trace.

@@ -86,10 +86,7 @@ struct RecordingsPane {
     let inside = row.inset(left: 1, right: 1)
     var cursor = row.origin
     if index == list.selectedIndex, let field = list.newTitle {
-      var before = field.text.prefix(field.cursor)
-      while !before.isEmpty, String(before).columns >= inside.width { before.removeFirst() }
-      canvas.write([Span(String(field.text[before.startIndex...]))], at: inside.origin, width: inside.width)
-      cursor.x = inside.x + String(before).columns
+      cursor = field.draw(on: &canvas, in: inside)
     } else {
       write(Span(entry.title), note: entry.time, on: &canvas, in: inside)
     }

@@ -1,3 +1,5 @@
+import Engine
+
 /// What a key or a command does in the player.
 package enum ReplayAction: Sendable {
   case setPlaying(Bool)
@@ -19,6 +21,8 @@ package enum ReplayAction: Sendable {
   case go(ReplayMoment)
   case changeSpeed(isFaster: Bool)
   case setSpeed(Speed)
+  /// Plays the run beside the same moves with this `set` command.
+  case vary(Command)
   case takeOver, pickSetting, showNotices, highlightOtherRun, endComparison
   case request(Request)
   /// Does what the key does in a run, where it only changes the view.
@@ -36,6 +40,8 @@ package enum ReplayAction: Sendable {
     case let speed as SpeedCommand: self = .setSpeed(speed.speed ?? .realTime)
     case let reset as ResetCommand where reset.scope == .step: self = .startOver
     case let export as ExportRunCommand: self = .request(.export(export.choices))
+    case let moment as ReplayMoment: self = .go(moment)
+    case let vary as VarySettingCommand: self = .vary(vary.setting)
     case is ProblemsCommand: self = .showNotices
     case is HelpCommand: self = .request(.openPalette(""))
     case is OpenMenuCommand: self = .request(.openMenu)

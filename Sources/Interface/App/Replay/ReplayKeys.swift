@@ -10,14 +10,6 @@ struct ReplayKeys {
   let player: ReplayScreen
 
   var keymap: Keymap<ReplayAction> {
-    if player.noteEditor != nil {
-      var keymap = Keymap(footer: Binding.input(NoteEditor.footer))
-      keymap.offersHelp = false
-      return keymap
-    }
-    if player.hasDialog {
-      return Keymap(footer: Binding.input(player.notices != nil ? NoticeDialog.footer : Picker.footer))
-    }
     if player.isWaiting {
       return Keymap(
         barHeight: 1,

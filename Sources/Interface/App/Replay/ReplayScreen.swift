@@ -29,12 +29,9 @@ package struct ReplayScreen: CommandScreen {
   private var isScrubbing = false
   /// Whether the viewer stepped forward to the playhead, and so has chosen which of its moves are made.
   private var hasStepped = false
-  private(set) var picker: SettingPicker?
-  private(set) var notices: NoticeDialog?
+  package var dialogs: DialogStack = DialogStack()
   private var search: SittingSearch?
   private var earlyKeys = EarlyKeys()
-  /// What the search found.
-  private var matches: Picker?
   /// Nil unless the attempt is being presented.
   private(set) var presentation: Presentation?
   /// The time of the note at which playback last stopped, or from which the viewer went on.
@@ -60,16 +57,9 @@ package struct ReplayScreen: CommandScreen {
   var replayed: (any ReplayedAttempt)? { autoplay?.replayed }
   var run: ReplayedRun? { replayed as? ReplayedRun }
   var shownRun: PlayScreen? { run?.play }
-  /// A list that one of the run's commands has opened, such as that of its pictures.
-  private var runPicker: Picker? { if case .picker(let picker) = shownRun?.overlay { picker } else { nil } }
   var isWaiting: Bool { loader?.wait != nil || search != nil }
   private var isPreparing: Bool { isWaiting || loader != nil && autoplay == nil }
-  var hasDialog: Bool {
-    matches != nil || picker != nil || notices != nil || runPicker != nil || noteEditor != nil
-  }
-  var noteEditor: NoteEditor? { shownRun?.overlay?.noteEditor }
-  package var isEditingText: Bool { noteEditor != nil }
-  package var hasTypedText: Bool { noteEditor?.field.text.isEmpty == false }
+  var hasDialog: Bool { dialogs.top != nil }
   var isComparing: Bool { replayed is ReplayedComparison }
   private var isAtEnd: Bool { autoplay?.isAtEnd == true }
   private var hasNextAttempt: Bool { !isComparing && attemptIndex + 1 < recording.attempts.count }
@@ -177,7 +167,7 @@ package struct ReplayScreen: CommandScreen {
       autoplay = nil
       failure = error
     }
-    notices = isLooping ? nil : run?.testFailure.map { NoticeDialog([$0]) }
+    if !isLooping, let failure = run?.testFailure { dialogs.present(NoticeDialog([failure])) }
     _ = autoplay?.look { [clocks] in $0.showClocks(clocks) }
     placeRun()
     if shownRun?.lesson?.layout.timestamps == nil { showTimestamps() }
@@ -262,10 +252,16 @@ package struct ReplayScreen: CommandScreen {
     case .changeSpeed(isFaster: false): speed = Self.speeds.last { $0.rate < speed.rate } ?? speed
     case .takeOver: return recording.takeOver(replayed, at: attemptIndex, keepsOpeningMoves: hasStepped)
     case .pickSetting:
-      if !postpones(.action(action), until: end) { picker = run.map { SettingPicker($0.settings) } }
+      if !postpones(.action(action), until: end), let run {
+        dialogs.present(SettingPicker.picker(of: run.settings))
+      }
+    case .vary(let setting):
+      dialogs.closeAll()
+      isPlaying = true
+      if let run { load(with: AttemptLoader(comparing: run, with: setting)) }
     case .showNotices where run?.notices.isEmpty != false:
       status = "No program had a problem in this attempt."
-    case .showNotices: notices = run.map { NoticeDialog($0.notices) }
+    case .showNotices: dialogs.present(NoticeDialog(run?.notices ?? []))
     case .request(let request): return [request]
     case .look(let action): return look(on: size) { $0.perform(action, on: size) }
     case .highlightOtherRun:
@@ -297,10 +293,7 @@ package struct ReplayScreen: CommandScreen {
   }
 
   package mutating func handle(_ input: Key, on size: Size) -> [Request]? {
-    if runPicker != nil || noteEditor != nil { return look(on: size) { $0.update(input, on: size) } }
-    if hasDialog {
-      updateDialog(input, in: area(on: size))
-    } else if case .mouse(let mouse) = input {
+    if case .mouse(let mouse) = input {
       // A long card hides the tabs and the timeline, so a click mustn't reach them.
       if autoplay?.card != nil, view(theme: Theme()).layout(in: area(on: size)).timeline.isEmpty {
         return mouse.action == .press ? perform(.closeCard, on: size) : []
@@ -375,24 +368,10 @@ package struct ReplayScreen: CommandScreen {
     pause(at: timeline.time(at: mouse.point.x, in: row))
   }
 
-  private mutating func updateDialog(_ key: Key, in area: Rect) {
-    if notices?.handle(key, in: area).isEmpty == false { notices = nil }
-    let clickedRow = key.click.flatMap { matches?.pane(theme: Theme()).row(at: $0, in: area) }
-    for intent in clickedRow.flatMap({ matches?.chooseRow(at: $0) }) ?? matches?.handle(key) ?? [] {
-      matches = nil
-      if case .run(let moment as ReplayMoment) = intent { go(to: moment) }
-    }
-    if key == .escape || key == .character("q"), picker?.goBack() == false { picker = nil }
-    guard let setting = picker?.handle(key, in: area), let run else { return }
-    picker = nil
-    isPlaying = true
-    load(with: AttemptLoader(comparing: run, with: setting))
-  }
-
   // MARK: Commands and looking around
 
   func refusal(of command: any UserCommand) -> Refusal? {
-    guard replayed != nil else { return .other("needs an attempt on the screen") }
+    guard replayed != nil || command is ReplayMoment else { return .other("needs an attempt on the screen") }
     if ReplayAction(command) != nil { return nil }
     guard let shownRun else { return isComparing ? .comparing : .other("doesn't work in a drill's replay") }
     return (command is NoteCommand ? noteRefusal : nil) ?? shownRun.controller.refusal(traits: command.traits)
@@ -433,22 +412,29 @@ package struct ReplayScreen: CommandScreen {
     switch found.matches.count {
     case 0: status = finished.noMatchNotice(for: found)
     case 1: go(to: found.matches[0].moment)
-    default: matches = finished.picker(of: found.matches, in: recording)
+    default: dialogs.present(finished.picker(of: found.matches, in: recording))
     }
   }
 
-  /// Passes input to the run, and follows suit if the run pauses or asks for the palette.
+  /// Passes input to the run, and follows suit if the run pauses or opens a dialog.
   private mutating func look(on size: Size, _ change: (inout PlayScreen) -> [Request]) -> [Request] {
     self.size = size
     autoplay?.closeCoveringCards()
     placeRun()
-    let input = autoplay?.look { [isPlaying] in ViewerInput(change, to: &$0, isPlaying: isPlaying) }
-    notices = input?.notices ?? notices
-    isPlaying = input?.keepsPlaying ?? isPlaying
+    let result = autoplay?.look { [isPlaying] play in
+      play.setPlaying(isPlaying)
+      let requests = change(&play)
+      defer { play.dialogs = DialogStack() }
+      return (requests: requests, dialog: play.dialog, isPlaying: play.controller.isPlaying)
+    }
+    isPlaying = result?.isPlaying ?? isPlaying
     placeRun()
     if shownRun?.lastOutcome != nil { message = "" }
     saveNotes()
-    return input?.requests ?? []
+    // The run's palette would list its moves.
+    if let prompt = result?.dialog as? Prompt { return [.openPalette(prompt.text)] }
+    if let dialog = result?.dialog { dialogs.present(dialog) }
+    return result?.requests ?? []
   }
 
   private mutating func showTimestamps() {
@@ -541,7 +527,6 @@ package struct ReplayScreen: CommandScreen {
       return slide.draw(on: &canvas)
     }
     draw(on: &canvas, theme: theme, cache: cache)
-    noteEditor?.draw(on: &canvas, in: Rect(canvas.size).inset(bottom: 1), theme: theme)
     keys.draw(on: &canvas, theme: theme)
     theme.applyASCIIFallback(&canvas, in: Rect(canvas.size))
   }
@@ -602,10 +587,5 @@ package struct ReplayScreen: CommandScreen {
       ReplayFailurePane(failure: failure, attempt: recording.attempts[attemptIndex], theme: theme).draw(
         on: &canvas, in: area)
     }
-    if hasDialog, noteEditor == nil { canvas.dim(in: area, theme.palette.dimmed) }
-    picker?.pane(theme: theme).draw(on: &canvas, in: area)
-    matches?.pane(theme: theme).draw(on: &canvas, in: area)
-    runPicker?.pane(theme: theme).draw(on: &canvas, in: Rect(canvas.size))
-    notices?.pane(theme: theme).draw(on: &canvas, in: area)
   }
 }

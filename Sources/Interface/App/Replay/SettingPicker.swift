@@ -2,17 +2,18 @@ import Engine
 import Lessons
 import Panels
 import Sessions
-import Stage
-import TUI
 
 /// Asks for a setting, and then for its new value.
-struct SettingPicker: NumberedList, Sendable {
-  private let settings: [(name: String, moves: [Move])]
-  private var chosen: (name: String, moves: [Move])?
-  var selectedIndex = 0
-  var advice = ""
-
-  init(_ settings: [(name: String, moves: [Move])]) { self.settings = settings }
+enum SettingPicker {
+  static func picker(of settings: [(name: String, moves: [Move])]) -> Picker {
+    let rows: [Picker.Row] = settings.map { name, moves in
+      let values: [Picker.Row] = moves.map {
+        Picker.Row(title: $0.label, command: VarySettingCommand(setting: $0.command))
+      }
+      return Picker.Row(title: name, submenu: Picker(title: "Instead of \"\(name)\"", rows: values))
+    }
+    return Picker(title: "Change which setting?", rows: rows)
+  }
 
   /// Returns a run's settings with their other values, each as of the moment at which a comparison varies it.
   /// The ones that the learner changed come first, starting with the latest.
@@ -31,34 +32,11 @@ struct SettingPicker: NumberedList, Sendable {
       return moves.isEmpty ? nil : (RunComparison.phrase(for: change, in: session), moves)
     }
   }
+}
 
-  /// Returns the change, once both have been chosen.
-  mutating func handle(_ key: Key, in rect: Rect) -> Command? {
-    if key.isMouseRelease { return nil }
-    advice = ""
-    // These are for `goBack()`.
-    if key == .escape || key == .character("q") { return nil }
-    let pane = pane(theme: Theme())
-    let clicked = key.click.flatMap { pane.row(at: $0, in: rect) }
-    guard let index = clicked ?? choice(for: key, among: pane.rows.count) else { return nil }
-    if let chosen { return chosen.moves[index].command }
-    chosen = settings[index]
-    selectedIndex = 0
-    return nil
-  }
+/// Plays a recorded run beside the same moves with one setting changed. The player does that itself.
+struct VarySettingCommand: UserCommand {
+  let setting: Command
 
-  /// Returns from a setting's values to the list of settings. Returns false if that's already showing.
-  mutating func goBack() -> Bool {
-    guard let name = chosen.take()?.name else { return false }
-    selectedIndex = settings.firstIndex { $0.name == name } ?? 0
-    return true
-  }
-
-  func pane(theme: Theme) -> PickerPane {
-    let titles = chosen?.moves.map(\.label) ?? settings.map(\.name)
-    return PickerPane(
-      chosen.map { "Instead of \"\($0.name)\"" } ?? "Change which setting?",
-      titles.map { PickerPane.Row($0) },
-      selectedIndex: selectedIndex, advice: advice, theme: theme)
-  }
+  func run(in play: inout PlayScreen) -> CommandOutcome? { .ignored }
 }

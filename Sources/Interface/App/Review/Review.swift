@@ -8,6 +8,8 @@ import TUI
 /// The screen for spaced review, the tests and the final review. It asks questions, sets any challenges,
 /// and then says how it went.
 package struct Review: Screen {
+  package var dialogs: DialogStack = DialogStack()
+
   /// Which review to open.
   package enum Kind: Equatable, Sendable {
     case due

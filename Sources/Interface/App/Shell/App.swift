@@ -293,12 +293,10 @@ package struct App {
       report("\(key) isn't a shortcut. Switch the keyboard to Latin letters (English).")
       return .proceed
     }
-    guard let delivered = screens.intercept(latinKey, on: size) else { return .proceed }
-    if case .export(let job) = delivered { return run(job) }
     recordPosition()
-    if case .key(.mouse(let mouse)) = delivered { screens.top.locate(mouse.point, in: frameCache.diagram) }
+    if case .mouse(let mouse) = latinKey { screens.top.locate(mouse.point, in: frameCache.diagram) }
     defer { jobs.isOpeningField = jobs.isRunning && Key.list(": ? / N").contains(latinKey) }
-    return changeScreen { [size] in delivered.deliver(to: &$0, on: size) }
+    return changeScreen { [size, terms = screens.terms] in $0.receive(latinKey, on: size, terms: terms) }
   }
 
   // MARK: Updating the screen
@@ -345,9 +343,9 @@ package struct App {
   /// Does one slice of the screen's pending work, such as a long seek.
   package mutating func doPendingWork() {
     guard hasPendingWork else { return }
-    screens.collectPassages()
+    screens.top.dialogs.poll(waiting: .milliseconds(20))
     _ = changeScreen {
-      $0.doPendingWork()
+      if $0.hasPendingWork { $0.doPendingWork() }
       return []
     }
   }
@@ -497,6 +495,7 @@ package struct App {
     case .writeNewFile(let stem, let suffix, let text, let summary):
       let name = files.unusedName(stem, suffix: suffix)
       report(files.createFile(name, suffix: suffix, containing: text, summary: summary, warning: nil))
+    case .runExport(let job): return run(job)
     case .export(let choices):
       return launcher.export(choices, of: self, on: size).map { run($0) }
     }

@@ -168,8 +168,7 @@ package struct EventLoop {
       glide = Glide()
     } else {
       // A dialog may cover the nodes, and then it would move along with them.
-      let hasDialog = app.play?.overlay != nil || app.screens.hasDialog
-      let mayGlide = app.settings.isMotionSmooth && !hasDialog
+      let mayGlide = app.settings.isMotionSmooth && !app.screens.hasDialog
       glide.apply(to: &frame, drawnWith: app.frameCache.diagram, isAllowed: mayGlide)
     }
     needsFrame = !terminal.show(frame) || glide.isMoving

@@ -388,7 +388,7 @@ struct Launcher {
     play.isPartOfDrill = true
     play.course = CoursePlace(in: library, files: files)
     play.applyDefaults(from: settings)
-    play.show(.present(.task(LongSeek(start: .zero, end: time, caption: caption))))
+    play.show(.present(LongSeek(start: .zero, end: time, caption: caption)))
     return play
   }
 

@@ -65,6 +65,8 @@ package enum Request: Equatable, Sendable {
   case writeNewFile(stem: String, suffix: String, text: String, summary: String)
   /// Export what's on the screen to a new file. Without choices, open the dialog that asks for them.
   case export(ExportChoices?)
+  /// Carry out what that dialog has decided on.
+  indirect case runExport(ExportJob)
 
   var writesFile: Bool {
     switch self {

@@ -5,7 +5,7 @@ import TUI
 
 /// Something that fills the terminal: the menu, a run, a review, an incident or an interview.
 ///
-/// A screen lists its keys, and gets the rest from `ScreenStack`: the action bar, the footer, the palette,
+/// A screen lists its keys, and gets the rest from the shell: the action bar, the footer, the palette,
 /// and a question before anything irreversible. A click on any key that it draws arrives as that key.
 package protocol Screen: StatusShowing, Sendable {
   /// What its keys can do.
@@ -14,6 +14,8 @@ package protocol Screen: StatusShowing, Sendable {
   /// What plain mode prints in response to a line, and what the app should then do.
   typealias Reply = (lines: [ProseLine], requests: [Request])
 
+  /// What's open over it. The screen only stores them, and may present one.
+  var dialogs: DialogStack { get set }
   /// What can be done now.
   var keymap: Keymap<Action> { get }
   /// The part of the keymap that the bars show, which can be quicker to work out.

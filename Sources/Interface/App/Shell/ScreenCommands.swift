@@ -14,12 +14,14 @@ protocol CommandScreen: Screen {
 }
 
 /// What the palette offers on any screen but a run: its keys, and the commands that work there.
-struct ScreenCommands: PromptContext {
+struct ScreenCommands: DialogContext {
   let screen: any Screen
   let size: Size
   let terms: TermLookup
-  let promptHistory: PromptHistory
 
+  var dialogArea: Rect { Rect(size).inset(bottom: 1) }
+  var status: String { screen.status }
+  var promptHistory: PromptHistory { screen.dialogs.history }
   var shownRun: PlayScreen? { (screen as? any CommandScreen)?.shownRun }
 
   var commandNames: [String] {
@@ -55,37 +57,62 @@ struct ScreenCommands: PromptContext {
   }
 }
 
-/// What gets past the dialogs to the screen.
-enum ScreenInput: Sendable {
-  case key(Key)
-  /// The label of an entry in the palette that has no key.
-  case choice(String)
-  /// A command from the palette, which hasn't been refused.
-  case command(any UserCommand)
-  /// What the export dialog has decided on. The app does that, and the screen has no part in it.
-  case export(ExportJob)
-  /// What a dialog asks of the app.
-  case requests([Request])
-
-  func deliver(to screen: inout any Screen, on size: Size) -> [Request] {
-    switch self {
-    case .key(let key): return screen.update(key, on: size)
-    case .choice(let label): return screen.choose(label, on: size)
-    case .export: return []
-    case .requests(let requests): return requests
-    case .command(let command as OpenPassageCommand): return [.openPassage(command.passage)]
-    case .command(is QuitCommand): return [.quit]
-    case .command(let command):
-      if var receiver = screen as? any CommandScreen {
-        defer { screen = receiver }
-        return receiver.perform(command: command, on: size)
+extension Screen {
+  /// Gives a key to a dialog, or opens one for it, or else lets the screen have it.
+  mutating func receive(_ key: Key, on size: Size, terms: TermLookup) -> [Request] {
+    guard !drawsOwnKeys else { return update(key, on: size) }
+    var commands: ScreenCommands { ScreenCommands(screen: self, size: size, terms: terms) }
+    guard let dialog = dialogs.top else {
+      let keymap: Keymap<Void> = keys
+      if let binding = keymap[key] { return asksToConfirm(binding) ? [] : update(key, on: size) }
+      let opensPalette: Bool = key.opensPalette || key == .character("/") && !isEditingText
+      guard key == .f(1) || keymap.offersHelp && opensPalette else { return update(key, on: size) }
+      let palette: Prompt = Prompt(openedBy: key, in: commands)
+      dialogs.present(palette)
+      return []
+    }
+    let context: ScreenCommands = commands
+    return dialogs.handle(key, in: context).flatMap { intent -> [Request] in
+      switch intent {
+      case .request(let request): return [request]
+      case .press(let binding, let isConfirmed): return press(binding, isConfirmed: isConfirmed, on: size)
+      case .run(let command):
+        guard let refusal = context.refusal(of: command) else { return run(command, on: size) }
+        statusText = refusal.message(for: dialog.typedText?.trimmed ?? "That")
+      case .show(.status(let line)): statusText = line.fullText
+      default: dialogs.carryOut(intent)
       }
-      return (command as? PreferenceCommand).map { screen.apply($0.setting) } ?? []
+      return []
     }
   }
-}
 
-extension Screen {
+  /// Opens a question, and returns true, if a key can't be undone.
+  private mutating func asksToConfirm(_ binding: KeyBinding<Void>) -> Bool {
+    guard binding.warning != nil, binding.refusal == nil else { return false }
+    dialogs.present(AppQuestion(confirming: binding))
+    return true
+  }
+
+  private mutating func press(_ binding: KeyBinding<Void>, isConfirmed: Bool, on size: Size) -> [Request] {
+    guard let key = binding.key else { return choose(binding.label, on: size) }
+    // Pending work goes on behind a dialog, so the key may mean something else by now.
+    guard let current = keys[key], current.label == binding.label else { return [] }
+    return !isConfirmed && asksToConfirm(current) ? [] : update(key, on: size)
+  }
+
+  private mutating func run(_ command: any UserCommand, on size: Size) -> [Request] {
+    if let command = command as? OpenPassageCommand { return [.openPassage(command.passage)] }
+    // Quitting forfeits a test just as leaving does, so it gets the same warning.
+    if command is QuitCommand {
+      return keys[.character("q")].map { asksToConfirm($0) } == true ? [] : [.quit]
+    }
+    guard var receiver = self as? any CommandScreen else {
+      return (command as? PreferenceCommand).map { apply($0.setting) } ?? []
+    }
+    defer { self = receiver as? Self ?? self }
+    return receiver.perform(command: command, on: size)
+  }
+
   /// Confirms a preference, and returns the request that changes it.
   mutating func apply(_ setting: Setting) -> [Request] {
     status = setting.confirmation

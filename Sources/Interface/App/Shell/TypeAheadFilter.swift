@@ -25,7 +25,7 @@ struct TypeAheadFilter {
     let answersUnseenPage = page != seen.page && (key == .enter || key.digit != nil)
     guard let play = screens.top as? PlayScreen else { return !answersUnseenPage }
 
-    guard play.overlay == nil else { return true }
+    guard play.dialog == nil else { return true }
     if play.lesson?.isQuestionOpen == true { return !answersUnseenPage }
     // These were meant for a running clock, and would now pass the turn at which it has stopped.
     let isNewTurn = seen.isAnimating && play.controller.turnPrompt != nil

@@ -143,7 +143,7 @@ extension OpenedView {
 
   /// Does nothing while a menu or a comparison has rearranged the screen.
   fileprivate mutating func addArrangement(of play: PlayScreen) {
-    guard play.abilities.hasPanels, play.overlay == nil, !play.controller.mode.isComparing else { return }
+    guard play.abilities.hasPanels, play.dialog == nil, !play.controller.mode.isComparing else { return }
     let layout = play.layout
     arrangement = RecordedStage.arrangement(of: layout)
     if layout[.inspector] != nil { inspectedNode = play.selection?.node.map(play.roster.name) }

@@ -190,7 +190,10 @@ struct Recorder {
   }
 
   private mutating func writeResumeNote(of play: PlayScreen, after lines: [String]) {
-    if NoteTaker.startsRun(lines) { (resumeNote, asideRuns) = (ResumeNote(), AsideRuns()) }
+    if NoteTaker.startsRun(lines) {
+      resumeNote = ResumeNote()
+      asideRuns = AsideRuns()
+    }
     let aside = AsideRuns(of: play.controller)
     if aside != asideRuns { write(notes: [RecordingText.asidePrefix + aside.json(beside: play.session.run)]) }
     asideRuns = aside

@@ -5,76 +5,91 @@ import Stage
 import TUI
 
 /// Shows a sweep as it fills in: a bar for each point, and one of the selected point's runs.
-struct SweepDialog: Sendable {
-  /// A question that has the keyboard for now.
-  private enum Question: Sendable {
-    case choice(Picker)
-    case values(TextField)
-  }
-
+struct SweepDialog: Dialog {
+  /// Nil until the learner chooses one, so that the chart follows whatever varies most.
+  var chosenMeasure: Int?
+  private var search: Background<Sweep>
   private var selectedRow: Int
   /// How far the selected run is from the median one, in order of their readings.
   private var runOffset: Int = 0
-  private var question: Question?
+  /// The values to sweep instead, while they're being typed.
+  private var values: TextField?
 
-  init(selecting row: Int) { selectedRow = row }
+  init(_ sweep: Sweep, measure: Int? = nil, selecting row: Int = 0) {
+    chosenMeasure = measure
+    selectedRow = row
+    search = Background(sweep) { sweep, progress in
+      if !sweep.isFinished { sweep.advance { !progress.isCanceled } }
+      return !sweep.isFinished
+    }
+  }
 
-  var typedText: String? { if case .values(let field) = question { field.text } else { nil } }
-  private var isEditingText: Bool { typedText != nil }
+  var sweep: Sweep { search.value }
+  var measure: Int { chosenMeasure ?? sweep.shownMeasure }
+  var style: DialogStyle { .page }
+  var typedText: String? { values?.text }
+  var isWorking: Bool { search.isRunning }
+  var outlastsClosing: Bool { true }
 
-  func footer(for search: SweepSearch) -> [KeyHint] {
-    if case .choice = question { return Picker.footer }
-    if isEditingText { return [("enter", "sweep"), ("esc", "cancel")] }
-    let stop: [KeyHint] = search.isRunning ? [("esc", "stop")] : []
+  mutating func poll(waiting timeout: Duration) { search.poll(waiting: timeout) }
+  mutating func stop() { search.stop { $0.stop() } }
+
+  func plainForm(in play: PlayScreen, _ commands: SuggestedCommands) -> PlainForm {
+    let others = sweep.availableMeasures.filter { $0 != measure }.map { sweep.measures[$0].id }
+    let advice =
+      [
+        "Type sweep watch and a point's number to open its median run.",
+        "To save the curve, type sweep export svg, or sweep export csv.",
+        "For other values, type sweep \(sweep.variable.name) and a list or a range, such as 1...8.",
+      ] + (others.isEmpty ? [] : ["Type sweep measure and a name to see \(alternatives(others))."])
+    return .text(sweep.paragraphs(for: measure) + advice)
+  }
+
+  func footer(in context: some DialogContext) -> [KeyHint] {
+    if values != nil { return [("enter", "sweep"), ("esc", "cancel")] }
+    let stop: [KeyHint] = isWorking ? [("esc", "stop")] : []
     return [("enter", "watch"), ("tab", "measure"), ("e", "values"), ("a", "vary…"), ("X", "export")] + stop
       + [("q", "back")]
   }
 
-  private func selectedRun(in search: SweepSearch) -> SweepRun? {
-    guard let spread = search.sweep.spread(ofPoint: selectedRow, by: search.measure) else {
-      return search.sweep.points[selectedRow].runs.first { $0.gap != nil }
+  private var selectedRun: SweepRun? {
+    guard let spread = sweep.spread(ofPoint: selectedRow, by: measure) else {
+      return sweep.points[selectedRow].runs.first { $0.gap != nil }
     }
     return spread.runs[(spread.medianIndex + runOffset).clamped(toLast: spread.runs.count - 1)].run
   }
 
   // MARK: Input
 
-  mutating func handle(_ key: Key, for search: SweepSearch, on size: Size) -> [OverlayIntent] {
-    if key.isMouseRelease { return [] }
-    let intents =
-      question == nil ? act(on: key, for: search, on: size) : answer(with: key, for: search, on: size)
-    return [.show(.message(""))] + intents
+  mutating func handle(_ key: Key, in context: some DialogContext) -> [DialogIntent] {
+    [.show(.message(""))] + (values == nil ? act(on: key, in: context) : editValues(with: key))
   }
 
-  private mutating func act(on key: Key, for search: SweepSearch, on size: Size) -> [OverlayIntent] {
-    let sweep = search.sweep
+  private mutating func act(on key: Key, in context: some DialogContext) -> [DialogIntent] {
     switch key.resolvingVimKeys {
     case .enter, .character("W"):
-      guard let run = selectedRun(in: search) else { return [.show(.message("That point has no run yet."))] }
+      guard let run = selectedRun else { return [.show(.message("That point has no run yet."))] }
       return [.run(WatchPointCommand(point: selectedRow, seed: run.seed, explains: key != .enter))]
     case .tab, .backTab:
       runOffset = 0
-      let next = sweep.availableMeasures.cycle(from: search.measure, by: key == .tab ? 1 : -1)
-      return [.run(DrawCurveCommand.measure(sweep.measures[next ?? search.measure].id))]
-    case .character("e"):
-      question = .values(TextField(sweep.points.map(\.value.description).joined(separator: ", ")))
-    case .character("a"):
-      question = .choice(DrawCurveCommand.picker(for: sweep.original, measure: search.chosenMeasure))
-    case .character("X"): question = .choice(DrawCurveCommand.exportPicker)
-    case .escape where search.isRunning: return [.run(StopSweepCommand())]
-    case .escape, .character("q"): return [.run(StopSweepCommand()), .close]
+      chosenMeasure = sweep.availableMeasures.cycle(from: measure, by: key == .tab ? 1 : -1) ?? measure
+    case .character("e"): values = TextField(sweep.points.map(\.value.description).joined(separator: ", "))
+    case .character("a"): return [.open(DrawCurveCommand.picker(for: sweep.original, measure: chosenMeasure))]
+    case .character("X"): return [.open(DrawCurveCommand.exportPicker)]
+    case .escape where isWorking: stop()
+    case .escape, .character("q"): return [.close]
     default:
-      guard !move(by: key, in: search, on: size) else { break }
-      let advice = KeyAdvice.text(forScrolling: key, offering: footer(for: search))
+      guard !move(by: key, on: context.size) else { break }
+      let advice = KeyAdvice.text(forScrolling: key, offering: footer(in: context))
       return [.show(.message(StatusText([.left, .right].contains(key) ? KeyAdvice.atEdge : advice)))]
     }
     return []
   }
 
   /// Selects another point, or another of its runs. Returns whether anything moved.
-  private mutating func move(by key: Key, in search: SweepSearch, on size: Size) -> Bool {
+  private mutating func move(by key: Key, on size: Size) -> Bool {
     let before = (selectedRow, runOffset)
-    let layout = Layout(self, search, on: size, theme: Theme())
+    let layout = Layout(self, on: size, theme: Theme())
     if let point = key.click, layout.bars.contains(point) {
       selectedRow = layout.firstPoint + point.y - layout.bars.y
       runOffset = 0
@@ -82,10 +97,10 @@ struct SweepDialog: Sendable {
       key != .character(" ")
     {
       selectedRow = (selectedRow + min(distance, Sweep.maxPoints)).clamped(
-        toLast: search.sweep.points.count - 1)
+        toLast: sweep.points.count - 1)
       runOffset = 0
     } else if [.left, .right].contains(key),
-      let spread = search.sweep.spread(ofPoint: selectedRow, by: search.measure)
+      let spread = sweep.spread(ofPoint: selectedRow, by: measure)
     {
       let index = spread.medianIndex + runOffset + (key == .left ? -1 : 1)
       runOffset = index.clamped(toLast: spread.runs.count - 1) - spread.medianIndex
@@ -93,27 +108,14 @@ struct SweepDialog: Sendable {
     return before != (selectedRow, runOffset)
   }
 
-  private mutating func answer(with key: Key, for search: SweepSearch, on size: Size) -> [OverlayIntent] {
-    switch question {
-    case .choice(var picker):
-      let clicked = key.click.flatMap { picker.pane(theme: Theme()).row(at: $0, in: Rect(size)) }
-      let intents = clicked.map(picker.chooseRow) ?? picker.handle(key)
-      // It's the picker that closes, and not the chart.
-      question = intents.isEmpty ? .choice(picker) : nil
-      return Array(intents.dropFirst())
-    case .values where key == .escape: question = nil
-    case .values(let field) where key == .enter:
-      // A mistake leaves the text to be corrected. Otherwise, a new dialog replaces this one.
-      let (run, name) = (search.sweep.original, search.sweep.variable.name)
-      return [
-        .run(StartSweepCommand(run: run, name: name, values: field.text.trimmed, measure: search.measure))
-      ]
-    case .values(var field):
-      field.handle(key)
-      question = .values(field)
-    case nil: break
-    }
-    return []
+  private mutating func editValues(with key: Key) -> [DialogIntent] {
+    if key == .escape { values = nil }
+    values?.handle(key)
+    guard key == .enter, let text = values?.text.trimmed else { return [] }
+    // A mistake leaves the text to be corrected. Otherwise, a new dialog replaces this one.
+    return [
+      .run(StartSweepCommand(run: sweep.original, name: sweep.variable.name, values: text, measure: measure))
+    ]
   }
 
   // MARK: Drawing
@@ -126,12 +128,12 @@ struct SweepDialog: Sendable {
     let firstPoint: Int
     let notes: [[Span]]
 
-    init(_ dialog: SweepDialog, _ search: SweepSearch, on size: Size, theme: Theme) {
-      let (sweep, measure) = (search.sweep, search.measure)
+    init(_ dialog: SweepDialog, on size: Size, theme: Theme) {
+      let (sweep, measure) = (dialog.sweep, dialog.measure)
       // Long lines are hard to read, so a wide window keeps a margin.
       area = Rect(x: 0, y: 0, width: max(1, min(size.width - 1, 110)), height: max(0, size.height - 2))
       chart = SweepChart(sweep, measure: measure, width: area.width, theme: theme)
-      var run = chart.lines(of: dialog.description(ofRunIn: search), style: .plain)
+      var run = chart.lines(of: dialog.runDescription, style: .plain)
       // The bars hold still as the selection moves.
       run += Array(repeating: [], count: max(0, 2 - run.count))
       let remarks = chart.lines(of: sweep.remarks(on: measure), style: theme.style(.muted))
@@ -144,10 +146,10 @@ struct SweepDialog: Sendable {
     }
   }
 
-  private func description(ofRunIn search: SweepSearch) -> [String] {
-    guard let run = selectedRun(in: search) else { return [] }
-    let text = search.sweep.description(of: run, by: search.measure)
-    guard let spread = search.sweep.spread(ofPoint: selectedRow, by: search.measure), spread.runs.count > 1
+  private var runDescription: [String] {
+    guard let run = selectedRun else { return [] }
+    let text = sweep.description(of: run, by: measure)
+    guard let spread = sweep.spread(ofPoint: selectedRow, by: measure), spread.runs.count > 1
     else {
       return [text]
     }
@@ -156,52 +158,43 @@ struct SweepDialog: Sendable {
     ]
   }
 
-  func draw(_ search: SweepSearch, status: String, on canvas: inout Canvas, theme: Theme) {
+  func draw(on canvas: inout Canvas, in area: Rect, _ context: some DialogContext, theme: Theme) {
     let screen = Rect(canvas.size).split(bottom: 1).0
-    let layout = Layout(self, search, on: canvas.size, theme: theme)
+    let layout = Layout(self, on: canvas.size, theme: theme)
     let points = (layout.firstPoint..<layout.firstPoint + layout.bars.height).map {
       layout.chart.line(ofPoint: $0, isSelected: $0 == selectedRow)
     }
-    let tabs = Self.tabs(of: search, width: layout.area.width, theme: theme)
+    let tabs = tabs(width: layout.area.width, theme: theme)
     let lines = [layout.chart.title, tabs, [], layout.chart.heading] + points + layout.notes
-    canvas.fill(screen)
     for (row, spans) in lines.prefix(layout.area.height).enumerated() {
       canvas.write(spans, at: Point(0, row), width: layout.area.width)
     }
-    drawQuestion(or: status, on: &canvas, in: screen, theme: theme)
+    drawValues(or: context.status, on: &canvas, in: screen, theme: theme)
     theme.applyASCIIFallback(&canvas, in: screen)
   }
 
-  private func drawQuestion(or status: String, on canvas: inout Canvas, in screen: Rect, theme: Theme) {
+  private func drawValues(or status: String, on canvas: inout Canvas, in screen: Rect, theme: Theme) {
     let width = max(1, screen.width - 2)
     let text =
-      status.isEmpty && isEditingText
+      status.isEmpty && values != nil
       ? "Type a list, or a range as FIRST...LAST, or as FIRST...LAST by STEP." : status
     let lines = wrapped(text, width: width, splitsWords: true).prefix(3)
-    let (_, area) = screen.split(bottom: lines.count + (isEditingText ? 1 : 0))
+    let (_, area) = screen.split(bottom: lines.count + (values != nil ? 1 : 0))
     if !text.isEmpty { canvas.fill(area) }
     for (row, line) in lines.enumerated() { canvas.write(line, at: Point(1, area.y + row)) }
-    switch question {
-    case .choice(let picker):
-      canvas.dim(in: screen, theme.palette.dimmed)
-      picker.pane(theme: theme).draw(on: &canvas, in: Rect(canvas.size))
-    case .values(let field):
-      let label = Span("Values: ", theme.style(.accent).adding(.bold))
-      let hidden = max(0, field.cursor + label.text.columns + 1 - width)
-      let origin = Point(1, screen.maxY - 1)
-      canvas.write([label, Span(String(field.text.dropFirst(hidden)))], at: origin, width: width)
-      canvas.moveCursor(to: Point(origin.x + label.text.columns + field.cursor - hidden, origin.y))
-    case nil: break
-    }
+    guard let values else { return }
+    let row = screen.split(bottom: 1).1.inset(left: 1, right: 1)
+    let end = canvas.write("Values: ", at: row.origin, style: theme.style(.accent).adding(.bold))
+    values.draw(on: &canvas, in: row.inset(left: end - row.x))
   }
 
   /// Returns the measures' names, from far enough along that the chosen one and the next are in view.
-  private static func tabs(of search: SweepSearch, width: Int, theme: Theme) -> [Span] {
-    let measures = search.sweep.availableMeasures
-    let chosen = measures.firstIndex(of: search.measure) ?? 0
+  private func tabs(width: Int, theme: Theme) -> [Span] {
+    let measures = sweep.availableMeasures
+    let chosen = measures.firstIndex(of: measure) ?? 0
     let spans = measures.map { index in
-      let label = search.sweep.measures[index].label
-      return index == search.measure
+      let label = sweep.measures[index].label
+      return index == measure
         ? Span("[\(label)]", theme.style(.accent).adding(.bold)) : Span(" \(label) ", theme.style(.muted))
     }
     let more = Span(" …", theme.style(.muted))

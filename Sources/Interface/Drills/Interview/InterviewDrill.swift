@@ -13,6 +13,7 @@ struct InterviewDrill: Drill {
   static let symptomDelay = Duration.milliseconds(1_500)
   private static let maxTypedCount = 40
 
+  var dialogs: DialogStack = DialogStack()
   var statusText: StatusText = ""
   /// Whether it has to be finished before the candidate can start over.
   var isAssigned = false

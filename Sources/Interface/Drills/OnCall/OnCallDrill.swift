@@ -8,6 +8,7 @@ import TUI
 
 /// One incident: the console, then the diagnosis and the postmortem, and then any number of practice runs.
 struct OnCallDrill: Drill {
+  var dialogs: DialogStack = DialogStack()
   @Boxed private(set) var duty: Duty
   /// Nil until the shift is over.
   @Boxed private(set) var debrief: Debrief?

@@ -210,11 +210,9 @@ package struct CommandPalette<Action: Sendable>: Sendable {
       String(field.text.prefix(max(0, offset))).columns + max(0, offset - field.text.count)
     }
     let line = rect.inset(left: 1)
-    let left = line.x - max(0, columns(before: field.cursor) - line.width + 1)
     canvas.write(":", at: rect.origin, style: theme.style(.accent).adding(.bold))
-    canvas.withClip(to: line) { $0.write(field.text, at: Point(left, line.y)) }
+    let left = field.draw(on: &canvas, in: line).x - columns(before: field.cursor)
     if field.text.isEmpty { canvas.write(" " + placeholder, at: line.origin, style: theme.style(.muted)) }
-    canvas.moveCursor(to: Point(left + columns(before: field.cursor), line.y))
     let rule = Rect(x: rect.x, y: rect.maxY, width: rect.width, height: 1)
     canvas.fill(rule, with: Cell("─", theme.style(.frame)))
     guard let error else { return }

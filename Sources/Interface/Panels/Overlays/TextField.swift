@@ -47,6 +47,22 @@ package struct TextField: Equatable, Sendable {
     cursor = max(0, text.count - countAfterCursor)
   }
 
+  /// Returns the text from far enough along that the cursor is within `width` columns, and the cursor's column.
+  package func window(width: Int) -> (text: String, cursor: Int) {
+    var before: Substring = text.prefix(cursor)
+    while !before.isEmpty, String(before).columns >= width { before.removeFirst() }
+    return (String(text[before.startIndex...]), String(before).columns)
+  }
+
+  /// Draws that in an area's first row, and returns where it has put the terminal's cursor.
+  @discardableResult
+  package func draw(on canvas: inout Canvas, in area: Rect) -> Point {
+    let (shown, column) = window(width: area.width)
+    canvas.withClip(to: area) { $0.write(shown, at: area.origin) }
+    canvas.moveCursor(to: Point(area.x + column, area.y))
+    return Point(area.x + column, area.y)
+  }
+
   private var wordStart: Int { Self.countAfterWord(in: text.prefix(cursor).reversed()) }
   private var wordEnd: Int { text.count - Self.countAfterWord(in: Array(text.dropFirst(cursor))) }
 

@@ -257,10 +257,10 @@ private struct Outcome {
   var layers: [String] {
     guard !didQuit else { return [] }
     let view = app.play.map { "\($0.workspace.stage) \($0.workspace.focus) \($0.controller.audience)" }
-    let picker = (app.screen as? ReplayScreen)?.picker?.pane(theme: app.theme).rows.count
+    let picker = ((app.screen as? ReplayScreen)?.dialogs.top as? Picker)?.rows.count
     let keys = Set(frame.buttons.filter { $0.rect.y >= 22 }.map(\.key.description)).sorted()
     let choices: [String] =
-      if case .moveMenu(let menu)? = app.play?.overlay { menu.choices.map(\.label) } else { [] }
+      if let menu = app.play?.dialog as? MoveMenu { menu.choices.map(\.label) } else { [] }
     let request = app.play?.context.followedRequest == nil ? [] : ["a request"]
     return ["\(type(of: app.screen)) \(page ?? []) \(picker ?? 0)", view ?? ""] + request + keys + choices
   }

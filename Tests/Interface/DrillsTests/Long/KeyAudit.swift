@@ -75,7 +75,9 @@ struct KeyAudit {
   }
 
   private func problem(with key: Key, _ result: Outcome) -> String? {
-    let binding = app.screens.hasDialog ? nil : app.screen.keys[key]
+    // Only a run's keymap has the keys of its dialogs, and KeyPromise doesn't know the export's.
+    let isKnown = app.play.map { !($0.dialog is ExportDialog) } ?? !app.screens.hasDialog
+    let binding = isKnown ? app.screen.keys[key] : nil
     if result.didQuit { return binding?.label == "quit" ? nil : "quits" }
     var new = result.app
     if new.screen.statusText == Refusal.message(forUnbound: key, in: app.screen.keys) { return "isn't bound" }

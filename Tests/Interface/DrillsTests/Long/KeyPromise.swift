@@ -30,7 +30,7 @@ struct KeyPromise {
   func isKept(_ label: String) -> Bool? {
     if Self.looking.contains(label) { return moveCount(new) == moveCount(old) && !hasLeft }
     switch label {
-    case "back" where key == .escape: return new.play?.overlay == nil
+    case "back" where key == .escape: return new.play?.dialog == nil
     case "back" where key == .backspace: return new.play?.pageID != old.play?.pageID
     case "close" where key == .character("q") && old.play != nil, "close or leave":
       guard let layer = old.play.flatMap(RunLayer.init(topOf:)) else { return new.isInMenu }
@@ -38,7 +38,7 @@ struct KeyPromise {
     case "leave", "back", "give up": return new.isInMenu
     case "search", "search the story, events or page", "list what you can do", "Rename":
       return new.screen.isEditingText || new.screens.hasDialog
-    case "export", "Export": return new.screens.hasDialog
+    case "export", "Export": return new.screen.dialogs.top is ExportDialog
     case "left out", "see what the model leaves out":
       var app = new
       return app.frame(Size(80, 24)).rows.contains { $0.contains("leaves out") }
@@ -70,11 +70,12 @@ struct KeyPromise {
     case "Why?", "explain what happened, and why": return after.isExplaining
     case "What happened?": return after.layout[.story] != nil
     case "Back to the lesson": return !after.isExplaining && after.showsPicture
-    case "Watch a what-if…", "Replay with a fix…": return after.overlay != nil
+    case "Watch a what-if…", "Replay with a fix…": return after.dialog != nil
     case "All events": return after.workspace.focus == .events
     case "Go to this moment": return after.session.now == after.workspace.storyCursor?.time
-    case "Break or sweep…", "Sweep…": return after.overlay?.isDialog == true
-    case "Sweep it", "sweep the selected setting", "draw a curve": return after.sweepSearch != nil
+    case "Break or sweep…", "Sweep…": return after.isCoveredByDialog
+    case "Sweep it", "sweep the selected setting", "draw a curve":
+      return after.dialogs.latest(SweepDialog.self) != nil
     case "Step by step":
       return after.session.now == before.session.now
         && after.renderScreen().rows != before.renderScreen().rows
@@ -110,7 +111,7 @@ struct KeyPromise {
     case "stop": return after.demonstration == nil
     case "next", "finish", "answer", "give up and skip this task": return turnedPage
     case "break it": return after.lesson == nil && after.session.now <= before.session.now
-    case "jump", "jump to any step of this lesson": return after.overlay?.isDialog == true && !turnedPage
+    case "jump", "jump to any step of this lesson": return after.isCoveredByDialog && !turnedPage
     case "try earlier", "try later": return isFaultMoved(label, before, after)
     case "return": return isWaitingVisit(after)
     case "lesson": return after.lesson != nil
@@ -121,9 +122,9 @@ struct KeyPromise {
     case "Messages", "Next message", "next message in flight":
       return if case .message = after.selection { true } else { false }
     case "Experiments", "try an experiment or a challenge":
-      return after.overlay?.isDialog == true || after.lesson?.challenge != nil
+      return after.isCoveredByDialog || after.lesson?.challenge != nil
     case "define":
-      guard case .prompt(let prompt)? = after.overlay else { return saysWhy }
+      guard let prompt = after.dialog as? Prompt else { return saysWhy }
       return !prompt.definedTerms.isEmpty && !turnedPage && moveCount(new) == moveCount(old)
     case "go deeper":
       return after.lesson?.lesson.header.id == before.course.deeperLessons[(key.digit ?? 0) - 1].id
@@ -131,8 +132,8 @@ struct KeyPromise {
     case "turn the background traffic off or on": return after.world.isWorkloadOn != before.world.isWorkloadOn
     case "Change it", "change": return isSettingChanged(before, after) || saysWhy
     case "Close", "Done": return after.workspace.focus != .settings
-    case "close", "cancel": return after.overlay == nil && !after.controller.mode.isComparing
-    case "check": return after.overlay?.partitionEditor?.sides != before.overlay?.partitionEditor?.sides
+    case "close", "cancel": return after.dialog == nil && !after.controller.mode.isComparing
+    case "check": return after.partitionEditor?.sides != before.partitionEditor?.sides
     case "choose", "confirm", "partition": return isChoiceMade(before, after)
     case "faster", "slower": return isSpeedChanged(label, before, after)
     case "show every node's wall, Lamport or vector clock":
@@ -147,13 +148,13 @@ struct KeyPromise {
   }
 
   private func isChoiceMade(_ before: PlayScreen, _ after: PlayScreen) -> Bool {
-    if case .hunt? = after.overlay { return before.huntSearch == nil && after.huntSearch != nil }
-    if case .sweep? = after.overlay { return before.sweepSearch == nil && after.sweepSearch != nil }
-    if case .picker(let next)? = after.overlay, case .picker(let first)? = before.overlay {
+    if after.dialog is HuntDialog { return before.dialogs.latest(HuntDialog.self) == nil }
+    if after.dialog is SweepDialog { return before.dialogs.latest(SweepDialog.self) == nil }
+    if let next = after.dialog as? Picker, let first = before.dialog as? Picker {
       return next.title != first.title
     }
-    if case .ownValue? = after.overlay { return true }
-    return after.overlay?.isDialog != true
+    if after.dialog is OwnValueDialog { return true }
+    return after.isCoveredByDialog == false
   }
 
   private func isSettingChanged(_ before: PlayScreen, _ after: PlayScreen) -> Bool {
@@ -184,7 +185,7 @@ struct KeyPromise {
   }
 
   private func isMade(_ label: String, _ moves: [Move], _ before: PlayScreen, _ after: PlayScreen) -> Bool {
-    if label.hasSuffix("…") { return after.overlay != nil && moveCount(new) == moveCount(old) }
+    if label.hasSuffix("…") { return after.dialog != nil && moveCount(new) == moveCount(old) }
     if label == "Settings" { return after.layout[.settings] != nil }
     guard let move = moves.first else { return after.selection != before.selection }
     guard after.session.movesSoFar.contains(where: { $0.content == move.command }) else { return false }
@@ -220,13 +221,11 @@ struct KeyPromise {
     case "slower": return after.speed.rate < before.speed.rate
     case "attempt":
       return after.attemptIndex == before.attemptIndex + (isBackward ? -1 : 1) || !after.status.isEmpty
-    case "Note": return after.noteEditor != nil
+    case "Note": return after.dialogs.top is NoteEditor
     case "present": return after.presentation != nil
     case "start over": return now == .zero
-    case "Replay with a change": return after.keymap[.escape]?.label == "cancel"
-    case "choose": return after.keymap[.enter]?.label != "Take over from here"
-    case "cancel", "close", "Back to the recording":
-      return after.keymap[.enter]?.label == "Take over from here"
+    case "Replay with a change": return after.dialogs.top is Picker
+    case "Back to the recording": return after.keymap[.enter]?.label == "Take over from here"
     default: return nil
     }
   }

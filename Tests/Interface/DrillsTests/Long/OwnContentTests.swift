@@ -106,7 +106,7 @@ import Testing
     try app.open(lesson: "broadcast")
     var play = try #require(app.play)
     for scalar in "?\(term)".unicodeScalars { _ = play.update(.character(scalar)) }
-    let prompt: Prompt? = if case .prompt(let prompt) = play.overlay { prompt } else { nil }
+    let prompt: Prompt? = if let prompt = play.dialog as? Prompt { prompt } else { nil }
     #expect(prompt?.text == term)
     #expect(prompt?.palette.rows.contains { !$0.definition.isEmpty } == true)
   }

@@ -30,7 +30,7 @@ struct ViewSweepTests {
 
   private static let marker = Cell("q", Style(foreground: 3))
 
-  /// Returns a named drawing closure for each panel, the overlay and the comparison, or one for the menu.
+  /// Returns a named drawing closure for each panel, the dialog and the comparison, or one for the menu.
   private static func parts(_ content: ViewExamples.Content) -> [(String, (inout Canvas, Rect) -> Void)] {
     let theme = Theme(.dark, glyphs: .ascii)
     switch content {
@@ -41,14 +41,14 @@ struct ViewSweepTests {
       var parts: [(String, (inout Canvas, Rect) -> Void)] = PanelID.allCases.map { panel in
         (panel.rawValue, { screen.draw(panel, on: &$0, in: $1) })
       }
-      if let overlay = play.overlay, overlay.isDialog {
+      if play.isCoveredByDialog {
         parts.append(
           (
-            "overlay",
+            "dialog",
             { canvas, rect in
-              // Overlays cover the whole screen, so draw on a separate canvas the size of the rectangle.
+              // Dialogs cover the whole screen, so draw on a separate canvas the size of the rectangle.
               var screen = Canvas(Size(rect.width, rect.height))
-              overlay.draw(on: &screen, above: rect.height, in: play, theme: theme)
+              play.dialogs.draw(on: &screen, in: Rect(screen.size), dimming: [], play, theme: theme)
               canvas.put(screen, at: Point(rect.x, rect.y))
             }
           ))
@@ -77,7 +77,7 @@ struct ViewSweepTests {
         #expect(
           canvas.cells.allSatisfy { $0.scalar.isASCII }, "\(part) of \(name) at \(size.width)x\(size.height)")
         if let cursor = canvas.cursor {
-          #expect(rect.contains(cursor) || part == "overlay", "\(part) of \(name) at \(size)")
+          #expect(rect.contains(cursor) || part == "dialog", "\(part) of \(name) at \(size)")
         }
       }
     }

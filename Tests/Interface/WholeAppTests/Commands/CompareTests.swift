@@ -105,7 +105,7 @@ import Testing
     for key in ["c", "p", "z", "0", "v"] {
       _ = play.update(try #require(Key(key)))
       #expect(play.status.contains("comparing: press Esc first"), "\(key): \(play.status)")
-      #expect(play.overlay == nil)
+      #expect(play.dialog == nil)
     }
     _ = play.run(line: "crash n1")
     #expect(

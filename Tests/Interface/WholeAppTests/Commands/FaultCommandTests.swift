@@ -53,7 +53,7 @@ import Testing
     for key in [Key.character(":")] + "clog for 3x".unicodeScalars.map(Key.init(typed:)) + [.enter] {
       _ = play.update(key)
     }
-    guard case .prompt(let prompt)? = play.overlay else {
+    guard let prompt = play.dialog as? Prompt else {
       Issue.record("no prompt is open")
       return
     }

@@ -140,7 +140,7 @@ import Testing
     #expect(try play(app).world.eventCount == count - 1)
     _ = app.update(.character("E"))
     sendMouse(&app, .wheelDown, diagram)
-    guard case .picker(let picker) = try play(app).overlay else {
+    guard let picker = try play(app).dialog as? Picker else {
       Issue.record("the picker didn't open")
       return
     }

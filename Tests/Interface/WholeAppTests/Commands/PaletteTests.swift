@@ -18,7 +18,7 @@ import Testing
   }
 
   private func palette(of play: PlayScreen) throws -> CommandPalette<Prompt.Action> {
-    let prompt: Prompt? = if case .prompt(let prompt) = play.overlay { prompt } else { nil }
+    let prompt: Prompt? = if let prompt = play.dialog as? Prompt { prompt } else { nil }
     return try #require(prompt).palette
   }
 
@@ -70,7 +70,7 @@ import Testing
     var play = typing("?wipe n3", in: try PlayScreen.free("heartbeat-failover"))
     let row = try #require(play.renderScreen().rows.firstIndex { $0.contains(":crash n3 wipe") })
     _ = play.update(Mouse(.press, Point(10, row)), on: nil)
-    #expect(play.overlay == nil && play.world.condition(of: NodeID(2)) == .down)
+    #expect(play.dialog == nil && play.world.condition(of: NodeID(2)) == .down)
   }
 
   @Test(
@@ -98,11 +98,11 @@ import Testing
   @Test(arguments: ["k", "p2", "E"])
   func `it opens over a submenu, which Esc brings back`(_ opening: String) throws {
     let menu = typing(opening, in: try PlayScreen.free("heartbeat-failover"))
-    try #require(menu.overlay != nil)
+    try #require(menu.dialog != nil)
     #expect(typing(":help\rcab\u{1B}", in: menu).renderScreen().rows == menu.renderScreen().rows)
     let play = typing("?crash n3\r", in: menu)
     #expect(
-      play.overlay == nil && play.session.movesSoFar.map(\.content) == [.fault(.crash(NodeID(2), .plain))])
+      play.dialog == nil && play.session.movesSoFar.map(\.content) == [.fault(.crash(NodeID(2), .plain))])
   }
 
   @Test func `Up recalls the last command`() throws {

@@ -71,7 +71,7 @@ import Testing
       $0 != 1 || $1.contains("Esc stops")
     }
     _ = EventLoop.run(&app, on: &terminal, maxWait: .zero)
-    #expect(app.play?.world.digest == originalDigest && app.play?.overlay != nil)
+    #expect(app.play?.world.digest == originalDigest && app.play?.dialog != nil)
   }
 
   @Test func `slow work changes only the header, which acknowledges a key that has to wait`() throws {

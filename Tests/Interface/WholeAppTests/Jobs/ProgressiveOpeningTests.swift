@@ -98,9 +98,8 @@ import Testing
     for key in Key.list("end R enter 1") { _ = app.update(key) }
     #expect(player?.status.isEmpty == false)
     prepareRest()
-    var picker = try #require(player?.picker)
-    let hasChosenSetting = picker.goBack()
-    #expect(player?.replayed?.now == Self.end && !hasChosenSetting)
+    let picker = try #require(player?.dialogs.top as? Picker)
+    #expect(player?.replayed?.now == Self.end && picker.rows.allSatisfy { $0.submenu != nil })
   }
 
   @Test func `a search waits for the whole replay`() throws {
@@ -170,7 +169,7 @@ import Testing
     _ = app.jobs.addElapsed(.seconds(1))
     try #require(showsProgress)
     _ = app.update(.escape)
-    #expect(app.play?.overlay == nil && app.play?.session.now == .zero && !app.isBusy)
+    #expect(app.play?.dialog == nil && app.play?.session.now == .zero && !app.isBusy)
   }
 
   @Test func `a move keeps out the future that it has made untrue`() throws {
@@ -187,7 +186,7 @@ import Testing
   @Test func `an expectation that fails joins the opening notes`() throws {
     try openScenario(adding: ["description \"Two crashes.\"", "expect n2.up"])
     func cardWarns() -> Bool? {
-      if case .openingCard(let card) = app.play?.overlay { card.warning != nil } else { nil }
+      if let card = app.play?.dialog as? OpeningCard { card.warning != nil } else { nil }
     }
     #expect(cardWarns() == false)
     prepareRest()

@@ -39,7 +39,7 @@ import Testing
   }
 
   private func definedTerms(in app: App) -> [String] {
-    if case .prompt(let prompt)? = app.play?.overlay { prompt.definedTerms.map(\.term) } else { [] }
+    if let prompt = app.play?.dialog as? Prompt { prompt.definedTerms.map(\.term) } else { [] }
   }
 
   private func lessonID(in app: App) -> String? { app.play?.lesson?.lesson.header.id }
@@ -136,6 +136,6 @@ import Testing
     try #require(lessonID(in: app) == "down")
     try click("nodes", in: &app)
     try app.press(keys: "D")
-    #expect(app.play?.overlay == nil)
+    #expect(app.play?.dialog == nil)
   }
 }

@@ -125,11 +125,11 @@ import Testing
     Self.press("p1", &play)
     #expect(play.showsKey("4", "■ west"), "\(play.status)")
     Self.press("4", &play)
-    #expect(play.overlay?.partitionEditor?.sides[NodeID(3)] == 1)
+    #expect(play.partitionEditor?.sides[NodeID(3)] == 1)
     #expect(play.renderScreen().rows.contains { $0.contains("4 ►■ west") })
     Self.press("4", &play)
     let (screen, map) = play.renderWithStageMap()
-    #expect(play.overlay?.partitionEditor?.sides[NodeID(3)] == 0)
+    #expect(play.partitionEditor?.sides[NodeID(3)] == 0)
     #expect(map?.defects == [], "\(Golden.text(screen))")
   }
 

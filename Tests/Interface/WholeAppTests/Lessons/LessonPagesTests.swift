@@ -96,7 +96,7 @@ import Testing
       _ = play.run(line: "view space-time")
       #expect(play.workspace.stage == .spaceTime)
       try SpaceTimeTests.press("p", &play)
-      #expect(play.overlay?.partitionEditor != nil)
+      #expect(play.partitionEditor != nil)
       var afterEscape = play
       try SpaceTimeTests.press("escape", &afterEscape)
       #expect(afterEscape.workspace.stage == .spaceTime && afterEscape.workspace.focus == .spaceTime)

@@ -25,7 +25,7 @@ import Testing
 
   @Test func `an empty picker handles any key`() throws {
     var play = try PlayScreen.free("udp-and-tcp")
-    play.show(.present(.picker(Picker(title: "Nothing", rows: []))))
+    play.show(.present(Picker(title: "Nothing", rows: [])))
     for key in [Key.down, .up, .character("j"), .character("0"), .character("1"), .enter] {
       _ = play.update(key)
       #expect(play.renderScreen().rows.contains { $0.contains("Nothing") })

@@ -74,7 +74,7 @@ import Testing
   @Test func `with nothing selected, ! opens no prompt`() throws {
     var play = try PlayScreen.reaching("one", of: .sample(Self.orderLesson))
     press([.character("!")], &play)
-    #expect(play.overlay == nil && !play.status.isEmpty)
+    #expect(play.dialog == nil && !play.status.isEmpty)
   }
 
   @Test func `in free play, O starts the ordering exercise and Esc ends it`() throws {

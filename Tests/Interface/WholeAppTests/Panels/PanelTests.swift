@@ -10,7 +10,7 @@ import Testing
 @testable import Panels
 @testable import Stage
 
-/// The history and events panels, and the overlays that cover them.
+/// The history and events panels, and the dialogs that cover them.
 @Suite struct PanelTests {
   /// Returns a run with a stale read, followed 100 ms later by a harmless write from the same client.
   private static func staleReadRun(_ size: Size) throws -> PlayScreen {

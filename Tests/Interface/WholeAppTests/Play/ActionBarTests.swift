@@ -31,7 +31,7 @@ import Testing
     var searched = pressed
     press(key, &pressed)
     for scalar in "?\(word)\r".unicodeScalars { _ = searched.update(Key(typed: scalar)) }
-    #expect(searched.overlay?.prompt == nil)
+    #expect(!(searched.dialog is Prompt))
     #expect(searched.selection == pressed.selection && searched.status == pressed.status)
   }
 

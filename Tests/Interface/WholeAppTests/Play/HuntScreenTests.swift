@@ -39,16 +39,16 @@ import Testing
     press("q", in: &app)
     #expect(screen(of: &app).contains("with 1 fault"))
     press("q", in: &app)
-    #expect(app.play?.overlay == nil && app.play?.session.run == own)
+    #expect(app.play?.dialog == nil && app.play?.session.run == own)
   }
 
   @Test func `it uses the settings on the screen, and the safeguard changes only the hunt's`() throws {
     var app = try open("primary-backup")
     _ = app.updatePlay { $0.run(line: "seek 1s") + $0.run(line: "set mode async") }
     press("E enter", in: &app)
-    #expect(app.play?.huntSearch?.hunt.rows[0].found != nil)
+    #expect(app.play?.dialogs.latest(HuntDialog.self)?.hunt.rows[0].found != nil)
     press("s", in: &app)
-    let hunt = try #require(app.play?.huntSearch?.hunt)
+    let hunt = try #require(app.play?.dialogs.latest(HuntDialog.self)?.hunt)
     #expect(hunt.isFinished && hunt.rows[0].found == nil)
     #expect(app.play?.world.global("mode") == .text("async"))
   }
@@ -62,9 +62,9 @@ import Testing
   @Test func `Esc stops the search, and then closes it`() throws {
     var app = try open("raft")
     for key in Key.list("E enter esc") { _ = app.update(key) }
-    #expect(app.play?.huntSearch?.isRunning == false && app.play?.overlay != nil)
+    #expect(app.play?.dialogs.latest(HuntDialog.self)?.isWorking == false && app.play?.dialog != nil)
     _ = app.update(.escape)
-    #expect(app.play?.overlay == nil)
+    #expect(app.play?.dialog == nil)
   }
 
   @Test func `plain mode reads the result, opens the break, and comes back`() throws {
@@ -73,7 +73,8 @@ import Testing
     #expect(learner.type("hunt").contains { $0.hasSuffix("with 1 fault.") })
     #expect(learner.type("hunt watch").contains("Type q to go back to your own run."))
     _ = learner.type("q")
-    #expect(learner.play?.controller.scenarioFile == nil && learner.play?.huntSearch != nil)
+    #expect(
+      learner.play?.controller.scenarioFile == nil && learner.play?.dialogs.latest(HuntDialog.self) != nil)
   }
 
   @Test func `there's no hunt in a lesson, or where solutions are withheld`() throws {
@@ -82,6 +83,6 @@ import Testing
     withheld.course.withholdsExperiments = true
     _ = lesson.run(line: "hunt")
     _ = withheld.run(line: "hunt")
-    #expect(lesson.huntSearch == nil && withheld.huntSearch == nil)
+    #expect(lesson.dialogs.latest(HuntDialog.self) == nil && withheld.dialogs.latest(HuntDialog.self) == nil)
   }
 }

@@ -11,7 +11,7 @@ import Testing
   private static let key = Key(letter: MoveKey.links.rawValue)
 
   private func menu(of play: PlayScreen) -> MoveMenu? {
-    if case .moveMenu(let menu) = play.overlay { menu } else { nil }
+    if let menu = play.dialog as? MoveMenu { menu } else { nil }
   }
 
   private func moves(in play: PlayScreen) -> [Move] {
@@ -59,7 +59,7 @@ import Testing
     for key in [Self.key, .right, .enter, .escape] { _ = play.update(key) }
     #expect(menu(of: play)?.cursor == 1)
     _ = play.update(.escape)
-    #expect(play.overlay == nil && play.session.branches.commands.isEmpty)
+    #expect(play.dialog == nil && play.session.branches.commands.isEmpty)
   }
 
   @Test(

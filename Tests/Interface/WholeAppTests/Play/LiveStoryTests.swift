@@ -233,7 +233,7 @@ import Testing
       press(opening, &play)
       let stage = play.workspace.stage
       press("W c f r w h j k", &play)
-      #expect(play.isExplaining && play.overlay == nil && play.session.movesSoFar == moves)
+      #expect(play.isExplaining && play.dialog == nil && play.session.movesSoFar == moves)
       press(closing, &play)
       #expect(!play.isExplaining && play.workspace.stage == stage)
     }

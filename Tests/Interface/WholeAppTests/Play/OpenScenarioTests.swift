@@ -76,7 +76,7 @@ import Testing
     let file = try read(Self.relay)
     var play = PlayScreen(Session(file.scenario))
     play.preload(file)
-    #expect(play.session.now == file.opening?.instant && !play.controller.isPlaying && play.overlay != nil)
+    #expect(play.session.now == file.opening?.instant && !play.controller.isPlaying && play.dialog != nil)
     _ = play.update(.escape)
     let scenario = try #require(play.controller.scenarioFile)
     let original = scenario.notes(in: play.session).map(\.text)

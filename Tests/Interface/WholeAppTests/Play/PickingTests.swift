@@ -32,7 +32,7 @@ import Testing
   @Test(arguments: ["teapot", "q", "two words", "say \"hi\"?", "a:b#c", "crème"])
   func `a write takes a value of the learner's own`(_ value: String) throws {
     let play = try play("wo\(value)\n")
-    #expect(play.overlay == nil && play.world.history.map(\.input) == [.text(value)])
+    #expect(play.dialog == nil && play.world.history.map(\.input) == [.text(value)])
   }
 
   @Test func `an empty value isn't sent, and Esc goes back to the menu`() throws {

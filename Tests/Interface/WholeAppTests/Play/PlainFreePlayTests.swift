@@ -199,6 +199,6 @@ import Testing
     let learner = try open("failure-detector")
     #expect(learner.type("play 80000s").count < 25)
     let play = try #require(learner.play)
-    #expect(play.overlay == nil && play.session.now > .zero && play.session.now < .zero + .seconds(80_000))
+    #expect(play.dialog == nil && play.session.now > .zero && play.session.now < .zero + .seconds(80_000))
   }
 }

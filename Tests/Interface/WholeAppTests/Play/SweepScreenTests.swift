@@ -46,7 +46,7 @@ import Testing
     press("q", in: &app)
     #expect(screen(of: &app).contains("Seed \(watched.seed):"))
     press("q", in: &app)
-    #expect(app.play?.overlay == nil && app.play?.session.run == own)
+    #expect(app.play?.dialog == nil && app.play?.session.run == own)
   }
 
   @Test func `S sweeps the selected setting, and a mistake in its values can be corrected`() throws {
@@ -54,9 +54,11 @@ import Testing
     press("a up up S e", in: &app)
     _ = app.update(.control("u"))
     press("x enter", in: &app)
-    #expect(screen(of: &app).contains("Values: x") && app.play?.sweepSearch?.sweep.points.count == 8)
+    #expect(
+      screen(of: &app).contains("Values: x")
+        && app.play?.dialogs.latest(SweepDialog.self)?.sweep.points.count == 8)
     press("backspace 5 % enter", in: &app)
-    #expect(app.play?.sweepSearch?.sweep.points.map(\.label) == ["5%"])
+    #expect(app.play?.dialogs.latest(SweepDialog.self)?.sweep.points.map(\.label) == ["5%"])
   }
 
   @Test func `X saves a chart and a table, and never over an earlier one`() throws {
@@ -73,9 +75,9 @@ import Testing
   @Test func `Esc stops the sweep, and then closes it`() throws {
     var app = try open("raft")
     for key in Key.list("E 2 enter esc") { _ = app.update(key) }
-    #expect(app.play?.sweepSearch?.sweep.wasStopped == true && app.play?.overlay != nil)
+    #expect(app.play?.dialogs.latest(SweepDialog.self)?.sweep.wasStopped == true && app.play?.dialog != nil)
     _ = app.update(.escape)
-    #expect(app.play?.overlay == nil)
+    #expect(app.play?.dialog == nil)
   }
 
   @Test(arguments: ["rpc", "replicated-kv"])
@@ -104,7 +106,8 @@ import Testing
       learner.type("sweep measure worst latency").contains { $0.contains("worst latency, by network loss") })
     #expect(learner.type("sweep watch 2").contains("Type q to go back to your own run."))
     _ = learner.type("q")
-    #expect(learner.play?.controller.scenarioFile == nil && learner.play?.sweepSearch != nil)
+    #expect(
+      learner.play?.controller.scenarioFile == nil && learner.play?.dialogs.latest(SweepDialog.self) != nil)
   }
 
   @Test func `there's no sweep in a lesson, or where solutions are withheld`() throws {
@@ -113,7 +116,8 @@ import Testing
     withheld.course.withholdsExperiments = true
     _ = lesson.run(line: "sweep seed")
     _ = withheld.run(line: "sweep seed")
-    #expect(lesson.sweepSearch == nil && withheld.sweepSearch == nil)
+    #expect(
+      lesson.dialogs.latest(SweepDialog.self) == nil && withheld.dialogs.latest(SweepDialog.self) == nil)
   }
 
   @Test func `a recap offers its curve, whose runs lead back to it`() throws {
@@ -123,7 +127,7 @@ import Testing
     press("S enter", in: &app)
     #expect(app.play?.lesson == nil && app.play?.world.global("w") == .int(1))
     press("q q", in: &app)
-    #expect(app.play?.lesson?.isFinished == true && app.play?.overlay == nil)
+    #expect(app.play?.lesson?.isFinished == true && app.play?.dialog == nil)
   }
 
   @Test func `a lesson's curve is checked`() throws {

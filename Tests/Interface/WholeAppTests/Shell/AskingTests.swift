@@ -41,7 +41,7 @@ import Testing
     app.ask(question)
     #expect(app.screenText.contains(word))
     try app.press(keys: "enter")
-    #expect(app.play?.overlay == nil && app.screenText.contains(word))
+    #expect(app.play?.dialog == nil && app.screenText.contains(word))
     try app.press(keys: "q")
     #expect(app.screenText.contains("zebra") && course.progress.currentStep(in: "a") == "stripes")
   }
@@ -72,7 +72,7 @@ import Testing
     try app.open(system: "heartbeat-failover")
     app.ask(":crahs n1")
     try app.press(keys: "enter")
-    let prompt: Prompt? = if case .prompt(let prompt) = app.play?.overlay { prompt } else { nil }
+    let prompt: Prompt? = if let prompt = app.play?.dialog as? Prompt { prompt } else { nil }
     #expect(prompt?.palette.error != nil)
   }
 

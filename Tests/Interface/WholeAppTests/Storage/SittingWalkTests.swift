@@ -5,7 +5,7 @@ import Testing
 
 /// Quitting and coming back changes nothing, whatever came before and whatever follows.
 @Suite struct SittingWalkTests {
-  @Test(arguments: ["heartbeat-failover", nil])
+  @Test(arguments: ["raft", nil])
   func `a learner who keeps leaving has the run of one who stays`(system: String?) throws {
     var walk = try SittingWalk(system: system, seed: 1)
     try walk.walk(stepCount: 30)
@@ -13,7 +13,8 @@ import Testing
   }
 
   @Test(
-    .long, arguments: Sample.of(Catalog.netsplit.names, examples: ["raft", "replicated-kv", "paxos"]),
+    .long,
+    arguments: Sample.of(Catalog.netsplit.names, examples: ["heartbeat-failover", "replicated-kv", "paxos"]),
     Array(2...UInt64(Sample.count(3, full: 6))))
   func `so does one in any system`(system: String, seed: UInt64) throws {
     var walk = try SittingWalk(system: system, seed: seed)

@@ -33,8 +33,11 @@ struct SittingWalk {
       } else {
         try desk.app.open(lesson: "plug")
       }
-      desk.run("pause", "seek 100ms")
+      desk.run("pause", system == nil ? "seek 100ms" : "seek 1500ms")
     }
+    try move()
+    try leaveAndComeBack()
+    type("undo")
     try move()
   }
 

@@ -9,7 +9,7 @@ import TestSupport
 @testable import Panels
 @testable import Stage
 
-/// Fixtures for the text panes: pages of a lesson, a menu with every kind of row, overlays and bars.
+/// Fixtures for the text panes: pages of a lesson, a menu with every kind of row, dialogs and bars.
 enum TextScenes {
   /// The path of every lesson, relative to `lessons` and without `.lesson.md`. New lessons are picked up
   /// automatically.

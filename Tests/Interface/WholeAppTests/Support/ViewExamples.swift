@@ -13,7 +13,7 @@ import Testing
 
 /// A full-screen example of every view, each reached with the commands and keys that a user would enter.
 enum ViewExamples {
-  /// A run, including any overlay, or the course menu.
+  /// A run, including any dialog, or the course menu.
   enum Content {
     case play(PlayScreen)
     case menu(MenuView)

@@ -14,6 +14,6 @@ struct AboutCommand: SimpleCommand {
     guard let scenario = play.controller.scenarioFile else {
       return .refused(Self.needsFile, command: Self.name)
     }
-    return .present(.notices(NoticeDialog(scenario.notes(in: play.session), showsTimes: false)))
+    return .present(NoticeDialog(scenario.notes(in: play.session), showsTimes: false))
   }
 }

@@ -31,7 +31,7 @@ struct ContentsCommand: NamedCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if let refusal = Self.refusal(in: play) { return .refused(refusal, command: Self.name) }
     guard let run = play.lesson else { return nil }
-    guard let number else { return .present(.picker(Self.picker(for: run))) }
+    guard let number else { return .present(Self.picker(for: run)) }
     guard let step = run.lesson.steps[ifPresent: number - 1] else {
       return .invalid("This lesson has \(counted(run.lesson.steps.count, "step")).")
     }

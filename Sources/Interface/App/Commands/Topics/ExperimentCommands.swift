@@ -41,8 +41,8 @@ struct ExperimentCommand: NamedCommand {
         command: OpenChallengeCommand(id: standing.challenge.id), summary: standing.challenge.summary)
     }
     if number == nil, Self.offersChallenges(afterLessonIn: play) {
-      if challengeRows.count == 1 { return .redirect(challengeRows[0].command) }
-      return .present(.picker(Picker(title: "Try a challenge", rows: challengeRows)))
+      if challengeRows.count == 1, let command = challengeRows[0].command { return .redirect(command) }
+      return .present(Picker(title: "Try a challenge", rows: challengeRows))
     }
     guard play.lesson == nil else { return .refused(.needsFreePlay, command: Self.name) }
     if let refusal = Self.refusal(in: play) { return .refused(refusal, command: Self.name) }
@@ -62,7 +62,7 @@ struct ExperimentCommand: NamedCommand {
       let questions =
         (FindBreakCommand.isOffered(in: play) ? [FindBreakCommand.row] : [])
         + (DrawCurveCommand.refusal(in: play) == nil ? [DrawCurveCommand.row] : [])
-      return .present(.picker(Picker(title: title, rows: questions + kinds.flatMap(\.1), hint: hint)))
+      return .present(Picker(title: title, rows: questions + kinds.flatMap(\.1), hint: hint))
     }
     guard let experiment = experiments[ifPresent: number - 1] else {
       return .invalid("There's no experiment \(number). \(press: .experiments) to see the list.")

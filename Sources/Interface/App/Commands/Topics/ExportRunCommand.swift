@@ -93,7 +93,7 @@ struct ExportRunCommand: NamedCommand {
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    guard choices != nil || play.hasScreen else { return .present(.picker(Self.picker)) }
+    guard choices != nil || play.hasScreen else { return .present(Self.picker) }
     play.awaitScenario()
     guard choices?.extent != .whole || choices?.format == .scenario || play.session.end > .zero else {
       return .invalid("There's nothing to export yet. Play the run first, or use :export still.")

@@ -115,7 +115,7 @@ struct OpenMoveMenuCommand: UserCommand {
       menu.cursor = menu.choices.firstIndex { $0.moves.contains(move) } ?? 0
     }
     menu.ownValue = OwnValueDialog.Form(like: menu.moves[0], in: play)
-    return .present(.moveMenu(menu), message: play.hasScreen ? StatusText(menu.question) : "")
+    return .present(menu, message: play.hasScreen ? StatusText(menu.question) : "")
   }
 }
 
@@ -125,6 +125,6 @@ struct EditPartitionCommand: UserCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     let editor = PartitionEditor(in: play, isFromPage: isFromPage)
-    return .present(.partitionEditor(editor), message: editor.summary)
+    return .present(editor, message: editor.summary)
   }
 }

@@ -51,8 +51,8 @@ enum FindBreakCommand: String, NamedCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if let refusal = Self.refusal(in: play) { return .refused(refusal, command: Self.name) }
-    if self == .start { return play.startHunt(in: play.session.scenarioWithCurrentSettings) }
-    guard let search = play.huntSearch, let found = search.hunt.found else {
+    if self == .start { return play.pause(toPresent: HuntDialog(play.session.scenarioWithCurrentSettings)) }
+    guard let search = play.dialogs.latest(HuntDialog.self), let found = search.hunt.found else {
       return .invalid("There's no break yet. \(press: .hunt) to look for one.")
     }
     guard self == .withSafeguard else {
@@ -61,14 +61,6 @@ enum FindBreakCommand: String, NamedCommand {
     guard let settings = found.safeguard?.commands(in: play.world) else {
       return .invalid("No safeguard was found for that break.")
     }
-    return play.startHunt(in: search.scenario.startingFreePlay(with: settings))
-  }
-}
-
-/// Stops a hunt, and keeps what it has found.
-struct StopHuntCommand: UserCommand {
-  func run(in play: inout PlayScreen) -> CommandOutcome? {
-    play.stopHunt()
-    return nil
+    return play.pause(toPresent: HuntDialog(search.scenario.startingFreePlay(with: settings)))
   }
 }

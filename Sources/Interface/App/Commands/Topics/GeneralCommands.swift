@@ -15,7 +15,7 @@ struct OpenPromptCommand: UserCommand {
   let text: String
   var traits: CommandTraits { [.worksWhileComparing, .onlyLooks] }
 
-  func run(in play: inout PlayScreen) -> CommandOutcome? { .present(.prompt(Prompt(text, in: play))) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? { .present(Prompt(text, in: play)) }
 }
 
 /// Opens the palette.
@@ -28,7 +28,7 @@ struct HelpCommand: SimpleCommand {
   var traits: CommandTraits { [.worksWhileComparing, .onlyLooks] }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    .present(.prompt(Prompt(openedBy: .character("?"), in: play)))
+    .present(Prompt(openedBy: .character("?"), in: play))
   }
 }
 

@@ -32,6 +32,6 @@ struct ModelCommand: SimpleCommand {
       ("Where to read its code", model.algorithmFile.map { "Sources/Models/\($0)" } ?? ""),
     ]
     let notices = sections.filter { !$1.isEmpty }.map { Notice($0, at: .zero, text: $1, isUrgent: false) }
-    return .present(.notices(NoticeDialog(notices, showsTimes: false)))
+    return .present(NoticeDialog(notices, showsTimes: false))
   }
 }

@@ -16,6 +16,6 @@ struct ProblemsCommand: SimpleCommand {
     }
     let notices = play.world.programProblems
     guard !notices.isEmpty else { return .message("Your program has had no problems up to this moment.") }
-    return .present(.notices(NoticeDialog(notices)))
+    return .present(NoticeDialog(notices))
   }
 }

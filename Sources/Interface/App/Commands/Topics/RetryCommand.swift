@@ -83,7 +83,7 @@ struct RetryCommand: UserCommand {
       turn.sentence = "\(place) \(turn.sentence)"
       turn.isTick = false
       return .turn(turn)
-    case .present(let overlay, nil): return .present(overlay, message: StatusText(place))
+    case .present(let dialog, nil): return .present(dialog, message: StatusText(place))
     case let outcome: return outcome
     }
   }

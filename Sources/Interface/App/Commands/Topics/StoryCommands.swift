@@ -157,7 +157,7 @@ enum WhyCommand: NamedCommand {
       let rows = alternatives.map {
         Picker.Row(title: $0.title, detail: "", command: $0, summary: $0.result)
       }
-      return .present(.picker(Picker(title: explanation.pickerTitle, rows: rows)))
+      return .present(Picker(title: explanation.pickerTitle, rows: rows))
     }
     guard let alternative = alternatives[ifPresent: (number ?? 1) - 1] else {
       return .invalid("There's no such rerun. This explanation has \(counted(alternatives.count, "rerun")).")

@@ -104,24 +104,22 @@ enum DrawCurveCommand: NamedCommand {
     do throws(SweepError) {
       switch self {
       case .choose:
-        guard let lesson = play.lesson else { return .present(.picker(Self.picker(for: play.session.run))) }
-        return play.startSweep(try Sweep(curveOf: lesson.lesson), measure: nil)
+        guard let lesson = play.lesson else { return .present(Self.picker(for: play.session.run)) }
+        return play.pause(toPresent: SweepDialog(try Sweep(curveOf: lesson.lesson)))
       case .start(let name, let values):
         let run =
           if let lesson = play.lesson { try Sweep(curveOf: lesson.lesson).original } else { play.session.run }
         return .redirect(StartSweepCommand(run: run, name: name, values: values))
       case .watch, .measure, .export:
-        guard let search = play.sweepSearch else {
+        guard let search = play.dialogs.latest(SweepDialog.self) else {
           return .invalid("There's no curve yet. \(press: Advice("E", command: Self.name)) to draw one.")
         }
-        return try followUp(on: search, in: &play)
+        return try followUp(on: search)
       }
     } catch { return .invalid(error.sentence) }
   }
 
-  private func followUp(on search: SweepSearch, in play: inout PlayScreen) throws(SweepError)
-    -> CommandOutcome?
-  {
+  private func followUp(on search: SweepDialog) throws(SweepError) -> CommandOutcome? {
     let sweep = search.sweep
     switch self {
     case .choose, .start: return nil
@@ -132,11 +130,11 @@ enum DrawCurveCommand: NamedCommand {
       }
       return .redirect(WatchPointCommand(point: number - 1, seed: spread.runs[spread.medianIndex].run.seed))
     case .measure(let name):
-      play.showMeasure(try sweep.measure(named: name))
-      if case .sweep = play.overlay { return nil }
-      return .present(.sweep(SweepDialog(selecting: 0)), message: "")
+      var chart: SweepDialog = search
+      chart.chosenMeasure = try sweep.measure(named: name)
+      return .present(chart, message: "")
     case .export(let format):
-      guard !search.isRunning else {
+      guard !search.isWorking else {
         return .invalid("Let the sweep finish first, or \(press: .escape) to stop it.")
       }
       let stem = "\(sweep.original.scenario.system.name)-by-\(sweep.variable.name)"
@@ -159,7 +157,7 @@ struct StartSweepCommand: UserCommand {
     do {
       let sweep = try Sweep(run, at: world, varying: name, over: values)
       let own = sweep.points.firstIndex { $0.value == sweep.variable.value(in: world, of: run.scenario) }
-      return play.startSweep(sweep, measure: measure, selecting: own ?? 0)
+      return play.pause(toPresent: SweepDialog(sweep, measure: measure, selecting: own ?? 0))
     } catch { return .invalid(error.sentence) }
   }
 }
@@ -171,18 +169,10 @@ struct WatchPointCommand: UserCommand {
   var explains: Bool = false
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
-    guard let sweep = play.sweepSearch?.sweep else { return nil }
+    guard let sweep = play.dialogs.latest(SweepDialog.self)?.sweep else { return nil }
     do {
       return .request(.visitScenario(try sweep.file(ofPoint: point, seed: seed), explains: explains))
     } catch { return .invalid("That run can't be watched. \(error.description)") }
-  }
-}
-
-/// Stops a sweep, and keeps what it has measured.
-struct StopSweepCommand: UserCommand {
-  func run(in play: inout PlayScreen) -> CommandOutcome? {
-    play.stopSweep()
-    return nil
   }
 }
 

@@ -27,11 +27,11 @@ struct DefineCommand: NamedCommand {
     guard let term else {
       let uses = TermsInView(play: play).all
       guard !uses.isEmpty else { return .message("There are no glossary terms here.") }
-      return .present(.prompt(Prompt(defining: uses, title: "Terms on this page", in: play)))
+      return .present(Prompt(defining: uses, title: "Terms on this page", in: play))
     }
     let uses = play.terms.entries(matching: term).map { TermUse(entry: $0, form: $0.term) }
     guard !uses.isEmpty else { return .invalid("The glossary doesn't have \(quotedForMessage(term)).") }
-    return .present(.prompt(Prompt(defining: uses, title: "Glossary", in: play)))
+    return .present(Prompt(defining: uses, title: "Glossary", in: play))
   }
 }
 

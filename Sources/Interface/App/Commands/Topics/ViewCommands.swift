@@ -72,7 +72,7 @@ struct PictureCommand: NamedCommand {
     let rows = menu.map { Picker.Row(title: $0.title, detail: "", command: Self(choice: $0.choice)) }
     let shown = play.controller.picture ?? play.world.pictures.usual
     let current = menu.firstIndex { $0.name == shown.name } ?? 0
-    return .present(.picker(Picker(title: "Choose a picture", rows: rows, selectedIndex: current)))
+    return .present(Picker(title: "Choose a picture", rows: rows, selectedIndex: current))
   }
 
   private func show(_ picture: PictureChoice, in play: inout PlayScreen) -> CommandOutcome {

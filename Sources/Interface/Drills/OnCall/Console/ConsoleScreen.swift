@@ -52,9 +52,9 @@ struct ConsoleScreen {
     var line = [status.isEmpty ? Span(situation.warning ?? "", theme.style(.waiting)) : Span(status.onScreen)]
     if let field = console.searchField {
       let hint = field.text.isEmpty ? " words to find, or -word to leave lines out" : ""
-      line = [Span("/" + field.text), Span(hint, muted)]
-      canvas.moveCursor(
-        to: Point(bounds.x + 1 + String(field.text.prefix(field.cursor)).columns, bounds.maxY))
+      let (text, cursor) = field.window(width: bounds.width - 1)
+      line = [Span("/" + text), Span(hint, muted)]
+      canvas.moveCursor(to: Point(bounds.x + 1 + cursor, bounds.maxY))
     }
     canvas.write(line, at: Point(bounds.x, bounds.maxY), width: bounds.width)
   }

@@ -81,7 +81,7 @@ struct KeyStormTests {
     } else {
       try #require(input.hasPrefix(":"))
       // Close any dialog before typing, as a user would.
-      if play.overlay != nil { _ = play.update(.escape) }
+      if play.dialog != nil { _ = play.update(.escape) }
       _ = play.run(line: String(input.dropFirst()))
     }
     play.tick(.milliseconds(30))

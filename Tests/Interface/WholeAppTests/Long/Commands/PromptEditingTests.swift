@@ -16,7 +16,7 @@ import Testing
     var play = try PlayScreen.free("udp-and-tcp")
     for scalar in ":cut n1  ne\u{301} ".unicodeScalars { _ = play.update(.character(scalar)) }
     for name in keys.split(separator: " ") { _ = play.update(try #require(Key(String(name)))) }
-    guard case .prompt(let prompt) = play.overlay else {
+    guard let prompt = play.dialog as? Prompt else {
       Issue.record("the prompt closed")
       return
     }

@@ -67,7 +67,7 @@ import Testing
   }
 
   @Test func `the first lesson shows every server's clock at 80x24, and the picture holds still`() throws {
-    for (place, start) in try screens(of: "what-is-a-distributed-system") where start.overlay == nil {
+    for (place, start) in try screens(of: "what-is-a-distributed-system") where start.dialog == nil {
       guard start.lesson?.step.isRecap == false, start.lesson?.isQuestionOpen == false else { continue }
       var play = start
       _ = play.update(.character("L"))
@@ -92,12 +92,12 @@ import Testing
   func `a lesson keeps its picture, its task and its answers`(_ id: String) throws {
     for (place, play) in try screens(of: id) {
       squeeze(play, place)
-      if play.overlay == nil, play.workspace.focus != .spaceTime {
+      if play.dialog == nil, play.workspace.focus != .spaceTime {
         var pressed = play
         _ = pressed.update(.character("L"))
         #expect(pressed.layout[.diagram] == play.layout[.diagram], "\(place)")
       }
-      guard let lesson = play.lesson, lesson.taskState == .open, play.overlay == nil else { continue }
+      guard let lesson = play.lesson, lesson.taskState == .open, play.dialog == nil else { continue }
       if lesson.isQuestionOpen { expectOnly([], in: play, "\(place)") }
       if lesson.goal != nil { expectOnly([.wall], in: play, "\(place)") }
     }

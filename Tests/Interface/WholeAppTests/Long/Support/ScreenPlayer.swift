@@ -100,7 +100,7 @@ final class ScreenPlayer {
     case .network, .setting: break
     }
     if try button(move.label) == nil { try press("\(move.menu ?? move.command.name.capitalizedFirst)…") }
-    while case .moveMenu(let menu) = try play.overlay,
+    while let menu = try play.dialog as? MoveMenu,
       let submenu = menu.choices.first(where: { $0.moves.count > 1 && $0.moves.contains(move) })
     {
       try press(submenu.label)
@@ -142,7 +142,7 @@ final class ScreenPlayer {
     for id in try play.visibleNodes {
       // A client that has followed its server takes two presses to move.
       for _ in 0..<2 {
-        let isCutOff = try play.overlay?.partitionEditor?.sides[id] == 1
+        let isCutOff = try play.partitionEditor?.sides[id] == 1
         guard isCutOff != sides[0].contains(id) else { break }
         try press("\(isCutOff ? "■" : "□") \(play.roster.name(id))")
       }

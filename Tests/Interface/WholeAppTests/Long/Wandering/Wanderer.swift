@@ -73,7 +73,7 @@ struct Wanderer {
     case .contents:
       let start = terminal.run?.stepIndex
       try terminal.press("J \(step + 1)")
-      if app.play?.overlay != nil { try terminal.press("esc") }
+      if app.play?.dialog != nil { try terminal.press("esc") }
       return start != step && terminal.run?.stepIndex == step
     case .explanation: return try followExplanation()
     case .takeover: return try takeOver()

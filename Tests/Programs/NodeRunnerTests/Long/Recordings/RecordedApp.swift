@@ -44,10 +44,10 @@ struct RecordedApp {
     }
   }
 
-  /// Closes any overlay, and enters each line at the prompt.
+  /// Closes any dialog, and enters each line at the prompt.
   mutating func type(_ lines: String...) {
     for line in lines {
-      for _ in 0..<3 where app.play?.overlay != nil { press([.escape]) }
+      for _ in 0..<3 where app.play?.dialog != nil { press([.escape]) }
       press([.character(":"), .paste(line), .enter])
     }
   }

@@ -98,7 +98,7 @@ struct ProgramStageTests {
     play.advance(by: .seconds(8))
     let readings = ClientObservations(play.world, of: .broadcast).readings
     #expect(readings[NodeID(0)]?.shortfall != nil && play.world.diagram().headlines[0].state == .waiting)
-    #expect(play.overlay == nil, "being behind isn't a bug until a test's final reads")
+    #expect(play.dialog == nil, "being behind isn't a bug until a test's final reads")
   }
 
   @Test(.needsVirtualTime) func `a problem pauses playback once, and shows the line and the fix`() throws {
@@ -110,9 +110,9 @@ struct ProgramStageTests {
     #expect(problem.fix.split(separator: " ").allSatisfy { screen.contains($0) }, "\(screen)")
     for key in Key.list("esc space") { _ = play.update(key) }
     play.advance(by: .seconds(2))
-    #expect(play.controller.isPlaying && play.overlay == nil)
+    #expect(play.controller.isPlaying && play.dialog == nil)
     _ = play.update(.character("!"))
-    #expect(play.overlay != nil)
+    #expect(play.dialog != nil)
   }
 
   @Test(.needsVirtualTime) func `the checker's finding stops playback and takes the first headline`() {

@@ -10,7 +10,7 @@ import TUI
 /// │ teapot                       │
 /// ╰──────────────────────────────╯
 /// ```
-struct OwnValueDialog: Sendable {
+struct OwnValueDialog: Dialog {
   /// A request with a gap for its value.
   struct Form: Sendable {
     let sender: NodeID
@@ -29,37 +29,37 @@ struct OwnValueDialog: Sendable {
     }
   }
 
-  static let footer: [KeyHint] = [("enter", "send"), ("esc", "back")]
   private static let instruction: String = "Type a value."
 
-  var field: TextField = TextField()
+  private var field: TextField = TextField()
   private let form: Form
   private let title: String
-
-  /// The menu that it was opened from, which comes back if it's canceled.
-  private let menu: MoveMenu
 
   /// Why the last key did nothing, if it didn't.
   private var advice: String = instruction
 
-  init(_ form: Form, from menu: MoveMenu) {
+  init(_ form: Form, under menuTitle: String) {
     self.form = form
-    self.menu = menu
     var words = form.words.map(\.text)
     words[form.valueIndex] = "…"
-    title = "\(menu.title): \(words.joined(separator: " "))"
+    title = "\(menuTitle): \(words.joined(separator: " "))"
   }
 
-  mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {
-    if key == .escape { return [.show(.present(.moveMenu(menu)))] }
-    if key == .enter { return send(in: play) }
+  var style: DialogStyle { .floating }
+  var typedText: String? { field.text }
+
+  func footer(in context: some DialogContext) -> [KeyHint] { [("enter", "send"), ("esc", "back")] }
+
+  mutating func handle(_ key: Key, in context: some DialogContext) -> [DialogIntent] {
+    if key == .escape { return [.close] }
+    if key == .enter, let play = context.shownRun { return send(in: play) }
     let before = field
     field.handle(key)
-    advice = field == before ? KeyAdvice.text(for: key, offering: Self.footer) : ""
+    advice = field == before ? KeyAdvice.text(for: key, offering: footer(in: context)) : ""
     return []
   }
 
-  private mutating func send(in play: PlayScreen) -> [OverlayIntent] {
+  private mutating func send(in play: PlayScreen) -> [DialogIntent] {
     let value = field.text.split(separator: " ").joined(separator: " ")
     guard !value.isEmpty else {
       advice = "Type a value first."
@@ -72,32 +72,24 @@ struct OwnValueDialog: Sendable {
       // Reading it back holds it to the same rules as a typed command, so that a recording can store it.
       let command = try play.commandText.parse(
         play.commandText.print(Command.call(form.sender, words).quotedForTyping))
-      return [.close, .run(SubmitCommand(command, startsClock: true))]
+      return [.closeAll, .run(SubmitCommand(command, startsClock: true))]
     } catch {
       advice = error.message.capitalizedFirst
       return []
     }
   }
 
-  /// Draws the field over the action bar, at the bottom of `area`.
-  func draw(on canvas: inout Canvas, in area: Rect, theme: Theme) {
-    let (_, rect) = area.split(bottom: 4)
+  /// Draws the field over the action bar.
+  func draw(on canvas: inout Canvas, in area: Rect, _ context: some DialogContext, theme: Theme) {
+    let (_, rect) = Prompt.area(in: canvas.size).split(bottom: 4)
     canvas.fill(rect)
     canvas.removeButtons(in: rect)
     let inside = Frame(kind: .rounded, style: theme.style(.focusedFrame))
       .draw(on: &canvas, in: rect, glyphs: theme.glyphs).inset(left: 1, right: 1)
     guard inside.height == 2, inside.width > 1 else { return }
     canvas.write([Span(" \(title) ", theme.style(.accent))], at: Point(inside.x, rect.y), width: inside.width)
-    // A long value scrolls, to keep the cursor in view.
-    var before = field.text.prefix(field.cursor)
-    while String(before).columns >= inside.width { before = before.dropFirst() }
-    let after = field.text.dropFirst(field.cursor)
-    let spans = [
-      Span(String(before)), Span(String(after.first ?? " "), Style(attributes: .reverse)),
-      Span(String(after.dropFirst())),
-    ]
-    canvas.write(spans, at: inside.origin, width: inside.width)
-    canvas.cursor = Point(inside.x + String(before).columns, inside.y)
+    let cursor = field.draw(on: &canvas, in: inside)
+    canvas.dim(in: Rect(cell: cursor), theme.style(.selection))
     canvas.write([Span(advice, theme.style(.muted))], at: Point(inside.x, inside.y + 1), width: inside.width)
     theme.applyASCIIFallback(&canvas, in: rect)
   }

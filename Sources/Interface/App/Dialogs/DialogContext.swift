@@ -3,9 +3,12 @@ import Lessons
 import Panels
 import TUI
 
-/// What the palette needs to know about the screen under it.
-protocol PromptContext {
+/// What a dialog may know about the screen under it.
+protocol DialogContext {
   var size: Size { get }
+  /// The part of the screen that's above its bars.
+  var dialogArea: Rect { get }
+  var status: String { get }
   var terms: TermLookup { get }
   var promptHistory: PromptHistory { get }
   var paletteEntries: [Prompt.Entry] { get }
@@ -18,7 +21,7 @@ protocol PromptContext {
   func refusal(of command: any UserCommand) -> Refusal?
 }
 
-extension PromptContext {
+extension DialogContext {
   /// Parses a typed line. The column of an error refers to `insertingSelection(into: line)`.
   func parse(typed line: String) throws(Diagnostic) -> any UserCommand {
     if let shownRun { return try CommandParser(shownRun, isTyped: true).parse(line) }
@@ -33,8 +36,14 @@ extension PromptContext {
   }
 }
 
-extension PlayScreen: PromptContext {
-  var paletteEntries: [Prompt.Entry] { PaletteContents(play: self).entries }
+extension PlayScreen: DialogContext {
+  var dialogArea: Rect { Rect(Size(size.width, layout.barsBottom ?? 0)) }
+  var promptHistory: PromptHistory { dialogs.history }
+  var paletteEntries: [Prompt.Entry] {
+    var uncovered: PlayScreen = self
+    uncovered.dialogs = DialogStack()
+    return PaletteContents(play: uncovered).entries
+  }
   var commandNames: [String] { CommandText.commandNames + CommandTable.names }
   var shownRun: PlayScreen? { self }
   var terms: TermLookup { course.glossary.applied(to: self) }

@@ -6,8 +6,7 @@ import Stage
 import TUI
 
 /// Lets the learner sort nodes and clients into two sides, and then partitions the network between them.
-struct PartitionEditor: Sendable {
-  static let footer = Checklist.footer(verb: "partition")
+struct PartitionEditor: Dialog {
   private static let howToCheck: StatusText =
     "Move with the arrows, and \(press: .key("Space")) to check a node."
 
@@ -89,7 +88,19 @@ struct PartitionEditor: Sendable {
     return Checklist("Cut off", items, in: play)
   }
 
-  mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {
+  var style: DialogStyle { .bar }
+  var statusText: StatusText? { nil }
+
+  func footer(in context: some DialogContext) -> [KeyHint] { Checklist.footer(verb: "partition") }
+  func draw(on canvas: inout Canvas, in area: Rect, _ context: some DialogContext, theme: Theme) {}
+  func plainForm(in play: PlayScreen, _ commands: SuggestedCommands) -> PlainForm { .status(MoveList.advice) }
+
+  func actionBar(in play: PlayScreen, theme: Theme) -> ActionBar? {
+    checklist(in: play).pages.bar(cursor: cursor, theme: theme)
+  }
+
+  mutating func handle(_ key: Key, in context: some DialogContext) -> [DialogIntent] {
+    guard let play = context.shownRun else { return [.close] }
     let list = checklist(in: play)
     // The key that opened the editor closes it, too.
     switch list.handle(key == Key(MoveKey.partition) ? .escape : key, cursor: &cursor) {
@@ -107,18 +118,18 @@ struct PartitionEditor: Sendable {
 
   /// Moves a node or client to the other side. A client's first pick always cuts it off, even if it has
   /// already followed its server there, so that picking both means the same in either order.
-  mutating func switchSide(of node: NodeID) -> [OverlayIntent] {
+  mutating func switchSide(of node: NodeID) -> [DialogIntent] {
     put(node, onSide: 1 - pinnedSides[node, default: 0])
   }
 
-  private mutating func put(_ node: NodeID, onSide side: Int) -> [OverlayIntent] {
+  private mutating func put(_ node: NodeID, onSide side: Int) -> [DialogIntent] {
     hasPicked = true
     cursor = choices.firstIndex(of: node) ?? cursor
     pinnedSides[node] = side
     return [.show(.message(summary))]
   }
 
-  private func confirm(replacing partition: [[NodeID]]) -> [OverlayIntent] {
+  private func confirm(replacing partition: [[NodeID]]) -> [DialogIntent] {
     if picked.isEmpty { return [.show(.message("Nothing is checked. \(Self.howToCheck)"))] }
     if isFromPage, !hasPicked { return [.show(.message("Nothing has changed. \(Self.howToCheck)"))] }
     let groups = [1, 0].map { [sides] side in roster.ids.filter { sides[$0] == side } }

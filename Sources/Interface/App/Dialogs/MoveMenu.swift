@@ -5,7 +5,7 @@ import Stage
 import TUI
 
 /// The moves that share a key, such as a clock's presets. They take the place of the action bar's buttons.
-struct MoveMenu: Sendable {
+struct MoveMenu: Dialog {
   /// One button of the menu. It opens a submenu if it has several moves.
   struct Choice: Sendable {
     let name: String
@@ -28,6 +28,8 @@ struct MoveMenu: Sendable {
   /// The request that the last button fills in with a value of the learner's own, if there is such a button.
   var ownValue: OwnValueDialog.Form?
 
+  /// Plain mode doesn't read out a menu with more moves than this.
+  private static let maxPlainLength: Int = 16
   /// If a long menu has used this letter already, the button starts a new page.
   private static let ownValueKey: Key = .character("o")
 
@@ -87,9 +89,29 @@ struct MoveMenu: Sendable {
     return choices
   }
 
-  func footer(in play: PlayScreen) -> [KeyHint] {
+  var style: DialogStyle { .bar }
+  var statusText: StatusText? { nil }
+
+  func actionBar(in play: PlayScreen, theme: Theme) -> ActionBar? {
+    pages(in: play).bar(cursor: cursor, theme: theme)
+  }
+  func draw(on canvas: inout Canvas, in area: Rect, _ context: some DialogContext, theme: Theme) {}
+
+  func plainForm(in play: PlayScreen, _ commands: SuggestedCommands) -> PlainForm {
+    guard play.isFreePlay, moves.count <= Self.maxPlainLength else { return .status(MoveList.advice) }
+    let rows = moves.map {
+      Picker.Row(
+        title: $0.label, detail: play.commandText.print($0.command),
+        command: SubmitCommand($0.command, startsClock: true))
+    }
+    return .choice(Picker(title: title, rows: rows))
+  }
+
+  func footer(in context: some DialogContext) -> [KeyHint] {
     [("left right", "select"), ("enter", "confirm")]
-      + (canSendPaused(in: play) ? [(".", "send, and go step by step")] : []) + [("esc", "back")]
+      + (context.shownRun.map(canSendPaused) == true ? [(".", "send, and go step by step")] : []) + [
+        ("esc", "back")
+      ]
   }
 
   private func canSendPaused(in play: PlayScreen) -> Bool {
@@ -103,7 +125,8 @@ struct MoveMenu: Sendable {
     return BarPages(subject, buttons + own, in: play)
   }
 
-  mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {
+  mutating func handle(_ key: Key, in context: some DialogContext) -> [DialogIntent] {
+    guard let play = context.shownRun else { return [.close] }
     let pages = pages(in: play)
     switch key {
     case .escape where !path.isEmpty, .character("q") where !path.isEmpty: cursor = path.removeLast()
@@ -118,7 +141,7 @@ struct MoveMenu: Sendable {
       }
       if let ownValue, index == choices.count {
         cursor = index
-        return [.show(.present(.ownValue(OwnValueDialog(ownValue, from: self))))]
+        return [.open(OwnValueDialog(ownValue, under: title))]
       }
       let moves = choices[index].moves
       if moves.count == 1 { return [.close, .run(SubmitCommand(moves[0].command, startsClock: true))] }

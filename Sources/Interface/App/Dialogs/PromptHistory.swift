@@ -31,14 +31,14 @@ struct PromptHistory: Sendable {
     pastedLines = Array(newLines.dropFirst())
     if prompt.text.isEmpty {
       let typed = Prompt(first, in: play)
-      if pastedLines.isEmpty, typed.isAsking(in: play) { return .present(.prompt(typed)) }
-      return .present(.prompt(self.prompt(for: first, status: "Nothing has run yet.", in: play)))
+      if pastedLines.isEmpty, typed.isAsking(in: play) { return .present(typed) }
+      return .present(self.prompt(for: first, status: "Nothing has run yet.", in: play))
     }
     var prompt = prompt
     var field = prompt.palette.field
     for character in first { field.insert(character) }
     prompt.replaceField(with: field, in: play)
-    return .present(.prompt(prompt))
+    return .present(prompt)
   }
 
   /// Removes the next pasted line from the queue, and returns a prompt for it.

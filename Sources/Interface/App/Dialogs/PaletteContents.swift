@@ -60,9 +60,7 @@ struct PaletteContents {
 
   /// The action bar's buttons, including those that it has no room for.
   private var offeredMoves: [Entry] {
-    var underneath = play
-    underneath.closeOverlay()
-    let keymap = underneath.keymap
+    let keymap = play.keymap
     return RunKeys(play).groups.flatMap { group in
       group.bindings.compactMap { binding -> Entry? in
         guard let moves = binding.action?.moves, let command = binding.action?.command(play) else {

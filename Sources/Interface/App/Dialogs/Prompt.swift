@@ -5,10 +5,11 @@ import Export
 import Lessons
 import Panels
 import Sessions
+import Stage
 import TUI
 
 /// The palette, which lists what can be done and takes typed commands, with history and completion.
-struct Prompt: Sendable {
+struct Prompt: Dialog {
   enum Action: Sendable {
     case run(any UserCommand)
     /// Does what one of the screen's keys does.
@@ -26,10 +27,8 @@ struct Prompt: Sendable {
   private var historyIndex: Int?
   /// The terms that it was opened to define.
   private(set) var definedTerms: [Glossary.Entry] = []
-  /// Whether the text should find passages, but the course is still being indexed.
-  private(set) var isAwaitingPassages = false
-  /// The menu or the dialog that it was opened over, which comes back if it's canceled.
-  var covered: Overlay?
+  /// The search that the text is waiting for, while the course is still being indexed.
+  private var awaitedPassages: PassageLookup?
   /// Whether a lone letter means the key that's listed. After a colon, it's a command, as in vim's `:x`.
   private var isHelp = false
 
@@ -38,7 +37,7 @@ struct Prompt: Sendable {
     "why",
   ]
 
-  init(_ text: String = "", in context: some PromptContext) {
+  init(_ text: String = "", in context: some DialogContext) {
     let terms = context.terms
     let placeholder =
       if terms.isWithheld {
@@ -54,28 +53,49 @@ struct Prompt: Sendable {
     replaceField(with: TextField(text), in: context)
   }
 
-  init(openedBy key: Key, in context: some PromptContext) {
+  init(openedBy key: Key, in context: some DialogContext) {
     self.init(in: context)
     isHelp = key == .character("?") || key == .f(1)
   }
 
   /// Opens on a list of terms, with the first one's definition. Typing searches as usual.
-  init(defining uses: [TermUse], title: String, in context: some PromptContext) {
+  init(defining uses: [TermUse], title: String, in context: some DialogContext) {
     self.init(in: context)
     let terms = context.terms
     palette.list(uses.map { terms.row(for: $0.entry, writtenAs: $0.form) }, title: title)
     definedTerms = uses.map(\.entry)
   }
 
+  var style: DialogStyle { .floating }
+  var statusText: StatusText? { nil }
+  var typedText: String? { text }
+  var isWorking: Bool { awaitedPassages != nil }
   var text: String { palette.field.text }
   private var line: String { CommandTable.resolvingAlias(text.split(separator: " ").joined(separator: " ")) }
 
   /// Returns the part of the screen that's above the footer.
   static func area(in size: Size) -> Rect { Rect(size).inset(bottom: 1) }
 
+  func draw(on canvas: inout Canvas, in area: Rect, _ context: some DialogContext, theme: Theme) {
+    palette.draw(on: &canvas, in: Self.area(in: canvas.size), theme: theme)
+  }
+
+  func plainForm(in play: PlayScreen, _ commands: SuggestedCommands) -> PlainForm {
+    guard !definedTerms.isEmpty else { return .status("Type the whole command, starting with: \(text)") }
+    return .text(
+      definedTerms.map { entry in
+        let command = play.terms.otherLesson(teaching: entry).map { " (\(commands.lesson($0.id)))" } ?? ""
+        return "- \(entry.term): \(entry.definition) \(play.terms.source(of: entry))\(command)"
+      })
+  }
+
+  mutating func poll(waiting timeout: Duration) {
+    if let search = awaitedPassages?.search(within: timeout) { addPassages(from: search) }
+  }
+
   // MARK: Input
 
-  var footer: [KeyHint] {
+  func footer(in context: some DialogContext) -> [KeyHint] {
     guard let row = palette.selectedRow, !row.definition.isEmpty else {
       return [("enter", "choose"), ("up down", "move"), ("tab", "complete"), ("esc", "close")]
     }
@@ -89,8 +109,7 @@ struct Prompt: Sendable {
     return move + open + [("esc", "close")]
   }
 
-  mutating func handle(_ key: Key, in context: some PromptContext) -> [OverlayIntent] {
-    if key.isMouseRelease { return [] }
+  mutating func handle(_ key: Key, in context: some DialogContext) -> [DialogIntent] {
     if key == .character(":") { isHelp = false }
     let before = (palette.field, palette.selectedIndex, palette.note)
     let intents = respond(to: key, in: context)
@@ -102,27 +121,28 @@ struct Prompt: Sendable {
       palette.advice = "There's nothing to complete."
     } else {
       let isSideways = key == .left || key == .right
-      palette.advice = isSideways ? KeyAdvice.atEdge : KeyAdvice.text(forScrolling: key, offering: footer)
+      palette.advice =
+        isSideways ? KeyAdvice.atEdge : KeyAdvice.text(forScrolling: key, offering: footer(in: context))
     }
     return intents
   }
 
-  private mutating func respond(to key: Key, in context: some PromptContext) -> [OverlayIntent] {
+  private mutating func respond(to key: Key, in context: some DialogContext) -> [DialogIntent] {
     switch key {
     case .tab: complete(in: context)
     case .up where historyIndex != nil || text.isEmpty && palette.selectedIndex == nil:
       recallHistory(step: -1, in: context)
     case .down where historyIndex != nil: recallHistory(step: 1, in: context)
-    case .enter where isAwaitingPassages && isQuestion: break
+    case .enter where isWorking && isQuestion: break
     case .enter where palette.rows.isEmpty && context.terms.withholdsPassages && isAsking(in: context): break
     case .enter where palette.rows.isEmpty || palette.error != nil: return submit(line, in: context)
     case .enter where palette.selectedIndex == nil && !line.isEmpty: return submit(line, in: context)
     default:
       let oldText = text
       switch palette.handle(key, in: Self.area(in: context.size)) {
-      case .canceled: return [covered.map { .show(.present($0)) } ?? .close, .discardPastedLines]
-      case .chosen(.run(let command)): return [.close, .run(command)]
-      case .chosen(.press(let binding)): return [.close, .press(binding)]
+      case .canceled: return [.close, .discardPastedLines]
+      case .chosen(.run(let command)): return [.closeAll, .run(command)]
+      case .chosen(.press(let binding)): return [.closeAll, .press(binding)]
       case .chosen(.submit(let line)): return submit(CommandTable.resolvingAlias(line), in: context)
       case .chosen(.type(let text)): replaceField(with: TextField(text), in: context)
       case nil: if text != oldText { textDidChange(in: context) }
@@ -132,14 +152,14 @@ struct Prompt: Sendable {
   }
 
   /// Runs a line if it parses. Otherwise the palette stays open and points at the error.
-  private mutating func submit(_ line: String, in context: some PromptContext) -> [OverlayIntent] {
+  private mutating func submit(_ line: String, in context: some DialogContext) -> [DialogIntent] {
     // The palette is the help, so it only has to list everything, or look up the topic.
     if line.prefix(while: { $0 != " " }) == HelpCommand.name {
       replaceField(with: TextField(HelpCommand.freeText(in: line) ?? ""), in: context)
       return []
     }
     do {
-      return [.close, .addToHistory(line), .run(try context.parse(typed: line))]
+      return [.closeAll, .addToHistory(line), .run(try context.parse(typed: line))]
     } catch {
       // The error's column refers to the line with the selection filled in, so show that line.
       let fullLine = context.insertingSelection(into: line)
@@ -159,14 +179,14 @@ struct Prompt: Sendable {
     return Diagnostic(line: error.line, column: error.column, message)
   }
 
-  mutating func replaceField(with field: TextField, in context: some PromptContext) {
+  mutating func replaceField(with field: TextField, in context: some DialogContext) {
     guard field.text != text else { return }
     palette.field = field
     textDidChange(in: context)
   }
 
   /// Moves through the history. Moving past the newest entry clears the line.
-  private mutating func recallHistory(step: Int, in context: some PromptContext) {
+  private mutating func recallHistory(step: Int, in context: some DialogContext) {
     let history = context.promptHistory.lines
     let index = (historyIndex ?? history.count) + step
     guard index >= 0 else {
@@ -177,9 +197,9 @@ struct Prompt: Sendable {
     historyIndex = index < history.count ? index : nil
   }
 
-  private mutating func textDidChange(in context: some PromptContext) {
+  private mutating func textDidChange(in context: some DialogContext) {
     historyIndex = nil
-    isAwaitingPassages = false
+    awaitedPassages = nil
     if isHelp, text.count == 1, palette.rows.contains(where: { $0.key == text }) {
       let rows = palette.rows
       palette.rows = rows.filter { $0.key == text } + rows.filter { $0.key != text }
@@ -198,12 +218,12 @@ struct Prompt: Sendable {
     let listsCommands = palette.rows.contains { $0.definition.isEmpty }
     guard isQuestion || !listsCommands else { return }
     if let search = passages.search() { return addPassages(from: search) }
-    isAwaitingPassages = true
+    awaitedPassages = passages
     palette.note = PassageLookup.waitingNotice
   }
 
   /// Returns whether the text is a question for the course, and not a command that reads like one.
-  func isAsking(in context: some PromptContext) -> Bool {
+  func isAsking(in context: some DialogContext) -> Bool {
     isQuestion && (try? context.parse(typed: line)) == nil
   }
 
@@ -214,8 +234,8 @@ struct Prompt: Sendable {
   }
 
   /// Lists the closest passages, after whatever matches by name.
-  mutating func addPassages(from search: CourseSearch) {
-    isAwaitingPassages = false
+  private mutating func addPassages(from search: CourseSearch) {
+    awaitedPassages = nil
     if isQuestion { palette.isTall = true }
     let answer = search.answer(line)
     palette.soughtWords = answer.words
@@ -236,7 +256,7 @@ struct Prompt: Sendable {
   }
 
   /// If the text is a command, lists it first, so that Enter never runs something that only resembles it.
-  private mutating func listCommand(in context: some PromptContext) {
+  private mutating func listCommand(in context: some DialogContext) {
     let name = String(line.prefix { $0 != " " })
     guard context.commandNames.contains(name) else { return }
     let command = try? context.parse(typed: line)
@@ -266,7 +286,7 @@ struct Prompt: Sendable {
   }
 
   /// Returns the possible completions of the last word, according to the parsers.
-  func completions(in context: some PromptContext) -> [String] {
+  func completions(in context: some DialogContext) -> [String] {
     var prefix = String(text.dropLast(partialWord.count))
     // In `replay a as b with ...`, the text after `with` is a command itself.
     if prefix.hasPrefix("replay "), let separator = prefix.firstRange(of: " with ") {
@@ -281,7 +301,7 @@ struct Prompt: Sendable {
       .filter { $0.hasPrefix(partialWord) && $0 != partialWord }.uniqued()
   }
 
-  private func completionRows(in context: some PromptContext) -> [Entry] {
+  private func completionRows(in context: some DialogContext) -> [Entry] {
     let settings = context.shownRun?.world.parameters ?? []
     return completions(in: context).map { word in
       let summary = settings.first { $0.name == word }?.summary
@@ -311,7 +331,7 @@ struct Prompt: Sendable {
 
   /// Takes the selected completion, or extends the last word to the candidates' common prefix. If that adds
   /// nothing, it uses the first candidate.
-  private mutating func complete(in context: some PromptContext) {
+  private mutating func complete(in context: some DialogContext) {
     if let index = palette.selectedIndex, index > 0, case .type(let text) = palette.rows[index].action {
       return replaceField(with: TextField(text), in: context)
     }

@@ -6,14 +6,13 @@ import Stage
 import TUI
 
 /// A scenario's notes. They describe the picture, so they go below it, in place of the story and the moves.
-struct OpeningCard: Sendable {
+struct OpeningCard: Dialog {
   /// Says that the file's own run doesn't meet its expectations.
   var warning: String?
   private let paragraphs: [(text: String?, role: Role?)]
   private let offersCaptions: Bool
-  private var offset = 0
-  /// The answer to the last key, if that did nothing. It takes the place of the heading.
-  private var advice = ""
+  /// Its advice takes the place of the heading.
+  private var scroller: Scroller = Scroller()
 
   init(of scenario: OpenScenario, in controller: RunController) {
     let file = scenario.file
@@ -26,30 +25,33 @@ struct OpeningCard: Sendable {
     ]
   }
 
-  func footer(in play: PlayScreen) -> [KeyHint] {
+  var style: DialogStyle { .floating }
+
+  func footer(in context: some DialogContext) -> [KeyHint] {
+    guard let play = context.shownRun else { return [] }
     let captions: [KeyHint] = offersCaptions ? [("enter", "play from the beginning")] : []
     let scroll: [KeyHint] = maxOffset(in: Self.area(in: play.layout)) > 0 ? [("up down", "scroll")] : []
     return captions + [("space", "play from here")] + scroll + [("esc", "close")]
   }
 
-  mutating func handle(_ key: Key, in play: PlayScreen) -> [OverlayIntent] {
+  mutating func handle(_ key: Key, in context: some DialogContext) -> [DialogIntent] {
     switch key {
     case .enter where offersCaptions: return [.close, .run(CaptionsCommand())]
     case .character(" "): return [.close, .run(PlayPauseCommand())]
     case _ where key == Key(AboutCommand.key): return [.close, .run(AboutCommand())]
     case .escape, .enter, .character("q"): return [.close]
     default:
-      let area = Self.area(in: play.layout)
-      let previous = offset
-      offset += key.resolvingVimKeys.scrollDistance(pageHeight: area.height - 1) ?? 0
-      offset = max(0, min(offset, maxOffset(in: area)))
-      advice = offset == previous ? KeyAdvice.text(forScrolling: key, offering: footer(in: play)) : ""
+      guard let area = context.shownRun.map({ Self.area(in: $0.layout) }) else { return [] }
+      let (maxOffset, hints) = (maxOffset(in: area), footer(in: context))
+      scroller.handle(key, pageHeight: area.height - 1, maxOffset: maxOffset, offering: hints)
       return []
     }
   }
 
-  func draw(on canvas: inout Canvas, in layout: ScreenLayout, theme: Theme) {
-    let area = Self.area(in: layout)
+  func draw(on canvas: inout Canvas, in _: Rect, _ context: some DialogContext, theme: Theme) {
+    guard let play = context.shownRun else { return }
+    let layout = play.workspace.layout(for: canvas.size, in: play.context)
+    let (area, offset, advice) = (Self.area(in: layout), scroller.offset, scroller.advice)
     for bar in [PanelID.latestLines, .status, .actions, .timeline, .clocks, .clockKey] {
       if let rect = layout[bar] { canvas.fill(rect) }
     }

@@ -4,52 +4,6 @@ import Lessons
 import ManyRuns
 import Sessions
 
-/// A sweep that goes on in the background, and what it has measured so far.
-struct SweepSearch: Sendable {
-  private(set) var sweep: Sweep
-  /// Nil until the learner chooses one, so that the chart follows whatever varies most.
-  var chosenMeasure: Int?
-  private var job: Job<Sweep>?
-
-  init(_ start: Sweep, measure: Int?) {
-    sweep = start
-    chosenMeasure = measure
-    job = Job(publishing: { progress, publish in
-      var sweep = start
-      while !sweep.isFinished {
-        sweep.advance { !progress.isCanceled }
-        publish(sweep)
-      }
-      return sweep
-    })
-  }
-
-  var isRunning: Bool { job != nil }
-  var measure: Int { chosenMeasure ?? sweep.shownMeasure }
-
-  /// The curve and what to do with it, for plain mode.
-  var paragraphs: [String] {
-    let others = sweep.availableMeasures.filter { $0 != measure }.map { sweep.measures[$0].id }
-    return sweep.paragraphs(for: measure) + [
-      "Type sweep watch and a point's number to open its median run.",
-      "To save the curve, type sweep export svg, or sweep export csv.",
-      "For other values, type sweep \(sweep.variable.name) and a list or a range, such as 1...8.",
-    ] + (others.isEmpty ? [] : ["Type sweep measure and a name to see \(alternatives(others))."])
-  }
-
-  mutating func poll(waiting timeout: Duration) {
-    let finished = job?.output(within: timeout)
-    sweep = finished ?? job?.partialOutput ?? sweep
-    if finished != nil { job = nil }
-  }
-
-  mutating func stop() {
-    poll(waiting: .zero)
-    job.take()?.progress.cancel()
-    sweep.stop()
-  }
-}
-
 extension Sweep {
   /// Creates a sweep from what someone has typed. Without any values, it chooses some.
   ///
