@@ -1,7 +1,7 @@
 import Platform
 
 /// Encodes strings and finite numbers as one line of JSON, which is the same every time.
-func compactJSON(_ value: some Encodable) -> String {
+package func compactJSON(_ value: some Encodable) -> String {
   let encoder = JSONEncoder()
   encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
   guard let data = try? encoder.encode(value) else {

@@ -159,11 +159,14 @@ package func storyTimeText(_ time: Instant) -> String {
   RoundedDuration(time - Instant.zero + .microseconds(9_999), in: .seconds, places: 2).description
 }
 
-/// Does the same for a line that's beside a clock. Rounding up mustn't date it later than the clock reads.
+/// Returns the time that `storyTimeText` prints.
+package func storyTime(of time: Instant) -> Instant {
+  .zero + .milliseconds((time.microseconds + 9_999) / 10_000 * 10)
+}
+
+/// Formats the time of a line that's beside a clock. Rounding up mustn't date it later than the clock reads.
 package func storyTimeText(_ time: Instant, beside now: Instant) -> String {
-  guard time <= now, (time.microseconds + 9_999) / 10_000 * 10_000 > now.microseconds else {
-    return storyTimeText(time)
-  }
+  guard time <= now, storyTime(of: time) > now else { return storyTimeText(time) }
   return isRoundedPast(now, time) ? "now" : eventTimeText(time) + "s"
 }
 

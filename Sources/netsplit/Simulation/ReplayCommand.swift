@@ -71,7 +71,7 @@ struct ReplayCommand: ParsableCommand {
 
   /// As with `export`, a time without an attempt is on the main line, or else in the last one that was played.
   private func start(in recording: LoadedRecording) throws -> ReplayMoment? {
-    let attempts = recording.attempts
+    let attempts: [RecordedAttempt] = recording.attempts
     let chosen = try attempt.map { try attemptIndex(numbered: $0, among: attempts.map(\.summary)) }
     guard let time = try instant(at, of: "--at") else { return chosen.map { ReplayMoment(attempt: $0) } }
     let index = chosen ?? recording.mainIndex

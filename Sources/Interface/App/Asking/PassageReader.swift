@@ -33,7 +33,7 @@ struct PassageReader: Dialog {
     if [.escape, .backspace, .character("q")].contains(key) { return [.close] }
     if key == .enter, let tryOut { return [.close, .request(tryOut)] }
     card.resize(to: context.size, theme: Theme())
-    let hints = footer(in: context)
+    let hints: [KeyHint] = footer(in: context)
     advice = card.scroll(with: key, offering: hints)
     return []
   }

@@ -19,7 +19,7 @@ protocol Dialog: Sendable {
   var outlastsClosing: Bool { get }
 
   func footer(in context: some DialogContext) -> [KeyHint]
-  /// Handles a key, a click or a paste. Unless it takes text, the wheel arrives as Up and Down.
+  /// Handles a key, a click or a paste. The wheel arrives as Up and Down.
   mutating func handle(_ key: Key, in context: some DialogContext) -> [DialogIntent]
   /// - Parameter area: The part of the screen that's above its bars.
   func draw(on canvas: inout Canvas, in area: Rect, _ context: some DialogContext, theme: Theme)
@@ -29,7 +29,7 @@ protocol Dialog: Sendable {
   func plainForm(in play: PlayScreen, _ commands: SuggestedCommands) -> PlainForm
 
   mutating func poll(waiting timeout: Duration)
-  /// Gives up on its work, and keeps what it has. Closing it does this too.
+  /// Gives up on its work, and keeps what it has. `DialogIntent.close` does this too.
   mutating func stop()
 }
 

@@ -10,31 +10,31 @@ import TUI
 package struct DialogStack: Sendable {
   var history: PromptHistory = PromptHistory()
   private var open: [any Dialog] = []
-  /// The last of each kind that outlasts its closing.
+  /// The last of each kind that outlasts its closing. One that was never stopped goes on working.
   private var closed: [any Dialog] = []
 
   package init() {}
 
   var top: (any Dialog)? { open.last }
-  var isWorking: Bool { open.contains { $0.isWorking } }
+  var isWorking: Bool { open.contains(where: \.isWorking) || closed.contains(where: \.isWorking) }
 
   /// Returns the last dialog of some kind, whether it's open or has outlasted its closing.
   func latest<Kind: Dialog>(_ kind: Kind.Type) -> Kind? { (closed + open).last { $0 is Kind } as? Kind }
 
-  /// Shows a dialog in place of any that are open.
+  /// Shows a dialog in place of any that are open. A palette replaces only an open palette.
   mutating func present(_ dialog: any Dialog) {
-    closeAll()
-    open = [dialog]
+    if dialog is Prompt, top is Prompt { close() } else { closeAll() }
+    closed.removeAll { type(of: $0) == type(of: dialog) }
+    open.append(dialog)
   }
+
+  /// Shows a dialog once any that are open have been closed, so that it takes nobody's keys by surprise.
+  mutating func enqueue(_ dialog: any Dialog) { open.insert(dialog, at: 0) }
 
   mutating func closeAll() { while top != nil { close() } }
 
   private mutating func close() {
-    guard var dialog = open.popLast() else { return }
-    dialog.stop()
-    guard dialog.outlastsClosing else { return }
-    closed.removeAll { [dialog] in type(of: $0) == type(of: dialog) }
-    closed.append(dialog)
+    if let dialog = open.popLast(), dialog.outlastsClosing { closed.append(dialog) }
   }
 
   /// Changes the top dialog, if it's of some kind.
@@ -47,6 +47,7 @@ package struct DialogStack: Sendable {
 
   mutating func poll(waiting timeout: Duration) {
     for index in open.indices where open[index].isWorking { open[index].poll(waiting: timeout) }
+    for index in closed.indices where closed[index].isWorking { closed[index].poll(waiting: timeout) }
   }
 
   /// Gives input to the top dialog, or opens the palette over it.
@@ -59,7 +60,7 @@ package struct DialogStack: Sendable {
     if case .mouse(let mouse) = input, mouse.action != .press {
       // The second half of a click mustn't erase the answer to the first.
       guard let rows = input.scrollDistance(pageHeight: 1) else { return [] }
-      if top.typedText == nil { key = rows < 0 ? .up : .down }
+      if !(top is Prompt) { key = rows < 0 ? .up : .down }
     }
     return open[open.count - 1].handle(key, in: context)
   }
@@ -67,7 +68,9 @@ package struct DialogStack: Sendable {
   /// Does whatever part of an intent isn't up to the screen.
   mutating func carryOut(_ intent: DialogIntent) {
     switch intent {
-    case .close: close()
+    case .close:
+      if top != nil { open[open.count - 1].stop() }
+      close()
     case .closeAll: closeAll()
     case .open(let dialog): open.append(dialog)
     case .addToHistory(let line): history.add(line)

@@ -99,7 +99,7 @@ struct MoveMenu: Dialog {
 
   func plainForm(in play: PlayScreen, _ commands: SuggestedCommands) -> PlainForm {
     guard play.isFreePlay, moves.count <= Self.maxPlainLength else { return .status(MoveList.advice) }
-    let rows = moves.map {
+    let rows: [Picker.Row] = moves.map {
       Picker.Row(
         title: $0.label, detail: play.commandText.print($0.command),
         command: SubmitCommand($0.command, startsClock: true))

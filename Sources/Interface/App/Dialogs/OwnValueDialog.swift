@@ -88,8 +88,8 @@ struct OwnValueDialog: Dialog {
       .draw(on: &canvas, in: rect, glyphs: theme.glyphs).inset(left: 1, right: 1)
     guard inside.height == 2, inside.width > 1 else { return }
     canvas.write([Span(" \(title) ", theme.style(.accent))], at: Point(inside.x, rect.y), width: inside.width)
-    let cursor = field.draw(on: &canvas, in: inside)
-    canvas.dim(in: Rect(cell: cursor), theme.style(.selection))
+    let cursor: Point = field.draw(on: &canvas, in: inside)
+    canvas.dim(in: Rect(cell: cursor), Style(attributes: .reverse))
     canvas.write([Span(advice, theme.style(.muted))], at: Point(inside.x, inside.y + 1), width: inside.width)
     theme.applyASCIIFallback(&canvas, in: rect)
   }

@@ -19,11 +19,11 @@ struct Picker: Dialog {
 
   let title: String
   let rows: [Row]
-  var selectedIndex = 0
+  var selectedIndex: Int = 0
   /// What Enter does, for the status line.
   var hint: StatusText = ""
   /// The answer to the last key, if that did nothing.
-  var advice = ""
+  var advice: String = ""
   /// Whether plain mode has read it out, and is waiting for a number.
   var isListed: Bool = false
 
@@ -36,7 +36,7 @@ struct Picker: Dialog {
 
   mutating func handle(_ key: Key, in context: some DialogContext) -> [DialogIntent] {
     if key == .escape || key == .character("q") { return [.close] }
-    let clicked = key.click.flatMap { pane(theme: Theme()).row(at: $0, in: Rect(context.size)) }
+    let clicked: Int? = key.click.flatMap { pane(theme: Theme()).row(at: $0, in: Rect(context.size)) }
     guard let index = clicked ?? (key == .enter ? selectedIndex : key.digit.map { $0 - 1 }),
       let row = rows[ifPresent: index]
     else {
@@ -49,7 +49,7 @@ struct Picker: Dialog {
   }
 
   private mutating func move(with key: Key) {
-    let previous = selectedIndex
+    let previous: Int = selectedIndex
     switch key.resolvingVimKeys {
     case .up: selectedIndex -= 1
     case .down: selectedIndex += 1

@@ -74,7 +74,7 @@ extension ExportJob.Outcome {
   /// Opens the dialog, or writes the file and says where it is.
   func apply(to screens: inout ScreenStack) {
     switch self {
-    case .ask(let dialog): screens.top.dialogs.present(dialog)
+    case .ask(let dialog): screens.top.dialogs.carryOut(.open(dialog))
     case .fail(let message): screens.top.status = message
     case .write(let contents, let file, let format, let files):
       do {

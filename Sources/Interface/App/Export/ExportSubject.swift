@@ -54,7 +54,7 @@ struct ExportSubject: Sendable {
       guard case .recording(let source) = menu.selectedItem else { return nil }
       return { progress in
         let recording = try replays.recording(of: source)
-        let main = recording.mainAttempt
+        let main: (recording: LoadedRecording, index: Int) = recording.mainAttempt
         var replayed = try main.recording.simulate(attempt: main.index, progress: progress)
         replayed.seek(to: replayed.end)
         var subject = ExportSubject(replayed, at: main.index, of: main.recording)

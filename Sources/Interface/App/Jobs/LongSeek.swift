@@ -10,7 +10,7 @@ import TUI
 /// already done.
 struct LongSeek: Dialog {
   /// A slice of this size takes a few milliseconds.
-  static let eventsPerSlice = 4_000
+  static let eventsPerSlice: Int = 4_000
 
   let start: Instant
   let end: Instant
@@ -30,10 +30,11 @@ struct LongSeek: Dialog {
 
   func draw(on canvas: inout Canvas, in area: Rect, _ context: some DialogContext, theme: Theme) {
     guard let world = context.shownRun?.world else { return }
-    let fraction = Double((world.now - start).inMicroseconds) / Double(max(1, (end - start).inMicroseconds))
-    var details = ["\(stopwatchText(world.now)), \(world.eventCount) events"]
+    let fraction: Double =
+      Double((world.now - start).inMicroseconds) / Double(max(1, (end - start).inMicroseconds))
+    var details: [String] = ["\(stopwatchText(world.now)), \(world.eventCount) events"]
     if elapsed > .seconds(1), fraction > 0.01, fraction < 1 {
-      let microsecondsLeft = Double(elapsed.inMicroseconds) * (1 - fraction) / fraction
+      let microsecondsLeft: Double = Double(elapsed.inMicroseconds) * (1 - fraction) / fraction
       details.insert("about \(secondsText(.microseconds(Int64(microsecondsLeft)))) left", at: 0)
     }
     ProgressNotice("Going to \(stopwatchText(end))", fraction: fraction, details: details, theme: theme)

@@ -293,6 +293,7 @@ package struct Menu: Screen {
     self = menu
     openTitles = previous.openTitles
     lookup = previous.lookup
+    dialogs.history = previous.dialogs.history
     open(previous.tab)
     guard let question = previous.query, previous.selectedItem?.passage != nil else { return reveal(item) }
     // The learner left to read a passage, so restore the search results, and the row under them.

@@ -20,8 +20,9 @@ struct OpenCard: Sendable {
   /// Scrolls the card. Returns what to say if the key doesn't, and otherwise nil.
   mutating func scroll(with key: Key, offering hints: [KeyHint]) -> String? {
     let pagingKeys: [Key: Key] = [.left: .pageUp, .right: .pageDown]
-    var scroller = Scroller(offset: offset)
+    var scroller: Scroller = Scroller(offset: offset)
     scroller.handle(pagingKeys[key] ?? key, pageHeight: 12, maxOffset: maxOffset, offering: hints)
+    if scroller.offset == offset, key.scrollDistance(pageHeight: 1) != nil { return KeyAdvice.atEdge }
     offset = scroller.offset
     return scroller.advice.isEmpty ? nil : scroller.advice
   }

@@ -89,7 +89,7 @@ extension RunController {
     let carriesOn =
       !origin.position.precedes(old.end) && new.scenario == old.scenario
       && new.commands.starts(with: old.commands)
-    let staysOnMainLine = carriesOn && !mainLine.isPresented && scenarioFile == nil
+    let staysOnMainLine: Bool = carriesOn && !mainLine.isPresented && scenarioFile == nil
     if staysOnMainLine, mainLine.isFormer { return }
     mainLine.place = staysOnMainLine ? nil : origin
     mainLine.isFormer = false
@@ -97,7 +97,7 @@ extension RunController {
 
   mutating func returnToMainLine() -> CommandOutcome {
     guard let place = placeOnMainLine else { return .ignored }
-    let origin = MainLine.Place(session)
+    let origin: MainLine.Place = MainLine.Place(session)
     switchRun(to: place.run, at: place.position, skipping: [])
     if mainLine.isFormer {
       // Each of the two takes has notes of its own, so the key goes to and fro.
@@ -139,7 +139,7 @@ extension RunController {
   }
 
   private mutating func switchRun(to run: Run, at position: Position, skipping skipped: [Timed<Command>]) {
-    let origin = MainLine.Place(session)
+    let origin: MainLine.Place = MainLine.Place(session)
     open(run, at: position)
     mainLine.switches.append(
       MainLine.Switch(

@@ -14,6 +14,7 @@ struct NoteCommand: NamedCommand {
 
   /// Nil to open the editor.
   let words: String?
+  var isFromEditor: Bool = false
 
   var arguments: String { words.map { $0.isEmpty ? Self.empty : $0 } ?? "" }
   var traits: CommandTraits { [.onlyLooks, .hiddenInNodeView, .needsRecording] }
@@ -30,7 +31,7 @@ struct NoteCommand: NamedCommand {
       return .invalid("You can't write a note on our solution, since your recording would give it away.")
     }
     play.pause()
-    let time = play.controller.noteTime
+    let time: Instant = play.controller.noteTime
     let current = play.controller.cues.first { $0.time == time }?.caption
     guard let words else {
       guard play.hasScreen else {
@@ -45,6 +46,7 @@ struct NoteCommand: NamedCommand {
     guard text.count <= RunNote.maxLength else {
       return .invalid("A note can have up to \(RunNote.maxLength) characters, and that has \(text.count).")
     }
-    return play.writeNote(text)
+    // New words replace a note that's a moment old only if whoever typed them could see its old ones.
+    return play.writeNote(text, at: isFromEditor || text.isEmpty ? time : play.session.now)
   }
 }

@@ -39,12 +39,12 @@ struct NoteEdit {
     var result: (copyCount: Int, problem: String?) = (0, nil)
     for path in paths where !ids.isEmpty {
       guard let file = try? TextFile(reading: path, allowsPartialLastLine: true) else { continue }
-      let copies = file.lines.compactMap { RunNote(line: ArraySlice($0.utf8)) }.filter {
+      let copies: [RunNote] = file.lines.compactMap { RunNote(line: ArraySlice($0.utf8)) }.filter {
         $0.id.map(ids.contains) == true
       }
       guard !copies.isEmpty else { continue }
       result.copyCount += 1
-      let replacements = current.filter { note in copies.contains { $0.id == note.id } }
+      let replacements: [RunNote] = current.filter { note in copies.contains { $0.id == note.id } }
       do { try NoteFile(ownAt: path, with: copies).rewrite(with: replacements) } catch {
         result.problem = "\(printablePath(path).asLiteralMarkup) still has the old note: \(error)."
       }

@@ -42,7 +42,7 @@ struct NoteEditor: Dialog {
     case .escape: return [.close]
     case .mouse: break
     case .enter where length > RunNote.maxLength: problem = "That's too long. Shorten it to save it."
-    case .enter: return [.close, .run(NoteCommand(words: field.text))]
+    case .enter: return [.close, .run(NoteCommand(words: field.text, isFromEditor: true))]
     case .paste(let text): field.handle(.paste(Self.storable(text)))
     default:
       field.handle(key)
@@ -53,7 +53,7 @@ struct NoteEditor: Dialog {
 
   /// Draws the box just above the footer.
   func draw(on canvas: inout Canvas, in _: Rect, _ context: some DialogContext, theme: Theme) {
-    let area = Prompt.area(in: canvas.size)
+    let area: Rect = Prompt.area(in: canvas.size)
     let (rows, cursor) = rows(width: max(2, area.width - 4))
     let box = area.split(bottom: max(2, rows.count) + 2).1
     canvas.fill(box)

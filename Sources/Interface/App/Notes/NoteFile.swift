@@ -48,7 +48,10 @@ struct NoteFile: Sendable {
       guard let edit else { return nil }
       let neighbors = UserFiles.listRecordings(
         in: FilePath(path).removingLastComponent().resolvingSymlinks().string)
-      let (copyCount, problem) = edit.apply(toRecordingsAt: neighbors.map(\.path))
+      let others: [String] = neighbors.map(\.path).filter {
+        FilePath($0).resolvingSymlinks() != FilePath(path).resolvingSymlinks()
+      }
+      let (copyCount, problem) = edit.apply(toRecordingsAt: others)
       return problem ?? edit.summary(copyCount: copyCount)
     } catch {
       return "The note isn't saved: \(error). Once that's fixed, edit any note to try again."

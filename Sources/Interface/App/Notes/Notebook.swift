@@ -47,9 +47,11 @@ struct Notebook: Sendable {
 }
 
 extension RunController {
-  /// Writes, changes or, if the text is empty, deletes the note at the playhead. The run stays as it is.
-  mutating func writeNote(_ text: String, in view: String) -> CommandOutcome {
-    let (run, now) = (session.run, noteTime)
+  /// Writes, changes or, if the text is empty, deletes a note. The run stays as it is.
+  ///
+  /// - Parameter now: The playhead's time, or that of a note that's already there.
+  mutating func writeNote(_ text: String, at now: Instant, in view: String) -> CommandOutcome {
+    let run: Run = session.run
     let old = notebook.note(at: now, in: run)
     guard !text.isEmpty else {
       notebook.write(nil, at: now, in: run)
@@ -60,7 +62,7 @@ extension RunController {
       return .invalid("A recording can have at most \(RunNote.maxCount) notes. Delete one first.")
     }
     var note = old ?? RunNote(text, atEndOf: session.runUpToPlayhead(named: session.name))
-    if old == nil { note.id = .random(in: .min ... .max) }
+    if note.id == nil { note.id = .random(in: .min ... .max) }
     note.text = text
     note.view = view
     note.picture = picture?.words ?? []

@@ -2,6 +2,7 @@ import Engine
 import Lessons
 import Panels
 import Sessions
+import Stories
 
 /// Pausing at a scenario's captions, and at notes.
 extension RunController {
@@ -25,7 +26,7 @@ extension RunController {
     let (now, lastMove) = (session.now, session.movesSoFar.last?.position.instant ?? .zero)
     let clock: Int64 = now.microseconds / 1_000
     return notebook.cues(in: session.run).map(\.time).last { time in
-      let readings: [Int64] = [time.microseconds / 1_000, (time.microseconds + 9_999) / 10_000 * 10]
+      let readings: [Int64] = [time.microseconds / 1_000, storyTime(of: time).microseconds / 1_000]
       return lastMove <= time && time <= now && readings.contains(clock)
     } ?? now
   }

@@ -28,16 +28,16 @@ struct MoveBatches: Sendable {
 
   init() {}
 
-  /// Restores the batches that `ranges(in:)` returned.
+  /// Restores the batches that `ranges(in:limit:)` returned.
   init(at ranges: [Range<Int>], in index: MoveIndex) {
     batches = ranges.filter { !$0.isEmpty && $0.clamped(to: index.entries.indices) == $0 }.map {
       Batch(start: index.entries[$0.lowerBound].index, moves: index.entries[$0].map(\.move))
     }
   }
 
-  /// Returns where the batches are among some moves.
-  func ranges(in index: MoveIndex) -> [Range<Int>] {
-    batches.compactMap { batch in
+  /// Returns where the latest batches are among some moves.
+  func ranges(in index: MoveIndex, limit: Int) -> [Range<Int>] {
+    batches.suffix(limit).compactMap { batch in
       let first: Int? = index.entries.indices.first {
         index.entries[$0].index == batch.start
           && index.entries[$0...].lazy.map(\.move).starts(with: batch.moves)

@@ -1,7 +1,6 @@
 import Engine
 import Figures
 import Lessons
-import ManyRuns
 import Panels
 import Sessions
 import Stage
@@ -403,7 +402,7 @@ extension PlayScreen {
   }
 
   mutating func passToDialog(_ key: Key) -> [Request] {
-    let context = self
+    let context: PlayScreen = self
     return apply(dialogs.handle(key, in: context))
   }
 
@@ -627,18 +626,13 @@ extension PlayScreen {
   mutating func finishLongTask() {
     while hasLongTask { advanceLongTask() }
   }
-
-  /// Simulates toward a time. Returns nil if `maxEvents` wasn't enough to get there.
-  mutating func simulate(to end: Instant, maxEvents: Int) -> CommandOutcome? {
-    controller.simulate(to: end, maxEvents: maxEvents)
-  }
 }
 
 // MARK: - Actions: notes, and presenting
 
 extension PlayScreen {
-  mutating func writeNote(_ text: String) -> CommandOutcome {
-    controller.writeNote(text, in: workspace.stage.rawValue)
+  mutating func writeNote(_ text: String, at time: Instant) -> CommandOutcome {
+    controller.writeNote(text, at: time, in: workspace.stage.rawValue)
   }
   mutating func setNotes(_ notes: [RunNote]) { controller.notebook = Notebook(notes) }
   mutating func markNotesAsFromOutside() { controller.notebook.isFromOutside = true }
@@ -1056,7 +1050,7 @@ extension PlayScreen {
   init(resuming recording: Recording, _ session: Session, _ lesson: LessonRun?, story: StoryTracker? = nil) {
     self.init(
       controller: RunController(resuming: recording, session, isFreePlay: lesson == nil, story: story))
-    let aside = AsideRuns(json: recording.asideNote, beside: session.run)
+    let aside: AsideRuns = AsideRuns(json: recording.asideNote, beside: session.run)
     controller.restore(ResumeNote(json: recording.resumeNote), aside)
     if let lesson, let step = recording.lesson?.step {
       controller.mode = .lesson(lesson)

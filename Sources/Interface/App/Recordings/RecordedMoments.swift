@@ -7,6 +7,11 @@ extension LoadedRecording {
   /// The index of the main line, if that has notes. The player opens on it, and presents no other take.
   package var presentedIndex: Int? { contents.mainIndex.flatMap { notes(inAttempt: $0).isEmpty ? nil : $0 } }
 
+  /// How many notes the player can come to. Others wait in runs that only continuing can bring back.
+  var playableNoteCount: Int {
+    contents.runNotes.count { note in attempts.contains { $0.run.flatMap(note.time(in:)) != nil } }
+  }
+
   /// How many notes an export of the whole sitting leaves out, since they're in its other takes.
   package var sideNoteCount: Int {
     guard let main = presentedIndex else { return 0 }
@@ -22,7 +27,7 @@ extension LoadedRecording {
     var others =
       isNext ? Array(attempts.indices.dropFirst(index + 1)) : attempts.indices.prefix(index).reversed()
     if attempts.count > 1, let main = presentedIndex { others = isNext && index != main ? [main] : [] }
-    let shown = others.isEmpty ? [] : notes(inAttempt: index).map(\.note)
+    let shown: [RunNote] = others.isEmpty ? [] : notes(inAttempt: index).map(\.note)
     for other in others {
       let times = notes(inAttempt: other).filter { !shown.contains($0.note) }.map(\.time)
       if let time = isNext ? times.min() : times.max() { return ReplayMoment(attempt: other, time: time) }

@@ -56,7 +56,7 @@ struct RecordingPreview: Sendable {
     do {
       let recording = try loader.recording(of: source)
       contents = Contents(recording: recording, problem: recording.damage)
-      let win = recording.attempts.lastIndex { $0.summary.result == .won }
+      let win: Int? = recording.attempts.lastIndex { $0.summary.result == .won }
       let (shown, index) = win.map { (recording, $0) } ?? recording.mainAttempt
       var replayed = try shown.simulate(attempt: index, progress: progress)
       if var run = replayed as? ReplayedRun {

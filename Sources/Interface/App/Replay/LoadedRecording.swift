@@ -1,4 +1,5 @@
 import Engine
+import Export
 import Lessons
 import Panels
 import Platform
@@ -275,7 +276,7 @@ package struct LoadedRecording: Sendable {
     guard let run = replayed as? ReplayedRun else { return [] }
     let isOwnAttempt = isOwn && attempts[index].inheritedCount == 0
     var part = run.recordingSoFar(in: self, keepsOpeningMoves: keepsOpeningMoves)
-    part.resumeNote = ResumeNote(json: attempts[index].resumeNote).forTakeover.json
+    part.resumeNote = compactJSON(ResumeNote(json: attempts[index].resumeNote).forTakeover)
     return [.takeOver(part, isOwn: isOwnAttempt, hasLostLesson: run.hasLostLesson)]
   }
 

@@ -36,6 +36,7 @@ package struct ReplayScreen: CommandScreen {
   private(set) var presentation: Presentation?
   /// The time of the note at which playback last stopped, or from which the viewer went on.
   private var readNoteTime: Instant?
+  private var noteCount: Int
   /// Whether the viewer has come back from taking over, which they can undo.
   private(set) var hasLeftTakeover: Bool = false
   private var size = Size(80, 24)
@@ -50,6 +51,7 @@ package struct ReplayScreen: CommandScreen {
     isPlaying = settings.isMotionSmooth || isLooping
     self.isLooping = isLooping
     timestampKind = settings.timestampKind
+    noteCount = recording.playableNoteCount
     self.recording = recording
     go(to: start ?? ReplayMoment(attempt: recording.presentedIndex ?? 0))
   }
@@ -128,7 +130,7 @@ package struct ReplayScreen: CommandScreen {
     finishLoading(within: .milliseconds(10))
     finishSearch(within: .milliseconds(10))
     while !isPreparing, let key = earlyKeys.next() {
-      if autoplay != nil, !hasDialog { _ = update(key, on: size) }
+      if autoplay != nil, !hasDialog || dialogs.top is Prompt { _ = update(key, on: size) }
     }
   }
 
@@ -167,7 +169,7 @@ package struct ReplayScreen: CommandScreen {
       autoplay = nil
       failure = error
     }
-    if !isLooping, let failure = run?.testFailure { dialogs.present(NoticeDialog([failure])) }
+    if !isLooping, let failure = run?.testFailure { dialogs.enqueue(NoticeDialog([failure])) }
     _ = autoplay?.look { [clocks] in $0.showClocks(clocks) }
     placeRun()
     if shownRun?.lesson?.layout.timestamps == nil { showTimestamps() }
@@ -253,7 +255,7 @@ package struct ReplayScreen: CommandScreen {
     case .takeOver: return recording.takeOver(replayed, at: attemptIndex, keepsOpeningMoves: hasStepped)
     case .pickSetting:
       if !postpones(.action(action), until: end), let run {
-        dialogs.present(SettingPicker.picker(of: run.settings))
+        dialogs.enqueue(SettingPicker.picker(of: run.settings))
       }
     case .vary(let setting):
       dialogs.closeAll()
@@ -412,7 +414,7 @@ package struct ReplayScreen: CommandScreen {
     switch found.matches.count {
     case 0: status = finished.noMatchNotice(for: found)
     case 1: go(to: found.matches[0].moment)
-    default: dialogs.present(finished.picker(of: found.matches, in: recording))
+    default: dialogs.enqueue(finished.picker(of: found.matches, in: recording))
     }
   }
 
@@ -423,7 +425,7 @@ package struct ReplayScreen: CommandScreen {
     placeRun()
     let result = autoplay?.look { [isPlaying] play in
       play.setPlaying(isPlaying)
-      let requests = change(&play)
+      let requests: [Request] = change(&play)
       defer { play.dialogs = DialogStack() }
       return (requests: requests, dialog: play.dialog, isPlaying: play.controller.isPlaying)
     }
@@ -464,6 +466,7 @@ package struct ReplayScreen: CommandScreen {
       notes != recording.contents.runNotes
     else { return }
     if let notice = recording.save(notes) { status = notice }
+    noteCount = recording.playableNoteCount
   }
 
   /// Pauses if playback has just come to a note, and returns whether it did. Nobody is there to go on in a
@@ -487,7 +490,8 @@ package struct ReplayScreen: CommandScreen {
     var next = presentation ?? Presentation()
     let stops = run.cues.map(\.time)
     let isAtEdge = isForward ? run.now >= end : !stops.contains { $0 < run.now }
-    var elsewhere = presentation == nil ? recording.openingNote(insteadOfAttempt: attemptIndex) : nil
+    var elsewhere: ReplayMoment? =
+      presentation == nil ? recording.openingNote(insteadOfAttempt: attemptIndex) : nil
     if elsewhere == nil, next.target == nil, isAtEdge || stops.isEmpty {
       elsewhere = recording.nearestNote(toAttempt: attemptIndex, isNext: isForward)
     }
@@ -569,7 +573,7 @@ package struct ReplayScreen: CommandScreen {
     view.speed = speed
     view.status = statusText
     view.cache = cache
-    view.noteCount = recording.contents.runNotes.count
+    view.noteCount = noteCount
     return view
   }
 

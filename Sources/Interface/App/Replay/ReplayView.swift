@@ -462,7 +462,7 @@ struct ReplayView: Pane {
     if replayed?.rerunNotice != nil { return "Rerun" }
     guard let preview = replayedRun?.preview else {
       guard noteCount > 0 else { return nil }
-      let ownCount = replayedRun?.cues.count(where: \.isNote) ?? 0
+      let ownCount: Int = replayedRun?.cues.count(where: \.isNote) ?? 0
       return counted(noteCount, "note") + (ownCount < noteCount ? ", \(ownCount) here" : "")
     }
     let fractionReady = (preview.ready - .zero) / (preview.end - .zero)

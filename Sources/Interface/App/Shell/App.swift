@@ -343,7 +343,7 @@ package struct App {
   /// Does one slice of the screen's pending work, such as a long seek.
   package mutating func doPendingWork() {
     guard hasPendingWork else { return }
-    screens.top.dialogs.poll(waiting: .milliseconds(20))
+    screens.top.dialogs.poll(waiting: PassageLookup.pollInterval)
     _ = changeScreen {
       if $0.hasPendingWork { $0.doPendingWork() }
       return []

@@ -40,7 +40,8 @@ struct AppQuestion: Dialog {
   func draw(on canvas: inout Canvas, in area: Rect, _ context: some DialogContext, theme: Theme) {
     ConfirmationPane(question: self, theme: theme).draw(on: &canvas, in: area)
     guard let strayKey else { return }
-    let advice = KeyAdvice.text(for: strayKey, offering: choices.map { ($0.keys[0].description, $0.label) })
+    let advice: String = KeyAdvice.text(
+      for: strayKey, offering: choices.map { ($0.keys[0].description, $0.label) })
     StatusBar(text: StatusText(advice), theme: theme).draw(
       on: &canvas, in: Rect(canvas.size).split(bottom: 1).1)
   }

@@ -244,7 +244,7 @@ struct Launcher {
       launch.wayBack = wayBack
       if isOutside { launch.play.markNotesAsFromOutside() }
       if isTakeover == true { launch.markAsTakeover(isOwn: recording.endsWithOwnMoves) }
-      launch.play.announceNotesLeftBehind()
+      launch.play.announceNotesLeftBehind(among: recording.runNotes)
       if text.hasPartialLastLine, !RecordingText.isWhole(Array(text.lines[text.lines.count - 1].utf8)[...]) {
         launch.play.statusText =
           "\(launch.play.statusText) The last line of \(printablePath(path)) was cut off."

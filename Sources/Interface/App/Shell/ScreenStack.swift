@@ -46,7 +46,7 @@ struct ScreenStack {
 
   /// What the palette may look up on any screen but a run, which has its own rules.
   var terms: TermLookup {
-    var terms = glossary
+    var terms: TermLookup = glossary
     terms.isWithheld = isInTest
     if top is Review || top is any Drill { terms.withholdPassages() }
     return terms
@@ -176,7 +176,7 @@ struct ScreenStack {
 
   mutating func openPalette(_ text: String, on size: Size) {
     assert(!top.drawsOwnKeys, "A run opens its own palette.")
-    let palette = Prompt(text, in: ScreenCommands(screen: top, size: size, terms: terms))
+    let palette: Prompt = Prompt(text, in: ScreenCommands(screen: top, size: size, terms: terms))
     top.dialogs.present(palette)
   }
 
@@ -201,10 +201,10 @@ struct ScreenStack {
   func draw(with keys: Keymap<Void>, on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
     top.draw(with: keys, on: &canvas, theme: theme, cache: cache)
     // A run lays out its dialogs along with its bars.
-    var dialogs = top.drawsOwnKeys || question != nil ? DialogStack() : top.dialogs
+    var dialogs: DialogStack = top.drawsOwnKeys || question != nil ? DialogStack() : top.dialogs
     if let question { dialogs.present(question) }
     guard let dialog = dialogs.top else { return }
-    let context = ScreenCommands(screen: top, size: canvas.size, terms: terms)
+    let context: ScreenCommands = ScreenCommands(screen: top, size: canvas.size, terms: terms)
     let (area, footer) = Rect(canvas.size).split(bottom: 1)
     canvas.removeButtons(in: Rect(canvas.size))
     canvas.fill(footer)

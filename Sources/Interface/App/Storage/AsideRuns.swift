@@ -1,5 +1,5 @@
 import Engine
-import Platform
+import Export
 import Sessions
 
 /// The runs that have been set aside, and that undo or `Z` can bring back after the learner resumes.
@@ -99,12 +99,12 @@ struct AsideRuns: Equatable, Sendable {
         restartCount: $0.restartCount,
         skipped: $0.skipped.map(CommandText(roster: $0.result.scenario.roster).line))
     }
-    return Stored(
+    let whole: Stored = Stored(
       beforeRestart: beforeRestart.map { stored($0) },
       mainLine: mainLine.place.map { stored($0.run, at: $0.position) },
       isFormer: mainLine.isFormer, isPresented: mainLine.isPresented, restartCount: mainLine.restartCount,
-      switches: switches
-    ).json
+      switches: switches)
+    return compactJSON(whole)
   }
 
   /// Returns the lines that name a run and give its scenario.

@@ -1,4 +1,5 @@
 import Engine
+import Export
 import Lessons
 import Sessions
 
@@ -194,11 +195,11 @@ struct Recorder {
       resumeNote = ResumeNote()
       asideRuns = AsideRuns()
     }
-    let aside = AsideRuns(of: play.controller)
+    let aside: AsideRuns = AsideRuns(of: play.controller)
     if aside != asideRuns { write(notes: [RecordingText.asidePrefix + aside.json(beside: play.session.run)]) }
     asideRuns = aside
     let note = ResumeNote(of: play)
-    if note != resumeNote { write(notes: [RecordingText.resumePrefix + note.json]) }
+    if note != resumeNote { write(notes: [RecordingText.resumePrefix + compactJSON(note)]) }
     resumeNote = note
   }
 

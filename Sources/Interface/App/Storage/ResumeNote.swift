@@ -42,16 +42,17 @@ struct ResumeNote: Codable, Equatable, Sendable {
 
   init(of play: PlayScreen) {
     let session = play.session
-    let controller = play.controller
-    let isOpen = play.lesson == nil || controller.undecidedPuzzle != nil && play.lesson?.taskState == .open
+    let controller: RunController = play.controller
+    let isOpen: Bool =
+      play.lesson == nil || controller.undecidedPuzzle != nil && play.lesson?.taskState == .open
     if isOpen, !session.isAtLatest { playhead = session.runUpToPlayhead(named: session.name).end.text }
-    let index = MoveIndex([session.run] + AsideRuns(of: controller).runs)
-    let ranges = controller.batches.ranges(in: index)
-    if !ranges.isEmpty { batches = ranges.suffix(Self.maxActions) }
-    let stops = index.indices(of: controller.trafficStops.stops)
-    if !stops.isEmpty { trafficStops = stops.suffix(Self.maxActions) }
-    let choices = index.indices(of: controller.networkChoices.moves)
-    if !choices.isEmpty { networkChoices = choices.suffix(Self.maxActions) }
+    let index: MoveIndex = MoveIndex([session.run] + AsideRuns(of: controller).runs)
+    let ranges: [Range<Int>] = controller.batches.ranges(in: index, limit: Self.maxActions)
+    if !ranges.isEmpty { batches = ranges }
+    let stops: [Int] = index.indices(of: controller.trafficStops.stops.suffix(Self.maxActions))
+    if !stops.isEmpty { trafficStops = stops }
+    let choices: [Int] = index.indices(of: controller.networkChoices.moves.suffix(Self.maxActions))
+    if !choices.isEmpty { networkChoices = choices }
     if let latest = controller.experiment, case let moves = index.indices(of: latest.commands), !moves.isEmpty
     {
       experiment = Experiment(title: latest.title, moves: moves, replacedRun: latest.replacedRun)
@@ -84,7 +85,7 @@ struct ResumeNote: Codable, Equatable, Sendable {
     guard let moments, let end = try? Position(parsing: moments.shownEnd),
       let early = try? Position(parsing: moments.earlyEnd)
     else { return nil }
-    let moves = moments.shownMoves.compactMap(session.commandText.move)
+    let moves: [Timed<Command>] = moments.shownMoves.compactMap(session.commandText.move)
     guard moves.count == moments.shownMoves.count else { return nil }
     var scenario = session.scenario
     for move in moves.suffix(max(0, moments.scriptedCount)) {
@@ -104,7 +105,7 @@ extension RunController {
     {
       session.seek(to: position)
     }
-    let index = MoveIndex([session.run] + aside.runs)
+    let index: MoveIndex = MoveIndex([session.run] + aside.runs)
     batches = MoveBatches(at: note.batches ?? [], in: index)
     trafficStops = TrafficStops(stops: index.moves(at: note.trafficStops ?? []))
     networkChoices = NetworkChoices(moves: index.moves(at: note.networkChoices ?? []))
@@ -129,22 +130,13 @@ struct MoveIndex {
 }
 
 extension CommandText {
-  func line(of move: Timed<Command>) -> String { "\(move.position.text) \(print(move.content))" }
+  func line(of move: Timed<Command>) -> String { RecordingText.line(.command(move), in: self) }
 
   func move(in line: String) -> Timed<Command>? {
     guard var reader = try? TokenReader(line, isStored: true), let position = try? reader.position(),
       let command = try? parseOne(&reader)
     else { return nil }
     return Timed(position, command)
-  }
-}
-
-extension Encodable {
-  /// One line, which is the same for equal values.
-  var json: String {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-    return String(decoding: (try? encoder.encode(self)) ?? Data(), as: UTF8.self)
   }
 }
 

@@ -18,6 +18,13 @@ struct Resumption: Sendable {
     of run: Run, in recording: Recording, watched: RunController? = nil, library: LessonLibrary,
     progress: CourseProgress, job: JobProgress
   ) {
+    var recording: Recording = recording
+    if recording.runNotes.contains(where: { $0.time(in: run) == nil }) {
+      // The others stay behind, since nothing could ever bring them back on the screen.
+      let aside: AsideRuns = AsideRuns(json: recording.asideNote, beside: run)
+      let versions: [Run] = ([run] + aside.runs).flatMap(\.versions)
+      recording.runNotes.removeAll { note in !versions.contains { note.time(in: $0) != nil } }
+    }
     guard let lessonStep = recording.lesson, let lesson = try? library.lesson(at: lessonStep) else {
       self.init(freePlayOf: run, in: recording, watched: watched, job: job)
       return
@@ -120,8 +127,8 @@ extension PlayScreen {
   }
 
   /// Says where the notes of a sitting's other takes are, if it has any.
-  mutating func announceNotesLeftBehind() {
-    let count: Int = controller.notebook.notes.count { $0.time(in: session.run) == nil }
+  mutating func announceNotesLeftBehind(among notes: [RunNote]) {
+    let count: Int = notes.count { $0.time(in: session.run) == nil }
     guard lesson == nil, count > 0 else { return }
     let news: StatusText =
       controller.notesAtPlaceOnMainLine

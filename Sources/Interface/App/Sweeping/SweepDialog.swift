@@ -80,7 +80,7 @@ struct SweepDialog: Dialog {
     case .escape, .character("q"): return [.close]
     default:
       guard !move(by: key, on: context.size) else { break }
-      let advice = KeyAdvice.text(forScrolling: key, offering: footer(in: context))
+      let advice: String = KeyAdvice.text(forScrolling: key, offering: footer(in: context))
       return [.show(.message(StatusText([.left, .right].contains(key) ? KeyAdvice.atEdge : advice)))]
     }
     return []

@@ -91,7 +91,7 @@ package struct ViewContext {
   package var searchText = ""
   package var storyTab = StoryTabState()
 
-  /// The status line, or nil while an overlay covers it.
+  /// The status line, or nil while a dialog covers it.
   package var status: StatusLine?
 
   /// Each endpoint's side, 0 or 1, while a partition is being edited.

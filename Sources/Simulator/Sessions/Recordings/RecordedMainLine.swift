@@ -53,8 +53,11 @@ extension Recording {
 
   /// A run that was only started over, by its owner or by itself, doesn't take the place of the one before.
   private func isWorthShowing(_ run: Run) -> Bool {
-    !run.commands.isEmpty || !scenarioFileLines.isEmpty || run == runs.first
-      || attempts?.last?.run?.hasMoves(of: run) == true || run.end.instant > .zero && !notes(in: run).isEmpty
+    guard run.commands.isEmpty, scenarioFileLines.isEmpty, run != runs.first else { return true }
+    let takes: [Run] = attempts?.compactMap(\.run) ?? []
+    if takes.last?.hasMoves(of: run) == true { return true }
+    // Coming back from a what-if brings back the whole of the take that was left.
+    return run.end.instant > .zero && (takes.contains(where: run.includes) || !notes(in: run).isEmpty)
   }
 }
 

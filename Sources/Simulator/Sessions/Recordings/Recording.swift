@@ -40,6 +40,12 @@ package struct Run: Equatable, Sendable {
     if end != oldEnd { digest = nil }
   }
 
+  /// Moves the end back as `Branches.shorten` does, and invalidates the digest.
+  mutating func shorten(to position: Position) {
+    branches.shorten(to: position)
+    digest = nil
+  }
+
   /// Undoes the last command as `Branches.undo` does, and invalidates the digest.
   package mutating func undo() -> Position? {
     let position = branches.undo()
@@ -60,6 +66,15 @@ package struct Run: Equatable, Sendable {
     for command in commands { copy.submit(command.content, at: command.position) }
     copy.extend(to: end)
     return copy
+  }
+
+  /// The run as it is after each number of undos or redos.
+  package var versions: [Run] {
+    var run: Run = self
+    while run.redo() != nil {}
+    var versions: [Run] = [run.copy(named: name)]
+    while run.undo() != nil { versions.append(run.copy(named: name)) }
+    return versions
   }
 
   /// Returns a renamed copy of the run without its undo history. If `position` is before the end, the copy

@@ -30,6 +30,7 @@ struct RecordingReader {
     var commandText: CommandText?
     /// The run so far. It's set at the same time as `commandText`.
     var run: Run?
+    var hasUndo: Bool = false
     /// The line number of the `run` statement.
     let line: Int
   }
@@ -412,6 +413,10 @@ struct RecordingReader {
     _ reader: inout TokenReader, _ position: Position, _ keyword: Token?
   ) throws(Diagnostic) {
     let digest = try RecordingFields(ending: &reader).requiredDigest()
+    // In a file from before release 1.9, an undo can leave a resumed run shorter than the move it took back.
+    if let run = currentRun?.run, currentRun?.hasUndo == true, position.precedes(run.end) {
+      currentRun?.run?.shorten(to: position)
+    }
     if let end = currentRun?.run?.end, position.precedes(end) {
       throw reader.diagnostic(
         "the run ends at \(position.text), but was played up to \(end.text)", at: keyword)
@@ -427,6 +432,7 @@ struct RecordingReader {
   ) throws(Diagnostic) {
     _ = try finishScenario(at: lineStart)
     try RecordingFields(ending: &reader)
+    currentRun?.hasUndo = true
     let position = isUndo ? currentRun?.run?.undo() : currentRun?.run?.redo()
     guard position != nil else {
       throw lineStart.diagnostic("there is nothing to \(isUndo ? "undo" : "redo") here", at: lineStart.peek)

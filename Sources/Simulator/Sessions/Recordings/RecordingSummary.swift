@@ -53,7 +53,7 @@ package struct RecordingSummary: Equatable, Sendable {
     attempts = sitting == nil ? [Self.savedRun] : Self.attempts(in: lines)
     end = system == nil ? .zero : lines.reversed().lazy.compactMap(Self.reachedTime).first ?? .zero
     outcome = attempts.last { !$0.isWatched }.flatMap { Self.outcome(of: $0.number, in: lines) }
-    let resume = lines.last {
+    let resume: ArraySlice<UInt8>? = lines.last {
       $0.starts(with: RecordingText.resumePrefix.utf8) || $0.starts(with: "run ".utf8)
     }
     resumeNote = resume.flatMap { Self.words(after: String(RecordingText.resumePrefix.dropLast()), in: $0) }

@@ -117,6 +117,11 @@ package struct Branches: Equatable, Sendable {
     end = position
   }
 
+  /// Forgets that the run had been simulated past a position, unless it has commands after that.
+  mutating func shorten(to position: Position) {
+    if commands.last.map({ position.precedes($0.position) }) != true { end = position }
+  }
+
   /// Removes the last command and restores whatever it replaced. Returns the command's position, or nil if
   /// there's nothing to undo.
   package mutating func undo() -> Position? {

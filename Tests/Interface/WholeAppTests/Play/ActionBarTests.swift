@@ -60,7 +60,7 @@ import Testing
     var play = try PlayScreen.free(name, Size(160, 40))
     func buttons() throws -> [ActionBar.Button] {
       press(menu, &play)
-      return try #require(play.menuBar(theme: Theme())).groups[0].buttons
+      return try #require(play.dialog?.actionBar(in: play, theme: Theme())).groups[0].buttons
     }
     let before = try buttons()
     press(choice, &play)

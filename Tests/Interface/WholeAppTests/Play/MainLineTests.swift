@@ -74,6 +74,20 @@ import Testing
     #expect(try desk.recording.forExport.attempts == desk.recording.attempts)
   }
 
+  @Test func `a run with no moves is the main line once you come back to it`() throws {
+    desk.run("seek 1s", "seek 500ms", "crash n1", "seek 800ms", "main-line")
+    desk.app.close()
+    #expect(try moves(of: desk.recording.contents.mainRun) == [])
+  }
+
+  @Test func `continuing leaves behind the notes that nothing can bring back`() throws {
+    desk.run("seek 1s", "crash n2", "seek 2s", "note Draft.", "undo", "crash n1", "seek 2s", "note Mine.")
+    desk.run("reset step", "seek 1s", "crash n3", "note Last.", "reset step", "seek 1s", "note Final.")
+    try quitAndContinue()
+    let notes = try desk.play.controller.notebook.notes.map(\.text)
+    #expect(notes.contains("Final.") && notes.contains("Last.") && !notes.contains("Draft."))
+  }
+
   @Test func `starting over just before quitting doesn't replace the rehearsal`() throws {
     desk.run("note Intro.", "seek 1s", "crash n1", "seek 2s", "note Two.", "reset step")
     desk.app.close()
@@ -140,8 +154,12 @@ import Testing
 
   @Test(arguments: ["1000900us", "1010ms"]) func `N edits the note that's on the screen`(time: String) throws
   {
-    desk.run("seek 1000400us", "note Old.", "seek \(time)", "note New.", "seek 1020ms", "note Next.")
-    #expect(try desk.play.controller.cues.map(\.caption.note) == ["New.", "Next."])
+    desk.run("seek 1000400us", "note Old.", "seek \(time)")
+    desk.press("N ! enter")
+    desk.run("note Unseen.", "seek 1020ms")
+    desk.press("N x enter")
+    #expect(try desk.play.controller.cues.map(\.caption.note) == ["Old.!", "Unseen.", "x"])
+    desk.run("seek \(time)", "note \"\"")
     let moment = try desk.recording.moment(reading: .zero + .seconds(1), inAttempt: 0)
     #expect(moment.time == .zero + .microseconds(1_000_400))
   }

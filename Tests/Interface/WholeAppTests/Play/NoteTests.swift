@@ -134,6 +134,15 @@ import Testing
     #expect(try count(of: "secret") == 0)
   }
 
+  @Test func `a recording isn't a copy of itself`() throws {
+    desk.note("only")
+    desk.app.close()
+    var recording = try desk.recording
+    var notes = recording.contents.runNotes
+    notes[0].text = "reworded"
+    #expect(recording.save(notes) == nil)
+  }
+
   @Test func `a new note in place of your own old one has no copies`() throws {
     desk.note("old")
     try resume(desk.path)

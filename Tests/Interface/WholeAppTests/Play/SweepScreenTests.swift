@@ -72,6 +72,14 @@ import Testing
     #expect(screen(of: &app).contains("Saved to"))
   }
 
+  @Test func `a command that's typed over a sweep doesn't stop it`() throws {
+    var app = try open("rpc")
+    for key in Key.list("E 2 5") { _ = app.update(key) }
+    type("sweep measure worst latency", in: &app)
+    while app.hasPendingWork { app.doPendingWork() }
+    #expect(app.play?.dialogs.latest(SweepDialog.self)?.sweep.wasStopped == false)
+  }
+
   @Test func `Esc stops the sweep, and then closes it`() throws {
     var app = try open("raft")
     for key in Key.list("E 2 enter esc") { _ = app.update(key) }

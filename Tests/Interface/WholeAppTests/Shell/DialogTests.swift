@@ -19,8 +19,8 @@ struct DownDialog: Dialog {
   }
 
   func draw(on canvas: inout Canvas, in area: Rect, _ context: some DialogContext, theme: Theme) {
-    let box = area.centered(Size(30, 3))
-    let inside = theme.dialogFrame("Down").draw(on: &canvas, in: box, glyphs: theme.glyphs)
+    let box: Rect = area.centered(Size(30, 3))
+    let inside: Rect = theme.dialogFrame("Down").draw(on: &canvas, in: box, glyphs: theme.glyphs)
     canvas.write(context.shownRun?.roster.list(nodes) ?? "", at: inside.origin)
   }
 
@@ -77,6 +77,23 @@ struct DownDialog: Dialog {
     #expect((desk.app.screen.dialogs.top as? Picker)?.selectedIndex == 1)
     desk.press("esc")
     #expect(!desk.app.screens.hasDialog)
+  }
+
+  @Test func `pasting into the palette keeps the dialog under it`() throws {
+    present(DownDialog(nodes: [NodeID(0)]))
+    desk.press(": s")
+    _ = desk.app.update(.paste("eek"))
+    desk.press("esc")
+    #expect(try desk.play.dialog is DownDialog)
+  }
+
+  @Test func `a dialog that comes up by itself waits for the palette`() throws {
+    try open(screen: "player")
+    desk.press(":")
+    desk.app.updateScreen { $0.dialogs.enqueue(Picker(title: "Pick", rows: [Picker.Row(title: "a")])) }
+    #expect(desk.app.screen.dialogs.top is Prompt)
+    desk.press("esc")
+    #expect(desk.app.screen.dialogs.top is Picker)
   }
 
   @Test func `a stopped job keeps what it had, in every copy`() {

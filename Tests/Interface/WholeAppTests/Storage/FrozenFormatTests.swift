@@ -67,6 +67,12 @@ import Testing
     #expect(detour.origin?.lesson == "takeover" && detour.runNotes.map(\.text) == ["What if a backup dies?"])
   }
 
+  @Test func `a run that 1.8 resumed and undid ends where it was left`() throws {
+    let text = try text(of: "../Version1.8/resumed.netsplit")
+    let run = try #require(RecordingText.read(text, systems: .netsplit).recording.runs.last)
+    #expect(run.commands.isEmpty && run.end.instant == .zero + .milliseconds(100) && run.digest != nil)
+  }
+
   @Test func `a scenario from 1.2 keeps its notes and its moves`() throws {
     let file = try ScenarioFile.read(text(of: "../Version1.2/example.scenario"), systems: .netsplit)
     #expect([file.title, file.description, file.source, file.suggestion].allSatisfy { $0 != nil })

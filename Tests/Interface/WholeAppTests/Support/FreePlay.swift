@@ -45,7 +45,7 @@ extension PlayScreen {
 
   /// Returns the command line that a picker's row runs, or the text that it puts in the prompt.
   func line(of row: Picker.Row) -> String {
-    (row.command as? OpenPromptCommand)?.text ?? row.command.line(in: self) ?? ""
+    (row.command as? OpenPromptCommand)?.text ?? row.command?.line(in: self) ?? ""
   }
 }
 

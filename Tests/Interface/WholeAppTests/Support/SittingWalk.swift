@@ -120,6 +120,7 @@ struct SittingWalk {
     try leaver.install(PlugLesson.text)
     try leaver.app.resume(path)
     leaver.run("pause")
+    try expectIntactRecording(at: path)
   }
 
   /// Both go through the player, and have to end up with the moves that had been made by then.
@@ -141,6 +142,8 @@ struct SittingWalk {
       try #require(run.commands.starts(with: session.branches.commands) && session.now <= session.end, trail)
       #expect(session.worldAtEnd.digest == WorldDriver(playing: session.run).world.digest, trail)
       if session.branches.commands.count == count { break }
+      #expect(
+        isLesson || session.now == run.commands[session.branches.commands.count].position.instant, trail)
     }
     try leaver.install(PlugLesson.text)
     try leaver.app.resume(path)
@@ -182,16 +185,18 @@ struct SittingWalk {
     try #require(recorded?.commands == found.session.branches.commands, trail)
   }
 
+  /// Returns its notes.
+  @discardableResult
+  private func expectIntactRecording(at path: String) throws -> [String] {
+    let result = try RecordingText.read(TextFile(reading: path).text, systems: .netsplit)
+    #expect(result.warnings == [], trail)
+    let runs = result.recording.runs.suffix(1) + (result.recording.attempts ?? []).compactMap(\.run)
+    for run in runs { #expect(Session.replaying(run).mismatch == nil, trail) }
+    return result.recording.runNotes.map(\.text)
+  }
+
   private func expectIntactRecordings() throws {
-    var notes: Set<String> = []
-    for entry in leaver.home.files.listRecordings() {
-      let result = try RecordingText.read(TextFile(reading: entry.path).text, systems: .netsplit)
-      #expect(result.warnings == [], trail)
-      notes.formUnion(result.recording.runNotes.map(\.text))
-      var runs = Array(result.recording.runs.suffix(1))
-      for case .run(let run, _) in (result.recording.attempts ?? []).map(\.content) { runs.append(run) }
-      for run in runs { #expect(Session.replaying(run).mismatch == nil, trail) }
-    }
-    #expect(notes == writtenNotes.subtracting(deletedNotes), trail)
+    let notes = try leaver.home.files.listRecordings().flatMap { try expectIntactRecording(at: $0.path) }
+    #expect(Set(notes) == writtenNotes.subtracting(deletedNotes), trail)
   }
 }

@@ -208,7 +208,9 @@ private final class Witness {
       try expect(memory)
       for time in [try #require(try player.run).end, .zero, memory.time] {
         app.updateScreen { [size] screen in
-          _ = ScreenInput.command(SeekCommand(target: .time(time - .zero))).deliver(to: &screen, on: size)
+          guard var player = screen as? ReplayScreen else { return }
+          _ = player.perform(command: SeekCommand(target: .time(time - .zero)), on: size)
+          screen = player
         }
       }
       try expectQuestion(of: memory)
