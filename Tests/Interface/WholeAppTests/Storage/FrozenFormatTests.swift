@@ -70,7 +70,7 @@ import Testing
   @Test func `a run that 1.8 resumed and undid ends where it was left`() throws {
     let text = try text(of: "../Version1.8/resumed.netsplit")
     let run = try #require(RecordingText.read(text, systems: .netsplit).recording.runs.last)
-    #expect(run.commands.isEmpty && run.end.instant == .zero + .milliseconds(100) && run.digest != nil)
+    #expect(run.commands.isEmpty && run.end.instant.microseconds == 100_000 && run.digest != nil)
   }
 
   @Test func `a scenario from 1.2 keeps its notes and its moves`() throws {
