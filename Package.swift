@@ -106,7 +106,8 @@ package.targets += [
   library(
     "Sources/Interface/TUI", uses: ["Text", "TextLayout"], settings: Flags.optimized + Flags.inlinable),
   cLibrary(
-    "Sources/Interface/CTerminal", uses: ["CPlatform"],
+    // On macOS, curses.h is a module, which a #define in one of our files wouldn't reach.
+    "Sources/Interface/CTerminal", uses: ["CPlatform"], defining: ["NCURSES_WIDECHAR"],
     linking: [
       .linkedLibrary("ncursesw", .when(platforms: [.linux])),
       .linkedLibrary("ncurses", .when(platforms: [.macOS])),
@@ -276,10 +277,14 @@ func library(
     plugins: plugins)
 }
 
-func cLibrary(_ path: String, uses names: [String] = [], linking libraries: [LinkerSetting] = []) -> Target {
+func cLibrary(
+  _ path: String, uses names: [String] = [], defining macros: [String] = [],
+  linking libraries: [LinkerSetting] = []
+) -> Target {
   .target(
     name: name(of: path), dependencies: dependencies(names), path: path,
-    cSettings: [.enableWarning("all"), .enableWarning("extra")], linkerSettings: libraries)
+    cSettings: [.enableWarning("all"), .enableWarning("extra")] + macros.map { .define($0) },
+    linkerSettings: libraries)
 }
 
 func executable(_ path: String, uses names: [String], settings: [SwiftSetting] = Flags.unoptimized) -> Target

@@ -1,6 +1,5 @@
 // Merges key presses, resizes and signals into a single event stream.
 #define _GNU_SOURCE
-#define NCURSES_WIDECHAR 1
 #include "Internal.h"
 #include <curses.h>
 #include <poll.h>

@@ -1,6 +1,5 @@
 // Opens and closes the ncurses screen, and draws cells on it.
 #define _GNU_SOURCE
-#define NCURSES_WIDECHAR 1
 #include "Internal.h"
 #include <curses.h>
 #include <fcntl.h>
