@@ -9,6 +9,7 @@
 
 #ifdef __linux__
 #include <errno.h>
+#include <fcntl.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/sched.h>
@@ -29,6 +30,9 @@
 #ifndef SYS_setxattrat
 #define SYS_setxattrat 463
 #endif
+#ifndef SYS_openat2
+#define SYS_openat2 437
+#endif
 
 // A jump gives the number of instructions to skip if its test is true, and then if it's false.
 #define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
@@ -39,6 +43,12 @@
 #define REFUSE_IF(call, argument, test, value) \
   BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 4), LOAD(args[argument]), \
       BPF_JUMP(BPF_JMP | test | BPF_K, value, 0, 1), FAIL(EPERM), ALLOW
+/// Refuses to truncate a file while opening it, unless that's for writing, which Landlock checks.
+#define REFUSE_TRUNCATING(call, flags) \
+  BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 6), LOAD(args[flags]), \
+      BPF_STMT(BPF_ALU | BPF_AND | BPF_K, O_ACCMODE | O_TRUNC), \
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, O_RDONLY | O_TRUNC, 1, 0), \
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, O_ACCMODE | O_TRUNC, 0, 1), FAIL(EACCES), ALLOW
 
 static bool install(struct sock_filter *instructions, unsigned short count) {
   if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return false;
@@ -106,7 +116,17 @@ bool confinement_filter_node(bool traps_sockets) {
 }
 
 bool confinement_filter_truncation(void) {
-  struct sock_filter instructions[] = {LOAD(nr), REFUSE(SYS_truncate, EACCES), ALLOW};
+  struct sock_filter instructions[] = {
+      LOAD(nr),
+      REFUSE(SYS_truncate, EACCES),
+#ifdef SYS_open
+      REFUSE_TRUNCATING(SYS_open, 1),
+#endif
+      REFUSE_TRUNCATING(SYS_openat, 2),
+      // A filter can't read the flags of openat2, but its callers fall back to openat.
+      REFUSE(SYS_openat2, ENOSYS),
+      ALLOW,
+  };
   return install(instructions, COUNT(instructions));
 }
 #endif
