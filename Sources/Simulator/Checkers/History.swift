@@ -15,6 +15,9 @@ package struct History: Equatable, Sendable {
   /// results gives just each process's own order.
   var hasRealTimeOrder: Bool = true
 
+  /// The fields of a file that we don't read, and in which its operations without a key differ.
+  package internal(set) var unreadFields: [UnreadField] = []
+
   package init(_ calls: [Call] = [], processes: [String] = []) {
     self.calls = calls
     self.processes = processes
@@ -97,6 +100,22 @@ extension Call {
   /// Whether the argument is missing because it would have been recorded with a response that never came.
   package var hasUnknownArgument: Bool {
     outcome == .unknown && input == .none && Self.functionsRequiringArgument.contains(function)
+  }
+
+  /// Returns whether the result says anything about the object's value, so that it could be wrong.
+  ///
+  /// - Parameter model: The object's model, or nil for transactions.
+  package func observes(in model: ModelName?) -> Bool {
+    switch (function, outcome, output) {
+    case ("read", .ok, _), ("get", .ok, _), ("cas", .ok, _): true
+    case ("cas", .fail, _): model == .etcdRegister
+    case ("txn", .ok, .list(let steps)):
+      steps.contains { step in
+        guard case .list(let words) = step, case .text(let name)? = words.first else { return false }
+        return name == "r" || name == ":r"
+      }
+    default: false
+    }
   }
 
   /// Returns whether this operation completed before `other` was invoked, so it must be linearized first.

@@ -30,10 +30,14 @@ struct HistoryCheck {
       notes.append(
         "each value is read as [key value], as with --independent, because of \(call.summary)\(location)")
     }
+    if let reason = specification.isTransactional ? doubtAboutTransactions : doubtAboutKeys {
+      report = Report(.unknown, unknownReason: reason)
+      return
+    }
     report = try specification.report(on: self.history, initial: initial, within: bounds)
     compareWithTimes(specification, initial: initial, within: bounds)
     if initial == nil, report.verdict == .notOk { tryInitialValues(specification, within: bounds) }
-    if report.verdict == .ok, let reason = inconclusiveReason {
+    if report.verdict == .ok, let reason = inconclusiveReason(specification) {
       report.verdict = .unknown
       report.unknownReason = reason
     }
@@ -46,15 +50,50 @@ struct HistoryCheck {
     notes = ["the check was stopped after \(seconds) s; raise --seconds to give it longer"]
   }
 
+  /// What an ok verdict has to admit, if anything. A store that refuses a request is never wrong about it.
+  var caveat: String? {
+    // A cas that finds another value fails too, but that's an answer.
+    let count: Int = history.calls.count { $0.outcome == .ok || $0.outcome == .fail && $0.function == "cas" }
+    guard report.verdict == .ok, 2 * count < history.calls.count else { return nil }
+    return "only \(count) of \(history.calls.count) operations were served"
+  }
+
+  /// Why we can't tell which transactions ran on the same database, or nil if we can.
+  private var doubtAboutTransactions: String? {
+    guard let call = history.calls.first(where: { $0.key != history.calls[0].key }) else { return nil }
+    return
+      "transactions have their keys in their steps, but the one in line \(call.line ?? 0) also differs in "
+      + "its \"key\"; remove that, or check each key's transactions as a file of their own"
+  }
+
+  /// Why we can't tell which operations are on the same object, or nil if we can.
+  private var doubtAboutKeys: String? {
+    guard let field = history.unreadFields.first, history.calls.contains(where: { $0.key == nil }) else {
+      return nil
+    }
+    let names: [String] = history.unreadFields.map { quotedForMessage($0.name) }
+    return
+      "operations with no \"key\" differ in \(truncatedList(names)), which netsplit doesn't read (see line "
+      + "\(field.line)); rename a field that's the key to \"key\", or else give every operation the same key"
+  }
+
   /// Why the history can't be called ok even though no violation was found, or nil if it can.
-  private var inconclusiveReason: String? {
+  private func inconclusiveReason(_ specification: HistorySpecification) -> String? {
     if let call = history.calls.first(where: \.lacksValue) {
       return
         "the \(call.function) that begins in line \(call.line ?? 0) succeeded but has no \"value\" field, "
         + "so it couldn't be checked"
     }
     let hasSuccess = history.calls.contains { $0.outcome == .ok }
-    return hasSuccess ? nil : "no operation succeeded, so there is nothing to check"
+    guard hasSuccess else { return "no operation succeeded, so there is nothing to check" }
+    if history.calls.contains(where: { $0.key != nil }), !specification.isTransactional,
+      let call = history.calls.first(where: { $0.key == nil && $0.outcome == .ok })
+    {
+      return "the \(call.function) that begins in line \(call.line ?? 0) has no \"key\", although others do, "
+        + "so it couldn't be checked against them"
+    }
+    let hasObserver: Bool = history.calls.contains { $0.observes(in: specification.objectModel) }
+    return hasObserver ? nil : "no read succeeded, so there is nothing to check"
   }
 
   /// If the times contradict the order of the lines, withholds any verdict that depends on which is right.

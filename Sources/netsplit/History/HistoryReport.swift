@@ -80,11 +80,13 @@ struct HistoryReport: Encodable {
   let steps: Int
   /// Why the verdict is unknown, if it is.
   let unknownReason: String?
+  /// What limits an ok verdict, if anything does.
+  let caveat: String?
   let notes: [String]
   let findings: [Finding]
 
   private enum CodingKeys: String, CodingKey {
-    case file, model, consistency, verdict, steps, notes, findings
+    case file, model, consistency, verdict, steps, caveat, notes, findings
     case unknownReason = "obstacle"
   }
 
@@ -96,6 +98,7 @@ struct HistoryReport: Encodable {
     verdict = report.verdict.rawValue
     steps = report.steps
     unknownReason = report.unknownReason
+    caveat = check.caveat
     notes = check.notes
     findings = report.findings.map { Finding($0, check.history) }
   }
@@ -109,6 +112,7 @@ struct HistoryReport: Encodable {
   var lines: [String] {
     var headline = "\(file): \(verdict)"
     if let unknownReason { headline += ": \(unknownReason)" }
+    if let caveat { headline += ", but \(caveat)" }
     if steps > 0 { headline += " (\(counted(steps, "step")))" }
 
     var lines = [headline]

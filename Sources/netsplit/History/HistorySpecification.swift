@@ -26,10 +26,12 @@ enum HistorySpecification {
   ///
   /// - Throws: A usage error if a name is unknown or the consistency doesn't apply to the model.
   init(model: String, consistency: String?) throws {
-    func invalidChoice(_ option: String, _ value: String, among choices: [String]) -> any Error {
+    func invalidChoice(_ option: String, _ value: String, among choices: [String], advice: String? = nil)
+      -> any Error
+    {
       ExitStatus.usage.error(
         "\(option) \(quotedForMessage(value)): expected one of \(choices.joined(separator: ", "))"
-          + didYouMean(value, among: choices))
+          + (advice ?? didYouMean(value, among: choices)))
     }
     func requireConsistency(among choices: [String]) throws {
       guard let consistency, !choices.contains(consistency) else { return }
@@ -37,7 +39,11 @@ enum HistorySpecification {
     }
     if let kind = Transactions.Kind(rawValue: model) {
       let level = consistency.flatMap { IsolationLevel(named: $0) }
-      if level == nil { try requireConsistency(among: Self.isolationLevels) }
+      if let consistency, level == nil {
+        throw invalidChoice(
+          "--model \(model) --consistency", consistency, among: Self.isolationLevels,
+          advice: IsolationLevel.advice(forUnknown: consistency))
+      }
       self = .transactions(kind, level ?? .strictSerializable)
     } else if let name = ModelName(rawValue: model) {
       try requireConsistency(among: ["linearizable"] + (name == .register ? Self.registerConsistencies : []))
@@ -49,6 +55,11 @@ enum HistorySpecification {
 
   var isTransactional: Bool {
     if case .transactions = self { true } else { false }
+  }
+
+  /// The model of a linearizable object, or nil for anything else.
+  var objectModel: ModelName? {
+    if case .object(let name) = self { name } else { nil }
   }
 
   var model: String {

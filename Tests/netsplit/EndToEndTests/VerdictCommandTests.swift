@@ -141,8 +141,8 @@ import Testing
   @Test(arguments: [("key", 0), ("Key", 0), ("kye", 65), ("note", 0)])
   func `a history's misspelled field is refused`(field: String, status: Int32) throws {
     let program = try Program()
-    let lines = ["invoke", "ok"].map {
-      #"{"process":1,"type":"\#($0)","f":"write","\#(field)":"x","value":1}"#
+    let lines = [("invoke", "write"), ("ok", "write"), ("invoke", "read"), ("ok", "read")].map {
+      #"{"process":1,"type":"\#($0)","f":"\#($1)","\#(field)":"x","value":1}"#
     }
     let path = try program.write("history.jsonl", lines.joined(separator: "\n"))
     let result = try program.run("history", "check", path, "--model", "register")

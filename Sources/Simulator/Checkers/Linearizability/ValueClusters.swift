@@ -173,18 +173,26 @@ struct ValueClusters: Sendable {
 
   /// Describes a pair of contradictory clusters as a stale read.
   private func staleReadViolation(_ first: Cluster, _ second: Cluster) -> DirectViolation {
-    // The initial value, whose cluster has no `firstCompleted` access, is always the older one. Otherwise,
-    // treat the cluster with the latest invocation as the older value, so that its last access is the stale
-    // one.
+    func isWritten(_ cluster: Cluster, after other: Cluster) -> Bool {
+      cluster.writer.map { accesses[$0].invoked > other.earliestResponse } ?? false
+    }
+    // A value is the newer one if its write began after the other was known to exist, as the initial value
+    // always is. If the writes overlap, either can be, so blame the access that began last.
     let isFirstOlder =
       second.firstCompleted != nil
-      && (first.firstCompleted == nil || first.latestInvocation > second.latestInvocation)
+      && (first.firstCompleted == nil || isWritten(second, after: first)
+        || !isWritten(first, after: second) && first.latestInvocation > second.latestInvocation)
     let oldCluster = isFirstOlder ? first : second
     let newCluster = isFirstOlder ? second : first
     // The fallbacks to 0 are never used, because the contradiction implies that these accesses exist.
     let staleRead = accesses[oldCluster.lastInvoked ?? 0]
     var predecessor = accesses[newCluster.firstCompleted ?? 0]
     var newerAccess = accesses[newCluster.lastInvoked ?? 0]
+    if let writer = newCluster.writer, oldCluster.firstCompleted != nil,
+      isWritten(newCluster, after: oldCluster)
+    {
+      newerAccess = accesses[writer]
+    }
     // Prefer a client that misses its own write, since that's the easiest case to understand.
     let ownWrite = accesses.first { write in
       guard write.process == staleRead.process, let response = write.returned, response < staleRead.invoked

@@ -18,6 +18,7 @@ struct HistoryBuilder {
   private var firstBareResult: HistoryEvent?
   /// In a history of bare results, the position at which each process was last free to start another.
   private var freePositions: [Int: Int] = [:]
+  private var unreadFields: UnreadFieldSearch = UnreadFieldSearch()
 
   init(_ source: SourceText, detectsTransactions: Bool) {
     self.source = source
@@ -33,6 +34,7 @@ struct HistoryBuilder {
       }
       previousEventIndex = index
     }
+    unreadFields.add(event)
     guard let process = event.process else {
       addStandaloneTransaction(event)
       return
@@ -51,8 +53,9 @@ struct HistoryBuilder {
 
   /// Returns the completed history. Call this after adding the last event.
   func build() -> History {
-    guard detectsTransactions else { return history }
     var history = history
+    history.unreadFields = unreadFields.differingFields
+    guard detectsTransactions else { return history }
     if firstBareResult != nil {
       history.calls.sort { $0.invoked < $1.invoked }
       history.hasRealTimeOrder = history.processes.count == 1

@@ -20,6 +20,8 @@ struct HistoryEvent {
   var index: Int?
   /// For an `info` event, whether the operation is known to have finished despite its unknown outcome.
   var hasEnded = false
+  /// The fields that a history doesn't usually have.
+  var otherFields: [(name: String, value: EDN)] = []
   /// The event's byte offset in the file.
   var offset: Int
   var line: Int
@@ -70,6 +72,14 @@ struct HistoryEventReader {
     }
     try rejectNearMisses(among: entries.map(\.key))
     var event = try parseEvent(process, type, field("f"), value: value, at: element)
+    for entry in entries {
+      let name: String = entry.key.stringValue ?? entry.key.description
+      // Of `key` and `Key`, only one has been read.
+      guard !Self.usualFields.contains(name),
+        Self.usualFields.first(where: name.spells).flatMap(field)?.offset != entry.value.offset
+      else { continue }
+      event.otherFields.append((name, entry.value))
+    }
     if let key = field("key")?.value, key != .none {
       guard event.key == nil else {
         throw source.diagnostic(

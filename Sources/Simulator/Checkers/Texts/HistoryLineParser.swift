@@ -86,6 +86,15 @@ struct HistoryLineParser {
       process, type, function, value: value, at: EDN(.null, offset: process.offset, line: lineNumber))
     try rejectOperationLookalike(in: ednReader.remainingRange)
     let errorMessage = source.text(ednReader.remainingRange)
+    var rest: EDNReader = ednReader
+    rest.skipSpacesAndComments()
+    // Only a completion can have an error message, so this may be a value that follows its key.
+    if event.kind == .invoke, !isLog, let extra = rest.remainingRange.first {
+      throw source.diagnostic(
+        at: extra,
+        "found \(quotedForMessage(source.text(rest.remainingRange))) after the value; if the operation has a "
+          + "key, write [key value] and pass --independent")
+    }
     isInErrorMessage = errorMessage.contains { !$0.isWhitespace }
     let isTimeout = value?.form == .keyword("timed-out") || errorMessage.contains(":timed-out")
     if event.kind == .fail, event.function == "read", isTimeout {

@@ -1,4 +1,6 @@
-/// A transaction anomaly, named as in Elle. The cases are ordered from most to least severe.
+import Engine
+
+/// A transaction anomaly, named as in Adya or Elle. The cases are ordered from most to least severe.
 ///
 /// The `-process` and `-realtime` variants are cycles that also rely on process order or real-time order.
 ///
@@ -77,6 +79,14 @@ extension IsolationLevel {
   package init?(named name: String) {
     guard let level = IsolationLevel(rawValue: name) ?? Self.synonyms[name] else { return nil }
     self = level
+  }
+
+  /// Returns a clause to follow the refusal of a name that isn't a level's.
+  package static func advice(forUnknown name: String) -> String {
+    // Accepting it would say ok to a level that nothing had checked.
+    name == "monotonic-atomic-view"
+      ? "; netsplit can't check that level, but read-committed is weaker, and consistent-view is stronger"
+      : didYouMean(name, among: allCases.map(\.rawValue))
   }
 
   /// What the order of transactions has to satisfy. It's nil if the level allows any anti-dependency, since

@@ -1,0 +1,99 @@
+import TestSupport
+import Testing
+
+/// `history check` says ok only to what it has read and tested.
+@Suite struct HistoryTrustTests {
+  /// Checks operations that don't overlap, such as `write 7 ok "key":"a"`. A `/` starts the fields that only
+  /// the completion has.
+  private func check(_ operations: [String], model: String = "register") throws -> ProcessRun {
+    let lines = operations.map { operation in
+      let words = operation.split(separator: " ")
+      let extras = (words.dropFirst(3).first ?? "").split(separator: "/", omittingEmptySubsequences: false)
+      return [("invoke", extras.prefix(1)), (String(words[2]), extras[...])].map { type, fields in
+        let value = type == "invoke" && words[0] == "read" ? "null" : words[1]
+        let rest = fields.filter { !$0.isEmpty }.map { ",\($0)" }.joined()
+        return #"{"process":0,"type":"\#(type)","f":"\#(words[0])","value":\#(value)\#(rest)}"# + "\n"
+      }.joined()
+    }
+    let program = try Program()
+    return try program.run("history", "check", try program.write("h.jsonl", lines.joined()), "--model", model)
+  }
+
+  @Test(arguments: [
+    [#"write 7 ok "row":1"#, #"read 7 ok "row":2"#],
+    [#"write 7 ok "row":1"#, #"write 8 ok "row":2"#, #"read 7 ok "row":1"#],
+    [#"write 7 ok /"row":1"#, #"read 7 ok /"row":2"#], [#"write 7 ok "row":1"#, "read 7 ok"],
+    [#"write 7 ok "key":1"#, #"read null ok "row":1"#],
+  ])
+  func `a field that could be the key is named instead of a verdict`(operations: [String]) throws {
+    let result = try check(operations)
+    #expect(result.exitCode == 2 && result.output.contains(#"differ in "row""#), "\(result.output)")
+  }
+
+  @Test(arguments: [
+    (#""node":"n1""#, #""node":"n2""#), (#""db":"a""#, #""db":"a""#), (#"/"by":1"#, #"/"by":1"#),
+    (#""key":1,"row":1"#, #""key":1,"row":2"#), (#""final?":false"#, #""final?":true"#),
+  ])
+  func `any other field is harmless`(first: String, second: String) throws {
+    #expect(try check(["write 7 ok \(first)", "read 7 ok \(second)"]).exitCode == 0)
+    #expect(try check(["write 7 ok \(first)", "read null ok \(second)"]).exitCode == 1)
+  }
+
+  @Test(arguments: [
+    ("register", ["write 7 ok", "write 8 ok"], 2), ("register", ["write 7 ok", "read null fail"], 2),
+    ("register", ["write 7 ok", "read null info"], 2), ("set", ["add 7 ok"], 2), ("log", ["append 7 ok"], 2),
+    ("register", [#"write 7 ok "key":1"#, #"read null ok "key":2"#], 0),
+    ("register", [#"write 7 ok "key":1"#, "read null ok"], 2),
+    ("cas-register", ["write 7 ok", "cas [7,8] ok"], 0), ("cas-register", ["write 7 ok", "cas [6,8] ok"], 1),
+    ("cas-register", ["write 7 ok", "cas [6,8] fail"], 2),
+    ("etcd-register", ["write 7 ok", "cas [6,8] fail"], 0),
+    ("rw-register", [#"txn [["w",1,7]] ok"#], 2),
+    ("rw-register", [#"txn [["w",1,7]] ok"#, #"txn [["r",1,7]] ok"#], 0),
+  ])
+  func `a pass needs an operation that observed something`(model: String, operations: [String], status: Int)
+    throws
+  {
+    let result = try check(operations, model: model)
+    #expect(result.exitCode == Int32(status), "\(result.output)\(result.errors)")
+  }
+
+  @Test func `a key isn't skipped beside another, or on a transaction`() throws {
+    #expect(try check([#"write 7 ok "key":null,"Key":1"#, #"read 7 ok "key":null,"Key":2"#]).exitCode == 2)
+    #expect(try check([#"write 7 ok "Key":1"#, #"read 7 ok "Key":2"#]).exitCode == 1)
+    let transactions = [#"txn [["w",1,7]] ok "key":1"#, #"txn [["r",1,7]] ok "key":2"#]
+    #expect(try check(transactions, model: "rw-register").exitCode == 2)
+  }
+
+  @Test(arguments: [2, 3]) func `the verdict says if most requests were refused`(refusalCount: Int) throws {
+    let result = try check(
+      ["write 7 ok", "read 7 ok"] + Array(repeating: "write 8 fail", count: refusalCount))
+    #expect(result.exitCode == 0)
+    #expect(result.output.contains(": ok, but only 2 of") == (refusalCount == 3), "\(result.output)")
+  }
+
+  @Test func `a value that follows its key isn't taken for an error message`() throws {
+    let program = try Program()
+    let text = "0 :invoke :write a 1\n0 :ok :write a 1\n0 :invoke :read a\n0 :ok :read a 2\n"
+    let result = try program.run("history", "check", try program.write("h.txt", text), "--model", "register")
+    #expect(result.exitCode == 65 && result.errors.contains(":1:20: found \"1\""), "\(result.errors)")
+  }
+
+  @Test func `the read of the older value is the stale one, even if the search gives up`() throws {
+    func line(_ type: String, _ function: String, _ value: Int) -> String {
+      "\(value) :\(type) :\(function) \(type == "invoke" && function == "read" ? "nil" : "\(value)")\n"
+    }
+    let steps = [("write", 1), ("write", 2), ("read", 1), ("read", 2)]
+    let text = steps.map { line("invoke", $0, $1) + line("ok", $0, $1) }.joined()
+    let program = try Program()
+    let file = try program.write("h.txt", text)
+    let result = try program.run("history", "check", file, "--model", "register", "--steps", "0")
+    let blame = "read -> 1 by process 1 began after write 2 by process 2 had ended, which is newer"
+    #expect(result.exitCode == 1 && result.output.contains(blame), "\(result.output)")
+  }
+
+  @Test func `a level that we can't check is refused, with its neighbors`() throws {
+    let options = ["--model", "list-append", "--consistency", "monotonic-atomic-view"]
+    let result = try Program().run(["history", "check", "h.edn"] + options)
+    #expect(result.exitCode == 64 && result.errors.contains("read-committed is weaker"))
+  }
+}
