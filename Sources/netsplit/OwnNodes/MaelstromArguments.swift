@@ -2,6 +2,7 @@ import ArgumentParser
 import Engine
 import Maelstrom
 import NodeRunner
+import Sessions
 
 /// The options of `netsplit test` that are only there so that a Maelstrom command line works.
 struct MaelstromArguments: ParsableArguments {
@@ -12,6 +13,7 @@ struct MaelstromArguments: ParsableArguments {
   var workload: String?
   @Option(help: "The nodes, separated by commas. Only their number matters.") var nodes: String?
   @Option(name: .shortAndLong, help: "One node. Repeat this for each.") var node: [String] = []
+  @Option(help: "A file with a node on each line.", completion: .file()) var nodesFile: String?
   @Option(help: "How many runs to do, with seeds from 0.") var testCount: Int?
   @OptionGroup var log: LogArguments
 
@@ -25,9 +27,13 @@ struct MaelstromArguments: ParsableArguments {
       }
       arguments.seeds = "0...\(testCount - 1)"
     }
-    let names = node + (nodes?.split(separator: ",").map(String.init) ?? [])
-    // As in Maelstrom, --node-count wins.
-    guard !names.isEmpty, arguments.cluster.nodeCount == nil else { return [] }
+    let listed: [String] = try nodesFile.map { try TypedFile.read($0).lines } ?? []
+    let names =
+      node + (nodes?.split(separator: ",").map(String.init) ?? []) + listed.filter { !$0.isBlankOrComment }
+    guard !names.isEmpty else { return [] }
+    if let count = arguments.cluster.nodeCount {
+      return count == names.count ? [] : ["as in Maelstrom, --node-count overrides the nodes that you named"]
+    }
     try require(names.count, of: "the number of --nodes", in: ClusterOptions.nodeCounts)
     arguments.cluster.nodeCount = names.count
     let ours = names.indices.map { "n\($0)" }

@@ -235,7 +235,7 @@ struct RequirementArguments: ParsableArguments {
       guard let model = ConsistencyModel(named: name) else {
         throw ValidationError(
           "--consistency-models \(quotedForMessage(name)): expected \(alternatives(names))"
-            + didYouMean(name, among: names))
+            + ConsistencyModel.advice(forUnknown: name))
       }
       return model
     }

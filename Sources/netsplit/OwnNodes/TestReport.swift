@@ -146,7 +146,9 @@ struct TestReport {
       skippedCount == 0 ? nil : "\(skippedCount) not run",
     ].compactMap { $0 }
     let failures = truncatedList(outcome.failedSeeds.map(String.init))
-    return "\(outcome.verdict.rawValue.uppercased()): " + ([passed] + details).joined(separator: ", ") + "."
+    let caveat: String? = outcome.verdict == .passed ? plan.refusalCaveat(outcome.statistics) : nil
+    let clauses: [String] = [passed] + details + (caveat.map { ["but \($0)"] } ?? [])
+    return "\(outcome.verdict.rawValue.uppercased()): " + clauses.joined(separator: ", ") + "."
       + (outcome.failedSeeds.count > 1 ? " Failing seeds: \(failures)" : "")
   }
 

@@ -26,6 +26,41 @@ import Testing
     #expect(run.verdict.failures.map(\.kind) == ["nothing-succeeded"])
   }
 
+  @Test(arguments: [
+    (Workload.linKV, "n0 write 0 1 -> ok", "n0 read 0 -> {\"value\": 1}"),
+    (.uniqueIDs, "n0 generate -> {\"id\": 1}", "n0 generate -> {\"id\": 2}"),
+  ])
+  func `a run that couldn't have been wrong isn't valid`(workload: Workload, first: String, second: String)
+    throws
+  {
+    #expect(try ScriptedRun(workload, first).verdict.outcome == .unknown)
+    #expect(try ScriptedRun(workload, first + "\n" + second).verdict.outcome == .valid)
+  }
+
+  @Test(arguments: [
+    (Workload.gCounter, "add 5", #"{"value": 2}"#, true), (.gCounter, "add 5", #"{"value": 10}"#, false),
+    (.pnCounter, "add -5", #"{"value": 0}"#, true),
+    (.broadcast, "broadcast 5", #"{"messages": []}"#, true),
+    (.broadcast, "broadcast 5", #"{"messages": [5, 6]}"#, false),
+  ])
+  func `a stale read is blamed only for what it could cause`(
+    workload: Workload, update: String, reply: String, isBlamed: Bool
+  ) throws {
+    let run = try ScriptedRun(workload, "n0 \(update) -> ok\nfinal\nn0 read -> \(reply)")
+    var service = try #require(Service(named: "seq-kv"))
+    var random = Random(seed: 1, stream: "test")
+    _ = service.handle(["type": "write", "key": 1, "value": 5], from: "n0", random: &random)
+    let time = run.history[1].invoked
+    let stale = try #require(
+      StaleRead(["type": "read", "key": 1], ["value": 2], from: service, to: NodeID(0), at: time))
+    let verdict = workload.check(
+      run.history, in: ScriptedRun.roster, finalPhaseStart: time, staleReads: [stale])
+    try #require(verdict.outcome == .invalid)
+    let text = verdict.failures.map(\.explanation).joined()
+    #expect(text.contains("stale read") == isBlamed, "\(text)")
+    if workload == .gCounter { #expect(text.contains("an add was counted twice") == !isBlamed) }
+  }
+
   @Test func `a stable latency lasts until the last read that misses the value`() throws {
     let script = """
       n0 broadcast 1 -> ok

@@ -30,7 +30,8 @@ struct CommitChecker {
     guard listed == 0 || !sources.isEmpty else {
       return verdict.fail(
         "unexpected-commit", "\(list.node) listed offset \(listed) for log \(LogChecker.name(key)).",
-        evidence: [list], because: "No client had committed that offset. Store exactly what a client sends.")
+        evidence: [list], mayBeStale: false,
+        because: "No client had committed that offset. Store exactly what a client sends.")
     }
     let own = earlier.last { $0.exchange.client == list.client && $0.exchange.precedes(list) }
     guard let own, listed < own.offset, sources.allSatisfy({ $0.exchange.precedes(own.exchange) }) else {

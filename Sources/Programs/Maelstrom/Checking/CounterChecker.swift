@@ -26,6 +26,9 @@ struct CounterChecker {
     adds.filter { !$0.exchange.isAcknowledged && !$0.exchange.isRefused }.map(\.delta)
   }
 
+  /// Whether every earlier total is a lower one, so that a stale read can't make a total too high.
+  private var onlyGrows: Bool { adds.allSatisfy { $0.delta >= 0 } }
+
   private func checkFinalReads(_ verdict: inout WorkloadVerdict) {
     let finalReads = reads.filter(\.exchange.isFinal)
     guard let first = finalReads.first else {
@@ -44,16 +47,23 @@ struct CounterChecker {
       let allowance =
         uncertainDeltas.isEmpty
         ? "" : " Allowing for adds with no clear outcome, the possible totals are \(listedBriefly(allowed))."
-      let diagnosis =
-        finalReads.allSatisfy { $0.value == first.value }
-        ? " No node differs, so an add was overwritten, forgotten or counted twice."
-        : " The nodes disagree, so some update either never reached all of them or was merged wrongly."
-          + " We can't tell which, because a total doesn't show which adds are in it."
+      let isOvercount: Bool = wrong.value > totals[totals.count - 1].upperBound && onlyGrows
+      let mayBeStale: Bool = wrong.exchange.staleRead != nil && !isOvercount
+      let diagnosis: String =
+        if isOvercount {
+          " That's too much, so an add was counted twice"
+            + (adds.contains(where: \.exchange.isRefused) ? ", or although it was refused." : ".")
+        } else if finalReads.allSatisfy({ $0.value == first.value }) {
+          " No node differs, so an add was overwritten, forgotten or counted twice."
+        } else {
+          " The nodes disagree, so some update either never reached all of them or was merged wrongly."
+            + " We can't tell which, because a total doesn't show which adds are in it."
+        }
       verdict.fail(
         "wrong-total",
         "\(wrong.exchange.node) ended up with \(wrong.value), but the acknowledged adds come to \(sum)."
-          + allowance, evidence: [wrong.exchange],
-        because: overview + (wrong.exchange.staleRead == nil ? diagnosis : ""))
+          + allowance, evidence: [wrong.exchange], mayBeStale: mayBeStale,
+        because: overview + (mayBeStale ? "" : diagnosis))
     } else if let other = finalReads.first(where: { $0.value != first.value }) {
       verdict.fail(
         "diverged", "The nodes never agreed on the total.", evidence: [first.exchange, other.exchange],
@@ -79,7 +89,7 @@ struct CounterChecker {
       guard read.value < lowest || read.value > highest else { continue }
       verdict.fail(
         "impossible-read", "\(read.exchange.node) returned a value that the counter could never have had.",
-        evidence: [read.exchange],
+        evidence: [read.exchange], mayBeStale: false,
         because: "Any combination of the adds sent by then comes to between \(lowest) and \(highest). Check "
           + "whether an add is counted again when a message is repeated, or when two nodes merge.")
     }

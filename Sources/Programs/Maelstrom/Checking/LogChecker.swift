@@ -107,11 +107,12 @@ struct LogChecker {
       if candidates.isEmpty {
         verdict.fail(
           "unexpected-message", "\(subject), but no client had sent it there.", evidence: [entry.witness],
+          mayBeStale: false,
           because: "Check that each pair is [offset, message], in that order, and that logs are kept apart.")
       } else if possibleCount == 0 {
         verdict.fail(
           "aborted-read", "\(subject), although it had been refused.",
-          evidence: [candidates[0], entry.witness], because: ErrorCode.definiteErrorAdvice)
+          evidence: [candidates[0], entry.witness], mayBeStale: false, because: ErrorCode.definiteErrorAdvice)
       } else if let copies = copies[entry.message], copies.count > possibleCount {
         verdict.fail(
           "duplicate", "\(subject), and also at offset \(copies[0].offset).",

@@ -43,6 +43,9 @@ struct RegisterChecker {
     verdict.count("keys", Set(history.calls.map(\.key)).count)
     search(within: bounds, &verdict)
     if verdict.isIncomplete { withoutUncertainty.search(within: bounds, &verdict) }
+    if verdict.outcome == .valid, !history.calls.contains(where: { $0.observes(in: .etcdRegister) }) {
+      verdict.unknownReason = "No read or cas was served, so there's nothing to check. Try a longer run."
+    }
   }
 
   /// An easier problem, which has a solution whenever this one does.
@@ -96,7 +99,8 @@ struct RegisterChecker {
     let witnesses = withSource(of: stuck, Array(calls.dropLast().suffix(4)))
     verdict.fail(
       "not-linearizable", "The operations on key \(history.calls[stuck].key ?? .none) aren't linearizable.",
-      evidence: (witnesses + [stuck]).map { exchanges[$0] }, because: reason(for: stuck, witnesses))
+      evidence: (witnesses + [stuck]).map { exchanges[$0] }, mayBeStale: earliest?.isThinAirRead != true,
+      because: reason(for: stuck, witnesses))
   }
 
   /// Returns the last operation that tried to write the value that a call saw, before the call was over.

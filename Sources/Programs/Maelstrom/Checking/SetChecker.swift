@@ -38,7 +38,7 @@ struct SetChecker {
     if let duplicate = timelines.duplicates.first {
       verdict.fail(
         "duplicate-element", "A read returned \(noun) \(duplicate.element) more than once.",
-        evidence: [exchanges[duplicate.read]],
+        evidence: [exchanges[duplicate.read]], mayBeStale: false,
         because: "The same \(noun) can reach a node twice, by another route or as a retry, so a node has to "
           + "check whether it already has it.")
     }
@@ -114,7 +114,7 @@ struct SetChecker {
     if let unexpected = timelines.unexpectedElements.first {
       verdict.fail(
         "unexpected-element", "A read returned \(noun) \(unexpected.element), which no client had sent.",
-        evidence: [exchanges[unexpected.read]],
+        evidence: [exchanges[unexpected.read]], mayBeStale: false,
         because: "Check that the node stores the right field of each message that it receives.")
     }
     let adds = Dictionary(grouping: exchanges.filter { $0.type != "read" }) { Value($0.addedElement) }
@@ -124,7 +124,8 @@ struct SetChecker {
       else { continue }
       verdict.fail(
         "refused-element", "A read returned \(noun) \(element.value), although it had been refused.",
-        evidence: [attempts[0], exchanges[read.call]], because: ErrorCode.definiteErrorAdvice)
+        evidence: [attempts[0], exchanges[read.call]], mayBeStale: false,
+        because: ErrorCode.definiteErrorAdvice)
     }
   }
 }

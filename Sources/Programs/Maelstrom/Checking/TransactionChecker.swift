@@ -104,7 +104,10 @@ struct TransactionChecker {
     let causes = zip(names, evidence).compactMap { name, exchange in
       exchange.staleRead.map { "\(name): " + $0.explanation(readerName: exchange.node) }
     }
-    let reasons: [String] = [finding.explanation] + advice(for: finding) + causes.prefix(1)
+    // A stale read can only bring back what was once true.
+    let inventions: [Anomaly?] = [.garbageRead, .duplicateElements, .futureRead]
+    let mayBeStale: Bool = !inventions.contains(Anomaly(rawValue: finding.name))
+    let reasons: [String] = [finding.explanation] + advice(for: finding) + causes.prefix(mayBeStale ? 1 : 0)
     verdict.failures.append(
       WorkloadVerdict.Failure(
         kind: finding.name,

@@ -26,7 +26,7 @@ extension Workload {
     if let malformed = exchanges.first(where: { $0.problem != nil }) {
       verdict.fail(
         "malformed-reply", "\(malformed.node) sent a reply that doesn't follow the protocol.",
-        evidence: [malformed], because: malformed.problem ?? "")
+        evidence: [malformed], mayBeStale: false, because: malformed.problem ?? "")
     }
     switch self {
     case .echo: checkEchoes(exchanges, &verdict)
@@ -62,6 +62,7 @@ extension Workload {
       guard let sent = exchange.request["echo"], exchange.reply["echo"] != sent else { continue }
       verdict.fail(
         "wrong-echo", "\(exchange.node) didn't echo what it was sent.", evidence: [exchange],
+        mayBeStale: false,
         because: #"The reply's "echo" field must be exactly the request's, which was \#(sent.excerpt())."#)
     }
   }
@@ -83,6 +84,9 @@ extension Workload {
             + "give the same reading twice, so neither is enough by itself."
           : "\(first.node) and \(exchange.node) picked the same ID independently. Nodes that don't "
             + "coordinate need something in each ID that no other node could produce.")
+    }
+    if firstUses.count + duplicateCount == 1 {
+      verdict.unknownReason = "Only one ID was handed out, so there's nothing to compare. Try a longer run."
     }
     verdict.count("unique", firstUses.count)
     verdict.count("duplicated", duplicateCount)

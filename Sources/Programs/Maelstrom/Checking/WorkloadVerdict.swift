@@ -44,14 +44,18 @@ package struct WorkloadVerdict: Equatable, Sendable {
   /// The explanation consists of the headline, then the story of each exchange, and then the reason. If
   /// the last exchange involved a stale read from a service, that comes at the end.
   ///
-  /// - Parameter evidence: The exchanges that show the problem, ending with the one that gave it away.
+  /// - Parameters:
+  ///   - evidence: The exchanges that show the problem, ending with the one that gave it away.
+  ///   - mayBeStale: False if no stale read could have caused it. One can only bring back what was once true.
   mutating func fail(
     _ kind: String, _ headline: @autoclosure () -> String, evidence: [Exchange], missing: MissingValue? = nil,
-    because reason: @autoclosure () -> String
+    mayBeStale: Bool = true, because reason: @autoclosure () -> String
   ) {
     guard !failures.contains(where: { $0.kind == kind }) else { return }
     let stories = evidence.sorted { $0.operation.number < $1.operation.number }.map(\.story)
-    let cause = evidence.suffix(1).compactMap { $0.staleRead?.explanation(readerName: $0.node) }
+    let cause = evidence.suffix(mayBeStale ? 1 : 0).compactMap {
+      $0.staleRead?.explanation(readerName: $0.node)
+    }
     let explanation = ([headline()] + stories + [reason()] + cause).joined(separator: "\n")
     failures.append(
       Failure(

@@ -13,8 +13,8 @@ package enum Nemesis: String, CaseIterable, Sendable {
         + "in which every node reaches a different majority"
     case .kill: "crashes some of the nodes, and later restarts them with empty memory and a new `init`"
     case .pause: "freezes some of the nodes, as a long garbage collection would"
-    case .loss: "drops 10 to 50% of the messages between nodes"
-    case .duplicate: "delivers 10 to 50% of the messages between nodes twice"
+    case .loss: "drops 10 to 50% of the messages between nodes, or with a service"
+    case .duplicate: "repeats 10 to 50% of the messages between nodes, or with a service"
     case .oneWay: "cuts a node's links in one direction, so that it can only send or only receive"
     case .messageType: "drops every message of one `type`, chosen from those that the nodes have been sending"
     }

@@ -28,6 +28,15 @@ extension TestPlan {
       + reasonForNoOverlap(statistics)
   }
 
+  /// Returns a clause for the verdict of a test that passed, if most of its requests weren't served.
+  package func refusalCaveat(_ statistics: TestStatistics) -> String? {
+    guard 2 * statistics.servedCount < statistics.operationCount else { return nil }
+    let share: Percentage = Percentage(statistics.servedCount, of: statistics.operationCount)
+    guard cluster.nodeCount > 1, statistics.servingNodes.count == 1, let node = statistics.servingNodes.first
+    else { return "only \(share) of the requests were served" }
+    return "only n\(node.index) served (\(share) of the requests)"
+  }
+
   private func reasonForNoOverlap(_ statistics: TestStatistics) -> String {
     if cluster.nodeCount * cluster.clientsPerNode == 1 {
       return "There was only one client, and it sends one request at a time."

@@ -6,6 +6,8 @@ package struct TestStatistics: Equatable, Sendable {
   package private(set) var operationCount = 0
   /// How many operations were served; see `Workload.wasServed`.
   package private(set) var servedCount = 0
+  /// The nodes that served any.
+  package private(set) var servingNodes: Set<NodeID> = []
   package private(set) var timeoutCount = 0
   /// How many requests were sent while another was in progress, leaving out timeouts and the final reads.
   package private(set) var overlapCount = 0
@@ -25,6 +27,7 @@ package struct TestStatistics: Equatable, Sendable {
     let served = history.filter(workload.wasServed)
     operationCount = history.count
     servedCount = served.count
+    servingNodes = Set(served.map(\.node))
     timeoutCount = history.count { $0.status == .timeout }
     serverMessageCount = world.messageCounts.betweenServers
     latencies = LatencyHistogram(served.map { ($0.returned ?? $0.invoked) - $0.invoked })
@@ -41,6 +44,7 @@ package struct TestStatistics: Equatable, Sendable {
   package mutating func merge(_ other: TestStatistics) {
     operationCount += other.operationCount
     servedCount += other.servedCount
+    servingNodes.formUnion(other.servingNodes)
     timeoutCount += other.timeoutCount
     overlapCount += other.overlapCount
     usesServices = usesServices || other.usesServices

@@ -133,6 +133,21 @@ import Testing
     #expect((plan.overlapCaveat(result.statistics) != nil) == hasCaveat)
   }
 
+  @Test(.needsPython, .needsVirtualTime, arguments: [("n3", true), ("n0 n1 n2 n3", false)])
+  func `a pass says if most requests were refused`(servers: String, hasCaveat: Bool) throws {
+    let script = echo(then: "if me not in '\(servers)': return reply(m, type='error', code=11)")
+    let shell = try LearnerShell()
+    let source = ScriptedCluster.program(script.replacing(">= 3", with: ">= 0")).command.map(shellQuoted)
+    try shell.require("printf 'a\\nb\\nc\\nd\\n' > nodes")
+    let output = try shell.require(
+      "netsplit test echo --seeds 0 --nemesis none --rate 50 --time-limit 2 --nodes-file nodes -- "
+        + source.joined(separator: " "))
+    #expect(output.hasPrefix("echo: 4 nodes"))
+    #expect(
+      output.contains("PASSED: 1 of 1 seeds passed" + (hasCaveat ? ", but only n3 served" : ".")), "\(output)"
+    )
+  }
+
   @Test(.needsPython, .needsVirtualTime) func `a wrong total is traced to a stale read`() throws {
     // Each node writes its own sum to its own key, so nothing is ever lost.
     let script = """
