@@ -233,6 +233,11 @@ import Testing
       lesson(body.replacing("at 2s", with: "at 0s")).problems.first?.message.contains("no leader") == true)
   }
 
+  @Test func `a table has a byte-order mark if Excel needs one`() {
+    #expect(
+      CSV.text(of: [["Zoë"]]).unicodeScalars.first == "\u{FEFF}" && CSV.text(of: [["Zoe"]]) == "Zoe\r\n")
+  }
+
   // MARK: Rosters
 
   @Test(arguments: [
@@ -257,8 +262,8 @@ import Testing
 
   @Test(arguments: [
     "ada\ngrace", "Student ID\nada\ngrace", "First,Last,ID\nSid,Date,ada\nTest,User,grace",
-    "#ada,old\nada\ngrace # Hopper, G.",
-    "Username,X\n#ada,#\n#grace,#", "Username\n#ada\n#grace", "Username,X\n#bob,1\nada,2\ngrace,3",
+    "# ada,old\nada\ngrace # Hopper, G.",
+    "Username,X\n#ada,#\n#grace,#", "Username\n#ada\n#grace", "Username,X\n# bob,1\nada,2\ngrace,3",
   ])
   func `plain IDs are a roster too`(text: String) throws {
     #expect(
@@ -268,7 +273,9 @@ import Testing
   @Test(arguments: [
     ("ismail\ng@x.edu", "ismail g@x.edu"), ("ada.gmail.com\ng@x.edu", "ada.gmail.com g@x.edu"),
     ("Username,Last\n#ada.l,Lovelace\n#bob,X", "ada.l bob"), ("123\n456", "123 456"),
-    ("#Ada,Lovelace,a@x.edu\nGrace,Hopper,g@x.edu", "g@x.edu"),
+    ("# Ada,Lovelace,a@x.edu\nGrace,Hopper,g@x.edu", "g@x.edu"),
+    ("Nom,SIS Login ID\nAda,ada\nÉtudiant test,\(String(repeating: "c4", count: 20))", "ada"),
+    ("Name,SIS Login ID,Commit\nAda,ada,\(String(repeating: "c4", count: 20))", "ada"),
     ("OrgDefinedId,Username\n#1,#ada\n,#bob", "ada bob"),
     ("Name,Section,Email\nAda,1,a@x.edu\nAda,2,a@x.edu", "a@x.edu"),
   ])
@@ -283,6 +290,8 @@ import Testing
     ("Name,ID,Advisor Email\nAda,1,a@x.edu", 1, "may be a heading"),
     ("Matrikelnummer\n1234567\n7654321", 1, "may be a heading"),
     ("Name,Username\nAda,#ada\nBob,bob", 2, "isn't an ID"),
+    ("OrgDefinedId,Email\n#1,a@x.edu\n#2,b@x.edu\n3,c@x.edu", 2, "a student or a comment"),
+    ("Username\nada\n#grace", 3, "a student or a comment"),
     ("Name,Email\nAda,a@example.edu\nGrace,", 3, "nothing under"),
     ("Lovelace,Ada\nHopper,Grace", 1, "which column"),
     ("Ada,a@example.edu,b@example.edu", 1, "which column"), ("ID\n1.23457E+11", 2, "rounded"),

@@ -4,7 +4,9 @@ import Engine
 package enum CSV {
   /// - Parameter rows: Numbers, and text that has been through `cell`.
   package static func text(of rows: [[String]]) -> String {
-    rows.map { $0.joined(separator: ",") + "\r\n" }.joined()
+    let text: String = rows.map { $0.joined(separator: ",") + "\r\n" }.joined()
+    // Excel garbles UTF-8 without a byte-order mark, which would only get in a script's way in ASCII.
+    return text.utf8.allSatisfy { $0 < 0x80 } ? text : "\u{FEFF}" + text
   }
 
   /// Quotes text that someone else may have chosen, so that a spreadsheet can't take it for a formula.

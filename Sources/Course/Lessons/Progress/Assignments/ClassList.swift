@@ -52,13 +52,14 @@ package struct ClassList: Equatable, Sendable {
     let headingRow: [String] = allRows.dropLast(rows.count).last?.cells ?? []
     let cells: [String] = rows.compactMap { $0.cells.dropFirst(column).first }
     let allowsPrefix = cells.allSatisfy { $0.isEmpty || $0 == heading || $0.hasPrefix("#") }
+    let testRows: [Int] = Self.linesOfTestStudent(in: rows, under: headingRow)
     var seen: [String: String] = [:]
     var details: [String: [String]] = [:]
     for row in rows {
       func error(_ message: String) -> Diagnostic { Diagnostic(line: row.line, column: 1, message) }
       let cell = row.cells.dropFirst(column).first ?? ""
       // Two lists may have been pasted together.
-      if cell == heading { continue }
+      if cell == heading || testRows.contains(row.line) { continue }
       let isHeadingNote = students.isEmpty && cell.isEmpty && row.cells.prefix(2).allSatisfy(\.isEmpty)
       let isSummary = cell.isEmpty && Self.summaryLabels.contains(Self.letters(of: row.cells[0]))
       if isTable, isHeadingNote || isSummary || Self.testStudents.contains(row.cells[0]) { continue }
@@ -92,6 +93,16 @@ package struct ClassList: Equatable, Sendable {
     }
   }
 
+  /// Finds Canvas's test student by its login, which is 40 hexadecimal digits, since its name is translated.
+  private static func linesOfTestStudent(in rows: [CSV.Row], under headingRow: [String]) -> [Int] {
+    guard let column = headingRow.firstIndex(where: { letters(of: $0) == "sisloginid" }) else { return [] }
+    let matches: [CSV.Row] = rows.filter {
+      $0.cells.dropFirst(column).first?.wholeMatch(of: /[0-9a-f]{40}/) != nil
+    }
+    // A course has only one, so several such logins are real students'.
+    return Set(matches.map { $0.cells[column] }).count == 1 ? matches.map(\.line) : []
+  }
+
   /// Returns the cells that say who a row is about, other than the ID.
   private static func details(in row: CSV.Row, besides column: Int, under headingRow: [String]) -> [String] {
     row.cells.indices.compactMap { (index: Int) -> String? in
@@ -105,7 +116,7 @@ package struct ClassList: Equatable, Sendable {
   }
 
   /// Whether the first column has IDs, and every row under its heading starts with a number sign, as some
-  /// course sites write them. Otherwise, such a row is commented out.
+  /// course sites write them. Otherwise, such a row may be commented out.
   private static func hasPrefixedIDs(_ lines: [String]) -> Bool {
     let starts: [Substring] = lines.map { (line: String) -> Substring in
       line.drop { $0.isWhitespace || $0 == "\"" || CSV.separators.contains($0) }
@@ -119,10 +130,15 @@ package struct ClassList: Equatable, Sendable {
   /// Returns the rows that have something in them, without any empty cells at their ends.
   private static func rows(of written: [String]) throws(Diagnostic) -> [CSV.Row] {
     let isPrefixed = hasPrefixedIDs(written)
+    func hasPrefixedID(_ line: String) -> Bool { line.wholeMatch(of: /\s*#[^\s#,;]+\s*(?:[,;\t].*)?/) != nil }
+    if !isPrefixed, let index = written.firstIndex(where: hasPrefixedID) {
+      throw Diagnostic(
+        line: index + 1, column: 1,
+        "this row starts with #, but others don't, so it could be a student or a comment. Start every "
+          + "student's row in the same way, and put a space after the # of a comment.")
+    }
     let lines = written.map { (line: String) -> String in
-      if isPrefixed, line.wholeMatch(of: /\s*#[^\s#,;]+\s*(?:[,;\t].*)?/) != nil {
-        return String(line.trimmed.dropFirst())
-      }
+      if hasPrefixedID(line) { return String(line.trimmed.dropFirst()) }
       // A number sign can also be a column's heading.
       let isComment = line.trimmed.hasPrefix("#") && line.wholeMatch(of: /\s*#[,;\t]\S.*/) == nil
       return isComment || line.hasPrefix("```") || line.trimmed.lowercased().hasPrefix("sep=") ? "" : line
