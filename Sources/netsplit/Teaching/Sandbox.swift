@@ -8,13 +8,13 @@ import Sessions
 struct Sandbox: Sendable {
   static let maxDiskGigabytes = 1
 
-  /// How to let bubblewrap start on Ubuntu 24.04 and later, without lifting the rule for other programs.
+  /// How to let bubblewrap start on Ubuntu 24.04. Later releases already have this profile.
   static let appArmorAdvice: String = """
-    On Ubuntu 24.04 or later, give bubblewrap an AppArmor profile that allows them:
-      echo 'abi <abi/4.0>,
-      profile bwrap /usr/bin/bwrap flags=(unconfined) { userns, }' |
-        sudo tee /etc/apparmor.d/bwrap
-      sudo apparmor_parser --replace /etc/apparmor.d/bwrap
+    On Ubuntu 24.04, turn on Ubuntu's own AppArmor profile for bubblewrap:
+      sudo apt install apparmor-profiles
+      sudo cp /usr/share/apparmor/extra-profiles/bwrap-userns-restrict \\
+        /etc/apparmor.d/
+      sudo apparmor_parser --replace /etc/apparmor.d/bwrap-userns-restrict
     """
 
   private static let systemPaths: [FilePath] = [
