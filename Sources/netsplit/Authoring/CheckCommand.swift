@@ -28,6 +28,8 @@ struct CheckCommand: ParsableCommand {
         + "incidents, alerts, briefs, labs or tests."),
     completion: .file(extensions: ["md", "scenario", "txt", "csv"]))
   var files: [String]
+  @Option(help: "The folder to read an assignment's lessons from.", completion: .directory)
+  var lessons: String?
   @Flag(help: "Fail for warnings too.") var strict: Bool = false
 
   func run() throws {
@@ -37,7 +39,8 @@ struct CheckCommand: ParsableCommand {
         suggesting: [Suggestion("chaos \(files[0])", "Check its guarantees under random faults")])
     }
     var worstCode: Int32 = 0
-    let library = LessonLibrary(in: .current())
+    try requireFolder(ofLessons: lessons)
+    let library = LessonLibrary(in: .current(folder: lessons))
     let checks = try files.flatMap { path in
       let isCourse = LessonLibrary.isFolder(path) && !ClassFolder(path: FilePath(path)).isForHosting
       let order = LessonOrder(library, folder: isCourse ? path : nil)
@@ -67,7 +70,7 @@ struct CheckCommand: ParsableCommand {
   private func check(_ file: String, among files: [String], library: LessonLibrary, order: LessonOrder) throws
   {
     let assignment = AssignmentCheck(path: file)
-    if assignment.isAssignment { return try assignment.run(among: files, library: library) }
+    if assignment.isAssignment { return try assignment.run(among: files, library: library, isStrict: strict) }
     let draft = try Draft(at: file, among: files, library: library)
     var problems: [Diagnostic] = []
     var warnings: [Diagnostic] = []

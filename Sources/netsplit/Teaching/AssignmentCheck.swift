@@ -1,3 +1,4 @@
+import ArgumentParser
 import Console
 import Engine
 import Lessons
@@ -14,7 +15,8 @@ struct AssignmentCheck {
     self.path = path
     // A pipe can be read only once.
     let file = FilePath(path).metadata?.isRegularFile == true ? try? TextFile(reading: path) : nil
-    lines = (file?.lines ?? []).map(Assignment.words)
+    // Whatever reads the file next refuses an overlong line, which would take seconds to split.
+    lines = (file?.lines ?? []).map { $0.utf8.count > TypedFile.maxLineBytes ? [] : Assignment.words(in: $0) }
   }
 
   /// Returns the assignments directly inside a folder, and inside its `assignments`.
@@ -33,10 +35,14 @@ struct AssignmentCheck {
     values(of: "name").first { lines[$0.line - 1].count == 2 }
   }
 
-  /// - Parameter files: Any assignments among these must have other names.
+  /// - Parameters:
+  ///   - files: Any assignments among these must have other names.
+  ///   - isStrict: Whether a goal that can't be graded is a failure.
   /// - Throws: An exit code, after printing what's wrong.
-  func run(among files: [String], library: LessonLibrary) throws {
-    _ = try Assignment(reading: path, library: library)
+  func run(among files: [String], library: LessonLibrary, isStrict: Bool = false) throws {
+    let warnings: [String] = try Assignment(reading: path, library: library).ungradableGoalWarnings
+    for warning in warnings { printError("\(printablePath(path)): warning: \(warning)") }
+    if isStrict, !warnings.isEmpty { throw ExitCode(ExitStatus.badInput.rawValue) }
     guard let name, let metadata = FilePath(path).metadata else { return }
     let others = files.lazy.filter { !metadata.isSameFile(as: FilePath($0)) }.map(Self.init)
     for other in others where other.isAssignment { warnOfSolutions(shownBy: other) }

@@ -96,6 +96,7 @@ struct GradeCommand: ParsableCommand {
     printError(
       "Graded \(counted(rows.count - missing.count, "file")), and flagged \(gradebook.flaggedCount).")
     if !missing.isEmpty { printError("There's no submission from \(truncatedList(missing)).") }
+    for warning in assignment.ungradableGoalWarnings { printError("netsplit: warning: \(warning)") }
     printAdvice(about: rows, hasLabs: hasLabs)
   }
 

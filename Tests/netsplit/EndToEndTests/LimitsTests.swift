@@ -11,6 +11,15 @@ import Testing
     #expect(try program.run("run", "raft", "--script", script, "--until", "900d", "--no-story").exitCode == 0)
   }
 
+  @Test func `check refuses a huge line without parsing it`() throws {
+    let program = try Program()
+    let file = try program.write(
+      "huge.scenario", "system raft\n\(String(repeating: "x", count: 15_000_000))\n")
+    // A limit on CPU time holds on a busy machine too.
+    let result = try ProcessRun(["/bin/sh", "-c", "ulimit -t 2 && exec '\(Home.executable)' check '\(file)'"])
+    #expect(result.exitCode == 65 && result.errors.contains("the limit is 65536"), "\(result.errors)")
+  }
+
   @Test(arguments: [["run"], ["run", "raft", "--script"], ["assignment", "--id", "ada"], ["host"]])
   func `an overlong line is refused, even in a comment`(_ command: [String]) throws {
     let program = try Program()

@@ -14,6 +14,7 @@ extension Lesson {
     guard challenge == nil else { return longPages }
     return longPages + unmentionedConceptWarnings + questionWarnings + handsOnWarnings + reviewWarnings
       + missingDebriefWarnings + missingRecapWarnings
+      + ungradableGoals.map { Diagnostic(line: $0.line, column: 1, $0.warning) }
   }
 
   /// Warnings for a lesson in which the learner mostly watches.

@@ -19,9 +19,12 @@ extension Prover {
       let result = playSolution(solution, to: goal, line: line, subject: subject, activity: activity)
       if let result {
         reportParts(of: goal, subject: subject, driver: result.driver)
-        // Taking turns would only repeat a failure. It also can't switch views or answer questions.
+        // Taking turns would only repeat a failure. It also can't switch views, answer questions or
+        // look at other runs.
         let isSound = findings[earlierCount...].allSatisfy(\.holds)
-        let takesTurns = isSound && solution.viewCommands.isEmpty && solution.claims.isEmpty
+        let takesTurns =
+          isSound && solution.viewCommands.isEmpty && solution.claims.isEmpty
+          && !goal.parts.contains(where: \.condition.readsOtherRuns)
         let puzzle = takesTurns ? lesson.puzzles.first { $0.goal.id == goal.id } : nil
         if isSound, puzzle == nil, lesson.challenge == nil {
           proveNeedsMoves(goal, solution: solution, line: line, subject: subject)

@@ -50,6 +50,7 @@ package struct AssignedItem: Sendable {
     case .lesson(let lesson):
       "It has \(counted(lesson.gradedGoals.count, "graded goal")). Each one that you reach yourself earns an "
         + "equal share. Questions aren't graded."
+        + lesson.ungradableGoals.map { " The goal \($0.id) can't be graded, so it earns nothing." }.joined()
     case .drill(let id) where id.kind == .onCall:
       "To pass, restore service with nothing harmful, reckless or left unsafe, and get most of the "
         + "diagnosis right. Only your first attempt counts."
