@@ -84,6 +84,7 @@ struct Netsplit: ParsableCommand {
         printLine(help)
         return flushStandardOutput()
       }
+      try invocation.checkOptions()
       var command = try parseAsRoot(TestCommand.movingBinArguments(in: invocation.arguments))
       if let session = HostedSession() { try session.run(&command) } else { try command.run() }
       flushStandardOutput()

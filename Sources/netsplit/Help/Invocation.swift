@@ -67,6 +67,22 @@ struct Invocation {
     try Overview.requested(by: arguments) ?? HelpTopic.requested(by: arguments).map(HelpPage.text(of:))
   }
 
+  /// Refuses an option that would be dropped, and says which ones go to the user's program.
+  func checkOptions() throws {
+    var command: any ParsableCommand.Type = Netsplit.self
+    var words: ArraySlice<String> = arguments[...]
+    while let next = command.configuration.subcommands.first(where: { $0._commandName == words.first }) {
+      command = next
+      words.removeFirst()
+    }
+    let options: OptionWords = try OptionWords(
+      Array(words), of: command.configuration.defaultSubcommand ?? command)
+    try options.validate()
+    for word in options.optionsForProgram {
+      printError("netsplit: \(word) comes after --, so it goes to your program, and not to netsplit")
+    }
+  }
+
   /// Whether the parser accepts the arguments.
   var isValid: Bool {
     do {

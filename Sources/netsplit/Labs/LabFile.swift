@@ -47,6 +47,7 @@ extension Lab.Stage {
   /// Returns what's wrong with the options, if anything.
   fileprivate func problem(with workload: Workload) -> String? {
     do {
+      try OptionWords(options, of: TestArguments.self).validate()
       let arguments = try TestArguments.parse(options)
       // Opening a lab must never run a program of its author's choosing.
       guard arguments.cluster.commandWords.isEmpty, !options.contains("--") else {

@@ -92,7 +92,13 @@ struct RunOptions: ParsableArguments {
 func parseSettings(_ settings: [String], for entry: SystemEntry, option: String = "--set") throws -> [Command]
 {
   let commandText = CommandText(roster: entry.schema.roster(), schema: entry.schema)
-  return try settings.map { try parseSetting($0, commandText, option: option) }
+  let commands: [Command] = try settings.map { try parseSetting($0, commandText, option: option) }
+  for case .set(let name, let value) in commands {
+    for case .set(name, let other) in commands where other != value {
+      throw ExitStatus.usage.error("\(option) gives \(name) two values; keep one")
+    }
+  }
+  return commands
 }
 
 /// Parses the values of `--set`, and throws if the model can't use them together.

@@ -96,6 +96,9 @@ struct SweepCommand: ParsableCommand {
       try reject(["--seeds": !values.isEmpty], with: "--vary \(vary)")
       values = seeds.map(String.init).joined(separator: ",")
     }
+    // Without values, the sweep picks them around the setting's own.
+    let isSet: Bool = settings.contains { $0.lowercased().hasPrefix(name.lowercased() + "=") }
+    try reject(["--set \(name)": isSet && !values.isEmpty], with: "--vary \(vary)")
     var world = runs[0].scenario.initialWorld
     // Only the settings matter for choosing values, so there's no need to play the run.
     for move in runs[0].allMoves where move.content.kind == .set || move.content.kind == .link {

@@ -132,9 +132,11 @@ extension Sweep {
     guard let routine = points[0].routine else { return [] }
     let span = points[0].span
     let (start, end) = (abbreviated(span.lowerBound - .zero), abbreviated(span.upperBound - .zero))
-    let moves =
+    let allMoves =
       variable == .scenario
       ? [] : routine.moves.filter { !routine.originalRoster.isSetting($0.timed.content) }
+    let moves: [Routine.Move] = allMoves.filter { $0.timed.position.instant <= span.upperBound }
+    let lateCount: Int = allMoves.count - moves.count
     let world = original.scenario.initialWorld
     var network: [String?] = []
     if case .network(let setting) = variable {
@@ -161,6 +163,7 @@ extension Sweep {
     return [
       moves.isEmpty
         ? nil : "Each run repeats the same \(moves.count == 1 ? "move" : "\(moves.count) moves").",
+      lateCount == 0 ? nil : "The runs end too soon for \(counted(lateCount, "later move")).",
       roles,
       span.lowerBound == .zero ? "Each run lasts \(end)." : "It's measured from \(start) to \(end).",
       original.stopsTraffic ? "The background traffic is off for some of that time." : nil, sampling,
