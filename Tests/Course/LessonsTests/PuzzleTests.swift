@@ -105,7 +105,7 @@ import Testing
   }
 
   @Test(arguments: [false, true])
-  func `going back keeps the part that's won, if a setting has to change in mid-run`(undoes: Bool) throws {
+  func `after a loss, going back keeps the part that's won, but a setting starts over`(undoes: Bool) throws {
     let cases = [
       ("32-cap-theorem", "both", "set mode local", ["set mode majority"]),
       ("28-quorums", "fast", "set w 3", ["set w 2", "set r 2"]),
@@ -115,16 +115,32 @@ import Testing
       let (lesson, _) = parseLesson(try String(contentsOf: url, encoding: .utf8))
       var game = Game(try #require(lesson?.puzzles.first { $0.goal.id == goal }))
       try game.make(first)
-      // Each change follows a loss, as it does for someone who obeys the prompt.
-      for change in later {
-        game.finish()
-        #expect(game.puzzle.verdict(in: game.session) != .won)
-        if undoes, change == later[0] { game.undo() }
-        try game.make(change)
-      }
       game.finish()
-      #expect(game.puzzle.verdict(in: game.session) == .won && game.made == [first] + later, "\(file)")
+      #expect(game.puzzle.verdict(in: game.session) != .won)
+      if undoes { game.undo() }
+      #expect(try (game.make(later[0]) == .startedOver) == !undoes)
+      for change in later.dropFirst() { try game.make(change) }
+      game.finish()
+      #expect((game.puzzle.verdict(in: game.session) == .won) == undoes, "\(file)")
+      if undoes { #expect(game.made == [first] + later) }
     }
+  }
+
+  @Test(arguments: [1, 2]) func `a quorum is judged by the W that its write had`(w: Int) throws {
+    let url = projectRoot.appending(path: "lessons/05-replication-and-consistency/28-quorums.lesson.md")
+    let (lesson, _) = parseLesson(try String(contentsOf: url, encoding: .utf8))
+    let puzzle = try #require(lesson?.puzzles.first { $0.goal.id == "fast" })
+    var game = Game(puzzle)
+    try game.make("set w 3")
+    while game.session.now < .zero + .milliseconds(700) { game.run() }
+    try game.make("set w \(w)")
+    try game.make("set r 2")
+    game.run()
+    if w == 1, puzzle.verdict(in: game.session) == nil { try game.make("set w 2") }
+    game.finish()
+    #expect((puzzle.verdict(in: game.session) == .won) == (w == 2))
+    // A win that was stored before this rule is judged without it.
+    #expect(puzzle.goal.asReleased.failures.count == puzzle.goal.failures.count - 1)
   }
 
   @Test(arguments: [

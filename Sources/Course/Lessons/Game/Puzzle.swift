@@ -33,8 +33,6 @@ package struct Puzzle: Sendable {
     case run
     /// The move was a setting that took the run back to its start.
     case startedOver
-    /// The move was a setting that took a lost run back to where part of the goal had been won.
-    case wentBack
   }
 
   /// How often the goal is checked when nothing happens, since the passage of time can decide it.
@@ -342,13 +340,7 @@ package struct Puzzle: Sendable {
     var startsOver = session.scenario.isResized(by: command)
     let verdict = verdict(in: session)
     if verdict == nil, startsOverOnAnyChange(session) { startsOver = true }
-    if case .lost(let setback) = verdict, setback.isFinal {
-      if !startsOver, let retry = try? retryAfterPartialWin(with: command, in: session) {
-        session = retry
-        return .wentBack
-      }
-      startsOver = true
-    }
+    if case .lost(let setback) = verdict, setback.isFinal { startsOver = true }
     if !startsOver {
       // The values that a control passes through on its way are not moves, so each replaces the last.
       if let last = moves.last, last == session.branches.commands.last, last.position.instant == session.now,
@@ -365,19 +357,6 @@ package struct Puzzle: Sendable {
     }
     try startOver(with: (moves.map(\.content) + [command]).latestSettings, in: &session)
     return .startedOver
-  }
-
-  /// Returns a lost run at its `checkpoint`, with the settings as the learner now has them.
-  private func retryAfterPartialWin(with setting: Command, in lost: Session) throws(CommandError) -> Session?
-  {
-    guard let time = checkpoint(in: lost) else { return nil }
-    var session = lost
-    let settings = (lost.movesSoFar.map(\.content) + [setting]).latestSettings
-    while session.branches.commands.last?.position.instant ?? .zero >= time { takeBackLastMove(in: &session) }
-    session.seek(to: time)
-    session.discardAlert()
-    for setting in settings where !session.world.isAlreadySet(by: setting) { try session.submit(setting) }
-    return session
   }
 
   /// Returns the first turn by which a run had won part of a goal that takes a change of setting in mid-run.

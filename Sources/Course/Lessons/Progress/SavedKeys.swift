@@ -43,6 +43,7 @@ extension Goal {
   /// The course's conditions that refuse an answer that a release accepted.
   private static let addedConditions: Set<String> = [
     #"count(hits) >= 5 and any(hits where page == "Two-phase commit")"#,
+    #"any(ops where kind == write and value == "800" and acked and latency < 10ms)"#,
     "now >= 5s and held(reads == v2 and (s2.version == 1 or s3.version == 1) "
       + "or reads == v1 and (s2.version == 2 or s3.version == 2), 3s)",
   ]

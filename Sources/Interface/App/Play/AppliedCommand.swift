@@ -42,7 +42,6 @@ struct AppliedCommand {
   private var prefix: StatusText {
     switch sequel {
     case .startedOver: "Back at the start: "
-    case .wentBack: "Keeping the part that you won: "
     case .wait, .run: announcesBranch ? Self.branchNotice : ""
     }
   }

@@ -294,7 +294,7 @@ struct RunController: Sendable {
     switch sequel {
     case .wait: break
     case .run: if undecidedPuzzle != nil { playback.play() }
-    case .startedOver, .wentBack:
+    case .startedOver:
       playback.pause()
       didOpenRun()
     }
