@@ -74,29 +74,54 @@ struct BeliefCheck: Equatable, Sendable {
     guard let node = scene.node(id), node.condition != .down, let inspection = node.inspection else {
       return []
     }
+    let term: String? = fields.first { $0.belief == .latest }?.name
     return fields.compactMap { field in
       guard let belief = field.belief, let value = inspection[field.name] else { return nil }
       switch belief {
-      case .role(let role): return check(field.name, role, value, scene)
+      case .role(let role): return check(field.name, role, value, scene, term: term)
       case .latest: return check(field.name, latest: value, scene)
       }
     }
   }
 
   /// Checks the belief that the node named by `value` has the given role.
-  private static func check(_ field: String, _ role: String, _ value: Value, _ scene: Scene) -> BeliefCheck? {
+  ///
+  /// - Parameter term: The field that says which of two nodes in that role has replaced the other.
+  private static func check(_ field: String, _ role: String, _ value: Value, _ scene: Scene, term: String?)
+    -> BeliefCheck?
+  {
     guard case .text(let name) = value, let other = scene.roster.id(named: name),
       let node = scene.node(other)
     else { return nil }
     let correction: String?
     switch (node.condition, node.inspection?["role"]) {
-    case (.up, .text(role)?): correction = nil
+    case (.up, .text(role)?): correction = rivalry(of: other, as: role, scene, term: term)
     case (.up, let actualRole?): correction = "\(name) is \(actualRole)"
     case (let condition, _): correction = "\(name) is \(condition.rawValue)"
     }
     let belief = "believes \(name) is \(role)"
     guard let correction else { return BeliefCheck(field: field, summary: "\(belief): true", isTrue: true) }
     return BeliefCheck(field: field, summary: "\(belief); actually, \(correction)", isTrue: false)
+  }
+
+  /// Returns a clause that names another node with a claim to the role that's at least as good, if there is
+  /// one. A leader that has been replaced still has the role in its own eyes.
+  private static func rivalry(of id: NodeID, as role: String, _ scene: Scene, term: String?) -> String? {
+    func number(of node: NodeSnapshot?) -> Int {
+      if let term, case .int(let number)? = node?.inspection?[term] { number } else { 0 }
+    }
+    let own: Int = number(of: scene.node(id))
+    let label: String = term.map { scene.labels[.field($0)] } ?? ""
+    let others: [NodeSnapshot] = scene.nodes.filter { $0.id != id && $0.condition != .down }
+    let rivals: [NodeSnapshot] = others.filter { $0.inspection?["role"] == .text(role) }
+    if let rival = rivals.max(by: { number(of: $0) < number(of: $1) }), number(of: rival) >= own {
+      return "\(rival.name) is \(role) "
+        + (number(of: rival) > own ? "in \(label) \(number(of: rival))" : "too")
+    }
+    // Its successor may have crashed since. A few nodes can also run up their terms without electing anyone.
+    let later: [NodeSnapshot] = others.filter { number(of: $0) > own }
+    guard 2 * later.count >= others.count + 1, let witness = later.first else { return nil }
+    return "\(witness.name) has moved on to \(label) \(number(of: witness))"
   }
 
   /// Checks the belief that no node has a higher value in the field.

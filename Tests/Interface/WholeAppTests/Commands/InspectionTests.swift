@@ -37,6 +37,16 @@ import Testing
     #expect(BeliefCheck.all(of: NodeID(0), in: Scene(stream.world), stream.world.schema.nodeFields).isEmpty)
   }
 
+  @Test func `a belief in a primary that has been replaced is false`() throws {
+    let play = try Self.failover([(1_000, "isolate n1")], until: 6_000)
+    let beliefs = (0..<3).map { index in
+      BeliefCheck.all(of: NodeID(index), in: Scene(play.world), play.world.schema.nodeFields)
+        .first { $0.field == "primary" }
+    }
+    #expect(beliefs.map { $0?.isTrue } == [false, true, true], "\(beliefs)")
+    #expect(beliefs[0]?.summary.hasSuffix("is primary in epoch 2") == true, "\(beliefs)")
+  }
+
   @Test func `find searches backward through the events and highlights matches in reverse video`() throws {
     var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
     play.focus(on: .events)
