@@ -17,7 +17,7 @@ package struct EpisodeCache: Sendable {
 
   package init() {}
 
-  /// Brings the episodes to the playhead. During playback, their numbers may lag slightly behind it.
+  /// Brings the episodes to the playhead. During playback, they may lag slightly, unless harm is being done.
   ///
   /// - Parameter tracker: Showing the playhead to everyone.
   package mutating func update(with session: Session, toldBy tracker: StoryTracker, isPlaying: Bool) {
@@ -29,7 +29,9 @@ package struct EpisodeCache: Sendable {
     if let key, key.generation == new.generation, key.now <= new.now, key.traceCount <= new.traceCount {
       // A longer run takes longer to measure, so it's measured less often.
       let isRecent = new.now - key.now < max(.milliseconds(100), (new.now - Instant.zero) / 500)
-      if isPlaying, isRecent && key.lineCount == new.lineCount || tracker.isBehind(world) { return }
+      // A picture may be counting the same harm, and two totals that disagree look like a bug.
+      let mayLag: Bool = isRecent && episodes.last?.isStillHarmful != true
+      if isPlaying, mayLag && key.lineCount == new.lineCount || tracker.isBehind(world) { return }
     } else {
       episodes = []
     }

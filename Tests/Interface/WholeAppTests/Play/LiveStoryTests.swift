@@ -53,6 +53,21 @@ import Testing
     #expect((screen[Point(12, row)].style == Theme().style(Stage.Role.waiting)) == isAmber)
   }
 
+  @Test func `the story and the picture count the same failures during playback`() throws {
+    var play = try PlayScreen.free("shop", Size(120, 36))
+    run(["seek 100ms", "crash lb1", "seek 2600ms"], &play)
+    finishWork(&play)
+    run(["speed 1", "play"], &play)
+    var totals: Set<Substring> = []
+    for _ in 0..<10 {
+      play.tick(.milliseconds(30))
+      let counts = play.renderScreen().rows.joined().matches(of: /(\d+) requests failed/).map(\.1)
+      #expect(counts.count == 2 && counts.first == counts.last, "\(counts)")
+      totals.formUnion(counts)
+    }
+    #expect(totals.count > 3)
+  }
+
   /// Returns how often the screen shows a sentence, however it's wrapped.
   private func count(of text: String, in play: PlayScreen) -> Int {
     let letters = play.renderScreen().rows.joined().filter(\.isLetter)
