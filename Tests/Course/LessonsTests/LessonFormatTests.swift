@@ -9,6 +9,7 @@ import Testing
   private static let problem = """
     ```do
     allow: crash
+    reset: mine
     ```
     ```goal g1
     Crash n2: n2.down
