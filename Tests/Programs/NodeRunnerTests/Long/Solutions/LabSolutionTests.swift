@@ -141,10 +141,15 @@ import Testing
     Mistake("ForwardsWithoutAnID", fails: "lin-kv", "repeated-forward", as: "applied-twice"),
   ]
 
-  private func options(of stage: Lab.Stage, in lab: Lab) -> String {
+  private func options(of stage: Lab.Stage, in lab: Lab, seeds: String?) -> String {
+    var options = stage.options
+    if let seeds {
+      if let index = options.firstIndex(of: "--seeds") { options.removeSubrange(index...index + 1) }
+      options += ["--seeds", seeds]
+    }
     // Unlike `netsplit test`, a stage has no delay unless it asks for one.
     let delay = stage.options.contains("--latency") ? [] : ["--latency", "0"]
-    return ([lab.workload] + stage.options + delay).joined(separator: " ")
+    return ([lab.workload] + options + delay).joined(separator: " ")
   }
 
   private func expectPass(_ id: String, by node: String, in shell: LearnerShell) throws {
@@ -155,8 +160,7 @@ import Testing
       let lastSchedule = schedules.count { $0 == "," }
       // `Tests/Scripts/check raft` tries the Raft labs' other seeds.
       let lastSeed = Self.raftLabs.contains(id) ? lastSchedule : Sample.depth(lastSchedule, full: 99)
-      // The last --seeds wins.
-      try shell.expectPass("\(options(of: stage, in: lab)) --seeds 0...\(lastSeed)", node: node)
+      try shell.expectPass(options(of: stage, in: lab, seeds: "0...\(lastSeed)"), node: node)
     }
   }
 
@@ -184,10 +188,10 @@ import Testing
     let stage = try #require(lab.stages.first { $0.id == mistake.stage })
     let shell = try LearnerShell()
     // With more jobs, later seeds would run for nothing.
-    var shortcuts = mistake.faultCount == nil ? " --no-shrink --jobs 1" : ""
-    if let seed = mistake.seed { shortcuts += " --seeds \(seed)" }
+    let shortcuts = mistake.faultCount == nil ? " --no-shrink --jobs 1" : ""
+    let words = options(of: stage, in: lab, seeds: mistake.seed.map(String.init))
     let failure = try shell.expectFailure(
-      mistake.kind, options(of: stage, in: lab) + shortcuts, node: LearnerShell.mistake(mistake.name))
+      mistake.kind, words + shortcuts, node: LearnerShell.mistake(mistake.name))
     if let count = mistake.faultCount { #expect(failure.faults.count == count, "\(failure)") }
     #expect(failure.explanation.contains(#/\bn\d\b/#), "The explanation should name a node: \(failure)")
     if mistake.kind == "no-leader" {
