@@ -77,6 +77,26 @@ struct HistoryCheck {
       + "\(field.line)); rename a field that's the key to \"key\", or else give every operation the same key"
   }
 
+  /// Names a value that the models skip, although it could change the verdict.
+  private var doubtAboutValues: String? {
+    let served: [Call] = history.calls.filter { $0.outcome == .ok }
+    let reads: [Call] = served.filter { ["read", "get"].contains($0.function) && $0.key == nil }
+    if let call = reads.first(where: { $0.input != .none }) {
+      return "the \(call.function) that begins in line \(call.line ?? 0) is invoked with a value that it "
+        + "doesn't return; if that's its key, put it in \"key\", or else remove it"
+    }
+    let changed: Call? = served.first { call in
+      switch (call.function, call.input, call.output) {
+      case ("write", .int, .int), ("put", .int, .int), ("cas", .list, .list): true
+      default: false
+      }
+    }
+    return changed.map {
+      "the \($0.function) that begins in line \($0.line ?? 0) completes with another value than it "
+        + "began with; give both lines the one that it wrote"
+    }
+  }
+
   /// Why the history can't be called ok even though no violation was found, or nil if it can.
   private func inconclusiveReason(_ specification: HistorySpecification) -> String? {
     if let call = history.calls.first(where: \.lacksValue) {
@@ -92,6 +112,7 @@ struct HistoryCheck {
       return "the \(call.function) that begins in line \(call.line ?? 0) has no \"key\", although others do, "
         + "so it couldn't be checked against them"
     }
+    if !specification.isTransactional, let reason = doubtAboutValues { return reason }
     let hasObserver: Bool = history.calls.contains { $0.observes(in: specification.objectModel) }
     return hasObserver ? nil : "no read succeeded, so there is nothing to check"
   }

@@ -78,6 +78,16 @@ import Testing
     #expect(result.exitCode == 65 && result.errors.contains(":1:20: found \"1\""), "\(result.errors)")
   }
 
+  @Test(arguments: [
+    ("7", "nil", 0), (":ok", "nil", 0), ("7", "7", 0), ("8", "nil", 2), ("7", ":other-key", 2),
+  ])
+  func `a value that would be skipped withholds an ok`(written: String, asked: String, status: Int) throws {
+    let program = try Program()
+    let text = "0 :invoke :write 7\n0 :ok :write \(written)\n0 :invoke :read \(asked)\n0 :ok :read 7\n"
+    let result = try program.run("history", "check", try program.write("h.txt", text), "--model", "register")
+    #expect(result.exitCode == Int32(status), "\(result.output)\(result.errors)")
+  }
+
   @Test func `the read of the older value is the stale one, even if the search gives up`() throws {
     func line(_ type: String, _ function: String, _ value: Int) -> String {
       "\(value) :\(type) :\(function) \(type == "invoke" && function == "read" ? "nil" : "\(value)")\n"
