@@ -118,7 +118,7 @@ extension String {
 /// Returns whether a scalar is banned from input because it's invisible or could control the terminal.
 ///
 /// This covers control characters (including tab), line and paragraph separators, bidirectional marks,
-/// zero-width formatting characters and tag characters. Joiners are part of words and emoji, so they're allowed.
+/// zero-width formatting characters and tag characters. Joiners, which are part of words, are allowed.
 public func isForbiddenInText(_ scalar: Unicode.Scalar) -> Bool {
   switch scalar.value {
   case 0x20..<0x7F: false

@@ -102,7 +102,7 @@ struct ExportCommand: ParsableCommand {
         excerpt = .sitting(recording.forExport)
         if case let count = recording.sideNoteCount, count > 0 {
           printError(
-            "This is the main line, which leaves out \(counted(count, "note")). For another take, add --attempt."
+            "The main line leaves out \(counted(count, "note")). For another take, add --attempt."
           )
         }
       } else {

@@ -69,7 +69,7 @@ struct ReplayCommand: ParsableCommand {
     if trace.replacesReport { try replay.requireSuccess() } else { try replay.run() }
   }
 
-  /// As with `export`, a time without an attempt is on the main line, or else in the last one that was played.
+  /// As with `export`, a time without an attempt is on the main line, or else in the last one played.
   private func start(in recording: LoadedRecording) throws -> ReplayMoment? {
     let attempts: [RecordedAttempt] = recording.attempts
     let chosen = try attempt.map { try attemptIndex(numbered: $0, among: attempts.map(\.summary)) }

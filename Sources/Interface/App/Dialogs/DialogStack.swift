@@ -6,7 +6,7 @@ import TUI
 /// The dialogs that are open over a screen. It routes their input, opens the palette over them, polls their
 /// work and dims what's behind them.
 ///
-/// Each screen has its own, so that its dialogs are copied into a job with it, and wait with it during a visit.
+/// Each screen has its own, so that its dialogs go into a job with it, and wait with it during a visit.
 package struct DialogStack: Sendable {
   var history: PromptHistory = PromptHistory()
   private var open: [any Dialog] = []

@@ -9,7 +9,7 @@ import TUI
 struct HuntDialog: Dialog {
   /// What it was asked about, which still has free play's traffic.
   let scenario: Scenario
-  private var search: Background<Hunt>
+  private var search: Ongoing<Hunt>
   /// Nil until the learner chooses one, so that the selection follows the search.
   private var chosenRow: Int?
   private var offset: Int = 0
@@ -18,7 +18,7 @@ struct HuntDialog: Dialog {
 
   init(_ scenario: Scenario) {
     self.scenario = scenario
-    search = Background(Hunt(scenario)) { hunt, progress in
+    search = Ongoing(Hunt(scenario)) { hunt, progress in
       if !hunt.isFinished { hunt.advance { !progress.isCanceled } }
       return !hunt.isFinished
     }

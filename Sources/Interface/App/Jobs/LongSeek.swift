@@ -4,7 +4,7 @@ import Sessions
 import Stage
 import TUI
 
-/// Simulates up to a time that's far beyond what has been simulated so far, in slices, and shows its progress.
+/// Simulates up to a time that's far beyond the end of the run, in slices, and shows its progress.
 ///
 /// `App` runs each slice as a job. Canceling that job loses only one slice, so Esc keeps the work that's
 /// already done.

@@ -30,12 +30,15 @@ struct MainLine: Equatable, Sendable {
   var isPresented: Bool = false
   /// Whether it's in the player, because this run began with a takeover.
   var isInPlayer: Bool = false
+  /// Whether the player has notes to go on with, and nobody has written any here.
+  var hasTalkInPlayer: Bool = false
 
   /// Makes the current run the main line, since that's the one that someone is writing on.
   mutating func moveHere(canReturn: Bool) {
     if !canReturn { place = nil }
     isFormer = canReturn
     isPresented = false
+    hasTalkInPlayer = false
   }
 
   /// Returns the scenario for starting a run over, with any faults that were skipped in it.
@@ -65,8 +68,8 @@ extension RunController {
     let run: Run = session.run
     let count: Int = notebook.notes.count { $0.time(in: place.run) != nil && $0.time(in: run) == nil }
     guard count > 0 else { return nil }
-    return
-      "\(counted(count, "note")) \(count == 1 ? "is" : "are") in the take that you left. \(press: .mainLine) to go back."
+    let subject: String = "\(counted(count, "note")) \(inflected("is", plural: "are", for: count))"
+    return "\(subject) in the take that you left. \(press: .mainLine) to go back."
   }
 
   /// Whether this branch has no more notes or captions to present, and the main line does.

@@ -61,6 +61,7 @@ struct MainLineCommand: SimpleCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if let refusal = Self.refusal(in: play) { return .refused(refusal, command: Self.name) }
-    return play.controller.mainLine.isInPlayer ? .request(.returnToPlayer) : play.returnToMainLine()
+    return play.controller.mainLine.isInPlayer
+      ? .request(.returnToPlayer(isPresenting: false)) : play.returnToMainLine()
   }
 }

@@ -58,6 +58,12 @@ struct NoteFile: Sendable {
     }
   }
 
+  /// Moves one of the learner's own recordings to the top of their list.
+  func markAsLatest() {
+    guard !isOutside else { return }
+    try? FileManager.default.setAttributes([.modificationDate: Date()], ofItemAtPath: path)
+  }
+
   private func contents(with notes: [RunNote]) throws -> [UInt8] {
     let bytes = RunNote.replacing(
       saved, with: notes, in: try TextFile.utf8(of: path, keepsDamage: true).withUnixLineEndings)

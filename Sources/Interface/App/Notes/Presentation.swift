@@ -18,8 +18,8 @@ struct Presentation: Sendable {
 
   init(hasBegun: Bool = false) { self.hasBegun = hasBegun }
 
-  /// A clicker's other buttons send `.` and F5, which mustn't give an answer away. Nothing on a slide is where
-  /// the usual screen has it, so the wheel does nothing either.
+  /// A clicker's other buttons send `.` and F5, which mustn't give an answer away. Nothing on a slide is
+  /// where the usual screen has it, so the wheel does nothing either.
   static func ignores(_ key: Key) -> Bool {
     key == .character(".") || key == .f(5) || key.isMouse && key.click == nil
   }
@@ -68,12 +68,16 @@ struct PresentCommand: UserCommand {
   var traits: CommandTraits { [.needsScreen, .hiddenInNodeView] }
 
   static func refusal(in play: PlayScreen) -> Refusal? {
+    guard !play.controller.mainLine.hasTalkInPlayer else { return nil }
     let hasCaptions = play.controller.scenarioFile?.file.captions.isEmpty == false
     return hasCaptions || !play.controller.notebook.notes.isEmpty || !play.controller.cues.isEmpty
       ? nil : needsNotes
   }
 
-  func run(in play: inout PlayScreen) -> CommandOutcome? { play.present(isForward: isForward) }
+  func run(in play: inout PlayScreen) -> CommandOutcome? {
+    guard play.controller.mainLine.hasTalkInPlayer else { return play.present(isForward: isForward) }
+    return .request(.returnToPlayer(isPresenting: isForward))
+  }
 }
 
 extension RunController {

@@ -638,7 +638,11 @@ extension PlayScreen {
   mutating func markNotesAsFromOutside() { controller.notebook.isFromOutside = true }
   mutating func skipComingFaults() -> CommandOutcome { controller.skipComingFaults() }
   mutating func returnToMainLine() -> CommandOutcome { controller.returnToMainLine() }
-  mutating func markAsTakenFromPlayer() { controller.mainLine.isInPlayer = true }
+
+  mutating func markAsTaken(from player: PlayScreen) {
+    controller.mainLine.isInPlayer = true
+    controller.mainLine.hasTalkInPlayer = !player.controller.cues.isEmpty
+  }
 
   /// Opens the view and the picture that the caption at the playhead asks for. A lesson keeps its own
   /// picture.

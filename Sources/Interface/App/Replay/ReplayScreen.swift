@@ -221,11 +221,7 @@ package struct ReplayScreen: CommandScreen {
     switch action {
     case .setPlaying(let shouldPlay):
       if shouldPlay { play() } else { pauseToRead() }
-    case .setLooping(let shouldLoop):
-      isLooping = shouldLoop
-      if shouldLoop, !isPlaying { autoplay?.resume() }
-      isPlaying = isPlaying || shouldLoop
-      status = shouldLoop ? "The replay will start over when it ends." : "The replay will stop when it ends."
+    case .setLooping(let shouldLoop): setLooping(shouldLoop)
     case .startOver:
       if now == run?.start ?? .zero { status = "You're already at the start." }
       startOver()
@@ -280,6 +276,13 @@ package struct ReplayScreen: CommandScreen {
     readNoteTime = autoplay?.noteTime
     if isAtEnd, !hasNextAttempt { startOver() } else if !isPlaying { autoplay?.resume() }
     isPlaying = true
+  }
+
+  private mutating func setLooping(_ shouldLoop: Bool) {
+    isLooping = shouldLoop
+    if shouldLoop, !isPlaying { autoplay?.resume() }
+    isPlaying = isPlaying || shouldLoop
+    status = shouldLoop ? "The replay will start over when it ends." : "The replay will stop when it ends."
   }
 
   private mutating func pauseToRead() {

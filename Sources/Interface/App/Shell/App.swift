@@ -27,7 +27,7 @@ package struct App {
   private var size = Size(80, 24)
   private var keyboard = Keyboard()
   /// The file that an author is previewing.
-  private var authoredFile: AuthoredFile?
+  @Boxed private var authoredFile: AuthoredFile? = nil
   private(set) var waitingLessons = WaitingLessons()
   /// The player that was last taken over from, and the run that was left to go back to it.
   @Boxed private var takeover: (player: ReplayScreen, run: Launch?)? = nil
@@ -154,11 +154,14 @@ package struct App {
     screens.show(ReplayScreen(recording, from: start, settings: settings, isLooping: isLooping))
   }
 
-  private mutating func returnToPlayer() {
+  private mutating func returnToPlayer(isPresenting: Bool) {
     guard var player = takeover?.player else { return report("That replay is no longer open.") }
     takeover = (player, play.flatMap { Launch(returningTo: $0, savedBy: autosaver) })
     close()
+    // The takeover was a what-if, so `last` and `continue` shouldn't mean that.
+    if player.recording.contents.mainLine != nil { player.recording.noteFile?.markAsLatest() }
     player.comeBackFromTakeover()
+    if isPresenting { _ = player.perform(.present(isForward: true), on: size) }
     screens.show(player)
   }
 
@@ -479,7 +482,7 @@ package struct App {
     case .watch(let path, let attempt):
       watch(try recording(at: path), from: attempt.map { ReplayMoment(attempt: $0) })
     case .watchMoment(let path, let moment): watch(try recording(at: path), from: moment)
-    case .returnToPlayer: returnToPlayer()
+    case .returnToPlayer(let isPresenting): returnToPlayer(isPresenting: isPresenting)
     case .returnToTakeover: returnToTakeover()
     case .watchLesson: watchLesson()
     case .watchClassic(let failure): watch(try launcher.replays.recording(of: .classic(failure)))

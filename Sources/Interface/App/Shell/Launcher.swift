@@ -292,7 +292,7 @@ struct Launcher {
       if let watched { launch.play.adopt(ViewState(of: watched)) }
       launch.markAsTakeover(isOwn: isOwn)
       if isOutside { launch.play.markNotesAsFromOutside() }
-      if watched != nil { launch.play.markAsTakenFromPlayer() }
+      if let watched { launch.play.markAsTaken(from: watched) }
       launch.play.status =
         isOwn && watched?.lesson == nil || launch.play.lesson != nil
         ? "You've taken over, in a new recording."

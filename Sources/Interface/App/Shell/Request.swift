@@ -48,7 +48,7 @@ package enum Request: Equatable, Sendable {
   /// Go on from the end of a recording's only run.
   case takeOver(Recording, isOwn: Bool, hasLostLesson: Bool)
   /// Go back to the player that the run was taken over from, or from there, to that run.
-  case returnToPlayer, returnToTakeover
+  case returnToPlayer(isPresenting: Bool), returnToTakeover
   case openDrill(DrillChoice)
   /// Open a run over the drill on the screen, paused at a time, with a caption for the status line.
   case openRun(Scenario, at: Instant, caption: String)

@@ -41,6 +41,7 @@ struct AsideRuns: Equatable, Sendable {
     beforeRestart = controller.beforeRestart?.run
     mainLine = controller.mainLine
     mainLine.isInPlayer = false
+    mainLine.hasTalkInPlayer = false
     mainLine.switches = mainLine.switches.suffix(Self.maxSwitches)
     if mainLine.switches.isEmpty { mainLine.restartCount = 0 }
   }

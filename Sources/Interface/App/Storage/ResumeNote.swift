@@ -29,7 +29,7 @@ struct ResumeNote: Codable, Equatable, Sendable {
 
   /// Where free play or an open puzzle is, if that's in the past. Undoing a wait only moves the playhead.
   fileprivate var playhead: String?
-  /// The indices of the commands that one undo takes back together. Like the others, they're in a `MoveIndex`.
+  /// The indices of the commands that one undo takes back together. All indices are in a `MoveIndex`.
   fileprivate var batches: [Range<Int>]?
   /// The indices of the commands that stopped the traffic to make way for a request.
   fileprivate var trafficStops: [Int]?

@@ -8,7 +8,7 @@ import TUI
 struct SweepDialog: Dialog {
   /// Nil until the learner chooses one, so that the chart follows whatever varies most.
   var chosenMeasure: Int?
-  private var search: Background<Sweep>
+  private var search: Ongoing<Sweep>
   private var selectedRow: Int
   /// How far the selected run is from the median one, in order of their readings.
   private var runOffset: Int = 0
@@ -18,7 +18,7 @@ struct SweepDialog: Dialog {
   init(_ sweep: Sweep, measure: Int? = nil, selecting row: Int = 0) {
     chosenMeasure = measure
     selectedRow = row
-    search = Background(sweep) { sweep, progress in
+    search = Ongoing(sweep) { sweep, progress in
       if !sweep.isFinished { sweep.advance { !progress.isCanceled } }
       return !sweep.isFinished
     }

@@ -47,7 +47,7 @@ package struct TextField: Equatable, Sendable {
     cursor = max(0, text.count - countAfterCursor)
   }
 
-  /// Returns the text from far enough along that the cursor is within `width` columns, and the cursor's column.
+  /// Returns the text from far enough along to have the cursor within `width`, and the cursor's column.
   package func window(width: Int) -> (text: String, cursor: Int) {
     var before: Substring = text.prefix(cursor)
     while !before.isEmpty, String(before).columns >= width { before.removeFirst() }

@@ -135,6 +135,22 @@ import Testing
     #expect(try desk.play.session.branches.commands.isEmpty && desk.play.session.now == .zero + .seconds(1))
   }
 
+  @Test(arguments: ["Z pgdn", "pgdn"]) func `a what-if in the player leaves the talk as it was`(keys: String)
+    throws
+  {
+    desk.run("seek 1s", "note One.", "crash n1", "seek 2s", "note Two.")
+    let path = try desk.path
+    try desk.app.watch(path)
+    desk.press("pgdn pgdn enter")
+    desk.run("crash n3", "seek 3s")
+    desk.press(keys)
+    desk.wait()
+    #expect(try desk.player.run?.currentNote?.note == "Two.")
+    desk.app.close()
+    let paths = desk.home.files.listRecordings().map(\.path)
+    #expect(paths.count == 2 && paths.first == path)
+  }
+
   @Test(arguments: [false, true]) func `a clicker's other buttons give nothing away`(inPlayer: Bool) throws {
     desk.run("seek 1s", "crash n1", "seek 2s", "note Who leads now?", "seek 3s")
     if inPlayer { try desk.app.watch(desk.path) }
@@ -166,7 +182,7 @@ import Testing
 
   @Test func `no line is dated later than the clock beside it`() throws {
     desk.run("seek 400412us", "cut n1-n2")
-    #expect(desk.screen.contains("00:00.400") && !desk.screen.contains("0.41 s"))
+    #expect(desk.screen.contains("0.400 s") && !desk.screen.contains("0.41 s"))
     desk.run("seek 405ms")
     #expect(desk.screen.contains("0.401s"))
     desk.run("seek 410ms")

@@ -97,7 +97,7 @@ struct DownDialog: Dialog {
   }
 
   @Test func `a stopped job keeps what it had, in every copy`() {
-    var counter = Background(0) { count, _ in
+    var counter = Ongoing(0) { count, _ in
       count += 1
       return true
     }

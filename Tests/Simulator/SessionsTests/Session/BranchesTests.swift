@@ -82,7 +82,7 @@ import Testing
       for _ in 0..<20 {
         let position = at(random.below(10))
         // Undo returns to where the move was made.
-        states[states.count - 1].extend(to: position)
+        if branches.end.precedes(position) { states[states.count - 1].extend(to: position) }
         branches.submit(crash, at: position)
         states.append(branches)
       }

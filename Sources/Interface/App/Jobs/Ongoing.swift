@@ -1,5 +1,5 @@
 /// A value that a job keeps improving, such as a hunt or a sweep, and as much of it as is ready.
-struct Background<Value: Sendable>: Sendable {
+struct Ongoing<Value: Sendable>: Sendable {
   private(set) var value: Value
   private var job: Job<Value>?
 
