@@ -1054,6 +1054,8 @@ extension PlayScreen {
   init(resuming recording: Recording, _ session: Session, _ lesson: LessonRun?, story: StoryTracker? = nil) {
     self.init(
       controller: RunController(resuming: recording, session, isFreePlay: lesson == nil, story: story))
+    // A run that was only opened has been recorded no further than its start, but its nodes were up.
+    if session.branches.end == .start, session.branches.commands.isEmpty { bootNodes() }
     let aside: AsideRuns = AsideRuns(json: recording.asideNote, beside: session.run)
     controller.restore(ResumeNote(json: recording.resumeNote), aside)
     if let lesson, let step = recording.lesson?.step {

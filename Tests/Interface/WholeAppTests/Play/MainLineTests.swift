@@ -119,6 +119,13 @@ import Testing
     #expect(desk.screen.contains("2 notes, 1 here"))
   }
 
+  @Test func `a run that was just started over comes back with its nodes up`() throws {
+    desk.run("seek 1s", "crash n1", "reset step", "pause")
+    let digest = try desk.play.world.digest
+    try quitAndContinue()
+    #expect(try desk.play.world.digest == digest)
+  }
+
   @Test func `a sitting that only undoes a move is the latest recording`() throws {
     desk.run("seek 1s", "crash n1", "seek 2s", "crash n2", "seek 3s")
     try quitAndContinue()

@@ -158,11 +158,13 @@ struct SittingWalk {
       return type("main-line")
     }
     steps.append("(detour)")
+    // In another sitting, a page opens afresh unless it has moves to come back to.
+    let hasMoves = try !stayer.play.session.branches.commands.isEmpty
     for desk in [stayer, leaver] {
       _ = desk.app.perform([.detour(move: nil)])
       desk.run("pause", "crash n2")
     }
-    try leaveAndComeBack()
+    if hasMoves { try leaveAndComeBack() }
     try expectSameRun()
     for desk in [stayer, leaver] {
       _ = desk.app.perform([.leave])
