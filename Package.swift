@@ -177,7 +177,8 @@ package.targets += [
   tests(
     "Tests/Simulator/ManyRunsTests",
     uses: [
-      "App", "Engine", "Lessons", "ManyRuns", "Panels", "Sampling", "Sessions", "Systems", "TestSupport",
+      "App", "Engine", "Figures", "Lessons", "ManyRuns", "Panels", "Sampling", "Sessions", "Stories",
+      "Systems", "TestSupport",
     ]),
   tests(
     "Tests/Models/SystemsTests",
@@ -225,8 +226,8 @@ package.targets += [
   tests(
     "Tests/Interface/WholeAppTests",
     uses: [
-      "App", "Checkers", "Conditions", "CoreSystems", "Engine", "Figures", "Lessons", "OnlineShop", "Panels",
-      "Platform",
+      "App", "Checkers", "Conditions", "CoreSystems", "Engine", "Figures", "Lessons", "ManyRuns",
+      "OnlineShop", "Panels", "Platform",
       "Sampling", "ServiceParts", "Sessions", "Stage", "Stories", "StoryRuns", "Systems", "TUI",
       "TestSupport", "Workloads",
     ], excluding: longTests),

@@ -47,6 +47,10 @@ extension Shop: Narrated {
       lesson: "outbox-and-sagas"),
   ]
 
+  static let harms: [HarmCheck<Self>] = [
+    HarmCheck(.twice, "An order is charged twice", concern: "no order is charged twice")
+  ]
+
   static let concerns = components.flatMap { $0.concerns } + [slowServer, Pager.concern]
 
   static let sampleInterval = Duration.milliseconds(200)

@@ -12,14 +12,20 @@ package struct Concerns: Equatable, Sendable {
   /// How many of them the system declares, and can report on.
   let declaredCount: Int
 
-  package init(of world: any World) {
+  /// - Parameter harm: A harm to tell of, even if the system doesn't promise against it.
+  package init(of world: any World, including harm: ClientHarm? = nil) {
     let narrated = world.narrated
     let declared = narrated?.concerns ?? []
     let guarantees = world.schema.guarantees
     let implied =
       guarantees.invariants.map { ConcernSchema($0, .invariant, .broken) }
       + guarantees.historyGuarantees.map { ConcernSchema($0.summary, .history($0), .broken) }
-    all = declared + implied.filter { concern in !declared.contains { $0.name == concern.name } }
+    var all = declared + implied.filter { concern in !declared.contains { $0.name == concern.name } }
+    if let harm, ![.down, .rules].contains(harm), world.declaredConcern(for: harm) == nil {
+      let remedy: Remedy = world.check(for: harm)?.remedy ?? Remedy()
+      all.append(ConcernSchema(harm.rawValue, .harm(harm), .broken, remedy: remedy))
+    }
+    self.all = all
     declaredCount = declared.count
     sampleInterval = narrated?.sampleInterval ?? .milliseconds(100)
     settlingTime = narrated?.settlingTime ?? .seconds(3)
@@ -42,7 +48,18 @@ package struct Concerns: Equatable, Sendable {
   /// The concerns that are found by asking the system, as opposed to reading the trace.
   var sampled: [Int] {
     (0..<declaredCount).filter { all[$0].kind == .condition || all[$0].kind == .history(.lostAcked) }
+      + all.indices.filter { all[$0].isUnpromisedHarm }
   }
+
+  /// Asks about one of the `sampled` concerns.
+  func report(on index: Int, in world: any World) -> Symptom? {
+    if case .harm(let harm) = all[index].kind { return world.symptom(of: harm) }
+    return world.narrated?.report(onConcern: index)
+  }
+}
+
+extension ConcernSchema {
+  package var isUnpromisedHarm: Bool { if case .harm = kind { true } else { false } }
 }
 
 /// One stretch of a run in which something was wrong.
@@ -68,7 +85,7 @@ package struct Problem: Equatable, Sendable {
   /// A few words for the kind of problem, to go in front of its sentence.
   package var label: String {
     switch concern.severity {
-    case .broken: "Broken"
+    case .broken: concern.isUnpromisedHarm ? "Harm" : "Broken"
     case .stuck: end == nil ? "Stuck" : "It was stuck"
     case .overloaded: end == nil ? "Overloaded" : "It was overloaded"
     case .degraded: end == nil ? "Degraded" : "It was degraded"

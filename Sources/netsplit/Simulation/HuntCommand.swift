@@ -6,17 +6,20 @@ import Lessons
 import ManyRuns
 import Platform
 import Sessions
+import TextLayout
 
-/// `netsplit hunt`, which looks for the fewest faults that break a system.
+/// `netsplit hunt`, which says what can happen to a system's clients, and the fewest faults that takes.
 struct HuntCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "hunt", abstract: "Look for the fewest faults that break a system.",
+    commandName: "hunt", abstract: "See what can happen to a design, and the fewest faults it takes.",
     discussion: """
       It starts from the system as `netsplit play` opens it, and aims faults at whatever its requests depend \
-      on. It tries the faults that the system claims to tolerate, and if those break nothing, the others.
+      on. Each row of its table is a harm that a client can see, such as a lost write or a stale read.
 
-      Exits with status 1 if the first set of faults breaks a guarantee, 0 if no break was found, and 2 if \
-      there was nothing to check. See `netsplit help hunting`.
+        netsplit hunt kafka --vary min_insync
+
+      Exits with status 1 if the faults that the system tolerates, or those in --kinds, break a promise, \
+      0 if they don't, and 2 if there was nothing to check. See `netsplit help hunting`.
       """)
 
   @Argument(help: "The system's name, as listed by `netsplit systems`.", completion: .system)
@@ -26,15 +29,17 @@ struct HuntCommand: ParsableCommand {
   @Option(help: "The only faults to use, such as wipe,partition. `netsplit chaos --help` lists them.")
   var kinds: String?
   @Option(help: "How many simulated events to spend on the search.") var budget: Int = Hunt.defaultBudget
-  @Option(help: "Write the break to a scenario file.", completion: .file()) var save: String?
+  @Option(help: "Write the worst break to a scenario file.", completion: .file()) var save: String?
   @Flag(help: "Replace the file if it exists.") var force: Bool = false
   @Flag(help: "Print the result as JSON, and nothing else.") var json: Bool = false
   @Option(help: "How many runs go at a time. Default: one for each core. The result doesn't depend on it.")
   var jobs: Int?
+  @Option(help: "Compare up to four values of one setting, such as min_insync or w=1,2,3.") var vary: String?
 
   func validate() throws {
     try require(jobs, of: "--jobs", in: 1...1_024)
     try require(budget, of: "--budget", in: 1_000...1_000_000_000)
+    if vary != nil { try reject(["--save": save != nil], with: "--vary") }
   }
 
   func run() throws {
@@ -42,17 +47,21 @@ struct HuntCommand: ParsableCommand {
     let scenario = Scenario(playground: entry, seed: 1)
       .startingFreePlay(with: try parseCompatibleSettings(settings, for: entry))
     try rejectSettingConflict(in: scenario)
-    var hunt = Hunt(scenario, kinds: try kinds.map { try parseFaultKinds($0) }, budget: budget)
-    let file = try save.map { try OutputFile.forEditing(at: $0, force: force, inputs: []) }
-    let signal = StopSignal()
-    var progress = ProgressLine()
-    while !hunt.isFinished, signal.received == nil {
-      progress.update { _ in "\(hunt.label(ofRow: hunt.rowIndex)): \(hunt.rows[hunt.rowIndex].runCount) runs"
+    let kinds: [FaultKind]? = try kinds.map { try parseFaultKinds($0) }
+    let hunts: [Hunt] =
+      if let vary { try compare(vary, in: scenario, kinds: kinds) } else {
+        [try hunt(in: scenario, kinds: kinds)]
       }
-      hunt.advance(jobs: jobs) { signal.received == nil }
+    if hunts.contains(where: { $0.brokenPromise(inPass: 0) != nil }) {
+      throw ExitCode(ExitStatus.checkFailed.rawValue)
     }
-    progress.clear()
-    signal.exitIfReceived()
+    if hunts.contains(where: { $0.obstacle != nil }) { throw ExitCode(ExitStatus.unknown.rawValue) }
+  }
+
+  private func hunt(in scenario: Scenario, kinds: [FaultKind]?) throws -> Hunt {
+    var hunt: Hunt = Hunt(scenario, kinds: kinds, budget: budget)
+    let file = try save.map { try OutputFile.forEditing(at: $0, force: force, inputs: []) }
+    finish(&hunt)
     if json {
       try printJSON(HuntJSON(hunt))
     } else {
@@ -63,60 +72,55 @@ struct HuntCommand: ParsableCommand {
     } else if let file {
       printError("netsplit: there's no break, so \(printablePath(file.path)) wasn't written")
     }
-    if hunt.obstacle != nil { throw ExitCode(ExitStatus.unknown.rawValue) }
-    if hunt.rows[0].found != nil { throw ExitCode(ExitStatus.checkFailed.rawValue) }
+    return hunt
+  }
+
+  private func compare(_ vary: String, in scenario: Scenario, kinds: [FaultKind]?) throws -> [Hunt] {
+    let name: String = String(vary.prefix { $0 != "=" })
+    var comparison: HuntComparison
+    do {
+      comparison = try HuntComparison(
+        scenario, varying: name, over: String(vary.dropFirst(name.count + 1)), kinds: kinds, budget: budget)
+    } catch { throw ExitStatus.usage.error("--vary \(quotedForMessage(vary)): \(error)") }
+    finish(&comparison)
+    if json {
+      try printJSON(HuntComparisonJSON(comparison))
+    } else {
+      let advice: String =
+        "\"None found\" only covers these \(counted(comparison.runCount, "run")). To see a column's moves, "
+        + "hunt with that value in --set, in place of --vary."
+      let hasMoves: Bool = if case .setting = comparison.variable { comparison.runCount > 0 } else { false }
+      let ending: [String] = hasMoves ? [""] + wrapped(advice, width: HelpPage.width) : []
+      printLine((comparison.table.lines(width: HelpPage.width) + ending).joined(separator: "\n"))
+    }
+    return comparison.hunts
+  }
+
+  private func finish(_ search: inout some HarmSearch) {
+    let signal = StopSignal()
+    var progress = ProgressLine()
+    while !search.isFinished, signal.received == nil {
+      progress.update { [search] _ in "Hunting: \(counted(search.runCount, "run"))" }
+      search.advance(jobs: jobs) { signal.received == nil }
+    }
+    progress.clear()
+    signal.exitIfReceived()
   }
 
   /// Saves the break if it's asked to, and says how to watch it.
   private func offer(_ found: Break, savingTo file: OutputFile?) throws {
     let isSaved = try file?.writeOrFail(ScenarioFile(found).lines.joined(separator: "\n") + "\n") ?? false
     guard !json else { return }
+    printLine("\n\(found.headline):")
     if let file, isSaved {
-      printLine("\nTo watch it: netsplit play \(shellQuoted(printablePath(file.path)))")
+      printLine("To watch it: netsplit play \(shellQuoted(printablePath(file.path)))")
     } else if file == nil {
-      printLine("\nTo watch it, add --save FILE, and then run: netsplit play FILE")
+      printLine("To watch it, add --save FILE, and then run: netsplit play FILE")
     }
     guard let safeguard = found.safeguard else { return }
     let options = safeguard.settings.map {
       "--set " + shellQuoted($0.replacing(" ", with: "=", maxReplacements: 1))
     }
-    printLine("To hunt with that safeguard, add: \(options.joined(separator: " "))")
-  }
-}
-
-/// The output of `--json`. Its own fields are those of the first row, as the exit status is.
-private struct HuntJSON: Encodable {
-  struct Row: Encodable {
-    let kinds: [String]
-    let found: Bool
-    let faults: Int?
-    let runs: Int
-    let events: Int
-    let guarantee: String?
-    let scenario: [String]?
-
-    init(_ row: Hunt.Row?) {
-      kinds = row?.kinds.map(\.rawValue) ?? []
-      found = row?.found != nil
-      faults = row?.found?.faultCount
-      runs = row?.runCount ?? 0
-      events = row?.eventCount ?? 0
-      guarantee = row?.found?.violation.guarantee
-      scenario = row?.found.map { ScenarioFile($0).lines }
-    }
-  }
-
-  private enum CodingKeys: CodingKey { case system, beyond, reason }
-
-  private let hunt: Hunt
-
-  init(_ hunt: Hunt) { self.hunt = hunt }
-
-  func encode(to encoder: any Encoder) throws {
-    try Row(hunt.rows.first).encode(to: encoder)
-    var container = encoder.container(keyedBy: CodingKeys.self)
-    try container.encode(hunt.scenario.system.name, forKey: .system)
-    try container.encodeIfPresent(hunt.rows.dropFirst().first.map(Row.init), forKey: .beyond)
-    try container.encodeIfPresent(hunt.obstacle?.explanation, forKey: .reason)
+    printLine("To hunt with its safeguard, add: \(options.joined(separator: " "))")
   }
 }

@@ -72,32 +72,48 @@ struct HuntBenchmark: ParsableCommand {
   }
 
   private func measureSystems() {
-    var total = 0
-    var foundCount = 0
+    var results: [(isBroken: Bool, cpuTime: Duration, firstTime: Duration)] = []
     for entry in Catalog.netsplit.all where system ?? entry.name == entry.name {
       let opening = Scenario(playground: entry, seed: 1)
       for settings in subject == .defaults ? [[]] : Self.unguardedSettings(of: opening) {
-        total += 1
-        if measure(opening, with: settings) { foundCount += 1 }
+        results.append(measure(opening, with: settings))
       }
     }
-    print("hunts=\(total) found=\(foundCount) peak_MB=\(peakResidentMegabytes())")
+    guard !results.isEmpty else { return print("hunts=0") }
+    func summary(_ name: String, _ times: [Duration]) -> String {
+      "median_\(name)=\(Self.text(median(times))) max_\(name)=\(Self.text(times.max() ?? .zero))"
+    }
+    print(
+      "hunts=\(results.count) found=\(results.count(where: \.isBroken)) "
+        + "\(summary("cpu_s", results.map(\.cpuTime))) \(summary("first_s", results.map(\.firstTime))) "
+        + "peak_MB=\(peakResidentMegabytes())")
   }
 
-  /// Returns whether the faults that the system tolerates broke it.
-  private func measure(_ opening: Scenario, with settings: [Command], kinds: [FaultKind]? = nil) -> Bool {
+  private static func text(_ time: Duration) -> String { formatDecimals(1, of: seconds(time)) }
+
+  /// Returns whether the faults that the system tolerates broke a promise, the CPU time that the whole table
+  /// took, and how long it was until a cell had an answer.
+  private func measure(_ opening: Scenario, with settings: [Command], kinds: [FaultKind]? = nil)
+    -> (isBroken: Bool, cpuTime: Duration, firstTime: Duration)
+  {
     let start = ContinuousClock.now
     let startCPU = CurrentProcess.cpuTime
     var hunt = Hunt(opening.startingFreePlay(with: settings), kinds: kinds)
-    while !hunt.isFinished { hunt.advance() }
+    var firstTime: Duration?
+    while !hunt.isFinished {
+      hunt.advance()
+      if firstTime == nil, hunt.table.rows.contains(where: { $0.cells[0].tone != .unknown }) {
+        firstTime = ContinuousClock.now - start
+      }
+    }
+    let cpuTime: Duration = CurrentProcess.cpuTime - startCPU
+    let broken: Break? = hunt.brokenPromise(inPass: 0)
     let text = CommandText(roster: opening.roster)
-    let results = hunt.rows.map { "runs=\($0.runCount) result=\"\($0.result)\"" }
     print(
       "system=\(opening.system.name) settings=\"\(settings.map(text.print).joined(separator: ", "))\" "
-        + "seconds=\(formatDecimals(1, of: seconds(ContinuousClock.now - start))) "
-        + "cpu_s=\(formatDecimals(1, of: seconds(CurrentProcess.cpuTime - startCPU))) "
-        + results.joined(separator: " "))
-    return hunt.rows.first?.found != nil
+        + "first_s=\(Self.text(firstTime ?? .zero)) cpu_s=\(Self.text(cpuTime)) runs=\(hunt.runCount) "
+        + "result=\"\(broken?.headline ?? "No broken promise")\"")
+    return (broken != nil, cpuTime, firstTime ?? .zero)
   }
 
   /// Returns the ways to turn off what a system declares for its guarantees. A safeguard is undone by every

@@ -1,11 +1,11 @@
-import App
 import Engine
-import Lessons
-import ManyRuns
+import Figures
 import Sampling
 import Sessions
 import Systems
 import Testing
+
+@testable import ManyRuns
 
 @Suite struct HuntTests {
   /// A design that's known to break, and how many faults that takes.
@@ -25,57 +25,28 @@ import Testing
     var testDescription: String { ([system] + settings).joined(separator: ", ") }
   }
 
-  private func start(_ system: String, _ settings: [String] = [], kinds: [FaultKind]? = nil, budget: Int)
-    throws -> Hunt
-  {
-    let opening = Scenario(playground: try Catalog.netsplit.entry(named: system), seed: 1)
-    let text = CommandText(roster: opening.roster, schema: opening.system.schema)
-    let scenario = opening.startingFreePlay(with: try settings.map { try text.parse("set \($0)") })
-    return Hunt(scenario, kinds: kinds, budget: budget)
-  }
-
-  private func hunt(
-    _ system: String, _ settings: [String] = [], kinds: [FaultKind]? = nil, budget: Int = Hunt.defaultBudget,
-    jobs: Int = 1
-  ) throws -> Hunt {
-    var hunt = try start(system, settings, kinds: kinds, budget: budget)
-    while !hunt.isFinished { hunt.advance(jobs: jobs) }
-    return hunt
-  }
-
-  /// Returns what the break violates once it has been saved as a scenario and read back.
-  private func violationsInReplay(of found: Break) throws -> [String] {
-    let file = try ScenarioFile.read(ScenarioFile(found).lines.joined(separator: "\n"), systems: .netsplit)
-    let world = WorldDriver(playing: file.run).world
-    return RunVerdict(of: world, requiresProgress: true).violations.map(\.guarantee)
-  }
-
   private func expectBreak(of flaw: Flaw) throws {
-    let found = try #require(try hunt(flaw.system, flaw.settings, kinds: flaw.kinds).rows.first?.found)
-    #expect((1...flaw.faultCount).contains(found.faultCount), "\(found.steps)")
-    #expect(try violationsInReplay(of: found).contains(found.violation.guarantee))
-  }
-
-  @Test(arguments: [
-    Flaw("primary-backup", "mode async", takes: 1), Flaw("quorum-kv", "w 1", "r 1", takes: 1),
-    Flaw("quorum-kv", kinds: [.wipe, .partition], takes: 2), Flaw("lease-lock", "fencing off", takes: 1),
-    Flaw("heartbeat-failover", takes: 1), Flaw("rpc", "dedupe off", takes: 1),
-    Flaw("two-phase-commit", "wait off", takes: 1), Flaw("replicated-register", "write_back off", takes: 2),
-    Flaw("paxos", "persists accepted", takes: 2), Flaw("kafka", "acks one", takes: 1),
-  ])
-  func `a known flaw is found with few faults, and replays as a scenario`(_ flaw: Flaw) throws {
-    try expectBreak(of: flaw)
+    let found = try #require(try hunt(flaw.system, flaw.settings, kinds: flaw.kinds).brokenPromise(inPass: 0))
+    #expect(found.cause.faultCount <= flaw.faultCount, "\(found.steps)")
+    #expect(try found.replays)
   }
 
   @Test(
     .long,
     arguments: [
+      Flaw("primary-backup", "mode async", takes: 1), Flaw("quorum-kv", "w 1", "r 1", takes: 1),
+      Flaw("quorum-kv", kinds: [.wipe, .partition], takes: 2), Flaw("lease-lock", "fencing off", takes: 1),
+      Flaw("heartbeat-failover", takes: 1), Flaw("rpc", "dedupe off", takes: 1),
+      Flaw("two-phase-commit", "wait off", takes: 1), Flaw("replicated-register", "write_back off", takes: 2),
+      Flaw("paxos", "persists accepted", takes: 2), Flaw("kafka", "acks one", takes: 1),
       Flaw("raft", "reads local", takes: 1), Flaw("kafka", "unclean on", takes: 2),
       Flaw("raft", "servers 3", kinds: [.wipe, .partition], takes: 3),
       Flaw("raft", kinds: [.wipe, .partition], takes: 3),
       Flaw("raft", "servers 3", "persist_votes off", takes: 2),
     ])
-  func `so is a flaw in a larger system`(_ flaw: Flaw) throws { try expectBreak(of: flaw) }
+  func `a known flaw is found with few faults, and replays as a scenario`(_ flaw: Flaw) throws {
+    try expectBreak(of: flaw)
+  }
 
   @Test(.long, arguments: Catalog.netsplit.names)
   func `the faults that a system tolerates break only the two that are unsafe on purpose`(_ system: String)
@@ -85,81 +56,138 @@ import Testing
     let hunt = try hunt(
       system, budget: Sample.depth(system == "mapreduce" ? 40_000 : 12_000, full: Hunt.defaultBudget))
     let isUnsafe = ["heartbeat-failover", "lww-register"].contains(system)
-    #expect((hunt.rows.first?.found != nil) == isUnsafe, "\(hunt.paragraphs)")
+    #expect((hunt.brokenPromise(inPass: 0) != nil) == isUnsafe, "\(hunt.report(width: 100))")
     #expect([nil, .noGuarantees].contains(hunt.obstacle))
-    if let found = hunt.found {
-      #expect(try violationsInReplay(of: found).contains(found.violation.guarantee))
-    }
+    for found in ClientHarm.allCases.flatMap(hunt.breaks) { #expect(try found.replays, "\(found.headline)") }
   }
 
   @Test(arguments: [["write_back off"], []])
   func `the answer doesn't depend on how many runs go at once`(_ settings: [String]) throws {
-    let hunts = try [1, 2, 7].map { try hunt("replicated-register", settings, budget: 60_000, jobs: $0) }
+    let hunts = try [1, 2, 7].map { try hunt("replicated-register", settings, budget: 30_000, jobs: $0) }
     #expect(Set(hunts.map { $0.report(width: 80) }).count == 1)
-    #expect(Set(hunts.map { $0.rows.map(\.eventCount) }).count == 1)
-  }
-
-  @Test func `harm that a client sees is preferred to a broken rule with fewer faults`() throws {
-    let found = try #require(try hunt("quorum-kv", kinds: [.wipe]).found)
-    #expect(HistoryGuarantee.allCases.map(\.summary).contains(found.violation.guarantee))
+    #expect(Set(hunts.map { $0.passes.map(\.eventCount) }).count == 1)
   }
 
   @Test func `a lost write is only reported after everything is repaired`() throws {
-    let found = try #require(try hunt("primary-backup", ["mode async"]).found)
+    let found = try #require(
+      try hunt("primary-backup", ["mode async"], budget: 20_000).breaks(of: .lost).first)
     let world = WorldDriver(playing: found.run).world
-    #expect(found.violation.guarantee == HistoryGuarantee.lostAcked.summary)
     #expect(world.unhealedFaults == [] && world.lostAcknowledgedCount > 0)
-    #expect(found.faultCount == 1 && world.history.contains { $0.kind == "promote" })
+    #expect(found.cause.faultCount == 1 && world.history.contains { $0.kind == "promote" })
   }
 
-  @Test func `the safeguard that it offers stops that break`() throws {
-    let safeguard = try #require(try hunt("primary-backup", ["mode async"]).found?.safeguard)
-    #expect(try hunt("primary-backup", safeguard.settings, budget: 20_000).rows[0].found == nil)
+  @Test func `the safeguard that it offers stops that break, and is named as a change`() throws {
+    let before = try hunt("rpc", ["dedupe separate"], budget: 20_000)
+    let found = try #require(before.breaks(of: .twice).first)
+    #expect(before.remarks(on: found).contains { $0.contains("to atomic would") })
+    #expect(
+      try hunt("rpc", try #require(found.safeguard).settings, budget: 10_000).brokenPromise(inPass: 0) == nil)
   }
 
-  @Test func `faults that the system doesn't tolerate get a row of their own`() throws {
-    let hunt = try hunt("rpc", budget: 10_000)
-    #expect(hunt.rows[0].found == nil && !hunt.rows[0].triedKinds.contains(.wipe))
-    #expect(hunt.rows[1].found?.isWithinClaims == false)
+  @Test func `a lost disk goes in the second column, even where it breaks a promise`() throws {
+    let hunt = try hunt("kafka", ["min_insync 1"], budget: 50_000)
+    let cells = try #require(hunt.table.rows.first { $0.harm == .lost }).cells
+    #expect(cells.map(\.text) == ["none found", "a partition + 1 disk"] && cells[1].tone == .broken)
+    #expect(hunt.brokenPromise(inPass: 0)?.safeguard?.settings == ["min_insync 2"])
+    #expect(!hunt.isChecked(.stale) && !hunt.table.rows.contains { $0.harm == .stale })
+  }
+
+  @Test func `a harm that wasn't promised against breaks no promise`() throws {
+    let hunt = try hunt("forum", budget: 10_000)
+    #expect(hunt.breaks(of: .stale).first?.cause.faultCount == 0 && hunt.brokenPromise(inPass: 0) == nil)
+    #expect(hunt.table.rows.first { $0.harm == .stale }?.cells[0].tone == .possible)
+  }
+
+  @Test func `a wrong clock doesn't hide what lost disks can do`() throws {
+    let causes = try hunt("quorum-kv", ["w 1", "r 3"], budget: 60_000).breaks(of: .lost).map(\.cause.text)
+    #expect(causes == ["a partition + 1 disk", "a wrong clock"])
+  }
+
+  @Test func `every disk is only wiped on request`() throws {
+    #expect(try hunt("rpc", budget: 10_000).breaks(of: .lost).isEmpty)
+    #expect(try hunt("rpc", kinds: [.wipe], budget: 10_000).breaks(of: .lost).first?.cause.diskCount == 1)
+  }
+
+  @Test func `an outage names its nodes, and the operator's request that ends it`() throws {
+    let outages = try #require(try hunt("primary-backup", ["mode async"], budget: 5_000).outageSearch).outages
+    #expect(
+      outages.map(\.node) == [NodeID(0)] && outages.map(\.cure) == [.call(NodeID(1), [Word("promote")])])
+    // Each of these clients only ever asks its own node.
+    #expect(
+      try hunt("replicated-register", budget: 5_000).table.rows.first { $0.harm == .down }?.cells[0].text
+        == "none found")
+  }
+
+  @Test(.long, arguments: [("lease-lock", []), ("queue-server", ["queue_cap 0", "budget on"])])
+  func `a system that's slow to recover isn't stuck`(system: String, settings: [String]) throws {
+    #expect(try !hunt(system, settings).breaks(of: .rules).contains(where: \.isWithinClaims))
+  }
+
+  @Test(.long) func `a retry storm never ends, and takes one ordinary fault`() throws {
+    let found = try #require(try hunt("queue-server", ["queue_cap 0"]).brokenPromise(inPass: 0))
+    #expect(found.violation.isLivenessViolation && found.cause.text == "a freeze")
+  }
+
+  @Test func `a key in transit isn't lost`() throws {
+    let hunt = try hunt("consistent-hashing", ["confirm off"], budget: 10_000)
+    #expect(hunt.brokenPromise(inPass: 0)?.cause.faultCount == 1)
   }
 
   @Test func `finding none says what was tried, what wasn't, and what was checked`() throws {
     let hunt = try hunt("rpc", kinds: [.crash], budget: 5_000)
-    let remarks = hunt.remarks(onRow: 0)
-    #expect(hunt.rows.count == 1 && hunt.rows[0].triedKinds == [.crash])
-    #expect(remarks.contains("Tried: crashes."))
-    #expect(remarks.contains { $0.hasPrefix("Not tried: wiped disks") && $0.contains("partitions") })
-    #expect(remarks.contains { $0.hasPrefix("Checked: no request is charged twice") })
-    #expect(!hunt.paragraphs.contains { $0.contains("safe") })
+    #expect(hunt.passes.count == 1 && hunt.passes[0].triedKinds == [.crash])
+    #expect(hunt.coverage.contains("Tried: crashes."))
+    #expect(hunt.coverage.contains { $0.hasPrefix("Not tried: lost disks") && $0.contains("partitions") })
+    #expect(hunt.coverage.contains { $0.hasPrefix("Its rules: every payment gets a response") })
+    #expect(!hunt.report(width: 80).contains { $0.contains("safe") })
   }
 
   @Test func `with nothing to check, it says so instead of searching`() throws {
     #expect(try hunt("lamport-clocks").obstacle == .noGuarantees)
     #expect(try hunt("rpc", kinds: [.torn], budget: 2_000).obstacle == .noFaultApplies)
-    var scenario = try start("rpc", budget: 1_000).scenario
-    scenario.roster.clients[0].timeout = .microseconds(1)
-    var hunt = Hunt(scenario)
-    while !hunt.isFinished { hunt.advance() }
-    #expect(hunt.obstacle == .noRequestSucceeds)
+    #expect(try hunt("raft", ["reads local"], budget: 1_000).obstacle == .budgetTooSmall)
+    let silent = try design("rpc").starting(with: .network(.loss), at: .percent(ppm: 1_000_000))
+    #expect(Hunt(silent).finished().obstacle == .noRequestSucceeds)
   }
 
   @Test(.long, arguments: ["local", "confirmed"])
   func `a slow system gets a slower hunt, and more time to recover`(reads: String) throws {
     let settings = ["servers 3", "timeout 8s", "spread 4s", "heartbeat 2s", "reads \(reads)"]
     let hunt = try hunt("raft", settings, budget: 30_000)
-    #expect(hunt.obstacle == nil && (hunt.rows[0].found != nil) == (reads == "local"), "\(hunt.paragraphs)")
+    #expect(hunt.obstacle == nil && hunt.breaks(of: .down).isEmpty)
+    #expect((hunt.brokenPromise(inPass: 0) != nil) == (reads == "local"), "\(hunt.report(width: 100))")
   }
 
   @Test func `only the chosen kinds of fault are used, and never a bare promotion`() throws {
     let hunt = try hunt("primary-backup", ["mode async"], kinds: [.clock], budget: 20_000)
-    #expect(hunt.found == nil && hunt.rows[0].triedKinds == [.clock])
+    #expect(hunt.found == nil && hunt.passes[0].triedKinds == [.clock] && !hunt.isChecked(.down))
   }
 
   @Test func `stopping keeps the runs so far, and doesn't claim to have finished`() throws {
-    var hunt = try start("rpc", budget: Hunt.defaultBudget)
-    while hunt.rows[0].runCount < 3 { hunt.advance(jobs: 1) }
+    var hunt = Hunt(try design("rpc"))
+    while hunt.runCount < 3 { hunt.advance(jobs: 1) }
     hunt.stop()
-    #expect(hunt.isFinished && hunt.rows.map(\.runCount) == [3, 0])
-    #expect(hunt.rows.map(\.result) == ["None found before you stopped it", "Not tried"])
+    #expect(hunt.isFinished && hunt.runCount == 3 && hunt.breaks(of: .down).count == 1)
+    #expect(hunt.table.rows.first?.cells.map(\.text) == ["stopped", "stopped"])
+  }
+
+  @Test func `a comparison has a column for each value, with its harms and its latency`() throws {
+    let scenario = try design("quorum-kv", ["r 1"])
+    let comparison = try HuntComparison(scenario, varying: "w", budget: 10_000).finished()
+    #expect(comparison.values == [.int(1), .int(2), .int(3)])
+    #expect(comparison.hunts.map { $0.brokenPromise(inPass: 0) != nil } == [true, true, false])
+    #expect(comparison.hunts.map { $0.breaks(of: .down).isEmpty } == [true, true, false])
+    let latencies = comparison.hunts.compactMap { $0.latency(ofReads: false) }
+    #expect(latencies[0] < latencies[1] && comparison.table.lines(width: 60).allSatisfy { $0.count <= 60 })
+  }
+
+  @Test(arguments: [
+    ("ww", "", "did you mean"), ("seed", "", "no setting"), ("w", "1,4", "with w at 4"),
+    ("loss", "1...9", "room for 4"),
+  ])
+  func `a comparison that can't be made says why`(name: String, values: String, reason: String) throws {
+    let scenario = try design("quorum-kv")
+    let error = #expect(throws: SweepError.self) { try HuntComparison(scenario, varying: name, over: values) }
+    #expect(error?.description.lowercased().contains(reason) == true, "\(error?.description ?? "")")
   }
 }

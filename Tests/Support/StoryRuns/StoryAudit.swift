@@ -83,7 +83,7 @@ package struct StoryAudit {
       require(
         repaired.lostWrites.contains { lost.contains($0.number) } || isOverwritten,
         "it came back: \(entry.text)")
-    case .condition: break
+    case .condition, .harm: break
     }
   }
 

@@ -29,10 +29,26 @@ import Testing
     let broken = try program.run(flawed + ["--json"])
     let row = try JSONDecoder().decode(Row.self, from: Data(broken.output.utf8))
     #expect(broken.exitCode == 1 && row.found && row.faults == 1 && row.runs > 0 && row.events > row.runs)
-    let sound = try program.run("hunt", "rpc", "--budget", "5000", "--json")
+    let sound = try program.run("hunt", "forum", "--budget", "10000", "--json")
     let data = Data(sound.output.utf8)
     #expect(try sound.exitCode == 0 && !JSONDecoder().decode(Row.self, from: data).found)
     #expect(try JSONDecoder().decode(Extra.self, from: data).beyond?.found == true)
     #expect(try program.run("hunt", "lamport-clocks").exitCode == 2)
+  }
+
+  @Test func `the JSON has a row for each harm, and a column for each value that's compared`() throws {
+    struct Break: Decodable { let faults: Int, disks: Int, tolerated: Bool, scenario: [String] }
+    struct Row: Decodable { let harm: String, checked: Bool, promised: Bool, breaks: [Break] }
+    struct Hunt: Decodable { let harms: [Row] }
+    struct Column: Decodable { let value: String, hunt: Hunt }
+    struct Comparison: Decodable { let columns: [Column] }
+    let result = try Program().run("hunt", "rpc", "--vary", "dedupe=off,atomic", "--budget", "5000", "--json")
+    let columns = try JSONDecoder().decode(Comparison.self, from: Data(result.output.utf8)).columns
+    #expect(result.exitCode == 1 && columns.map(\.value) == ["off", "atomic"])
+    let rows = columns[0].hunt.harms
+    #expect(rows.map(\.harm) == ["lost", "overwritten", "stale", "twice", "down", "rules"])
+    #expect(!rows[1].checked && rows[3].promised && rows[4].checked && !rows[4].promised)
+    #expect(rows[3].breaks.map { [$0.faults, $0.disks] } == [[1, 0]] && rows[3].breaks[0].tolerated)
+    #expect(columns[1].hunt.harms[3].breaks.isEmpty)
   }
 }

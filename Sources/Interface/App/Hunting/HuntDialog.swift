@@ -5,47 +5,93 @@ import Sessions
 import Stage
 import TUI
 
-/// Shows a hunt as it fills in: a row for each set of faults, and the details of the selected one.
+/// Shows a hunt or a comparison as it fills in: a row for each harm, and the details of the selected cell.
 struct HuntDialog: Dialog {
+  private struct Place: Equatable {
+    var row: Int
+    var column: Int
+  }
+
+  /// The width of the marker in front of the selected row.
+  private static let indent: Int = 2
+
   /// What it was asked about, which still has free play's traffic.
   let scenario: Scenario
-  private var search: Ongoing<Hunt>
+  private var job: Ongoing<any HarmSearch>
+  private(set) var table: HuntTable
   /// Nil until the learner chooses one, so that the selection follows the search.
-  private var chosenRow: Int?
+  private var chosenPlace: Place?
   private var offset: Int = 0
   /// The answer to the last key, if that did nothing.
   private var advice: String = ""
 
-  init(_ scenario: Scenario) {
+  init(_ scenario: Scenario, comparison: HuntComparison? = nil) {
+    let search: any HarmSearch = if let comparison { comparison } else { Hunt(scenario) }
     self.scenario = scenario
-    search = Ongoing(Hunt(scenario)) { hunt, progress in
-      if !hunt.isFinished { hunt.advance { !progress.isCanceled } }
-      return !hunt.isFinished
+    table = search.table
+    job = Ongoing<any HarmSearch>(search) { (search: inout any HarmSearch, progress: JobProgress) in
+      search.advance(jobs: nil) { !progress.isCanceled }
+      return !search.isFinished
     }
   }
 
-  var hunt: Hunt { search.value }
+  var search: any HarmSearch { job.value }
   var style: DialogStyle { .page }
-  var isWorking: Bool { search.isRunning }
+  var isWorking: Bool { job.isRunning }
   var outlastsClosing: Bool { true }
 
-  mutating func poll(waiting timeout: Duration) { search.poll(waiting: timeout) }
-  mutating func stop() { search.stop { $0.stop() } }
+  /// The run behind the selected cell, if it has one.
+  var selectedBreak: Break? { selectedCell?.found }
+
+  private var selectedCell: HuntTable.Cell? {
+    table.rows[ifPresent: place.row]?.cells[ifPresent: place.column]
+  }
+
+  /// The chosen cell, or else the first broken promise, or else the first harm.
+  private var place: Place {
+    func first(where isWanted: (HuntTable.Cell) -> Bool) -> Place? {
+      table.rows.indices.compactMap { row in
+        table.rows[row].cells.firstIndex(where: isWanted).map { Place(row: row, column: $0) }
+      }.first
+    }
+    let wanted: Place =
+      chosenPlace ?? first(where: { $0.tone == .broken }) ?? first(where: { $0.found != nil })
+      ?? Place(row: 0, column: 0)
+    let row: Int = wanted.row.clamped(toLast: table.rows.count - 1)
+    let cellCount: Int = table.rows[ifPresent: row]?.cells.count ?? 0
+    return Place(row: row, column: wanted.column.clamped(toLast: cellCount - 1))
+  }
+
+  /// A comparison's columns have different settings, so there's no one design to add a safeguard to.
+  private var offersSafeguard: Bool { selectedBreak?.safeguard != nil && search is Hunt }
+
+  mutating func poll(waiting timeout: Duration) {
+    job.poll(waiting: timeout)
+    table = search.table
+  }
+
+  mutating func stop() {
+    job.stop { $0.stop() }
+    table = search.table
+  }
 
   func plainForm(in play: PlayScreen, _ commands: SuggestedCommands) -> PlainForm {
-    var lines: [String] = hunt.paragraphs
-    if hunt.found != nil { lines.append("Type hunt watch to open that run.") }
-    if hunt.found?.safeguard != nil { lines.append("Type hunt safeguard to hunt again with the safeguard.") }
-    return .text(lines)
+    let hasRuns: Bool = !table.breaks.isEmpty
+    let hasSafeguard: Bool = search is Hunt && table.breaks.contains { $0.found.safeguard != nil }
+    let advice: [(text: String, isOffered: Bool)] = [
+      ("Type hunt watch and a run's number to open it.", hasRuns),
+      ("Type hunt safeguard, and a run's number, to hunt again with its safeguard.", hasSafeguard),
+      ("Type hunt compare to compare the values of one setting.", !table.rows.isEmpty),
+    ]
+    return .text(
+      table.paragraphs + ((search as? Hunt)?.coverage ?? []) + advice.filter(\.isOffered).map(\.text))
   }
 
   func footer(in context: some DialogContext) -> [KeyHint] {
-    let found = hunt.found
     let hints: [(hint: KeyHint, isOffered: Bool)] = [
-      (("enter", "watch"), found != nil), (("W", "why"), found != nil),
-      (("s", "try the safeguard"), found?.safeguard != nil),
-      (("up down", "select"), hunt.rows.count > 1), (("a", "settings"), true),
-      (("esc", "stop"), search.isRunning), (("q", "back"), true),
+      (("enter", "watch"), selectedBreak != nil), (("W", "why"), selectedBreak != nil),
+      (("s", "safeguard"), offersSafeguard), (("S", "compare"), true), (("a", "settings"), true),
+      (("esc", "stop"), job.isRunning), (("q", "back"), true),
     ]
     return hints.filter(\.isOffered).map(\.hint)
   }
@@ -53,110 +99,136 @@ struct HuntDialog: Dialog {
   mutating func handle(_ key: Key, in context: some DialogContext) -> [DialogIntent] {
     advice = ""
     switch key {
-    case .enter where hunt.found != nil: return [.run(FindBreakCommand.watch)]
-    case .character("W") where hunt.found != nil: return [.run(FindBreakCommand.explain)]
-    case .character("s") where hunt.found?.safeguard != nil: return [.run(FindBreakCommand.withSafeguard)]
-    case .escape where search.isRunning: stop()
+    case .enter where selectedBreak != nil: return [.run(FindBreakCommand.follow(.watch))]
+    case .character("W") where selectedBreak != nil: return [.run(FindBreakCommand.follow(.why))]
+    case .character("s") where offersSafeguard: return [.run(FindBreakCommand.follow(.safeguard))]
+    case .character("S"): return [.open(FindBreakCommand.picker(ofSettingsIn: scenario))]
+    case .escape where job.isRunning: stop()
     case .escape, .character("q"): return [.close]
     case .character("a"): return [.close, .run(ShowViewCommand(view: StagedView(panel: .settings)))]
-    case .enter: advice = search.isRunning ? "There's no break to watch yet." : "There's no break to watch."
+    case .enter, .character("W"): advice = "This cell has no run to watch. The arrows choose another."
     default:
-      if !move(by: key.resolvingVimKeys, in: hunt, on: context.size) {
+      if !move(by: key.resolvingVimKeys, on: context.size) {
         advice = KeyAdvice.text(forScrolling: key, offering: footer(in: context))
       }
     }
     return []
   }
 
-  /// Scrolls the details, and goes on to the next row at either end of them. Returns whether anything moved.
-  private mutating func move(by key: Key, in hunt: Hunt, on size: Size) -> Bool {
-    let area = Self.regions(in: size, rowCount: hunt.rows.count).details
-    guard let distance = key.scrollDistance(pageHeight: area.height) else { return false }
-    let row = selectedRow(in: hunt)
-    let maxOffset = max(0, details(of: hunt, width: area.width, theme: Theme()).rows.count - area.height)
-    let scrolled = max(0, min(offset + distance, maxOffset))
-    if scrolled != offset {
-      offset = scrolled
-      return true
+  /// The arrows choose a cell, and the other scrolling keys move its details. Returns whether anything moved.
+  private mutating func move(by key: Key, on size: Size) -> Bool {
+    let old: Place = place
+    switch key {
+    case .up, .down:
+      // A short row doesn't make the selection forget its column.
+      let row: Int = (old.row + (key == .up ? -1 : 1)).clamped(toLast: table.rows.count - 1)
+      chosenPlace = Place(row: row, column: chosenPlace?.column ?? old.column)
+    case .left, .right:
+      chosenPlace = Place(row: old.row, column: old.column + (key == .left ? -1 : 1))
+      chosenPlace = place
+    default:
+      let page: Page = self.page(on: size, theme: Theme())
+      guard let distance = key.scrollDistance(pageHeight: page.detailsArea.height) else { return false }
+      let scrolled: Int = max(0, min(offset + distance, page.hiddenCount))
+      defer { offset = scrolled }
+      return scrolled != offset
     }
-    guard hunt.rows.indices.contains(row + distance.signum()) else { return false }
-    chosenRow = row + distance.signum()
-    offset = 0
-    return true
-  }
-
-  private func selectedRow(in hunt: Hunt) -> Int {
-    let latest = hunt.rows.firstIndex { $0.found != nil } ?? (hunt.isFinished ? 0 : hunt.rowIndex)
-    return (chosenRow ?? latest).clamped(toLast: hunt.rows.count - 1)
+    if place != old { offset = 0 }
+    return place != old
   }
 
   // MARK: Drawing
 
-  private static func regions(in size: Size, rowCount: Int) -> (
-    title: Rect, table: Rect, details: Rect, status: Rect
-  ) {
+  private struct Page {
+    let top: TextRows
+    let topArea: Rect
+    let details: TextRows
+    let detailsArea: Rect
+    let statusArea: Rect
+
+    var hiddenCount: Int { details.rows.count - detailsArea.height }
+  }
+
+  private func page(on size: Size, theme: Theme) -> Page {
     // Long lines are hard to read, so a wide window keeps a margin.
-    let area = Rect(x: 1, y: 0, width: max(1, min(size.width - 2, 100)), height: max(0, size.height - 1))
-    let (title, body) = area.split(top: 2)
-    let (table, rest) = body.split(top: rowCount == 0 ? 0 : rowCount + 2)
-    let (details, status) = rest.split(bottom: 1)
-    return (title, table, details, status)
+    let area: Rect = Rect(
+      x: 1, y: 0, width: max(1, min(size.width - 2, 110)), height: max(0, size.height - 1))
+    let top: TextRows = tableRows(width: area.width, theme: theme)
+    let (body, statusArea) = area.split(bottom: 1)
+    let (topArea, detailsArea) = body.split(top: min(top.rows.count, body.height))
+    return Page(
+      top: top, topArea: topArea, details: details(width: area.width, theme: theme), detailsArea: detailsArea,
+      statusArea: statusArea)
   }
 
   func draw(on canvas: inout Canvas, in area: Rect, _ context: some DialogContext, theme: Theme) {
-    let screen = Rect(canvas.size).split(bottom: 1).0
-    let regions = Self.regions(in: canvas.size, rowCount: hunt.obstacle == nil ? hunt.rows.count : 0)
-    for (index, line) in wrapped(hunt.title, width: regions.title.width).prefix(2).enumerated() {
-      canvas.write(line, at: Point(regions.title.x, index), style: Style(attributes: .bold))
-    }
-    if hunt.obstacle == nil { drawTable(of: hunt, on: &canvas, in: regions.table, theme: theme) }
-    let text = details(of: hunt, width: regions.details.width, theme: theme)
-    let hiddenCount = text.rows.count - regions.details.height
-    text.draw(on: &canvas, in: regions.details, offset: max(0, min(offset, hiddenCount)))
-    let note = advice.isEmpty && hiddenCount > offset ? "▼ \(hiddenCount - offset) more" : advice
-    canvas.write(
-      [Span(note, theme.style(.muted))], at: Point(regions.status.x, regions.status.y),
-      width: regions.status.width)
-    theme.applyASCIIFallback(&canvas, in: screen)
+    let page: Page = self.page(on: canvas.size, theme: theme)
+    let shown: Int = max(0, min(offset, page.hiddenCount))
+    page.top.draw(on: &canvas, in: page.topArea, offset: 0)
+    page.details.draw(on: &canvas, in: page.detailsArea, offset: shown)
+    let runs: String = counted(search.runCount, "run")
+    let tally: String = job.isRunning ? "\(progressBar(search.progress, width: 12)) \(runs)" : runs
+    let note: String =
+      advice.isEmpty && page.hiddenCount > shown ? "▼ \(page.hiddenCount - shown) more (PgDn)" : advice
+    let status: Rect = page.statusArea
+    let showsTally: Bool = !table.rows.isEmpty && note.columns + tally.columns < status.width
+    let line: String = showsTally ? note.padded(to: status.width - tally.columns) + tally : note
+    canvas.write([Span(line, theme.style(.muted))], at: Point(status.x, status.y), width: status.width)
+    theme.applyASCIIFallback(&canvas, in: Rect(canvas.size).split(bottom: 1).0)
   }
 
-  private func drawTable(of hunt: Hunt, on canvas: inout Canvas, in rect: Rect, theme: Theme) {
-    let cells = hunt.rows.indices.map { [hunt.label(ofRow: $0), "\(hunt.rows[$0].runCount)"] }
-    let lines = TextTable([["Faults tried", "Runs"]] + cells, columns: [.left(), .right(4)]).lines
-    let heading = Span("  \(lines[0])  Result", theme.style(.muted))
-    canvas.write([heading], at: Point(rect.x, rect.y), width: rect.width)
-    for (index, row) in hunt.rows.enumerated() {
-      let isSelected = index == selectedRow(in: hunt) && hunt.rows.count > 1
-      var spans = [
-        Span(isSelected ? "► " : "  ", theme.style(.accent).adding(.bold)),
-        Span(lines[index + 1] + "  ", isSelected ? Style(attributes: .bold) : .plain),
-      ]
-      switch row.state {
-      case .found: spans.append(Span(row.result, theme.style(.bad).adding(.bold)))
-      case .searching:
-        spans.append(Span("\(row.result) \(progressBar(hunt.progress, width: 12))", theme.style(.waiting)))
-      case .shrinking: spans.append(Span(row.result, theme.style(.waiting)))
-      case .noneFound: spans.append(Span(row.result))
-      case .waiting, .stopped: spans.append(Span(row.result, theme.style(.muted)))
+  private func tableRows(width: Int, theme: Theme) -> TextRows {
+    var rows: TextRows = TextRows(width: width, theme: theme)
+    for line in wrapped(table.title, width: width) { rows.addRow([Span(line, Style(attributes: .bold))]) }
+    rows.addBlankRow()
+    let place: Place = self.place
+    let gap: Span = Span("".padded(to: HuntTable.gap))
+    for (index, cells) in table.layout(width: width - Self.indent).enumerated() where !table.rows.isEmpty {
+      let row: HuntTable.Row? = table.rows[ifPresent: index - 1]
+      let isSelected: Bool = index - 1 == place.row
+      let styles: [Style] = cells.indices.map { column in
+        guard let row else { return theme.style(.muted) }
+        guard column > 0 else { return isSelected ? Style(attributes: .bold) : .plain }
+        let style: Style = Self.style(of: row.cells[column - 1].tone, theme: theme)
+        return isSelected && column - 1 == place.column ? style.adding(.reverse) : style
       }
-      canvas.write(spans, at: Point(rect.x, rect.y + 1 + index), width: rect.width)
+      for line in cells[0].indices {
+        let marker: Span = Span(isSelected && line == 0 ? "► " : "  ", theme.style(.accent).adding(.bold))
+        let spans: [[Span]] = zip(cells, styles).map { [Span($0[line], $1)] }
+        rows.addRow([marker] + Array(spans.joined(separator: [gap])))
+      }
+    }
+    let notes: [String] = table.rows.isEmpty ? table.notes : [table.footnotes.joined(separator: " ")]
+    for line in notes.filter({ !$0.isEmpty }).flatMap({ wrapped($0, width: max(1, width - Self.indent)) }) {
+      rows.addRow([Span("  " + line, table.rows.isEmpty ? .plain : theme.style(.muted))])
+    }
+    rows.addBlankRow()
+    return rows
+  }
+
+  private static func style(of tone: HuntTable.Cell.Tone, theme: Theme) -> Style {
+    switch tone {
+    case .broken: theme.style(.bad).adding(.bold)
+    case .possible: Style(attributes: .bold)
+    case .plain: .plain
+    case .unknown: theme.style(.muted)
     }
   }
 
-  private func details(of hunt: Hunt, width: Int, theme: Theme) -> TextRows {
-    var rows = TextRows(width: width, theme: theme)
-    let index = selectedRow(in: hunt)
-    let steps = hunt.obstacle == nil ? hunt.rows[index].found?.steps ?? [] : []
-    let timeWidth = (steps.map(\.timeText.columns).max() ?? 0) + 2
+  /// The meaning comes first, since a small window may not have room for every move.
+  private func details(width: Int, theme: Theme) -> TextRows {
+    var rows: TextRows = TextRows(width: width, theme: theme)
+    for paragraph in selectedCell?.remarks ?? [] {
+      for line in wrapped(paragraph, width: width, splitsWords: true) { rows.addRow([Span(line)]) }
+    }
+    let steps: [Break.Step] = selectedBreak?.steps ?? []
+    let timeWidth: Int = (steps.map(\.timeText.columns).max() ?? 0) + 2
+    if !steps.isEmpty { rows.addBlankRow() }
     for step in steps {
       for (number, line) in wrapped(step.text, width: max(1, width - timeWidth - 2)).enumerated() {
         let time = Span((number == 0 ? step.timeText : "").rightAligned(to: timeWidth), theme.style(.muted))
         rows.addRow([time, Span("  " + line, step.isFault ? theme.style(.waiting) : .plain)])
       }
-    }
-    if !steps.isEmpty { rows.addBlankRow() }
-    for paragraph in hunt.obstacle.map({ [$0.explanation] }) ?? hunt.remarks(onRow: index) {
-      for line in wrapped(paragraph, width: width, splitsWords: true) { rows.addRow([Span(line)]) }
     }
     return rows
   }

@@ -1,14 +1,36 @@
 import Engine
+import Figures
 import Lessons
 import ManyRuns
 import Sessions
+import Stories
 
 extension Session {
-  /// The scenario in which today's settings hold from the start, whoever changed them.
+  /// The scenario in which today's settings, and the network's, hold from the start, whoever changed them.
   var scenarioWithCurrentSettings: Scenario {
     let opening = scenario.initialWorld
     let changed = world.parameters.filter { $0.value != opening.global($0.name) }
-    return scenario.startingFreePlay(with: changed.map { .set(parameter: $0.name, to: $0.value) })
+    let scheduling: [Command] =
+      world.isManualScheduling ? [.set(parameter: "scheduling", to: .text("manual"))] : []
+    let settings: [Command] = changed.map { .set(parameter: $0.name, to: $0.value) } + scheduling
+    let network: NetworkState = NetworkState(of: world)
+    // A change to only some links is a fault, and no part of the design.
+    return NetworkSetting.allCases.filter {
+      network[$0] != NetworkState(of: opening)[$0] && !network.uneven.contains($0)
+    }
+    .reduce(scenario.startingFreePlay(with: settings)) { $0.starting(with: .network($1), at: network[$1]) }
+  }
+}
+
+extension Story {
+  /// Returns the line that first reports a harm.
+  func line(on harm: ClientHarm, in world: any World) -> Line? {
+    func name(_ harm: ClientHarm) -> String { world.declaredConcern(for: harm)?.name ?? harm.rawValue }
+    let breach: Problem? = firstBreaches.first {
+      harm == .rules
+        ? !ClientHarm.allCases.map(name).contains($0.concern.name) : $0.concern.name == name(harm)
+    }
+    return breach.flatMap { breach in lines.first { $0.kind == .problem(breach.index) } }
   }
 }
 

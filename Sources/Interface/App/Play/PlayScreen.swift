@@ -567,6 +567,12 @@ extension PlayScreen {
     pause(with: .present(dialog, message: ""))
   }
 
+  /// Has the story tell of the harm that a hunt found in this run, even if it breaks no promise.
+  mutating func tell(of harm: ClientHarm?) {
+    controller.huntedHarm = harm
+    controller.updateStory(isWanted: false)
+  }
+
   /// Pauses, and keeps requests from starting the clock until the learner does.
   mutating func startStepping() { controller.playback.startStepping() }
   mutating func step(isForward: Bool) -> CommandOutcome? { controller.step(isForward: isForward) }

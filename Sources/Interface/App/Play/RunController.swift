@@ -39,6 +39,8 @@ struct RunController: Sendable {
   }
   /// The picture that the learner has chosen in free play, or that a recording names.
   var chosenPicture: PictureChoice?
+  /// The harm that the run is meant to show, if a hunt opened it.
+  var huntedHarm: ClientHarm?
   /// Saves `visibleRun` from scanning the whole trace every time.
   private var knownRecords = KnownRecords()
   /// The run's story. A lesson has its own text, so there it's nil until the learner asks for it.

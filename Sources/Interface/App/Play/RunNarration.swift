@@ -109,6 +109,7 @@ extension RunController {
     var attribution = Attribution(inheritedCount: inherited.count)
     attribution.chosenSettings = source.page?.settings(addedTo: session.scenario) ?? []
     attribution.requestLabels = lesson?.page.activity?.requestLabels ?? [:]
+    attribution.huntedHarm = huntedHarm
     return attribution
   }
 

@@ -465,7 +465,8 @@ package struct App {
     case .jump(let id, let step): try jump(to: id, step: step)
     case .visitLesson(let id): try visit(lesson: id)
     case .detour(let move): if let play { visit(launcher.detour(from: play, for: move), making: move) }
-    case .visitScenario(let file, let explains): visit(launcher.visit(to: file, explains: explains))
+    case .visitScenario(let file, let explains, let harm):
+      visit(launcher.visit(to: file, explains: explains, harm: harm))
     case .openRecap(let id):
       guard let recap = ReferenceCard(recapOf: try library.lesson(id)) else { break }
       screens.update(Menu.self) { [size, theme] in $0.show(recap, of: id, on: size, theme: theme) }

@@ -345,9 +345,10 @@ struct Launcher {
   }
 
   /// Prepares a scenario that's already playing, or else one that's at its end, with its explanation open.
-  func visit(to file: ScenarioFile, explains: Bool) -> Loader {
+  func visit(to file: ScenarioFile, explains: Bool, harm: ClientHarm?) -> Loader {
     { job in
       var play = PlayScreen(Session(file.scenario))
+      play.tell(of: harm)
       play.progress = job
       play.preload(file)
       if explains {

@@ -1,4 +1,5 @@
 import Engine
+import Figures
 import Lessons
 import Panels
 import Sessions
@@ -27,7 +28,7 @@ package enum Request: Equatable, Sendable {
   /// Open the lesson's run in free play, make a move there, and return when the learner leaves.
   case detour(move: DetourMove?)
   /// Play a scenario, or explain how it ends, and return to the run on the screen when the learner leaves it.
-  indirect case visitScenario(ScenarioFile, explains: Bool)
+  indirect case visitScenario(ScenarioFile, explains: Bool, harm: ClientHarm? = nil)
   /// Show the recap of the lesson with this ID.
   case openRecap(String)
   /// Go to something that a search has found, and return when the learner leaves it.

@@ -1,3 +1,4 @@
+import Checkers
 import Engine
 import Figures
 
@@ -64,6 +65,29 @@ extension Dynamo: Narrated {
     lesson: "dynamo")
 
   // MARK: How
+
+  static let harms: [HarmCheck<Self>] = [
+    HarmCheck(
+      .stale,
+      remedy: Remedy(
+        limit: "A read only sees a write if their quorums share a node, and sloppy ones may not.",
+        lesson: "dynamo"),
+      report: staleRead)
+  ]
+
+  @Sendable private static func staleRead(in run: Simulation<Self>) -> Symptom? {
+    let history: [Operation] = run.history
+    let updates: [Operation] = history.filter { $0.effect == .write }
+    func hasStaleRead(_ operations: [Operation]) -> Bool {
+      History(ofSets: operations, roster: run.roster).staleSetReadCount > 0
+    }
+    guard hasStaleRead(history),
+      let read = history.first(where: { $0.effect == .read && hasStaleRead(updates + [$0]) })
+    else { return nil }
+    return Symptom(
+      fact: "\(run.name(read.client)) read the cart through \(run.name(read.node)), and missed a change "
+        + "that had already been acknowledged.", about: [read.client, read.node])
+  }
 
   static let concerns: [Concern<Self>] = [
     .invariant("no two versions share a write number", report: reusedNumber),

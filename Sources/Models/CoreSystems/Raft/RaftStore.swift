@@ -211,6 +211,12 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
       }
       let readIndex = raft.beginRead(&io)
       if readIndex.round == 0 { io.report(RaftDecision.readUnconfirmed(call, hasLease: true)) }
+      let next: Int = readIndex.index + 1
+      if !raft.config.appendsNoOp, next > raft.disk.log.compactedCount, next <= raft.disk.log.count,
+        raft.disk.log[next].term < raft.disk.currentTerm
+      {
+        io.report(RaftDecision.readBeforeCommitting(call, index: next))
+      }
       pendingReads.append((key, (request, call), readIndex))
     } else if raft.config.usesSessions, state.applyCounts[call.number] != nil {
       io.reply(.none, to: call)  // §8

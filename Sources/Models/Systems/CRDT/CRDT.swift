@@ -152,7 +152,7 @@ extension CRDT.Server {
 
 extension CRDT {
   /// A client's request to read or change the likes or the cart.
-  enum Request: ClientRequest {
+  enum Request: ClientRequest, Equatable {
     case like, unlike, read
     case add(String), remove(String)
 

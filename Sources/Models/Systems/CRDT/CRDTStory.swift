@@ -37,10 +37,23 @@ extension CRDT: Narrated {
     tradeoff: "Merging the same state twice changes nothing, and a later update makes up for a lost one, "
       + "but each update carries a count for every replica.", lesson: "crdts")
 
+  static let harms: [HarmCheck<Self>] = [
+    HarmCheck(.lost, "A like is lost", remedy: Remedy(counterPerReplica, lesson: "crdts")) {
+      miscount(in: $0) { $0 < 0 } ?? lostLikes(in: $0)
+    },
+    HarmCheck(
+      .stale,
+      remedy: Remedy(limit: "A replica answers from its own copy, and merges later.", lesson: "crdts"),
+      report: staleRead),
+    HarmCheck(.twice, "A like counts twice", remedy: Remedy(counterPerReplica, lesson: "crdts")) {
+      miscount(in: $0) { $0 > 0 }
+    },
+  ]
+
   static let concerns: [Concern<Self>] = [
     .condition(
       "a plain counter is wrong", .broken, remedy: Remedy(counterPerReplica, lesson: "crdts"),
-      report: miscount
+      report: { miscount(in: $0) { _ in true } }
     ).explaining("stale for"),
     .condition(
       "likes are lost", .broken, lasting: .milliseconds(500),
@@ -73,7 +86,9 @@ extension CRDT: Narrated {
   ]
 
   /// Compares each plain counter, plus what's on its way there, with the likes that have been sent to it.
-  @Sendable private static func miscount(in run: Simulation<Self>) -> Symptom? {
+  ///
+  /// - Parameter isWanted: Returns whether to report a count that's off by this much.
+  private static func miscount(in run: Simulation<Self>, by isWanted: (Int) -> Bool) -> Symptom? {
     guard run.system.type == .counter else { return nil }
     let total = acceptedLikes(in: run).reduce(0, +)
     for (id, disk) in run.currentDisks
@@ -84,14 +99,14 @@ extension CRDT: Narrated {
       let name = run.name(id)
       // A duplicate does no harm until it arrives, and it may still be dropped.
       let excess = count + run.likes(in: incoming.filter { $0.name.copy == nil && $0.due != nil }) - sent
-      if excess > 0 {
+      if excess > 0, isWanted(excess) {
         return Symptom(
           fact: "\(name) counted \(counted(excess, "like")) too many, because a plain counter adds up every "
             + "update, even a duplicate.",
           now: "\(name) has overcounted by \(excess), and no merge will correct it.", about: [id])
       }
       let shortage = sent - count - run.likes(in: incoming)
-      if shortage > 0 {
+      if shortage > 0, isWanted(-shortage) {
         return Symptom(
           fact:
             "\(name) was missing \(counted(shortage, "like")) for good, because a plain counter never "
@@ -102,8 +117,33 @@ extension CRDT: Narrated {
     return nil
   }
 
+  /// Finds a read that lacks a like or an item, which had been acknowledged and which nobody had taken back.
+  @Sendable private static func staleRead(in run: Simulation<Self>) -> Symptom? {
+    let history: [Operation] = run.history
+    let stale: Operation? = history.first { read in
+      guard read.effect == .read, read.isAcknowledged, let end = read.returned else { return false }
+      let done: [Request] = history.filter { $0.isAcknowledged && $0.returned ?? end < read.invoked }
+        .compactMap { Request(words: $0.words) }
+      let begun: [Request] = history.filter { $0.invoked <= end }.compactMap { Request(words: $0.words) }
+      switch read.output {
+      case .int(let count): return count < done.count { $0 == .like } - begun.count { $0 == .unlike }
+      case .list(let items):
+        return done.contains {
+          guard case .add(let item) = $0 else { return false }
+          return !items.contains(.text(item)) && !begun.contains(.remove(item))
+        }
+      default: return false
+      }
+    }
+    return stale.map { read in
+      Symptom(
+        fact: "\(run.name(read.client)) read from \(run.name(read.node)), and missed a change that had "
+          + "already been acknowledged.", about: [read.client, read.node])
+    }
+  }
+
   @Sendable private static func lateLikes(in run: Simulation<Self>) -> Symptom? {
-    guard run.isPlainCounterBehind, miscount(in: run) == nil,
+    guard run.isPlainCounterBehind, miscount(in: run, by: { _ in true }) == nil,
       let cause = run.obstacle(to: .among(run.replicas.map(\.id)))
     else { return nil }
     return Symptom(fact: "Some likes had yet to reach every replica, and \(cause.clause).").citing(cause)

@@ -50,6 +50,11 @@ extension ConsistentHashing: Narrated {
     return "held \(count == 0 ? "no keys" : counted(count, "key"))"
   }
 
+  /// The invariant only sees disks, so it also counts a key that's safely in transit.
+  static let harms: [HarmCheck<Self>] = [
+    HarmCheck(.lost, "A key is lost", concern: "no key is lost", report: lostKeys)
+  ]
+
   static let concerns: [Concern<Self>] = [
     .invariant("no key is lost", remedy: confirmation) { run in
       guard let keys = Rebalancing(run), keys.goneCount == 0 else { return lostKeys(in: run) }

@@ -52,6 +52,19 @@ extension Forum: Narrated {
       "A write never shows up before its causes, but one missing write holds back all that follow it.",
     lesson: "session-guarantees")
 
+  private static let versionVectors: Remedy = Remedy(
+    limit: "To keep both writes, a store needs version vectors.", lesson: "vector-clocks")
+
+  static let harms: [HarmCheck<Self>] = [
+    HarmCheck(.overwritten, remedy: versionVectors, report: latestOverwrite),
+    HarmCheck(
+      .stale,
+      remedy: Remedy(
+        ownWrites, allWrites,
+        limit: "A replica answers from its own copy, which may not have another client's write yet.",
+        lesson: "session-guarantees")),
+  ]
+
   static let concerns: [Concern<Self>] = [
     .invariant("no replica has a write that its origin doesn't", report: forgetfulOrigin),
     .lostWrites(
@@ -64,10 +77,7 @@ extension Forum: Narrated {
       report: failover
     ).explaining("delayed"),
     .condition("the replicas are partitioned", .notable, lasting: .milliseconds(200), report: partition),
-    .condition(
-      "a write loses to a timestamp", .notable,
-      remedy: Remedy(limit: "To keep both writes, a store needs version vectors.", lesson: "vector-clocks"),
-      report: overwrite),
+    .condition("a write loses to a timestamp", .notable, remedy: versionVectors, report: overwrite),
     .condition("a request waits for a write", .notable, report: waitingRequest).asDetail
       .explaining("failed", "delayed"),
     .isolatedClient.explaining("failed", "delayed"), .slowClient.explaining("failed", "delayed"),
@@ -161,9 +171,16 @@ extension Forum: Narrated {
   }
 
   @Sendable private static func overwrite(in run: Simulation<Self>) -> Symptom? {
-    let overwrites = run.witness(Overwrites.self)
     // It's over in an instant, so it only has to last until a sample sees it.
-    guard let latest = overwrites.latest, run.now - latest.time < usualLag else { return nil }
+    guard let latest = run.witness(Overwrites.self).latest, run.now - latest.time < usualLag else {
+      return nil
+    }
+    return latestOverwrite(in: run)
+  }
+
+  @Sendable private static func latestOverwrite(in run: Simulation<Self>) -> Symptom? {
+    let overwrites = run.witness(Overwrites.self)
+    guard let latest = overwrites.latest else { return nil }
     return Symptom(
       fact: "\(run.name(latest.node)) overwrote \(quoted([latest.loser.value])) with "
         + "\(quoted([latest.winner.value])), which had a later timestamp. Neither write had seen the other.",

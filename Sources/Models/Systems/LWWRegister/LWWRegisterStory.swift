@@ -40,6 +40,13 @@ extension LWWRegister: Narrated {
       lesson: "clock-skew"),
     lesson: "clock-skew")
 
+  private static let keepingBoth: Remedy = Remedy(
+    limit: "To keep both writes, Dynamo stores both versions, and a CRDT merges them.", lesson: "clock-skew")
+
+  static let harms: [HarmCheck<Self>] = [
+    HarmCheck(.lost, remedy: remedy), HarmCheck(.overwritten, remedy: keepingBoth, report: latestConflict),
+  ]
+
   static let concerns: [Concern<Self>] = [
     .invariant("no write loses to a value its replica already had", remedy: remedy) { run in
       guard let replica = run.replicas.compactMap(\.process).first(where: { $0.discardedWriteCount > 0 }),
@@ -50,13 +57,8 @@ extension LWWRegister: Narrated {
         fact: "The later write lost. \(run.comparison(of: loser, with: winner))",
         about: [replica.id, winner.node])
     }.explaining("discarded"),
-    .condition(
-      "two writes conflict", .notable,
-      remedy: Remedy(
-        limit: "To keep both writes, Dynamo stores both versions, and a CRDT merges them.",
-        lesson: "clock-skew"),
-      report: conflict
-    ).explaining("discarded"),
+    .condition("two writes conflict", .notable, remedy: keepingBoth, report: conflict).explaining(
+      "discarded"),
     .condition("a replica is out of date", .notable, lasting: .milliseconds(100), report: staleReplica)
       .explaining("stale for"),
     .strandedClient.explaining("failed"),
@@ -83,8 +85,15 @@ extension LWWRegister: Narrated {
   }
 
   @Sendable private static func conflict(in run: Simulation<Self>) -> Symptom? {
+    guard let time = run.witness(WriteLog.self).latestConflict?.time, run.now - time <= sampleInterval else {
+      return nil
+    }
+    return latestConflict(in: run)
+  }
+
+  @Sendable private static func latestConflict(in run: Simulation<Self>) -> Symptom? {
     let log = run.witness(WriteLog.self)
-    guard let (loser, winner, time) = log.latestConflict, run.now - time <= sampleInterval else { return nil }
+    guard let (loser, winner, _) = log.latestConflict else { return nil }
     let ids = [loser.node, winner.node]
     let rule = loser.stamp == winner.stamp ? "Their names broke a tie" : "The higher timestamp won"
     let client = run.name(run.operation(loser.callNumber).client)

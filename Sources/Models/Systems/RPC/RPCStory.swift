@@ -31,7 +31,7 @@ extension RPC: Narrated {
   }
 
   private static let atomicKeys = Safeguard(
-    "Storing an idempotency key with each payment", set: "dedupe atomic",
+    "Saving each key and its payment in one write", set: "dedupe atomic",
     tradeoff:
       "The server recognizes a retry, but the key and the charge have to be saved in one transaction.",
     lesson: "idempotency")
@@ -45,6 +45,10 @@ extension RPC: Narrated {
     limit: "A timeout doesn't say whether a payment went through, "
       + "so real clients retry later with the same key.",
     lesson: "timeouts")
+
+  static let harms: [HarmCheck<Self>] = [
+    HarmCheck(.twice, "A payment is charged twice", concern: "no request is charged twice")
+  ]
 
   static let concerns: [Concern<Self>] = [
     .invariant("no request is charged twice", remedy: Remedy(atomicKeys, lastingKeys), report: doubleCharge)

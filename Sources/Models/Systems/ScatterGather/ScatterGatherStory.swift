@@ -55,6 +55,10 @@ extension ScatterGather: Narrated {
     }
   }
 
+  static let harms: [HarmCheck<Self>] = [
+    HarmCheck(.twice, "A page is shown twice", concern: "no page is shown twice")
+  ]
+
   static let concerns: [Concern<Self>] = [
     .invariant("no page is shown twice", remedy: deduplication) { run in
       run.frontEnd?.lastResults?.duplicate.map {

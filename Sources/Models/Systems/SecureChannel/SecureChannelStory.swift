@@ -58,6 +58,10 @@ extension SecureChannel: Narrated {
       tradeoff: "The bank still recognizes old orders after a restart, but each payment needs a disk write.",
       lesson: "secure-channels"))
 
+  static let harms: [HarmCheck<Self>] = [
+    HarmCheck(.twice, "An order is paid twice", concern: "the bank never pays an order twice")
+  ]
+
   static let concerns: [Concern<Self>] = [
     .invariant("an eavesdropper can't read any amount", remedy: Remedy(encryption)) { run in
       guard let spy = run.replicas.first(where: { $0.process?.capturedOrder?.isEncrypted == false }),

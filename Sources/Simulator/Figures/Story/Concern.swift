@@ -22,6 +22,8 @@ public struct ConcernSchema: Equatable, Sendable {
     case history(HistoryGuarantee)
     /// The system is asked at regular intervals.
     case condition
+    /// So is this, but only in a run that a hunt has opened, since the system doesn't promise against it.
+    case harm(ClientHarm)
   }
 
   /// The guarantee's text, or a few words that identify the condition.

@@ -61,6 +61,9 @@ public protocol Narrated: System {
   /// by its name.
   static var concerns: [Concern<Self>] { get }
 
+  /// How a hunt recognizes the harms that the engine can't judge by itself. The default is none.
+  static var harms: [HarmCheck<Self>] { get }
+
   /// How often the conditions among the `concerns` are checked, in simulated time. The default is 100 ms. A
   /// condition that comes and goes between two samples can be missed.
   static var sampleInterval: Duration { get }
@@ -86,6 +89,7 @@ extension Narrated {
   public static var indicators: [Indicator<Self>] { [.failedRequests()] }
   public static var safeguards: [Safeguard] { [] }
   public static var defenses: [Defense] { [] }
+  public static var harms: [HarmCheck<Self>] { [] }
   public static var startupSettings: [String] { [] }
   public static var settlingTime: Duration { .seconds(3) }
   public static func role(of node: NodeID, in run: Simulation<Self>) -> String? { nil }
@@ -99,6 +103,7 @@ extension Narrated {
 /// A world whose system is `Narrated`. Concerns and indicators are identified by their indices.
 public protocol NarratedWorld {
   var concerns: [ConcernSchema] { get }
+  var harms: [HarmSchema] { get }
   var sampleInterval: Duration { get }
   var isCalm: Bool { get }
   var summary: String? { get }
@@ -115,6 +120,7 @@ public protocol NarratedWorld {
   func narratedRole(of node: NodeID) -> String?
   func sideEffect(ofSetting name: String, since earlier: any World) -> String?
   func report(onConcern index: Int) -> Symptom?
+  func report(on harm: ClientHarm) -> Symptom?
   func recovery(fromConcern index: Int, after length: Duration) -> String?
   func phrase(for request: Operation) -> String?
   func response(to request: Operation) -> String?
@@ -125,6 +131,7 @@ public protocol NarratedWorld {
 
 extension Simulation: NarratedWorld where S: Narrated {
   public var concerns: [ConcernSchema] { S.concerns.map(\.schema) }
+  public var harms: [HarmSchema] { S.harms.map(\.schema) }
   public var sampleInterval: Duration { S.sampleInterval }
   public var isCalm: Bool { S.isCalm(self) }
   public var summary: String? { S.summary(of: self) }
@@ -149,6 +156,9 @@ extension Simulation: NarratedWorld where S: Narrated {
 
   public func narratedRole(of node: NodeID) -> String? { S.role(of: node, in: self) }
   public func report(onConcern index: Int) -> Symptom? { S.concerns[index].report(self) }
+  public func report(on harm: ClientHarm) -> Symptom? {
+    S.harms.first { $0.schema.harm == harm }?.report?(self)
+  }
 
   public func recovery(fromConcern index: Int, after length: Duration) -> String? {
     S.concerns[index].recovery(self, length)

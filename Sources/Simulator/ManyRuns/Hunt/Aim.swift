@@ -4,6 +4,7 @@ import Engine
 struct Aim {
   /// In a large system, the nodes that a request never reached are all alike.
   private static let maxBystanders: Int = 3
+  private static let maxDividedNodes: Int = 5
 
   let support: Support
   let scope: HuntScope
@@ -20,7 +21,11 @@ struct Aim {
     ].map { $0.filter(isAllowed) }
     // Cutting off one of the busiest nodes breaks more designs than anything else, so it gets a head start.
     let head = 4
-    var strikes = Array(groups[0].prefix(head))
+    // In a system that makes its own load, a pause builds the backlog that it may never get through.
+    let pauses: [Strike] = support.nodes.prefix(scope.traffic.timers.isEmpty ? 0 : 2).map {
+      Strike(.freeze, .freeze($0, for: nil), at: support.start)
+    }
+    var strikes = pauses.filter(isAllowed) + groups[0].prefix(head)
     for turn in 0..<(groups.map(\.count).max() ?? 0) {
       for (index, group) in groups.enumerated() {
         strikes += group.dropFirst(turn + (index == 0 ? head : 0)).prefix(1)
@@ -49,13 +54,48 @@ struct Aim {
         let rest = holders.filter { $0 != holder }
         strikes.append(Strike([bounce(holder, kind, at: time), split(off: rest, at: time)]))
       }
-      // Wiping every disk would teach nothing.
-      let wipesAll = kind != .crash && holders.count == scope.servers.count
-      if !wipesAll, kind != .reimage {
-        strikes.append(Strike(holders.map { bounce($0, kind, at: time) }))
+      // A holder that only passed the request on needn't lose its disk.
+      let victims: [NodeID] = kind == .crash ? holders : holders.filter(scope.replicas.contains)
+      if kind != .reimage || victims.count == 1 {
+        strikes.insert(
+          Strike(victims.map { bounce($0, kind, at: time) }), at: kind == .crash ? strikes.count : 0)
       }
     }
     return strikes.filter(isAllowed)
+  }
+
+  /// The strikes in which one holder forgets a request just as those that missed it come back.
+  var lossesWhileHealing: [Strike] {
+    guard let time = support.answerTime else { return [] }
+    return kinds.filter { $0.crashKind != nil }.flatMap { kind in
+      support.nodes.prefix(2).map {
+        Strike([Strike(.partition, .heal, at: time), bounce($0, kind, at: time)])
+      }
+    }.filter(isAllowed)
+  }
+
+  /// The strikes that make the others replace the busiest node, while it may still think it's in charge.
+  var depositions: [Strike] {
+    guard let time = support.answerTime else { return [] }
+    return support.nodes.prefix(2).flatMap { node in
+      let cut: Strike = split(off: [node], at: time)
+      // A lease outlasts its grant if its holder's clock all but stops.
+      let slowClock: Strike = Strike(.clock, .clock(node, jump: nil, driftPPM: -900_000), at: time)
+      return [cut, Strike([cut, slowClock]), Strike(.crash, .crash(node, .plain), at: time)]
+    }.filter(isAllowed)
+  }
+
+  /// Cuts off two nodes, or else one, in each of the busiest node's round trips. The last ones come first,
+  /// since that's when a change is half made.
+  var divisions: [Strike] {
+    let nodes: [NodeID] = Array((support.nodes.reversed() + bystanders).prefix(Self.maxDividedNodes))
+    let pairs: [[NodeID]] = nodes.indices.flatMap { last in nodes[..<last].map { [$0, nodes[last]] } }
+    let times: [Instant] = deliveries.filter { $0.message.to == support.nodes.first }.map(justBefore)
+      .uniqued().sorted(by: >)
+    let cuts: [Strike] = [pairs, nodes.map { [$0] }].flatMap { sides in
+      times.flatMap { time in sides.map { split(off: $0, at: time) } }
+    }
+    return [Strike()] + cuts.filter(isAllowed)
   }
 
   /// Restarts the nodes that heard from two rivals, between the one and the other.
@@ -82,6 +122,7 @@ struct Aim {
 
   private func isAllowed(_ strike: Strike) -> Bool {
     !strike.commands.isEmpty && strike.kinds.isSubset(of: kinds)
+      && (!strike.kinds.contains(.wipe) || scope.isWorthReporting(Cause(strike.commands, on: scope.world)))
       && strike.commands.allSatisfy { timed in
         guard case .fault(let fault) = timed.content else { return true }
         return switch fault {
@@ -115,8 +156,7 @@ struct Aim {
   // MARK: Partitions
 
   private func split(off nodes: [NodeID], at time: Instant) -> Strike {
-    Strike(
-      .partition, .partition([nodes.sorted(), scope.roster.ids.filter { !nodes.contains($0) }]), at: time)
+    Strike(splitting: nodes, in: scope, at: time)
   }
 
   /// Cuts off each node, before the request and after its answer. The busiest also takes the sender along.
@@ -139,9 +179,7 @@ struct Aim {
   /// Where a failover takes an operator, the operator is part of the fault.
   private var failovers: [Strike] {
     guard let victim = support.nodes.first else { return [] }
-    let promotions = scope.forms.filter { $0.isOperators && $0.usage.arguments.isEmpty }.flatMap { form in
-      form.senders.filter { $0 != victim && !scope.roster.isClient($0) }.map { Command.call($0, form.words) }
-    }
+    let promotions = scope.promotions(avoiding: victim)
     let faults = [
       Strike(.partition, .isolate([victim]), at: support.start),
       Strike(.crash, .crash(victim, .plain), at: support.answerTime ?? support.start),

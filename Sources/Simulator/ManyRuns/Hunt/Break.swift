@@ -3,7 +3,7 @@ import Figures
 import Sessions
 import Stories
 
-/// A run that violates a guarantee, with the fewest faults that a hunt found.
+/// A run that shows one harm, with the fewest faults that a hunt found.
 package struct Break: Sendable {
   /// One of its moves, in words.
   package struct Step: Equatable, Sendable {
@@ -18,88 +18,127 @@ package struct Break: Sendable {
   private static let maxShrinkingRuns: Int = 200
   private static let maxShrinkingEvents: Int = 60_000
 
+  package let harm: ClientHarm
   package let run: Run
   package let violation: Violation
-  /// A fault and its repair count as one, and so do a fault and the operator's response to it.
-  package let faultCount: Int
+  package let cause: Cause
   package let steps: [Step]
+  /// The guarantee that it breaks, or nil if the system never promised against this harm.
+  package let promise: String?
   /// Whether the system claims to tolerate all of its faults.
   package let isWithinClaims: Bool
+  /// Whether every move that's left matters, as far as the shrinker can tell.
+  package private(set) var isSimplified: Bool
   /// Whether the shrinker has been over it. Until then, there's no `safeguard` either.
-  package private(set) var isSimplified: Bool = false
-  /// The first of the system's safeguards with which the same moves keep the guarantee.
+  private(set) var hasBeenShrunk: Bool
+  /// The first of the system's safeguards with which the same moves do no such harm.
   package private(set) var safeguard: Safeguard?
   private let base: Scenario
   private let script: Script
+  private let shrinkingBudget: Int
 
-  init(_ original: Script, causing violation: Violation, in base: Scenario) {
+  init(_ original: Script, causing violation: Violation, as harm: ClientHarm, seed: UInt64, scope: HuntScope)
+  {
+    let base: Scenario = scope.scenario(seed: seed)
     let world = WorldDriver(untilStormOrEndOf: base.run(of: original)).world
     let records = (0..<world.traceCount).filter { world.traceKind($0) == .command }.map(world.traceView)
       .filter { $0.command != nil }.dropFirst(base.script.count)
     let moves = zip(original.commands, records).filter { !world.isRefused($1) }
     script = Script(commands: moves.map(\.0), until: original.until)
     run = base.run(of: script)
+    self.harm = harm
     self.violation = violation
     self.base = base
-    let faults = ScriptedFault.all(in: script.commands, on: world)
-    let operatorRequests = world.playground.operatorRequests
-    let unprovokedCount = script.commands.count { timed in
-      guard case .call(_, let words) = timed.content else { return false }
-      return operatorRequests.contains(words[0].text)
-        && !faults.contains { $0.covers(timed.position.instant) }
-    }
-    faultCount = faults.count + unprovokedCount
-    isWithinClaims = faults.areAmong(world.schema.guarantees.survives)
+    cause = Cause(script.commands, on: world)
+    // With many faults in a busy system, it takes more than usual just to drop the spare ones.
+    let needed: Int = world.eventCount * 8 * cause.faultCount
+    shrinkingBudget = min(Self.maxShrinkingEvents * 5, max(Self.maxShrinkingEvents, needed))
+    promise = harm == .rules ? violation.guarantee : scope.judge.promise(against: harm)
+    isWithinClaims = cause.isAmong(world.schema.guarantees.survives)
     steps = Self.steps(for: moves.map(\.1), in: world)
+    // An outage is made of nothing but its crash, and the tries that it takes to be sure.
+    isSimplified = harm == .down
+    hasBeenShrunk = harm == .down
   }
 
   /// Returns the break with the fewest faults that the shrinker finds, and the number of events that took.
   func simplified(
-    within kinds: [FaultKind], recoveryTime: Duration, while shouldContinue: @escaping @Sendable () -> Bool
+    within kinds: [FaultKind], scope: HuntScope, while shouldContinue: @escaping @Sendable () -> Bool
   ) -> (found: Break, eventCount: Int) {
     let shrinker = Shrinker(
-      script, causing: violation, in: base, kinds: kinds, recoveryTime: recoveryTime,
-      maxRuns: Self.maxShrinkingRuns, maxEvents: Self.maxShrinkingEvents, while: shouldContinue)
-    guard let shrinker else { return (self, 0) }
-    var found = Break(shrinker.script, causing: shrinker.violation, in: base)
-    found.isSimplified = true
-    let concern = base.initialWorld.narrated?.concerns.first { $0.name == violation.guarantee }
-    found.safeguard = concern?.remedy.safeguards.first { [found] in
-      found.isPrevented(by: $0, recoveryTime: recoveryTime)
+      script, causing: violation, in: base, kinds: kinds, recoveryTime: scope.recoveryTime,
+      maxRuns: Self.maxShrinkingRuns, maxEvents: shrinkingBudget,
+      judge: { world, candidate in
+        let simpler: Cause = Cause(candidate.commands, on: world)
+        guard scope.isWorthReporting(simpler), simpler.diskCount <= cause.diskCount else { return nil }
+        return recurrence(in: world, judge: scope.judge)
+      }, while: shouldContinue)
+    var found: Break = self
+    // Milder faults may only leave the system slow to recover.
+    if let shrinker,
+      scope.isLasting(shrinker.violation, in: WorldDriver(untilStormOrEndOf: shrinker.run).world)
+    {
+      found = Break(shrinker.script, causing: shrinker.violation, as: harm, seed: base.seed, scope: scope)
+      found.isSimplified = true
     }
-    return (found, shrinker.eventCount)
+    found.hasBeenShrunk = true
+    let world: any World = scope.world
+    let concern: ConcernSchema? =
+      world.declaredConcern(for: harm) ?? world.narrated?.concerns.first { $0.name == promise }
+    found.safeguard = (concern?.remedy ?? world.check(for: harm)?.remedy)?.safeguards.first { [found] in
+      found.isPrevented(by: $0, scope: scope)
+    }
+    return (found, shrinker?.eventCount ?? 0)
+  }
+
+  /// Returns how another run has had the same harm, or broken the same rule.
+  private func recurrence(in world: any World, judge: HarmJudge) -> Violation? {
+    guard harm == .rules else { return judge.violation(harm, in: world) }
+    return RunVerdict(of: world, requiresProgress: violation.isLivenessViolation).violations.first {
+      $0.guarantee == violation.guarantee
+    }
   }
 
   /// Reruns the moves with a safeguard, and then repairs everything and waits, in case it only buys time.
-  private func isPrevented(by safeguard: Safeguard, recoveryTime: Duration) -> Bool {
-    let opening = base.initialWorld
-    let guarded = safeguard.commands(in: opening).reduce(base) { $0.starting(with: $1) }
-    guard safeguard.fitsSize(of: opening), guarded.roster == base.roster, guarded.settingConflict == nil
-    else {
-      return false
-    }
+  private func isPrevented(by safeguard: Safeguard, scope: HuntScope) -> Bool {
+    let changes: [Command] = changes(for: safeguard)
+    let guarded = changes.reduce(base) { $0.starting(with: $1) }
+    guard !changes.isEmpty, safeguard.fitsSize(of: scope.world), guarded.roster == base.roster,
+      guarded.settingConflict == nil
+    else { return false }
     var world = WorldDriver(untilStormOrEndOf: guarded.run(of: script)).world
     for repair in world.healingCommands { world.replay(repair, by: .script) }
-    let end = world.now + max(recoveryTime, world.recoveryTime)
+    let end = world.now + max(scope.recoveryTime, world.recoveryTime)
     guard world.run(until: end, maxEvents: world.eventCount + HuntRun.maxEvents) else { return false }
     world.run(until: end)
     let verdict = RunVerdict(of: world, requiresProgress: violation.isLivenessViolation)
     return verdict.violations.isEmpty && verdict.inconclusiveReasons.isEmpty
+      && recurrence(in: world, judge: scope.judge) == nil
+  }
+
+  /// Returns those of a safeguard's settings that the system doesn't have already.
+  package func changes(for safeguard: Safeguard) -> [Command] {
+    let world: any World = base.initialWorld
+    return safeguard.commands(in: world).filter {
+      if case .set(let name, let value) = $0 { world.global(name) != value } else { true }
+    }
   }
 
   /// What went wrong, as in "A stale read, with 1 fault".
   package var headline: String {
-    let harm =
-      switch violation.cause {
-      case .lostWrite, .lostUserWrites, .pastLoss: "A lost write"
-      case .staleRead: "A stale read"
-      case .falseRefusal: "A refused request took effect"
-      case .notLinearizable: "Not linearizable"
-      case .messageStorm: "A storm of messages"
-      case .event: "A broken guarantee"
-      case .unmetEventualInvariant, .stalled, .unanswered, .refused: "It doesn't recover"
+    let noun: String =
+      switch (harm, violation.cause) {
+      case (.lost, _): "A lost write"
+      case (.overwritten, _): "An overwritten write"
+      case (.stale, _): "A stale read"
+      case (.twice, _): "Something happens twice"
+      case (.down, _): "An outage"
+      case (.rules, .falseRefusal): "A refused request took effect"
+      case (.rules, .notLinearizable): "Not linearizable"
+      case (.rules, .messageStorm): "A storm of messages"
+      case (.rules, _): violation.isLivenessViolation ? "It doesn't recover" : "A broken guarantee"
       }
-    return "\(harm), with \(faultCount == 0 ? "no faults" : counted(faultCount, "fault"))"
+    return "\(noun), with \(cause.faultCount == 0 ? "no faults" : counted(cause.faultCount, "fault"))"
   }
 
   /// Words the commands as the trace has them, which names everyone that a partition cut off.

@@ -1,41 +1,24 @@
 import Engine
+import Figures
 import Platform
 import Sessions
 
-/// A search for the fewest faults that break one of a system's guarantees, with the settings that it has.
+/// A search for what can happen to a system's clients with the settings that it has, and the least it takes.
 ///
 /// Call `advance` until it `isFinished`. Its budget is counted in events, and outcomes are taken in the
 /// plan's order, so the answer is the same on any machine.
-package struct Hunt: Sendable {
+package struct Hunt: HarmSearch {
   /// The search with one set of faults.
-  package struct Row: Sendable {
-    package enum State: Sendable {
-      case waiting, searching
-      /// The shrinker has yet to work on this break.
-      case shrinking(Break)
-      case found(Break)
-      case noneFound
-      /// It was stopped before it had spent its budget.
-      case stopped
-    }
-
+  package struct Pass: Sendable {
     /// The kinds of fault that it may use.
     package let kinds: [FaultKind]
-    package fileprivate(set) var state: State = .waiting
-    /// The runs that it took to find a break or give up, without the shrinker's.
+    /// Its runs, without the shrinker's.
     package fileprivate(set) var runCount: Int = 0
     /// How many of those were too busy to reach their end.
     package fileprivate(set) var unfinishedCount: Int = 0
     /// The events in all of its runs, including the shrinker's.
     package fileprivate(set) var eventCount: Int = 0
     package fileprivate(set) var triedKinds: Set<FaultKind> = []
-
-    package var found: Break? {
-      switch state {
-      case .shrinking(let found), .found(let found): found
-      case .waiting, .searching, .noneFound, .stopped: nil
-      }
-    }
   }
 
   /// Why there's nothing to search for.
@@ -47,69 +30,102 @@ package struct Hunt: Sendable {
     case tooBusy
     /// No run had a fault in it, as when the only kind is one that the system doesn't model.
     case noFaultApplies
+    /// The runs without faults took the whole budget.
+    case budgetTooSmall
   }
 
-  /// The events that the first row may take. The second gets a third as many, since faults that a system
+  /// The events that the first pass may take. The second gets a third as many, since faults that a system
   /// doesn't tolerate break it early or not at all.
   package static let defaultBudget: Int = 120_000
   /// What a run costs besides its events, so that a tiny system doesn't get a million of them.
   private static let eventsPerRun: Int = 150
-  /// After a rule between the servers breaks, this much more goes to finding harm that a client sees.
-  private static let eventsForHarm: Int = 15_000
 
-  package private(set) var rows: [Row] = []
+  /// The faults that the system tolerates, or that were asked for, and then the others.
+  package private(set) var passes: [Pass] = []
   package private(set) var obstacle: Obstacle?
-  /// The index of the row that's being searched.
-  package private(set) var rowIndex: Int = 0
+  /// The index of the pass that's being searched, or that was when the hunt was stopped.
+  private(set) var passIndex: Int = 0
+  private(set) var isStopped: Bool = false
+  private(set) var scope: HuntScope
+  private(set) var findings: HuntFindings
+  private(set) var outageSearch: OutageSearch?
+  /// The requests of a run without faults.
+  private(set) var calmHistory: [Operation] = []
 
-  private var scope: HuntScope
   private let budget: Int
   private var eventsPerCalmRun: Int?
-  private var search: RowSearch?
+  private var search: PassSearch?
 
-  /// What only matters until a row is finished.
-  private struct RowSearch: Sendable {
+  /// What only matters until a pass is finished.
+  private struct PassSearch: Sendable {
     var plan: HuntPlan
     let kinds: FaultChoice
     let budget: Int
     var remainingEvents: Int
-    var best: Break?
+    /// Whether it has got past the runs without faults.
+    var hasTriedFaults: Bool = false
   }
 
   /// - Parameters:
   ///   - scenario: The system, nodes, links and settings. Its moves are ignored.
   ///   - kinds: The faults to use. By default, those that the system tolerates, and then the others.
   package init(_ scenario: Scenario, kinds: [FaultKind]? = nil, budget: Int = defaultBudget) {
-    scope = HuntScope(scenario)
-    self.budget = budget
     let schema = scenario.system.schema
+    let tolerated = schema.guarantees.survives
+    let first = (kinds ?? tolerated).filter(schema.models)
+    scope = HuntScope(scenario, allowsWipingAll: kinds?.contains(.wipe) == true)
+    findings = HuntFindings(firstKinds: first)
+    self.budget = budget
     guard !schema.guarantees.summaries.isEmpty else {
       obstacle = .noGuarantees
       return
     }
-    let tolerated = schema.guarantees.survives
-    let first = (kinds ?? tolerated).filter(schema.models)
-    rows = [Row(kinds: first)]
+    passes = [Pass(kinds: first)]
     // A wipe does all that the milder faults of a disk can.
     let others = FaultKind.allCases.filter {
       schema.models($0) && (tolerated.contains($0) || ![.reimage, .unsynced, .torn].contains($0))
     }
-    if kinds == nil, others != first { rows.append(Row(kinds: others)) }
+    if kinds == nil, others != first { passes.append(Pass(kinds: others)) }
   }
 
   /// The system with its settings, and no moves.
   package var scenario: Scenario { scope.base }
 
-  var initialWorld: any World { scope.world }
+  package var isFinished: Bool { obstacle != nil || isStopped || passIndex == passes.count }
 
-  /// The break in the earliest row that has one.
-  package var found: Break? { rows.lazy.compactMap(\.found).first }
+  package var runCount: Int { passes.map(\.runCount).reduce(0, +) }
 
-  package var isFinished: Bool { obstacle != nil || rowIndex == rows.count }
-
-  /// How much of the current row's budget is spent, from 0 to 1.
+  /// How much of the budget is spent, from 0 to 1.
   package var progress: Double {
-    search.map { 1 - Double(max(0, $0.remainingEvents)) / Double($0.budget) } ?? 0
+    guard !isFinished else { return 1 }
+    let share: Double = search.map { 1 - Double(max(0, $0.remainingEvents)) / Double($0.budget) } ?? 0
+    return passes.count == 1 ? share : passIndex == 0 ? share * 3 / 4 : (3 + share) / 4
+  }
+
+  /// Returns the cheapest ways to a harm, starting with those that take no lost disk.
+  package func breaks(of harm: ClientHarm) -> [Break] { findings.breaks(of: harm) }
+
+  /// Returns the broken promise with the fewest faults, among those that only one of the passes allows.
+  package func brokenPromise(inPass index: Int) -> Break? {
+    ClientHarm.allCases.flatMap(breaks).filter {
+      $0.promise != nil && (findings.tier(of: $0.cause) > .disk) == (index > 0)
+    }
+    .min { $0.cause.faultCount < $1.cause.faultCount }
+  }
+
+  /// The break that matters most: a broken promise if there is one, and else the first harm.
+  package var found: Break? {
+    brokenPromise(inPass: 0) ?? brokenPromise(inPass: 1) ?? ClientHarm.allCases.flatMap(breaks).first
+  }
+
+  package func isChecked(_ harm: ClientHarm) -> Bool {
+    guard obstacle == nil else { return false }
+    guard harm == .down else { return scope.judge.canJudge(harm) }
+    return passes.contains { $0.kinds.contains(.crash) } && outageSearch?.hasRequests ?? !scope.forms.isEmpty
+  }
+
+  package func isPromised(_ harm: ClientHarm) -> Bool {
+    harm == .rules || scope.judge.promise(against: harm) != nil
   }
 
   /// Does the next piece of work, which takes a fraction of a second unless it's the shrinking.
@@ -122,99 +138,94 @@ package struct Hunt: Sendable {
   ) {
     guard !isFinished else { return }
     guard let eventsPerCalmRun else { return findPace() }
-    switch rows[rowIndex].state {
-    case .waiting:
-      let kinds = FaultChoice(allowed: rows[rowIndex].kinds, known: rowIndex == 0 ? nil : rows[0].kinds)
-      let budget = rowIndex == 0 ? budget : budget / 3
-      let count = budget / (eventsPerCalmRun + Self.eventsPerRun)
-      let plan = HuntPlan(scope: scope, kinds: kinds, affordableCount: count)
-      search = RowSearch(plan: plan, kinds: kinds, budget: budget, remainingEvents: budget)
-      rows[rowIndex].state = .searching
-    case .searching: playBatch(of: jobs ?? ProcessInfo.processInfo.activeProcessorCount)
-    case .shrinking(let found): simplify(found, while: shouldContinue)
-    case .found, .noneFound, .stopped: preconditionFailure("a finished row is never the current one")
+    guard let search else { return beginPass(eventsPerRun: eventsPerCalmRun + Self.eventsPerRun) }
+    let jobs: Int = jobs ?? ProcessInfo.processInfo.activeProcessorCount
+    if isCrashingNodes { return crashNodes(jobs) }
+    if search.remainingEvents > 0 { return playBatch(of: jobs) }
+    if let rough = findings.takeRough() {
+      let (found, eventCount) = rough.simplified(
+        within: search.kinds.allowed, scope: scope, while: shouldContinue)
+      passes[passIndex].eventCount += eventCount
+      return findings.add(found)
     }
+    endPass()
   }
 
-  /// Ends the search early, and keeps what it has.
-  package mutating func stop() {
-    guard !isFinished else { return }
-    if search?.best != nil, case .searching = rows[rowIndex].state { endSearch() }
-    for index in rows.indices[rowIndex...] {
-      rows[index].state = rows[index].found.map { .found($0) } ?? .stopped
-    }
-    rowIndex = rows.count
-  }
+  package mutating func stop() { isStopped = isStopped || !isFinished }
 
   /// Plays a run without faults. If its settings make the system too slow to answer, the hunt slows down too.
   private mutating func findPace() {
-    let needsAnswers = !scope.world.schema.guarantees.historyGuarantees.isEmpty
+    let needsAnswers: Bool = isChecked(.stale) || !scope.world.schema.guarantees.historyGuarantees.isEmpty
     for _ in 0..<4 {
       let writer = ProbeWriter(scope: scope)
       let run = HuntRun(probe: writer.rivalry(writer.updates.first))
       let outcome = run.play(in: scope, kinds: FaultChoice(allowed: [], known: nil))
-      guard outcome.isComplete || outcome.violation != nil else {
+      guard outcome.isComplete || !outcome.harms.isEmpty else {
         obstacle = .tooBusy
         return
       }
-      if outcome.isReadyInTime || outcome.violation != nil || !needsAnswers {
+      calmHistory = outcome.end.world.history
+      let isReadyInTime: Bool = calmHistory.contains {
+        $0.isAcknowledged && $0.invoked <= run.probe.targets[0]
+      }
+      if isReadyInTime || outcome.harms.contains(where: { !$0.violation.isLivenessViolation })
+        || !needsAnswers
+      {
         eventsPerCalmRun = outcome.eventCount
-        return
+        return scope.study()
       }
       scope.slowDown(by: 4)
     }
     obstacle = .noRequestSucceeds
   }
 
+  private mutating func beginPass(eventsPerRun: Int) {
+    let kinds = FaultChoice(allowed: passes[passIndex].kinds, known: passIndex == 0 ? nil : passes[0].kinds)
+    let budget = passIndex == 0 ? budget : budget / 3
+    let plan = HuntPlan(scope: scope, kinds: kinds, affordableCount: budget / eventsPerRun)
+    search = PassSearch(plan: plan, kinds: kinds, budget: budget, remainingEvents: budget)
+    if outageSearch == nil, kinds.allowed.contains(.crash) { outageSearch = OutageSearch(scope) }
+  }
+
+  private mutating func endPass() {
+    if passes[0].triedKinds.isEmpty, brokenPromise(inPass: 0) == nil {
+      obstacle = search?.hasTriedFaults == true ? .noFaultApplies : .budgetTooSmall
+    }
+    search = nil
+    passIndex += 1
+  }
+
+  /// Leaving each node down has an allowance of its own, so that a large system still gets other faults.
+  var isCrashingNodes: Bool { outageSearch.map { !$0.remaining.isEmpty && $0.eventCount < budget } ?? false }
+
+  private mutating func crashNodes(_ count: Int) {
+    guard let start = outageSearch else { return }
+    let nodes: [NodeID] = Array(start.remaining.prefix(count))
+    for result in concurrentMap(nodes.count, { start.crash(nodes[$0]) }) where isCrashingNodes {
+      outageSearch?.record(result)
+      passes[passIndex].runCount += 1
+      passes[passIndex].eventCount += result.eventCount
+      guard let outage = result.outage, breaks(of: .down).isEmpty else { continue }
+      findings.add(Break(outage.script, causing: outage.violation, as: .down, seed: 1, scope: scope))
+    }
+  }
+
   private mutating func playBatch(of count: Int) {
     guard var search else { return }
-    let runs = (0..<count).map { _ in search.plan.next() }
+    let planned = (0..<count).map { _ in search.plan.next() }
     let outcomes = concurrentMap(count) { [scope, kinds = search.kinds] in
-      runs[$0].play(in: scope, kinds: kinds)
+      planned[$0].run.play(in: scope, kinds: kinds)
     }
-    for (run, outcome) in zip(runs, outcomes) where search.remainingEvents > 0 {
-      rows[rowIndex].runCount += 1
-      rows[rowIndex].eventCount += outcome.eventCount
-      rows[rowIndex].triedKinds.formUnion(outcome.kinds)
-      if !outcome.isComplete { rows[rowIndex].unfinishedCount += 1 }
-      search.remainingEvents -= outcome.eventCount + Self.eventsPerRun
-      guard let violation = outcome.violation else { continue }
-      let couldBeWorse =
-        !violation.isSeenByClients && !scope.world.schema.guarantees.historyGuarantees.isEmpty
-      if search.best == nil || !couldBeWorse {
-        search.best = Break(outcome.script, causing: violation, in: scope.scenario(seed: run.probe.seed))
-      }
-      search.remainingEvents = min(search.remainingEvents, couldBeWorse ? Self.eventsForHarm : 0)
+    for ((run, aimingCount), outcome) in zip(planned, outcomes) where search.remainingEvents > 0 {
+      passes[passIndex].runCount += 1
+      passes[passIndex].eventCount += aimingCount + outcome.eventCount
+      passes[passIndex].triedKinds.formUnion(outcome.kinds)
+      if !outcome.isComplete { passes[passIndex].unfinishedCount += 1 }
+      search.remainingEvents -= aimingCount + outcome.eventCount + Self.eventsPerRun
+      search.hasTriedFaults = search.hasTriedFaults || !run.kinds.isEmpty || !run.gambles.isEmpty
+      findings.consider(outcome, seed: run.probe.seed, scope: scope)
     }
     self.search = search
-    if search.remainingEvents <= 0 { endSearch() }
-  }
-
-  private mutating func endSearch() {
-    guard let found = search.take()?.best else {
-      if rows[0].triedKinds.isEmpty { obstacle = .noFaultApplies }
-      rows[rowIndex].state = .noneFound
-      rowIndex += 1
-      return
-    }
-    rows[rowIndex].state = .shrinking(found)
-    // Worse faults would show nothing new.
-    rows.removeSubrange((rowIndex + 1)...)
-  }
-
-  private mutating func simplify(_ rough: Break, while shouldContinue: @escaping @Sendable () -> Bool) {
-    let (found, eventCount) = rough.simplified(
-      within: rows[rowIndex].kinds, recoveryTime: scope.recoveryTime, while: shouldContinue)
-    if rowIndex > 0, found.isWithinClaims {
-      // It didn't need the worse faults after all, so the first row was wrong to find none.
-      let last = rows.removeLast()
-      rowIndex = 0
-      rows[0].runCount += last.runCount
-      rows[0].eventCount += last.eventCount
-    }
-    rows[rowIndex].eventCount += eventCount
-    rows[rowIndex].state = .found(found)
-    rowIndex += 1
   }
 }
 

@@ -1,26 +1,28 @@
 import Engine
+import Figures
+import Sessions
 
-/// The runs of one row of a hunt, in the order that they're tried. It never ends.
+/// The runs of one pass of a hunt, in the order that they're tried. It never ends.
 ///
-/// It goes from no faults, to each single fault, to the combinations that break textbook designs, and then to
-/// random ones. The order never depends on an outcome, so it's the same on any number of cores.
+/// After the runs without faults, its tactics take turns, so that a small budget still tries each of them.
+/// The order never depends on an outcome, so it's the same on any number of cores.
 struct HuntPlan: Sendable {
-  private enum Stage: CaseIterable {
-    case calm, singles, combinations, startup, races, longOutages, otherClients
+  private enum Tactic: CaseIterable {
+    case singles, cutWriteKill, takeovers, operators, volleys, leaders, startup, races, otherClients,
+      longOutages
 
-    /// The most of the budget that it may take, in percent.
+    /// How many runs it gets in each round, for as long as it has any.
     var share: Int {
       switch self {
-      case .calm: 10
-      // Each of these runs costs three of the others.
-      case .longOutages: 5
-      case .singles: 35
-      case .combinations: 25
-      case .startup, .races, .otherClients: 15
+      case .singles, .operators: 8
+      case .cutWriteKill: 6
+      case .takeovers, .volleys, .startup, .races: 2
+      case .leaders, .otherClients, .longOutages: 1
       }
     }
   }
 
+  private static let randomShare: Int = 3
   /// Two nodes time out together on about one seed in five.
   private static let startupSeeds: ClosedRange<UInt64> = 1...16
 
@@ -28,22 +30,42 @@ struct HuntPlan: Sendable {
   private let kinds: FaultChoice
   /// About how many runs the budget pays for.
   private let affordableCount: Int
-  private var stages: ArraySlice<Stage> = Stage.allCases[...]
-  private var pending: ArraySlice<HuntRun> = []
-  private var random = Random(seed: 1, stream: "hunt plan")
+  /// The runs that each tactic has left, once it has had a turn.
+  private var queues: [Tactic: ArraySlice<HuntRun>] = [:]
+  private var turns: ArraySlice<Tactic?> = []
+  private var calmRuns: ArraySlice<HuntRun> = []
+  private var random: Random = Random(seed: 1, stream: "hunt plan")
+  /// The events that it has taken to aim, since the last run that was handed out.
+  private var aimingEventCount: Int = 0
 
   init(scope: HuntScope, kinds: FaultChoice, affordableCount: Int) {
     self.scope = scope
     self.kinds = kinds
     self.affordableCount = affordableCount
+    guard kinds.known == nil else { return }
+    let takeover: Probe? = writer.updates.first.map { writer.takeover($0) }
+    let probes: [Probe?] = [mainProbe] + raceProbes + [takeover, writer.traffic]
+    calmRuns = probes.compactMap(\.self).map { HuntRun(probe: $0) }[...]
   }
 
-  mutating func next() -> HuntRun {
-    while pending.isEmpty, let stage = stages.popFirst() {
-      let runs = runs(in: stage).filter { !$0.followUps.isEmpty || kinds.isNew($0.strike.kinds) }
-      pending = runs.prefix(max(1, affordableCount * stage.share / 100))
+  /// Returns the next run, and the events that it took to plan it.
+  mutating func next() -> (run: HuntRun, eventCount: Int) {
+    aimingEventCount = 0
+    if let run = calmRuns.popFirst() { return (run, 0) }
+    while true {
+      if turns.isEmpty { turns = Self.round[...] }
+      guard let tactic = turns.removeFirst() else { return (randomRun(), aimingEventCount) }
+      if queues[tactic] == nil {
+        let runs: [HuntRun] = runs(of: tactic)
+        queues[tactic] = runs.filter { kinds.isNew($0.kinds) }[...]
+      }
+      if let run = queues[tactic]?.popFirst() { return (run, aimingEventCount) }
     }
-    return pending.popFirst() ?? randomRun()
+  }
+
+  /// Whose turn it is throughout a round, with nil for a random run.
+  private static let round: [Tactic?] = (0..<Tactic.singles.share).flatMap { turn -> [Tactic?] in
+    Tactic.allCases.filter { turn < $0.share } + (turn < Tactic.singles.share - randomShare ? [] : [nil])
   }
 
   private var writer: ProbeWriter { ProbeWriter(scope: scope) }
@@ -54,12 +76,10 @@ struct HuntPlan: Sendable {
     return writer.updates.prefix(2).map { writer.race(first, $0) }
   }
 
-  private func runs(in stage: Stage) -> [HuntRun] {
-    switch stage {
-    case .calm:
-      return ([mainProbe] + raceProbes + [writer.traffic].compactMap(\.self)).map { HuntRun(probe: $0) }
+  private mutating func runs(of tactic: Tactic) -> [HuntRun] {
+    switch tactic {
     case .singles: return runs(of: mainProbe, \.singles)
-    case .combinations: return runs(of: mainProbe, \.volleys) + laggingRuns(of: mainProbe)
+    case .volleys: return runs(of: mainProbe, \.volleys)
     case .startup: return Self.startupSeeds.flatMap { runs(of: writer.startup(seed: $0), \.raceBounces) }
     case .races:
       return raceProbes.flatMap { runs(of: $0, \.volleys) } + raceProbes.flatMap { runs(of: $0, \.singles) }
@@ -67,33 +87,41 @@ struct HuntPlan: Sendable {
       // Caches and keys only expire after a while.
       var probe = mainProbe
       probe.repairTime = scope.time(1_800)
-      return runs(of: probe, \.singles)
-    case .otherClients:
-      guard let update = writer.updates.first else { return [] }
+      return Array(runs(of: probe, \.singles).prefix(affordableCount / 20))
+    case .operators:
+      let forms: [RequestForm] = scope.forms.filter { $0.isOperators && !$0.usage.arguments.isEmpty }
+      return forms.flatMap { runs(of: writer.maintenance($0), \.divisions) }
+    case .cutWriteKill, .takeovers, .leaders, .otherClients:
+      return writer.updates.first.map { runs(of: tactic, with: $0) } ?? []
+    }
+  }
+
+  private mutating func runs(of tactic: Tactic, with update: RequestForm) -> [HuntRun] {
+    switch tactic {
+    case .cutWriteKill:
+      let maxCuts: Int = min(24, max(2, affordableCount / 4))
+      let search: CutWriteKill = CutWriteKill(update, scope: scope, kinds: kinds.allowed, maxCuts: maxCuts)
+      aimingEventCount += search.eventCount
+      return search.runs
+    case .takeovers: return runs(of: writer.takeover(update), \.depositions)
+    case .leaders:
+      guard scope.world.schema.description.leaderRole != nil, kinds.allowed.contains(.partition) else {
+        return []
+      }
+      return (1...6).map { seed in
+        let chase: LeaderChase = LeaderChase(update: update, leaderCount: seed % 3 == 0 ? 3 : 2)
+        return HuntRun(probe: writer.aftermath(of: update, seed: UInt64(seed)), chase: chase)
+      }
+    default:
       let probes = update.senders.indices.prefix(3).dropFirst().map { writer.rivalry(update, sender: $0) }
       return probes.flatMap { runs(of: $0, \.volleys) } + probes.flatMap { runs(of: $0, \.singles) }
     }
   }
 
-  private func aim(at probe: Probe) -> Aim {
-    var run = ProbeRun(probe, scope: scope)
-    return Aim(support: run.approach(probe.targets[0], scope: scope), scope: scope, kinds: kinds.allowed)
-  }
-
   private func runs(of probe: Probe, _ strikes: (Aim) -> [Strike]) -> [HuntRun] {
-    strikes(aim(at: probe)).map { HuntRun(probe: probe, strike: $0) }
-  }
-
-  /// Leaves some nodes behind, lets the others acknowledge a write, and then takes those away.
-  private func laggingRuns(of probe: Probe) -> [HuntRun] {
-    let aim = aim(at: probe)
-    let lags = aim.lags
-    let lossCount = min(4, aim.losses.count)
-    return lags.flatMap { lag in
-      probe.targets.indices.flatMap { target in
-        (0..<lossCount).map { HuntRun(probe: probe, strike: lag, followUps: [.loss($0, target: target)]) }
-      }
-    }
+    var run = ProbeRun(probe, scope: scope)
+    let aim = Aim(support: run.approach(probe.targets[0], scope: scope), scope: scope, kinds: kinds.allowed)
+    return strikes(aim).map { HuntRun(probe: probe, start: run, strike: $0) }
   }
 
   /// Returns a run with up to three strikes, each aimed at how the system coped with the ones before it.
@@ -110,6 +138,6 @@ struct HuntPlan: Sendable {
     }
     probe.seed = UInt64(random.integer(in: 1...99))
     let targets = (0..<random.integer(in: 1...3)).map { _ in random.integer(below: probe.targets.count) }
-    return HuntRun(probe: probe, followUps: targets.sorted().map { .gamble(seed: random.next(), target: $0) })
+    return HuntRun(probe: probe, gambles: targets.sorted().map { (random.next(), $0) })
   }
 }

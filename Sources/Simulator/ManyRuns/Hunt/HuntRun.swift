@@ -1,98 +1,92 @@
 import Engine
+import Figures
 import Sessions
 
 /// One run of a hunt: a probe, the faults that are known beforehand, and how to choose the others.
 ///
 /// Its outcome depends on nothing else, so runs can go to any core, in any order.
 struct HuntRun: Sendable {
-  /// A strike that's aimed during the run, at what a request depends on after the earlier faults.
-  enum FollowUp: Sendable {
-    /// One of `Aim.losses`, for one of the probe's targets.
-    case loss(Int, target: Int)
-    /// Any strike, for any length of time.
-    case gamble(seed: UInt64, target: Int)
-  }
-
   struct Outcome: Sendable {
+    /// The events that it didn't share with other runs.
     let eventCount: Int
     let kinds: Set<FaultKind>
     /// Whether it got to its end and was judged, which a very busy system may not be.
     let isComplete: Bool
-    /// Whether a request had succeeded by the probe's first target, or was made then and succeeded.
-    let isReadyInTime: Bool
-    let violation: Violation?
-    let script: Script
+    let harms: [(harm: ClientHarm, violation: Violation)]
+    let end: ProbeRun
   }
 
   /// No one run may take more than a fraction of the budget.
   static let maxEvents: Int = 40_000
 
   let probe: Probe
+  /// The probe's run, if it has already been played up to the strike.
+  var start: ProbeRun?
   var strike = Strike()
-  var followUps: [FollowUp] = []
+  /// The faults that `start` already has.
+  var earlier = Strike()
+  /// Random strikes, each aimed at what one of the probe's targets depends on after the faults before it.
+  var gambles: [(seed: UInt64, target: Int)] = []
+  var chase: LeaderChase?
 
-  /// - Parameter kinds: The kinds of fault that a follow-up may use.
-  func play(in scope: HuntScope, kinds: FaultChoice) -> Outcome {
-    var run = ProbeRun(probe, scope: scope)
-    var strikes = [strike]
+  /// The kinds of fault that it's known to have.
+  var kinds: Set<FaultKind> { strike.kinds.union(earlier.kinds).union(chase == nil ? [] : [.partition]) }
+
+  /// - Parameter choice: The kinds of fault that a gamble may use.
+  func play(in scope: HuntScope, kinds choice: FaultChoice) -> Outcome {
+    var run: ProbeRun = start ?? ProbeRun(probe, scope: scope)
+    let sharedCount: Int = run.world.eventCount
+    var kinds: Set<FaultKind> = kinds
     run.add(strike.commands)
-    for followUp in followUps {
-      guard let next = choose(followUp, in: &run, scope: scope, kinds: kinds, after: Strike(strikes)) else {
-        continue
-      }
-      strikes.append(next)
+    if chase?.play(&run, scope: scope) == false { kinds = [] }
+    for (seed, target) in gambles {
+      let support: Support = run.approach(probe.targets[target], scope: scope)
+      let aim: Aim = Aim(support: support, scope: scope, kinds: choice.allowed)
+      guard let next = gamble(with: aim, seed: seed, choice: choice, after: kinds) else { continue }
+      kinds.formUnion(next.kinds)
       run.add(next.commands)
     }
-    let all = Strike(strikes)
-    let lastMove = all.commands.map(\.position.instant).max() ?? .zero
-    let repairTime = max(probe.repairTime, lastMove + scope.beat / 2)
-    var isComplete = run.play(to: repairTime, maxEvents: Self.maxEvents)
-    if isComplete { isComplete = repairAndRead(&run, at: repairTime, scope: scope) }
+    let lastFault: Instant = run.commands.last { $0.content.kind != .request }?.position.instant ?? .zero
+    let repairTime: Instant = max(probe.repairTime, lastFault + scope.beat / 2, run.world.now)
+    let isRepaired: Bool = run.play(to: repairTime) && repairAndRead(&run, at: repairTime, scope: scope)
     let (isSettled, isJudged) =
-      isComplete ? settle(&run, repairedAt: repairTime, scope: scope) : (false, false)
-    let verdict = RunVerdict(of: run.world, requiresProgress: isSettled)
-    let violations = verdict.violations.filter {
-      isSettled || $0.guarantee != HistoryGuarantee.lostAcked.summary
+      isRepaired ? settle(&run, repairedAt: repairTime, scope: scope) : (false, false)
+    let verdict: RunVerdict = RunVerdict(of: run.world, requiresProgress: isSettled)
+    let harms: [(harm: ClientHarm, violation: Violation)] = ClientHarm.allCases.compactMap { harm in
+      let violation: Violation? =
+        switch harm {
+        case .lost where !isSettled, .down: nil
+        case .rules: verdict.violations.first { scope.judge.isOtherRule($0.guarantee) }
+        default: scope.judge.violation(harm, in: run.world)
+        }
+      return violation.map { (harm, $0) }
     }
     return Outcome(
-      eventCount: run.world.eventCount, kinds: all.kinds,
-      isComplete: isJudged && verdict.inconclusiveReasons.isEmpty,
-      isReadyInTime: run.world.history.contains { $0.isAcknowledged && $0.invoked <= probe.targets[0] },
-      violation: violations.first(where: \.isSeenByClients) ?? violations.first,
-      script: Script(commands: run.commands, until: Position(run.world.now)))
+      eventCount: run.world.eventCount - sharedCount, kinds: kinds,
+      isComplete: isJudged && verdict.inconclusiveReasons.isEmpty, harms: harms, end: run)
   }
 
-  private func choose(
-    _ followUp: FollowUp, in run: inout ProbeRun, scope: HuntScope, kinds: FaultChoice, after earlier: Strike
-  ) -> Strike? {
-    func aim(at target: Int) -> Aim {
-      Aim(support: run.approach(probe.targets[target], scope: scope), scope: scope, kinds: kinds.allowed)
-    }
-    func isNew(_ strike: Strike) -> Bool { kinds.isNew(strike.kinds.union(earlier.kinds)) }
-    let chosen: Strike?
-    switch followUp {
-    case .loss(let index, let target):
-      chosen = aim(at: target).losses.filter(isNew).dropFirst(index).first
-    case .gamble(let seed, let target):
-      var random = Random(seed: seed, stream: "hunt strike")
-      let aim = aim(at: target)
-      let volleys = (aim.volleys + aim.lags).filter(isNew)
-      let strikes = !volleys.isEmpty && random.integer(below: 4) == 0 ? volleys : aim.singles.filter(isNew)
-      guard !strikes.isEmpty else { return nil }
-      let strike = random.element(of: strikes)
-      let length = scope.beat * random.element(of: [2, 10, 50, 100, 200]) / 100
-      chosen = random.flipCoin() ? strike : strike.lasting(length)
-    }
+  private func gamble(with aim: Aim, seed: UInt64, choice: FaultChoice, after earlier: Set<FaultKind>)
+    -> Strike?
+  {
+    func isNew(_ strike: Strike) -> Bool { choice.isNew(strike.kinds.union(earlier)) }
+    var random = Random(seed: seed, stream: "hunt strike")
+    let volleys = (aim.volleys + aim.lags).filter(isNew)
+    let strikes = !volleys.isEmpty && random.integer(below: 4) == 0 ? volleys : aim.singles.filter(isNew)
+    guard !strikes.isEmpty else { return nil }
+    let strike = random.element(of: strikes)
+    let length = aim.scope.beat * random.element(of: [2, 10, 50, 100, 200]) / 100
     // A system that tolerates reimaging does so for only one replica.
-    return earlier.kinds.contains(.reimage) && chosen?.kinds.contains(.reimage) == true ? nil : chosen
+    if earlier.contains(.reimage), strike.kinds.contains(.reimage) { return nil }
+    return random.flipCoin() ? strike : strike.lasting(length)
   }
 
   private func repairAndRead(_ run: inout ProbeRun, at time: Instant, scope: HuntScope) -> Bool {
-    run.add(run.world.healingCommands.map { Timed(Position(time), $0) })
-    let gap = scope.beat / 5
-    let firstRead = time + gap * 3
+    run.add(run.world.healingCommands, at: time)
+    let gap = scope.beat * 3 / 5 / max(3, probe.closingReads.count)
+    let firstRead = time + scope.beat * 3 / 5
     run.add(probe.closingReads.enumerated().map { Timed(Position(firstRead + gap * $0), $1) })
-    return run.play(to: firstRead + gap * probe.closingReads.count, maxEvents: Self.maxEvents)
+    return run.play(to: firstRead + gap * probe.closingReads.count)
   }
 
   /// Plays on for as long as a write is missing or the system is stuck, up to its whole time to recover.
@@ -109,33 +103,21 @@ struct HuntRun: Sendable {
       let world = run.world
       let hasProgressed = zip(initialProgress, world.progressCounts).allSatisfy { $0 < $1 }
       let hasRecovered = hasProgressed && world.unmetEventualInvariants.isEmpty
-      let isDecided = hasRecovered || !world.violations.isEmpty
-      if isDecided, world.lostAcknowledgedCount == 0 { return (false, true) }
-      guard run.play(to: min(deadline, world.now + step), maxEvents: Self.maxEvents) else {
-        return (false, false)
-      }
+      let isDecided = hasRecovered || world.violations.contains(where: scope.judge.isOtherRule)
+      if isDecided, scope.judge.violation(.lost, in: world) == nil { return (false, true) }
+      guard run.play(to: min(deadline, world.now + step)) else { return (false, false) }
       step = min(step * 2, scope.beat)
     }
     return (true, true)
   }
 }
 
-/// The kinds of fault in one row of a hunt.
+/// The kinds of fault in one pass of a hunt.
 struct FaultChoice: Sendable {
   let allowed: [FaultKind]
-  /// The kinds that an earlier row has tried by themselves.
+  /// The kinds that an earlier pass has tried by themselves.
   let known: [FaultKind]?
 
-  /// Returns whether a run with these kinds of fault belongs in this row.
+  /// Returns whether a run with these kinds of fault belongs in this pass.
   func isNew(_ kinds: Set<FaultKind>) -> Bool { known.map { !kinds.isSubset(of: $0) } ?? true }
-}
-
-extension Violation {
-  /// Whether it's harm that a client could notice, as opposed to a broken rule between the servers.
-  var isSeenByClients: Bool {
-    switch cause {
-    case .lostWrite, .lostUserWrites, .pastLoss, .staleRead, .falseRefusal, .notLinearizable: true
-    case .event, .messageStorm, .unmetEventualInvariant, .stalled, .unanswered, .refused: false
-    }
-  }
 }

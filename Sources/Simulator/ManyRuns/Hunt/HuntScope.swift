@@ -1,6 +1,7 @@
 import Engine
 import Figures
 import Sessions
+import Stories
 
 /// What a hunt works with: a system with its settings, the requests that it takes, and its sense of time.
 struct HuntScope: Sendable {
@@ -17,11 +18,28 @@ struct HuntScope: Sendable {
   private(set) var beat: Duration
   /// How long to wait after the last repair before calling a write lost, or the system stuck.
   private(set) var recoveryTime: Duration
+  /// How long the system gets to work around a fault that lasts.
+  private(set) var adaptationTime: Duration
+  /// The longest of the timers that run while all is well, which is about how soon a silence is noticed.
+  private(set) var timeout: Duration
+  /// The servers that will take a read or an update themselves, as they would from a client of their own.
+  private(set) var directReaders: [NodeID] = []
+  private(set) var directWriters: [NodeID] = []
+  let judge: HarmJudge
+  /// Whether the scenario delivers messages by hand, which a hunt can't.
+  let isManual: Bool
+  private let allowsWipingAll: Bool
 
-  init(_ scenario: Scenario) {
+  /// In a larger system, most servers have other jobs than answering clients.
+  private static let maxDirectServers: Int = 7
+
+  init(_ scenario: Scenario, allowsWipingAll: Bool) {
     var base = scenario
     base.seed = 1
-    base.maxClockOffset = .zero
+    // The slight skew that free play gives every system is no part of a design.
+    if base.maxClockOffset == Scenario(playground: base.system, seed: 1).maxClockOffset {
+      base.maxClockOffset = .zero
+    }
     base.workload = BackgroundWorkload()
     base.script = scenario.script.filter { $0.position == .start && Self.isSetup($0.content) }
     let world = base.initialWorld
@@ -32,6 +50,9 @@ struct HuntScope: Sendable {
     self.world = world
     traffic = scenario.workload
     forms = RequestForm.all(in: world)
+    judge = HarmJudge(world, forms: forms)
+    isManual = scenario.initialWorld.isManualScheduling
+    self.allowsWipingAll = allowsWipingAll
     linkDelay = .microseconds(delays.max() ?? 1_000)
     let usual = max(.seconds(1), (world.narrated?.settlingTime ?? .zero) / 3, linkDelay * 10)
     let stretched = usual * max(1, world.recoveryTime / world.schema.guarantees.recoveryTime)
@@ -46,11 +67,36 @@ struct HuntScope: Sendable {
       }
     }
     recoveryTime = max(world.recoveryTime, (longerTimes.max() ?? .zero) * 10)
+    adaptationTime = max(beat * 5 / 2, (longerTimes.max() ?? .zero) * 5 / 2)
+    timeout = beat
+  }
+
+  /// Learns the system's timers, and which servers take requests, from a run without faults.
+  mutating func study() {
+    var run: ProbeRun = ProbeRun(Probe(targets: [], repairTime: .zero), scope: self)
+    guard let update = ProbeWriter(scope: self).updates.first, run.play(to: time(100)) else { return }
+    let lengths: [Duration] = servers.flatMap(run.world.timers).map { $0.due - $0.setAt }
+    timeout = max(beat / 10, lengths.filter { $0 <= adaptationTime }.max() ?? beat / 2)
+    guard servers.count <= Self.maxDirectServers, judge.canJudge(.stale) || judge.canJudge(.lost) else {
+      return
+    }
+    func takers(of form: RequestForm) -> [NodeID] {
+      servers.filter { server in
+        var trial: ProbeRun = run
+        return !form.senders.contains(server)
+          && trial.isServed(form.command(at: server, serial: 1), scope: self)
+      }
+    }
+    let readers: [NodeID] = forms.first { $0.effect == .read }.map(takers) ?? []
+    let writers: [NodeID] = takers(of: update)
+    directReaders = readers
+    directWriters = writers
   }
 
   mutating func slowDown(by factor: Int) {
     beat *= factor
     recoveryTime *= factor
+    adaptationTime *= factor
   }
 
   private static func isSetup(_ command: Command) -> Bool {
@@ -60,6 +106,31 @@ struct HuntScope: Sendable {
 
   var roster: Roster { base.roster }
   var servers: [NodeID] { roster.nodes.indices.map(NodeID.init) }
+
+  /// The servers that may store the data. A system only says which for its usual size.
+  var replicas: [NodeID] {
+    let description: SystemDescription = world.schema.description
+    let count: Int? = servers.count == description.nodes.count ? description.replicaCount : nil
+    return Array(servers.prefix(count ?? .max))
+  }
+
+  /// Returns the operator's requests that could put another node in one's place.
+  func promotions(avoiding victim: NodeID) -> [Command] {
+    forms.filter { $0.isOperators && $0.usage.arguments.isEmpty }.flatMap { form in
+      form.senders.filter { $0 != victim && !roster.isClient($0) }.map { Command.call($0, form.words) }
+    }
+  }
+
+  /// Nothing survives the loss of every disk, so that would teach nothing.
+  func isWorthReporting(_ cause: Cause) -> Bool {
+    allowsWipingAll || !cause.wipedNodes.isSuperset(of: replicas)
+  }
+
+  /// Returns false if a violation only means that the system is slow to recover.
+  func isLasting(_ violation: Violation, in world: any World) -> Bool {
+    !violation.isLivenessViolation
+      || HarmJudge.staysStuck(world, breaking: violation.guarantee, recoveryTime: recoveryTime)
+  }
 
   /// Returns the instant that's some hundredths of a beat into a run.
   func time(_ hundredths: Int) -> Instant { .zero + beat * hundredths / 100 }

@@ -1,4 +1,5 @@
 import Engine
+import Figures
 import Sessions
 import Stories
 import TextLayout
@@ -11,85 +12,154 @@ extension Hunt {
     .slow: .freeze,
   ]
 
-  /// The question, such as "Raft consensus, with Reads set to local: can it break?"
-  package var title: String {
-    let world = initialWorld
-    let changes = world.parameters.filter { $0.value != world.usualValue(of: $0.name) }.map {
-      world.labels.change(ofSetting: $0.name, to: $0.value)
-    }
+  /// The question, such as "Raft consensus, with Reads set to local: what can happen?"
+  package var title: String { title(omitting: nil) }
+
+  func title(omitting variable: String?) -> String {
+    let world: any World = scope.world
+    let network: NetworkState = NetworkState(of: world)
+    let usual: NetworkState = NetworkState(of: Scenario(playground: scenario.system, seed: 1).initialWorld)
+    let changes: [String] =
+      world.parameters.filter { $0.name != variable && $0.value != world.usualValue(of: $0.name) }.map {
+        world.labels.change(ofSetting: $0.name, to: $0.value)
+      }
+      + NetworkSetting.allCases.filter { setting in
+        let isSet: Bool = scenario.script.contains { scope.roster.networkChange(madeBy: $0.content) != nil }
+        return isSet && setting.name != variable && network[setting] != usual[setting]
+      }.map { "\(SweepVariable.network($0).label) set to \(world.labels.text(ofSetting: network[$0]))" }
     let settings = changes.isEmpty ? "" : ", with \(listedBriefly(changes))"
-    return "\(world.schema.description.title)\(settings): can it break?"
+    return "\(world.schema.description.title)\(settings): what can happen?"
   }
 
-  /// Returns what a row may use, such as "Those, and wiped disks".
-  package func label(ofRow index: Int) -> String {
-    let kinds = rows[index].kinds
-    guard index == 0 else {
-      let added = Self.nouns(kinds.filter { !rows[0].kinds.contains($0) })
-      return "Those, and " + (added.count == 1 ? added[0] : "the other faults")
+  /// What each column's faults are, such as "With lost disks too".
+  var headings: [String] {
+    let schema: Schema = scenario.system.schema
+    let kinds: [FaultKind] = passes[0].kinds
+    let nouns: [String] = Self.nouns(kinds.filter { !$0.harmsDisk })
+    let first: String =
+      if FaultKind.defaultKinds.allSatisfy(kinds.contains) {
+        "Crashes and the network"
+      } else if kinds == schema.guarantees.survives.filter(schema.models) {
+        "Faults that it tolerates"
+      } else if nouns.isEmpty {
+        "Without faults"
+      } else {
+        nouns.count <= 2 ? listed(nouns).capitalizedFirst : "Faults that you chose"
+      }
+    let added: [FaultKind] = passes.flatMap(\.kinds).filter { $0.harmsDisk || !kinds.contains($0) }
+    guard !added.isEmpty else { return [first] }
+    return [first, added.allSatisfy(\.harmsDisk) ? "With lost disks too" : "With other faults too"]
+  }
+
+  func label(of harm: ClientHarm) -> String {
+    if let title = scope.world.check(for: harm)?.title { return title }
+    return switch harm {
+    case .lost: "An acknowledged write is lost"
+    case .overwritten: "A write is overwritten unseen"
+    case .stale: "A read is stale"
+    case .twice: "A write takes effect twice"
+    case .down: "It fails with one node down"
+    case .rules:
+      ClientHarm.allCases.dropLast().contains(where: isPromised)
+        ? "Its other rules are broken" : "Its rules are broken"
     }
-    let isAll = kinds == scenario.system.schema.guarantees.survives.filter(scenario.system.schema.models)
-    let nouns = Self.nouns(kinds)
-    if isAll { return "The faults that it tolerates" }
-    return nouns.count <= 2 && !nouns.isEmpty ? listed(nouns).capitalizedFirst : "The faults that you chose"
+  }
+
+  /// What the table doesn't cover, and which of its harms the system never ruled out.
+  var notes: [String] {
+    let unpromised: [ClientHarm] = ClientHarm.allCases.filter { !isPromised($0) && !breaks(of: $0).isEmpty }
+    return Self.note(onUnpromised: unpromised) + limits
+  }
+
+  static func note(onUnpromised harms: [ClientHarm]) -> [String] {
+    harms.isEmpty ? [] : ["It never promised to prevent \(alternatives(harms.map(\.plural)))."]
+  }
+
+  var limits: [String] {
+    // Only a store in which several replicas take writes can overwrite one unseen.
+    let unchecked: [ClientHarm] = ClientHarm.allCases.filter { !isChecked($0) && $0 != .overwritten }
+    let clauses: [String] = unchecked.map(reasonUnchecked).uniqued().map { reason in
+      "\(listed(unchecked.filter { reasonUnchecked($0) == reason }.map(\.plural))), since \(reason)"
+    }
+    return (clauses.isEmpty ? [] : ["Not checked: \(clauses.joined(separator: "; "))."])
+      + (scope.isManual ? ["Left out: delivering messages by hand."] : [])
+  }
+
+  func reasonUnchecked(_ harm: ClientHarm) -> String {
+    let effects: [Operation.Effect] = scope.forms.map(\.effect)
+    if effects.isEmpty { return "it takes no requests" }
+    if harm == .stale, effects.allSatisfy({ $0 == .write }) { return "no client reads from it" }
+    guard harm == .down else { return "the model doesn't track them" }
+    return outageSearch == nil ? "no node was crashed" : "no request succeeds by itself"
+  }
+
+  /// Returns what a break means, and what would have prevented it.
+  func remarks(on found: Break) -> [String] {
+    var sentences: [String] = found.harm == .down ? outageSentences : []
+    if case .observed(let sentence) = found.violation.cause { sentences.insert(sentence, at: 0) }
+    switch found.promise {
+    case nil: sentences.append("It never promised to prevent \(found.harm.plural).")
+    case let promise? where found.isWithinClaims: sentences.append("That breaks its promise that \(promise).")
+    case let promise?: sentences.append("It promises that \(promise), but not under these faults.")
+    }
+    if !found.isSimplified {
+      sentences.append("This run hasn't been simplified, so some of its moves may not matter.")
+    }
+    guard let safeguard = found.safeguard else { return [sentences.joined(separator: " ")] }
+    let changes: [String] = found.changes(for: safeguard).compactMap { command in
+      guard case .set(let name, let value) = command else { return nil }
+      return "\"\(scope.world.labels[.setting(name)])\" to \(scope.world.labels.text(ofSetting: value))"
+    }
+    return [sentences.joined(separator: " "), "Setting \(listed(changes)) would have prevented this one."]
+  }
+
+  private var outageSentences: [String] {
+    let outages: [OutageSearch.Outage] = outageSearch?.outages ?? []
+    let others: [String] = outages.dropFirst().map { scope.roster.name($0.node) }
+    let cures: [String] = outages.compactMap { outage in
+      guard case .call(let node, let words)? = outage.cure else { return nil }
+      return "It takes an operator to replace \(scope.roster.name(outage.node)): "
+        + "\"\(words.map(\.text).joined(separator: " "))\" at \(scope.roster.name(node))."
+    }
+    return (others.isEmpty ? [] : ["It also fails without \(alternatives(others))."]) + cures
+  }
+
+  var outageCoverage: [String] {
+    guard let search = outageSearch, search.runCount > 0 else { return [] }
+    let nodes: String = search.remaining.isEmpty ? "each node" : "\(search.runCount) of the nodes"
+    return ["We crashed \(nodes) in turn, and left it down. The other nodes' clients were still served."]
+  }
+
+  /// Returns what finding nothing means: what the runs had in them, and what they lacked.
+  func coverage(of harm: ClientHarm?, in passes: ArraySlice<Pass>, tried: [FaultKind]) -> [String] {
+    let runCount: Int = passes.map(\.runCount).reduce(0, +)
+    let busyCount: Int = passes.map(\.unfinishedCount).reduce(0, +)
+    let busy: String = busyCount == 0 ? "" : ", of which \(busyCount) were too busy to finish"
+    let used: [String] = Self.nouns(FaultKind.allCases.filter(tried.contains))
+    let unused: [String] = Self.nouns(
+      FaultKind.allCases.filter { kind in
+        scenario.system.schema.models(kind) && !tried.contains(kind)
+          && Self.coveredKinds[kind].map(tried.contains) != true
+      })
+    return [
+      "\"None found\" only covers these \(counted(runCount, "run"))\(busy). "
+        + "Other faults or timings may find more.",
+      "Tried: \(used.isEmpty ? "no faults" : listed(used)).",
+    ] + (unused.isEmpty ? [] : ["Not tried: \(listed(unused))."])
+      + (harm == .rules ? ["Its rules: \(scope.judge.otherRules.joined(separator: "; "))."] : [])
+  }
+
+  /// What was and wasn't tried, for the hunt as a whole.
+  package var coverage: [String] {
+    guard obstacle == nil else { return [] }
+    return coverage(of: .rules, in: passes[...], tried: passes.flatMap(\.triedKinds))
   }
 
   /// Returns everything that's known so far, as lines of text.
   package func report(width: Int) -> [String] {
-    var blocks = [wrapped(title, width: width)]
-    if let obstacle { return blocks[0] + [""] + wrapped(obstacle.explanation, width: width) }
-    let cells = rows.indices.map { [label(ofRow: $0), "\(rows[$0].runCount)", rows[$0].result] }
-    blocks.append(
-      TextTable([["Faults tried", "Runs", "Result"]] + cells, columns: [.left(), .right()]).lines)
-    for (index, row) in rows.enumerated() where row.runCount > 0 {
-      if rows.count > 1 { blocks.append(["\(label(ofRow: index)):"]) }
-      if let steps = row.found?.steps, !steps.isEmpty {
-        blocks.append(TextTable(steps.map { ["  " + $0.timeText, $0.text] }, columns: [.right()]).lines)
-      }
-      blocks.append(remarks(onRow: index).flatMap { wrapped($0, width: width) })
-    }
-    return Array(blocks.joined(separator: [""]))
-  }
-
-  /// The same as sentences, for reading aloud.
-  package var paragraphs: [String] {
-    if let obstacle { return [title, obstacle.explanation] }
-    return [title]
-      + rows.enumerated().flatMap { index, row in
-        ["\(label(ofRow: index)): \(row.result)."]
-          + (row.found?.steps ?? []).map { "At \($0.timeText): \($0.text)." } + remarks(onRow: index)
-      }
-  }
-
-  /// Returns the paragraphs that go with a row: what its break means, or what finding none does.
-  package func remarks(onRow index: Int) -> [String] {
-    let row = rows[index]
-    if let found = row.found {
-      let claim = found.isWithinClaims ? "" : " That took a fault that it doesn't claim to tolerate."
-      return ["This breaks its guarantee that \(found.violation.guarantee).\(claim)"]
-        + (found.faultCount > 1 && found.isSimplified ? ["That's the fewest faults that we found."] : [])
-        + (found.isSimplified
-          ? [] : ["This run hasn't been simplified, so some of its moves may not matter."])
-        + (found.safeguard.map { ["\($0.title) would have prevented this one."] } ?? [])
-    }
-    guard row.runCount > 0 else { return [] }
-    let (tried, untried) = coverage(ofRow: index)
-    let unfinished = row.unfinishedCount == 0 ? "" : ", and \(row.unfinishedCount) were too busy to finish"
-    let checked = scenario.system.schema.guarantees.summaries + [Violation.refusalGuarantee]
-    return [
-      "No break in \(counted(row.runCount, "run"))\(unfinished). Other faults or timings may still find one.",
-      "Tried: \(tried.isEmpty ? "no faults" : listed(tried)).",
-    ] + (untried.isEmpty ? [] : ["Not tried: \(listed(untried))."])
-      + ["Checked: \(checked.joined(separator: "; "))."]
-  }
-
-  /// Returns what a row's runs had in them, and what they lacked.
-  private func coverage(ofRow index: Int) -> (tried: [String], untried: [String]) {
-    let tried = Set(rows[...index].flatMap(\.triedKinds))
-    let untried = FaultKind.allCases.filter { kind in
-      scenario.system.schema.models(kind) && !tried.contains(kind)
-    }
-    return (Self.nouns(FaultKind.allCases.filter(tried.contains)), Self.nouns(untried))
+    let table: HuntTable = table
+    let ending: [String] = coverage.flatMap { wrapped($0, width: width) }
+    return table.lines(width: width) + table.details(width: width) + (ending.isEmpty ? [] : [""] + ending)
   }
 
   private static func nouns(_ kinds: [FaultKind]) -> [String] {
@@ -97,15 +167,15 @@ extension Hunt {
   }
 }
 
-extension Hunt.Row {
-  package var result: String {
-    switch state {
-    case .waiting: "Waiting"
-    case .searching: "Searching"
-    case .shrinking: "Found one, and simplifying it"
-    case .stopped: runCount == 0 ? "Not tried" : "None found before you stopped it"
-    case .found(let found): found.headline
-    case .noneFound: "None found"
+extension ClientHarm {
+  fileprivate var plural: String {
+    switch self {
+    case .lost: "lost writes"
+    case .overwritten: "overwritten writes"
+    case .stale: "stale reads"
+    case .twice: "duplicates"
+    case .down: "outages"
+    case .rules: "broken rules"
     }
   }
 }
@@ -118,6 +188,8 @@ extension Hunt.Obstacle {
       "With these settings, no request succeeds even without faults, so there's nothing to check."
     case .noFaultApplies:
       "No run could have one of those faults, so nothing was checked. Try other faults, or a larger budget."
+    case .budgetTooSmall:
+      "The budget ran out before any fault was tried. Raise it, or leave it at its default."
     case .tooBusy:
       "With these settings, even one run is too long to search. Try less traffic, or fewer nodes."
     }
@@ -128,8 +200,8 @@ extension FaultKind {
   fileprivate var plural: String {
     switch self {
     case .crash: "crashes"
-    case .wipe: "wiped disks"
-    case .reimage: "one wiped replica"
+    case .wipe: "lost disks"
+    case .reimage: "one replica's lost disk"
     case .unsynced: "unsynced writes"
     case .torn: "torn writes"
     case .freeze: "freezes"

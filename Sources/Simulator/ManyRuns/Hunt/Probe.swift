@@ -13,6 +13,8 @@ struct Probe: Sendable {
   var repairTime: Instant
   /// The reads that follow the repair.
   var closingReads: [Command] = []
+  /// The reads that come right after each acknowledgment, before the update has had time to spread.
+  var promptReads: [Command] = []
 }
 
 /// Writes the probes for a system, from the requests that it declares.
@@ -55,6 +57,55 @@ struct ProbeWriter: Sendable {
     ]
     addReads(to: &probe, of: first, sender: 0)
     return probe
+  }
+
+  /// A rival keeps writing while the system's timers run out, and everyone reads as soon as that succeeds.
+  func takeover(_ update: RequestForm) -> Probe {
+    let start: Instant = scope.time(100)
+    let reads: [Command] = readsEverywhere(of: update)
+    let delays: [Duration] = [75, 125, 200, 350].map {
+      .milliseconds(scope.timeout.inMicroseconds * $0 / 100_000)
+    }
+    var probe: Probe = Probe(targets: [start], repairTime: start + delays[3] + scope.beat)
+    probe.requests =
+      [Timed(Position(start), update.command(from: 0, serial: 1))]
+      + delays.enumerated().map { Timed(Position(start + $1), update.command(from: 1, serial: 2 + $0)) }
+    probe.promptReads = reads
+    probe.closingReads = self.reads(of: update, sender: 0)
+    return probe
+  }
+
+  /// Everyone reads an update that the caller adds: at once, while the system adapts, and after the repair.
+  ///
+  /// Another write could hide the loss of this one, so a rival only follows an update that can't be read.
+  func audit(of update: RequestForm, at time: Instant) -> Probe {
+    let reads: [Command] = readsEverywhere(of: update)
+    let later: [Command] =
+      reads.isEmpty && update.effect == .none ? [update.command(from: 1, serial: 2)] : reads
+    var probe: Probe = Probe(targets: [time], repairTime: time + scope.adaptationTime)
+    probe.requests = later.map { Timed(Position(time + scope.adaptationTime * 3 / 5), $0) }
+    probe.promptReads = reads
+    probe.closingReads = reads
+    return probe
+  }
+
+  /// An operator makes a request, and later there's a write at every server.
+  func maintenance(_ form: RequestForm) -> Probe {
+    var probe: Probe = Probe(targets: [scope.time(100)], repairTime: scope.time(300))
+    probe.requests = [request(form.command(from: 0, serial: 0, about: updates.first), at: 100)]
+    guard let update = updates.first else { return probe }
+    let writers: [NodeID] = scope.directWriters.isEmpty ? update.senders : scope.directWriters
+    probe.requests.insert(request(update.command(from: 0, serial: 1), at: 60), at: 0)
+    probe.requests += writers.enumerated().map {
+      request(update.command(at: $1, serial: 2 + $0), at: 200 + 10 * $0)
+    }
+    probe.closingReads = reads(of: update, sender: 0)
+    return probe
+  }
+
+  /// Only the reads that follow the repair, for a run that makes its own updates.
+  func aftermath(of update: RequestForm, seed: UInt64) -> Probe {
+    Probe(seed: seed, targets: [], repairTime: .zero, closingReads: reads(of: update, sender: 0))
   }
 
   /// Nobody makes a request, and the aim is at what the nodes do as they start, such as an election.
@@ -107,6 +158,13 @@ struct ProbeWriter: Sendable {
     return read.senders.indices.prefix(Self.maxReaders).map {
       read.command(from: first + $0, serial: 0, about: update)
     }
+  }
+
+  /// Returns a read of an update's key from each client, and at each server that answers one.
+  private func readsEverywhere(of update: RequestForm) -> [Command] {
+    guard let read = scope.forms.first(where: { $0.effect == .read }) else { return [] }
+    return reads(of: update, sender: 0)
+      + scope.directReaders.map { read.command(at: $0, serial: 0, about: update) }
   }
 
   private func request(_ command: Command, at hundredths: Int) -> Timed<Command> {

@@ -8,6 +8,10 @@ struct RequestForm: Sendable {
   /// Never empty.
   let senders: [NodeID]
   let effect: Operation.Effect
+  /// Whether the engine knows which key it's about.
+  let hasKey: Bool
+  /// Whether free play offers it with these settings.
+  let isOffered: Bool
   /// Whether it manages the system, as a promotion does, instead of using it.
   let isOperators: Bool
 
@@ -17,7 +21,8 @@ struct RequestForm: Sendable {
   /// Returns the examples that a world accepts, with those that write first.
   static func all(in world: any World) -> [RequestForm] {
     let forms = world.schema.description.examples.compactMap { RequestForm($0, in: world) }
-    return forms.filter { $0.effect == .write } + forms.filter { $0.effect != .write }
+    let others: [RequestForm] = forms.filter { $0.effect != .write }
+    return forms.filter { $0.effect == .write } + others.filter(\.isOffered) + others.filter { !$0.isOffered }
   }
 
   private init?(_ example: String, in world: any World) {
@@ -40,6 +45,10 @@ struct RequestForm: Sendable {
     self.words = words
     self.senders = senders
     effect = scratch.operation(scratch.operationCount - 1).effect
+    hasKey = scratch.operation(scratch.operationCount - 1).key != nil
+    isOffered =
+      presets.isEmpty
+      || presets.contains { $0.choices(for: sender, in: world).contains { $0.words.first == words.first } }
     isOperators = playground.operatorRequests.contains(usage.kind)
   }
 
@@ -50,6 +59,11 @@ struct RequestForm: Sendable {
   ///   - serial: A number that's different for each request in a run.
   ///   - other: The request whose key to use, if this one takes the same kind of key.
   func command(from sender: Int, serial: Int, about other: RequestForm? = nil) -> Command {
+    command(at: senders[sender % senders.count], serial: serial, about: other)
+  }
+
+  /// Returns the same from any node or client.
+  func command(at sender: NodeID, serial: Int, about other: RequestForm? = nil) -> Command {
     var words = words
     for (index, argument) in zip(words.indices.dropFirst(), usage.arguments) {
       if Self.valueArguments.contains(argument) {
@@ -60,6 +74,6 @@ struct RequestForm: Sendable {
         words[index] = other.words[shared + 1]
       }
     }
-    return .call(senders[sender % senders.count], words)
+    return .call(sender, words)
   }
 }

@@ -13,6 +13,12 @@ struct Strike: Equatable, Sendable {
     commands = [Timed(Position(time), .fault(fault))]
   }
 
+  /// Creates a partition with just these endpoints on one side.
+  init(splitting side: [NodeID], in scope: HuntScope, at time: Instant) {
+    self.init(
+      .partition, .partition([side.sorted(), scope.roster.ids.filter { !side.contains($0) }]), at: time)
+  }
+
   init(_ parts: [Strike]) {
     kinds = Set(parts.flatMap(\.kinds))
     commands = parts.flatMap(\.commands)

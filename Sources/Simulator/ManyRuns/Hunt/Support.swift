@@ -43,10 +43,19 @@ struct Support: Sendable {
       ahead.world.operation($0).invoked == target
     }
     var time = target
+    // Some systems answer first, and only tell the other servers a while later.
+    func hasSpread(_ world: any World) -> Bool {
+      scope.servers.count == 1
+        || (firstRecord..<world.traceCount).lazy.map(world.traceEvent).contains { event in
+          event.kind == .receive && event.time > target
+            && event.message.map { !scope.roster.isClient($0.from) && !scope.roster.isClient($0.to) } == true
+        }
+    }
     repeat {
       time = time + scope.beat / 10
       ahead.play(to: time, maxEvents: maxEvents)
-    } while time < target + scope.beat * 3 / 2 && number.map(ahead.world.operation)?.returned == nil
+    } while time < target + scope.beat * 3 / 2
+      && (number.map(ahead.world.operation)?.returned == nil || !hasSpread(ahead.world))
 
     let world = ahead.world
     let events = (firstRecord..<world.traceCount).map(world.traceEvent).filter(\.isOnTimeline)

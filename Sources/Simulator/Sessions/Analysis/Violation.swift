@@ -26,6 +26,8 @@ package struct Violation: Equatable, Sendable {
     case lostUserWrites(count: Int)
     /// An acknowledged write was gone for a time, although no longer at the end. Holds a clause that says so.
     case pastLoss(String)
+    /// A system's own check found harm. Holds the sentence that says so.
+    case observed(String)
     /// A read missed a write that was acknowledged before the read started.
     case staleRead(Engine.Operation, missedWrite: Engine.Operation?, otherCount: Int)
     /// A refused operation took effect.
@@ -40,6 +42,13 @@ package struct Violation: Equatable, Sendable {
     case unanswered(Engine.Operation, otherCount: Int, healedAt: Instant)
     /// Every request of one kind has been refused since `recoveredAt`. Holds the most recent one.
     case refused(Engine.Operation, recoveredAt: Instant, healedAt: Instant)
+  }
+
+  package init(guarantee: String, time: Instant, cause: Cause, roster: Roster) {
+    self.guarantee = guarantee
+    self.time = time
+    self.cause = cause
+    self.roster = roster
   }
 
   /// An implicit guarantee that applies to every system.
@@ -211,7 +220,7 @@ extension World {
 
   /// Returns a violation for the first operation that breaks `guarantee`, if any. Linearizability is checked
   /// separately.
-  func violation(of guarantee: HistoryGuarantee) -> Violation? {
+  package func violation(of guarantee: HistoryGuarantee) -> Violation? {
     switch guarantee {
     case .lostAcked:
       let count = lostAcknowledgedCount

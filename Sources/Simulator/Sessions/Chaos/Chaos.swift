@@ -191,7 +191,7 @@ extension Violation {
     switch cause {
     case .unmetEventualInvariant, .stalled, .unanswered, .refused: true
     case .event, .messageStorm, .lostWrite, .lostUserWrites, .pastLoss, .staleRead, .falseRefusal,
-      .notLinearizable:
+      .notLinearizable, .observed:
       false
     }
   }

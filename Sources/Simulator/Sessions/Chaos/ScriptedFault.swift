@@ -4,7 +4,7 @@ import Engine
 package struct ScriptedFault: Equatable, Sendable {
   /// The index of its command.
   let index: Int
-  let fault: Fault
+  package let fault: Fault
   package let start: Instant
   /// When it ends, or nil if nothing ends it.
   package let end: Instant?
@@ -21,7 +21,8 @@ package struct ScriptedFault: Equatable, Sendable {
     var ledger = FaultLedger()
     var faults: [(index: Int, fault: Fault, start: Instant)] = []
     for (index, timed) in commands.enumerated() {
-      guard case .fault(let fault) = timed.content else { continue }
+      // Choosing who times out first is luck, and not a fault.
+      guard case .fault(let fault) = timed.content, fault.kind != .fire else { continue }
       let start = timed.position.instant
       if !ledger.record(fault, as: index, at: start, in: network) { faults.append((index, fault, start)) }
     }
@@ -48,7 +49,7 @@ extension [ScriptedFault] {
 
 extension Fault {
   /// The kinds of random fault that use this command.
-  fileprivate var kinds: [FaultKind] {
+  package var kinds: [FaultKind] {
     switch self {
     case .crash(_, .plain): [.crash]
     case .crash(_, .wipe): [.wipe, .reimage]

@@ -4,6 +4,9 @@ import Engine
 /// Minimizes a failing script, making sure that it still violates the same guarantee. The shrinker removes
 /// commands, merges several faults into one, ends the run sooner, shortens gaps and rounds times.
 package struct Shrinker: Sendable {
+  /// Returns the violation to keep, if a candidate's run has it.
+  package typealias Judge = @Sendable (any World, Script) -> Violation?
+
   /// The system, its settings and the seed, without any of the script.
   package let base: Scenario
   /// How the smallest script violates the guarantee that it must keep violating.
@@ -29,6 +32,7 @@ package struct Shrinker: Sendable {
   private var rejected: [Script] = []
   private let maxRuns: Int
   private let maxEvents: Int
+  private let judge: Judge?
   private let shouldContinue: @Sendable () -> Bool
 
   /// Shrinks a script. Returns nil if it doesn't reproduce the violation, or if shrinking is stopped before
@@ -38,10 +42,11 @@ package struct Shrinker: Sendable {
   ///   - recoveryTime: How long the system may take to recover, if that's longer than it declares.
   ///   - maxRuns: The maximum number of candidates to run.
   ///   - maxEvents: No candidate starts once the earlier ones have taken this many events.
+  ///   - judge: Takes the place of the system's guarantees, for a harm that it may not promise against.
   ///   - shouldContinue: Called periodically. Return false to stop with the best script so far.
   package init?(
     _ original: Script, causing violation: Violation, in base: Scenario, kinds: [FaultKind],
-    recoveryTime: Duration? = nil, maxRuns: Int = 500, maxEvents: Int = .max,
+    recoveryTime: Duration? = nil, maxRuns: Int = 500, maxEvents: Int = .max, judge: Judge? = nil,
     while shouldContinue: @escaping @Sendable () -> Bool = { true }
   ) {
     self.base = base
@@ -49,6 +54,7 @@ package struct Shrinker: Sendable {
     self.kinds = kinds
     self.maxRuns = maxRuns
     self.maxEvents = maxEvents
+    self.judge = judge
     self.shouldContinue = shouldContinue
     script = original
     originalCommandCount = original.commands.count
@@ -114,7 +120,16 @@ package struct Shrinker: Sendable {
   private func staysLost(for time: Duration) -> Bool {
     var world = WorldDriver(untilStormOrEndOf: run).world
     world.run(until: world.now + time)
-    return world.lostAcknowledgedCount > 0
+    return judge.map { $0(world, script) != nil } ?? (world.lostAcknowledgedCount > 0)
+  }
+
+  private func violation(in world: any World, of candidate: Script) -> Violation? {
+    if let judge { return judge(world, candidate) }
+    let verdict = RunVerdict(
+      of: world, requiresProgress: requiresProgress,
+      requiresLinearizability: guarantee == Violation.linearizabilityGuarantee,
+      within: .standard(while: shouldContinue))
+    return verdict.violations.first { $0.guarantee == guarantee }
   }
 
   /// Runs a candidate script and adopts it if it still violates the guarantee. Returns true if it was
@@ -131,11 +146,7 @@ package struct Shrinker: Sendable {
     runCount += 1
     let world = WorldDriver(untilStormOrEndOf: base.run(of: candidate), while: shouldContinue).world
     eventCount += world.eventCount
-    let verdict = RunVerdict(
-      of: world, requiresProgress: requiresProgress,
-      requiresLinearizability: guarantee == Violation.linearizabilityGuarantee,
-      within: .standard(while: shouldContinue))
-    guard shouldContinue(), let found = verdict.violations.first(where: { $0.guarantee == guarantee }),
+    guard let found = violation(in: world, of: candidate), shouldContinue(),
       settlingTime == nil || world.unhealedFaults.isEmpty
     else {
       rejected.append(candidate)

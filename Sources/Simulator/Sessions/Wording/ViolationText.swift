@@ -24,6 +24,7 @@ extension Violation {
       ", " + describe(staleRead: read, missedWrite: missedWrite) + andMore(otherCount)
     case .falseRefusal(let refusal, let otherCount): ", " + describe(refusal) + andMore(otherCount)
     case .notLinearizable(let finding), .pastLoss(let finding): ", \(finding)"
+    case .observed(let sentence): ", \(sentence.dropLast())"
     case .unmetEventualInvariant(let healedAt), .stalled(_, let healedAt):
       ", \(faultFreePeriod(since: healedAt))"
     case .unanswered(let operation, let otherCount, let healedAt):

@@ -153,8 +153,9 @@ struct ReasonFinder {
     }
     guard (1...Self.maxCulprits).contains(moves.count) else { return nil }
     let clauses = zip(moves, [nil] + moves).map { $0.clause(in: world, after: $1) }
+    let outcome: String = breach.problem.concern.isUnpromisedHarm ? "That happened" : "The guarantee broke"
     return Story.Line(
-      reason: "The guarantee broke because \(clauses.joined(separator: ", and ")).", time: violation.date,
+      reason: "\(outcome) because \(clauses.joined(separator: ", and ")).", time: violation.date,
       record: violation.record, nodes: violation.nodes)
   }
 

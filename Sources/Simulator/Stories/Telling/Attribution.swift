@@ -1,4 +1,5 @@
 import Engine
+import Figures
 
 /// Who made a run's moves, and what they call their requests. By default, every move is the reader's.
 package struct Attribution: Equatable, Sendable {
@@ -19,6 +20,9 @@ package struct Attribution: Equatable, Sendable {
 
   /// The settings in a lesson's script that are really the player's own.
   package var chosenSettings: [Command] = []
+
+  /// The harm that the moves are meant to show, if a hunt made them. The story then tells of it.
+  package var huntedHarm: ClientHarm?
 
   package init(inheritedCount: Int = 0, from other: Other = .someone) {
     self.inheritedCount = inheritedCount

@@ -87,7 +87,7 @@ struct ConditionSampler: Equatable, Sendable {
     for index in indices {
       let isCondition = concerns[index].kind == .condition
       guard isCondition || checksWrites else { continue }
-      let symptom = isCalm && isCondition ? nil : narrated.report(onConcern: index)
+      let symptom = isCalm && isCondition ? nil : concerns.report(on: index, in: world)
       let entry =
         if let symptom { consider(symptom, on: index, in: world) } else { end(index, narrated, in: world) }
       if let entry { entries.append(entry) }
@@ -97,7 +97,7 @@ struct ConditionSampler: Equatable, Sendable {
 
   /// Looks for one concern between samples, to find the event that caused it.
   mutating func look(for index: Int, in world: any World) -> StoryEntry? {
-    guard let symptom = world.narrated?.report(onConcern: index), concerns[index].isDue(symptom, after: .zero)
+    guard let symptom = concerns.report(on: index, in: world), concerns[index].isDue(symptom, after: .zero)
     else { return nil }
     return consider(symptom, on: index, in: world)
   }
@@ -230,7 +230,8 @@ struct ConditionSampler: Equatable, Sendable {
     // A write that only a frozen node has doesn't count as lost, but it hasn't been restored either.
     let isUnsure =
       concerns[index].kind == .history(.lostAcked) && world.nodes.contains { $0.condition == .frozen }
-    let text = isUnsure ? nil : narrated.recovery(fromConcern: index, after: world.now - occurrence.start)
+    let isSilent: Bool = isUnsure || concerns[index].isUnpromisedHarm
+    let text = isSilent ? nil : narrated.recovery(fromConcern: index, after: world.now - occurrence.start)
     return StoryEntry(
       kind: .recovery(index), time: world.now, record: world.traceCount - 1, text: text ?? "",
       topic: "end of \(concerns[index].name)", isDetail: concerns[index].isDetail)

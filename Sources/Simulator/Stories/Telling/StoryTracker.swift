@@ -80,7 +80,7 @@ package struct StoryTracker: Sendable {
     attribution: Attribution = Attribution()
   ) {
     let driver = WorldDriver(scenario)
-    let concerns = Concerns(of: driver.world)
+    let concerns = Concerns(of: driver.world, including: attribution.huntedHarm)
     let cast = TraceReader.Cast(author, attribution, of: scenario, in: driver.world)
     let reader = TraceReader(cast: cast, concerns: concerns)
     self.scenario = scenario

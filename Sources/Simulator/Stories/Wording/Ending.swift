@@ -25,7 +25,7 @@ extension Story {
     }
     var sentences: [String?] = [world.remainingFaults]
     for problem in ongoing {
-      guard let symptom = narrated?.report(onConcern: problem.index) else { continue }
+      guard let symptom = concerns.report(on: problem.index, in: world) else { continue }
       var witnesses = problem.witnesses
       witnesses.review(for: symptom, in: world)
       // The symptom may be asking for other evidence by now, and then a recent witness will do.
@@ -71,7 +71,10 @@ extension Story {
     let hadLossOrBreach = problems.contains { $0.index == lostWritesConcern || $0.isBreach }
     guard !hadLossOrBreach, world.operationCount <= Self.maxAuditedOperations else { return nil }
     let hasAcknowledgedWrite = world.history.contains { $0.effect == .write && $0.isAcknowledged }
-    guard hasAcknowledgedWrite, world.lostWrites.isEmpty else { return nil }
+    // To its writer, a write that was overwritten unseen is as good as lost.
+    guard hasAcknowledgedWrite, world.lostWrites.isEmpty, world.symptom(of: .overwritten) == nil else {
+      return nil
+    }
     // Once the servers hear from each other again, one may have to give up writes that only it has.
     let isDivided = world.faultPeriods.contains { period in
       [.frozen, .partitioned, .cut].contains(period.kind) && period.end.map { $0 > world.now } != false

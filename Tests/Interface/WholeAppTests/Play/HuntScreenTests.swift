@@ -1,5 +1,7 @@
 import Engine
+import Figures
 import Lessons
+import ManyRuns
 import Sessions
 import Systems
 import TUI
@@ -31,13 +33,13 @@ import Testing
     let own = try #require(app.play).session.run
     let ownPath = app.autosaver.recorder.path
     press("E enter", in: &app)
-    #expect(screen(of: &app).contains("with 1 fault"))
+    #expect(screen(of: &app).contains("! a partition"))
     press("enter", in: &app)
     let watched = try #require(app.play)
     #expect(watched.isAnimating && watched.session.scenario.script.contains { $0.content.kind == .isolate })
     #expect(app.autosaver.recorder.path != nil && app.autosaver.recorder.path != ownPath)
     press("q", in: &app)
-    #expect(screen(of: &app).contains("with 1 fault"))
+    #expect(screen(of: &app).contains("! a partition"))
     press("q", in: &app)
     #expect(app.play?.dialog == nil && app.play?.session.run == own)
   }
@@ -46,10 +48,10 @@ import Testing
     var app = try open("primary-backup")
     _ = app.updatePlay { $0.run(line: "seek 1s") + $0.run(line: "set mode async") }
     press("E enter", in: &app)
-    #expect(app.play?.dialogs.latest(HuntDialog.self)?.hunt.rows[0].found != nil)
+    #expect(app.play?.dialogs.latest(HuntDialog.self)?.selectedBreak?.promise != nil)
     press("s", in: &app)
-    let hunt = try #require(app.play?.dialogs.latest(HuntDialog.self)?.hunt)
-    #expect(hunt.isFinished && hunt.rows[0].found == nil)
+    let hunt = try #require(app.play?.dialogs.latest(HuntDialog.self)?.search as? Hunt)
+    #expect(hunt.isFinished && hunt.brokenPromise(inPass: 0) == nil)
     #expect(app.play?.world.global("mode") == .text("async"))
   }
 
@@ -57,6 +59,30 @@ import Testing
     var app = try open("heartbeat-failover")
     press("E enter W", in: &app)
     #expect(app.play?.storyController.state.explanation?.breach != nil)
+  }
+
+  @Test func `W explains the selected harm, though the system never promised against it`() throws {
+    var app = try open("dynamo")
+    press("E enter down left W", in: &app)
+    #expect(app.play?.storyController.state.explanation?.breach?.problem.concern.kind == .harm(.stale))
+  }
+
+  @Test func `S compares the values of a setting`() throws {
+    var app = try open("primary-backup")
+    press("E enter S enter", in: &app)
+    let table = try #require(app.play?.dialogs.latest(HuntDialog.self)?.table)
+    let isLost = Dictionary(
+      uniqueKeysWithValues: zip(table.headings.dropFirst(), table.rows[0].cells.map { $0.tone == .broken }))
+    #expect(isLost["async"] == true && isLost["sync"] == false)
+    #expect(screen(of: &app).contains("A write takes"))
+  }
+
+  @Test func `it takes the network as it's set, and says what it leaves out`() throws {
+    let learner = PlainLearner(try open("rpc"), width: 10_000)
+    _ = learner.type("set scheduling manual")
+    #expect(learner.type("hunt").contains("Left out: delivering messages by hand."))
+    _ = learner.type("network loss 100%")
+    #expect(learner.type("hunt").contains { $0.contains("no request succeeds") })
   }
 
   @Test func `Esc stops the search, and then closes it`() throws {
@@ -70,7 +96,7 @@ import Testing
   @Test func `plain mode reads the result, opens the break, and comes back`() throws {
     let learner = PlainLearner(try open("heartbeat-failover"), width: 10_000)
     #expect(learner.type("hunt watch").contains("There's no break yet. Type hunt to look for one."))
-    #expect(learner.type("hunt").contains { $0.hasSuffix("with 1 fault.") })
+    #expect(learner.type("hunt").contains { $0.contains("a partition, which breaks a promise (run 1)") })
     #expect(learner.type("hunt watch").contains("Type q to go back to your own run."))
     _ = learner.type("q")
     #expect(

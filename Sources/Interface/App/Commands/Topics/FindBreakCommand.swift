@@ -5,36 +5,67 @@ import ManyRuns
 import Sessions
 import Stories
 
-/// Looks for the fewest faults that break the system as it's set, or follows up on what that found.
-enum FindBreakCommand: String, NamedCommand {
-  case start = ""
-  case watch
-  case explain = "why"
-  case withSafeguard = "safeguard"
+/// Looks for what can happen to the system as it's set, or follows up on what that found.
+enum FindBreakCommand: NamedCommand {
+  enum FollowUp: String, CaseIterable { case watch, why, safeguard }
+
+  case start
+  /// Without a run's number, which counts from 1, it's about the selected cell.
+  case follow(FollowUp, number: Int? = nil)
+  /// Without a name, it asks for one. Without any values, it chooses some.
+  case compare(name: String, values: String = "")
 
   static let name: String = "hunt"
   static let bindings: [RunBinding] = [
-    RunBinding.keyless(
-      "find a break: the fewest faults that lose data or break a guarantee", FindBreakCommand.start
-    ).refused(refusal)
+    RunBinding.keyless("what can happen? the fewest faults that harm a client", FindBreakCommand.start)
+      .refused(refusal)
   ]
 
   static let row: Picker.Row = Picker.Row(
-    title: "Find a break", detail: "can it break at all?", command: FindBreakCommand.start,
-    summary: "Look for the fewest faults that break this system, with your settings.")
+    title: "What can happen?", detail: "lost writes? stale reads? outages?", command: FindBreakCommand.start,
+    summary: "Look for the fewest faults that harm this system's clients, with your settings.")
 
   /// Whether it's worth a place on the screen.
   static func isOffered(in play: PlayScreen) -> Bool {
     refusal(in: play) == nil && !play.world.schema.guarantees.summaries.isEmpty
   }
 
-  var arguments: String { rawValue }
+  static func picker(ofSettingsIn scenario: Scenario) -> Picker {
+    let world: any World = scenario.initialWorld
+    let rows: [Picker.Row] = HuntComparison.variables(in: scenario).map {
+      Picker.Row(
+        title: $0.label, detail: "now \(world.labels.text(ofSetting: $0.value(in: world, of: scenario)))",
+        command: FindBreakCommand.compare(name: $0.name), summary: $0.summary)
+    }
+    return Picker(title: "Compare the values of", rows: rows)
+  }
+
+  var arguments: String {
+    switch self {
+    case .start: ""
+    case .follow(let action, let number): action.rawValue + (number.map { " \($0)" } ?? "")
+    case .compare(let name, let values):
+      ["compare", name, values].filter { !$0.isEmpty }.joined(separator: " ")
+    }
+  }
+
   var traits: CommandTraits { [.hiddenInNodeView, .omittedFromPlainHelp] }
 
+  static func parse(rawLine line: String) throws(Diagnostic) -> Self? {
+    let words: [String] = line.replacing("=", with: " ").split(separator: " ").dropFirst().map(String.init)
+    guard words.count > 2, words[0] == "compare" else { return nil }
+    return .compare(name: words[1], values: words.dropFirst(2).joined(separator: " "))
+  }
+
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
-    let words = [watch, explain, withSafeguard].map(\.rawValue)
+    let words: [String] = FollowUp.allCases.map(\.rawValue) + ["compare"]
     reader.offer(words: words)
-    return reader.isAtEnd ? .start : Self(rawValue: try reader.choice(of: words))
+    guard !reader.isAtEnd else { return .start }
+    guard let action = FollowUp(rawValue: try reader.choice(of: words)) else {
+      reader.offer(.parameter)
+      return .compare(name: try reader.isAtEnd ? "" : reader.name("a setting", dashes: true).text)
+    }
+    return .follow(action, number: try reader.isAtEnd ? nil : reader.integer("a run's number", in: 1...99))
   }
 
   /// A hunt isn't offered anywhere that a what-if isn't, since it could play someone's puzzle for them.
@@ -51,16 +82,37 @@ enum FindBreakCommand: String, NamedCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if let refusal = Self.refusal(in: play) { return .refused(refusal, command: Self.name) }
-    if self == .start { return play.pause(toPresent: HuntDialog(play.session.scenarioWithCurrentSettings)) }
-    guard let search = play.dialogs.latest(HuntDialog.self), let found = search.hunt.found else {
+    switch self {
+    case .start: return play.pause(toPresent: HuntDialog(play.session.scenarioWithCurrentSettings))
+    case .follow(let action, let number): return Self.followUp(action, number: number, in: &play)
+    case .compare(let name, let values):
+      // A table that's on the screen may have a safeguard that the run doesn't.
+      let scenario: Scenario =
+        (play.dialog as? HuntDialog)?.scenario ?? play.session.scenarioWithCurrentSettings
+      guard !name.isEmpty else { return play.pause(toPresent: Self.picker(ofSettingsIn: scenario)) }
+      do {
+        let comparison: HuntComparison = try HuntComparison(scenario, varying: name, over: values)
+        return play.pause(toPresent: HuntDialog(scenario, comparison: comparison))
+      } catch { return .invalid("Can't compare that: \(error).") }
+    }
+  }
+
+  private static func followUp(_ action: FollowUp, number: Int?, in play: inout PlayScreen) -> CommandOutcome?
+  {
+    guard let dialog = play.dialogs.latest(HuntDialog.self), !dialog.table.breaks.isEmpty else {
       return .invalid("There's no break yet. \(press: .hunt) to look for one.")
     }
-    guard self == .withSafeguard else {
-      return .request(.visitScenario(ScenarioFile(found), explains: self == .explain))
+    let all: [Break] = dialog.table.breaks.map(\.found)
+    let chosen: Break? = if let number { all[ifPresent: number - 1] } else { dialog.selectedBreak }
+    guard let found = chosen else {
+      return .invalid("There's no such run. The table has \(counted(all.count, "run")).")
     }
-    guard let settings = found.safeguard?.commands(in: play.world) else {
+    guard action == .safeguard else {
+      return .request(.visitScenario(ScenarioFile(found), explains: action == .why, harm: found.harm))
+    }
+    guard dialog.search is Hunt, let settings = found.safeguard?.commands(in: play.world) else {
       return .invalid("No safeguard was found for that break.")
     }
-    return play.pause(toPresent: HuntDialog(search.scenario.startingFreePlay(with: settings)))
+    return play.pause(toPresent: HuntDialog(dialog.scenario.startingFreePlay(with: settings)))
   }
 }

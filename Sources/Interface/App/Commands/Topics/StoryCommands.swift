@@ -137,7 +137,11 @@ enum WhyCommand: NamedCommand {
     let episodes = EpisodeList(tracker, in: session.world)
     // A slow check can announce a breach after its episode is over.
     let announced = play.visibleStatusLine.isPause ? play.breachWatch.announced.last : nil
-    let line = story.lines.first { $0.entry.isSame(as: announced ?? play.workspace.storyCursor) }
+    let chosen: Story.Line? = story.lines.first {
+      $0.entry.isSame(as: announced ?? play.workspace.storyCursor)
+    }
+    let line: Story.Line? =
+      chosen ?? play.controller.huntedHarm.flatMap { story.line(on: $0, in: session.world) }
     let selected = line.map { episodes.episode(at: $0.time) }
     let episode = selected.flatMap { $0.needsExplaining ? $0 : nil } ?? episodes.latest
     guard episode.needsExplaining else { return nil }

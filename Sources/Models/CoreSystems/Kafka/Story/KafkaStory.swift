@@ -114,6 +114,10 @@ extension Kafka: Narrated {
 
   // MARK: How
 
+  static let harms: [HarmCheck<Self>] = [
+    HarmCheck(.twice, "A payment is posted twice", concern: "no payment is posted twice")
+  ]
+
   static let concerns = breaches + outages + delays
 
   private static let breaches: [Concern<Self>] = [

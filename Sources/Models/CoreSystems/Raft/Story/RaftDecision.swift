@@ -33,6 +33,7 @@ enum RaftDecision: Reportable {
   case acceptMismatch(index: Int, leader: NodeID)
   case commitByCounting(LogPosition)
   case readUnconfirmed(CallID, hasLease: Bool)
+  case readBeforeCommitting(CallID, index: Int)
   case applyAgain(String)
 
   var note: Note? {
@@ -44,7 +45,8 @@ enum RaftDecision: Reportable {
     case .denyVote(let id, let objection): "denies \(id) its vote: \(objection.reason)"
     case .denyPreVote(let id, let objection): "denies \(id) its pre-vote: \(objection.reason)"
     case .voteForOlderLog, .commitInherited: nil
-    case .voteAgain, .acceptMismatch, .commitByCounting, .readUnconfirmed, .applyAgain: nil
+    case .voteAgain, .acceptMismatch, .commitByCounting, .readUnconfirmed, .readBeforeCommitting, .applyAgain:
+      nil
     case .win(let term, let voteCount, let voterCount):
       "wins the election for term \(term) with \(voteCount) of \(voterCount) votes"
     case .yieldToLaterTerm(let term, _, let ownTerm):
@@ -74,7 +76,8 @@ enum RaftDecision: Reportable {
         repeated: "refused {} times to vote for a server whose log was out of date", isDetail: true)
     // The story tells how the election went, and leaves routine refusals to the trace.
     case .denyVote, .denyPreVote: nil
-    case .voteForOlderLog, .voteAgain, .acceptMismatch, .commitByCounting, .readUnconfirmed, .applyAgain:
+    case .voteForOlderLog, .voteAgain, .acceptMismatch, .commitByCounting, .readUnconfirmed, .applyAgain,
+      .readBeforeCommitting:
       lapse
     case .win(let term, let voteCount, let voterCount):
       Telling(
@@ -141,6 +144,11 @@ extension RaftDecision {
         "answered the read from its own copy, \(basis) that it was still the leader",
         scope: .breach(request: call.number)
       ).skipping("reads")
+    case .readBeforeCommitting(let call, let index):
+      return Telling(
+        "took the read without knowing whether entry \(index), from an earlier term, was committed",
+        scope: .breach(request: call.number)
+      ).skipping("noop")
     case .applyAgain(let write):
       return Telling(
         "applied \(quoted([write])) again, because without sessions, a retry looks like a new write",

@@ -133,15 +133,22 @@ extension Raft: Narrated {
     tradeoff: "A deposed leader can't answer, but every read takes a round of heartbeats.",
     lesson: "raft-reads")
 
+  private static let noOp: Safeguard = Safeguard(
+    "Starting each term with a no-op", set: "noop on",
+    tradeoff: "A new leader learns what's committed, but its first reads have to wait for that entry.",
+    lesson: "raft-reads")
+
   private static let sessions = Safeguard(
     "Client sessions", set: "sessions on",
     tradeoff: "The store recognizes a retry, but it has to remember which requests it has applied.",
     lesson: "idempotency")
 
+  static let harms: [HarmCheck<Self>] = [HarmCheck(.twice, concern: "no write takes effect twice")]
+
   static let concerns = RaftConcerns<Self>(
     elections: Remedy(savedVotes, lesson: "raft-leader-election"),
     logs: Remedy(voteRestriction, logCheck, commitRule, savedVotes, lesson: "raft-log-replication"),
-    reads: Remedy(confirmedReads, voteRestriction, lesson: "raft-reads"), retries: Remedy(sessions)
+    reads: Remedy(confirmedReads, voteRestriction, noOp, lesson: "raft-reads"), retries: Remedy(sessions)
   ).all
 
   static func summary(of run: Simulation<Self>) -> String? { run.leadership }
@@ -178,6 +185,8 @@ extension RaftReconfig: Narrated {
     lesson: "raft-membership")
 
   private static let remedy = Remedy(jointConsensus, ownTermFirst, lesson: "raft-membership")
+
+  static let harms: [HarmCheck<Self>] = [HarmCheck(.twice, concern: "no write takes effect twice")]
 
   static let concerns = RaftConcerns<Self>(elections: remedy, logs: remedy, reads: remedy, retries: Remedy())
     .all
