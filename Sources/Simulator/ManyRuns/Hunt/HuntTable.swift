@@ -52,6 +52,7 @@ package struct HuntTable: Sendable {
 
   /// Returns the lines of each heading and cell, row by row, padded so that the columns line up.
   package func layout(width: Int) -> [[[String]]] {
+    guard !rows.isEmpty else { return [] }
     var widths: [Int] = headings.indices.map { column in
       texts.map { $0.dropFirst(column).first?.columns ?? 0 }.max() ?? 0
     }
@@ -81,7 +82,7 @@ package struct HuntTable: Sendable {
       }
     }
     let blocks: [[String]] = [
-      wrapped(title, width: width), rows.isEmpty ? [] : grid, footnotes.flatMap { wrapped($0, width: width) },
+      wrapped(title, width: width), grid, footnotes.flatMap { wrapped($0, width: width) },
     ]
     return Array(blocks.filter { !$0.isEmpty }.joined(separator: [""]))
   }
