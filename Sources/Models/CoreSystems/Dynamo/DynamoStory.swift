@@ -84,8 +84,9 @@ extension Dynamo: Narrated {
     guard hasStaleRead(history),
       let read = history.first(where: { $0.effect == .read && hasStaleRead(updates + [$0]) })
     else { return nil }
+    let route: String = read.client == read.node ? "" : " through \(run.name(read.node))"
     return Symptom(
-      fact: "\(run.name(read.client)) read the cart through \(run.name(read.node)), and missed a change "
+      fact: "\(run.name(read.client)) read the cart\(route), and missed a change "
         + "that had already been acknowledged.", about: [read.client, read.node])
   }
 
