@@ -48,7 +48,7 @@ import Testing
     Design("raft", "reads local", allows: [.stale: 1], prevents: [.lost]),
     Design("raft", "reads lease", allows: [.stale: 2], prevents: [.lost]),
     Design("raft", "commit any_term", "noop off", allows: [.rules: 2]),
-    Design("dynamo", "handoff on", allows: [.lost: 3, .stale: 1], prevents: [.down, .overwritten]),
+    Design("dynamo", "handoff on", allows: [.lost: 3, .stale: 1], prevents: [.down]),
     Design("dynamo", "handoff off", prevents: [.down]),
     Design("forum", "token off", allows: [.stale: 0, .overwritten: 0, .lost: 1], prevents: [.down]),
     Design("lww-register", "stamp clock", allows: [.stale: 0, .lost: 1], prevents: [.down]),
@@ -79,7 +79,7 @@ import Testing
       #expect(fewest ?? .max <= faultCount, "\(harm)")
     }
     for harm in design.prevented {
-      #expect(!hunt.breaks(of: harm).contains { $0.isWithinClaims }, "\(harm)")
+      #expect(hunt.isChecked(harm) && !hunt.breaks(of: harm).contains { $0.isWithinClaims }, "\(harm)")
     }
     for found in ClientHarm.allCases.flatMap(hunt.breaks) { #expect(try found.replays, "\(found.headline)") }
   }

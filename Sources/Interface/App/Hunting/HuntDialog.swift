@@ -17,6 +17,8 @@ struct HuntDialog: Dialog {
 
   /// What it was asked about, which still has free play's traffic.
   let scenario: Scenario
+  /// What it has to admit about the run that it was opened on.
+  private let omissions: [String]
   private var job: Ongoing<any HarmSearch>
   private(set) var table: HuntTable
   /// Nil until the learner chooses one, so that the selection follows the search.
@@ -25,9 +27,10 @@ struct HuntDialog: Dialog {
   /// The answer to the last key, if that did nothing.
   private var advice: String = ""
 
-  init(_ scenario: Scenario, comparison: HuntComparison? = nil) {
+  init(_ scenario: Scenario, comparison: HuntComparison? = nil, omissions: [String] = []) {
     let search: any HarmSearch = if let comparison { comparison } else { Hunt(scenario) }
     self.scenario = scenario
+    self.omissions = omissions
     table = search.table
     job = Ongoing<any HarmSearch>(search) { (search: inout any HarmSearch, progress: JobProgress) in
       search.advance(jobs: nil) { !progress.isCanceled }
@@ -83,8 +86,9 @@ struct HuntDialog: Dialog {
       ("Type hunt safeguard, and a run's number, to hunt again with its safeguard.", hasSafeguard),
       ("Type hunt compare to compare the values of one setting.", !table.rows.isEmpty),
     ]
+    let coverage: [String] = (search as? Hunt)?.coverage ?? []
     return .text(
-      table.paragraphs + ((search as? Hunt)?.coverage ?? []) + advice.filter(\.isOffered).map(\.text))
+      table.paragraphs + omissions + coverage + advice.filter(\.isOffered).map(\.text))
   }
 
   func footer(in context: some DialogContext) -> [KeyHint] {
@@ -198,7 +202,8 @@ struct HuntDialog: Dialog {
         rows.addRow([marker] + Array(spans.joined(separator: [gap])))
       }
     }
-    let notes: [String] = table.rows.isEmpty ? table.notes : [table.footnotes.joined(separator: " ")]
+    let notes: [String] =
+      table.rows.isEmpty ? table.notes : [(table.footnotes + omissions).joined(separator: " ")]
     for line in notes.filter({ !$0.isEmpty }).flatMap({ wrapped($0, width: max(1, width - Self.indent)) }) {
       rows.addRow([Span("  " + line, table.rows.isEmpty ? .plain : theme.style(.muted))])
     }

@@ -20,6 +20,15 @@ extension Session {
     }
     .reduce(scenario.startingFreePlay(with: settings)) { $0.starting(with: .network($1), at: network[$1]) }
   }
+
+  /// Says what that scenario lacks, if anything.
+  var omissionsFromHunt: [String] {
+    let hasOwnLinks: Bool = movesSoFar.contains { move in
+      guard case .fault(.link(let links, _)) = move.content else { return false }
+      return links != .all && world.roster.networkChange(madeBy: move.content) == nil
+    }
+    return hasOwnLinks ? ["Left out: any change to only some of the links."] : []
+  }
 }
 
 extension Story {

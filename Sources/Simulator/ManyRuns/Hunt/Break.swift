@@ -54,7 +54,8 @@ package struct Break: Sendable {
     let needed: Int = world.eventCount * 8 * cause.faultCount
     shrinkingBudget = min(Self.maxShrinkingEvents * 5, max(Self.maxShrinkingEvents, needed))
     promise = harm == .rules ? violation.guarantee : scope.judge.promise(against: harm)
-    isWithinClaims = cause.isAmong(world.schema.guarantees.survives)
+    let survived: [FaultKind] = world.schema.guarantees.survives
+    isWithinClaims = cause.isAmong(survived) && (survived.contains(.loss) || !scope.hasExtraLoss)
     steps = Self.steps(for: moves.map(\.1), in: world)
     // An outage is made of nothing but its crash, and the tries that it takes to be sure.
     isSimplified = harm == .down
@@ -76,7 +77,7 @@ package struct Break: Sendable {
     var found: Break = self
     // Milder faults may only leave the system slow to recover.
     if let shrinker,
-      scope.isLasting(shrinker.violation, in: WorldDriver(untilStormOrEndOf: shrinker.run).world)
+      scope.isLasting(shrinker.violation, in: WorldDriver(untilStormOrEndOf: shrinker.run).world) == true
     {
       found = Break(shrinker.script, causing: shrinker.violation, as: harm, seed: base.seed, scope: scope)
       found.isSimplified = true

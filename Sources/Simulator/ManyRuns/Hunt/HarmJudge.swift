@@ -59,14 +59,15 @@ struct HarmJudge: Sendable {
 
   /// Plays on, and returns whether a system that hasn't recovered in its usual time never does.
   ///
-  /// A long backlog is no failure, so it also waits for as long as requests are completing.
-  static func staysStuck(_ start: any World, breaking guarantee: String, recoveryTime: Duration) -> Bool {
+  /// A long backlog is no failure, so it also waits for as long as requests are completing. If that takes
+  /// too many events, it returns nil.
+  static func staysStuck(_ start: any World, breaking guarantee: String, recoveryTime: Duration) -> Bool? {
     var world: any World = start
     var deadline: Instant = world.now + recoveryTime * (patience - 1)
     let maxEvents: Int = world.eventCount + maxEventsToRecover
     while world.now < deadline {
       let next: Instant = world.now + recoveryTime / 10
-      guard world.run(until: next, maxEvents: maxEvents) else { return false }
+      guard world.run(until: next, maxEvents: maxEvents) else { return nil }
       world.run(until: next)
       let violations: [Violation] = RunVerdict(of: world, requiresProgress: true).violations
       guard violations.contains(where: { $0.guarantee == guarantee }) else { return false }

@@ -16,6 +16,8 @@ package struct Hunt: HarmSearch {
     package fileprivate(set) var runCount: Int = 0
     /// How many of those were too busy to reach their end.
     package fileprivate(set) var unfinishedCount: Int = 0
+    /// Whether any run with a fault did reach its end.
+    package fileprivate(set) var hasJudgedFault: Bool = false
     /// The events in all of its runs, including the shrinker's.
     package fileprivate(set) var eventCount: Int = 0
     package fileprivate(set) var triedKinds: Set<FaultKind> = []
@@ -221,6 +223,7 @@ package struct Hunt: HarmSearch {
       passes[passIndex].eventCount += aimingCount + outcome.eventCount
       passes[passIndex].triedKinds.formUnion(outcome.kinds)
       if !outcome.isComplete { passes[passIndex].unfinishedCount += 1 }
+      if outcome.isComplete, !outcome.kinds.isEmpty { passes[passIndex].hasJudgedFault = true }
       search.remainingEvents -= aimingCount + outcome.eventCount + Self.eventsPerRun
       search.hasTriedFaults = search.hasTriedFaults || !run.kinds.isEmpty || !run.gambles.isEmpty
       findings.consider(outcome, seed: run.probe.seed, scope: scope)

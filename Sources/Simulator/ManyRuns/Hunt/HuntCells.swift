@@ -65,10 +65,21 @@ extension Hunt {
     let isDone: Bool = harm == .down ? outageSearch != nil && !isCrashingNodes : passIndex >= range.upperBound
     let remarks: [String] =
       harm == .down ? outageCoverage : coverage(of: harm, in: passes[range], tried: tried)
+    if isDone, isTooBusy(toRuleOut: harm, in: passes[range]) {
+      return HuntTable.Cell(
+        text: "can't tell", tone: .unknown, remarks: ["Its runs are too busy to judge."] + remarks)
+    }
     if isDone { return HuntTable.Cell(text: "none found", remarks: remarks) }
     guard isStopped else { return HuntTable.Cell(text: "looking", tone: .unknown) }
     return HuntTable.Cell(
       text: "stopped", tone: .unknown, remarks: ["You stopped it before it was done."] + remarks)
+  }
+
+  /// Returns whether finding nothing may only mean that runs were cut short.
+  private func isTooBusy(toRuleOut harm: ClientHarm, in passes: ArraySlice<Pass>) -> Bool {
+    guard harm != .down else { return outageSearch?.unjudgedCount ?? 0 > 0 }
+    return harm == .rules && findings.hasEndlessRun
+      || passes.contains { $0.unfinishedCount > 0 } && !passes.contains(where: \.hasJudgedFault)
   }
 
   private var outageText: String {

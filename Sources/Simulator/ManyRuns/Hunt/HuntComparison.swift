@@ -78,16 +78,17 @@ package struct HuntComparison: HarmSearch {
       HuntTable.Row(harm: harm, label: hunts[0].label(of: harm), cells: hunts.map { $0.summary(of: harm) })
     }
     let unpromised: [ClientHarm] = harms.filter { harm in
-      hunts.contains { !$0.isPromised(harm) && !$0.breaks(of: harm).isEmpty }
+      hunts.contains { $0.happensUnpromised(harm) }
     }
     let obstacles: [String] = zip(labels, hunts).compactMap { label, hunt in
       hunt.obstacle.map { harms.isEmpty ? $0.explanation : "At \(label): \($0.explanation)" }
     }
+    let limits: [String] = hunts.filter { $0.obstacle == nil }.flatMap(\.limits)
     return HuntTable(
       title: hunts[0].title(omitting: variable.name), headings: [variable.label] + labels,
       rows: rows.isEmpty
         ? [] : rows + [latencies(ofReads: false), latencies(ofReads: true)].compactMap(\.self),
-      notes: Hunt.note(onUnpromised: unpromised) + (hunts.first { $0.obstacle == nil }?.limits ?? [])
+      notes: Hunt.note(onUnpromised: unpromised) + limits.uniqued()
         + obstacles.uniqued())
   }
 

@@ -17,6 +17,8 @@ struct HuntFindings: Sendable {
 
   let firstKinds: [FaultKind]
   private var all: [Break] = []
+  /// Whether a run that hadn't recovered was too busy to follow any further.
+  private(set) var hasEndlessRun: Bool = false
 
   init(firstKinds: [FaultKind]) { self.firstKinds = firstKinds }
 
@@ -41,7 +43,9 @@ struct HuntFindings: Sendable {
     guard !outcome.harms.isEmpty else { return }
     let cause: Cause = Cause(outcome.end.commands, on: scope.world)
     for (harm, violation) in outcome.harms where scope.isWorthReporting(cause) && improves(on: harm, cause) {
-      guard scope.isLasting(violation, in: outcome.end.world) else { continue }
+      let isLasting: Bool? = scope.isLasting(violation, in: outcome.end.world)
+      if isLasting == nil { hasEndlessRun = true }
+      guard isLasting == true else { continue }
       add(Break(outcome.end.script, causing: violation, as: harm, seed: seed, scope: scope))
     }
   }

@@ -104,6 +104,12 @@ struct HuntScope: Sendable {
     return name != ParameterSchema.workload.name && name != "scheduling"
   }
 
+  /// Whether the network has been set to lose more messages than it usually does.
+  var hasExtraLoss: Bool {
+    let usual: NetworkState = NetworkState(of: Scenario(playground: base.system, seed: 1).initialWorld)
+    return NetworkState(of: world)[.loss].quantity ?? 0 > usual[.loss].quantity ?? 0
+  }
+
   var roster: Roster { base.roster }
   var servers: [NodeID] { roster.nodes.indices.map(NodeID.init) }
 
@@ -126,10 +132,10 @@ struct HuntScope: Sendable {
     allowsWipingAll || !cause.wipedNodes.isSuperset(of: replicas)
   }
 
-  /// Returns false if a violation only means that the system is slow to recover.
-  func isLasting(_ violation: Violation, in world: any World) -> Bool {
-    !violation.isLivenessViolation
-      || HarmJudge.staysStuck(world, breaking: violation.guarantee, recoveryTime: recoveryTime)
+  /// Returns false if a violation only means that the system is slow to recover, or nil if we can't tell.
+  func isLasting(_ violation: Violation, in world: any World) -> Bool? {
+    guard violation.isLivenessViolation else { return true }
+    return HarmJudge.staysStuck(world, breaking: violation.guarantee, recoveryTime: recoveryTime)
   }
 
   /// Returns the instant that's some hundredths of a beat into a run.

@@ -67,8 +67,15 @@ extension Hunt {
 
   /// What the table doesn't cover, and which of its harms the system never ruled out.
   var notes: [String] {
-    let unpromised: [ClientHarm] = ClientHarm.allCases.filter { !isPromised($0) && !breaks(of: $0).isEmpty }
+    let unpromised: [ClientHarm] = ClientHarm.allCases.filter(happensUnpromised)
     return Self.note(onUnpromised: unpromised) + limits
+  }
+
+  /// Returns whether a harm was found that we know the system never ruled out. A broken rule may be the same
+  /// harm under another name, unless that's an outage.
+  func happensUnpromised(_ harm: ClientHarm) -> Bool {
+    !isPromised(harm) && !breaks(of: harm).isEmpty
+      && (harm == .down || !breaks(of: .rules).contains(where: \.isWithinClaims))
   }
 
   static func note(onUnpromised harms: [ClientHarm]) -> [String] {
@@ -81,7 +88,10 @@ extension Hunt {
     let clauses: [String] = unchecked.map(reasonUnchecked).uniqued().map { reason in
       "\(listed(unchecked.filter { reasonUnchecked($0) == reason }.map(\.plural))), since \(reason)"
     }
-    return (clauses.isEmpty ? [] : ["Not checked: \(clauses.joined(separator: "; "))."])
+    let unjudgedCount: Int = isCrashingNodes ? 0 : outageSearch?.unjudgedCount ?? 0
+    let nodes: String = "outages without \(unjudgedCount) of the nodes, since its runs are too busy"
+    let all: [String] = clauses + (unjudgedCount > 0 ? [nodes] : [])
+    return (all.isEmpty ? [] : ["Not checked: \(all.joined(separator: "; "))."])
       + (scope.isManual ? ["Left out: delivering messages by hand."] : [])
   }
 
@@ -90,7 +100,8 @@ extension Hunt {
     if effects.isEmpty { return "it takes no requests" }
     if harm == .stale, effects.allSatisfy({ $0 == .write }) { return "no client reads from it" }
     guard harm == .down else { return "the model doesn't track them" }
-    return outageSearch == nil ? "no node was crashed" : "no request succeeds by itself"
+    guard let outageSearch else { return "no node was crashed" }
+    return outageSearch.isTooBusy ? "its runs are too busy" : "no request succeeds by itself"
   }
 
   /// Returns what a break means, and what would have prevented it.
@@ -98,6 +109,7 @@ extension Hunt {
     var sentences: [String] = found.harm == .down ? outageSentences : []
     if case .observed(let sentence) = found.violation.cause { sentences.insert(sentence, at: 0) }
     switch found.promise {
+    case nil where !happensUnpromised(found.harm): break
     case nil: sentences.append("It never promised to prevent \(found.harm.plural).")
     case let promise? where found.isWithinClaims: sentences.append("That breaks its promise that \(promise).")
     case let promise?: sentences.append("It promises that \(promise), but not under these faults.")
@@ -125,8 +137,11 @@ extension Hunt {
   }
 
   var outageCoverage: [String] {
-    guard let search = outageSearch, search.runCount > 0 else { return [] }
-    let nodes: String = search.remaining.isEmpty ? "each node" : "\(search.runCount) of the nodes"
+    guard let search = outageSearch, search.unjudgedCount < scope.servers.count, search.hasRequests else {
+      return []
+    }
+    let count: Int = scope.servers.count - search.unjudgedCount
+    let nodes: String = search.unjudgedCount == 0 ? "each node" : "\(count) of the nodes"
     return ["We crashed \(nodes) in turn, and left it down. The other nodes' clients were still served."]
   }
 

@@ -13,6 +13,13 @@ struct OutageSearch: Sendable {
     let cure: Command?
   }
 
+  struct Trial: Sendable {
+    let outage: Outage?
+    let eventCount: Int
+    /// Whether a run was cut short, so that having no outage shows nothing.
+    var wasTooBusy: Bool = false
+  }
+
   /// One client's request, which succeeds if nothing is down.
   private struct Errand: Sendable {
     let form: RequestForm
@@ -31,6 +38,9 @@ struct OutageSearch: Sendable {
   private(set) var outages: [Outage] = []
   private(set) var eventCount: Int = 0
   private(set) var runCount: Int = 0
+  private var busyCount: Int = 0
+  /// Whether even the run without a crash was cut short.
+  private(set) var isTooBusy: Bool = false
 
   init(_ scope: HuntScope) {
     var run: ProbeRun = ProbeRun(Probe(targets: [], repairTime: .zero), scope: scope)
@@ -45,7 +55,9 @@ struct OutageSearch: Sendable {
     let reads: [RequestForm] = distinct.filter { $0.effect == .read }
     let updates: [RequestForm] = distinct.filter { $0.effect != .read }
     let chosen: [RequestForm] = Array(updates.prefix(Self.maxKinds - 1) + reads.prefix(1))
-    guard !chosen.isEmpty, run.play(to: failoverEnd) else { return }
+    guard !chosen.isEmpty else { return }
+    isTooBusy = !run.play(to: failoverEnd)
+    guard !isTooBusy else { return }
     errands = chosen.flatMap { form in
       form.senders.indices.prefix(Self.maxSenders).map { Errand(form: form, sender: $0) }
     }.filter { errand in
@@ -57,27 +69,33 @@ struct OutageSearch: Sendable {
   }
 
   var hasRequests: Bool { !errands.isEmpty }
+  /// How many nodes we can't say anything about.
+  var unjudgedCount: Int { remaining.count + busyCount }
 
   private var failoverEnd: Instant { start.world.now + scope.adaptationTime * 8 / 5 }
 
   /// Takes the result of `crash(_:)` for the first of the remaining nodes.
-  mutating func record(_ result: (outage: Outage?, eventCount: Int)) {
+  mutating func record(_ result: Trial) {
     remaining.removeFirst()
     runCount += 1
+    if result.wasTooBusy { busyCount += 1 }
     eventCount += result.eventCount
     if let outage = result.outage { outages.append(outage) }
   }
 
-  func crash(_ node: NodeID) -> (outage: Outage?, eventCount: Int) {
+  func crash(_ node: NodeID) -> Trial {
     var crashed: ProbeRun = start
     crashed.add([.fault(.crash(node, .plain))], at: start.world.now)
     let isInTime: Bool = crashed.play(to: failoverEnd)
     var eventCount: Int = crashed.world.eventCount - start.world.eventCount
+    var wasTooBusy: Bool = !isInTime
     func failure(of errand: Errand, after preparation: [Command] = []) -> ProbeRun? {
       var run: ProbeRun = crashed
       defer { eventCount += run.world.eventCount - crashed.world.eventCount }
       run.add(preparation, at: run.world.now)
-      return keepsFailing(errand, in: &run) ? run : nil
+      let isFailing: Bool = keepsFailing(errand, in: &run)
+      if run.world.eventCount >= HuntRun.maxEvents { wasTooBusy = true }
+      return isFailing ? run : nil
     }
     for errand in errands where isInTime && canExpectService(errand, without: node) {
       guard let run = failure(of: errand) else { continue }
@@ -87,9 +105,10 @@ struct OutageSearch: Sendable {
       let violation: Violation = Violation(
         guarantee: ClientHarm.down.rawValue, time: run.world.now, cause: .observed(sentence),
         roster: scope.roster)
-      return (Outage(node: node, script: run.script, violation: violation, cure: cure), eventCount)
+      let outage: Outage = Outage(node: node, script: run.script, violation: violation, cure: cure)
+      return Trial(outage: outage, eventCount: eventCount)
     }
-    return (nil, eventCount)
+    return Trial(outage: nil, eventCount: eventCount, wasTooBusy: wasTooBusy)
   }
 
   /// A client that only ever asks its own node is bound to fail without it, unless there's no other to ask.

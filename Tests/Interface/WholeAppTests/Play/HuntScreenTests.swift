@@ -55,6 +55,14 @@ import Testing
     #expect(app.play?.world.global("mode") == .text("async"))
   }
 
+  @Test(arguments: ["n1-n2", "all"]) func `it says when it leaves out a change to a link`(link: String) throws
+  {
+    var app = try open("primary-backup")
+    _ = app.updatePlay { $0.run(line: "link \(link) loss 5%") }
+    for key in Key.list("E enter esc") { _ = app.update(key) }
+    #expect(screen(of: &app).contains("Left out:") == (link != "all"))
+  }
+
   @Test func `W opens the break's explanation`() throws {
     var app = try open("heartbeat-failover")
     press("E enter W", in: &app)

@@ -82,8 +82,10 @@ enum FindBreakCommand: NamedCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if let refusal = Self.refusal(in: play) { return .refused(refusal, command: Self.name) }
+    let omissions: [String] = play.session.omissionsFromHunt
     switch self {
-    case .start: return play.pause(toPresent: HuntDialog(play.session.scenarioWithCurrentSettings))
+    case .start:
+      return play.pause(toPresent: HuntDialog(play.session.scenarioWithCurrentSettings, omissions: omissions))
     case .follow(let action, let number): return Self.followUp(action, number: number, in: &play)
     case .compare(let name, let values):
       // A table that's on the screen may have a safeguard that the run doesn't.
@@ -92,7 +94,7 @@ enum FindBreakCommand: NamedCommand {
       guard !name.isEmpty else { return play.pause(toPresent: Self.picker(ofSettingsIn: scenario)) }
       do {
         let comparison: HuntComparison = try HuntComparison(scenario, varying: name, over: values)
-        return play.pause(toPresent: HuntDialog(scenario, comparison: comparison))
+        return play.pause(toPresent: HuntDialog(scenario, comparison: comparison, omissions: omissions))
       } catch { return .invalid("Can't compare that: \(error).") }
     }
   }
@@ -113,6 +115,7 @@ enum FindBreakCommand: NamedCommand {
     guard dialog.search is Hunt, let settings = found.safeguard?.commands(in: play.world) else {
       return .invalid("No safeguard was found for that break.")
     }
-    return play.pause(toPresent: HuntDialog(dialog.scenario.startingFreePlay(with: settings)))
+    let safer: Scenario = dialog.scenario.startingFreePlay(with: settings)
+    return play.pause(toPresent: HuntDialog(safer, omissions: play.session.omissionsFromHunt))
   }
 }
