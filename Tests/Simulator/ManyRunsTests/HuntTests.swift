@@ -52,9 +52,9 @@ import Testing
   func `the faults that a system tolerates break only the two that are unsafe on purpose`(_ system: String)
     throws
   {
-    // One whole job takes 14,000 events.
-    let hunt = try hunt(
-      system, budget: Sample.depth(system == "mapreduce" ? 40_000 : 12_000, full: Hunt.defaultBudget))
+    // One whole job takes 14,000 events, and the shop's runs without faults take nearly as many.
+    let isBusy = ["mapreduce", "shop"].contains(system)
+    let hunt = try hunt(system, budget: Sample.depth(isBusy ? 40_000 : 12_000, full: Hunt.defaultBudget))
     let isUnsafe = ["heartbeat-failover", "lww-register"].contains(system)
     #expect((hunt.brokenPromise(inPass: 0) != nil) == isUnsafe, "\(hunt.report(width: 100))")
     #expect([nil, .noGuarantees].contains(hunt.obstacle))
