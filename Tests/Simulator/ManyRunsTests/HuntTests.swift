@@ -84,6 +84,26 @@ import Testing
       try hunt("rpc", try #require(found.safeguard).settings, budget: 10_000).brokenPromise(inPass: 0) == nil)
   }
 
+  @Test(.long, arguments: [(15, "can't tell"), (3, "none found")])
+  func `no outage is ruled out until every node has been crashed`(servers: Int, text: String) throws {
+    let table = try hunt("raft", ["servers \(servers)"], budget: 30_000).table
+    #expect(table.rows.first { $0.harm == .down }?.cells.map(\.text) == [text])
+    #expect(table.notes.joined().contains("outages without") == (servers == 15))
+  }
+
+  @Test func `a lossy network is beyond the claims of a system that needs every message`() throws {
+    let scenario = try design("chandy-lamport").starting(with: .network(.loss), at: .percent(ppm: 200_000))
+    let breaks = Hunt(scenario, budget: 20_000).finished().breaks(of: .rules)
+    #expect(!breaks.isEmpty && !breaks.contains { $0.isWithinClaims })
+  }
+
+  @Test(arguments: [("counter", false), ("pn-counter", true)])
+  func `a harm isn't called unpromised if a broken rule may be the same`(type: String, isCalled: Bool) throws
+  {
+    let notes = try hunt("crdt", ["type \(type)"], budget: 50_000).table.notes
+    #expect(notes.joined().contains("never promised") == isCalled)
+  }
+
   @Test func `a lost disk goes in the second column, even where it breaks a promise`() throws {
     let hunt = try hunt("kafka", ["min_insync 1"], budget: 50_000)
     let cells = try #require(hunt.table.rows.first { $0.harm == .lost }).cells
