@@ -54,8 +54,15 @@ struct HistoryCheck {
   var caveat: String? {
     // A cas that finds another value fails too, but that's an answer.
     let count: Int = history.calls.count { $0.outcome == .ok || $0.outcome == .fail && $0.function == "cas" }
-    guard report.verdict == .ok, 2 * count < history.calls.count else { return nil }
-    return "only \(count) of \(history.calls.count) operations were served"
+    guard report.verdict == .ok else { return nil }
+    if 2 * count < history.calls.count {
+      return "only \(count) of \(history.calls.count) operations were served"
+    }
+    let observers: [Call] = history.calls.filter { $0.observes(in: .etcdRegister) }
+    let sawNothing: Bool = observers.allSatisfy {
+      ["read", "get"].contains($0.function) && $0.output == .none
+    }
+    return sawNothing ? "no read saw a write" : nil
   }
 
   /// Why we can't tell which transactions ran on the same database, or nil if we can.
@@ -111,6 +118,10 @@ struct HistoryCheck {
     {
       return "the \(call.function) that begins in line \(call.line ?? 0) has no \"key\", although others do, "
         + "so it couldn't be checked against them"
+    }
+    let keys: Set<Value> = Set(history.calls.compactMap(\.key))
+    for case .int(let number)? in history.calls.map(\.key) where keys.contains(.text("\(number)")) {
+      return "the key \(number) is a number in some lines and text in others; write it in one way"
     }
     if !specification.isTransactional, let reason = doubtAboutValues { return reason }
     let hasObserver: Bool = history.calls.contains { $0.observes(in: specification.objectModel) }

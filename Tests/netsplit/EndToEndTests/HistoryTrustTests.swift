@@ -71,6 +71,16 @@ import Testing
     #expect(result.output.contains(": ok, but only 2 of") == (refusalCount == 3), "\(result.output)")
   }
 
+  @Test(arguments: ["null", "7"]) func `the verdict says if no read saw a write`(value: String) throws {
+    let result = try check(["write 7 info", "read \(value) ok"])
+    #expect(result.exitCode == 0 && result.output.contains("no read saw a write") == (value == "null"))
+  }
+
+  @Test(arguments: [1, 2]) func `a key that's written in two ways withholds an ok`(key: Int) throws {
+    let result = try check([#"write 7 ok "key":1"#, #"read null ok "key":"\#(key)""#])
+    #expect(result.exitCode == (key == 1 ? 2 : 0), "\(result.output)")
+  }
+
   @Test func `a value that follows its key isn't taken for an error message`() throws {
     let program = try Program()
     let text = "0 :invoke :write a 1\n0 :ok :write a 1\n0 :invoke :read a\n0 :ok :read a 2\n"
