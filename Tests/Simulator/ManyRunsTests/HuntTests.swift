@@ -104,6 +104,12 @@ import Testing
     #expect(notes.joined().contains("never promised") == isCalled)
   }
 
+  @Test(arguments: ["sync", "async"]) func `a table says what its cells don't rule out`(mode: String) throws {
+    let notes = try hunt("primary-backup", ["mode \(mode)"], budget: 30_000).table.footnotes.joined()
+    #expect(notes.contains("Losing every disk") == (mode == "sync"))
+    #expect(notes.contains("fewer may do") || mode == "sync")
+  }
+
   @Test func `a lost disk goes in the second column, even where it breaks a promise`() throws {
     let hunt = try hunt("kafka", ["min_insync 1"], budget: 50_000)
     let cells = try #require(hunt.table.rows.first { $0.harm == .lost }).cells

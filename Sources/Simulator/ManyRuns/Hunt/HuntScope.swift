@@ -28,7 +28,7 @@ struct HuntScope: Sendable {
   let judge: HarmJudge
   /// Whether the scenario delivers messages by hand, which a hunt can't.
   let isManual: Bool
-  private let allowsWipingAll: Bool
+  let allowsWipingAll: Bool
 
   /// In a larger system, most servers have other jobs than answering clients.
   private static let maxDirectServers: Int = 7

@@ -42,10 +42,12 @@ package struct HuntTable: Sendable {
   /// What goes under the table, or takes its place if there are no rows.
   package let notes: [String]
 
-  /// The notes, after what the mark means if any cell has it.
+  /// The notes, after how to read the cells.
   package var footnotes: [String] {
     let hasMark: Bool = rows.contains { $0.cells.contains { $0.tone == .broken } }
-    return (hasMark ? ["! marks a broken promise."] : []) + notes
+    let hasCause: Bool = rows.contains { $0.harm != .down && $0.cells.contains { $0.found != nil } }
+    return (hasCause ? ["A cell has the fewest faults that we found, and fewer may do."] : [])
+      + (hasMark ? ["! marks a broken promise."] : []) + notes
   }
 
   private var texts: [[String]] { [headings] + rows.map { [$0.label] + $0.cells.map(\.markedText) } }

@@ -92,7 +92,14 @@ extension Hunt {
     let nodes: String = "outages without \(unjudgedCount) of the nodes, since its runs are too busy"
     let all: [String] = clauses + (unjudgedCount > 0 ? [nodes] : [])
     return (all.isEmpty ? [] : ["Not checked: \(all.joined(separator: "; "))."])
+      + (skipsWipingAll ? ["Losing every disk isn't counted."] : [])
       + (scope.isManual ? ["Left out: delivering messages by hand."] : [])
+  }
+
+  /// Whether the table would otherwise suggest that a write can outlast every copy of it.
+  private var skipsWipingAll: Bool {
+    !scope.allowsWipingAll && isChecked(.lost) && breaks(of: .lost).isEmpty
+      && passes.contains { $0.triedKinds.contains(where: \.harmsDisk) }
   }
 
   func reasonUnchecked(_ harm: ClientHarm) -> String {
