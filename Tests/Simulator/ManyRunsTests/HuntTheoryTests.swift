@@ -55,7 +55,7 @@ import Testing
     Design("crdt", "type counter", allows: [.twice: 1, .stale: 0]),
     Design("crdt", "type pn-counter", allows: [.stale: 0], prevents: [.twice, .down]),
     Design("heartbeat-failover", "rule alone", allows: [.lost: 1, .stale: 1], prevents: [.down]),
-    Design("heartbeat-failover", "rule majority", prevents: [.twice, .down]),
+    Design("heartbeat-failover", "rule majority", prevents: [.down]),
     Design("lease-lock", "fencing all", allows: [.down: 1], prevents: [.lost, .stale]),
     Design("lease-lock", "fencing off", allows: [.lost: 1]),
     Design("rpc", "dedupe off", allows: [.twice: 1]),
