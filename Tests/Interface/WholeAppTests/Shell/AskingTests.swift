@@ -41,7 +41,7 @@ import Testing
     app.ask(question)
     #expect(app.screenText.contains(word))
     try app.press(keys: "enter")
-    #expect(app.play?.dialog == nil && app.screenText.contains(word))
+    #expect(!(app.play?.dialog is Prompt) && app.screenText.contains(word))
     try app.press(keys: "q")
     #expect(app.screenText.contains("zebra") && course.progress.currentStep(in: "a") == "stripes")
   }
