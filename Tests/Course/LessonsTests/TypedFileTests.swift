@@ -291,7 +291,7 @@ import Testing
     ("Matrikelnummer\n1234567\n7654321", 1, "may be a heading"),
     ("Name,Username\nAda,#ada\nBob,bob", 2, "isn't an ID"),
     ("OrgDefinedId,Email\n#1,a@x.edu\n#2,b@x.edu\n3,c@x.edu", 2, "a student or a comment"),
-    ("Username\nada\n#grace", 3, "a student or a comment"),
+    ("Username\nada\n#grace", 3, ambiguousRowMessage),
     ("Name,Email\nAda,a@example.edu\nGrace,", 3, "nothing under"),
     ("Lovelace,Ada\nHopper,Grace", 1, "which column"),
     ("Ada,a@example.edu,b@example.edu", 1, "which column"), ("ID\n1.23457E+11", 2, "rounded"),
@@ -338,3 +338,7 @@ import Testing
     #expect(#expect(throws: Diagnostic.self) { try ClassList(parsing: lines) }?.message == message)
   }
 }
+
+private let ambiguousRowMessage: String =
+  "this row starts with #, but others don't, so it could be a student or a comment. Start every "
+  + "student's row in the same way, and put a space after the # of a comment."
