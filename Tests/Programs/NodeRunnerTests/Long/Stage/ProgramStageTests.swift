@@ -131,7 +131,9 @@ struct ProgramStageTests {
     var screen = ReplayScreen(try replay(live, notes: notes))
     while screen.hasPendingWork { screen.doPendingWork() }
     var canvas = Canvas(Size(80, 24))
-    screen.drawWithKeys(on: &canvas, theme: Theme())
+    var stack = try RecordedApp().app.screens
+    stack.push(screen)
+    stack.draw(with: screen.shownKeys, on: &canvas, theme: Theme(), cache: DiagramCache())
     #expect(["One.", "Two."].allSatisfy(canvas.rows.joined().contains))
     for key in Key.list("esc ]") { _ = screen.update(key, on: canvas.size) }
     #expect(screen.replayed?.now == failureTime)
