@@ -58,6 +58,9 @@ import Testing
       .lost, in: "crdt", "set type counter", "at 500ms op ben like", "at 2s heal", by: "at 600ms isolate n3",
       not: "at 600ms link all dup 100%"),
     Pair(
+      .lost, in: "crdt", "at 100ms clock n2 +4s", "at 500ms op ben remove tea", "at 2s op ann add tea",
+      by: "set type lww-set", not: "set type or-set"),
+    Pair(
       .lost, in: "lww-register", "at 500ms op ben write k a", "at 2s op ann write k b",
       by: "at 100ms clock B +4s"),
     Pair(

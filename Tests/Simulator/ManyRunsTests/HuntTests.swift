@@ -43,6 +43,9 @@ import Testing
       Flaw("raft", "servers 3", kinds: [.wipe, .partition], takes: 3),
       Flaw("raft", kinds: [.wipe, .partition], takes: 3),
       Flaw("raft", "servers 3", "persist_votes off", takes: 2),
+      Flaw("secure-channel", "persist off", takes: 1),
+      Flaw("gfs", "checksum off", takes: 1), Flaw("bigtable", "tombstones off", takes: 4),
+      Flaw("cdn", "expire off", takes: 1), Flaw("mapreduce", "output append", takes: 1),
     ])
   func `a known flaw is found with few faults, and replays as a scenario`(_ flaw: Flaw) throws {
     try expectBreak(of: flaw)
@@ -108,6 +111,19 @@ import Testing
     let notes = try hunt("primary-backup", ["mode \(mode)"], budget: 30_000).table.footnotes.joined()
     #expect(notes.contains("Losing every disk") == (mode == "sync"))
     #expect(notes.contains("fewer may do") || mode == "sync")
+  }
+
+  @Test func `a table gives the settings that its safety rests on, unless its title or its columns do`()
+    throws
+  {
+    let notes = try HuntComparison(design("kafka", ["unclean on"]), varying: "min_insync").table.notes
+      .joined()
+    #expect(
+      notes.contains("Acks all") && !notes.contains("Unclean") && !notes.contains("Minimum"), "\(notes)")
+  }
+
+  @Test(.long) func `raft's lost write takes just one disk`() throws {
+    #expect(try hunt("raft").breaks(of: .lost).first?.cause.diskCount == 1)
   }
 
   @Test func `a lost disk goes in the second column, even where it breaks a promise`() throws {

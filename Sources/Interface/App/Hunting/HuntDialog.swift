@@ -17,6 +17,8 @@ struct HuntDialog: Dialog {
 
   /// What it was asked about, which still has free play's traffic.
   let scenario: Scenario
+  /// The run's own design at the time, which lacks any safeguard that has been added since.
+  let origin: Scenario
   /// What it has to admit about the run that it was opened on.
   private let omissions: [String]
   private var job: Ongoing<any HarmSearch>
@@ -27,10 +29,11 @@ struct HuntDialog: Dialog {
   /// The answer to the last key, if that did nothing.
   private var advice: String = ""
 
-  init(_ scenario: Scenario, comparison: HuntComparison? = nil, omissions: [String] = []) {
+  init(_ scenario: Scenario, comparison: HuntComparison? = nil, openedOn session: Session) {
     let search: any HarmSearch = if let comparison { comparison } else { Hunt(scenario) }
     self.scenario = scenario
-    self.omissions = omissions
+    origin = session.scenarioWithCurrentSettings
+    omissions = session.omissionsFromHunt
     table = search.table
     job = Ongoing<any HarmSearch>(search) { (search: inout any HarmSearch, progress: JobProgress) in
       search.advance(jobs: nil) { !progress.isCanceled }
@@ -113,7 +116,9 @@ struct HuntDialog: Dialog {
     case .enter, .character("W"): advice = "This cell has no run to watch. The arrows choose another."
     default:
       if !move(by: key.resolvingVimKeys, on: context.size) {
-        advice = KeyAdvice.text(forScrolling: key, offering: footer(in: context))
+        advice =
+          [.left, .right].contains(key)
+          ? KeyAdvice.atEdge : KeyAdvice.text(forScrolling: key, offering: footer(in: context))
       }
     }
     return []
@@ -172,8 +177,8 @@ struct HuntDialog: Dialog {
     page.details.draw(on: &canvas, in: page.detailsArea, offset: shown)
     let runs: String = counted(search.runCount, "run")
     let tally: String = job.isRunning ? "\(progressBar(search.progress, width: 12)) \(runs)" : runs
-    let note: String =
-      advice.isEmpty && page.hiddenCount > shown ? "▼ \(page.hiddenCount - shown) more (PgDn)" : advice
+    let more: String = page.hiddenCount > shown ? "▼ \(page.hiddenCount - shown) more (PgDn). " : ""
+    let note: String = advice.isEmpty && !table.rows.isEmpty ? more + "The arrows choose a cell." : advice
     let status: Rect = page.statusArea
     let showsTally: Bool = !table.rows.isEmpty && note.columns + tally.columns < status.width
     let line: String = showsTally ? note.padded(to: status.width - tally.columns) + tally : note

@@ -137,7 +137,8 @@ struct StoryFeed: Sendable {
   ///
   /// - Parameter isOngoing: Whether it began before the last news.
   static func sentence(for line: Story.Line, isOngoing: Bool = false, in play: PlayScreen) -> String {
-    let isBreach = play.controller.storyTracker?.story.problem(on: line)?.isBreach == true
+    let problem: Problem? = play.controller.storyTracker?.story.problem(on: line)
+    let isBreach: Bool = problem?.isBreach == true && problem?.concern.isUnpromisedHarm == false
     let label = isBreach && play.controller.audience == .everyone ? ", a guarantee broke" : ""
     // A tally has its own times.
     if line.tally != nil, line.count > 1 { return line.text }

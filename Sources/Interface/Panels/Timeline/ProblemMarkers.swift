@@ -14,7 +14,8 @@ extension TimelinePane.Marker {
       case .problem(let index):
         let severity = tracker.concerns[index].severity
         guard let word = severity.word, marked.insert(index).inserted else { continue }
-        markers.append(Self(entry.timeTold, severity == .broken ? .violation : .problem, label: word))
+        let label: String = tracker.concerns[index].isUnpromisedHarm ? "harm" : word
+        markers.append(Self(entry.timeTold, severity == .broken ? .violation : .problem, label: label))
       case .response, .thaw, .turningPoint, .traffic: break
       }
     }

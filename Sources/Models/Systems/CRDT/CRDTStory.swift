@@ -38,8 +38,8 @@ extension CRDT: Narrated {
       + "but each update carries a count for every replica.", lesson: "crdts")
 
   static let harms: [HarmCheck<Self>] = [
-    HarmCheck(.lost, "A like is lost", remedy: Remedy(counterPerReplica, lesson: "crdts")) {
-      miscount(in: $0) { $0 < 0 } ?? lostLikes(in: $0)
+    HarmCheck(.lost, "A like or an item is lost", remedy: Remedy(lesson: "crdts")) {
+      miscount(in: $0) { $0 < 0 } ?? lostLikes(in: $0) ?? lostItem(in: $0)
     },
     HarmCheck(
       .stale,
@@ -140,6 +140,23 @@ extension CRDT: Narrated {
         fact: "\(run.name(read.client)) read from \(run.name(read.node)), and missed a change that had "
           + "already been acknowledged.", about: [read.client, read.node])
     }
+  }
+
+  /// Finds an item that merging every copy would leave out, though it was added after its last removal.
+  private static func lostItem(in run: Simulation<Self>) -> Symptom? {
+    guard case .list(let items) = run.mergedState.value else { return nil }
+    let history: [Operation] = run.history
+    for add in history where add.isAcknowledged {
+      guard case .add(let item) = Request(words: add.words), !items.contains(.text(item)) else { continue }
+      let removals: [Operation] = history.filter { Request(words: $0.words) == .remove(item) }
+      guard removals.allSatisfy({ $0.isAcknowledged && $0.returned ?? run.now < add.invoked }) else {
+        continue
+      }
+      return Symptom(
+        fact: "\(run.name(add.client)) added \(quoted([item])), and nobody removed it afterward, but merging "
+          + "every copy leaves it out.", about: [add.client])
+    }
+    return nil
   }
 
   @Sendable private static func lateLikes(in run: Simulation<Self>) -> Symptom? {

@@ -37,6 +37,23 @@ struct Aim {
   /// The strikes at everything that the request depended on at once. The shrinker takes back what's spare.
   var volleys: [Strike] { (losses + broadcastFaults + raceBounces).filter(isAllowed) }
 
+  /// The strikes after which a node is up and connected, but has forgotten something, or has the wrong time.
+  var lapses: [Strike] {
+    ((support.nodes + bystanders).map { bounce($0, .crash, at: support.start + scope.beat) } + clockFaults)
+      .filter(isAllowed)
+  }
+
+  /// The strikes that make someone else redo a piece of work that's under way.
+  var disruptions: [Strike] {
+    let strikes: [Strike] = serverDeliveries.flatMap {
+      [
+        Strike(.partition, .isolate([$0.message.from]), at: $0.time),
+        Strike(.crash, .crash($0.message.to, .plain), at: $0.time),
+      ]
+    }
+    return strikes.filter(isAllowed)
+  }
+
   /// The partitions that leave some nodes behind, while every client stays with the others.
   var lags: [Strike] {
     let groups = [bystanders] + (support.nodes.reversed() + bystanders).map { [$0] }
@@ -52,7 +69,8 @@ struct Aim {
       // One holder forgets, and then makes up a majority with those that never knew.
       for holder in holders.reversed().prefix(2) where holders.count > 1 {
         let rest = holders.filter { $0 != holder }
-        strikes.append(Strike([bounce(holder, kind, at: time), split(off: rest, at: time)]))
+        let strike: Strike = Strike([bounce(holder, kind, at: time), split(off: rest, at: time)])
+        strikes.insert(strike, at: kind == .crash || holder != holders.last ? strikes.count : 0)
       }
       // A holder that only passed the request on needn't lose its disk.
       let victims: [NodeID] = kind == .crash ? holders : holders.filter(scope.replicas.contains)

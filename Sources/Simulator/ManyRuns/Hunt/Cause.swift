@@ -18,17 +18,22 @@ package struct Cause: Comparable, Sendable {
   private let kinds: [FaultKind]
   /// The operator's requests that answer no fault.
   private let requestCount: Int
+  /// The kinds of those that do.
+  private let responses: [String]
 
   init(_ commands: [Timed<Command>], on world: any World) {
     let faults: [ScriptedFault] = ScriptedFault.all(in: commands, on: world)
     let operatorRequests: [String] = world.playground.operatorRequests
     self.faults = faults
     kinds = faults.compactMap(\.fault.kinds.first)
-    requestCount = commands.count { timed in
-      guard case .call(_, let words) = timed.content else { return false }
-      return operatorRequests.contains(words[0].text)
-        && !faults.contains { $0.covers(timed.position.instant) }
+    let requests: [(kind: String, isResponse: Bool)] = commands.compactMap { timed in
+      guard case .call(_, let words) = timed.content, operatorRequests.contains(words[0].text) else {
+        return nil
+      }
+      return (words[0].text, faults.contains { $0.covers(timed.position.instant) })
     }
+    requestCount = requests.count { !$0.isResponse }
+    responses = requests.filter(\.isResponse).map(\.kind).uniqued()
   }
 
   package var faultCount: Int { kinds.count + requestCount }
@@ -53,7 +58,8 @@ package struct Cause: Comparable, Sendable {
       if count == 1 { return ("aeiou".contains(noun.prefix(1)) ? "an " : "a ") + noun }
       return counted(count, noun, plural: noun + (noun.hasSuffix("sh") ? "es" : "s"))
     }
-    return parts.isEmpty ? "no fault at all" : parts.joined(separator: " + ")
+    let sequel: String = responses.isEmpty ? "" : ", then \(listed(responses))"
+    return parts.isEmpty ? "no fault at all" : parts.joined(separator: " + ") + sequel
   }
 
   private var rank: (Int, Int, Int) {

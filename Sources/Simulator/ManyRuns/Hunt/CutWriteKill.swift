@@ -12,6 +12,8 @@ struct CutWriteKill {
   private struct Acknowledgment {
     let probe: Probe
     let cut: Strike
+    /// How many servers are cut off, and so can't get the write later either.
+    let absentCount: Int
     /// The run just before the write.
     let start: ProbeRun
     let aim: Aim
@@ -46,7 +48,7 @@ struct CutWriteKill {
   /// The runs that follow each acknowledgment, starting with those that the fewest nodes hold.
   var runs: [HuntRun] {
     let ranked: [Acknowledgment] = acknowledgments.sorted {
-      $0.aim.support.nodes.count < $1.aim.support.nodes.count
+      ($0.aim.support.nodes.count, $1.absentCount) < ($1.aim.support.nodes.count, $0.absentCount)
     }
     let groups: [[HuntRun]] = ranked.map { found in
       let recoveries: [Strike] = found.cut.commands.isEmpty ? [] : found.aim.lossesWhileHealing
@@ -81,7 +83,8 @@ struct CutWriteKill {
       let support: Support = run.approach(time, scope: scope)
       guard support.answerTime != nil else { continue }
       let aim: Aim = Aim(support: support, scope: scope, kinds: kinds)
-      acknowledgments.append(Acknowledgment(probe: probe, cut: strike, start: run, aim: aim))
+      acknowledgments.append(
+        Acknowledgment(probe: probe, cut: strike, absentCount: cut.count, start: run, aim: aim))
       return support.nodes
     }
     return nil

@@ -174,7 +174,7 @@ package struct Hunt: HarmSearch {
         || !needsAnswers
       {
         eventsPerCalmRun = outcome.eventCount
-        return scope.study()
+        return scope.study(outcome.end.world)
       }
       scope.slowDown(by: 4)
     }

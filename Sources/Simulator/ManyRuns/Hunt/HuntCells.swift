@@ -85,7 +85,7 @@ extension Hunt {
   private var outageText: String {
     let outages: [OutageSearch.Outage] = outageSearch?.outages ?? []
     let names: [String] = outages.map { scope.roster.name($0.node) }
-    if names.count > 1, names.count == scope.servers.count { return "any node" }
+    if names.count > 1, names.count == scope.servers.count { return "whichever it is" }
     let choices: [String] = names.count > 3 ? names.prefix(2) + ["\(names.count - 2) others"] : names
     return "if it's \(alternatives(choices))"
   }

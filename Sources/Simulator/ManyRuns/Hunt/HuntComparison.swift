@@ -88,8 +88,9 @@ package struct HuntComparison: HarmSearch {
       title: hunts[0].title(omitting: variable.name), headings: [variable.label] + labels,
       rows: rows.isEmpty
         ? [] : rows + [latencies(ofReads: false), latencies(ofReads: true)].compactMap(\.self),
-      notes: Hunt.note(onUnpromised: unpromised) + limits.uniqued()
-        + obstacles.uniqued())
+      notes: (hunts[0].passes.count > 1 ? ["Each column may use any fault, even a lost disk."] : [])
+        + Hunt.note(onUnpromised: unpromised) + limits.uniqued()
+        + obstacles.uniqued() + hunts[0].note(onSettingsBesides: variable.name))
   }
 
   private func latencies(ofReads areReads: Bool) -> HuntTable.Row? {

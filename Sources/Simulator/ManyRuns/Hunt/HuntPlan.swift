@@ -8,15 +8,15 @@ import Sessions
 /// The order never depends on an outcome, so it's the same on any number of cores.
 struct HuntPlan: Sendable {
   private enum Tactic: CaseIterable {
-    case singles, cutWriteKill, takeovers, operators, volleys, leaders, startup, races, otherClients,
-      longOutages
+    case phases, singles, cutWriteKill, takeovers, operators, volleys, leaders, startup, races, sequels,
+      otherClients, longOutages
 
     /// How many runs it gets in each round, for as long as it has any.
     var share: Int {
       switch self {
-      case .singles, .operators: 8
+      case .phases, .singles, .operators: 8
       case .cutWriteKill: 6
-      case .takeovers, .volleys, .startup, .races: 2
+      case .takeovers, .volleys, .startup, .races, .sequels: 2
       case .leaders, .otherClients, .longOutages: 1
       }
     }
@@ -78,6 +78,11 @@ struct HuntPlan: Sendable {
 
   private mutating func runs(of tactic: Tactic) -> [HuntRun] {
     switch tactic {
+    case .phases:
+      return interleaved(
+        scope.phases.reversed().map {
+          runs(of: Probe(targets: [$0], repairTime: $0 + scope.adaptationTime * 2), \.disruptions)
+        })
     case .singles: return runs(of: mainProbe, \.singles)
     case .volleys: return runs(of: mainProbe, \.volleys)
     case .startup: return Self.startupSeeds.flatMap { runs(of: writer.startup(seed: $0), \.raceBounces) }
@@ -87,11 +92,17 @@ struct HuntPlan: Sendable {
       // Caches and keys only expire after a while.
       var probe = mainProbe
       probe.repairTime = scope.time(1_800)
-      return Array(runs(of: probe, \.singles).prefix(affordableCount / 20))
+      let probes: [Probe] = [probe] + writer.updates.prefix(1).map(writer.longOutage)
+      return Array(interleaved(probes.map { runs(of: $0, \.singles) }).prefix(affordableCount / 15))
     case .operators:
       let forms: [RequestForm] = scope.forms.filter { $0.isOperators && !$0.usage.arguments.isEmpty }
-      return forms.flatMap { runs(of: writer.maintenance($0), \.divisions) }
-    case .cutWriteKill, .takeovers, .leaders, .otherClients:
+      let chores: [Probe] = forms.flatMap { form in
+        form.senders.indices.dropFirst().map { writer.maintenance(form, sender: $0) }
+          + forms.filter { $0.usage != form.usage }.map { writer.housekeeping(form, then: $0) }
+      }
+      return chores.map { HuntRun(probe: $0) }
+        + forms.flatMap { runs(of: writer.maintenance($0), \.divisions) }
+    case .cutWriteKill, .takeovers, .leaders, .sequels, .otherClients:
       return writer.updates.first.map { runs(of: tactic, with: $0) } ?? []
     }
   }
@@ -104,6 +115,8 @@ struct HuntPlan: Sendable {
       aimingEventCount += search.eventCount
       return search.runs
     case .takeovers: return runs(of: writer.takeover(update), \.depositions)
+    case .sequels:
+      return interleaved(writer.updates.dropFirst().map { runs(of: writer.sequel(to: update, $0), \.lapses) })
     case .leaders:
       guard scope.world.schema.description.leaderRole != nil, kinds.allowed.contains(.partition) else {
         return []
@@ -116,6 +129,10 @@ struct HuntPlan: Sendable {
       let probes = update.senders.indices.prefix(3).dropFirst().map { writer.rivalry(update, sender: $0) }
       return probes.flatMap { runs(of: $0, \.volleys) } + probes.flatMap { runs(of: $0, \.singles) }
     }
+  }
+
+  private func interleaved(_ lists: [[HuntRun]]) -> [HuntRun] {
+    lists.flatMap { $0.enumerated() }.sorted { $0.offset < $1.offset }.map(\.element)
   }
 
   private func runs(of probe: Probe, _ strikes: (Aim) -> [Strike]) -> [HuntRun] {

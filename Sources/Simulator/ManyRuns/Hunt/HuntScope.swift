@@ -25,6 +25,8 @@ struct HuntScope: Sendable {
   /// The servers that will take a read or an update themselves, as they would from a client of their own.
   private(set) var directReaders: [NodeID] = []
   private(set) var directWriters: [NodeID] = []
+  /// In a system that works through a job of its own, the moments just before each new kind of message.
+  private(set) var phases: [Instant] = []
   let judge: HarmJudge
   /// Whether the scenario delivers messages by hand, which a hunt can't.
   let isManual: Bool
@@ -71,8 +73,16 @@ struct HuntScope: Sendable {
     timeout = beat
   }
 
-  /// Learns the system's timers, and which servers take requests, from a run without faults.
-  mutating func study() {
+  /// Learns the system's phases and timers, and which servers take requests, from runs without faults.
+  mutating func study(_ calm: any World) {
+    var kinds: Set<String> = []
+    for index in 0..<calm.traceCount where forms.isEmpty && calm.traceKind(index) == .receive {
+      let event: TraceEvent = calm.traceEvent(index)
+      guard let kind = event.message?.kind, kinds.insert(kind).inserted, event.time > time(100) else {
+        continue
+      }
+      phases.append(Instant(microseconds: (event.time.microseconds - 1) / 1_000 * 1_000))
+    }
     var run: ProbeRun = ProbeRun(Probe(targets: [], repairTime: .zero), scope: self)
     guard let update = ProbeWriter(scope: self).updates.first, run.play(to: time(100)) else { return }
     let lengths: [Duration] = servers.flatMap(run.world.timers).map { $0.due - $0.setAt }

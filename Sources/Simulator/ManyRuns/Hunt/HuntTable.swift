@@ -46,7 +46,8 @@ package struct HuntTable: Sendable {
   package var footnotes: [String] {
     let hasMark: Bool = rows.contains { $0.cells.contains { $0.tone == .broken } }
     let hasCause: Bool = rows.contains { $0.harm != .down && $0.cells.contains { $0.found != nil } }
-    return (hasCause ? ["A cell has the fewest faults that we found, and fewer may do."] : [])
+    return
+      (hasCause ? ["Each cell has the fewest faults that we found to cause that, and fewer may do."] : [])
       + (hasMark ? ["! marks a broken promise."] : []) + notes
   }
 

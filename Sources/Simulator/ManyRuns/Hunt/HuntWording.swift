@@ -37,18 +37,22 @@ extension Hunt {
     let kinds: [FaultKind] = passes[0].kinds
     let nouns: [String] = Self.nouns(kinds.filter { !$0.harmsDisk })
     let first: String =
-      if FaultKind.defaultKinds.allSatisfy(kinds.contains) {
-        "Crashes and the network"
+      if FaultKind.defaultKinds.allSatisfy({ kinds.contains($0) || $0 == .clock }) {
+        "With crashes or a bad network"
       } else if kinds == schema.guarantees.survives.filter(schema.models) {
-        "Faults that it tolerates"
+        "With faults that it tolerates"
       } else if nouns.isEmpty {
         "Without faults"
       } else {
-        nouns.count <= 2 ? listed(nouns).capitalizedFirst : "Faults that you chose"
+        nouns.count <= 2 ? "With \(alternatives(nouns))" : "With the faults that you chose"
       }
     let added: [FaultKind] = passes.flatMap(\.kinds).filter { $0.harmsDisk || !kinds.contains($0) }
     guard !added.isEmpty else { return [first] }
-    return [first, added.allSatisfy(\.harmsDisk) ? "With lost disks too" : "With other faults too"]
+    let worse: String =
+      added.allSatisfy(\.harmsDisk)
+      ? "lost disks"
+      : added.allSatisfy { $0.harmsDisk || $0 == .clock } ? "bad disks or clocks" : "other faults"
+    return [first, "With \(worse) too"]
   }
 
   func label(of harm: ClientHarm) -> String {
@@ -68,7 +72,25 @@ extension Hunt {
   /// What the table doesn't cover, and which of its harms the system never ruled out.
   var notes: [String] {
     let unpromised: [ClientHarm] = ClientHarm.allCases.filter(happensUnpromised)
-    return Self.note(onUnpromised: unpromised) + limits
+    return Self.note(onUnpromised: unpromised) + limits + note(onSettingsBesides: nil)
+  }
+
+  /// Gives the settings that its safety rests on, apart from those in the title, so that a table that's
+  /// copied into a review says what design it's about.
+  func note(onSettingsBesides variable: String?) -> [String] {
+    let world: any World = scope.world
+    guard let narrated = world.narrated else { return [] }
+    let guarantees: [String] = world.schema.guarantees.summaries
+    let remedies: [Remedy] =
+      narrated.concerns.filter { guarantees.contains($0.name) }.map(\.remedy) + narrated.harms.map(\.remedy)
+    let lines: [String] =
+      remedies.flatMap(\.safeguards).flatMap(\.settings)
+      + narrated.defenses.filter { $0.measures.contains(where: guarantees.contains) }.flatMap(\.settings)
+    let names: [Substring] = lines.map { $0.prefix { $0 != " " } }
+    let settings: [String] = world.parameters.filter {
+      names.contains($0.name[...]) && $0.name != variable && $0.value == world.usualValue(of: $0.name)
+    }.map { "\(world.labels[.setting($0.name)]) \(world.labels.text(ofSetting: $0.value))" }
+    return settings.isEmpty ? [] : ["Settings: \(settings.joined(separator: ", "))."]
   }
 
   /// Returns whether a harm was found that we know the system never ruled out. A broken rule may be the same
@@ -116,8 +138,7 @@ extension Hunt {
     var sentences: [String] = found.harm == .down ? outageSentences : []
     if case .observed(let sentence) = found.violation.cause { sentences.insert(sentence, at: 0) }
     switch found.promise {
-    case nil where !happensUnpromised(found.harm): break
-    case nil: sentences.append("It never promised to prevent \(found.harm.plural).")
+    case nil: break
     case let promise? where found.isWithinClaims: sentences.append("That breaks its promise that \(promise).")
     case let promise?: sentences.append("It promises that \(promise), but not under these faults.")
     }
@@ -195,7 +216,7 @@ extension ClientHarm {
     case .lost: "lost writes"
     case .overwritten: "overwritten writes"
     case .stale: "stale reads"
-    case .twice: "duplicates"
+    case .twice: "repeated writes"
     case .down: "outages"
     case .rules: "broken rules"
     }

@@ -89,10 +89,44 @@ struct ProbeWriter: Sendable {
     return probe
   }
 
+  /// Another kind of update follows the first, with the same value, so that it can undo or repeat it.
+  func sequel(to first: RequestForm, _ second: RequestForm) -> Probe {
+    var probe: Probe = Probe(targets: [scope.time(100)], repairTime: scope.time(450))
+    probe.requests = [
+      request(first.command(from: 0, serial: 1), at: 100),
+      request(second.command(from: 1, serial: 1, about: first), at: 250),
+      request(first.command(from: 0, serial: 1), at: 400),
+    ]
+    probe.closingReads = reads(of: first, sender: 0)
+    return probe
+  }
+
+  /// An update comes once the caches are warm, and a fault lasts until they expire.
+  func longOutage(after update: RequestForm) -> Probe {
+    var probe: Probe = rivalry(update)
+    probe.requests.append(request(update.command(from: 0, serial: 4), at: 800))
+    probe.targets = [scope.time(800)]
+    probe.repairTime = scope.time(2_000)
+    return probe
+  }
+
+  /// An operator makes one request after each kind of update to a key, and then tidies up with another.
+  func housekeeping(_ chore: RequestForm, then last: RequestForm) -> Probe {
+    var probe: Probe = Probe(targets: [], repairTime: scope.time(300))
+    guard let first = updates.first else { return probe }
+    let forms: [RequestForm] =
+      ([first] + updates.filter(\.hasKey)).prefix(4).flatMap { [$0, chore] } + [last]
+    probe.requests = forms.enumerated().map {
+      request($1.command(from: 0, serial: $0, about: first), at: 60 + 25 * $0)
+    }
+    probe.closingReads = reads(of: first, sender: 0)
+    return probe
+  }
+
   /// An operator makes a request, and later there's a write at every server.
-  func maintenance(_ form: RequestForm) -> Probe {
+  func maintenance(_ form: RequestForm, sender: Int = 0) -> Probe {
     var probe: Probe = Probe(targets: [scope.time(100)], repairTime: scope.time(300))
-    probe.requests = [request(form.command(from: 0, serial: 0, about: updates.first), at: 100)]
+    probe.requests = [request(form.command(from: sender, serial: 0, about: updates.first), at: 100)]
     guard let update = updates.first else { return probe }
     let writers: [NodeID] = scope.directWriters.isEmpty ? update.senders : scope.directWriters
     probe.requests.insert(request(update.command(from: 0, serial: 1), at: 60), at: 0)

@@ -18,9 +18,15 @@ struct RequestForm: Sendable {
   /// The arguments that hold what's stored, as opposed to where.
   private static let valueArguments: Set<String> = ["VALUE", "ITEM"]
 
-  /// Returns the examples that a world accepts, with those that write first.
+  /// Returns the examples and the operator's requests that a world accepts, with those that write first.
   static func all(in world: any World) -> [RequestForm] {
-    let forms = world.schema.description.examples.compactMap { RequestForm($0, in: world) }
+    let examples: [String] = world.schema.description.examples
+    let chores: [String] = world.playground.operatorRequests.compactMap { kind in
+      guard !examples.contains(where: { $0.prefix { $0 != " " } == kind }) else { return nil }
+      return world.playground.requests.flatMap { $0.allChoices(among: world.roster.nodes) }
+        .first { $0.words.first?.text == kind }?.request
+    }
+    let forms: [RequestForm] = (examples + chores).compactMap { RequestForm($0, in: world) }
     let others: [RequestForm] = forms.filter { $0.effect != .write }
     return forms.filter { $0.effect == .write } + others.filter(\.isOffered) + others.filter { !$0.isOffered }
   }
@@ -56,7 +62,7 @@ struct RequestForm: Sendable {
   ///
   /// - Parameters:
   ///   - sender: An index into `senders`, which wraps around.
-  ///   - serial: A number that's different for each request in a run.
+  ///   - serial: A number that's different for each request in a run, unless they're to share a value.
   ///   - other: The request whose key to use, if this one takes the same kind of key.
   func command(from sender: Int, serial: Int, about other: RequestForm? = nil) -> Command {
     command(at: senders[sender % senders.count], serial: serial, about: other)

@@ -73,6 +73,7 @@ import Testing
     var app = try open("dynamo")
     press("E enter down left W", in: &app)
     #expect(app.play?.storyController.state.explanation?.breach?.problem.concern.kind == .harm(.stale))
+    #expect(!screen(of: &app).contains("guarantee") && !screen(of: &app).contains("q to go back"))
   }
 
   @Test func `S compares the values of a setting`() throws {
@@ -91,6 +92,19 @@ import Testing
     #expect(learner.type("hunt").contains("Left out: delivering messages by hand."))
     _ = learner.type("network loss 100%")
     #expect(learner.type("hunt").contains { $0.contains("no request succeeds") })
+  }
+
+  @Test func `in plain mode, a comparison keeps the safeguard, until the run's settings change`() throws {
+    let learner = PlainLearner(try open("rpc"), width: 10_000)
+    for line in ["set dedupe off", "hunt", "hunt safeguard", "hunt compare loss 0%"] {
+      _ = learner.type(line)
+    }
+    func dedupe() -> Value? {
+      learner.play?.dialogs.latest(HuntDialog.self)?.scenario.initialWorld.global("dedupe")
+    }
+    #expect(dedupe() == .text("atomic"))
+    for line in ["set dedupe separate", "hunt compare loss 0%"] { _ = learner.type(line) }
+    #expect(dedupe() == .text("separate"))
   }
 
   @Test func `Esc stops the search, and then closes it`() throws {

@@ -33,6 +33,8 @@ extension PlayScreen {
       requests = perform(EditPartitionCommand(isFromPage: true))
     case .key(let key): requests = update(key)
     case .typed(let commands): requests = perform(SubmitCommand(all: commands, startsClock: true))
+    // The key that would leave closes the explanation first.
+    case nil where isExplaining && hasScreen: return []
     case .plainKey, nil:
       let notice =
         lesson?.hasJustJumped == true ? resumeNotice : controller.source.rewindNotice.map { StatusText($0) }

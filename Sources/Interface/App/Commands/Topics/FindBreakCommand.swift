@@ -82,19 +82,19 @@ enum FindBreakCommand: NamedCommand {
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     if let refusal = Self.refusal(in: play) { return .refused(refusal, command: Self.name) }
-    let omissions: [String] = play.session.omissionsFromHunt
+    let own: Scenario = play.session.scenarioWithCurrentSettings
     switch self {
-    case .start:
-      return play.pause(toPresent: HuntDialog(play.session.scenarioWithCurrentSettings, omissions: omissions))
+    case .start: return play.pause(toPresent: HuntDialog(own, openedOn: play.session))
     case .follow(let action, let number): return Self.followUp(action, number: number, in: &play)
     case .compare(let name, let values):
-      // A table that's on the screen may have a safeguard that the run doesn't.
-      let scenario: Scenario =
-        (play.dialog as? HuntDialog)?.scenario ?? play.session.scenarioWithCurrentSettings
+      // The last table may have a safeguard that the run doesn't.
+      let last: HuntDialog? =
+        play.hasScreen ? play.dialog as? HuntDialog : play.dialogs.latest(HuntDialog.self)
+      let scenario: Scenario = last.flatMap { $0.origin == own ? $0.scenario : nil } ?? own
       guard !name.isEmpty else { return play.pause(toPresent: Self.picker(ofSettingsIn: scenario)) }
       do {
         let comparison: HuntComparison = try HuntComparison(scenario, varying: name, over: values)
-        return play.pause(toPresent: HuntDialog(scenario, comparison: comparison, omissions: omissions))
+        return play.pause(toPresent: HuntDialog(scenario, comparison: comparison, openedOn: play.session))
       } catch { return .invalid("Can't compare that: \(error).") }
     }
   }
@@ -116,6 +116,6 @@ enum FindBreakCommand: NamedCommand {
       return .invalid("No safeguard was found for that break.")
     }
     let safer: Scenario = dialog.scenario.startingFreePlay(with: settings)
-    return play.pause(toPresent: HuntDialog(safer, omissions: play.session.omissionsFromHunt))
+    return play.pause(toPresent: HuntDialog(safer, openedOn: play.session))
   }
 }
