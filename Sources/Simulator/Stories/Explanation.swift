@@ -10,6 +10,9 @@ package struct Explanation: Sendable {
   /// A rerun that starts this long before its episode keeps the others waiting, so it goes last.
   static let maxLeadTime = Duration.seconds(30)
 
+  /// The most faults that get a rerun to themselves.
+  private static let maxSolos: Int = 4
+
   package let episode: Story.Episode
   package let synopsis: Synopsis
 
@@ -18,18 +21,22 @@ package struct Explanation: Sendable {
 
   package private(set) var breach: BreachExplanation?
 
-  /// The one line that says the most about why it went badly, if any does. See `ReasonFinder`.
-  package private(set) var reason: Story.Line?
+  /// Why it went badly. With several faults, there's a line for each that does harm alone.
+  package var reasons: [Story.Line] {
+    findings.map { finding in
+      var line: Story.Line = finding.reason
+      let cost: String? = whatIfs?.stopsAtPlayhead == true ? finding.costSoFar : finding.cost
+      line.aside = cost ?? line.aside
+      return line
+    }
+  }
+  private var findings: [SoloStory.Account] = []
 
-  /// Whether the reruns that could change the `reason` are done.
+  /// Whether the reruns that could change the `reasons` are done.
   package private(set) var isReasonSettled = false
 
-  /// Which moves are behind the broken guarantee, or else the main harm.
-  private var blame = Blame()
-
-  /// The records of the moves that the reruns show not to be the main cause of the failed requests.
-  /// Nil unless some reruns have weighed them.
-  private var sparedByTallies: Set<Int>?
+  /// The trace records of the moves behind the broken guarantee, or else the main harm.
+  private var culprits: Set<Int> = []
 
   /// Nil until the reruns are done, or if there can't be any.
   package private(set) var whatIfs: WhatIfTable?
@@ -71,7 +78,7 @@ package struct Explanation: Sendable {
     impact = episode.impact
     synopsis = Synopsis(of: episode, in: run, at: world, toldBy: tracker)
     self.breach = breach.map { BreachExplanation(of: $0, toldBy: tracker) }
-    findReason(omissions: [])
+    findReason()
   }
 
   /// Explains what matters most in a finished run: the first guarantee to break, or else the last episode
@@ -93,31 +100,37 @@ package struct Explanation: Sendable {
   }
 
   /// The lines that tell how it came about.
-  package var steps: [Story.Line] { agreeingWithTable(breach?.steps ?? episode.outline.lines) }
+  package var steps: [Story.Line] { withAsides(breach?.steps ?? episode.outline.lines) }
 
-  /// Returns some of the episode's lines, with no tally giving a cause that the reruns contradict.
-  func agreeingWithTable(_ lines: [Story.Line]) -> [Story.Line] {
-    lines.map { sparedByTallies != nil || isReason($0) ? $0.sparing(sparedByTallies ?? []) : $0 }
+  /// Returns some of the episode's lines, with each of the `reasons` saying how much it accounts for.
+  func withAsides(_ lines: [Story.Line]) -> [Story.Line] {
+    let reasons: [Story.Line] = reasons.filter { $0.aside != nil }
+    return lines.map { line in reasons.first { $0.entry.isSame(as: line.entry) } ?? line }
   }
 
-  /// Returns whether a line is the `reason`.
-  package func isReason(_ line: Story.Line) -> Bool { line.entry.isSame(as: reason?.entry) }
+  /// Returns whether a line is one of the `reasons`.
+  package func isReason(_ line: Story.Line) -> Bool {
+    findings.contains { line.entry.isSame(as: $0.reason.entry) }
+  }
 
   /// Returns whether a line has a move that the reruns hold responsible.
   package func hasCulprit(_ line: Story.Line) -> Bool {
-    line.entry.command != nil && line.records.contains(where: blame.culprits.contains)
+    line.entry.command != nil && line.records.contains(where: culprits.contains)
   }
 
   /// Returns the lines of a written account, which states the reason once: before them, or in its place.
   ///
   /// Among only a few lines, it's enough to point it out. A move or a decision stays in its place too, since
   /// the next steps follow from it.
-  package func account(of lines: [Story.Line]) -> (leadingReason: Story.Line?, lines: [Story.Line]) {
-    guard let reason, lines.contains(where: isReason) else { return (reason, lines) }
+  package func account(of lines: [Story.Line]) -> (leadingReasons: [Story.Line], lines: [Story.Line]) {
+    let reasons: [Story.Line] = reasons
+    guard reasons.count == 1, let reason = reasons.first, lines.contains(where: isReason) else {
+      return (reasons, lines.filter { !isReason($0) })
+    }
     let isStep = reason.entry.conditionStart == nil && reason.tally == nil
     let hasOwnHeadline = reason.kind == breach?.problem.worst.kind
-    if lines.count <= 6 || isStep || hasOwnHeadline { return (nil, lines) }
-    return (reason, lines.filter { !isReason($0) })
+    if lines.count <= 6 || isStep || hasOwnHeadline { return ([], lines) }
+    return (reasons, lines.filter { !isReason($0) })
   }
 
   /// The paragraphs that go under the what-ifs.
@@ -130,12 +143,7 @@ package struct Explanation: Sendable {
     let verdict =
       whatIfs.isHarmless && hasNoNews ? "A rerun without it shows no difference to the users." : nil
     let limit = whatIfs.safeguards.isEmpty && !whatIfs.isHarmless ? remedy?.limit : nil
-    let redundancy = blame.redundantCount.map {
-      $0 == 2
-        ? "Either move alone was enough for most of the harm."
-        : "Leave out any one move, and most of the harm remains."
-    }
-    return [redundancy].compactMap(\.self) + whatIfs.comments + [verdict, limit].compactMap(\.self) + caveats
+    return whatIfs.comments + [verdict, limit].compactMap(\.self) + caveats
   }
 
   /// Says how to read the table, if its first row doesn't simply repeat the impact.
@@ -207,10 +215,10 @@ package struct Explanation: Sendable {
     updateTable()
     report(self)
     breach?.analyzeMoves(with: &player)
-    findReason(omissions: [])
+    culprits = Set(breach?.moves?.relevant.map(\.entry.record) ?? [])
+    findReason(clearing: Set(breach?.moves?.needless.map(\.entry.record) ?? []))
     breach?.explainLimits(with: &player)
     updateTable()
-    checkTallies(against: whatIfs?.rows.filter { $0.isFinished && !$0.omittedRecords.isEmpty } ?? [])
   }
 
   private mutating func explainCosts(
@@ -224,11 +232,10 @@ package struct Explanation: Sendable {
     func isDistant(_ whatIf: WhatIf) -> Bool { plan.span.lowerBound - whatIf.divergence > Self.maxLeadTime }
     let variations = plan.variations
     let queue = variations.filter { !isDistant($0) } + variations.filter(isDistant)
-    var omissions: [WhatIf] = []
+    var omissions: [WhatIf] = [control].compactMap(\.self)
     func settleReason() {
       guard !isReasonSettled else { return }
-      findReason(omissions: omissions)
-      checkTallies(against: omissions)
+      weighFaults(in: actual, omissions: omissions, with: &player)
       isReasonSettled = true
     }
     for (index, variation) in queue.enumerated() where whatIfs?.hasUse(for: variation) == true {
@@ -242,36 +249,70 @@ package struct Explanation: Sendable {
     settleReason()
   }
 
-  private mutating func checkTallies(against omissions: [WhatIf]) {
-    let failures = impact.costs.firstIndex { cost in
-      cost.requests.contains { world.operation($0).status == .timeout }
-    }
-    guard let whatIfs, let failures, !omissions.isEmpty else { return }
-    sparedByTallies = Blame(for: failures, in: whatIfs, omissions: omissions).lesser
+  private func finder(clearing needless: Set<Int>) -> ReasonFinder {
+    ReasonFinder(for: episode, moves: synopsis.interventions, clearing: needless, at: world, toldBy: tracker)
   }
 
-  /// - Parameter omissions: The versions that each lack one move, if they've been played for their costs.
-  private mutating func findReason(omissions: [WhatIf]) {
-    let harms = impact.harmfulIndicators
-    guard breach != nil || !harms.isEmpty else {
-      reason = RequestTrouble.frozenWaiter(in: episode, at: world)
-      return
+  /// Finds the reason that this run's own story gives, for the first of some harms that has one.
+  private mutating func findReason(for harms: [Int]? = nil, clearing needless: Set<Int> = []) {
+    var reason: Story.Line?
+    if breach != nil || !impact.harmfulIndicators.isEmpty {
+      let finder: ReasonFinder = finder(clearing: needless)
+      reason =
+        breach.map(finder.cause) ?? (harms ?? impact.harmfulIndicators).lazy.compactMap(finder.reason).first
     }
-    let finder = ReasonFinder(for: episode, moves: synopsis.interventions, at: world, toldBy: tracker)
-    if let breach {
-      blame = breach.moves.map(Blame.init) ?? Blame()
-      reason = finder.cause(of: breach, blame: blame)
-      return
+    if breach == nil { reason = reason ?? RequestTrouble.frozenWaiter(in: episode, at: world) }
+    findings = reason.map { [SoloStory.Account(reason: $0)] } ?? []
+  }
+
+  /// Gives each fault the reason of its own rerun, unless it's harmless alone, or the others masked it.
+  ///
+  /// - Parameter omissions: The versions that have been played with some moves left out.
+  private mutating func weighFaults(in actual: WhatIf, omissions: [WhatIf], with player: inout WhatIfPlayer) {
+    let (plan, harms) = (player.plan, impact.harmfulIndicators)
+    let faults: [Intervention] = plan.faults
+    func version(without removed: [Intervention]) -> WhatIf? {
+      omissions.first { $0.omittedRecords == removed.map(\.entry.record) }
+        ?? player.play(plan.without(removed))
     }
-    let blames = harms.map { harm in whatIfs.map { Blame(for: harm, in: $0, omissions: omissions) } ?? Blame()
+    func worsened(in run: WhatIf, since other: WhatIf) -> [Int] {
+      harms.filter { impact.indicators[$0].isWorse(run.costs[$0], than: other.costs[$0]) }
     }
-    blame = blames[0]
-    // A lesser harm's reason can stand in for the main one's, as long as the same moves are behind both.
-    for (harm, own) in zip(harms, blames) where own.mainCulprits.isDisjoint(with: blame.spared) {
-      reason = finder.reason(for: harm, blame: own)
-      let moves: [Int] = reason?.entry.citations.map(\.move) ?? []
-      if reason != nil, moves.isEmpty || !blame.lesser.isSuperset(of: moves) { return }
+    let singles: [WhatIf] = omissions.filter { $0.omittedRecords.count == 1 }
+    guard let main = harms.first else { return findReason() }
+    culprits = Set(singles.filter { worsened(in: actual, since: $0).contains(main) }.map(\.omittedRecords[0]))
+    var idle: Set<Int> = Set(
+      singles.filter { worsened(in: actual, since: $0).isEmpty }.map(\.omittedRecords[0]))
+    let records: [Int] = faults.map(\.entry.record)
+    guard !faults.isEmpty, let calm = version(without: faults) else { return findReason() }
+    let caused: [Int] = worsened(in: actual, since: calm)
+    guard caused.contains(main) else { return findReason(for: [main], clearing: Set(records)) }
+    guard faults.count > 1 else { return findReason(for: caused, clearing: idle) }
+
+    // If any of them would have been enough, none has masked the others.
+    if idle.isSuperset(of: records) { idle.subtract(records) }
+    let ranked: [Intervention] = [false, true].flatMap { isIdle in
+      faults.filter { idle.contains($0.entry.record) == isIdle }
     }
-    reason = RequestTrouble.frozenWaiter(in: episode, at: world)
+    if faults.count > Self.maxSolos { apology = "Only \(Self.maxSolos) of the faults were rerun alone." }
+    let solos: [(fault: Intervention, run: WhatIf)] = ranked.prefix(Self.maxSolos).compactMap { fault in
+      version(without: faults.filter { $0 != fault }).map { (fault, $0) }
+    }
+    findReason(for: [main], clearing: idle)
+    let whole: Story.Line? = findings.first?.reason
+    findings = solos.filter { !idle.contains($0.fault.entry.record) }.compactMap { fault, run in
+      worsened(in: run, since: calm).lazy.compactMap { run.solo?.accounts[$0] }.first?
+        .placed(in: episode, for: fault, in: world)
+    }
+    let excess: [Int] = ([actual] + solos.map(\.run)).map {
+      max(0, $0.costs[main].count - calm.costs[main].count)
+    }
+    let told: Set<String> = Set(solos.flatMap { $0.run.solo?.conditions ?? [] })
+    guard excess[0] * 2 > excess.dropFirst().reduce(0, +) * 3,
+      var joint = finder(clearing: idle).firstCondition(behind: main, besides: told) ?? whole
+    else { return }
+    findings.removeAll { $0.reason.entry.isSame(as: joint.entry) }
+    if solos.count == faults.count { joint.aside = "No fault alone did as much harm." }
+    findings.append(SoloStory.Account(reason: joint))
   }
 }

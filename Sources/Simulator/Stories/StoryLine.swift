@@ -46,7 +46,12 @@ extension Story {
     package var time: Instant { entry.date }
     package var kind: StoryEntry.Kind { entry.kind }
 
-    package var text: String {
+    /// What follows a reason, to say how much it accounts for.
+    var aside: String?
+
+    package var text: String { aside.map { "\(wording) (\($0))" } ?? wording }
+
+    private var wording: String {
       // The line is dated by the first of its entries, which may be much too early for the others.
       let hasSpan = last.time - time > .milliseconds(50)
       guard count > 1 else {
@@ -75,13 +80,6 @@ extension Story {
       line.last.time = clock(last.time)
       line.entry.breachTime = entry.breachTime.map(clock)
       line.last.breachTime = last.breachTime.map(clock)
-      return line
-    }
-
-    /// Returns the line without blaming some moves, if it's a tally that did.
-    func sparing(_ moves: Set<Int>) -> Line {
-      var line = self
-      line.entry.tally?.spare(moves)
       return line
     }
 

@@ -31,6 +31,7 @@ struct StoryJSON: Encodable {
     let indicators: [Measurement]
     let broken: String?
     let reason: Line?
+    let reasons: [Line]?
     let how: [Line]
     let whatIfs: WhatIfs?
   }
@@ -109,7 +110,8 @@ extension StoryJSON.Episode {
     impact = passage.impact
     indicators = zip(episode.impact.indicators, episode.impact.costs).map(StoryJSON.Measurement.init)
     broken = episode.breach?.worst.text
-    reason = explanation?.reason.map(StoryJSON.Line.init)
+    reasons = explanation?.reasons.map(StoryJSON.Line.init)
+    reason = reasons?.first
     how = passage.lines.map(StoryJSON.Line.init)
     whatIfs = explanation.flatMap(StoryJSON.WhatIfs.init)
   }

@@ -31,6 +31,7 @@ package struct StoryAudit {
     checkCompleteness(of: entries)
     checkTallies()
     checkOrder(of: entries)
+    checkFolding(of: entries)
     checkFirstRow()
     findings += ClaimAudit(told).findings.map(\.description)
     if let explanation = told.explanation?.breach,
@@ -160,6 +161,25 @@ package struct StoryAudit {
     }
   }
 
+  /// Folding mustn't change who did something, to whom, or how often.
+  private mutating func checkFolding(of entries: [StoryEntry]) {
+    let steps = entries.filter { $0.kind == .turningPoint && !$0.text.isEmpty }
+    var total = 0
+    for line in told.tracker.story.lines where line.kind == .turningPoint {
+      total += line.count == 1 ? line.subjects.count : line.count
+      let folded = steps.filter { line.records.contains($0.record) && line.subjects.contains($0.nodes[0]) }
+      require(
+        line.subjects.allSatisfy { node in folded.contains { $0.nodes[0] == node } } || line.count >= 20,
+        "a node is credited with another's step: \(line.text)")
+      let isRecurrence = line.subjects.count == 1 && line.text.contains(#/\b(twice|\d+ times)\b/#)
+      // One event can have several steps, and then the records don't say which of them the line has.
+      require(
+        !isRecurrence || line.records.count != folded.count || Set(folded.map(\.nodes)).count <= 1,
+        "steps about different nodes pass for one step, repeated: \(line.text)")
+    }
+    require(total == steps.count, "the lines tell of \(total) steps, but there were \(steps.count)")
+  }
+
   // MARK: The explanation
 
   /// The table's first row has to agree with the impact, unless its title says how it differs.
@@ -254,4 +274,9 @@ extension Run {
     let interval = Concerns(of: world).sampleInterval
     return Array(sequence(first: Instant.zero) { $0 < end.instant ? $0 + interval : nil })
   }
+}
+
+extension Explanation {
+  /// The first of its reasons, which is the only one unless there are several faults.
+  package var reason: Story.Line? { reasons.first }
 }

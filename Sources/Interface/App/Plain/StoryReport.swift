@@ -45,9 +45,8 @@ struct StoryReport {
     var output = explanation.breach.map { ["\($0.problem.label): \($0.problem.worst.text)"] } ?? []
     if !impact.isEmpty { output.append("Impact\(episode.isOver ? "" : " so far"): \(impact)") }
     let account = explanation.account(of: explanation.steps)
-    if let reason = account.leadingReason {
-      output.append("The main reason: " + StoryFeed.sentence(for: reason, in: play))
-    }
+    let label: String = account.leadingReasons.count == 1 ? "The main reason: " : "One reason: "
+    output += account.leadingReasons.map { label + StoryFeed.sentence(for: $0, in: play) }
     let steps = account.lines.map { step in
       let remark = explanation.isReason(step) ? " That's the main reason." : ""
       return StoryFeed.sentence(for: step, in: play) + remark

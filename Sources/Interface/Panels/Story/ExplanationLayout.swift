@@ -45,7 +45,8 @@ struct ExplanationLayout {
     guard let concerns = context.run.concerns else { return [] }
     let showsReason = showsReason(of: explanation, in: context)
     var lines = explanation.steps
-    if showsReason, let reason = explanation.reason, !lines.contains(where: explanation.isReason) {
+    for reason in explanation.reasons
+    where showsReason && !lines.contains(where: { $0.entry.isSame(as: reason.entry) }) {
       lines.insert(reason, at: lines.count { $0.time <= reason.time })
     }
     return lines.map { line in
@@ -61,15 +62,16 @@ struct ExplanationLayout {
     explanation.isReasonSettled || context.storyTab.progress != .working
   }
 
-  /// The summary's line for the reason, unless the headline or a move has already said it.
-  private var reason: StoryItem? {
-    guard let concerns = context.run.concerns, let line = explanation.reason,
-      line.kind != explanation.breach?.problem.worst.kind, line.entry.command == nil
-    else { return nil }
-    guard Self.showsReason(of: explanation, in: context) else {
-      return StoryItem(text: line.text, isPlaceholder: true)
+  /// The summary's lines for the reasons, apart from one that the headline or a move has already said.
+  private var reasons: [(time: Instant, item: StoryItem)] {
+    guard let concerns = context.run.concerns else { return [] }
+    let isShown: Bool = Self.showsReason(of: explanation, in: context)
+    return explanation.reasons.filter {
+      $0.kind != explanation.breach?.problem.worst.kind && $0.entry.command == nil
     }
-    return StoryItem(line, concerns: concerns)
+    .map {
+      ($0.time, isShown ? StoryItem($0, concerns: concerns) : StoryItem(text: $0.text, isPlaceholder: true))
+    }
   }
 
   /// Returns how things stand. At the moment that a guarantee breaks, the headline and the fix say that.
@@ -114,7 +116,7 @@ struct ExplanationLayout {
     return SummaryLayout(
       explanation: explanation,
       headline: breach.map { headline(of: $0.problem, width: width, cursor: nil, theme: theme) } ?? [],
-      ending: Self.ending(of: explanation, in: context), reason: reason,
+      ending: Self.ending(of: explanation, in: context), reasons: reasons,
       verdict: breach.map { verdictSummary(of: $0, width: width, theme: theme) } ?? [],
       progress: note(progressNote, width, theme), size: size, theme: theme
     ).page

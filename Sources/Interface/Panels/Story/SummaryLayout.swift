@@ -23,8 +23,8 @@ struct SummaryLayout {
   typealias Row = StoryPage.Row
 
   private enum Extra: Equatable {
-    case moves(count: Int), whatIfs(count: Int), comment(index: Int)
-    case reason, footnote, remarks, verdict, spacing, roles
+    case moves(count: Int), whatIfs(count: Int), reason(index: Int), comment(index: Int)
+    case footnote, remarks, verdict, spacing, roles
   }
 
   private static let minWhatIfs = 2
@@ -37,7 +37,7 @@ struct SummaryLayout {
   /// The broken guarantee, if there is one.
   let headline: [Row]
   let ending: StoryItem?
-  let reason: StoryItem?
+  let reasons: [(time: Instant, item: StoryItem)]
 
   /// Which moves made no difference to a broken guarantee.
   let verdict: [Row]
@@ -59,7 +59,7 @@ struct SummaryLayout {
     let moves = stride(from: 1, through: moveCount, by: 1).map(Extra.moves)
     let comments = explanation.comments.indices.map(Extra.comment)
     var extras = Array(moves.prefix(4))
-    extras += [.reason, .footnote]
+    extras += reasons.indices.map(Extra.reason) + [.footnote]
     // After a broken guarantee, the first comment is its fix.
     if explanation.breach != nil { extras += [.comment(index: 0), .verdict] }
     extras += [.whatIfs(count: 3), .remarks]
@@ -98,8 +98,9 @@ struct SummaryLayout {
       return StoryItem(
         label: move.period, symbol: "◆", text: text, isMove: true, isBold: explanation.hasCulprit(move.line))
     }
-    if extras.contains(.reason), let reason, let time = explanation.reason?.time {
-      items.insert(reason, at: moves.count { $0.line.time <= time })
+    let shown = reasons.indices.filter { extras.contains(.reason(index: $0)) }.map { reasons[$0] }
+    for reason in shown.sorted(by: { $0.time < $1.time }).reversed() {
+      items.insert(reason.item, at: moves.count { $0.line.time <= reason.time })
     }
     if count > 0, count < all.count {
       items.append(StoryItem(text: "(\(counted(all.count - count, "more move")))", state: .muted))

@@ -23,7 +23,6 @@ struct WhatIfChart {
   }
 
   private static let gap = 2
-  private static let guaranteeLabel = "guarantee"
   private static let minTitleWidth = 18
   private static let barWidths = 4...24
 
@@ -31,6 +30,7 @@ struct WhatIfChart {
   private let columns: [Column]
   /// Whether the guarantee holds in each row, in words. It's empty if it holds in all of them.
   private let guarantees: [String]
+  private let guaranteeLabel: String
   private let guaranteeWidth: Int
   private let titleWidth: Int
   private let barWidth: Int
@@ -44,7 +44,9 @@ struct WhatIfChart {
       Column(indicator: table.indicators[index], costs: whatIfs.map { $0.costs[index] })
     }
     guarantees = table.hasBreaches ? whatIfs.map(table.guaranteeText) : []
-    let guaranteeWidth = guarantees.map { Self.gap + max($0.columns, Self.guaranteeLabel.columns) }.max() ?? 0
+    guaranteeLabel = table.guaranteeLabel
+    let guaranteeWidth =
+      guarantees.map { Self.gap + max($0.columns, table.guaranteeLabel.columns) }.max() ?? 0
     self.guaranteeWidth = guaranteeWidth
     func titleRoom(barWidth: Int) -> Int {
       columns.reduce(width - guaranteeWidth) { $0 - $1.width(barWidth: barWidth) }
@@ -68,7 +70,7 @@ struct WhatIfChart {
   private var heading: StoryPage.Row {
     var start = titleWidth + Self.gap
     let costs = columns.map { ($0.indicator.label, $0.width(barWidth: barWidth)) }
-    let labels = ((guarantees.isEmpty ? [] : [(Self.guaranteeLabel, guaranteeWidth)]) + costs).map {
+    let labels = ((guarantees.isEmpty ? [] : [(guaranteeLabel, guaranteeWidth)]) + costs).map {
       label, columnWidth in
       defer { start += columnWidth }
       return (text: label, start: start)

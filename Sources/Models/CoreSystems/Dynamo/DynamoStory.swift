@@ -171,10 +171,6 @@ extension Dynamo: Narrated {
     // An add that timed out started longer ago, so finding it takes a longer history.
     let operationsToSearch = afterTimeout ? 48 : 24
     let recent = run.lastOperations(operationsToSearch)
-    let explanation =
-      afterTimeout
-      ? "An earlier add had timed out, which doesn't stop it from taking effect later."
-      : "At least one of the nodes that answered had a version with it."
     for read in recent where read.effect == .read && read.isAcknowledged {
       guard let readEnd = read.returned, run.now - readEnd < sampleInterval,
         case .list(let items)? = read.output
@@ -189,7 +185,8 @@ extension Dynamo: Narrated {
         guard hasTimedOutAdd == afterTimeout else { continue }
         return Symptom(
           fact: "\(run.name(read.client)) found \(removal.quotedInput) in the cart, though "
-            + "\(run.name(removal.client)) had removed it. \(explanation)",
+            + "\(run.name(removal.client)) had removed it. At least one of the nodes that answered had a "
+            + "version with it.",
           about: [read.client, read.node])
       }
     }

@@ -4,7 +4,7 @@ import Figures
 extension ServiceRegistry: Narrated {
   static let indicators: [Indicator<Self>] = [
     .counter("no page", totals: { [$0.visitors?.outcomes.failedCount ?? 0] }) { cost, _ in
-      "\(counted(cost.count, "visitor")) got no page."
+      "\(counted(cost.count, "visit")) ended in an error or a timeout."
     }
     .otherwise("No visit failed."),
     .counter("slow pages", totals: { [$0.latestProcess(at: $0.visitorsID)?.slowVisitCount ?? 0] }) {

@@ -13,15 +13,15 @@ package struct FailureTally: Equatable, Sendable {
   private var failures: Set<RequestFailure>
   private var causes = CauseTally()
 
-  /// The records of the faults in force while any of the requests was open, until reruns have weighed them.
-  private var unweighedFaults: Set<Int>
+  /// The records of the faults in force while any of the requests was open.
+  private var faults: Set<Int>
 
   init(
     _ request: Operation, _ failure: RequestFailure, cause: TimeoutCause?, under faults: Set<Int>,
     in roster: Roster
   ) {
     self.roster = roster
-    unweighedFaults = faults
+    self.faults = faults
     sent = request.invoked...request.invoked
     clients = [request.client]
     failures = [failure]
@@ -33,33 +33,20 @@ package struct FailureTally: Equatable, Sendable {
     sent = min(sent.lowerBound, other.sent.lowerBound)...max(sent.upperBound, other.sent.upperBound)
     clients = (clients + other.clients).uniqued()
     failures.formUnion(other.failures)
-    unweighedFaults.formUnion(other.unweighedFaults)
+    faults.formUnion(other.faults)
     for share in other.causes.shares { causes.add(share) }
   }
 
-  /// Stops blaming some moves, given the indices of their trace records.
-  mutating func spare(_ moves: Set<Int>) {
-    causes.spare(moves)
-    unweighedFaults = []
-  }
-
-  /// What most of them have in common, if anything.
-  var mainCause: CauseTally.Share? { causes.majority(of: count) }
-
-  /// The `mainCause`, unless it takes a rerun to rule out another fault. A request can run into one fault,
-  /// and yet have been doomed by the other.
-  var certainCause: CauseTally.Share? {
-    guard let share = mainCause, unweighedFaults.count > 1 else { return mainCause }
-    return share.cause.kinds.count == 1 && share.cause.moves.isSuperset(of: unweighedFaults) ? share : nil
-  }
+  /// What most of them have in common, if there was only one fault. A request can run into one of several,
+  /// and yet have been doomed by another.
+  var mainCause: CauseTally.Share? { faults.count > 1 ? nil : causes.majority(of: count) }
 
   var text: String {
     let times = [sent.lowerBound, sent.upperBound].map(storyTimeText).uniqued()
     let period = times.count == 1 ? "at \(times[0])" : "between \(listed(times))"
     let predicate = failures.count == 1 ? failures.first?.predicate(for: count) : nil
-    let cause = certainCause.map { share in
-      let isWhole: Bool = share.count >= count && !share.cause.isPartial
-      return ", \(isWhole ? "" : "mostly ")because \(share.cause.clause(in: roster))"
+    let cause = mainCause.map {
+      ", \($0.count < count ? "mostly " : "")because \($0.cause.clause(in: roster))"
     }
     return "\(counted(count, "request")) that \(roster.list(clients)) sent \(period) "
       + "\(predicate ?? "failed")\(cause ?? "")."
@@ -83,15 +70,6 @@ struct CauseTally: Equatable, Sendable {
     }
     shares[index].cause.formUnion(share.cause)
     shares[index].count += share.count
-  }
-
-  /// Stops blaming some moves. Causes that differed only in those now count as one.
-  mutating func spare(_ moves: Set<Int>) {
-    let earlier = shares
-    shares = []
-    for share in earlier {
-      if let cause = share.cause.sparing(moves) { add(Share(cause: cause, count: share.count)) }
-    }
   }
 
   /// Returns the cause of more than half of some number of requests, if there is one.

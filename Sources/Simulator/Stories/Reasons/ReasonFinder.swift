@@ -1,16 +1,16 @@
 import Engine
 import Figures
 
-/// Picks the one line of a story that says why an episode went badly.
+/// Picks the line of a story that says why an episode went badly.
 ///
 /// 1. A broken guarantee is explained by the decision that broke it, or by a condition that bears on it.
-/// 2. Otherwise, the candidates are the concerns that can explain the main harm, and were there when it was.
-/// 3. Those whose faults the reruns clear, or show to be lesser causes, are dropped. So are the servers'
-///    troubles, if most of the requests never got to a server.
-/// 4. The earliest wins, since later ones tend to be symptoms.
-/// 5. But one that follows a later move, or is a later stage of the same problem, and covers half of the
-///    harm, beats an earlier one that doesn't. One that covers hardly any of the requests isn't given.
-/// 6. Failing that, the requests' own messages may show what went wrong.
+/// 2. Otherwise, the candidates are the concerns that can explain the harm, and were there when it was. The
+///    servers' troubles are dropped if most of the requests never got to a server.
+/// 3. The earliest wins, since later ones tend to be symptoms. But a later stage of the same problem beats it
+///    if only that covers half of the harm, and one that covers hardly any of the requests isn't given.
+/// 4. Failing that, the requests' own messages may show what went wrong.
+///
+/// It doesn't choose among faults. With several, each has a `SoloStory`.
 struct ReasonFinder {
   /// One report of a problem, for as long as it stood.
   private struct Candidate {
@@ -44,7 +44,14 @@ struct ReasonFinder {
   private let reports: [Candidate]
   private var candidates: [Candidate] { reports.filter { !$0.entry.isCoping } }
 
-  init(for episode: Story.Episode, moves: [Intervention], at world: any World, toldBy tracker: StoryTracker) {
+  /// The trace records of the moves that reruns have shown to make no difference.
+  private let cleared: Set<Int>
+
+  init(
+    for episode: Story.Episode, moves: [Intervention], clearing cleared: Set<Int>, at world: any World,
+    toldBy tracker: StoryTracker
+  ) {
+    self.cleared = cleared
     self.episode = episode
     self.world = world
     measurements = tracker.measurements.known(in: world)
@@ -88,7 +95,7 @@ struct ReasonFinder {
   }
 
   /// Returns what brought about a broken guarantee, if the story tells of it.
-  func cause(of breach: BreachExplanation, blame: Blame) -> Story.Line? {
+  func cause(of breach: BreachExplanation) -> Story.Line? {
     let problem = breach.problem
     let request = world.operationNumber(endingAt: problem.first.record).map(world.operation)
     let staleRead = request.flatMap { world.isStaleRead($0.number) ? $0 : nil }
@@ -102,7 +109,7 @@ struct ReasonFinder {
     let related = reports.filter { candidate in
       let concern = candidate.concern
       guard concern.severity != .broken, candidate.entry.time <= problem.first.time,
-        ongoing.contains(candidate.occurrence), !isCleared(candidate, by: blame)
+        ongoing.contains(candidate.occurrence), !isCleared(candidate)
       else { return false }
       return concern.explained.contains(where: labels.contains)
         || concern.remedy.safeguards.contains(where: problem.concern.remedy.safeguards.contains)
@@ -159,13 +166,24 @@ struct ReasonFinder {
       record: violation.record, nodes: violation.nodes)
   }
 
+  private func candidates(explaining indicator: Int) -> [Candidate] {
+    let label: String = episode.impact.indicators[indicator].label
+    return candidates.filter { $0.concern.explained.contains(label) && !isCleared($0) }
+  }
+
+  /// Returns the first condition behind a harm that other runs didn't report.
+  func firstCondition(behind indicator: Int, besides told: Set<String>) -> Story.Line? {
+    earliest(
+      of: candidates(explaining: indicator).filter {
+        coincides($0, with: indicator) && !told.contains($0.entry.text)
+      })
+  }
+
   /// Returns the reason for the harm that an indicator shows, if the story has one.
-  func reason(for indicator: Int, blame: Blame) -> Story.Line? {
-    let label = episode.impact.indicators[indicator].label
-    let relevant = candidates.filter { $0.concern.explained.contains(label) }
-    let able = relevant.filter { coincides($0, with: indicator) }
-    let trouble = RequestTrouble(behind: indicator, of: episode, in: world, sparing: blame.lesser)
-    var suspects = able.filter { !isCleared($0, by: blame) }
+  func reason(for indicator: Int) -> Story.Line? {
+    let relevant: [Candidate] = candidates(explaining: indicator)
+    let trouble = RequestTrouble(behind: indicator, of: episode, in: world)
+    var suspects = relevant.filter { coincides($0, with: indicator) }
     if let requests = requests(behind: indicator) {
       // A request that one server merely redirected is still unheard by the server that's under suspicion.
       let unheard = requests.unheardClients.union(
@@ -177,15 +195,15 @@ struct ReasonFinder {
         return line
       }
     }
-    guard let condition = earliest(of: startingWithBroadest(suspects, for: indicator, blame: blame)) else {
+    guard let condition = earliest(of: startingWithBroadest(suspects, for: indicator)) else {
       // Harm can be counted well after its cause is repaired, as when a request has yet to time out.
-      let earlier = earliest(of: relevant.filter { isBlamed($0, by: blame) && precedes($0, indicator) })
-      let delayed = earlier ?? earliest(of: able.filter { isDelayedEffect($0, given: blame) })
-      return trouble.line ?? delayed.flatMap { isCoincidence($0, for: indicator, blame: blame) ? nil : $0 }
+      let earlier = earliest(
+        of: relevant.filter { !faultRecords(behind: $0).isEmpty && precedes($0, indicator) })
+      return trouble.line ?? earlier.flatMap { isCoincidence($0, for: indicator) ? nil : $0 }
     }
     if isMarginal(suspects, for: indicator) { return trouble.line }
     if let freeze = trouble.ownFreeze { return condition.adding(freeze) }
-    return isCoincidence(condition, for: indicator, blame: blame) ? nil : condition
+    return isCoincidence(condition, for: indicator) ? nil : condition
   }
 
   /// Returns whether hardly any of the requests that an indicator counted were open while some reports stood.
@@ -223,10 +241,8 @@ struct ReasonFinder {
     entry.witness.flatMap { $0 >= 0 ? world.traceEvent($0) : nil }
   }
 
-  /// Drops the candidates that come before the first one to cover half of a harm, if any does.
-  private func startingWithBroadest(_ candidates: [Candidate], for indicator: Int, blame: Blame)
-    -> [Candidate]
-  {
+  /// Drops a problem's first stages, if it took a later one to cover half of a harm.
+  private func startingWithBroadest(_ candidates: [Candidate], for indicator: Int) -> [Candidate] {
     guard candidates.count > 1, let coverage = Coverage(of: indicator, in: episode, measurements, world)
     else {
       return candidates
@@ -244,21 +260,15 @@ struct ReasonFinder {
       ?? candidates.indices.first { coverage.isHalf(during: periods[$0], at: []) }
     guard let broadest else { return candidates }
     let (first, later) = (candidates[0], candidates[broadest])
-    if later.occurrence == first.occurrence, !first.entry.citations.isEmpty, !later.entry.citations.isEmpty {
-      return Array(candidates[broadest...])
-    }
-    // A later condition with no new move behind it is usually a symptom of the first. And one that follows a
-    // needless move added nothing to the harm.
-    guard let move = faults.last(where: { $0.start <= later.start }), move.start > first.start,
-      !blame.spared.contains(move.entry.record)
-    else { return candidates }
-    return Array(candidates[broadest...])
+    let isLaterStage: Bool =
+      later.occurrence == first.occurrence && !first.entry.citations.isEmpty && !later.entry.citations.isEmpty
+    return isLaterStage ? Array(candidates[broadest...]) : candidates
   }
 
   /// Any condition at all coincides with work that finishes late. So if a lossy link is to blame for that,
   /// a condition has to mention it.
-  private func isCoincidence(_ condition: Story.Line, for indicator: Int, blame: Blame) -> Bool {
-    let moves = faults.filter { blame.culprits.contains($0.entry.record) }
+  private func isCoincidence(_ condition: Story.Line, for indicator: Int) -> Bool {
+    let moves = faults.filter { $0.command.kind != .set && episode.span.contains($0.start) }
     guard episode.impact.indicators[indicator].kind == .outcome, moves.count == 1,
       case .fault(.link(_, let change)) = moves[0].command, change.lossPPM != nil
     else { return false }
@@ -304,13 +314,9 @@ struct ReasonFinder {
 
   // MARK: Faults
 
-  private func isCleared(_ candidate: Candidate, by blame: Blame) -> Bool {
+  private func isCleared(_ candidate: Candidate) -> Bool {
     let records = faultRecords(behind: candidate)
-    return !records.isEmpty && records.allSatisfy(blame.spared.contains)
-  }
-
-  private func isBlamed(_ candidate: Candidate, by blame: Blame) -> Bool {
-    faultRecords(behind: candidate).contains(where: blame.mainCulprits.contains)
+    return !records.isEmpty && records.allSatisfy(cleared.contains)
   }
 
   /// Returns the earlier faults that a report names or, if it names none, all of them. One that was over
@@ -321,14 +327,6 @@ struct ReasonFinder {
     let named = current.filter { $0.start <= candidate.entry.time && names(candidate, targetOf: $0) }
     let suspects = named.isEmpty ? current.filter { $0.start <= candidate.start } : named
     return suspects.map(\.entry.record)
-  }
-
-  /// A fault can take so long to show that a harmless one comes in between.
-  private func isDelayedEffect(_ candidate: Candidate, given blame: Blame) -> Bool {
-    let earlier = faults.filter { $0.start <= candidate.start }
-    let culprits = earlier.filter { blame.mainCulprits.contains($0.entry.record) }
-    let named = earlier.filter { names(candidate, targetOf: $0) }
-    return !culprits.isEmpty && (named.isEmpty || named.contains(where: culprits.contains))
   }
 
   /// A report that cites no move is taken to name the faults on the nodes that it's about.

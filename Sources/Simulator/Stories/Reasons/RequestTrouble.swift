@@ -9,11 +9,8 @@ struct RequestTrouble {
   private let episode: Story.Episode
   private let world: any World
   private let requests: [Operation]
-  private let spared: Set<Int>
 
-  /// - Parameter spared: The records of the moves that aren't to be blamed.
-  init(behind indicator: Int, of episode: Story.Episode, in world: any World, sparing spared: Set<Int> = []) {
-    self.spared = spared
+  init(behind indicator: Int, of episode: Story.Episode, in world: any World) {
     self.episode = episode
     self.world = world
     let cost = episode.impact.costs[indicator]
@@ -61,9 +58,7 @@ struct RequestTrouble {
   private var failures: Story.Line? {
     let timeouts = requests.filter { $0.status == .timeout }
     guard isMost(timeouts.count) else { return nil }
-    let told = episode.outline.lines.map { $0.sparing(spared) }.first {
-      isMost($0.tally?.mainCause?.count ?? 0)
-    }
+    let told = episode.outline.lines.first { isMost($0.tally?.mainCause?.count ?? 0) }
     return told ?? line(saying: "timed out", of: timeouts) { TimeoutCause(of: $0, in: world) }
   }
 
@@ -79,7 +74,7 @@ struct RequestTrouble {
   {
     guard harmed.count <= Self.maxRequests else { return nil }
     let explained = harmed.compactMap { request in
-      cause(request)?.sparing(spared).map { (request: request, cause: $0) }
+      cause(request).map { (request: request, cause: $0) }
     }
     var causes = CauseTally()
     for (_, cause) in explained { causes.add(cause) }
@@ -94,7 +89,7 @@ struct RequestTrouble {
     if let told { return told }
     let clients = alike.map(\.client).uniqued().sorted()
     let subject = "\(counted(alike.count, "request")) from \(world.names(clients))"
-    let text: String = "\(subject) \(predicate), \(main.cause.isPartial ? "mostly " : "")because \(clause)."
+    let text: String = "\(subject) \(predicate), because \(clause)."
     let entry = StoryEntry(kind: .traffic, time: time, record: record, text: text, nodes: clients)
     return Story.Line(entry: entry, last: entry)
   }

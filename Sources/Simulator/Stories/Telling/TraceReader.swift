@@ -87,9 +87,12 @@ struct TraceReader: Equatable, Sendable {
       if case .value(.node(let id)) = $0 { id } else { nil }
     }
     let text = "\(name) \(predicate)."
+    // Doing something once about each of two nodes isn't doing it twice.
+    let others: [NodeID] = point.telling.repeated?.contains("{} times") == true ? mentioned : []
+    let topic: [String] = [name, point.telling.repeated ?? predicate] + others.map(world.name)
     var entry = StoryEntry(
       kind: .turningPoint, time: point.time, record: point.record, text: text,
-      nodes: ([point.node] + mentioned).uniqued(), topic: "\(name) \(point.telling.repeated ?? predicate)",
+      nodes: ([point.node] + mentioned).uniqued(), topic: topic.joined(separator: " "),
       repeated: point.telling.repeated.map { "\(name) \($0)" },
       ownText: point.telling.isHindsight ? nil : text,
       isDetail: point.telling.isDetail)

@@ -76,6 +76,10 @@ package struct WhatIf: Equatable, Sendable {
 
   var skippedMoves: SkippedMoves?
 
+  /// If it keeps just one of several faults, when that began, and then what its story has to say.
+  var soloStart: Instant?
+  var solo: SoloStory?
+
   /// The title, with a warning if the costs may be low only because some moves couldn't be made.
   package var label: String {
     guard let count = skippedMoves?.count, count > 0 else { return title }

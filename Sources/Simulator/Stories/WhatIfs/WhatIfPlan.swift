@@ -177,6 +177,14 @@ struct WhatIfPlan {
 
   private var episodeInterventions: [Intervention] { interventions.filter { $0.start >= span.lowerBound } }
 
+  /// The episode's faults, after any that were left over from earlier ones.
+  var faults: [Intervention] {
+    interventions.filter {
+      ![.set, .request].contains($0.command.kind)
+        && ($0.start >= span.lowerBound || $0.isLeftOver(at: span.lowerBound))
+    }
+  }
+
   private var withoutEachIntervention: [WhatIf] {
     // With only one intervention, this would be the same as the control.
     guard (2...Self.maxOmissions).contains(episodeInterventions.count) else { return [] }
@@ -194,11 +202,14 @@ struct WhatIfPlan {
     let reduced = runOmitting(moves(of: removed), andFaultsRefusedSince: first.start)
     // A run with another number of nodes differs from the very start.
     let resized = restoringSize(of: reduced)
+    let kept: [Intervention] = faults.filter { !removed.contains($0) }
+    let isSolo: Bool = breach == nil && kept.count == 1 && removed.allSatisfy(faults.contains)
     return WhatIf(
       kind: first.start < span.lowerBound ? .withoutEarlierMove : .withoutMove, title: title(without: first),
       run: resized ?? reduced, divergence: resized == nil ? first.start : .zero,
       setting: removed.count == 1 ? first.command.settingName : nil,
-      omittedRecords: removed.map(\.entry.record))
+      omittedRecords: removed.map(\.entry.record),
+      soloStart: isSolo ? max(kept[0].start, span.lowerBound) : nil)
   }
 
   /// Returns the run without some moves, and without the faults that the simulator refused. For example, a

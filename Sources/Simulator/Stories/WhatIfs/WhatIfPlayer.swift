@@ -49,9 +49,13 @@ struct WhatIfPlayer {
     let isActual = whatIf.kind == .actual
     // The actual version has already been told up to the episode's end, which comes before any dropped move.
     let start = isActual ? min(plan.episode.span.upperBound, whatIf.run.end.instant) : whatIf.divergence
+    let (concerns, impact) = (plan.tracker.concerns, plan.episode.impact)
+    let harms: [Int] = whatIf.soloStart == nil ? [] : impact.harmfulIndicators
+    let reasons: [Int] = concerns.sampled.filter { index in
+      harms.contains { concerns[index].explained.contains(impact.indicators[$0].label) }
+    }
     var rerun = plan.tracker.rerun(
-      whatIf.run, differingFrom: start,
-      focus: plan.tracker.concerns.guarantees + whatIf.problems.map(\.index))
+      whatIf.run, differingFrom: start, focus: concerns.guarantees + whatIf.problems.map(\.index) + reasons)
     let worldAtEpisodeEnd = advance(&rerun, through: whatIf.run, stoppingAtBreach: !isActual)
 
     var result = whatIf
@@ -66,6 +70,10 @@ struct WhatIfPlayer {
       rerun.measurements.known(in: $0).costs(over: plan.episode.span)
     }
     result.cure = whatIf.problems.compactMap { cureSentence(for: $0, in: rerun.story) }.first
+    if let start = whatIf.soloStart, !harms.isEmpty {
+      result.solo = SoloStory(
+        of: result, from: start, harms: harms, toldBy: rerun, at: worldAtEpisodeEnd ?? rerun.latestWorld)
+    }
     guard !isActual, let baseline else { return result }
 
     recordDifferences(of: rerun, from: baseline, in: &result)

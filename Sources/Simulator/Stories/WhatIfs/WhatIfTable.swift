@@ -157,6 +157,8 @@ package struct WhatIfTable: Equatable, Sendable {
     return hasSameConclusions ? partialRows : nil
   }
 
+  var stopsAtPlayhead: Bool { rowsAtPlayhead != nil }
+
   private func withCostsSoFar(_ row: WhatIf) -> WhatIf? {
     guard let costsSoFar = row.costsSoFar else { return nil }
     var partial = row
@@ -189,9 +191,17 @@ package struct WhatIfTable: Equatable, Sendable {
   /// Whether it needs a column that says where a guarantee breaks.
   package var hasBreaches: Bool { rows.contains { $0.breach != nil } }
 
+  /// The heading of that column. A harm that the system never promised against breaks no guarantee.
+  package var guaranteeLabel: String { isAboutHarm ? "harm" : "guarantee" }
+  private var isAboutHarm: Bool { actual.breach?.concern.isUnpromisedHarm == true }
+
   /// Returns a row's cell in the column about guarantees.
   package func guaranteeText(of row: WhatIf) -> String {
     let isPostponed = row.laterBreachTime != nil
+    if isAboutHarm {
+      return isPostponed
+        ? "later" : row.breach.map { $0.index == actual.breach?.index ? "happens" : "other" } ?? "none"
+    }
     guard let breach = row.breach else { return isPostponed ? "breaks later" : "holds" }
     if isPostponed, breach.index == actual.breach?.index { return "breaks later" }
     // When explaining costs, both flags are false, so any breach is just "breaks". When explaining a breach,

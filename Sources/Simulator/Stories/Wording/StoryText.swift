@@ -80,8 +80,7 @@ package enum StoryText {
     let steps: [(label: String, text: String)] = (account?.lines ?? passage.lines).map { line in
       (storyTimeText(line.time), explanation?.isReason(line) == true ? "Why: \(line.text)" : line.text)
     }
-    guard let reason = account?.leadingReason else { return steps }
-    return [("Why", "At \(storyTimeText(reason.time)): \(reason.text)")] + steps
+    return (account?.leadingReasons ?? []).map { ("Why", "At \(storyTimeText($0.time)): \($0.text)") } + steps
   }
 
   private static func table(_ rows: [(label: String, text: String)], width: Int) -> [String] {
@@ -124,13 +123,8 @@ extension StoryTracker {
     return episodes.dropFirst(skipsOpening ? 1 : 0).map { episode in
       let own = explanation?.episode.span == episode.span ? explanation : nil
       let impact = own?.impact ?? episode.impact
-      let unweighed = isWhole ? episode.lines.map(\.withRoles) : episode.outline.lines
-      let weighed = own?.agreeingWithTable(unweighed) ?? unweighed
-      // With one client and no cause to give, a tally would only repeat the impact.
-      let lines = weighed.filter { line in
-        guard !isWhole, world.roster.clients.count == 1, let tally = line.tally else { return true }
-        return tally.certainCause != nil
-      }
+      let all: [Story.Line] = isWhole ? episode.lines.map(\.withRoles) : episode.outline.lines
+      let lines: [Story.Line] = own?.withAsides(all) ?? all
       var sentences = [episode.breachSentence].compactMap(\.self)
       if episode.hasMoves {
         sentences += impact.harms + impact.remarks
@@ -139,7 +133,7 @@ extension StoryTracker {
       }
       return Story.Passage(
         episode: episode, impact: sentences.isEmpty ? nil : sentences.joined(separator: " "),
-        lines: lines, detailCount: isWhole ? 0 : episode.outline.detailCount + weighed.count - lines.count)
+        lines: lines, detailCount: isWhole ? 0 : episode.outline.detailCount)
     }
   }
 }
@@ -151,14 +145,14 @@ extension WhatIfTable {
       let amount = indicators[column].text(of: row.costs[column], ifGrowing: " and counting")
       return "\(indicators[column].label.capitalizedFirst): \(amount)."
     }
-    let guarantee = hasBreaches ? "Guarantee: \(guaranteeText(of: row))." : nil
+    let guarantee = hasBreaches ? "\(guaranteeLabel.capitalizedFirst): \(guaranteeText(of: row))." : nil
     return ([guarantee].compactMap(\.self) + costs).joined(separator: " ")
   }
 
   /// The headings, followed by each row's title and costs.
   package var cells: [[String]] {
     let columns = columns
-    let headings = ["What if"] + (hasBreaches ? ["guarantee"] : []) + columns.map { indicators[$0].label }
+    let headings = ["What if"] + (hasBreaches ? [guaranteeLabel] : []) + columns.map { indicators[$0].label }
     return [headings]
       + shownRows.map { row in
         let costs = columns.map { indicators[$0].text(of: row.costs[$0]) }

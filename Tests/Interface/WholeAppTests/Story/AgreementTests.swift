@@ -27,88 +27,13 @@ import Testing
 
   // MARK: Reasons
 
-  @Test func `a tally doesn't blame a fault without which most of its requests still fail`() throws {
-    let explanation = try explain(
-      "replicated-kv", "1s partition n1 | rest; 2s crash n3; 4500ms heal; until 6s")
-    let unweighed = try #require(explanation.episode.lines.first { $0.tally != nil })
-    try #require(unweighed.sparing([]).text.contains("n3 was down"))
-    let tally = try #require(explanation.steps.first { $0.tally != nil })
-    #expect(tally.text.hasSuffix("because n1 was cut off."), "\(tally.text)")
-  }
-
   @Test(arguments: [
     ("1s partition n1 | rest; 2s crash n3; 4500ms heal", false), ("1s crash n1", true),
-    ("1s crash n2; 1s crash n3", true),
+    ("1s crash n2; 1s crash n3", false),
   ])
-  func `without reruns, a tally gives a cause only if no other fault could be it`(
-    faults: String, hasCause: Bool
-  ) throws {
+  func `a tally gives a cause only if there's just one fault`(faults: String, hasCause: Bool) throws {
     let tally = try #require(try lines("replicated-kv", "\(faults); until 6s").first { $0.tally != nil })
     #expect(tally.text.contains("because") == hasCause, "\(tally.text)")
-  }
-
-  /// Returns the reason, the lines and the comments of a scenario's story, as they're shown.
-  private func told(_ scenario: String) throws -> (reason: String, whole: String) {
-    let text = "system " + scenario.replacing("; ", with: "\n")
-    let file = try ScenarioFile.read(text, systems: .netsplit)
-    let explanation = try #require(ToldRun(file.run).explanation)
-    let lines = explanation.agreeingWithTable(explanation.episode.lines).map(\.text) + explanation.comments
-    return (explanation.reason?.text ?? "", lines.joined(separator: "\n"))
-  }
-
-  @Test(
-    .long,
-    arguments: [
-      (
-        "rpc; seed 754; set workload on; 4.1s cut user>server; 5.7s crash server; 7.4s restore user>server; "
-          + "8.8s restart server; until 12s", "mostly because a link to server was down"
-      ),
-      (
-        "bigtable; seed 832; set workload on; set lease 1s; 3.8s cut chubby>t1; "
-          + "4.3s partition master gfs t3 | rest; until 14s", "t3, master and gfs were cut off"
-      ),
-      (
-        "bigtable; seed 832; set workload on; set lease 1s; 3.8s cut chubby>t1; "
-          + "4.3s partition master gfs t3 | rest; until 7s", "needs a lock, and the replies from chubby to t1"
-      ),
-    ])
-  func `a cause that was only one of several doesn't pass for all of them`(scenario: String, words: String)
-    throws
-  {
-    let story = try told(scenario).whole
-    #expect(story.contains(words), "\(story)")
-  }
-
-  @Test(
-    .long,
-    arguments: [
-      (
-        "mutual-exclusion; seed 23; set workload on; 2.8s partition p2 | rest; 4.1s crash p2; 5.4s heal; "
-          + "6.4s restart p2; until 12s", "cut off"
-      ),
-      (
-        "gfs; seed 326; set workload on; 3.6s partition s3 s1 s6 | rest; 3.7s crash s4; 7.6s heal; "
-          + "7.7s restart s4; until 14s", "no recent request needed one"
-      ),
-    ])
-  func `a trouble that did little of the harm is told, but not as the reason`(scenario: String, words: String)
-    throws
-  {
-    let story = try told(scenario)
-    #expect(story.whole.contains(words) && !story.reason.contains(words), "\(story)")
-  }
-
-  @Test func `a tally keeps faults that each did their share`() throws {
-    let explanation = try explain("crdt", "1s crash n1 wipe; 1s crash n2 wipe; 1s crash n3 wipe; until 3s")
-    let lines = explanation.agreeingWithTable(explanation.episode.lines)
-    #expect(lines.contains { $0.tally != nil && $0.text.hasSuffix("n1, n2 and n3 were down.") })
-  }
-
-  @Test(
-    .long, arguments: [("1s crash lyon; 1s crash milan", true), ("1s crash lyon; 1s slow milan 2", false)])
-  func `it's said when either fault was enough`(faults: String, isEither: Bool) throws {
-    let explanation = try explain("two-phase-commit", "\(faults); until 4s")
-    #expect(explanation.reason != nil && explanation.comments.contains { $0.hasPrefix("Either") } == isEither)
   }
 
   @Test(
@@ -120,11 +45,6 @@ import Testing
   func `lost answers are the reason only if requests get through`(fault: String, words: String) throws {
     let reason = try #require(explain("shared-pool", "\(fault); until 2500ms").reason)
     #expect(reason.text.hasPrefix(words), "\(reason.text)")
-  }
-
-  @Test(.long) func `a fault that did less than half of the harm isn't the reason`() throws {
-    let explanation = try explain("kafka", "300ms crash n2; 1800ms isolate n1; until 4s")
-    #expect(try #require(explanation.reason).time >= .zero + .milliseconds(1_800))
   }
 
   @Test(.long) func `a wait is explained by what held it up for most of the time`() throws {
@@ -221,6 +141,17 @@ import Testing
     let story = told.tracker.story
     try #require(story.firstBreaches.count == 2)
     #expect(story.lines.count { $0.text.contains("lost for good") } == 1 && story.distinctBreaches.count == 1)
+  }
+
+  @Test(arguments: [
+    ("1s crash n1; 1s crash n2; 3s restart n1; 3s restart n2", ["n1", "n2"]),
+    ("1s crash n1; 3s restart n1", ["n1"]),
+  ])
+  func `brokers that restart once each get a line each`(script: String, names: [String]) throws {
+    let texts = try lines("kafka", "\(script); until 4s", hasTraffic: false).map(\.text)
+    #expect(
+      texts.filter { $0.contains("had restarted") }.map { String($0.split(separator: " ")[3]) }.sorted()
+        == names)
   }
 
   @Test func `two ballots get two lines`() throws {

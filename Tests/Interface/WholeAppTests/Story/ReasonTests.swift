@@ -38,10 +38,45 @@ import Testing
     #expect(try onset(explanation) < 3_000 && culprits(explanation) == ["2–7 s"])
   }
 
-  @Test(.long) func `when either of two faults is enough, neither is cleared`() throws {
-    let explanation = try explain("two-phase-commit", "2s crash lyon; 2s crash milan; until 5s")
-    let nodes = try #require(explanation.reason).entry.citations.compactMap(\.node)
-    #expect(Set(nodes).count == 2 && culprits(explanation) == [])
+  @Test func `each fault gets the reason and the cost of its own row`() throws {
+    let explanation = try explain(
+      "two-phase-commit",
+      "1s crash lyon; 2500ms partition lyon ana | rest; 3s restart lyon; 5s heal; until 9s")
+    let rows = try #require(explanation.whatIfs).shownRows.filter { $0.kind == .withoutMove }.reversed()
+    let texts = explanation.reasons.map(\.text)
+    try #require(texts.count == 2 && rows.count == 2, "\(texts)")
+    #expect(texts[0].contains("lyon was down") && texts[1].contains("ana was cut off"), "\(texts)")
+    for (text, row) in zip(texts, rows) { #expect(text.contains(": \(row.costs[0].count) requests")) }
+  }
+
+  @Test(arguments: [("1s crash lyon; 1s crash milan", 2), ("1s crash lyon; 1s slow milan 2", 1)])
+  func `a fault that's enough by itself gets a line, and a harmless one doesn't`(faults: String, count: Int)
+    throws
+  {
+    #expect(try explain("two-phase-commit", "\(faults); until 4s").reasons.count == count)
+  }
+
+  @Test func `a fault that another one masked gets no line`() throws {
+    let explanation = try explain(
+      "proof-of-work", "500ms freeze m2; 2s crash m3; 3500ms restart m3; until 6s")
+    #expect(explanation.reasons.map { $0.text.contains("m2") && !$0.text.contains("m3") } == [true])
+  }
+
+  @Test func `faults that only do harm together share a reason`() throws {
+    let texts = try explain("replicated-kv", "1s crash n2; 1500ms crash n3; until 5s").reasons.map(\.text)
+    #expect(texts.count == 1 && texts[0].hasSuffix("(No fault alone did as much harm.)"), "\(texts)")
+  }
+
+  @Test(.long) func `harmless faults don't crowd out the one that mattered`() throws {
+    let slow = [1, 3, 4, 5].map { "1s slow n\($0) 2" }.joined(separator: "; ")
+    let texts = try explain("raft", "\(slow); 2s crash n2; until 4s").reasons.map(\.text)
+    #expect(texts.count == 1 && texts[0].contains("n2's crash"), "\(texts)")
+  }
+
+  @Test(.long) func `with many faults, it says that it didn't rerun each alone`() throws {
+    let crashes = (1...5).map { "1s crash n\($0)" }.joined(separator: "; ")
+    #expect(
+      try explain("raft", "\(crashes); until 2s").comments.contains { $0.hasPrefix("Only 4") })
   }
 
   @Test(.long) func `a late symptom isn't the reason`() throws {
@@ -80,9 +115,9 @@ import Testing
     #expect(try #require(explain("cdn", script).reason).time < .zero + .seconds(3))
   }
 
-  @Test(.long) func `a short outage gives way to the one that did most of the harm`() throws {
+  @Test(.long) func `an outage that takes two faults isn't put down to the first`() throws {
     let script = "1s crash n2; 1500ms partition n3 n4 east | rest; 6500ms heal; until 8s"
-    #expect(try onset(explain("raft", script)) >= 1_500)
+    #expect(try #require(explain("raft", script).reasons.last).time >= .zero + .milliseconds(1_500))
   }
 
   @Test(.long, arguments: ["1s partition n1 | rest; until 4s", "2s partition n1 | rest; until 6s"])
@@ -157,7 +192,8 @@ import Testing
     var stages: [Explanation] = []
     let result = explanation.completed { stages.append($0) }
     #expect(stages.first?.isReasonSettled == false && result.isReasonSettled && result.reason != nil)
-    #expect(stages.filter(\.isReasonSettled).allSatisfy { $0.reason == result.reason })
+    #expect(
+      stages.filter(\.isReasonSettled).allSatisfy { $0.reasons.map(\.entry) == result.reasons.map(\.entry) })
   }
 
   @Test(arguments: [

@@ -31,7 +31,7 @@ enum KafkaDecision: Reportable {
     case .register(let broker, let isWiped):
       return Telling(
         "learned that \(broker) had \(isWiped ? "lost its disk" : "restarted"), and might lack records",
-        repeated: "learned that a broker had restarted {} times", isDetail: !isWiped)
+        repeated: "learned {} times that a broker had restarted", isDetail: !isWiped)
     case .elect(let leader, let partition, let previous, let timeout, let candidacy):
       let cause: Note = previous.map { "heard nothing from \($0) for at least \(timeout), and " } ?? ""
       return Telling("\(cause)elected \(leader) to lead partition \(partition), \(candidacy.grounds)")

@@ -172,7 +172,7 @@ extension Kafka: Narrated {
         now: "There's no working leader for \(names).")
     }.asDetail.explaining("down for", "failed", "worst delay"),
     .condition(
-      "no replica is fit to lead", .stuck, lasting: .milliseconds(300),
+      "no replica is fit to lead", .stuck, lasting: .milliseconds(100),
       remedy: Remedy(
         limit: "By default, Kafka waits for an in-sync replica, because any other may lack records.",
         lesson: replication)
@@ -181,7 +181,7 @@ extension Kafka: Narrated {
         let names = partitions(in: run, where: { $0.outage == .noCandidate })
       else { return nil }
       return Symptom(
-        fact: "The controller wasn't hearing from any broker that was fit to lead \(names).",
+        fact: "The controller knew of no live broker that was fit to lead \(names).",
         now: "There's no leader for \(names).")
     }.explaining("down for", "failed", "worst delay"),
     .condition(

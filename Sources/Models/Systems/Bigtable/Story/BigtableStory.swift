@@ -121,7 +121,7 @@ extension Bigtable: Narrated {
     .condition(
       "servers can't reach the log", .degraded, lasting: .milliseconds(100), remedy: dependencies,
       report: missingLog
-    ).explaining("down for", "failed", "delayed"),
+    ).explaining("failed", "delayed"),
     .condition(
       "servers can't renew their locks", .degraded, lasting: .milliseconds(100), remedy: dependencies,
       report: missedRenewal
