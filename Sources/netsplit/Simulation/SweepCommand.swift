@@ -2,6 +2,7 @@ import App
 import ArgumentParser
 import Console
 import Engine
+import Export
 import Lessons
 import ManyRuns
 import Platform
@@ -11,6 +12,8 @@ import TextLayout
 
 /// `netsplit sweep`, which repeats a run at each value of one setting, and draws the curve.
 struct SweepCommand: ParsableCommand {
+  enum ChartTheme: String, CaseIterable, ExpressibleByArgument { case light, dark }
+
   static let configuration = CommandConfiguration(
     commandName: "sweep", abstract: "Repeat a run at each value of a setting, and draw the curve.",
     discussion: """
@@ -24,19 +27,22 @@ struct SweepCommand: ParsableCommand {
   var subjects: [String]
   @Option(
     help:
-      "A setting, seed, traffic, delay, jitter or loss, and perhaps its values: web=1...8 or loss=0,5,20%.")
+      "A setting, seed, traffic, delay, jitter, loss or skew, with any values: web=1...8 or loss=0,20%."
+  )
   var vary: String?
   @Option(name: .customLong("set"), parsing: .singleValue, help: "An initial setting: name=value.")
   var settings: [String] = []
   @Option(help: "How many seeds each value gets, or which, such as 6...10. Default: 5.") var seeds: String?
-  @Option(help: "What to draw, such as median_latency. Default: what varies most.") var measure: String?
+  @Option(help: "What to draw, such as median_latency. Default: any harm, or what varies most.") var measure:
+    String?
   @Option(help: "How long each run lasts. Default: as long as yours, and at least 10s.") var until: String?
   @Flag(help: "Print a row for each run, as CSV.") var csv: Bool = false
   @Flag(help: "Print the result as JSON.") var json: Bool = false
   @Option(
-    name: .shortAndLong, help: "Also write the chart to FILE.svg, or the runs to FILE.csv.",
+    name: .shortAndLong, help: "Also write the chart to FILE.svg or FILE.png, or the runs to FILE.csv.",
     completion: .file())
   var output: String?
+  @Option(help: "The chart's colors. Default: light.") var theme: ChartTheme?
   @Flag(help: "Replace the file if it exists.") var force: Bool = false
   @Option(help: "How many runs go at a time. Default: one for each core. The result doesn't depend on it.")
   var jobs: Int?
@@ -46,15 +52,24 @@ struct SweepCommand: ParsableCommand {
     if csv { try reject(["--json": json], with: "--csv") }
     if subjects.count > 1 { try reject(["--vary": vary != nil], with: "several scenarios") }
     if force, output == nil { throw ValidationError("--force needs --output.") }
-    guard let output, ![".svg", ".csv"].contains(where: output.lowercased().hasSuffix) else { return }
-    throw ValidationError("--output \(quotedForMessage(output)): expected a name that ends in .svg or .csv")
+    let isChart: Bool = writes(".svg") || writes(".png")
+    if let output, !isChart, !writes(".csv") {
+      throw ValidationError(
+        "--output \(quotedForMessage(output)): expected a name that ends in .svg, .png or .csv")
+    }
+    if theme != nil, !isChart { throw ValidationError("--theme needs --output, with FILE.svg or FILE.png.") }
   }
+
+  private func writes(_ suffix: String) -> Bool { output?.lowercased().hasSuffix(suffix) == true }
 
   func run() throws {
     var sweep = try makeSweep(of: try subjects.map(subject(named:)))
     let chosen = try usage(of: "--measure") { () throws(SweepError) in try measure.map(sweep.measure(named:))
     }
     let file = try output.map { try OutputFile.forEditing(at: $0, force: force, inputs: subjects) }
+    let ffmpeg: FFmpeg? = try converting { () throws(FFmpegError) in
+      writes(".png") ? try FFmpeg(environment: ProcessInfo.processInfo.environment) : nil
+    }
     let signal = StopSignal()
     var progress = ProgressLine()
     while !sweep.isFinished {
@@ -65,17 +80,37 @@ struct SweepCommand: ParsableCommand {
     signal.exitIfReceived()
     let shown = chosen ?? sweep.shownMeasure
     if let file {
-      try file.writeOrFail(
-        file.path.lowercased().hasSuffix(".csv") ? sweep.csv : sweep.svg(of: shown, isLight: true))
+      let text: String = writes(".csv") ? sweep.csv : sweep.svg(of: shown, isLight: theme != .dark)
+      let png: [UInt8]? = try converting { () throws(FFmpegError) in
+        defer { signal.exitIfReceived() }
+        return try ffmpeg?.png(of: text)
+      }
+      try file.writeOrFail(png ?? Array(text.utf8))
     }
     if csv { return printLine(sweep.csv, terminator: "") }
     if json { return try printJSON(SweepJSON(sweep, measure: shown)) }
     let others = sweep.availableMeasures.filter { $0 != shown }.map { sweep.measures[$0].id }
     let advice =
       others.isEmpty ? [] : [""] + wrapped("--measure also takes \(listed(others)).", width: HelpPage.width)
-    for line in sweep.report(of: shown, width: HelpPage.width) + advice {
-      printLine(sanitizedForTerminal(line))
+    let report: [String] = sweep.report(of: shown, width: HelpPage.width) { instruction(for: $0, in: sweep) }
+    for line in report + advice { printLine(sanitizedForTerminal(line)) }
+  }
+
+  private func instruction(for step: SweepFinding.Step, in sweep: Sweep) -> String {
+    let hunt: String =
+      (["netsplit hunt", sweep.original.scenario.system.name]
+      + sweep.changedSettings.map { "--set \($0.name)=\($0.value)" }).joined(separator: " ")
+    return switch step {
+    case .compare: "Run `\(hunt) --vary \(sweep.variable.name)`"
+    case .hunt: "Run `\(hunt)`"
+    case .moreLoad(.traffic, _): "Pass `--vary traffic`"
+    case .moreLoad(let load, let value): "Pass `--set \(load.name)=\(value)`"
+    case .measure(let index): "Pass `--measure \(sweep.measures[index].id)`"
     }
+  }
+
+  private func converting<Output>(_ work: () throws(FFmpegError) -> Output) throws -> Output {
+    do { return try work() } catch { throw ExitStatus.cannotOpen.error("no chart was written. \(error)") }
   }
 
   private func makeSweep(of runs: [Run]) throws -> Sweep {
@@ -99,13 +134,9 @@ struct SweepCommand: ParsableCommand {
     // Without values, the sweep picks them around the setting's own.
     let isSet: Bool = settings.contains { $0.lowercased().hasPrefix(name.lowercased() + "=") }
     try reject(["--set \(name)": isSet && !values.isEmpty], with: "--vary \(vary)")
-    var world = runs[0].scenario.initialWorld
-    // Only the settings matter for choosing values, so there's no need to play the run.
-    for move in runs[0].allMoves where move.content.kind == .set || move.content.kind == .link {
-      try? world.apply(move.content, by: .script)
-    }
     return try usage(of: "--vary \(quotedForMessage(vary))") { () throws(SweepError) in
-      try Sweep(runs[0], at: world, varying: name, over: values, seeds: seeds, until: end)
+      try Sweep(
+        runs[0], at: runs[0].worldWithLastSettings, varying: name, over: values, seeds: seeds, until: end)
     }
   }
 

@@ -1,4 +1,5 @@
 import Engine
+import Figures
 import ManyRuns
 
 /// The output of `netsplit sweep --json`. What couldn't be measured is left out.
@@ -15,6 +16,7 @@ struct SweepJSON: Encodable {
     let seed: UInt64
     let measures: [String: Double]
     let unfinished: [String]
+    let harms: [String]
     let brokenGuarantee: String?
     let gap: String?
   }
@@ -29,7 +31,7 @@ struct SweepJSON: Encodable {
     system = sweep.original.scenario.system.name
     vary = sweep.variable.name
     measure = sweep.columnName(of: index)
-    remarks = sweep.remarks(on: index)
+    remarks = sweep.conclusion(on: index) + sweep.remarks(on: index)
     points = sweep.points.enumerated().map { pointIndex, point in
       let spread = sweep.spread(ofPoint: pointIndex, by: index)
       let numbers = [spread?.median, spread?.lowest, spread?.highest].map { reading in
@@ -41,7 +43,8 @@ struct SweepJSON: Encodable {
         }
         return Run(
           seed: run.seed, measures: Dictionary(measures) { first, _ in first },
-          unfinished: sweep.unfinishedMeasures(of: run), brokenGuarantee: run.brokenGuarantee, gap: run.gap)
+          unfinished: sweep.unfinishedMeasures(of: run), harms: run.harms.map(\.rawValue),
+          brokenGuarantee: run.brokenGuarantee, gap: run.gap)
       }
       return Point(
         value: point.value.description, median: numbers[0], lowest: numbers[1], highest: numbers[2],

@@ -114,7 +114,10 @@ extension Sweep {
     ("chandy-lamport", "", "coins_lost", true), ("web-tiers", "set workload off", "stalled", false),
     ("web-tiers", "", "stalled", true), ("cdn", "set workload off", "hit_ratio", false),
     ("cdn", "set workload off", "worst_wait", false),
-    ("consistent-hashing", "set workload off", "lost", true),
+    ("consistent-hashing", "set workload off", "lost", false),
+    ("gfs", "set workload off; at 1s crash n1", "lost", true),
+    ("failure-detector", "", "undetected", false), ("mvcc", "", "rolled_back", false),
+    ("lease-lock", "at 1s crash worker1", "abandoned", true),
   ])
   func `a zero takes something to measure`(
     _ system: String, _ lines: String, _ name: String, _ isMeasured: Bool
@@ -134,11 +137,9 @@ extension Sweep {
     #expect(sweep.rows(for: try sweep.measure(named: "median_latency"))[0].medianText == "none")
     #expect(!sweep.availableMeasures.contains(try sweep.measure(named: "stale_reads")))
     let quiet = try Sweep(try busyRun("web-tiers", ["set rate 10"]), "web", "3,4", until: 3).finished()
-    #expect(quiet.remarks(on: 0)[0].contains("nothing is under load"))
     #expect(!quiet.availableMeasures.contains(try quiet.measure(named: "latency_p99")))
     let loaded = try Sweep(try busyRun("web-tiers", ["set rate 300"]), "workers", "1,2", until: 1).finished()
     #expect(loaded.rows(for: 0)[0].note.hasSuffix("% waiting") && quiet.rows(for: 0)[0].note.isEmpty)
-    #expect(!loaded.remarks(on: 0)[0].contains("nothing is under load"))
     // Only its misses are traced, so they can't say how many were served.
     #expect(try !Sweep(try busyRun("cdn"), "seed", "1").measures.contains { $0.id == "throughput" })
   }
@@ -146,7 +147,7 @@ extension Sweep {
   @Test func `the traffic can be varied where a system has no load of its own`() throws {
     let sweep = try Sweep(try busyRun("rpc"), "traffic", "2,20", until: 5).finished()
     #expect(try sweep.medians("throughput").map { $0.rounded() } == [2, 20])
-    #expect(sweep.remarks(on: 0)[0].contains("Every point keeps up"))
+    #expect(sweep.conclusion(on: 0)[0].contains("Every point keeps up"))
   }
 
   @Test func `a median lies within its range, even if a short outage hadn't ended`() throws {
@@ -229,7 +230,7 @@ extension Sweep {
   {
     let run = try busyRun(system)
     for variable in SweepVariable.all(in: run.scenario) {
-      #expect(!["watch", "measure", "export"].contains(variable.name))
+      #expect(!["watch", "measure", "export", "more"].contains(variable.name))
       let values = variable.suggestedValues(in: run.scenario.initialWorld, of: run)
       #expect((1...12).contains(values.count), "\(variable.name): \(values)")
     }

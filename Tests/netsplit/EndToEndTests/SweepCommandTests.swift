@@ -51,10 +51,31 @@ import Testing
     #expect(try String(contentsOfFile: path, encoding: .utf8).hasPrefix("<svg"))
   }
 
+  @Test func `the commands that a sweep suggests work`() throws {
+    let program = try Program()
+    func suggestion(_ options: String) throws -> [String] {
+      let output = try program.run(options.split(separator: " ").map(String.init)).output
+      let command = try #require(output.split(separator: "`").dropFirst().first, "\(output)")
+      return command.split(whereSeparator: \.isWhitespace).map(String.init)
+    }
+    let hunt = try suggestion("sweep rpc --vary key_ttl=1h,1d --set service=20ms --seeds 1 --until 2s")
+    #expect(hunt.joined(separator: " ") == "netsplit hunt rpc --set service=20ms --vary key_ttl")
+    #expect(try program.run(hunt.dropFirst() + ["--budget", "1000"]).output.contains("what can happen?"))
+    #expect(try suggestion("sweep web-tiers --vary web=3 --seeds 1 --until 3s") == ["--set", "rate=240"])
+  }
+
+  @Test(.long) func `a chart can be a PNG`() throws {
+    let program = try Program()
+    let path = try program.write("chart.png", "")
+    _ = try program.run("sweep", "rpc", "--vary", "seed=1,2", "--theme", "dark", "--force", "-o", path)
+    #expect(try Data(contentsOf: URL(fileURLWithPath: path)).starts(with: [0x89, 0x50, 0x4E, 0x47]))
+  }
+
   @Test(arguments: [
     [], ["--vary", "loss", "--seeds", "0"], ["--vary", "loss", "--seeds", "999"],
     ["--vary", "loss", "--measure", "x"],
-    ["--vary", "loss=9...1%"], ["--vary", "loss", "-o", "chart.png"],
+    ["--vary", "loss=9...1%"], ["--vary", "loss", "-o", "chart.pdf"],
+    ["--vary", "loss", "--theme", "dark"],
   ])
   func `a mistake is a usage error`(options: [String]) throws {
     #expect(try Program().run(["sweep", "rpc"] + options).exitCode == 64)

@@ -11,7 +11,7 @@ package struct ExportJob: Equatable, Sendable {
   /// What there is to do on the main thread once the job has run.
   enum Outcome: Sendable {
     case ask(ExportDialog)
-    case write([UInt8], to: OutputFile, ExportFormat, UserFiles)
+    case write([UInt8], to: OutputFile, summary: String, UserFiles)
     case fail(String)
   }
 
@@ -55,8 +55,18 @@ package struct ExportJob: Equatable, Sendable {
       let name = choices.path ?? files.exportName(for: subject.fileStem, as: choices.format)
       let file = try files.newFile(typed: name, suffix: ".\(choices.format.fileExtension)")
       let contents = try exporter.contents(of: subject.excerpt(choices.extent), progress: progress)
-      return .write(contents, to: file, choices.format, files)
+      return .write(contents, to: file, summary: choices.format.summary, files)
     } catch { return .fail("Nothing was exported. \(Self.sentence(for: error))") }
+  }
+
+  /// Converts a chart, which is already drawn.
+  static func png(of svg: String, named stem: String, files: UserFiles) -> Outcome {
+    do {
+      guard !files.unavailableFormats.contains(.png) else { throw HostedSeat.refusal(of: .png) }
+      let file: OutputFile = try files.newFile(typed: files.exportName(for: stem, as: .png), suffix: ".png")
+      return .write(
+        try FFmpeg(environment: files.environment).png(of: svg), to: file, summary: "a chart", files)
+    } catch { return .fail("Nothing was exported. \(sentence(for: error))") }
   }
 
   /// Says what went wrong, and what to do about it.
@@ -76,10 +86,10 @@ extension ExportJob.Outcome {
     switch self {
     case .ask(let dialog): screens.top.dialogs.carryOut(.open(dialog))
     case .fail(let message): screens.top.status = message
-    case .write(let contents, let file, let format, let files):
+    case .write(let contents, let file, let summary, let files):
       do {
         screens.top.status =
-          try files.write(contents, to: file) ?? "Exported \(format.summary) to \(printablePath(file.path))."
+          try files.write(contents, to: file) ?? "Exported \(summary) to \(printablePath(file.path))."
       } catch { screens.top.status = "Nothing was exported. \(ExportJob.sentence(for: error))" }
     }
   }

@@ -39,7 +39,8 @@ struct AssignmentDoor {
     // These go back to what has passed the check already.
     case .returnToPlayer, .returnToTakeover: return nil
     case .quit, .leave, .openMenu, .repaint, .suspend, .detour, .openLab, .openSystem, .openExample, .openRun,
-      .record, .set, .openPalette, .writeFile, .writeNewFile, .export, .runExport, .visitScenario:
+      .record, .set, .openPalette, .writeFile, .writeNewFile, .writeNewPNG, .export, .runExport,
+      .visitScenario:
       return nil
     }
   }

@@ -408,9 +408,10 @@ package struct App {
     return completion(&self)
   }
 
-  private mutating func run(_ job: ExportJob) -> LoopStep {
+  private mutating func runExport(_ work: @escaping @Sendable (JobProgress) -> ExportJob.Outcome) -> LoopStep
+  {
     defer { jobs.requireCleanup() }
-    return startJob(job.run) { app, outcome in
+    return startJob(work) { app, outcome in
       outcome.apply(to: &app.screens)
       return .proceed
     }
@@ -499,9 +500,11 @@ package struct App {
     case .writeNewFile(let stem, let suffix, let text, let summary):
       let name = files.unusedName(stem, suffix: suffix)
       report(files.createFile(name, suffix: suffix, containing: text, summary: summary, warning: nil))
-    case .runExport(let job): return run(job)
+    case .writeNewPNG(let stem, let svg):
+      return runExport { [files] _ in ExportJob.png(of: svg, named: stem, files: files) }
+    case .runExport(let job): return runExport(job.run)
     case .export(let choices):
-      return launcher.export(choices, of: self, on: size).map { run($0) }
+      return launcher.export(choices, of: self, on: size).map { runExport($0.run) }
     }
     return nil
   }

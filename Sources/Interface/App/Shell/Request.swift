@@ -64,6 +64,8 @@ package enum Request: Equatable, Sendable {
   case writeFile(path: String, text: String, summary: String, warning: String? = nil)
   /// Create a text file under a name that's free, such as `stem.csv` or `stem-2.csv`.
   case writeNewFile(stem: String, suffix: String, text: String, summary: String)
+  /// Turn an SVG image into a PNG file, under a name that's free.
+  case writeNewPNG(stem: String, svg: String)
   /// Export what's on the screen to a new file. Without choices, open the dialog that asks for them.
   case export(ExportChoices?)
   /// Carry out what that dialog has decided on.
@@ -71,7 +73,7 @@ package enum Request: Equatable, Sendable {
 
   var writesFile: Bool {
     switch self {
-    case .writeFile, .writeNewFile, .export: true
+    case .writeFile, .writeNewFile, .writeNewPNG, .export: true
     default: false
     }
   }

@@ -1,5 +1,4 @@
 import Engine
-import Export
 import ManyRuns
 import Panels
 import Stage
@@ -14,6 +13,7 @@ import TUI
 struct SweepChart {
   private static let gap: Int = 2
   private static let maxLabelWidth: Int = 24
+  private static let minBarWidth: Int = 10
   /// The margin, with room for the cursor.
   private static let indent: Int = 3
 
@@ -30,18 +30,25 @@ struct SweepChart {
 
   init(_ sweep: Sweep, measure: Int, width: Int, theme: Theme) {
     let rows = sweep.rows(for: measure)
-    let cells: [(String, KeyPath<SweepRow, String>)] = [
-      ("range", \.range), ("failure rate", \.failures), ("also", \.note),
-    ]
-    columns = cells.compactMap { heading, cell in
-      let widest = rows.filter { $0.median != nil }.map { $0[keyPath: cell].columns }.max() ?? 0
-      return widest == 0 ? nil : (heading, cell, max(widest, heading.columns + 1) + Self.gap)
-    }
     let widestLabel = min(Self.maxLabelWidth, rows.map(\.label.columns).max() ?? 0)
     labelWidth = max(widestLabel, sweep.variable.label.columns - 2)
     valueWidth = Self.gap + max(5, rows.map(\.medianText.columns).max() ?? 0)
-    let taken = Self.indent + labelWidth + valueWidth + 1 + Self.gap
-    barWidth = max(4, columns.reduce(width - taken) { $0 - $1.width })
+    // What went wrong needs the room more than a column of zeros does.
+    let showsFailures: Bool = rows.contains(where: \.hasFailures) || !rows.contains(where: \.isHarmed)
+    let cells: [(String, KeyPath<SweepRow, String>)] =
+      [("range", \.range)] + (showsFailures ? [("failure rate", \.failures)] : [])
+      + [("what went wrong", \.note)]
+    var room: Int = width - (Self.indent + labelWidth + valueWidth + 1 + Self.gap)
+    let minBarWidth: Int = max(Self.minBarWidth, room / 4)
+    columns = cells.compactMap { heading, cell in
+      let widest = rows.filter { $0.median != nil }.map { $0[keyPath: cell].columns }.max() ?? 0
+      guard widest > 0 else { return nil }
+      let fitting: Int = cell == \.note ? min(widest, room - minBarWidth - Self.gap) : widest
+      let width: Int = max(fitting, heading.columns + 1) + Self.gap
+      room -= width
+      return (heading, cell, width)
+    }
+    barWidth = max(4, room)
     self.sweep = sweep
     self.measure = measure
     self.rows = rows
@@ -76,10 +83,10 @@ struct SweepChart {
     let amount = abs(median.amount ?? 0)
     let bar = ChartParts.bar(scale == 0 ? 0 : amount / scale, width: barWidth, matters: amount > 0)
     let cells = columns.map { column in
-      let isAlarm = column.cell == \.note && row.breaksGuarantee
-      let isFailure = column.cell == \.failures && row.failures != "0%"
+      let isAlarm = column.cell == \.note && row.isHarmed
+      let isFailure = column.cell == \.failures && row.hasFailures
       let style = isAlarm ? theme.style(.bad) : isFailure ? theme.style(.waiting) : muted
-      return Span(row[keyPath: column.cell].padded(to: column.width), style)
+      return Span(row[keyPath: column.cell].truncated(to: column.width - 1).padded(to: column.width), style)
     }
     return start + [
       Span(row.medianText.rightAligned(to: valueWidth) + " ", style),
@@ -102,28 +109,19 @@ struct SweepChart {
   }
 
   /// The whole chart with its remarks, for somewhere other than the screen.
-  var page: [[Span]] {
-    [title, [], heading] + rows.indices.map { line(ofPoint: $0) } + [[]]
-      + lines(of: sweep.gapReasons + sweep.remarks(on: measure), style: theme.style(.muted))
+  func page(saying instruction: Sweep.Instruction) -> [[Span]] {
+    let paragraphs: [String] =
+      sweep.gapReasons + sweep.conclusion(on: measure, saying: instruction) + sweep.remarks(on: measure)
+    return [title, [], heading] + rows.indices.map { line(ofPoint: $0) } + [[]]
+      + lines(of: paragraphs, style: .plain)
   }
 }
 
 extension Sweep {
   /// Returns the chart as lines of text.
-  package func report(of measure: Int, width: Int) -> [String] {
-    SweepChart(self, measure: measure, width: width, theme: Theme()).page.map { spans in
+  package func report(of measure: Int, width: Int, saying instruction: Instruction) -> [String] {
+    SweepChart(self, measure: measure, width: width, theme: Theme()).page(saying: instruction).map { spans in
       String(spans.map(\.text).joined().reversed().drop { $0 == " " }.reversed())
     }
-  }
-
-  /// Returns the chart as an image for a slide.
-  package func svg(of measure: Int, isLight: Bool) -> String {
-    let width = 80
-    let page = SweepChart(self, measure: measure, width: width, theme: Theme(isLight ? .light : .dark)).page
-    var canvas = Canvas(Size(width, page.count))
-    for (row, spans) in page.enumerated() { canvas.write(spans, at: TUI.Point(0, row), width: width) }
-    var film = Film(title: title(for: measure), size: canvas.size, isLight: isLight)
-    film.append(canvas, showing: .zero, for: .seconds(1))
-    return SVGImage(film).text
   }
 }

@@ -14,8 +14,11 @@ struct SweepDialog: Dialog {
   private var runOffset: Int = 0
   /// The values to sweep instead, while they're being typed.
   private var values: TextField?
+  /// False for a lesson's curve, since a lesson has no hunt.
+  private let offersHunt: Bool
 
-  init(_ sweep: Sweep, measure: Int? = nil, selecting row: Int = 0) {
+  init(_ sweep: Sweep, measure: Int? = nil, selecting row: Int = 0, offersHunt: Bool) {
+    self.offersHunt = offersHunt
     chosenMeasure = measure
     selectedRow = row
     search = Ongoing(sweep) { sweep, progress in
@@ -42,8 +45,26 @@ struct SweepDialog: Dialog {
         "To save the curve, type sweep export svg, or sweep export csv.",
         "For other values, type sweep \(sweep.variable.name) and a list or a range, such as 1...8.",
       ] + (others.isEmpty ? [] : ["Type sweep measure and a name to see \(alternatives(others))."])
-    return .text(sweep.paragraphs(for: measure) + advice)
+    let paragraphs: [String] = sweep.paragraphs(for: measure) { step in
+      offer(step).map { "Type \($0.command.text)" }
+    }
+    return .text(paragraphs + advice)
   }
+
+  /// Returns the key and the command that take a step, unless it can't be taken here.
+  private func offer(_ step: SweepFinding.Step) -> (key: Unicode.Scalar, command: any NamedCommand)? {
+    switch step {
+    case .compare:
+      // A hunt has room for only a few values, and otherwise chooses its own.
+      let values: String = sweep.points.count <= HuntComparison.maxValues ? typedValues : ""
+      return offersHunt ? ("S", FindBreakCommand.compare(name: sweep.variable.name, values: values)) : nil
+    case .hunt: return offersHunt ? ("E", FindBreakCommand.start) : nil
+    case .moreLoad: return ("L", DrawCurveCommand.moreLoad)
+    case .measure(let index): return ("M", DrawCurveCommand.measure(sweep.measures[index].id))
+    }
+  }
+
+  private var typedValues: String { sweep.points.map(\.value.description).joined(separator: ", ") }
 
   func footer(in context: some DialogContext) -> [KeyHint] {
     if values != nil { return [("enter", "sweep"), ("esc", "cancel")] }
@@ -73,12 +94,15 @@ struct SweepDialog: Dialog {
     case .tab, .backTab:
       runOffset = 0
       chosenMeasure = sweep.availableMeasures.cycle(from: measure, by: key == .tab ? 1 : -1) ?? measure
-    case .character("e"): values = TextField(sweep.points.map(\.value.description).joined(separator: ", "))
+    case .character("e"): values = TextField(typedValues)
     case .character("a"): return [.open(DrawCurveCommand.picker(for: sweep.original, measure: chosenMeasure))]
-    case .character("X"): return [.open(DrawCurveCommand.exportPicker)]
+    case .character("X"):
+      return [.open(DrawCurveCommand.exportPicker(without: context.shownRun?.course.unavailableWords ?? []))]
     case .escape where isWorking: stop()
     case .escape, .character("q"): return [.close]
     default:
+      let offers = sweep.findings(on: measure).compactMap(\.step).compactMap(offer)
+      if let offer = offers.first(where: { key == .character($0.key) }) { return [.run(offer.command)] }
       guard !move(by: key, on: context.size) else { break }
       let advice: String = KeyAdvice.text(forScrolling: key, offering: footer(in: context))
       return [.show(.message(StatusText([.left, .right].contains(key) ? KeyAdvice.atEdge : advice)))]
@@ -113,9 +137,14 @@ struct SweepDialog: Dialog {
     values?.handle(key)
     guard key == .enter, let text = values?.text.trimmed else { return [] }
     // A mistake leaves the text to be corrected. Otherwise, a new dialog replaces this one.
-    return [
-      .run(StartSweepCommand(run: sweep.original, name: sweep.variable.name, values: text, measure: measure))
-    ]
+    return [.run(restart(over: text, load: sweep.raisedLoad))]
+  }
+
+  /// Returns the command for the same sweep, with other values or another load.
+  func restart(over values: String? = nil, load: Value?) -> StartSweepCommand {
+    StartSweepCommand(
+      run: sweep.original, name: sweep.variable.name, values: values ?? typedValues, measure: measure,
+      load: load)
   }
 
   // MARK: Drawing
@@ -136,8 +165,11 @@ struct SweepDialog: Dialog {
       var run = chart.lines(of: dialog.runDescription, style: .plain)
       // The bars hold still as the selection moves.
       run += Array(repeating: [], count: max(0, 2 - run.count))
-      let remarks = chart.lines(of: sweep.remarks(on: measure), style: theme.style(.muted))
-      let height = min(sweep.points.count, max(3, area.height - 7 - remarks.count))
+      let conclusion: [String] = sweep.conclusion(on: measure) { dialog.offer($0).map { "Press \($0.key)" } }
+      let remarks =
+        chart.lines(of: conclusion, style: Style(attributes: .bold))
+        + chart.lines(of: sweep.breaches + sweep.remarks(on: measure), style: theme.style(.muted))
+      let height = min(sweep.points.count, max(3, area.height - 5 - run.count - remarks.count))
       bars = Rect(x: 0, y: 4, width: area.width, height: height)
       firstPoint = (dialog.selectedRow - height / 2).clamped(toLast: sweep.points.count - height)
       let hiddenCount = sweep.points.count - firstPoint - height

@@ -15,6 +15,7 @@ package struct FFmpeg: Sendable {
   /// timestamps again afterward, which keeps them exact to 10 ms.
   private static let stretch = 4
   private static let logName = "ffmpeg.log"
+  private static let pngOptions: [String] = ["-pix_fmt", "rgb24", "-update", "1"]
 
   private let path: String
   private let environment: [String: String]
@@ -85,11 +86,20 @@ package struct FFmpeg: Sendable {
         // Without a limit, the filter repeats the last frame for as long as the stretched list lasts.
         let length = ["-t", "\(film.duration.inMicroseconds)us"]
         try convert(input + options + length + [output], share: 0.2...1)
-      default: try convert(["-i", last, "-pix_fmt", "rgb24", "-update", "1", output], share: 0.2...1)
+      default: try convert(["-i", last] + Self.pngOptions + [output], share: 0.2...1)
       }
-      guard let data = FileManager.default.contents(atPath: folder.appending(output).string), !data.isEmpty
-      else { throw .failed("it wrote nothing") }
-      return Array(data)
+      return try read(output, in: folder)
+    }
+  }
+
+  /// Returns an SVG image as the contents of a PNG file. It needs no call to `prepare`.
+  package func png(of svg: String) throws(FFmpegError) -> [UInt8] {
+    var ffmpeg: FFmpeg = self
+    try ffmpeg.prepare()
+    return try inTemporaryFolder { folder throws(FFmpegError) in
+      let still: String = try ffmpeg.writeStill(svg, number: 0, in: folder)
+      try run(["-xerror", "-i", still] + Self.pngOptions + ["image.png"], in: folder) { _ in true }
+      return try read("image.png", in: folder)
     }
   }
 
@@ -104,20 +114,29 @@ package struct FFmpeg: Sendable {
       var image = SVGImage(still)
       image.columnWidth = columnWidth
       image.hasRoundCorners = false
-      name = "\(index).svg"
-      try write(image.text, to: folder.appending(name))
-      if let converter {
-        let drawing = "\(index).png"
-        guard try succeeds([converter, "--output", drawing, name], in: folder, receive: { _ in true }) else {
-          throw .cannotDraw
-        }
-        name = drawing
-      }
+      name = try writeStill(image.text, number: index, in: folder)
       list += ["file \(name)", "duration \((still.duration * Self.stretch).inMicroseconds)us"]
     }
     // The last duration counts only if a file follows it.
     try write((list + ["file \(name)\n"]).joined(separator: "\n"), to: folder.appending("stills.txt"))
     return name
+  }
+
+  /// Writes an image in a format that ffmpeg can read, and returns its name.
+  private func writeStill(_ svg: String, number: Int, in folder: FilePath) throws(FFmpegError) -> String {
+    let (name, drawing) = ("\(number).svg", "\(number).png")
+    try write(svg, to: folder.appending(name))
+    guard let converter else { return name }
+    guard try succeeds([converter, "--output", drawing, name], in: folder, receive: { _ in true }) else {
+      throw .cannotDraw
+    }
+    return drawing
+  }
+
+  private func read(_ output: String, in folder: FilePath) throws(FFmpegError) -> [UInt8] {
+    guard let data = FileManager.default.contents(atPath: folder.appending(output).string), !data.isEmpty
+    else { throw .failed("it wrote nothing") }
+    return Array(data)
   }
 
   private func write(_ text: String, to path: FilePath) throws(FFmpegError) {

@@ -6,7 +6,7 @@ import Stories
 /// A hunt at each of a few values of one setting, side by side with what each costs in latency.
 package struct HuntComparison: HarmSearch {
   /// More columns than this don't fit a small window.
-  private static let maxValues: Int = 4
+  package static let maxValues: Int = 4
 
   package let variable: SweepVariable
   package let values: [Value]
@@ -109,11 +109,7 @@ package struct HuntComparison: HarmSearch {
 
 extension Hunt {
   /// Returns the median time to a successful answer without faults, for the reads or for the other requests.
-  package func latency(ofReads areReads: Bool) -> Duration? {
-    let times: [Duration] = calmHistory.filter { $0.isAcknowledged && ($0.effect == .read) == areReads }
-      .compactMap { request in request.returned.map { $0 - request.invoked } }.sorted()
-    return times.isEmpty ? nil : times[times.count / 2]
-  }
+  package func latency(ofReads areReads: Bool) -> Duration? { calmHistory.medianLatency(ofReads: areReads) }
 }
 
 extension Scenario {

@@ -211,7 +211,7 @@ extension Hunt {
 }
 
 extension ClientHarm {
-  fileprivate var plural: String {
+  var plural: String {
     switch self {
     case .lost: "lost writes"
     case .overwritten: "overwritten writes"

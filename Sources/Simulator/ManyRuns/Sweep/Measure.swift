@@ -8,12 +8,16 @@ package struct Measure: Equatable, Sendable {
     case count, microseconds
     /// A share, from 0 to 1.
     case fraction
+    /// 1 if something happened at all, and otherwise 0.
+    case flag
   }
 
   enum Source: Equatable, Sendable {
     case throughput, failureRate, medianLatency, worstLatency, messagesPerRequest, messageRate
     case indicator(index: Int, IndicatorSchema)
     case metric(String)
+    case latency(ofReads: Bool)
+    case harm(ClientHarm)
   }
 
   /// What to type, and the heading of its column in a table.
@@ -28,10 +32,38 @@ package struct Measure: Equatable, Sendable {
   /// The label with its unit, where the numbers don't show one.
   package var heading: String { source == .throughput ? "served a second" : label }
 
+  /// What a chart's axis is called, before any unit of time or share.
+  package var axisLabel: String {
+    switch source {
+    case .throughput: "Requests served a second"
+    case .harm where unit == .count: "\(label.capitalizedFirst) in a run"
+    case .indicator(_, let schema) where unit == .count:
+      "\(label.capitalizedFirst) (\(schema.kind == .peak ? "peak" : "count") in a run)"
+    default: label.capitalizedFirst
+    }
+  }
+
+  package var isThroughput: Bool { source == .throughput }
+
   /// The largest amount that's as good as none.
   var noise: Double { if case .indicator(_, let schema) = source { Double(schema.noise) } else { 0 } }
 
   var isIndicator: Bool { if case .indicator = source { true } else { false } }
+
+  var countsMessages: Bool { source == .messageRate || source == .messagesPerRequest }
+
+  /// The harm that it measures, whether by the hunt's judge or in the system's own way.
+  var harm: ClientHarm? {
+    if case .harm(let harm) = source { harm } else { Self.harms.first { $0.measureID == id } }
+  }
+
+  /// Whether 1.8 lacked it. Those that it had keep their columns and their abbreviations.
+  var isAddition: Bool {
+    switch source {
+    case .latency, .harm: true
+    default: false
+    }
+  }
 
   private init(_ id: String, _ unit: Unit, _ source: Source, _ summary: String) {
     self.id = id
@@ -54,8 +86,11 @@ package struct Measure: Equatable, Sendable {
     Measure("messages_a_second", .count, .messageRate, "All messages, whether or not they arrived."),
   ]
 
-  /// Returns the common measures, followed by a system's indicators and its numeric metrics.
-  static func all(in world: any World) -> [Measure] {
+  /// The other two take runs of their own, or have nothing to count.
+  private static let harms: [ClientHarm] = [.lost, .stale, .twice, .overwritten]
+
+  /// Returns the common measures and the harms, followed by a system's indicators and its numeric metrics.
+  static func all(in world: any World, forms: [RequestForm], judge: HarmJudge) -> [Measure] {
     var measures = common
     if case .only = (world as? any MessageSource)?.sampling {
       measures.removeAll { [.throughput, .messagesPerRequest].contains($0.source) }
@@ -76,7 +111,30 @@ package struct Measure: Equatable, Sendable {
       if measures.contains(where: { $0.id == measure.id }) { measure.id = "final_" + measure.id }
       measures.append(measure)
     }
+    let harms: [Measure] = harms.filter(judge.canJudge).map { Measure($0, in: world, beside: measures) }
+    measures.insert(contentsOf: harms, at: measures.firstIndex(where: \.countsMessages) ?? 0)
+    let reads: [Bool] = forms.filter { !$0.isOperators }.map { $0.effect == .read }
+    guard reads.contains(true), reads.contains(false) else { return measures }
+    let latencies: [Measure] = [("write", false), ("read", true)].map { noun, areReads in
+      Measure(
+        "\(noun)_latency", .microseconds, .latency(ofReads: areReads),
+        "It's the median of the \(noun)s that succeeded.")
+    }
+    measures.insert(contentsOf: latencies, at: measures.firstIndex { $0.source == .medianLatency } ?? 0)
     return measures
+  }
+
+  private init(_ harm: ClientHarm, in world: any World, beside others: [Measure]) {
+    guard HarmTally.isCounted(harm, in: world) else {
+      self.init("any_\(harm.measureID)", .flag, .harm(harm), "It says whether a run had any at all.")
+      return
+    }
+    let prefix: String = others.contains { $0.id == harm.measureID } ? "all_" : ""
+    let summary: String =
+      harm == .lost
+      ? "It counts the acknowledged writes that went missing, over the whole run."
+      : "It counts the reads that missed an acknowledged write, over the whole run."
+    self.init(prefix + harm.measureID, .count, .harm(harm), summary)
   }
 
   package func text(of reading: Reading) -> String {
@@ -84,6 +142,7 @@ package struct Measure: Equatable, Sendable {
     let number: String =
       switch unit {
       case .microseconds: amount == 0 ? "0" : abbreviated(.microseconds(Int64(amount)))
+      case .flag: amount == 0 ? "no" : "yes"
       case .fraction where (0...1).contains(amount): Percentage(fraction: amount).description
       case .fraction: "\(Int((amount * 100).rounded()))%"
       case .count where amount >= 10: groupedText(Int(amount.rounded()))
@@ -91,6 +150,10 @@ package struct Measure: Equatable, Sendable {
       }
     return number + (reading.isOngoing ? "+" : "")
   }
+}
+
+extension ClientHarm {
+  fileprivate var measureID: String { plural.replacing(" ", with: "_") }
 }
 
 /// What one measure came to in one run.

@@ -46,3 +46,12 @@ package struct RequestTally {
     }
   }
 }
+
+extension [Engine.Operation] {
+  /// Returns the median time to a successful answer, for the reads or for the other requests.
+  func medianLatency(ofReads areReads: Bool) -> Duration? {
+    let times: [Duration] = filter { $0.isAcknowledged && ($0.effect == .read) == areReads }
+      .compactMap { request in request.returned.map { $0 - request.invoked } }.sorted()
+    return times.isEmpty ? nil : times[times.count / 2]
+  }
+}

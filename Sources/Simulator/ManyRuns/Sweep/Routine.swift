@@ -53,6 +53,7 @@ struct Routine: Sendable {
     case .setting(let setting): copy.vary(.set(parameter: setting.name, to: value))
     case .network(let setting): copy.vary(setting, to: value)
     case .traffic: copy.scenario.workload.interval = .microseconds(1_000_000 / (value.quantity ?? 1))
+    case .skew: copy.varySkew(to: .microseconds(value.quantity ?? 0))
     case .seed, .scenario: break
     }
     return copy
@@ -93,6 +94,22 @@ struct Routine: Sendable {
     }
   }
 
+  /// Changes the size of the last jump of a clock, or else sets the first node's ahead from the start.
+  private mutating func varySkew(to skew: Duration) {
+    func varied(_ move: Timed<Command>) -> Timed<Command> {
+      guard case .fault(.clock(let node, let jump?, let drift)) = move.content else { return move }
+      let command: Command = .fault(.clock(node, jump: jump < .zero ? .zero - skew : skew, driftPPM: drift))
+      return Timed(move.position, command)
+    }
+    if let index = moves.lastIndex(where: { $0.timed.content.clockJump != nil }) {
+      moves[index].timed = varied(moves[index].timed)
+    } else if let index = scenario.script.lastIndex(where: { $0.content.clockJump != nil }) {
+      scenario.script[index] = varied(scenario.script[index])
+    } else if skew > .zero {
+      scenario = scenario.starting(with: .fault(.clock(NodeID(0), jump: skew, driftPPM: nil)))
+    }
+  }
+
   // MARK: When to measure
 
   /// The first fault, or else the last change to a setting. What came before is the same question's setup.
@@ -120,6 +137,11 @@ extension Routine.Move {
       targetsLeader = nodes.contains(leader)
     }
   }
+}
+
+extension Command {
+  /// How far it moves a clock, if it does.
+  var clockJump: Duration? { if case .fault(.clock(_, let jump, _)) = self { jump } else { nil } }
 }
 
 extension Roster {

@@ -34,7 +34,9 @@ package struct Sweep: Sendable {
 
   package let variable: SweepVariable
   package private(set) var points: [Point]
-  package let measures: [Measure]
+  var setup: SweepRun.Setup
+  /// The load for every run, if it's to be another than the original's. Set it before any is played.
+  package var raisedLoad: Value?
   /// The index of the measure to draw, if someone has chosen one.
   package var chosenMeasure: Int?
   private var liveliestMeasure: Int = 0
@@ -95,7 +97,7 @@ package struct Sweep: Sendable {
       throw SweepError("the runs would end before the move at \(abbreviated(late.position.instant - .zero))")
     }
     self.variable = variable
-    measures = Measure.all(in: world)
+    setup = SweepRun.Setup(world)
     points = rows.map { value, label, run in
       let ownSeeds = variable == .seed ? [UInt64(value.quantity ?? 0)] : seeds
       return Point(value: value, label: label, original: run, seeds: ownSeeds, span: .zero...end)
@@ -124,7 +126,8 @@ package struct Sweep: Sendable {
 
   /// The run whose moves are repeated, or the first of them.
   package var original: Run { points[0].original }
-  /// The index of the measure to draw. By default, it's the one that varies most.
+  package var measures: [Measure] { setup.measures }
+  /// The index of the measure to draw. By default, it's any harm, or else the one that varies most.
   package var shownMeasure: Int { chosenMeasure ?? liveliestMeasure }
   package var seedCount: Int { points[0].seeds.count }
   package var isFinished: Bool { wasStopped || runCount == points.count * seedCount }
@@ -141,12 +144,12 @@ package struct Sweep: Sendable {
     guard !isFinished else { return }
     if runCount == 0 { prepare() }
     let count = min(jobs ?? ProcessInfo.processInfo.activeProcessorCount, points.count * seedCount - runCount)
-    let runs = concurrentMap(count) { [points, measures, runCount] offset -> SweepRun? in
+    let runs = concurrentMap(count) { [points, setup, runCount] offset -> SweepRun? in
       let (seedIndex, index) = (runCount + offset).quotientAndRemainder(dividingBy: points.count)
       let point = points[index]
       return point.routine.map {
         SweepRun(
-          $0, seed: point.seeds[seedIndex], over: point.span, measures: measures, while: shouldContinue)
+          $0, seed: point.seeds[seedIndex], over: point.span, setup: setup, while: shouldContinue)
       }
     }
     guard shouldContinue() else { return stop() }
@@ -163,7 +166,10 @@ package struct Sweep: Sendable {
   package mutating func stop() { if !isFinished { wasStopped = true } }
 
   private mutating func prepare() {
-    let shared = variable == .scenario ? nil : Routine(original)
+    var shared = variable == .scenario ? nil : Routine(original)
+    if let raisedLoad, let load = SweepVariable.load(in: original.scenario) {
+      shared = shared?.varying(load, to: raisedLoad)
+    }
     let routines = points.map { shared ?? Routine($0.original) }
     let start = routines.map(\.startOfInterest).min() ?? .zero
     for (index, routine) in routines.enumerated() {
@@ -184,4 +190,13 @@ package struct Sweep: Sendable {
 
 extension Run {
   var stopsTraffic: Bool { allMoves.contains { $0.content == .workload(isOn: false) } }
+
+  /// The run before its first event, but with the settings that it ends with, which takes no playing.
+  package var worldWithLastSettings: any World {
+    var world: any World = scenario.initialWorld
+    for move in allMoves where move.content.kind == .set || move.content.kind == .link {
+      try? world.apply(move.content, by: .script)
+    }
+    return world
+  }
 }

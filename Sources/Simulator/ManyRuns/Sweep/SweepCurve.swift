@@ -34,10 +34,38 @@ extension Sweep {
     Spread(points[index].runs, measure: measure, of: measures)
   }
 
-  /// The indices of the measures that some run has a reading for.
+  /// The runs that aren't gaps.
+  var measuredRuns: [SweepRun] { points.flatMap(\.runs).filter { $0.gap == nil } }
+
+  /// The indices of the measures that some run has a reading for, without any that only repeats another.
   package var availableMeasures: [Int] {
-    measures.indices.filter { index in
-      points.contains { $0.runs.contains { $0.gap == nil && $0.readings[index].amount != nil } }
+    let runs: [SweepRun] = measuredRuns
+    return measures.indices.filter { index in
+      guard runs.contains(where: { $0.readings[index].amount != nil }) else { return false }
+      guard let twin = twin(of: index) else { return true }
+      return runs.contains { run in
+        let other: Double? = run.readings[twin].amount
+        return run.readings[index].amount
+          != (measures[index].unit == .flag ? other.map { min($0, 1) } : other)
+      }
+    }
+  }
+
+  /// Returns the system's own measure of the same harm, or the latency that a kind of request is a part of.
+  private func twin(of index: Int) -> Int? {
+    switch measures[index].source {
+    case .harm(let harm): measures.firstIndex { $0.harm == harm && !$0.isAddition }
+    case .latency where !hasBothLatencies: measures.firstIndex { $0.source == .medianLatency }
+    default: nil
+    }
+  }
+
+  private var hasBothLatencies: Bool {
+    [true, false].allSatisfy { areReads in
+      guard let index = measures.firstIndex(where: { $0.source == .latency(ofReads: areReads) }) else {
+        return false
+      }
+      return points.contains { $0.runs.contains { $0.gap == nil && $0.readings[index].amount != nil } }
     }
   }
 
@@ -52,7 +80,8 @@ extension Sweep {
   package func measure(named name: String) throws(SweepError) -> Int {
     let typed = name.lowercased().replacing(" ", with: "_").replacing("-", with: "_")
     let ids = measures.map(\.id)
-    let partial = ids.indices.filter { ids[$0].hasPrefix(typed) }
+    var partial = ids.indices.filter { ids[$0].hasPrefix(typed) }
+    if partial.count > 1 { partial.removeAll { measures[$0].isAddition } }
     if let index = ids.firstIndex(of: typed) ?? (partial.count == 1 ? partial[0] : nil) { return index }
     throw SweepError(
       "there's no measure called \(quotedForMessage(name))\(didYouMean(typed, among: ids)) "
@@ -65,27 +94,62 @@ extension Sweep {
     let amounts = medians.compactMap(\.amount)
     guard let high = amounts.max(), let low = amounts.min() else { return 0 }
     // It only happened at some of the points.
-    if amounts.count < medians.count { return 1 }
+    if amounts.count < medians.count, high > measures[measure].noise { return 1 }
     return high - low <= measures[measure].noise ? 0 : (high - low) / max(abs(high), abs(low))
   }
 
-  /// A count that's zero anywhere varies as much as anything can, so a measure that matters more is chosen
-  /// if it comes close. After a fault, that's what the system says its users get.
+  /// Returns whether the seeds' ranges keep the lowest point apart from the highest.
+  func hasSeparateEnds(_ measure: Int) -> Bool {
+    let spreads: [Spread] = points.indices.compactMap { spread(ofPoint: $0, by: measure) }
+    guard let low = spreads.min(by: { $0.median < $1.median }),
+      let high = spreads.max(by: { $0.median < $1.median })
+    else { return false }
+    return low.highest < high.lowest
+  }
+
+  /// Returns whether a measure differs from point to point, and by more than it does from seed to seed.
+  package func isClear(_ measure: Int) -> Bool {
+    variation(of: measure) > Self.flatness && hasSeparateEnds(measure)
+  }
+
+  /// Returns the measure to open on: any harm, or else whatever tells the points apart.
   func findLiveliestMeasure() -> Int? {
-    let available = availableMeasures
-    let harms =
-      !hasFaults
-      ? []
-      : available.filter { index in
-        measures[index].isIndicator
-          && points.indices.contains {
-            spread(ofPoint: $0, by: index)?.median.amount ?? 0 > measures[index].noise
-          }
+    let runs: [SweepRun] = measuredRuns
+    let harms: [Int] = availableMeasures.filter { index in
+      measures[index].harm != nil && runs.contains { $0.readings[index].amount ?? 0 > 0 }
+    }
+    if let harm = harms.first(where: isClear) ?? harms.first { return harm }
+    let ranked: [Int] = rankedMeasures
+    // Whoever asks about luck wants to see the damage, even if it's always the same.
+    if variable == .seed, let first = ranked.first, showsDamage(first) { return first }
+    let others: [Int] = ranked.filter { !measures[$0].countsMessages }
+    let messages: [Int] = breaksGuarantee ? [] : ranked.filter { measures[$0].countsMessages }
+    return liveliest(among: others.filter(isClear)) ?? messages.first(where: isClear)
+      ?? liveliest(among: others) ?? others.first ?? ranked.first
+  }
+
+  /// The available measures, starting with what the system says that its users get after a fault.
+  var rankedMeasures: [Int] {
+    // A median of reads and writes together is only the latency of whichever there are more of.
+    let hidesPooled: Bool = hasBothLatencies
+    let available: [Int] = availableMeasures.filter { !hidesPooled || measures[$0].source != .medianLatency }
+    return (available.filter(showsDamage) + available).uniqued()
+  }
+
+  private var breaksGuarantee: Bool { points.contains { $0.runs.contains { $0.brokenGuarantee != nil } } }
+
+  private func showsDamage(_ measure: Int) -> Bool {
+    measures[measure].isIndicator && (hasFaults || breaksGuarantee)
+      && points.indices.contains {
+        spread(ofPoint: $0, by: measure)?.median.amount ?? 0 > measures[measure].noise
       }
-    // Whoever asks about luck wants to see the harm, even if it's always the same.
-    if variable == .seed, let harm = harms.first { return harm }
-    let most = available.map(variation).max() ?? 0
-    let enough = most > Self.flatness ? max(Self.flatness, most * (hasFaults ? 0.25 : 0.5)) : 0
-    return (harms + available).first { variation(of: $0) >= enough }
+  }
+
+  /// A count that's zero anywhere varies as much as anything can, so an earlier measure, which matters more,
+  /// is chosen if it comes close.
+  func liveliest(among candidates: [Int]) -> Int? {
+    let variations: [Double] = candidates.map(variation)
+    let enough: Double = (variations.max() ?? 0) * (hasFaults ? 0.25 : 0.5)
+    return zip(candidates, variations).first { $1 > Self.flatness && $1 >= enough }?.0
   }
 }

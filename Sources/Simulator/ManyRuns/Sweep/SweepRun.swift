@@ -15,23 +15,45 @@ package struct SweepRun: Sendable {
   package private(set) var gap: String?
   /// The first guarantee that it broke.
   package private(set) var brokenGuarantee: String?
+  /// The harms that it had, by the hunt's judge.
+  package private(set) var harms: [ClientHarm] = []
+  /// The first guarantee that it broke, apart from those that the `harms` stand for.
+  private(set) var brokenRule: String?
   /// The share of its requests that were still waiting at the end, if that's more than a few.
   private(set) var backlog: Double = 0
   private(set) var hasHangingRequests: Bool = false
+  /// How many requests there were each second, served or not.
+  private(set) var offeredRate: Double = 0
+  /// Whether none of them failed, and hardly any were left.
+  private(set) var keepsUp: Bool = false
+  private(set) var eventCount: Int = 0
+
+  /// What all the runs of a sweep have in common.
+  struct Setup: Sendable {
+    let measures: [Measure]
+    let judge: HarmJudge
+    var maxEvents: Int = Sweep.maxEventsPerRun
+
+    init(_ world: any World) {
+      let forms: [RequestForm] = RequestForm.all(in: world)
+      judge = HarmJudge(world, forms: forms)
+      measures = Measure.all(in: world, forms: forms, judge: judge)
+    }
+  }
 
   init(
-    _ routine: Routine, seed: UInt64, over span: ClosedRange<Instant>, measures: [Measure],
+    _ routine: Routine, seed: UInt64, over span: ClosedRange<Instant>, setup: Setup,
     while shouldContinue: @escaping @Sendable () -> Bool
   ) {
     self.seed = seed
     Cancellation.run(until: { !shouldContinue() }) {
       do throws(SweepError) {
-        try play(routine, over: span, measures: measures)
+        try play(routine, over: span, setup: setup)
       } catch { gap = error.description }
     }
   }
 
-  private mutating func play(_ routine: Routine, over span: ClosedRange<Instant>, measures: [Measure])
+  private mutating func play(_ routine: Routine, over span: ClosedRange<Instant>, setup: Setup)
     throws(SweepError)
   {
     let opening = routine.scenario.initialWorld
@@ -39,10 +61,13 @@ package struct SweepRun: Sendable {
     let lastSample = Instant(microseconds: max(0, span.lowerBound.microseconds - 1) / interval * interval)
     let performance = try Performance(routine, seed: seed, keepingSnapshotAt: lastSample)
     var meter = RunMeter(performance.snapshot)
+    var harms: HarmTally = HarmTally(setup.judge, in: opening, until: span.upperBound)
+    defer { eventCount = meter.driver.world.eventCount }
     while meter.driver.world.now < span.upperBound {
-      guard meter.advance(performance.moves, toward: span.upperBound, maxEvents: Sweep.maxEventsPerRun),
+      guard meter.advance(performance.moves, toward: span.upperBound, maxEvents: setup.maxEvents),
         !Cancellation.isRequested
       else { throw Sweep.tooBusy }
+      harms.look(at: meter.driver.world)
     }
     let world = meter.driver.world
     if let reason = world.stopReason {
@@ -58,18 +83,22 @@ package struct SweepRun: Sendable {
       earlier.run(performance.moves, to: Position(span.lowerBound - .microseconds(1)))
     }
     let messageCount = world.messageCount - (span.lowerBound > .zero ? earlier.world.messageCount : 0)
-    read(measures, in: world, over: span, costs: meter.costs(over: span), messageCount: messageCount)
-    brokenGuarantee = RunVerdict(of: world, requiresProgress: false).violations.first?.guarantee
+    let measured: MeasuredSpan = MeasuredSpan(
+      world: world, span: span, messageCount: messageCount,
+      faults: performance.moves.map(\.content).filter(world.roster.isFault))
+    read(setup.measures, in: measured, costs: meter.costs(over: span), harms: harms)
+    let broken: [String] = RunVerdict(of: world, requiresProgress: false).violations.map(\.guarantee)
+    let covered: [String] = self.harms.compactMap(setup.judge.promise)
+    brokenGuarantee = broken.first
+    brokenRule = broken.first { !covered.contains($0) }
   }
 
-  private mutating func read(
-    _ measures: [Measure], in world: any World, over span: ClosedRange<Instant>, costs: [Cost],
-    messageCount: Int
-  ) {
-    let tally = RequestTally(of: world, since: span.lowerBound)
+  private mutating func read(_ measures: [Measure], in span: MeasuredSpan, costs: [Cost], harms: HarmTally) {
+    let (world, tally, seconds) = (span.world, span.tally, span.seconds)
     if tally.waitingCount >= 10 { backlog = Double(tally.waitingCount) / Double(tally.count) }
     hasHangingRequests = tally.hangingCount > 0
-    let seconds = (span.upperBound - span.lowerBound) / .seconds(1)
+    offeredRate = Double(tally.count) / seconds
+    keepsUp = tally.servedCount > 0 && tally.failedCount == 0 && tally.waitingCount <= 1 + tally.count / 20
     func ratio(_ part: Int, _ whole: Int) -> Reading {
       Reading(amount: whole == 0 ? nil : Double(part) / Double(whole))
     }
@@ -78,21 +107,22 @@ package struct SweepRun: Sendable {
       switch measure.source {
       case .throughput: Reading(amount: tally.count == 0 ? nil : Double(tally.servedCount) / seconds)
       case .failureRate: ratio(tally.failedCount, tally.failedCount + tally.servedCount)
+      case .latency(let areReads): time(span.successes.medianLatency(ofReads: areReads))
       case .medianLatency: time(tally.medianLatency)
       case .worstLatency: time(tally.worstLatency)
-      case .messagesPerRequest: ratio(messageCount, tally.servedCount)
-      case .messageRate: Reading(amount: Double(messageCount) / seconds)
+      case .harm(let harm): Reading(amount: harms.amount(of: harm, atEndOf: world).map(Double.init))
+      case .messagesPerRequest: ratio(span.messageCount, tally.servedCount)
+      case .messageRate: Reading(amount: Double(span.messageCount) / seconds)
       case .indicator(let index, let schema): Reading(costs[index], of: schema, numbered: index, in: world)
       case .metric(let name) where name.contains("p99") && tally.servedCount < Self.minRequestsForP99:
         Reading()
       case .metric(let name): Reading(world.global(name) ?? .none)
       }
     }
-    let measured = MeasuredSpan(
-      world: world, start: span.lowerBound, tally: tally, messageCount: messageCount)
-    for (index, measure) in measures.enumerated()
-    where readings[index].amount == 0 && !measured.supportsZero(of: measure) {
-      readings[index] = Reading()
+    for (index, measure) in measures.enumerated() {
+      guard let amount = readings[index].amount else { continue }
+      if amount == 0, !span.supportsZero(of: measure) { readings[index] = Reading() }
+      if amount > 0, case .harm(let harm) = measure.source { self.harms.append(harm) }
     }
   }
 }

@@ -25,8 +25,8 @@ extension Sweep {
       default: .count
       }
     let heading =
-      [variable.name + unit.suffix] + (variable == .seed ? [] : ["seed"]) + measures.indices.map(columnName)
-      + ["unfinished", "broken_guarantee", "gap"]
+      [variable.name + unit.suffix] + (variable == .seed ? [] : ["seed"])
+      + inColumnOrder(measures.indices.map(columnName), words: ["unfinished", "broken_guarantee", "gap"])
     let rows = points.flatMap { point in
       let value = point.value.quantity.map {
         fixedPointText($0, scale: unit == .count ? 1 : unit == .fraction ? 10_000 : 1_000)
@@ -47,11 +47,17 @@ extension Sweep {
     let words = [
       unfinishedMeasures(of: run).joined(separator: " "), run.brokenGuarantee ?? "", run.gap ?? "",
     ]
-    return numbers + words.map(CSV.cell)
+    return inColumnOrder(numbers, words: words.map(CSV.cell))
+  }
+
+  /// New measures go at the very end, since a script may find the old columns by counting.
+  private func inColumnOrder(_ numbers: [String], words: [String]) -> [String] {
+    zip(measures, numbers).filter { !$0.0.isAddition }.map(\.1) + words
+      + zip(measures, numbers).filter(\.0.isAddition).map(\.1)
   }
 }
 
 extension Measure.Unit {
-  fileprivate var suffix: String { self == .count ? "" : self == .fraction ? "_percent" : "_ms" }
-  fileprivate var scale: Double { self == .count ? 1 : self == .fraction ? 100 : 0.001 }
+  fileprivate var suffix: String { self == .microseconds ? "_ms" : self == .fraction ? "_percent" : "" }
+  fileprivate var scale: Double { self == .microseconds ? 0.001 : self == .fraction ? 100 : 1 }
 }

@@ -18,6 +18,15 @@ extension SweepVariable {
     case .seed: quantities = (0..<Int64(Self.seedCount)).map { min(quantity, .max - 100) + $0 }
     case .traffic:
       quantities = Self.multiples(of: quantity, percentages: [50, 200, 400, 1_000], in: 1...1_000)
+    case .skew:
+      // The run's clocks have drifted since, so only the jump itself is a round number.
+      let jump: Duration = run.allMoves.compactMap(\.content.clockJump).last ?? .zero
+      let skews: [Int64] =
+        jump == .zero
+        ? [0, 250, 500, 1_000, 1_500, 2_000, 3_000, 4_000].map { $0 * 1_000 }
+        : Self.multiples(
+          of: abs(jump.inMicroseconds), percentages: [0, 25, 50, 100, 150, 200, 300], in: 0...Int64.max)
+      return skews.uniqued().sorted().map(current.withQuantity)
     case .network(.loss): quantities = [0, 2, 5, 10, 20, 30, 40, 60].map { $0 * 10_000 }
     case .network(let setting):
       quantities = [setting == .delay ? 1 : 0, 5, 10, 25, 50, 100, 200, 500].map { $0 * 1_000 }
@@ -156,7 +165,7 @@ extension SweepVariable {
 
 extension Value {
   /// Returns a value of the same kind, with another `quantity`.
-  fileprivate func withQuantity(_ quantity: Int64) -> Value {
+  func withQuantity(_ quantity: Int64) -> Value {
     switch self {
     case .time: .time(.microseconds(quantity))
     case .percent: .percent(ppm: Int(quantity))

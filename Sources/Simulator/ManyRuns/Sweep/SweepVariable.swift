@@ -14,6 +14,8 @@ package enum SweepVariable: Equatable, Sendable {
   case network(NetworkSetting)
   /// How many requests free play sends in the background each second.
   case traffic
+  /// How far one node's clock jumps.
+  case skew
   case seed
   /// Each point is a file of its own.
   case scenario
@@ -21,7 +23,8 @@ package enum SweepVariable: Equatable, Sendable {
   /// Returns what can be varied, starting with luck, the size, the load and the network.
   package static func all(in scenario: Scenario) -> [SweepVariable] {
     let schema = scenario.system.schema
-    let first = [.seed, schema.sizeParameter.map(setting), load(in: scenario)].compactMap(\.self)
+    let skew: SweepVariable? = scenario.initialWorld.playground.featuredMoves.contains(.clock) ? .skew : nil
+    let first = [.seed, schema.sizeParameter.map(setting), load(in: scenario), skew].compactMap(\.self)
     let settings = schema.parameters.filter { $0.limits != nil || $0.choices != nil }.map(setting)
     return first + NetworkSetting.allCases.map(network) + settings.filter { !first.contains($0) }
   }
@@ -32,13 +35,12 @@ package enum SweepVariable: Equatable, Sendable {
     return rate.map(setting) ?? (scenario.workload.requests.isEmpty ? nil : .traffic)
   }
 
-  /// Finds a variable by its name. The network's can leave out `network_`, unless a setting has that name.
+  /// Finds a variable by its name. It can leave out `network_` or `clock_`, unless a setting has that name.
   package init(named name: String, in scenario: Scenario) throws(SweepError) {
     let all = Self.all(in: scenario)
     let typed = name.lowercased().replacing("-", with: "_")
-    guard
-      let match = all.first(where: { $0.name == typed }) ?? NetworkSetting(rawValue: typed).map(Self.network)
-    else {
+    let spellings: [String] = [typed, "network_\(typed)", "clock_\(typed)"]
+    guard let match = spellings.compactMap({ name in all.first { $0.name == name } }).first else {
       let names = all.map(\.name)
       throw SweepError(
         "\(scenario.system.name) has nothing called \(quotedForMessage(name)) to vary"
@@ -52,6 +54,7 @@ package enum SweepVariable: Equatable, Sendable {
     case .setting(let setting): setting.name
     case .network(let setting): setting.name
     case .traffic: "traffic"
+    case .skew: "clock_skew"
     case .seed: "seed"
     case .scenario: "scenario"
     }
@@ -66,6 +69,7 @@ package enum SweepVariable: Equatable, Sendable {
     case .setting(let setting): setting.summary
     case .network(let setting): setting.summary
     case .traffic: "how many requests are sent each second"
+    case .skew: "how far one node's clock is off"
     case .seed: "was that luck?"
     case .scenario: ""
     }
@@ -77,6 +81,10 @@ package enum SweepVariable: Equatable, Sendable {
     case .setting(let setting): world.global(setting.name) ?? setting.value
     case .network(let setting): NetworkState(of: world)[setting]
     case .traffic: .int(max(1, Int((Duration.seconds(1) / scenario.workload.interval).rounded())))
+    case .skew:
+      .time(
+        .microseconds(
+          world.nodes.map { abs(($0.clockError - $0.initialClockError).inMicroseconds) }.max() ?? 0))
     case .seed: .int(Int(clamping: world.setup.seed))
     case .scenario: .none
     }
@@ -94,6 +102,8 @@ package enum SweepVariable: Equatable, Sendable {
       }
     case .network(let setting): value = try setting.parseValue(&reader)
     case .traffic: value = .int(try reader.integer("a number of requests a second", in: 1...1_000))
+    case .skew:
+      value = .time(try reader.time("a time such as 500ms"))
     case .seed, .scenario: value = .int(try reader.integer("a seed", in: 0...1_000_000_000_000))
     }
     try reader.expectEnd()

@@ -13,13 +13,28 @@ package struct SweepRow: Sendable {
   package let range: String
   /// The median share of requests that failed.
   package let failures: String
+  package let hasFailures: Bool
   /// What the numbers don't show, in a few words. For a gap, it's the reason.
   package let note: String
-  package let breaksGuarantee: Bool
+  /// Whether any of its runs had a harm, or broke a guarantee.
+  package let isHarmed: Bool
+}
+
+/// Something that went wrong at a point, which its readings don't show.
+package struct SweepTrouble: Sendable {
+  /// What kind it is, in a word or two.
+  package let heading: String
+  /// How much there was, such as `2 of 5`.
+  package let amount: String
+  /// Both in one phrase, such as `2 had stale reads`.
+  let phrase: String
 }
 
 extension Sweep {
   private static let notableBacklog: Double = 0.05
+
+  /// Returns the words that start a sentence about a step, such as `Press S`, or nil if it can't be taken.
+  package typealias Instruction = (SweepFinding.Step) -> String?
 
   package func title(for measure: Int) -> String {
     let system = original.scenario.system.schema.description.title
@@ -38,28 +53,44 @@ extension Sweep {
     return points.enumerated().map { index, point in
       let spread = spread(ofPoint: index, by: measure)
       let ends = spread.map { [$0.lowest, $0.highest].map(measures[measure].text).uniqued() } ?? []
-      let failures = failureMeasure.flatMap { other in
-        self.spread(ofPoint: index, by: other).map { measures[other].text(of: $0.median) }
-      }
+      let failed: Reading? = failureMeasure.flatMap { self.spread(ofPoint: index, by: $0)?.median }
+      let failures: String? = failureMeasure.flatMap { failed.map(measures[$0].text) }
       return SweepRow(
         label: point.label, median: spread?.median,
         medianText: spread.map { measures[measure].text(of: $0.median) } ?? "",
         range: ends.count > 1 ? ends.joined(separator: " to ") : "", failures: failures ?? "",
-        note: spread == nil ? point.runs.compactMap(\.gap).first ?? "" : note(on: point),
-        breaksGuarantee: spread != nil && point.runs.contains { $0.brokenGuarantee != nil })
+        hasFailures: failed?.amount ?? 0 > 0,
+        note: spread == nil
+          ? point.runs.compactMap(\.gap).first ?? ""
+          : troubles(at: point).map(\.phrase).joined(separator: ", "),
+        isHarmed: spread != nil && point.runs.contains { $0.brokenGuarantee != nil || !$0.harms.isEmpty })
     }
   }
 
-  private func note(on point: Point) -> String {
-    func share(_ count: Int, _ verb: String) -> String? {
-      count == 0 ? nil : point.runs.count == 1 ? verb : "\(count) \(verb)"
+  /// Returns what went wrong at a point, worst first.
+  package func troubles(at point: Point) -> [SweepTrouble] {
+    let runs: [SweepRun] = point.runs
+    func trouble(_ heading: String, _ phrase: String, in count: Int) -> SweepTrouble? {
+      guard count > 0 else { return nil }
+      guard runs.count > 1 else { return SweepTrouble(heading: heading, amount: "yes", phrase: phrase) }
+      return SweepTrouble(
+        heading: heading, amount: "\(count) of \(runs.count)", phrase: "\(count) \(phrase)")
     }
-    let broken = share(point.runs.count { $0.brokenGuarantee != nil }, "broke")
-    let skipped = share(point.runs.count { $0.gap != nil }, "skipped")
+    let harms: [SweepTrouble?] = ClientHarm.allCases.map { harm in
+      trouble(harm.plural, "had \(harm.plural)", in: runs.count { $0.harms.contains(harm) })
+    }
+    let rules: [String] = runs.compactMap(\.brokenRule)
+    let rule: String = rules.uniqued().map { "\"\($0)\"" }.joined(separator: " or ")
     // A growing queue fails nobody until it's full, so the failures alone would flatter an overloaded system.
-    let backlog = point.runs.map(\.backlog).sorted()[point.runs.count / 2]
-    let waiting = backlog < Self.notableBacklog ? nil : "\(Percentage(fraction: backlog)) waiting"
-    return [broken, skipped, waiting].compactMap(\.self).joined(separator: ", ")
+    let backlog: Double = runs.map(\.backlog).sorted().dropFirst(runs.count / 2).first ?? 0
+    let share: String = Percentage(fraction: backlog).description
+    let others: [SweepTrouble?] = [
+      trouble("broke a rule", "broke \(rule)", in: rules.count),
+      trouble("skipped", "skipped", in: runs.count { $0.gap != nil }),
+      backlog < Self.notableBacklog
+        ? nil : SweepTrouble(heading: "still waiting", amount: share, phrase: "\(share) waiting"),
+    ]
+    return (harms + others).compactMap(\.self)
   }
 
   /// Describes one run, such as `Seed 3: The cluster had no leader for 163 ms.`
@@ -68,64 +99,62 @@ extension Sweep {
     let reading = run.readings[measure]
     let figure = reading.sentence ?? "\(measures[measure].label) \(measures[measure].text(of: reading))."
     let breach = run.brokenGuarantee.map { " It broke the guarantee that \($0)." } ?? ""
-    return "Seed \(run.seed): \(figure)\(breach)"
+    let others: [String] = run.harms.filter { $0 != measures[measure].harm }.map(\.plural)
+    return "Seed \(run.seed): \(figure)\(others.isEmpty ? "" : " It had \(listed(others)).")\(breach)"
   }
 
   /// Says why runs were left out, and which guarantees broke, for a page where no run can be selected.
   package var gapReasons: [String] {
-    let runs = points.flatMap(\.runs)
-    let gaps = runs.compactMap(\.gap).uniqued().prefix(2).map { "A run was skipped. \($0)" }
-    return gaps + runs.compactMap(\.brokenGuarantee).uniqued().map { "A run broke the guarantee that \($0)." }
+    let gaps = points.flatMap(\.runs).compactMap(\.gap).uniqued().prefix(2).map { "A run was skipped. \($0)" }
+    return gaps + breaches
+  }
+
+  /// A sentence for each guarantee that some run broke.
+  package var breaches: [String] {
+    measuredRuns.flatMap { [$0.brokenGuarantee, $0.brokenRule] }.compactMap(\.self).uniqued().map {
+      "A run broke the guarantee that \($0)."
+    }
+  }
+
+  /// What the runs show about the curve, and what to try next.
+  package func conclusion(on measure: Int, saying instruction: Instruction = { _ in nil }) -> [String] {
+    let sentences: [String] = findings(on: measure).flatMap { finding -> [String] in
+      guard let step = finding.step, let start = instruction(step) else { return [finding.sentence] }
+      return [finding.sentence, "\(start) \(purpose(of: step))."]
+    }
+    return sentences.isEmpty ? [] : [sentences.joined(separator: " ")]
+  }
+
+  /// Explains the marks among a measure's readings.
+  package func legend(for measure: Int) -> [String] {
+    let readings: [Reading] = measuredRuns.map { $0.readings[measure] }
+    return [
+      readings.contains(where: \.isOngoing) ? "A + marks what hadn't ended when its run did." : nil,
+      readings.contains { $0.amount == nil } ? "\"None\" means that there was nothing to measure." : nil,
+    ].compactMap(\.self)
   }
 
   /// What it takes to read the curve fairly, and then how it was made.
   package func remarks(on measure: Int) -> [String] {
-    let readings = points.flatMap(\.runs).filter { $0.gap == nil }.map { $0.readings[measure] }
     let meaning: [String?] = [
-      variable == .seed ? luck(by: measure) : nil, isFinished ? flatness(of: measure) : nil,
       measures[measure].summary.isEmpty ? nil : measures[measure].summary,
       points.contains { $0.runs.contains(where: \.hasHangingRequests) } && measure != failureMeasure
         ? "The failure rate includes requests that were left hanging." : nil,
       rows(for: measure).contains { $0.note.hasSuffix("waiting") }
         ? "Requests that were still waiting at the end count as neither served nor failed." : nil,
-      readings.contains(where: \.isOngoing) ? "A + marks what hadn't ended when its run did." : nil,
-      readings.contains { $0.amount == nil } ? "\"None\" means that there was nothing to measure." : nil,
     ]
-    return [meaning, method].map { $0.compactMap(\.self).joined(separator: " ") }.filter { !$0.isEmpty }
+    return [meaning + legend(for: measure), method].map { $0.compactMap(\.self).joined(separator: " ") }
+      .filter { !$0.isEmpty }
   }
 
-  private func luck(by measure: Int) -> String? {
-    let runs = points.flatMap(\.runs)
-    guard runs.count > 2, let all = Spread(runs, measure: measure, of: measures) else { return nil }
-    let texts = [all.median, all.lowest, all.highest].map(measures[measure].text)
-    guard texts[1] != texts[2] else { return "Every seed gave \(texts[0])." }
-    return "The median is \(texts[0]), and the seeds range from \(texts[1]) to \(texts[2])."
-  }
-
-  private func flatness(of measure: Int) -> String? {
-    guard variable != .seed, points.count > 1, let median = spread(ofPoint: 0, by: measure)?.median,
-      points.indices.allSatisfy(keepsUp)
-    else { return nil }
-    let isFlat = variation(of: measure) <= Self.flatness
-    if isFlat, measures[measure].isIndicator, !hasFaults, median.amount == 0 {
-      return "You haven't caused any fault. Make a move first, and every run will repeat it."
+  /// Says whose clock is skewed, and when.
+  private var skewSentence: String? {
+    guard variable == .skew else { return nil }
+    let roster: Roster = original.scenario.roster
+    guard let move = original.allMoves.last(where: { $0.content.clockJump != nil }) else {
+      return "\(roster.name(NodeID(0)))'s clock is set that far ahead from the start."
     }
-    guard measures[measure].source == .throughput, !original.stopsTraffic else { return nil }
-    // A bad network is no load, and may not even be on the requests' way.
-    if case .network = variable { return nil }
-    let load = SweepVariable.load(in: original.scenario)
-    if variable == load {
-      return "Every point keeps up, so any limit is further out, or isn't in this model."
-    }
-    let advice = load.map { " To add some, vary the \($0.label.inMidSentence)." } ?? ""
-    return isFlat ? "The curve is flat because nothing is under load.\(advice)" : nil
-  }
-
-  /// Returns whether a point's median run has neither failures nor a backlog.
-  private func keepsUp(_ point: Int) -> Bool {
-    let failures = failureMeasure.map { spread(ofPoint: point, by: $0)?.median.amount } ?? 0
-    return failures == 0
-      && points[point].runs.allSatisfy { $0.gap == nil && $0.backlog < Self.notableBacklog }
+    return "The skew is the size of the clock's jump at \(abbreviated(move.position.instant - .zero))."
   }
 
   private var method: [String?] {
@@ -164,30 +193,31 @@ extension Sweep {
       moves.isEmpty
         ? nil : "Each run repeats the same \(moves.count == 1 ? "move" : "\(moves.count) moves").",
       lateCount == 0 ? nil : "The runs end too soon for \(counted(lateCount, "later move")).",
-      roles,
+      roles, skewSentence, raisedLoad.map { "The load is raised to \($0) a second." },
       span.lowerBound == .zero ? "Each run lasts \(end)." : "It's measured from \(start) to \(end).",
       original.stopsTraffic ? "The background traffic is off for some of that time." : nil, sampling,
     ] + network
   }
 
   /// The whole result without a picture, for plain mode.
-  package func paragraphs(for measure: Int) -> [String] {
+  package func paragraphs(for measure: Int, saying instruction: Instruction) -> [String] {
     let lines = rows(for: measure).enumerated().map { index, row in
       let parts = [
         row.medianText, row.range.isEmpty ? "" : "from \(row.range)",
         row.failures.isEmpty ? "" : "with \(row.failures) failed",
-        row.note.replacing("broke", with: "broke a guarantee"),
+        row.note,
       ]
       return "\(index + 1). At \(row.label): " + parts.filter { !$0.isEmpty }.joined(separator: ", ")
         + (row.median == nil ? "" : ".")
     }
-    return ["\(title(for: measure)) (\(extent))."] + lines + gapReasons + remarks(on: measure)
+    return ["\(title(for: measure)) (\(extent))."] + lines + gapReasons
+      + conclusion(on: measure, saying: instruction) + remarks(on: measure)
   }
 }
 
 extension String {
   /// A label without its first capital, unless it's a name such as `PreVote` or `W`.
-  fileprivate var inMidSentence: String {
+  var inMidSentence: String {
     let word = prefix { $0 != " " }
     return word.count > 1 && !word.dropFirst().contains(where: \.isUppercase)
       ? word.lowercased() + dropFirst(word.count) : self

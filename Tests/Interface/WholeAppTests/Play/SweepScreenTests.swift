@@ -37,7 +37,7 @@ import Testing
     var app = try open("rpc")
     let own = try #require(app.play).session.run
     let ownPath = app.autosaver.recorder.path
-    press("E 2 5", in: &app)
+    press("E 2 enter", in: &app)
     #expect(screen(of: &app).contains("by network loss"))
     press("end right enter", in: &app)
     let watched = try #require(app.play).session.scenario
@@ -72,9 +72,25 @@ import Testing
     #expect(screen(of: &app).contains("Saved to"))
   }
 
+  @Test func `a flat curve's key leads to the hunt, or to more load`() throws {
+    var app = try open("rpc")
+    type("sweep key_ttl 1h, 1d", in: &app)
+    #expect(screen(of: &app).contains("Press S"))
+    press("L", in: &app)
+    #expect(app.play?.dialogs.latest(SweepDialog.self)?.sweep.raisedLoad == nil)
+    _ = app.update(.character("S"))
+    #expect((app.play?.dialog as? HuntDialog)?.table.headings.count == 3)
+    press("q", in: &app)
+    type("sweep service 10ms, 20ms", in: &app)
+    type("sweep measure throughput", in: &app)
+    let before = try #require(app.play?.dialogs.latest(SweepDialog.self)?.sweep.offeredLoad)
+    press("L e enter", in: &app)
+    #expect(try #require(app.play?.dialogs.latest(SweepDialog.self)?.sweep.offeredLoad) > 3 * before)
+  }
+
   @Test func `a command that's typed over a sweep doesn't stop it`() throws {
     var app = try open("rpc")
-    for key in Key.list("E 2 5") { _ = app.update(key) }
+    for key in Key.list("E 2 enter") { _ = app.update(key) }
     type("sweep measure worst latency", in: &app)
     while app.hasPendingWork { app.doPendingWork() }
     #expect(app.play?.dialogs.latest(SweepDialog.self)?.sweep.wasStopped == false)
@@ -112,6 +128,7 @@ import Testing
     #expect(learner.type("sweep loss 0, 50%").contains { $0.hasPrefix("2. At 50%: ") })
     #expect(
       learner.type("sweep measure worst latency").contains { $0.contains("worst latency, by network loss") })
+    #expect(learner.type("sweep seed 1, 2").contains { $0.contains("Type hunt to hunt") })
     #expect(learner.type("sweep watch 2").contains("Type q to go back to your own run."))
     _ = learner.type("q")
     #expect(

@@ -5,7 +5,7 @@ import Sessions
 
 /// Repeats the learner's moves at each value of a setting, or follows up on the curve that it drew.
 enum DrawCurveCommand: NamedCommand {
-  enum Format: String, CaseIterable { case svg, csv }
+  enum Format: String, CaseIterable { case svg, png, csv }
 
   case choose
   /// Without any values, it chooses some.
@@ -13,7 +13,9 @@ enum DrawCurveCommand: NamedCommand {
   /// Opens the median run of a point, counting from 1.
   case watch(Int)
   case measure(String)
-  case export(Format)
+  /// Repeats the sweep under a heavier load.
+  case moreLoad
+  case export(Format, isDark: Bool = false)
 
   static let name: String = "sweep"
   static let bindings: [RunBinding] = [
@@ -28,13 +30,20 @@ enum DrawCurveCommand: NamedCommand {
     command: DrawCurveCommand.choose,
     summary: "Repeat your moves at each value of one setting, or on other seeds, and draw the curve.")
 
-  static let exportPicker: Picker = Picker(
-    title: "Export the curve",
-    rows: [
-      Picker.Row(title: "A chart for a slide", detail: "SVG", command: DrawCurveCommand.export(.svg)),
+  /// - Parameter unavailable: The names of the formats that can't be made here.
+  static func exportPicker(without unavailable: [String]) -> Picker {
+    let choices: [(title: String, format: Format, isDark: Bool)] = [
+      ("A chart for a slide", .svg, false), ("Every run, for a spreadsheet", .csv, false),
+      ("A chart for a dark slide", .svg, true), ("The chart as a picture", .png, false),
+      ("The dark chart as a picture", .png, true),
+    ]
+    let rows: [Picker.Row] = choices.filter { !unavailable.contains($0.format.rawValue) }.map {
       Picker.Row(
-        title: "Every run, for a spreadsheet", detail: "CSV", command: DrawCurveCommand.export(.csv)),
-    ])
+        title: $0.title, detail: $0.format.rawValue.uppercased(),
+        command: DrawCurveCommand.export($0.format, isDark: $0.isDark))
+    }
+    return Picker(title: "Export the curve", rows: rows)
+  }
 
   var arguments: String {
     switch self {
@@ -42,7 +51,8 @@ enum DrawCurveCommand: NamedCommand {
     case .start(let name, let values): values.isEmpty ? name : "\(name) \(values)"
     case .watch(let number): "watch \(number)"
     case .measure(let name): "measure \(name)"
-    case .export(let format): "export \(format.rawValue)"
+    case .moreLoad: "more"
+    case .export(let format, let isDark): "export \(format.rawValue)\(isDark ? " dark" : "")"
     }
   }
 
@@ -50,7 +60,9 @@ enum DrawCurveCommand: NamedCommand {
 
   static func parse(rawLine line: String) throws(Diagnostic) -> Self? {
     let words = line.replacing("=", with: " ").split(separator: " ").dropFirst().map(String.init)
-    guard let first = words.first, words.count > 1, !["watch", "export"].contains(first) else { return nil }
+    guard let first = words.first, words.count > 1, !["watch", "export", "more"].contains(first) else {
+      return nil
+    }
     let rest = words.dropFirst().joined(separator: " ")
     return first == "measure" ? .measure(rest) : .start(name: first, values: rest)
   }
@@ -59,7 +71,11 @@ enum DrawCurveCommand: NamedCommand {
     if reader.take(word: "watch") {
       return .watch(try reader.integer("a point's number", in: 1...Sweep.maxPoints))
     }
-    if reader.take(word: "export") { return .export(try reader.choice(of: Format.self)) }
+    if reader.take(word: "export") {
+      let format: Format = try reader.choice(of: Format.self)
+      return .export(format, isDark: format != .csv && reader.take(word: "dark"))
+    }
+    if reader.take(word: "more") { return .moreLoad }
     if reader.take(word: "measure") { return .measure(try reader.name("a measure").text) }
     reader.offer(.parameter)
     reader.offer(words: ["seed", "traffic"] + NetworkSetting.allCases.map(\.name))
@@ -81,18 +97,11 @@ enum DrawCurveCommand: NamedCommand {
     return play.isFreePlay ? StoryAccess(play).refusal : nil
   }
 
-  /// Returns the list of what can be varied, with the settings that the learner has changed at the top.
+  /// Returns the list of what can be varied.
   static func picker(for run: Run, measure: Int? = nil) -> Picker {
-    let all = SweepVariable.all(in: run.scenario)
-    let changed = run.commands.reversed().compactMap { move in
-      all.first { $0.name == move.content.settingName }
-    }
-    let rows = (changed.map(\.name) + all.map(\.name)).uniqued().compactMap { name in
-      all.first { $0.name == name }
-    }
-    return Picker(
+    Picker(
       title: "Vary what?",
-      rows: rows.map {
+      rows: SweepVariable.offered(for: run).map {
         Picker.Row(
           title: $0.label, detail: $0.summary,
           command: StartSweepCommand(run: run, name: $0.name, values: "", measure: measure))
@@ -105,12 +114,12 @@ enum DrawCurveCommand: NamedCommand {
       switch self {
       case .choose:
         guard let lesson = play.lesson else { return .present(Self.picker(for: play.session.run)) }
-        return play.pause(toPresent: SweepDialog(try Sweep(curveOf: lesson.lesson)))
+        return play.pause(toPresent: SweepDialog(try Sweep(curveOf: lesson.lesson), offersHunt: false))
       case .start(let name, let values):
         let run =
           if let lesson = play.lesson { try Sweep(curveOf: lesson.lesson).original } else { play.session.run }
         return .redirect(StartSweepCommand(run: run, name: name, values: values))
-      case .watch, .measure, .export:
+      case .watch, .measure, .moreLoad, .export:
         guard let search = play.dialogs.latest(SweepDialog.self) else {
           return .invalid("There's no curve yet. \(press: Advice("E", command: Self.name)) to draw one.")
         }
@@ -133,12 +142,18 @@ enum DrawCurveCommand: NamedCommand {
       var chart: SweepDialog = search
       chart.chosenMeasure = try sweep.measure(named: name)
       return .present(chart, message: "")
-    case .export(let format):
+    case .moreLoad:
+      guard case .moreLoad(_, let load)? = sweep.moreLoad else {
+        return .invalid("This sweep has no steady load that can be raised.")
+      }
+      return .redirect(search.restart(load: load))
+    case .export(let format, let isDark):
       guard !search.isWorking else {
         return .invalid("Let the sweep finish first, or \(press: .escape) to stop it.")
       }
       let stem = "\(sweep.original.scenario.system.name)-by-\(sweep.variable.name)"
-      let text = format == .csv ? sweep.csv : sweep.svg(of: search.measure, isLight: true)
+      let text = format == .csv ? sweep.csv : sweep.svg(of: search.measure, isLight: !isDark)
+      if format == .png { return .request(.writeNewPNG(stem: stem, svg: text)) }
       let summary = format == .csv ? "a row for each run" : "a chart"
       return .request(.writeNewFile(stem: stem, suffix: ".\(format.rawValue)", text: text, summary: summary))
     }
@@ -151,13 +166,17 @@ struct StartSweepCommand: UserCommand {
   let name: String
   let values: String
   var measure: Int?
+  var load: Value?
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     let world = run.scenario == play.session.scenario ? play.session.worldAtEnd : run.scenario.initialWorld
     do {
-      let sweep = try Sweep(run, at: world, varying: name, over: values)
+      var sweep = try Sweep(run, at: world, varying: name, over: values)
+      sweep.raisedLoad = load
       let own = sweep.points.firstIndex { $0.value == sweep.variable.value(in: world, of: run.scenario) }
-      return play.pause(toPresent: SweepDialog(sweep, measure: measure, selecting: own ?? 0))
+      let offersHunt: Bool = FindBreakCommand.refusal(in: play) == nil
+      return play.pause(
+        toPresent: SweepDialog(sweep, measure: measure, selecting: own ?? 0, offersHunt: offersHunt))
     } catch { return .invalid(error.sentence) }
   }
 }

@@ -13,7 +13,8 @@ extension MVCC: Narrated {
       .otherwise("No statement failed."),
     .counter(
       "rolled back", totals: { [$0.sessions.database.transactions.count { $0.abortReason == .crash }] },
-      sentence: { cost, _ in "A crash undid the work of \(counted(cost.count, "open transaction"))." }),
+      sentence: { cost, _ in "A crash undid the work of \(counted(cost.count, "open transaction"))." }
+    ).judging(.kind("crash")),
     .delayedRequests("statement", over: .milliseconds(20)),
   ]
 
