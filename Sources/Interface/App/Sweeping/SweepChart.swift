@@ -33,11 +33,11 @@ struct SweepChart {
     let widestLabel = min(Self.maxLabelWidth, rows.map(\.label.columns).max() ?? 0)
     labelWidth = max(widestLabel, sweep.variable.label.columns - 2)
     valueWidth = Self.gap + max(5, rows.map(\.medianText.columns).max() ?? 0)
-    // What went wrong needs the room more than a column of zeros does.
+    // A problem needs the room more than a column of zeros does.
     let showsFailures: Bool = rows.contains(where: \.hasFailures) || !rows.contains(where: \.isHarmed)
     let cells: [(String, KeyPath<SweepRow, String>)] =
       [("range", \.range)] + (showsFailures ? [("failure rate", \.failures)] : [])
-      + [("what went wrong", \.note)]
+      + [("problems", \.note)]
     var room: Int = width - (Self.indent + labelWidth + valueWidth + 1 + Self.gap)
     let minBarWidth: Int = max(Self.minBarWidth, room / 4)
     columns = cells.compactMap { heading, cell in
@@ -101,9 +101,9 @@ struct SweepChart {
     return [Span(" " + title, Style(attributes: .bold)), Span(extent, theme.style(.muted))]
   }
 
-  /// Wraps some paragraphs to go under the chart.
+  /// Wraps some paragraphs to go under the chart. A command stays in one piece, so that it can be copied.
   func lines(of paragraphs: [String], style: Style) -> [[Span]] {
-    paragraphs.flatMap { wrapped($0, width: max(1, width - 1), splitsWords: true) }.map {
+    paragraphs.flatMap { wrapped($0, width: max(1, width - 1), splitsWords: !$0.contains("`")) }.map {
       [Span(" " + $0, style)]
     }
   }

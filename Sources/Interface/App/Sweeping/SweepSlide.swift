@@ -25,7 +25,7 @@ extension Sweep {
       title: title(for: index), xLabel: variable.label + (variesLoad ? " (requests a second)" : x.suffix),
       yLabel: measure.axisLabel + y.suffix, points: marks)
     chart.conditions = (wasStopped ? [extent] : []) + conditions
-    chart.warnings = warnings(beside: rows)
+    chart.rows = problems(beside: rows)
     chart.reference = measure.isThroughput ? offeredLoad.map { ($0, "Offered load") } : nil
     chart.levels = measure.unit == .flag ? ["no", "yes"] : []
     if seedCount > 1 {
@@ -35,13 +35,18 @@ extension Sweep {
     return chart.svg(isLight: isLight)
   }
 
-  private func warnings(beside rows: [SweepRow]) -> [SlideChart.Warning] {
-    let failures: [String] = rows.map { $0.hasFailures ? $0.failures : "" }
+  private func problems(beside rows: [SweepRow]) -> [SlideChart.Row] {
+    let failures: SlideChart.Row = SlideChart.Row(
+      heading: "Failure rate", cells: rows.map(\.failures),
+      alarms: rows.indices.filter { rows[$0].hasFailures })
     let troubles: [[SweepTrouble]] = points.map(troubles(at:))
-    let others: [SlideChart.Warning] = troubles.joined().map(\.heading).uniqued().map { heading in
-      (heading.capitalizedFirst, troubles.map { $0.first { $0.heading == heading }?.amount ?? "" })
+    let others: [SlideChart.Row] = troubles.joined().map(\.heading).uniqued().map { heading in
+      let cells: [SweepTrouble?] = troubles.map { $0.first { $0.heading == heading } }
+      return SlideChart.Row(
+        heading: heading.capitalizedFirst, cells: cells.map { $0?.amount ?? "" },
+        alarms: cells.indices.filter { cells[$0]?.isHarm == true })
     }
-    return (rows.contains(where: \.hasFailures) ? [("Failure rate", failures)] : []) + others
+    return (rows.contains(where: \.hasFailures) ? [failures] : []) + others
   }
 }
 

@@ -8,7 +8,7 @@ struct ChartPen {
   enum Anchor: String { case start, middle, end }
 
   /// How wide a column of text is, as a share of the font's size. We can't know which font a reader has.
-  private static let columnWidth: Double = 0.52
+  private static let columnWidth: Double = 0.55
   private static let minFontSize: Double = 16
   /// A PNG has this many pixels for each unit, which makes a slide's 1920 by 1080.
   private static let pixelScale: Double = 1.5

@@ -24,11 +24,22 @@ package struct SlideChart {
     }
   }
 
-  /// A row of warnings, with a cell for each point. The points that have one are marked.
-  package typealias Warning = (heading: String, cells: [String])
+  /// A row under the chart, with a cell for each point.
+  package struct Row {
+    let heading: String
+    let cells: [String]
+    /// The indices of the points to mark, in the plot and in the row.
+    let alarms: [Int]
+
+    package init(heading: String, cells: [String], alarms: [Int]) {
+      self.heading = heading
+      self.cells = cells
+      self.alarms = alarms
+    }
+  }
 
   package var conditions: [String] = []
-  package var warnings: [Warning] = []
+  package var rows: [Row] = []
   /// A level to compare the points with.
   package var reference: (y: Double, label: String)?
   /// The words for 0, 1 and so on, if the y axis isn't one of amounts.
@@ -44,10 +55,10 @@ package struct SlideChart {
 
   private static let size: (width: Double, height: Double) = (1_280, 720)
   private static let margin: Double = 40
-  private static let left: Double = 170
+  private static let left: Double = 160
   private static let right: Double = 1_230
-  private static let top: Double = 150
-  private static let rowHeight: Double = 32
+  private static let top: Double = 138
+  private static let rowHeight: Double = 30
 
   package init(title: String, xLabel: String, yLabel: String, points: [Point]) {
     self.title = title
@@ -59,11 +70,11 @@ package struct SlideChart {
   package func svg(isLight: Bool) -> String {
     var pen: ChartPen = ChartPen(isLight: isLight)
     let room: Double = Self.size.width - 2 * Self.margin
-    pen.write(title, at: (Self.margin, 62), size: 38, fitting: room, anchor: .start, isBold: true)
+    pen.write(title, at: (Self.margin, 56), size: 34, fitting: room * 0.92, anchor: .start, isBold: true)
     let line: String = conditions.joined(separator: "  ·  ").capitalizedFirst
-    pen.write(line, at: (Self.margin, 100), size: 23, fitting: room, anchor: .start, color: pen.muted)
-    let footing: Double = (footnote.isEmpty ? 0 : 28) + Double(warnings.count) * Self.rowHeight
-    let bottom: Double = Self.size.height - 104 - footing
+    pen.write(line, at: (Self.margin, 92), size: 22, fitting: room, anchor: .start, color: pen.muted)
+    let footing: Double = (footnote.isEmpty ? 0 : 28) + Double(rows.count) * Self.rowHeight
+    let bottom: Double = Self.size.height - 98 - footing
     let heights: [Double] = points.flatMap { [$0.median, $0.range?.lowerBound, $0.range?.upperBound] }
       .compactMap(\.self)
     let scale: ChartScale = ChartScale(
@@ -73,7 +84,7 @@ package struct SlideChart {
     drawAxes(scale, xs: xs, with: &pen)
     if isLine { drawLine(scale, xs: xs, with: &pen) } else { drawBars(scale, xs: xs, with: &pen) }
     drawValues(scale, xs: xs, with: &pen)
-    drawWarnings(from: bottom + 110, xs: xs, with: &pen)
+    drawRows(from: bottom + 106, xs: xs, with: &pen)
     drawLegend(with: &pen)
     pen.write(
       footnote, at: (Self.margin, Self.size.height - 22), size: 19, fitting: room, anchor: .start,
@@ -99,9 +110,7 @@ package struct SlideChart {
     return places.map { Self.left + 50 + (width - 100) * ($0 - low) / (high - low) }
   }
 
-  private func color(ofPoint index: Int, _ pen: ChartPen) -> String {
-    warnings.contains { !$0.cells[index].isEmpty } ? pen.alarm : pen.accent
-  }
+  private func isAlarm(_ point: Int) -> Bool { rows.contains { $0.alarms.contains(point) } }
 
   private func drawAxes(_ scale: ChartScale, xs: [Double], with pen: inout ChartPen) {
     for tick in scale.ticks {
@@ -146,7 +155,7 @@ package struct SlideChart {
       guard let median = point.median else { continue }
       pen.mark(
         (xs[index], scale.y(median)), radius: points.count > 40 ? 3 : 8,
-        isAlarm: color(ofPoint: index, pen) == pen.alarm)
+        isAlarm: isAlarm(index))
     }
   }
 
@@ -158,7 +167,8 @@ package struct SlideChart {
       // Even a zero gets a sliver, to tell it from a missing point.
       let y: Double = median < 0 ? scale.y(median) : min(scale.y(median), base - 3)
       pen.shade(
-        [(x - half, base), (x - half, y), (x + half, y), (x + half, base)], color: color(ofPoint: index, pen))
+        [(x - half, base), (x - half, y), (x + half, y), (x + half, base)],
+        color: isAlarm(index) ? pen.alarm : pen.accent)
       guard let range = point.range, range.lowerBound < range.upperBound else { continue }
       pen.whisker(x: x, from: scale.y(range.lowerBound), to: scale.y(range.upperBound), cap: min(10, half))
     }
@@ -174,24 +184,27 @@ package struct SlideChart {
     }
   }
 
-  private func drawWarnings(from top: Double, xs: [Double], with pen: inout ChartPen) {
-    for (row, (heading, cells)) in warnings.enumerated() {
-      let y: Double = top + Double(row) * Self.rowHeight
-      pen.mark((Self.margin + 7, y - 7), radius: 7, isAlarm: true)
-      pen.write(heading, at: (Self.margin + 22, y), size: 20, fitting: 128, anchor: .start, color: pen.alarm)
-      for index in ChartPen.legible(cells, at: xs, size: 20) {
-        pen.write(cells[index], at: (xs[index], y), size: 20, fitting: 200, color: pen.alarm)
+  private func drawRows(from top: Double, xs: [Double], with pen: inout ChartPen) {
+    for (number, row) in rows.enumerated() {
+      let y: Double = top + Double(number) * Self.rowHeight
+      if !row.alarms.isEmpty { pen.mark((Self.margin - 4, y - 7), radius: 6, isAlarm: true) }
+      pen.write(
+        row.heading, at: (Self.margin + 10, y), size: 19, fitting: 140, anchor: .start,
+        color: row.alarms.isEmpty ? pen.muted : pen.alarm)
+      for index in ChartPen.legible(row.cells, at: xs, size: 20) {
+        let color: String = row.alarms.contains(index) ? pen.alarm : pen.muted
+        pen.write(row.cells[index], at: (xs[index], y), size: 20, fitting: 200, color: color)
       }
     }
   }
 
   /// Draws the entries from right to left, above the plot.
   private func drawLegend(with pen: inout ChartPen) {
-    let y: Double = Self.top - 26
+    let y: Double = Self.top - 16
     var x: Double = Self.right
     func add(_ label: String, symbol: (inout ChartPen, Double) -> Void) {
       pen.write(label, at: (x, y + 7), size: 19, fitting: 300, anchor: .end, color: pen.muted)
-      x -= ChartPen.width(of: label, size: 19) + 34
+      x -= ChartPen.width(of: label, size: 19) + 36
       symbol(&pen, x)
       x -= 26
     }

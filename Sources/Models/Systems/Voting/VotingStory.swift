@@ -11,7 +11,8 @@ extension Voting: Narrated {
     .time(
       "winner out", affected: { $0.absentWinners.map($0.name) },
       sentence: { cost, _ in "\(listed(cost.subjects)) had won, but stayed out of action \(cost.forHowLong)."
-      }),
+      }
+    ).judging(.kind("crash")),
     .overdueRequests { _ in .milliseconds(100) },
   ]
 

@@ -46,7 +46,13 @@ package struct Measure: Equatable, Sendable {
   package var isThroughput: Bool { source == .throughput }
 
   /// The largest amount that's as good as none.
-  var noise: Double { if case .indicator(_, let schema) = source { Double(schema.noise) } else { 0 } }
+  var noise: Double {
+    if case .indicator(_, let schema) = source {
+      Double(schema.noise)
+    } else {
+      source == .failureRate ? 0.01 : 0
+    }
+  }
 
   var isIndicator: Bool { if case .indicator = source { true } else { false } }
 

@@ -64,7 +64,7 @@ struct MeasuredSpan {
     case .time, .outcome:
       // A cluster keeps its leader, or loses it, whether or not anyone sends it a request.
       let isBusy: Bool = world.schema.description.leaderRole != nil && messageCount > 0
-      return !isSilenced && (!servesRequests || hasServed || tally.count == 0 && (hasEverServed || isBusy))
+      return didItsWork || !isSilenced && tally.count == 0 && (hasEverServed || isBusy)
     case .peak: return didItsWork
     case .counter, .losses: return didItsWork && world.narrated?.values(ofIndicator: index).isEmpty == false
     }
@@ -78,7 +78,7 @@ struct MeasuredSpan {
     if unit == .fraction, tally.count > 0 { return true }
     guard !isSilenced else { return false }
     let answeredFault: Bool = tally.count == 0 && !faults.isEmpty && messageCount > 0
-    return !servesRequests || hasEverServed || answeredFault
+    return didItsWork || hasEverServed || answeredFault
   }
 
   /// Returns whether the span had one of the requests, or the faults, that an indicator is about.

@@ -120,8 +120,8 @@ extension Sweep {
     }
     if let harm = harms.first(where: isClear) ?? harms.first { return harm }
     let ranked: [Int] = rankedMeasures
-    // Whoever asks about luck wants to see the damage, even if it's always the same.
-    if variable == .seed, let first = ranked.first, showsDamage(first) { return first }
+    // Whoever asks about luck, or has broken a guarantee, wants to see the damage, even if it never varies.
+    if variable == .seed || breaksGuarantee, let first = ranked.first, showsDamage(first) { return first }
     let others: [Int] = ranked.filter { !measures[$0].countsMessages }
     let messages: [Int] = breaksGuarantee ? [] : ranked.filter { measures[$0].countsMessages }
     return liveliest(among: others.filter(isClear)) ?? messages.first(where: isClear)

@@ -36,8 +36,8 @@ extension Sweep {
   /// Returns the words that follow a key or a command, such as `to add more load`.
   func purpose(of step: SweepFinding.Step) -> String {
     switch step {
-    case .compare: "to compare the values under the faults that a hunt chooses"
-    case .hunt: "to hunt for the faults, and the timing, that do harm"
+    case .compare: "to compare the values under faults, in a hunt"
+    case .hunt: "to have a hunt choose the faults and their timing"
     case .moreLoad: "to add more load"
     case .measure(let index): "to see \(measures[index].label), which does change"
     }
@@ -75,9 +75,10 @@ extension Sweep {
   private var limitOfSeeds: SweepFinding {
     let sentence: String =
       firstFault.map {
-        "A seed doesn't vary when your moves come: every run has its first fault at "
+        "A seed doesn't change the timing of your moves. Every run has its first fault at "
           + "\(abbreviated($0.position.instant - .zero)), so lucky seeds don't show that it's safe."
-      } ?? "You made no fault, and a seed doesn't make one for you, so lucky seeds don't show that it's safe."
+      }
+      ?? "You haven't caused a fault, and a seed won't make a move for you, so lucky seeds don't show that it's safe."
     return SweepFinding(sentence: sentence, step: .hunt)
   }
 
@@ -121,6 +122,8 @@ extension Sweep {
       return SweepFinding(
         sentence: "Every point keeps up, so any limit is further out, or isn't in this model.")
     }
+    // A network that gets in the way is no load, and the curve is about its fall.
+    if case .network = variable, unsaturated.count < points.count { return nil }
     guard let top = spreads.map(\.median).max(), unsaturated.contains(where: { $0.median == top }) else {
       return nil
     }

@@ -24,7 +24,8 @@ extension SweepVariable {
     }
     let subjects: [SweepVariable] = subjects(of: world, among: all)
     let candidates: [SweepVariable] =
-      subjects.prefix(maxTriedSettings) + [load(in: run.scenario), .network(.loss)].compactMap(\.self)
+      subjects.prefix(maxTriedSettings)
+      + [load(in: run.scenario), .network(.loss), .network(.jitter)].compactMap(\.self)
     let first: SweepVariable? = changed.isEmpty ? firstToMatter(among: candidates, to: run, in: world) : nil
     let leading: [SweepVariable] = distinct((first.map { [$0] } ?? []) + subjects)
     return distinct(changed + leading.prefix(leadingCount) + all)
@@ -67,11 +68,22 @@ extension SweepVariable {
       sweep.setup.maxEvents = maxEventsPerTrialRun
       let showsDifference: Bool = seeds.allSatisfy { _ in
         sweep.advance(jobs: values.count)
-        return sweep.isClear(sweep.shownMeasure) && !sweep.measures[sweep.shownMeasure].countsMessages
+        return sweep.teachesSomething
       }
       if showsDifference { return variable }
       budget -= sweep.points.flatMap(\.runs).map(\.eventCount).reduce(0, +)
     }
     return nil
+  }
+}
+
+extension Sweep {
+  /// Whether it opens on a clear difference in what the users get. A metric may only echo a setting, and the
+  /// throughput only echoes the load for as long as the system keeps up.
+  fileprivate var teachesSomething: Bool {
+    let measure: Measure = measures[shownMeasure]
+    if case .metric = measure.source { return false }
+    return isClear(shownMeasure) && !measure.countsMessages
+      && !(variesLoad && measure.harm == nil && measuredRuns.allSatisfy(\.keepsUp))
   }
 }

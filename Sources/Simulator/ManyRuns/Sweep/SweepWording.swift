@@ -28,6 +28,8 @@ package struct SweepTrouble: Sendable {
   package let amount: String
   /// Both in one phrase, such as `2 had stale reads`.
   let phrase: String
+  /// False for what only casts doubt on the readings.
+  package var isHarm: Bool = false
 }
 
 extension Sweep {
@@ -70,11 +72,11 @@ extension Sweep {
   /// Returns what went wrong at a point, worst first.
   package func troubles(at point: Point) -> [SweepTrouble] {
     let runs: [SweepRun] = point.runs
-    func trouble(_ heading: String, _ phrase: String, in count: Int) -> SweepTrouble? {
+    func trouble(_ heading: String, _ phrase: String, in count: Int, isHarm: Bool = true) -> SweepTrouble? {
       guard count > 0 else { return nil }
-      guard runs.count > 1 else { return SweepTrouble(heading: heading, amount: "yes", phrase: phrase) }
       return SweepTrouble(
-        heading: heading, amount: "\(count) of \(runs.count)", phrase: "\(count) \(phrase)")
+        heading: heading, amount: runs.count > 1 ? "\(count) of \(runs.count)" : "yes",
+        phrase: runs.count > 1 ? "\(count) \(phrase)" : phrase, isHarm: isHarm)
     }
     let harms: [SweepTrouble?] = ClientHarm.allCases.map { harm in
       trouble(harm.plural, "had \(harm.plural)", in: runs.count { $0.harms.contains(harm) })
@@ -86,7 +88,7 @@ extension Sweep {
     let share: String = Percentage(fraction: backlog).description
     let others: [SweepTrouble?] = [
       trouble("broke a rule", "broke \(rule)", in: rules.count),
-      trouble("skipped", "skipped", in: runs.count { $0.gap != nil }),
+      trouble("skipped", "skipped", in: runs.count { $0.gap != nil }, isHarm: false),
       backlog < Self.notableBacklog
         ? nil : SweepTrouble(heading: "still waiting", amount: share, phrase: "\(share) waiting"),
     ]

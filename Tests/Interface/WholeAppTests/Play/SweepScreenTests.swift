@@ -128,7 +128,7 @@ import Testing
     #expect(learner.type("sweep loss 0, 50%").contains { $0.hasPrefix("2. At 50%: ") })
     #expect(
       learner.type("sweep measure worst latency").contains { $0.contains("worst latency, by network loss") })
-    #expect(learner.type("sweep seed 1, 2").contains { $0.contains("Type hunt to hunt") })
+    #expect(learner.type("sweep seed 1, 2").contains { $0.contains("Type hunt to have") })
     #expect(learner.type("sweep watch 2").contains("Type q to go back to your own run."))
     _ = learner.type("q")
     #expect(
