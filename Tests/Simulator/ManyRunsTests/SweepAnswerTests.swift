@@ -100,6 +100,15 @@ extension Sweep {
     #expect(try hybrid.medians("lost_writes") == [0])
   }
 
+  @Test(arguments: [("quorum-kv", "w"), ("primary-backup", "mode"), ("voting", "network_loss")])
+  func `the first thing on offer makes a difference`(system: String, name: String) throws {
+    let run = try busyRun(system)
+    let offered = SweepVariable.offered(for: run)
+    #expect(offered.first?.name == name && offered.count == SweepVariable.all(in: run.scenario).count)
+    let sweep = try Sweep(run, name, "").finished()
+    #expect(sweep.isClear(sweep.shownMeasure))
+  }
+
   @Test func `a skew that someone made is the one that's varied`() throws {
     let sweep = try Sweep(try busyRun("lww-register", ["at 2s clock B -1s"]), "skew", "0,3s", until: 4)
       .finished()
@@ -128,7 +137,7 @@ extension Sweep {
 
   @Test func `a chart has axes with units, the range, the failures and the conditions`() throws {
     let run = try busyRun("web-tiers", ["set rate 300", "set timeout 1s"])
-    let sweep = try Sweep(run, "web", "1...3", seeds: 1...2, until: 2).finished()
+    let sweep = try Sweep(run, "web", "1...4", seeds: 1...2, until: 2).finished()
     let svg = sweep.svg(of: 0, isLight: true)
     let failures = sweep.rows(for: 0)[0].failures
     for text in ["Web servers", "Requests served a second", "Lowest to highest", "Failure rate", failures] {

@@ -29,7 +29,8 @@ extension Sweep {
     chart.reference = measure.isThroughput ? offeredLoad.map { ($0, "Offered load") } : nil
     chart.levels = measure.unit == .flag ? ["no", "yes"] : []
     if seedCount > 1 {
-      chart.legend = (wasStopped ? "Median" : "Median of \(seedCount) seeds", "Lowest to highest")
+      let range: String? = amounts.contains { $0.min() != $0.max() } ? "Lowest to highest" : nil
+      chart.legend = (wasStopped ? "Median" : "Median of \(seedCount) seeds", range)
     }
     chart.footnote = (legend(for: index) + breaches).joined(separator: " ")
     return chart.svg(isLight: isLight)

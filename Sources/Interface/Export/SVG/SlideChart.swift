@@ -45,7 +45,7 @@ package struct SlideChart {
   /// The words for 0, 1 and so on, if the y axis isn't one of amounts.
   package var levels: [String] = []
   /// What a point and its range stand for.
-  package var legend: (median: String, range: String)?
+  package var legend: (median: String, range: String?)?
   package var footnote: String = ""
 
   private let title: String
@@ -92,10 +92,10 @@ package struct SlideChart {
     return pen.image(title: title, size: Self.size)
   }
 
-  /// Whether the points have places on an axis, and aren't so bunched up that bars would show them better.
+  /// Whether the points have places on an axis, and aren't so few or so bunched up that bars would do better.
   private var isLine: Bool {
     let places: [Double] = points.compactMap(\.x).sorted()
-    guard places.count == points.count, places.count > 2 else { return false }
+    guard places.count == points.count, places.count > 3 else { return false }
     let closest: Double = zip(places.dropFirst(), places).map(-).min() ?? 0
     return places.count > 16 || closest * 32 >= places[places.count - 1] - places[0]
   }
@@ -214,8 +214,10 @@ package struct SlideChart {
     }
     guard let legend else { return }
     let isLine: Bool = isLine
-    add(legend.range) { pen, x in
-      if isLine { pen.shade(box(at: x)) } else { pen.whisker(x: x + 18, from: y - 9, to: y + 9, cap: 6) }
+    if let range = legend.range {
+      add(range) { pen, x in
+        if isLine { pen.shade(box(at: x)) } else { pen.whisker(x: x + 18, from: y - 9, to: y + 9, cap: 6) }
+      }
     }
     add(legend.median) { pen, x in
       if isLine {

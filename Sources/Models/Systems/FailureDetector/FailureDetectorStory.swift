@@ -8,7 +8,7 @@ extension FailureDetector: Narrated {
     },
     .time("undetected", affected: { $0.unnoticedCrashes.map($0.name) }) { cost, _ in
       "\(alternatives(cost.subjects)) was down without being suspected \(cost.forHowLong)."
-    }.judging(.kind("crash")),
+    }.judging(.crashes),
     .time("unwatched", while: { $0.condition(of: $0.monitor) != .up }) { cost, _ in
       "Nobody was watching for crashes \(cost.forHowLong)."
     },

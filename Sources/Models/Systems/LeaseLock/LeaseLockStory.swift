@@ -13,7 +13,7 @@ extension LeaseLock: Narrated {
       run.replicas.map { $0.process == nil ? run.latestProcess(at: $0.id)?.jobs.count ?? 0 : 0 }
     } sentence: { cost, _ in
       "\(counted(cost.count, "append")) in progress died with a worker, unacknowledged."
-    }.judging(.kind("crash")),
+    }.judging(.crashes),
   ]
 
   static let defenses = [

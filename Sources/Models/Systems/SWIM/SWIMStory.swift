@@ -11,7 +11,7 @@ extension SWIM: Narrated {
     .time("undetected", noise: .milliseconds(200), affected: { $0.unnoticedCrashes.map($0.name) }) {
       cost, _ in
       "\(alternatives(cost.subjects)) was down, but still on someone's list of members, \(cost.forHowLong)."
-    }.judging(.kind("crash")),
+    }.judging(.crashes),
     .time("suspected", affected: { $0.liveMembers(in: \.suspects).map($0.name) }) { cost, _ in
       "\(subject(of: cost)) was alive but under suspicion \(cost.forHowLong)."
     },

@@ -12,7 +12,7 @@ extension Voting: Narrated {
       "winner out", affected: { $0.absentWinners.map($0.name) },
       sentence: { cost, _ in "\(listed(cost.subjects)) had won, but stayed out of action \(cost.forHowLong)."
       }
-    ).judging(.kind("crash")),
+    ).judging(.crashes),
     .overdueRequests { _ in .milliseconds(100) },
   ]
 

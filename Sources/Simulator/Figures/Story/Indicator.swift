@@ -36,11 +36,12 @@ public struct IndicatorSchema: Equatable, Sendable {
   /// How its readings make up the cost of a span.
   public enum Kind: Sendable { case requests, slowestRequest, time, counter, losses, peak, outcome }
 
-  /// The only successful requests that an indicator judges.
+  /// The only successful requests, or the only faults, that an indicator judges.
   public enum Scope: Equatable, Sendable {
     case reads
     /// Those that start with this word.
     case kind(String)
+    case crashes
   }
 
   /// A column's heading, in lowercase, and no more than 12 characters long.
@@ -55,7 +56,7 @@ public struct IndicatorSchema: Equatable, Sendable {
   /// What to say if it came to nothing.
   public fileprivate(set) var reassurance: String?
 
-  /// Nil unless it's about only some of the requests. A run without any of those says nothing about it.
+  /// Nil unless it's about only some requests or faults. A run without any of those says nothing about it.
   public fileprivate(set) var scope: Scope?
 
   /// Whether it's read whenever a request ends, instead of at every sample.
@@ -89,7 +90,7 @@ public struct Indicator<S: System>: Sendable {
     return indicator
   }
 
-  /// Returns the indicator, declared to be about only some of the requests.
+  /// Returns the indicator, declared to be about only some requests or faults.
   public func judging(_ scope: IndicatorSchema.Scope) -> Indicator {
     var indicator = self
     indicator.schema.scope = scope

@@ -85,8 +85,8 @@ struct MeasuredSpan {
   private func hasSubject(in scope: IndicatorSchema.Scope) -> Bool {
     switch scope {
     case .reads: world.reasonReadsAreUnchecked == nil && successes.contains { $0.effect == .read }
-    case .kind(let word):
-      successes.contains { $0.kind == word } || faults.contains { $0.kind.rawValue == word }
+    case .kind(let word): successes.contains { $0.kind == word }
+    case .crashes: faults.contains { $0.kind == .crash }
     }
   }
 

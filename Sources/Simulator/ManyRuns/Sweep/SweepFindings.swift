@@ -60,31 +60,22 @@ extension Sweep {
 
   private func luck(by measure: Int) -> SweepFinding? {
     let runs: [SweepRun] = points.flatMap(\.runs)
-    guard runs.count > 2, let all = Spread(runs, measure: measure, of: measures) else { return nil }
+    guard runs.count > 2, measures[measure].unit != .flag,
+      let all = Spread(runs, measure: measure, of: measures)
+    else { return nil }
     let texts: [String] = [all.median, all.lowest, all.highest].map(measures[measure].text)
     let seeds: String = all.runs.count == runs.count ? "Every seed" : "Every seed that wasn't skipped"
-    return SweepFinding(
-      sentence: texts[1] == texts[2]
-        ? "\(seeds) gave \(measures[measure].unit == .flag ? "the same answer" : texts[0])."
-        : measures[measure].unit == .flag
-          ? "The seeds disagree."
-          : "The median is \(texts[0]), and the seeds range from \(texts[1]) to \(texts[2])."
-    )
+    let spread: String = "The median is \(texts[0]), and the seeds range from \(texts[1]) to \(texts[2])."
+    return SweepFinding(sentence: texts[1] == texts[2] ? "\(seeds) gave \(texts[0])." : spread)
   }
 
   private var limitOfSeeds: SweepFinding {
-    let sentence: String =
-      firstFault.map {
+    let limit: String =
+      ownFaults.first.map {
         "A seed doesn't change the timing of your moves. Every run has its first fault at "
-          + "\(abbreviated($0.position.instant - .zero)), so lucky seeds don't show that it's safe."
-      }
-      ?? "You haven't caused a fault, and a seed won't make a move for you, so lucky seeds don't show that it's safe."
-    return SweepFinding(sentence: sentence, step: .hunt)
-  }
-
-  private var firstFault: Timed<Command>? {
-    original.allMoves.filter { original.scenario.roster.isFault($0.content) }
-      .min { $0.position.instant < $1.position.instant }
+          + abbreviated($0.position.instant - .zero)
+      } ?? "A seed doesn't make any moves for you"
+    return SweepFinding(sentence: "\(limit), so lucky seeds don't show that it's safe.", step: .hunt)
   }
 
   // MARK: Flat curves

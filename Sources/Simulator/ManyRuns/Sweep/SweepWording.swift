@@ -24,7 +24,7 @@ package struct SweepRow: Sendable {
 package struct SweepTrouble: Sendable {
   /// What kind it is, in a word or two.
   package let heading: String
-  /// How much there was, such as `2 of 5`.
+  /// How much there was, such as `2 runs`.
   package let amount: String
   /// Both in one phrase, such as `2 had stale reads`.
   let phrase: String
@@ -75,7 +75,7 @@ extension Sweep {
     func trouble(_ heading: String, _ phrase: String, in count: Int, isHarm: Bool = true) -> SweepTrouble? {
       guard count > 0 else { return nil }
       return SweepTrouble(
-        heading: heading, amount: runs.count > 1 ? "\(count) of \(runs.count)" : "yes",
+        heading: heading, amount: runs.count > 1 ? counted(count, "run") : "yes",
         phrase: runs.count > 1 ? "\(count) \(phrase)" : phrase, isHarm: isHarm)
     }
     let harms: [SweepTrouble?] = ClientHarm.allCases.map { harm in

@@ -14,7 +14,7 @@ extension MVCC: Narrated {
     .counter(
       "rolled back", totals: { [$0.sessions.database.transactions.count { $0.abortReason == .crash }] },
       sentence: { cost, _ in "A crash undid the work of \(counted(cost.count, "open transaction"))." }
-    ).judging(.kind("crash")),
+    ).judging(.crashes),
     .delayedRequests("statement", over: .milliseconds(20)),
   ]
 
