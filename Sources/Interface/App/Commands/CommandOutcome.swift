@@ -45,14 +45,16 @@ indirect enum CommandOutcome: Sendable {
 
   /// A message about the present, which `text` keeps up to date, or withdraws by returning nil.
   static func message(
-    about session: Session, hint: StatusText? = nil, _ text: @escaping @Sendable (Session) -> StatusText?
+    about session: Session, hint: StatusText? = nil, topic: StatusLine.Topic? = nil,
+    _ text: @escaping @Sendable (Session) -> StatusText?
   ) -> CommandOutcome {
     // Another run may not have the nodes that the message is about.
     let nodes = session.world.roster.nodes
     let count = session.world.roster.count
-    let line = StatusLine(text: text(session) ?? "", hint: hint) {
+    var line = StatusLine(text: text(session) ?? "", hint: hint) {
       $0.world.roster.count >= count && $0.world.roster.nodes == nodes ? text($0) : nil
     }
+    line.topic = topic
     return .status(line)
   }
 
@@ -92,7 +94,11 @@ indirect enum CommandOutcome: Sendable {
     case .unavailable(let refusal, let key): return StatusLine(text: refusal.message(forKey: key, in: play))
     case .turn(let turn): return StatusLine(text: turn.status)
     case .describeCurrentEvent: return StatusLine(text: StatusText(play.playhead.lastEvent))
-    case .seekFinished: return StatusLine(text: StatusText(play.playhead.seekMessage))
+    case .seekFinished:
+      var line: StatusLine = StatusLine(text: StatusText(play.playhead.seekMessage))
+      // The title has the time, and the story can use the row.
+      if play.playhead.stopReason == nil { line.textBesideStory = "" }
+      return line
     case .stalled(let text):
       let advice = DetourOutlook(play)?.adviceAtRest.map { " " + $0 } ?? ""
       return StatusLine(text: play.playhead.stopReason.map { StatusText($0) } ?? text + advice)

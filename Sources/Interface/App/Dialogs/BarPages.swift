@@ -5,7 +5,8 @@ import TUI
 /// A list of choices, split into pages that each fit in the action bar.
 struct BarPages {
   private static let more = ActionBar.Button(.pageDown, "More")
-  private static let letters = Array("abcdefghilmnorstuvwxy")
+  /// None of these is a fault's, so a key that comes a moment too late can't crash a node.
+  private static let letters = Array("abeilmnrtvwy")
 
   private let title: String
   private let buttons: [ActionBar.Button]

@@ -31,7 +31,7 @@ struct MoveMenu: Dialog {
   /// Plain mode doesn't read out a menu with more moves than this.
   private static let maxPlainLength: Int = 16
   /// If a long menu has used this letter already, the button starts a new page.
-  private static let ownValueKey: Key = .character("o")
+  private static let ownValueKey: Key = .character("y")
 
   init(title: String, moves: [Move]) {
     precondition(!moves.isEmpty, "a menu needs something to choose")

@@ -13,7 +13,7 @@ struct PaletteContents {
   /// The keys of the commands that follow the moves, in order.
   private static let suggestedKeys = Key.list("m v space z 0 H D J E T ! y / X . , + - backspace q")
   /// The keys that lead free play's list, in order. Any other move that the bar leaves out comes next.
-  private static let leadingKeys = Key.list("x m k s C v V M N I Z pgdn pgup T 0 + - , .")
+  private static let leadingKeys = Key.list("x m k s n F . , C v V M N I Z pgdn pgup T 0 + -")
   /// The keys for notes and presenting, which free play lists whenever they work.
   private static let noteKeys: [Key] = Key.list("N I Z pgdn pgup")
   /// How many entries the palette shows at 80x24.
@@ -146,7 +146,8 @@ struct PaletteContents {
   private func rank(of binding: RunBinding) -> Int? {
     if binding.panel != nil { return -1 }
     if binding.key == Key(ViewTabs.pictureKey), !play.controller.otherPictures.isEmpty { return 0 }
-    if binding.key == Key(ViewTabs.modelKey), play.lesson == nil { return Self.suggestedKeys.count }
+    let isForFreePlay: Bool = [ViewTabs.modelKey, FollowCommand.key].contains { binding.key == Key($0) }
+    if isForFreePlay, play.lesson == nil { return Self.suggestedKeys.count }
     if binding.action?.isSuggested == true { return Self.suggestedKeys.count }
     return binding.keys.first.flatMap(Self.suggestedKeys.firstIndex)
   }

@@ -6,8 +6,8 @@ import TUI
 
 /// Which clocks a screen may show, and which it does. The strip, its key and plain mode all ask here.
 struct ClockAccess {
-  /// From this height on, free play shows the clocks without being asked.
-  private static let minRowsByDefault = 30
+  /// From this height on, the player shows free play's clocks unasked, since it has to keep its timeline.
+  private static let minRowsInPlayer = 30
 
   private let play: PlayScreen
 
@@ -50,7 +50,7 @@ struct ClockAccess {
 
   /// What the strip shows, or nil if it's unavailable. It falls back to wall clocks if a kind is refused.
   var shown: ClockKind? {
-    let usual: ClockKind = play.size.height >= Self.minRowsByDefault ? first : .off
+    let usual: ClockKind = play.abilities.ownsBars || play.size.height >= Self.minRowsInPlayer ? first : .off
     guard let wanted = play.workspace.clocks.kind ?? (play.isFreePlay ? usual : nil), isAllowed else {
       return nil
     }

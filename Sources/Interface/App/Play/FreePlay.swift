@@ -56,7 +56,7 @@ extension RunController {
       continueAttempt()
       self.experiment = run
       playback.play()
-      return .message(about: session, run.caption)
+      return .message(about: session, topic: .runningExperiment, run.caption)
     }
     return .invalid("This experiment doesn't work with the current nodes and settings.")
   }

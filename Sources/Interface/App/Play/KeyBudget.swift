@@ -13,7 +13,7 @@ struct KeyBudget {
   static let limit = 18
   static let basics: [MoveKey] = [.crash, .partition, .freeze, .heal]
   /// The keys outside the action bar that always have a place.
-  private static let standingKeys = Key.list("tab L W space z q ?")
+  private static let standingKeys = Key.list("L W space z tab E q ?")
 
   let play: PlayScreen
 
@@ -45,8 +45,8 @@ struct KeyBudget {
   /// Hides the least important moves until the rest are within the limit.
   func trimmed(_ original: [Group]) -> [Group] {
     var groups = original
-    func trim(_ index: Int, leaving spare: Int) {
-      while room(beside: groups) < spare,
+    for index in [0] + groups.indices.reversed() {
+      while room(beside: groups) < 0,
         let last = groups[index].bindings.lastIndex(where: { !$0.isPinned && !$0.isRare })
       {
         // A row of digits shares one cap, and goes as a whole.
@@ -56,25 +56,7 @@ struct KeyBudget {
         }
       }
     }
-    // Leave room for one of the footer's extras even while playing, so that a pause doesn't change the bar.
-    trim(0, leaving: 1)
-    for index in groups.indices.reversed() { trim(index, leaving: 0) }
     return groups
-  }
-
-  /// Returns the footer's keys for following a request and for stepping, as far as there's room for them.
-  func extras(beside groups: [Group]) -> [KeyHint] {
-    var room = room(beside: groups)
-    var hints: [KeyHint] = []
-    // The story offers `W` at the same time.
-    let context = play.context
-    if room > 0, play.workspace.focus == .diagram, context.mayFollowRequests,
-      context.episodes.last?.needsExplaining == true
-    {
-      hints.append((FollowCommand.key, "follow a request"))
-      room -= 1
-    }
-    return play.controller.isPlaying || room < 1 ? hints : hints + [(room > 1 ? ", ." : ".", "step")]
   }
 
   /// Returns how many more keys there could be. A panel that has the focus adds its own, and has no limit.

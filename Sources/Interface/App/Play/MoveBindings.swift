@@ -47,22 +47,16 @@ struct MoveBindings {
       requests.append(Group(subject: "", bindings: []))
     }
     let senders = repairGroups + requests
-    let experiments = keys.bindings(for: ("E", "Experiments")).map { $0.pinned() }
-      .filter { _ in !play.course.withholdsExperiments }
-    func lastRow(endingWith bindings: [RunBinding]) -> Keymap<RunAction> {
-      var row = Keymap<RunAction>(footer: [])
-      row.groups = senders.isEmpty ? [Group(subject: "", bindings: [])] : senders
-      row.groups[row.groups.count - 1].bindings += bindings
-      return row
-    }
-    let row = lastRow(endingWith: settings + experiments)
+    var row = Keymap<RunAction>(footer: [])
+    row.groups = senders.isEmpty ? [Group(subject: "", bindings: [])] : senders
+    row.groups[row.groups.count - 1].bindings += settings
     if row.actionBar(theme: Theme()).fits(in: Rect(Size(play.size.width, 1))) {
       return [selection] + row.groups
     }
     // The faults are the same in every system, so it's better to hide one of those than a request.
     var selection = selection
     selection.bindings += settings
-    return [selection] + lastRow(endingWith: experiments).groups
+    return [selection] + senders
   }
 
   private func lessonGroups(startingWith first: Group) -> [Group] {
@@ -117,7 +111,8 @@ struct MoveBindings {
     return row.senders.compactMap { id in
       var own = bindings(for: row.moves.filter { $0.sender == id })
       if id == row.senders.last, let (label, command) = row.senderSwitch {
-        own.append(binding(ReservedKey.nextSender.rawValue, label, command).pinned(play.lesson == nil))
+        let next: RunBinding = binding(ReservedKey.nextSender.rawValue, label, command)
+        own.append(next.modified { $0.isRare = play.lesson == nil })
       }
       return own.isEmpty ? nil : Group(subject: play.roster.name(id), bindings: own)
     }

@@ -73,6 +73,7 @@ extension PlayScreen {
     context.picture = controller.picture
     context.otherPictures = controller.otherPictures.map(\.title)
     context.isReplay = controller.isReplay
+    context.isRewound = !session.isAtLatest
     context.isComparing = controller.mode.isComparing
     if !abilities.takesLesson { context.isPredictionOpen = false }
     context.clocks = ClockAccess(self).shown
@@ -101,6 +102,7 @@ extension PlayScreen {
 
   /// The status line, without anything that's out of date or that the lesson's page already shows.
   var visibleStatusLine: StatusLine {
+    if isFreePlay, statusLine.hasBeenRead(after: statusAge) { return StatusLine(text: "") }
     var line = statusLine.updated(for: session)
     switch lastOutcome {
     case .alert where isAlertOnPage: return StatusLine(text: "")

@@ -46,6 +46,8 @@ package struct PlayScreen: Sendable {
   private(set) var statusLine = StatusLine(text: "")
   /// Where the playhead was when it was set.
   private(set) var statusTime = Instant.zero
+  /// How long the run has played since then, in wall-clock time.
+  private(set) var statusAge: Duration = .zero
 
   // What the app tells the screen about its surroundings
   var size = Size(80, 24) {
@@ -142,6 +144,7 @@ extension PlayScreen {
     guard controller.isPlaying else { return }
     controller.playback.advanceMoveTimer(by: elapsed)
     controller.attempts.watch(for: elapsed)
+    statusAge += elapsed
     if presentation != nil { return advancePresentation(by: elapsed) }
     controller.restartIfFinished()
     guard let span = controller.simulatedTime(for: elapsed) else { return }
@@ -253,6 +256,7 @@ extension PlayScreen {
     if let line = outcome.statusLine(in: self) {
       statusLine = line
       statusTime = session.now
+      statusAge = .zero
       lastOutcome = outcome
     }
     if let dialog = outcome.dialog { dialogs.present(dialog) }

@@ -35,7 +35,7 @@ struct PlayView {
       comparison.pane(lesson: play.lesson, picture: context.picture, theme: theme).draw(on: &canvas, in: rect)
     }
     for (panel, rect) in layout.visiblePanels where comparison == nil || PanelID.bars.contains(panel) {
-      draw(panel, on: &canvas, in: rect, isBesideStory: layout[.latestLines] != nil)
+      draw(panel, on: &canvas, in: rect, isBesideStory: layout.isStatusBesideStory)
     }
     if let block = layout.block { LessonPane.drawRule(on: &canvas, beside: block.column, theme: theme) }
     if let rect = layout[.tabs], comparison == nil {
@@ -58,6 +58,9 @@ struct PlayView {
     if let rect = layout[.actions] {
       var bar = play.dialog?.actionBar(in: play, theme: theme) ?? keymap.actionBar(theme: theme)
       bar.offersMore = play.lesson != nil
+      if play.lesson == nil, play.dialog == nil, play.workspace.focus != .story {
+        bar.cornerKeys = RunKeys.cornerKeys
+      }
       bar.fillsKeys = play.lesson != nil && !play.isExplaining
       bar.draw(on: &canvas, in: rect)
       if layout.block != nil { movesBottom = bar.bottom(in: rect) ?? movesBottom }
@@ -82,7 +85,7 @@ struct PlayView {
     }
   }
 
-  /// - Parameter isBesideStory: Whether the story's last lines are on the screen too.
+  /// - Parameter isBesideStory: Whether the status leaves out what the story's last lines say.
   func draw(_ panel: PanelID, on canvas: inout Canvas, in rect: Rect, isBesideStory: Bool = false) {
     switch panel {
     case .title:
@@ -99,9 +102,9 @@ struct PlayView {
       let line = statusLine(in: rect).prefixed(with: play.statusWarning)
       StatusBar(isBesideStory ? line.besideStory : line, theme: theme).draw(on: &canvas, in: rect)
     case .liveSpaceTime: LiveSpaceTime(context, theme: theme).draw(on: &canvas, in: rect)
-    case .latestLines: LatestLines(context, theme: theme).draw(on: &canvas, in: rect)
+    case .latestLines: LatestLines(context, on: canvas.size, theme: theme).draw(on: &canvas, in: rect)
     case .clocks, .clockKey:
-      ClockStrip(context.clocks ?? .off, of: play.selectableNodes, in: context, theme: theme)
+      ClockStrip(panel == .clocks ? context.clocks ?? .off : .off, of: play.selectableNodes, in: context, theme: theme)
         .draw(on: &canvas, in: rect)
     case .actions, .tabs, .footer: break
     default: play.workspace.draw(panel, on: &canvas, in: rect, context, frame)

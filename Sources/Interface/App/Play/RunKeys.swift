@@ -6,6 +6,9 @@ import TUI
 
 /// Builds a run's keymap from its legal moves and the bindings of its commands.
 struct RunKeys {
+  /// The keys that say more about what happened in free play.
+  static let cornerKeys: [Key] = Key.list("\(LatestLines.whyKey) !")
+
   private let play: PlayScreen
   /// The commands' bindings, in order of precedence. Finding out why one is refused can wait until it's used.
   private let commands: [RunBinding]
@@ -39,8 +42,7 @@ struct RunKeys {
       keymap.offersHelp = false
       return keymap
     }
-    let groups = groups
-    var keymap = Keymap(footer: footer(under: groups).flatMap(bindings))
+    var keymap = Keymap(footer: footer.flatMap(bindings))
     keymap.groups = groups
     if play.workspace.focus == .story, play.lesson == nil || play.isExplaining, play.takesMoves {
       // The selection's moves make way. Their keys still work in the story, which shows what they do.
@@ -50,8 +52,21 @@ struct RunKeys {
     } else if play.lesson != nil, play.takesMoves, play.workspace.focus != .story, play.mayExplain {
       let why = bindings(for: (LatestLines.whyKey, "What happened?")).map { $0.pinned() }
       keymap.groups.append(.init(subject: "", bindings: why))
+    } else if play.lesson == nil, play.takesMoves, let hint = explanationHint {
+      // A view's own buttons come first.
+      let hasRow: Bool = play.workspace.status(of: play.workspace.focus, in: play.context).buttons.isEmpty
+      keymap.groups[0].bindings += bindings(for: hint).map { $0.pinned(hasRow) }
     }
     return keymap
+  }
+
+  /// The key that says more about free play's latest episode, if there's anything to say.
+  private var explanationHint: KeyHint? {
+    let episode = play.context.episodes.last
+    if episode?.breach == nil, play.controller.audience == .everyone, !play.world.programProblems.isEmpty {
+      return ("!", "Read more")
+    }
+    return episode?.needsExplaining == true ? (LatestLines.whyKey, "Why?") : nil
   }
 
   /// The action bar's buttons, as they are while no dialog is open.
@@ -91,8 +106,8 @@ struct RunKeys {
     return play.isDetour ? "lesson" : play.hasWayBack ? "back" : "leave"
   }
 
-  /// Returns the core keys, most important first.
-  private func footer(under groups: [Keymap<RunAction>.Group]) -> [KeyHint] {
+  /// The core keys, most important first.
+  private var footer: [KeyHint] {
     // Both labels have the same width, so that the keys after them hold still.
     let run = ("space", play.controller.isPlaying ? "pause" : "run  ")
     let step = (", .", "step")
@@ -107,8 +122,9 @@ struct RunKeys {
     guard let lesson = play.lesson else {
       let items: [KeyHint?] = [
         run, RetimeCommand.Offer(in: play)?.hint, ("z", "undo"), MainLineCommand.hint(in: play),
+        ("tab", "views"), play.course.withholdsExperiments ? nil : ("E", "experiments"), leave,
       ]
-      return items.compactMap { $0 } + KeyBudget(play: play).extras(beside: groups) + [leave]
+      return items.compactMap { $0 }
     }
     let pageItems = play.workspace.pageKeys(in: play.context)
     let define: [KeyHint] = play.course.glossary.isWithheld ? [] : [(DefineCommand.key, "define")]

@@ -64,8 +64,9 @@ struct BarsPanel: Panel {
     theme.frame(
       [table.name, field.name].map { context.world.labels[.field($0)] }.joined(separator: ": "),
       right: showsAll ? "" : "\(offset + 1) to \(min(offset + inside.height, rows.count)) of \(rows.count)",
-      note: isFocused ? "left right change column" : "", isFocused: isFocused
+      isFocused: isFocused
     ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
+    if isFocused { KeyCaps.draw([("left right", "column")], on: &canvas, atBottomOf: rect, theme: theme) }
     canvas.withClip(to: inside) { canvas in
       let nameWidth = min(inside.width / 3, bars.map(\.name.columns).max() ?? 0)
       let x = inside.x + nameWidth + 2

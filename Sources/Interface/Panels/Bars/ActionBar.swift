@@ -79,6 +79,8 @@ package struct ActionBar: Pane {
   package var fillsKeys = false
   /// Whether "More…" replaces the buttons that don't fit. Free play leaves that key to the footer.
   package var offersMore = true
+  /// The keys whose buttons go at the right edge, because they aren't about the selection.
+  package var cornerKeys: [Key] = []
 
   package init(_ groups: [Group], theme: Theme) {
     self.groups = groups
@@ -101,7 +103,7 @@ package struct ActionBar: Pane {
 
   /// Gives each group its own row if that fits. Otherwise it runs them together, or leaves out some buttons.
   private func pieces(in rect: Rect) -> [Piece] {
-    let hasPins = groups.last?.buttons.contains(where: \.isPinned) == true
+    let hasPins = !cornerKeys.isEmpty || groups.last?.buttons.contains(where: \.isPinned) == true
     let wrappings = hasPins ? [.afterEachGroup, .betweenGroups] : Wrapping.allCases
     if let pieces = fitting(groups, in: rect, wrappings) { return pieces }
     if hasPins, let pieces = keepingPinnedButtons(of: groups, in: rect) { return pieces }
@@ -177,7 +179,10 @@ package struct ActionBar: Pane {
         let style = group.isSelected ? Style(attributes: .bold) : theme.style(.muted)
         add([Span(group.heading.padded(to: headingWidth), style)])
       }
-      for button in group.buttons { add(spans(of: button), isButton: true) }
+      for button in group.buttons {
+        if button.key.map(cornerKeys.contains) == true { next.x = max(next.x, rect.maxX - 1 - button.width) }
+        add(spans(of: button), isButton: true)
+      }
     }
     return pieces
   }

@@ -73,7 +73,7 @@ package struct StatusBar: Pane {
   }
 
   private static func wrapped(_ text: String, width: Int) -> [String] {
-    TextFlow(text, width: width).lines.map(\.text)
+    text.keepingUnits { TextFlow($0, width: width).lines.map(\.text) }
   }
 }
 

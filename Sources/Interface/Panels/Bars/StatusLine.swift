@@ -4,7 +4,7 @@ import Sessions
 /// A message for the status bar, such as what just happened or why a command was refused.
 package struct StatusLine: Sendable {
   /// The messages that are taken back once their subject has gone.
-  package enum Topic: Sendable { case clocks, experiments }
+  package enum Topic: Sendable { case clocks, experiments, runningExperiment }
 
   package var text: StatusText
 
@@ -47,6 +47,11 @@ package struct StatusLine: Sendable {
     line.isPause = isPause
     line.textBesideStory = textBesideStory
     return line
+  }
+
+  /// Returns whether a reply has had its moment. What to watch for in an experiment stays while it's true.
+  package func hasBeenRead(after time: Duration) -> Bool {
+    topic != .runningExperiment && time > .seconds(2) && time > .milliseconds(60) * fullText.onScreen.count
   }
 
   /// The line as it appears right under the story's last lines.

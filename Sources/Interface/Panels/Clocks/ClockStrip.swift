@@ -34,6 +34,8 @@ package struct ClockStrip: Pane {
   private let now: Instant
   /// False in a node's view, which can't know how far off its clock is.
   private let knowsErrors: Bool
+  /// Whether a rule fills the rest of the row, which then parts the picture from the text as a timeline does.
+  private let isRuled: Bool
   private let theme: Theme
 
   /// False in an export, and while the focused panel has a use of its own for the key.
@@ -51,6 +53,7 @@ package struct ClockStrip: Pane {
     selected = context.selectedNode
     now = context.world.now
     knowsErrors = context.audience.node == nil
+    isRuled = context.lesson == nil && !context.isReplay && !ScreenLayout.isTall(context.size)
     showsKey = context.focus.info?.keys.contains { $0.key == Key(Self.key) } != true
   }
 
@@ -71,7 +74,8 @@ package struct ClockStrip: Pane {
     canvas.withClip(to: rect) { canvas in
       canvas.fill(rect)
       canvas.removeButtons(in: rect)
-      canvas.write(row, at: area.origin, width: area.width)
+      let end: Int = canvas.write(row, at: area.origin, width: area.width)
+      if isRuled { canvas.fill(area.inset(left: end + 1 - area.x), with: Cell("─", theme.style(.faint))) }
       theme.applyASCIIFallback(&canvas, in: rect)
     }
   }

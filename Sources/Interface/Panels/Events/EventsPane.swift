@@ -63,8 +63,7 @@ package struct EventsPane: Pane {
       if rect.height >= 3 {
         inside = theme.frame(title, right: right, isFocused: isFocused).draw(
           on: &canvas, in: rect, glyphs: theme.glyphs)
-        KeyCaps(keys, width: inside.width - 1).draw(
-          on: &canvas, at: Point(inside.x + 1, rect.maxY - 1), theme: theme)
+        KeyCaps.draw(keys, on: &canvas, atBottomOf: rect, theme: theme)
       } else {
         inside = rect
       }

@@ -82,10 +82,10 @@ package struct HistoryPane: Pane {
   }
 
   /// What the keys do while the pane has the focus.
-  private var keyHint: String {
-    if isOrdering { return "Enter adds or removes a number" }
-    if cursor == nil { return "arrows choose" }
-    return followsRequests ? "Enter follows the request" : "Enter jumps there"
+  private var keyHint: KeyHint {
+    if isOrdering { return ("enter", "add or remove a number") }
+    if cursor == nil { return ("up down", "choose") }
+    return ("enter", followsRequests ? "follow the request" : "jump there")
   }
 
   private func summary(of operation: Operation) -> String {
@@ -96,9 +96,9 @@ package struct HistoryPane: Pane {
     canvas.withClip(to: rect) { canvas in
       let title = "Client history".columns + verdict.columns + 8 > rect.width ? "History" : "Client history"
       var frame = theme.frame(title, right: verdict, isFocused: isFocused)
-      if isFocused, !operations.isEmpty { frame.note = keyHint }
       if hasViolation { frame.rightTitleStyle = theme.style(.bad).adding(.bold) }
       frame.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
+      if isFocused, !operations.isEmpty { KeyCaps.draw([keyHint], on: &canvas, atBottomOf: rect, theme: theme) }
       let content = Self.contentRect(in: rect)
       if operations.isEmpty {
         let message = "The history is empty. \(emptyHint)".truncated(to: content.width)

@@ -44,9 +44,9 @@ package struct InspectorPane: Pane {
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.withClip(to: rect) { canvas in
       let content = content(maxRows: isFocused ? .max : rect.height)
-      let note = isFocused && rect.width >= 34 ? "up down" : ""
-      let inside = theme.frame(content.title, right: content.badge, note: note, isFocused: isFocused).draw(
+      let inside = theme.frame(content.title, right: content.badge, isFocused: isFocused).draw(
         on: &canvas, in: rect, glyphs: theme.glyphs)
+      if isFocused { KeyCaps.draw([("up down", "scroll")], on: &canvas, atBottomOf: rect, theme: theme) }
       let selectedRow = isFocused ? row(at: cursor, of: content.rows) : nil
       // Without focus the list can't scroll, so lay out only what's visible.
       let lines = layOut(

@@ -76,6 +76,9 @@ package struct ViewContext {
   package var isPlaying = false
   package var isReplay = false
 
+  /// Whether the run goes on beyond the playhead.
+  package var isRewound: Bool = false
+
   /// Whether two runs have the screen, side by side.
   package var isComparing = false
 

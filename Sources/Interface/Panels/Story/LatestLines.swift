@@ -1,14 +1,15 @@
 import Engine
+import Sessions
 import Stage
 import Stories
 import TUI
 
-/// The last lines of the story and how things stand, which sit under the timeline in free play.
+/// The two sentences under free play's picture: what the latest moves have cost, and the story's newest line.
 /// ```
-///      Now   n2 is the primary, in epoch 2.                     W  Why?
-///   3.04 s · n1 stepped down, because it heard of epoch 2.
-///   3.08 s ! Broken: west was told that "book" was saved, and now it's gone.
+///  The cluster had no working leader for 163 ms.
+///  n5 became the leader of term 2, with 3 of 5 votes.
 /// ```
+/// A large window adds the lines before that one, with their times.
 package struct LatestLines: Pane {
   /// The key that explains an episode.
   package static let whyKey = "W"
@@ -16,19 +17,32 @@ package struct LatestLines: Pane {
   /// More than any window has room for.
   private static let maxCount = 24
 
-  /// For this long, a line keeps its place even if that leaves no room to say how things stand.
+  /// For this long, a line keeps its place even if that leaves no room for the cost.
   private static let newsTime = Duration.seconds(2)
 
   private let context: ViewContext
+  private let isDated: Bool
   private let theme: Theme
 
-  package init(_ context: ViewContext, theme: Theme) {
+  package init(_ context: ViewContext, on window: Size, theme: Theme) {
     self.context = context
+    isDated = Self.isDated(on: window)
     self.theme = theme
   }
 
-  /// The last items, which include the one that was told last, however long ago its subject began.
-  private var latest: (items: [StoryItem], newest: Int) {
+  static func isDated(on window: Size) -> Bool { window.width >= 120 && window.height >= 35 }
+
+  /// Whether the newest line says part of what the status would.
+  var coversStatus: Bool { context.status?.textBesideStory != nil && latest.newest != nil }
+
+  /// Returns how many rows a status has to leave for the newest line.
+  func keptRows(width: Int) -> Int {
+    guard isDated || coversStatus, case (let items, let newest?) = latest else { return 0 }
+    return rows(of: items[newest], width: width - 1, labelColumns: items.labelColumns).count
+  }
+
+  /// The items to choose from. They include the one that was told last, however long ago its subject began.
+  private var latest: (items: [StoryItem], newest: Int?) {
     let lines = context.run.storyLines ?? []
     let newest = lines.newest?.entry
     let recent =
@@ -36,112 +50,80 @@ package struct LatestLines: Pane {
     let dated = recent.withTalliesAtTheirEnds
     let told = context.run.concerns.map { concerns in dated.map { StoryItem($0, concerns: concerns) } } ?? []
     var items = told.map { $0.dated(beside: context.now) }.interleaved(with: context.run.programProblems)
-    guard let last = items.last else { return ([StoryItem(text: StoryPanel.emptyMessage, state: .muted)], 0) }
+    guard let last = items.last else { return ([], nil) }
     let index = items.lastIndex { last.target == nil || $0.target?.entry?.isSame(as: newest) == true } ?? 0
     for other in items.indices { items[other].isOld = other != index }
-    return (items, index)
+    if isDated { return (items, index) }
+    // The learner knows what they just did, and whatever came before that is out of date.
+    return items[index].target?.entry.map(isOwnMove) == true ? ([], nil) : ([items[index]], 0)
   }
 
-  /// Returns how many rows it takes to show the newest line whole.
-  func minRows(width: Int) -> Int {
-    let (items, newest) = latest
-    return items[newest].rows(width: width - 1, labelColumns: items.labelColumns, theme: theme).count
+  private func isOwnMove(_ entry: StoryEntry) -> Bool {
+    guard let command = entry.command else { return false }
+    return entry.isSetup || context.run.session?.branches.commands.contains { $0.content == command } == true
   }
 
-  /// The cost of the episode that's under way, or else the ending, from the least that it could say to the
-  /// most: each sentence alone, with the first one last, then the first two, and so on.
-  private var standings: [StoryItem] {
+  /// The cost of the episode that's under way, from the least that it could say to the most: each sentence
+  /// alone, with the first one last, and in a large window, the first two, and so on.
+  private var costs: [StoryItem] {
     if let world = context.run.session?.world, context.run.storyTracker?.isBehind(world) == true {
       return [StoryItem(text: "The story is catching up…", state: .muted)]
     }
-    guard context.run.storyLines?.isEmpty == false else { return [] }
-    let impact = context.episodes.last.flatMap { $0.isOver || !$0.hasMoves ? nil : $0.impact }
-    let harms = impact?.harms ?? []
-    let sentences = harms.isEmpty ? context.run.storyEnding : harms
-    // "So far" and the color already say that it's still going on.
-    let brief = (harms.isEmpty ? sentences : impact?.briefHarms ?? []).reversed()
-    let full = sentences.indices.map { sentences[...$0].joined(separator: " ") }
-    return (brief + full).map {
-      StoryItem(
-        label: harms.isEmpty ? "Now" : "So far", text: $0,
-        state: !harms.isEmpty && context.episodes.last?.isStillHarmful == true ? .waiting : .normal)
+    guard let episode = context.episodes.last, !episode.isOver, episode.hasMoves else { return [] }
+    let harms: [String] = episode.impact.harms
+    let full = harms.indices.prefix(isDated ? .max : 1).map { harms[...$0].joined(separator: " ") }
+    // The color already says that it's still going on.
+    return (episode.impact.briefHarms.reversed() + full).map {
+      StoryItem(label: "So far", text: $0, state: episode.isStillHarmful ? .waiting : .normal)
     }
   }
 
-  /// Returns how things stand, in as many whole sentences as fit.
-  private func standing(in size: Size, labelColumns: Int) -> [TextRows.Row] {
-    guard size.height > 0 else { return [] }
-    return standings.lazy.map { $0.rows(width: size.width, labelColumns: labelColumns, theme: theme) }
-      .last { $0.count <= size.height } ?? []
+  private func rows(of item: StoryItem, width: Int, labelColumns: Int) -> [TextRows.Row] {
+    isDated
+      ? item.rows(width: width, labelColumns: labelColumns, theme: theme)
+      : TextRows.Row.wrapping(item.text, item.style(theme), after: [Span(" ")], width: width)
   }
 
-  /// Returns the rows for an area, with at least one for the button unless the newest line needs it.
-  private func rows(in size: Size, buttonColumns: Int) -> (lines: [TextRows.Row], standing: [TextRows.Row]) {
+  private func rows(in size: Size) -> [TextRows.Row] {
     let (items, newest) = latest
-    let labelColumns = items.labelColumns
-    func rows(at index: Int) -> [TextRows.Row] {
-      items[index].rows(width: size.width, labelColumns: labelColumns, theme: theme)
+    func rows(_ item: StoryItem) -> [TextRows.Row] {
+      self.rows(of: item, width: size.width, labelColumns: items.labelColumns)
     }
-    var shown = [newest: rows(at: newest)]
-    var room = size.height - rows(at: newest).count
-    let width = size.width - buttonColumns
-    if room < 1, size.height > 1, items[newest].state != .bad, let entry = items[newest].target?.entry,
-      context.now - entry.timeTold > Self.newsTime
-    {
-      let rows = standing(in: Size(width, size.height), labelColumns: labelColumns)
-      if !rows.isEmpty { return ([], rows) }
+    func cost(within height: Int) -> [TextRows.Row] {
+      height > 0 ? costs.lazy.map(rows).last { $0.count <= height } ?? [] : []
     }
-    var standing = standing(in: Size(width, min(2, max(0, room))), labelColumns: labelColumns)
-    if standing.isEmpty, room > 0, buttonColumns > 0 { standing = [TextRows.Row(spans: [])] }
-    room -= standing.count
+    guard let newest else { return cost(within: size.height) }
+    var shown: [Int: [TextRows.Row]] = [newest: rows(items[newest])]
+    var room: Int = size.height - rows(items[newest]).count
+    // A reply counts as one of the two sentences.
+    let hasReply: Bool = context.status?.besideStory.fullText.isEmpty == false
+    let above: [TextRows.Row] = cost(within: hasReply && !isDated ? 0 : min(2, room))
+    if above.isEmpty, !(hasReply && coversStatus), room < 0 || !isNews(items[newest]) {
+      let alone: [TextRows.Row] = cost(within: size.height)
+      if !alone.isEmpty || room < 0 && hasReply { return alone }
+    }
+    room -= above.count
     for index in items.indices.reversed() where index != newest {
-      let older = rows(at: index)
+      let older = rows(items[index])
       guard older.count <= room else { break }
       shown[index] = older
       room -= older.count
     }
-    return (items.indices.flatMap { shown[$0] ?? [] }, standing)
+    return above + items.indices.flatMap { shown[$0] ?? [] }
+  }
+
+  private func isNews(_ item: StoryItem) -> Bool {
+    item.state == .bad || item.target?.entry.map { context.now - $0.timeTold <= Self.newsTime } != false
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
-    let width = rect.width - 1
-    let button = button()
-    let (lines, standing) = rows(in: Size(width, rect.height), buttonColumns: button.columns)
     let area = rect.inset(right: 1)
     canvas.withClip(to: rect) { canvas in
       canvas.fill(rect)
-      TextRows(standing + lines, width: width, theme: theme).draw(on: &canvas, in: area)
-      if standing.isEmpty {
-        drawButton(on: &canvas, in: area, beside: lines)
-      } else {
-        canvas.write(button, at: Point(area.maxX - button.columns, area.y), width: button.columns)
-      }
+      TextRows(rows(in: Size(area.width, area.height)), width: area.width, theme: theme)
+        .draw(on: &canvas, in: area)
       theme.applyASCIIFallback(&canvas, in: rect)
     }
-  }
-
-  /// Without a row to spare, the button goes after the newest line, or else in the margin under its time.
-  private func drawButton(on canvas: inout Canvas, in rect: Rect, beside rows: [TextRows.Row]) {
-    guard let last = rows.prefix(rect.height).last else { return }
-    let button = button(isBrief: true)
-    let fits = last.spans.columns + button.columns <= rect.width
-    guard fits || rect.height > 1 else { return }
-    let origin = Point(fits ? rect.maxX - button.columns : rect.x, rect.maxY - 1)
-    canvas.write(button, at: origin, width: button.columns)
-  }
-
-  /// Returns the key that says more about the latest episode, if there's anything to say.
-  private func button(isBrief: Bool = false) -> [Span] {
-    func spans(_ key: String, _ label: String, _ style: Style) -> [Span] {
-      [Span(" ")] + KeyCap(key).spans(theme: theme) + [Span(" \(label)", style, key: Key(key))]
-    }
-    let episode = context.episodes.last
-    if episode?.breach != nil {
-      return spans(Self.whyKey, isBrief ? "Why?" : "Why did it break?", theme.style(Role.bad))
-    }
-    if !context.run.programProblems.isEmpty { return spans("!", isBrief ? "More" : "Read more", .plain) }
-    guard let episode, episode.needsExplaining else { return [] }
-    return spans(Self.whyKey, "Why?", .plain)
   }
 }
 

@@ -149,7 +149,8 @@ extension TextRows.Row {
     -> [Self]
   {
     let indent = [Span(String(repeating: " ", count: margin.columns), fill ?? .plain)]
-    return wrapped(text, width: width - margin.columns, splitsWords: true).enumerated().map { index, part in
+    let lines: [String] = text.keepingUnits { wrapped($0, width: width - margin.columns, splitsWords: true) }
+    return lines.enumerated().map { index, part in
       Self(
         spans: (index == 0 ? margin : indent) + [Span(part, style)], fill: fill,
         isSelected: fill != nil && index == 0)

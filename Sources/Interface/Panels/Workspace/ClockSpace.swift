@@ -1,41 +1,26 @@
 import Stage
 import TUI
 
-/// Finds a row for the clocks in a finished layout. It only rearranges what's below the stage, so no box can
-/// move, and if nothing there can spare a row, the clocks are left out.
+/// Finds a row for the clocks in a lesson's finished layout. It only rearranges what's below the stage, so no
+/// box can move, and if nothing there can spare a row, the clocks are left out.
 struct ClockSpace {
-  /// Whether there are clocks to show, and not just their key.
-  let isOn: Bool
-
-  /// Whether someone asked for the clocks. Otherwise they take a row only from the story.
-  let isChosen: Bool
-
   /// Whether the timeline has to stay, because it's being dragged.
   let keepsTimeline: Bool
 
   let isStatusEmpty: Bool
 
-  /// Returns how many rows it takes to show the story's newest line whole.
-  let minStoryRows: () -> Int
-
   /// Returns what the lesson's page would lose with one row fewer.
   let pageLoss: (Rect) -> LessonPane.Loss
 
-  /// Returns the layout's panels, with the clocks or their key if there's room.
+  /// Returns the layout's panels, with the clocks if there's room.
   func panels(in layout: ScreenLayout) -> [PanelID: Rect] {
     var panels = layout.panels
     guard let picture = layout[.diagram] else { return panels }
     if let block = layout.block {
-      if isOn, isChosen { panels[.clocks] = block.clocks }
+      panels[.clocks] = block.clocks
       return panels
     }
-    guard isOn, let lender = lender(in: layout), let lent = layout[lender] else {
-      if !isOn, layout[.latestLines] != nil, let row = layout[.timeline] {
-        panels[.timeline] = row.inset(right: ClockStrip.keyColumns)
-        panels[.clockKey] = row.split(right: ClockStrip.keyColumns).1
-      }
-      return panels
-    }
+    guard let lender = lender(in: layout), let lent = layout[lender] else { return panels }
     let between = layout.visiblePanels.filter { panel, rect in
       (!panel.isOnStage || rect == layout.settingsBar) && rect.y >= picture.maxY && rect.y < lent.y
     }
@@ -52,8 +37,6 @@ struct ClockSpace {
 
   /// Returns whatever would miss a row the least.
   private func lender(in layout: ScreenLayout) -> PanelID? {
-    if let lines = layout[.latestLines], lines.height > minStoryRows() { return .latestLines }
-    guard isChosen else { return nil }
     // A column has no row under the picture to lend, but the timeline can make do with the room below it.
     let hasColumn = (layout[.lesson]?.x ?? 0) > 0
     if hasColumn, layout[.timeline] != nil { return .timeline }

@@ -5,9 +5,9 @@ import TUI
 ///
 /// The title bar is at the top, and the status line, the action bar, the timeline and the footer are at the
 /// bottom. The lesson takes a column on the right, or a strip below the diagram in a narrow window. The
-/// diagram gets everything else, and gives up some of that only for the panels that someone asked for, and in
-/// free play, for the story and a large window's live space-time diagram. The timeline heads that story.
+/// diagram gets everything else, and gives up some of that only for the panels that someone asked for.
 /// In a large window, a lesson is a `LessonBlock` instead, with the status and the moves in its column.
+/// Free play is a `FreePlayLayout`.
 ///
 /// A compact window, such as 80x24, has no room for both a page and a large diagram, so the text makes
 /// way for a run that needs its rows. A page on which the learner acts shows everything at once.
@@ -44,7 +44,7 @@ package struct ScreenLayout: Equatable, Sendable {
   static let watchedDiagram = Size(80, 19)
 
   /// The smallest size at which a diagram is still worth showing.
-  private static let smallDiagram = Size(40, 11)
+  static let smallDiagram = Size(40, 11)
 
   package let size: Size
 
@@ -63,6 +63,12 @@ package struct ScreenLayout: Equatable, Sendable {
   package private(set) var block: LessonBlock?
 
   package private(set) var tabs = ViewTabs()
+
+  /// In free play, everything between the stage and the moves.
+  package private(set) var storyArea: Rect?
+
+  /// Whether the status leaves out what the story's last lines say.
+  package private(set) var isStatusBesideStory: Bool = false
 
   /// The fewest rows that hold the action bar, or 0 if there is none.
   private var minActionRows = 0
@@ -85,10 +91,9 @@ package struct ScreenLayout: Equatable, Sendable {
   ///   - statusRows: The height of the status message, which is 0 if there is none.
   ///   - actions: The needs of the action bar, or nil if there is none.
   ///   - tabs: The views to choose from, apart from the lesson's text.
-  ///   - story: The needs of the story's last lines, or nil if they aren't shown.
   init(
     _ size: Size, lesson: LessonSpace? = nil, companions: [Companion] = [], zoomed: PanelID? = nil,
-    statusRows: Int = 1, actions: ActionSpace? = nil, tabs: ViewTabs = ViewTabs(), story: StorySpace? = nil
+    statusRows: Int = 1, actions: ActionSpace? = nil, tabs: ViewTabs = ViewTabs()
   ) {
     self.size = size
     if size.width < 40 || size.height < 12 {
@@ -123,15 +128,26 @@ package struct ScreenLayout: Equatable, Sendable {
       // A lesson has no row to spare, and only a few tabs.
       divide(title.split(right: min(self.tabs.width, size.width * 3 / 5)), between: .title, and: .tabs)
     }
-    if zoomed == nil, let story { place(story, sharedWith: companions) }
     if zoomed == nil { place(companions, hasLesson: lesson != nil) }
     guard block == nil else { return }
     if let lesson { growColumn(for: lesson) }
-    growStatus(to: statusRows, below: story)
-    if story != nil, companions.isEmpty { placeLiveSpaceTime(on: size) }
-    if let story { raiseTimeline(above: story) }
-    // A third row is only for menus. It stays blank otherwise, so that the picture holds still.
-    if actions?.isFreePlay == true, !isMenuOpen { panels[.actions] = panels[.actions]?.split(bottom: 2).1 }
+    growStatus(to: statusRows)
+  }
+
+  /// Lays out free play, in a window that has room for more than one panel.
+  init(_ size: Size, freePlay: FreePlayLayout.Needs, views: [Companion], actions: ActionSpace, tabs: ViewTabs)
+  {
+    let (title, belowTitle) = Rect(size).split(top: 1)
+    let (body, footer) = belowTitle.split(bottom: 1)
+    let layout: FreePlayLayout = FreePlayLayout(
+      in: body, on: size, needs: freePlay, views: views, actions: actions)
+    self.size = size
+    self.tabs = tabs
+    self.tabs.current = layout.currentTab
+    panels = layout.panels.merging([.title: title, .footer: footer]) { $1 }
+    coveredDiagramRows = layout.coveredDiagramRows
+    storyArea = layout.storyArea
+    isStatusBesideStory = layout.isStatusBesideStory
   }
 
   /// Lays out only a stage and any tabs, without the bars or the lesson.
@@ -158,13 +174,6 @@ package struct ScreenLayout: Equatable, Sendable {
     PanelID.allCases.compactMap { panel in self[panel].map { (panel, $0) } }
   }
 
-  /// The story's last lines, along with the timeline and the clocks that head them.
-  package var storyArea: Rect? {
-    self[.latestLines].map { lines in
-      [self[.timeline], self[.clocks]].compactMap(\.self).reduce(lines) { $0.union($1) }
-    }
-  }
-
   /// The first row below the status and the moves, which a dialog stays above.
   package var barsBottom: Int? {
     block == nil ? (self[.actions] ?? settingsBar ?? self[.status])?.maxY : self[.footer]?.y
@@ -173,7 +182,7 @@ package struct ScreenLayout: Equatable, Sendable {
   /// Whether the action bar's buttons would fit in one row fewer.
   var hasSpareActionRow: Bool { !isMenuOpen && (self[.actions]?.height ?? 0) > minActionRows }
 
-  /// Adds the clocks or their key. This comes last, so that nothing on the stage can depend on them.
+  /// Adds the clocks. This comes last, so that nothing on the stage can depend on them.
   mutating func place(_ clocks: ClockSpace) {
     let hasSettingsInBar = settingsBar != nil && settingsBar == panels[.settings]
     panels = clocks.panels(in: self)
@@ -189,7 +198,7 @@ package struct ScreenLayout: Equatable, Sendable {
     columnWidth(on: size) == nil && size.height < 34
   }
 
-  private static func isTall(_ size: Size) -> Bool { size.height >= 30 }
+  static func isTall(_ size: Size) -> Bool { size.height >= 30 }
 
   /// Returns the width of the lesson's column, or nil if a column would squeeze the diagram or
   /// couldn't hold what a strip does.
@@ -213,78 +222,23 @@ package struct ScreenLayout: Equatable, Sendable {
     return content.inset(top: Self.isTall(size) ? 1 : 0)
   }
 
-  /// Puts the story's last lines above the status, whose row they get too while it has nothing to say.
-  private mutating func place(_ story: StorySpace, sharedWith companions: [Companion]) {
-    guard let stage = panels[.diagram], let status = panels[.status] else { return }
-    let shared = Rect(x: stage.x, y: stage.y, width: stage.width, height: status.maxY - stage.y)
-    let rows = story.rows(of: shared, on: size, sharedWith: companions)
-    if story.statusRows == 0, let tab = companions.first, tab.id == .story, tab.priority == .required,
-      shared.height - Self.smallDiagram.height < tab.space.minimumHeight,
-      shared.width - Self.smallDiagram.width < tab.space.minimumWidth
-    {
-      // The Story tab is about to take the picture's place, and can use the empty row, too.
-      panels[.diagram] = shared
-      panels[.status] = nil
-    }
-    guard rows > 0 else { return }
-    divide(shared.split(bottom: rows), between: .diagram, and: .latestLines)
-    if story.statusRows == 0 { panels[.status] = nil } else { cover(status, with: .status) }
-  }
-
-  /// Moves the timeline to the top of the story's last lines. If it has lent its row, it takes one of theirs.
-  private mutating func raiseTimeline(above story: StorySpace) {
-    guard let lines = panels[.latestLines] else { return }
-    if panels[.timeline] != nil {
-      for panel in [PanelID.latestLines, .status, .actions] { panels[panel] = panels[panel]?.lowered }
-      panels[.timeline] = lines.split(top: 1).0
-    } else if lines.height > story.minRows() {
-      divide(lines.split(top: 1), between: .timeline, and: .latestLines)
-    }
-  }
-
-  /// Gives the right side of the diagram and the story to the live space-time diagram, in a large window.
+  /// Gives the right side of the diagram to the live space-time diagram, in a large window.
   mutating func placeLiveSpaceTime(on window: Size) {
     let columns = LiveSpaceTime.columns(on: window)
     guard columns > 0, let stage = panels[.diagram] else { return }
-    let lines = panels[.latestLines]
-    // It stays out of the status's row, so that it holds still as messages come and go.
-    let bottom = panels[.status]?.y ?? lines.map { $0.maxY - 1 } ?? stage.maxY
-    panels[.diagram] = stage.inset(right: columns)
-    panels[.latestLines] = lines?.inset(right: columns)
-    panels[.liveSpaceTime] = Rect(
-      x: stage.maxX - columns, y: stage.y, width: columns, height: bottom - stage.y)
+    divide(stage.split(right: columns), between: .diagram, and: .liveSpaceTime)
   }
 
-  /// Makes room for a long message. The story's last lines give way, except for the newest, and then the
-  /// timeline. After that, it takes the bottom rows of what's above it.
-  private mutating func growStatus(to rows: Int, below story: StorySpace?) {
-    guard let status = panels[.status] else { return }
-    let lines = panels[.latestLines]
-    let rows = lines == nil ? rows : story?.statusRows ?? rows
-    guard status.height < rows else { return }
-    let storyRows = isMenuOpen ? 0 : lines.map { min(story?.minRows() ?? 0, $0.height) } ?? 0
-    var bottom = status.maxY
-    if story?.keepsTimeline == false, let diagram = panels[.diagram],
-      bottom - rows - storyRows < diagram.maxY,
-      let bar = panels[.actions], panels.removeValue(forKey: .timeline) != nil
-    {
-      panels[.actions] = bar.lowered
-      bottom += 1
-    }
-    let grown = Rect(x: status.x, y: bottom - rows, width: status.width, height: rows)
-    cover(grown, with: .status)
-    guard let lines, storyRows > 0 else { return }
-    let height = max(grown.y - lines.y, storyRows)
-    cover(Rect(x: lines.x, y: grown.y - height, width: lines.width, height: height), with: .latestLines)
-  }
-
-  private mutating func cover(_ grown: Rect, with bar: PanelID) {
+  /// Makes room for a long message, which takes the bottom rows of what's above it.
+  private mutating func growStatus(to rows: Int) {
+    guard let status = panels[.status], status.height < rows else { return }
+    let grown = Rect(x: status.x, y: status.maxY - rows, width: status.width, height: rows)
     for (panel, rect) in visiblePanels where !rect.intersection(grown).isEmpty {
       let (visible, covered) = rect.split(bottom: rect.intersection(grown).height)
       panels[panel] = visible.isEmpty ? nil : visible
       if panel == .diagram { coveredDiagramRows += covered.height }
     }
-    panels[bar] = grown
+    panels[.status] = grown
   }
 
   private mutating func place(_ rows: RowStack) { panels.merge(rows.rects) { $1 } }

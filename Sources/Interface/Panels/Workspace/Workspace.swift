@@ -210,40 +210,46 @@ package struct Workspace: Sendable {
     actions?.isSingleRow =
       focus == .story && context.storyTab.explanation != nil && !context.isMenuOpen && size.width >= 80
     let companions = companions(in: context)
+    if let actions, actions.isFreePlay, !ScreenLayout.fitsOnlyOnePanel(size) {
+      return ScreenLayout(
+        size, freePlay: freePlayNeeds(on: size, in: context), views: companions, actions: actions,
+        tabs: tabs(in: context))
+    }
     var layout = ScreenLayout(
       size, lesson: lessonSpace(for: size, beside: companions, in: context), companions: companions,
-      zoomed: onlyPanel(on: size, in: context),
-      statusRows: rows(for: context.status, on: size),
-      actions: actions,
-      tabs: tabs(in: context), story: storySpace(for: size, in: context))
-    if context.clocks != nil { layout.place(clockSpace(for: size, in: context)) }
+      zoomed: onlyPanel(on: size, in: context), statusRows: rows(for: context.status, width: size.width),
+      actions: actions, tabs: tabs(in: context))
+    if clocks.kind != nil, (context.clocks ?? .off) != .off { layout.place(clockSpace(in: context)) }
     return layout
   }
 
-  private func clockSpace(for size: Size, in context: ViewContext) -> ClockSpace {
+  private func clockSpace(in context: ViewContext) -> ClockSpace {
     ClockSpace(
-      isOn: context.clocks != .off, isChosen: clocks.kind != nil, keepsTimeline: draggedPanel == .timeline,
+      keepsTimeline: draggedPanel == .timeline,
       isStatusEmpty: context.status?.fullText.isEmpty == true && !context.isMenuOpen,
-      minStoryRows: { LatestLines(context, theme: Theme()).minRows(width: size.width) },
       pageLoss: { lessonPane(in: context)?.loss(ofRowFrom: $0) ?? .task })
   }
 
-  private func storySpace(for size: Size, in context: ViewContext) -> StorySpace? {
-    guard context.lesson == nil, context.hasActionBar, context.run.hasStory else { return nil }
-    return StorySpace(
-      statusRows: rows(for: context.status?.besideStory, on: size),
-      minRows: { LatestLines(context, theme: Theme()).minRows(width: size.width) },
-      keepsTimeline: draggedPanel == .timeline, prefersCharts: context.isUnderLoad)
+  private func freePlayNeeds(on size: Size, in context: ViewContext) -> FreePlayLayout.Needs {
+    let lines: LatestLines = LatestLines(context, on: size, theme: Theme())
+    return FreePlayLayout.Needs(
+      hasStory: context.run.hasStory, storyCoversStatus: lines.coversStatus,
+      statusRows: { rows(for: $1 ? context.status?.besideStory : context.status, width: $0) },
+      keptStoryRows: lines.keptRows(width:), clocks: context.clocks, hasChosenClocks: clocks.kind != nil,
+      isRewound: context.isRewound, isDraggingTimeline: draggedPanel == .timeline,
+      prefersCharts: context.isUnderLoad)
   }
 
-  private func rows(for status: StatusLine?, on size: Size) -> Int {
+  private func rows(for status: StatusLine?, width: Int) -> Int {
     guard let status else { return 1 }
-    return status.fullText.isEmpty ? 0 : StatusBar(status, theme: Theme()).preferredRows(width: size.width)
+    return status.fullText.isEmpty ? 0 : StatusBar(status, theme: Theme()).preferredRows(width: width)
   }
 
   /// Returns how many of the diagram's rows the status covers, if `rect` is its place on the screen.
   private func coveredRows(below rect: Rect, in context: ViewContext) -> Int {
-    guard rows(for: context.status, on: context.size) > 1 else { return 0 }
+    // In free play, one row is enough to cover the picture if the story's newest line needs the others.
+    let spareRows: Int = context.lesson == nil ? 0 : 1
+    guard rows(for: context.status, width: context.size.width) > spareRows else { return 0 }
     let layout = layout(in: context)
     return layout[.diagram] == rect ? layout.coveredDiagramRows : 0
   }

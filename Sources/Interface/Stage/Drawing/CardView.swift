@@ -76,12 +76,6 @@ struct CardView {
   @discardableResult
   func drawChip(on board: inout Board, at point: Point, _ alignment: Board.Alignment = .left) -> Rect {
     let area = board.write(spans(of: title, nameStyle), at: point, alignment)
-    let before = Point(area.x - 1, area.y)
-    if isSelected, number != nil, faultMarker != nil, board.isEmpty(before),
-      board.content(at: before.moved(.left)) != .text
-    {
-      board.put("►", theme.style(state), at: before)
-    }
     register(area, markerX: area.x + (number?.columns ?? 0), on: &board)
     return area
   }
@@ -107,7 +101,7 @@ struct CardView {
   @discardableResult
   func drawName(on board: inout Board, at point: Point, _ alignment: Board.Alignment = .left) -> Rect {
     let area = board.write([Span(name, highlight ?? nameStyle)], at: point, alignment)
-    if let number, board.isFree(Rect(x: area.x - 3, y: area.y, width: 3, height: 1)) {
+    if let number, isSelected || faultMarker == nil, board.isFree(Rect(x: area.x - 3, y: area.y, width: 3, height: 1)) {
       board.overwrite(number + separator, theme.style(.accent), at: Point(area.x - 2, area.y))
     }
     if let marker { board.overwrite(marker, theme.style(state), at: Point(area.x - 1, area.y), as: .shape) }
@@ -134,9 +128,10 @@ struct CardView {
     board.box(rect, borderStyle, kind: isSelected ? .heavy : unselectedBorder)
     let tagText = tagText(inBoxOfWidth: rect.width)
     let hasMargins = number != nil && rect.width - (tagText.map { $0.columns + 3 } ?? 0) >= chipWidth + 4
-    let title = number.map { "\($0)\(marker ?? separator)\(name)" } ?? title
+    let title = number.map { "\($0)\(isSelected ? "►" : separator)\(name)" } ?? title
+    let margin: String = isSelected ? " " : faultMarker ?? " "
     var x = rect.x + 1
-    for span in spans(of: hasMargins ? " \(title) " : title, theme.style(state).adding(.bold)) {
+    for span in spans(of: hasMargins ? " \(title)\(margin)" : title, theme.style(state).adding(.bold)) {
       x = board.overwrite(span.text, span.style, at: Point(x, rect.y))
     }
     if let tag = card.tag, let text = tagText, !text.isEmpty {
@@ -262,16 +257,20 @@ struct CardView {
   }
 
   /// The name with a column on each side. The one after it shows a fault that the selection has displaced.
-  /// If the node has a number, both columns go in front, and a fault displaces the selection.
+  /// If the node has a number, both columns go in front. A fault that no word names takes the number's, since
+  /// between the two, it would read as multiplication.
   private var title: String {
-    if let number { return "\(number)\(faultMarker ?? marker ?? separator)\(name)" }
+    if let number {
+      guard let faultMarker, !isFaultNamed else { return "\(number)\(isSelected ? "►" : separator)\(name)" }
+      return "\(faultMarker)\(isSelected ? "►" : " ")\(name)"
+    }
     return "\(marker ?? " ")\(name)\(isSelected ? faultMarker ?? " " : " ")"
   }
 
   /// Returns a title in the given style, with the node's number in the color of a key.
   private func spans(of title: String, _ style: Style) -> [Span] {
     guard highlight == nil, !style.attributes.contains(.reverse), let digit = number?.first,
-      let index = title.firstIndex(of: digit)
+      let index = title.firstIndex(where: { $0 != " " }), title[index] == digit
     else {
       return [Span(title, highlight ?? style)]
     }

@@ -1,6 +1,19 @@
 import TUI
 
 extension String {
+  /// Breaks the string into lines with `wrap`, but never between a figure and its unit.
+  package func keepingUnits(_ wrap: (String) -> [String]) -> [String] {
+    let units: Set<Substring> = ["s", "ms", "µs", "min", "h", "KB", "MB", "GB", "TB"]
+    let glue: Character = "\u{A0}"
+    var text: String = ""
+    for (index, word) in split(separator: " ", omittingEmptySubsequences: false).enumerated() {
+      let isUnit: Bool = text.last?.isNumber == true && units.contains(word.prefix(while: \.isLetter))
+      if index > 0 { text.append(isUnit ? glue : " ") }
+      text += word
+    }
+    return text == self ? wrap(self) : wrap(text).map { String($0.map { $0 == glue ? " " : $0 }) }
+  }
+
   /// Shortens the string to fit in `width` columns, including an ellipsis. Prefers to cut at a space outside
   /// brackets.
   package func truncatedAtWord(to width: Int) -> String {
