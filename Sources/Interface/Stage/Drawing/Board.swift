@@ -272,11 +272,12 @@ package struct Board {
   ///
   /// - Parameters:
   ///   - others: Marks to keep away from, because the label would seem to be about them.
+  ///   - areas: Other places that it mustn't overlap.
   ///   - style: The style, if not that of the caption's state.
   @discardableResult
   mutating func label(
     _ caption: Caption, near cell: Point, prefersLeft: Bool = false, avoiding others: [Point] = [],
-    style: Style? = nil
+    outside areas: [Rect] = [], style: Style? = nil
   ) -> Rect? {
     // A sloping line takes up a few more cells of the mark's row, so the label may have to skip them.
     // Beyond another wire, it would seem to name that one.
@@ -288,7 +289,7 @@ package struct Board {
     let left = spots(step: -1, .right)
     let right = spots(step: 1, .left)
     let spots = (prefersLeft ? left + right : right + left) + Spot.aboveAndBelow(cell)
-    let surroundings = others.map { Rect(cell: $0).outset(by: 1).widened(by: 1) }
+    let surroundings = others.map { Rect(cell: $0).outset(by: 1).widened(by: 1) } + areas
     for wording in caption.alternatives {
       let width = wording.text.columns
       let clear = spots.filter {

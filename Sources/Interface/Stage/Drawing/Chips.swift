@@ -76,15 +76,23 @@ extension Board {
     let spots = nearby.sorted { (abs($0 - index), $0) < (abs($1 - index), $1) }.map {
       Spot(wire[$0], .center)
     }
-    return label(value, at: spots, over: .lines, within: bounds.inset(left: 1, right: 1), style: style)
+    let region: Rect = bounds.inset(left: 1, right: 1)
+    return label(value, at: outsideLogs(spots, for: value), over: .lines, within: region, style: style)
   }
 
   /// Makes a value the label of a dot. In a narrow gap between cards, it holds still as the dot passes.
   @discardableResult
   mutating func attach(_ value: Caption, to dot: Point, style: Style? = nil) -> Rect? {
-    if let area = label(value, near: dot, prefersLeft: dot.x < bounds.middle.x, style: style) { return area }
+    let isOnLeft: Bool = dot.x < bounds.middle.x
+    if let area = label(value, near: dot, prefersLeft: isOnLeft, outside: map.logs, style: style) {
+      return area
+    }
     let spots = [dot.y - 1, dot.y + 1].flatMap { y in (0..<value.text.columns).map { Spot(dot.x - $0, y) } }
-    return label(value, at: spots, over: .nothing, style: style)
+    return label(value, at: outsideLogs(spots, for: value), over: .nothing, style: style)
+  }
+
+  private func outsideLogs(_ spots: [Spot], for value: Caption) -> [Spot] {
+    spots.filter { !$0.area(width: value.text.columns).overlaps(anyOf: map.logs) }
   }
 }
 

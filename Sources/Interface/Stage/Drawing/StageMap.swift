@@ -33,6 +33,9 @@ package struct StageMap: Sendable {
   /// The timers of the nodes that have no border to show them on.
   var unplacedCountdowns: [NodeID: Countdown] = [:]
 
+  /// The columns of the logs. A value on its way keeps out of them, since it would look like an entry.
+  var logs: [Rect] = []
+
   /// The marks of lost messages.
   var losses: [(cell: Point, loss: Loss)] = []
   var lossLabels: [LossLabel] = []

@@ -90,7 +90,9 @@ extension PrimaryBackup: MultiPicture {
       chips = WriteChips(run, holdings: disks.map { $0.log.suffix(Chip.hueCount).map(\.copy) })
       self.authority = authority
       sharedCount = count
-      window = ReplicaTable.window(ofLogLength: disks.map(\.log.count).max() ?? 0, committed: count)
+      let length: Int = disks.map(\.log.count).max() ?? 0
+      // A backlog is this system's subject, so the window always reaches its newest write.
+      window = ReplicaTable.window(ofLogLength: length, committed: count).lowerBound..<length
     }
 
     var lag: Int { authority.log.count - sharedCount }

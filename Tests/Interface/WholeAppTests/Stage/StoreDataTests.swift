@@ -58,6 +58,38 @@ import Testing
 
   private static let small = Size(80, 15)
 
+  @Test(arguments: [7, 20]) func `a backlog shows its newest write, and counts the rest`(_ count: Int) throws {
+    let writes = (1...count * 2).flatMap { ["op user add v\($0)", "seek +50ms"] }
+    let still = try StageStill("primary-backup", ["set mode async", "crash n2"] + writes, size: Self.small)
+    let row = try #require(still.canvas.rows.first { $0.contains("(v1)") }, still.report)
+    let hidden = try #require(row.firstMatch(of: /\+(\d+) \(v(\d+)\)/), still.report)
+    #expect(Int(hidden.2) == count * 2 && Int(hidden.1) == count * 2 - row.count { $0 == "(" }, still.report)
+  }
+
+  @Test func `a broker that the controller has replaced isn't shown as a plain leader`() throws {
+    let lines = ["seek 500ms", "crash n3", "partition n1 n2 producer | rest", "seek 3s"]
+    let still = try StageStill("kafka", lines, size: Self.small)
+    #expect(still.places(of: "none").count == 2 && still.places(of: "LEADER").count == 2, still.report)
+    #expect(still.places(of: "ex-LEADER").count == 2, still.report)
+  }
+
+  @Test func `a payment neither rearranges Kafka's picture, nor flies through a log`() throws {
+    var play = try PlayScreen.free("kafka")
+    _ = play.run(line: "seek 500ms")
+    let before = try #require(play.renderWithStageMap().map)
+    for (account, amount) in [("ana", "$71"), ("ben", "$82")] {
+      _ = play.run(line: "op producer send \(account) \(amount.dropFirst())")
+      for _ in 0..<16 {
+        _ = play.run(line: "seek +4ms")
+        let (screen, map) = play.renderWithStageMap()
+        #expect(map?.places[NodeID(0)] == before.places[NodeID(0)], play.report(amount))
+        // Only the brokers' rows may have a payment in the logs' columns.
+        let rows = screen.rows.filter { !$0.contains(/\d.n\d /) }.map { $0.dropFirst(36).prefix(8) }
+        #expect(!rows.contains { $0.contains(amount) }, play.report(amount))
+      }
+    }
+  }
+
   /// Returns the colors of a value's chips, whether they're filled or pending.
   private func hues(of word: String, in still: StageStill) -> Set<Int16> {
     still.hues(of: word).union(still.places(of: "(\(word))").map { still.canvas[$0].style.foreground })

@@ -182,9 +182,13 @@ struct ReplicaBoxesView {
 
     /// The rows of the top and bottom edges, starting with the one for the title.
     let edgeRows: [Int]
+
+    /// Whether it's only a bracket along the first edge.
+    let isBracket: Bool
   }
 
-  /// Where the two quorums overlap, one is named on its top edge and one on its bottom edge.
+  /// Where the two quorums overlap, one is a bracket above its members, and the other is one below them.
+  /// Whole frames would run into each other, and into the wires.
   private func quorumOutlines(in scene: Scene) -> [Outline] {
     let quorums = layout.table.quorums
     let members = quorums.flatMap(\.members)
@@ -204,17 +208,18 @@ struct ReplicaBoxesView {
         )
         return Outline(
           title: caption, halves: others.isEmpty ? nil : halves, cards: cards,
-          edgeRows: overlaps && index > 0 ? rows.reversed() : rows)
+          edgeRows: overlaps && index > 0 ? rows.reversed() : rows, isBracket: overlaps)
       }
     }
   }
 
   private func draw(_ outlines: [Outline], on board: inout Board) {
-    // The edges without a name come last, so that they pass behind the other quorum's.
-    for edge in 0..<2 {
-      for outline in outlines {
-        let (left, right, y) = (outline.cards.x - 1, outline.cards.maxX, outline.cards.y)
-        let corners = [Point(left, y), Point(left, outline.edgeRows[edge]), Point(right, y)]
+    for outline in outlines {
+      // A bracket ends short of the arches, which land next to the cards' corners.
+      let inset: Int = outline.isBracket ? 3 : -1
+      let (left, right, y) = (outline.cards.x + inset, outline.cards.maxX - 1 - inset, outline.cards.y)
+      for row in outline.edgeRows.prefix(outline.isBracket ? 1 : 2) {
+        let corners = [Point(left, y), Point(left, row), Point(right, y)]
         board.outline(through: corners, style: board.theme.style(outline.title.state))
       }
     }

@@ -67,6 +67,10 @@ struct ReplicaTableView {
       }
     }
     drawCursor(on: &board)
+    if table.isLog, table.cursor != nil, let first = usedColumns.first {
+      let end: Int = (usedColumns.last?.maxX ?? 0) + first.width
+      board.map.logs.append(Rect(x: first.x, y: area.y, width: end - first.x, height: area.height + 1))
+    }
   }
 
   /// Returns the names by which a callout can refer to a column. A plain name or position, such as `5`,
@@ -270,7 +274,8 @@ struct ReplicaTableView {
     }
   }
 
-  /// Writes what's wrong with a row after its last cell, along with how many entries didn't fit.
+  /// Writes what's wrong with a row after its last cell, along with how many entries didn't fit, and the
+  /// newest of them.
   private func drawRemark(of row: ReplicaTableLayout.PlacedRow, on board: inout Board) {
     if drawOverwritten(of: row, on: &board) { return }
     let spots = remarkSpots(after: row, on: board)
@@ -282,13 +287,17 @@ struct ReplicaTableView {
     // The table only has cells for a window around the commit line. If a row reaches the end of that window,
     // its log may be longer still, so the number of entries left out is unknown.
     let window = ReplicaTable.window(ofLogLength: .max, committed: table.boundary?.position ?? 0)
-    let isCountKnown = (table.firstPosition ?? 0) + row.row.cells.count < window.upperBound
+    let isCountKnown = (table.firstPosition ?? 0) + row.row.cells.count != window.upperBound
     let count = isCountKnown ? "+\(overflowCount)" : "►"
     if let remark = row.row.remark {
       // A remark may start with a number of its own, which mustn't run into the count.
       for prefix in isCountKnown ? ["\(count) more,", "\(count),"] : [count] {
         if board.label(remark.map { "\(prefix) \($0)" }, at: spots) != nil { return }
       }
+    }
+    if isCountKnown, let newest = row.row.cells.last??.caption.chip {
+      let wordings: [String] = [overflowCount > 1 ? "+\(overflowCount - 1) \(newest.text)" : newest.text]
+      if board.label(Caption(wordings: wordings, state: .muted).showing(newest), at: spots) != nil { return }
     }
     let more = Caption(isCountKnown ? "\(count) more" : "and more", or: count, "►")
     board.label(more.with(row.row.remark?.state ?? .muted), at: spots)

@@ -154,7 +154,10 @@ struct TableColumns {
     let slotCount = max(0, (slotsWidth + 1) / pitch)
     // A log that has to scroll anyway keeps an empty slot at its end.
     let fillableSlots = length > slotCount ? slotCount - 1 : slotCount
-    let shownCount: Int = max(1, min((entriesWidth + 1) / pitch, fillableSlots))
+    var shownCount: Int = max(1, min((entriesWidth + 1) / pitch, fillableSlots))
+    // A backlog runs off the right edge, where its newest value needs a slot of its own.
+    let hasBacklog: Bool = length - (committedCount ?? length) > shownCount / 2 && length > shownCount
+    if hasChips, hasBacklog, !hasRoomForRemarks, shownCount > Self.minWantedEntries + 1 { shownCount -= 1 }
     let start = Self.firstShownIndex(length: length, shownCount: shownCount, committedCount: committedCount)
     cellLimit = start + shownCount
     placeSlots(

@@ -210,12 +210,19 @@ extension Kafka {
     /// Returns whether the controller has replaced a leader that doesn't know it yet.
     private func isStaleLeader(_ broker: NodeID) -> Bool { believesItLeads(broker) && broker != state.leader }
 
+    /// A long log leaves no room for a remark, so a stale leader's title has to agree with the controller.
+    private func leaderTitle(of broker: NodeID) -> Caption {
+      let chip: Chip = .leader("LEADER")
+      guard isStaleLeader(broker) else { return chip.caption }
+      return Caption("old \(chip.word)", or: "ex-\(chip.word)", state: .waiting).showing(chip)
+        .spoken(as: chip.word)
+    }
+
     private func row(of broker: NodeID) -> ReplicaTable.Row {
       let log = replicas[broker].logs[number]
       let card =
         believesItLeads(broker)
-        ? Card(broker, [Card.Line(Chip.leader("LEADER").caption)], state: .strong)
-        : Card(broker, ["follower"])
+        ? Card(broker, [Card.Line(leaderTitle(of: broker))], state: .strong) : Card(broker, ["follower"])
       let cells =
         window.filter(log.records.indices.contains).map {
           cell(for: log.records[$0], at: $0, onLeader: broker == state.leader)
