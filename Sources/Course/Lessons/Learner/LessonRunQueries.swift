@@ -311,7 +311,7 @@ extension LessonRun {
   package func winMessage(in session: Session) -> String {
     let verdict = winSummary.map { "\($0)." } ?? goal?.winSentence ?? "Goal reached."
     let isRewound = pageState.movesKeptByRewind.map { session.movesSoFar.starts(with: $0) } == true
-    let rewind = isRewound && !isShowingSolution(in: session) ? "This win took a rewind." : nil
+    let rewind = isRewound && !isShowingSolution(in: session) ? "You went back in time to win." : nil
     return [pauseMessage(in: session), verdict, rewind].compactMap(\.self).joined(separator: " ")
   }
 

@@ -110,7 +110,7 @@ extension RunController {
     let settings = chosenSettings
     let scenario = mainLine.restoringSkippedFaults(of: session.scenario, in: session.scenarioForNewRun)
     session.start(settings.reduce(scenario) { $0.starting(with: $1) }, name: session.name)
-    let kept = settings.isEmpty ? "the same seed" : "your settings"
+    let kept = settings.isEmpty ? "the same random choices" : "your settings"
     let traffic = session.world.isWorkloadOn ? "" : ", and the traffic still off"
     return .message("Started over with \(kept)\(traffic). \(press: .undo) to undo.")
   }

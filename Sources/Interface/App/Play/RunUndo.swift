@@ -81,7 +81,7 @@ extension RunController {
     defer { didOpenRun() }
     guard lesson != nil else { return restartFreePlay() }
     mode.lesson?.restart(in: &session)
-    return .message("Started this step over with the same seed. \(press: .undo) to undo.")
+    return .message("Started this step over. \(press: .undo) to undo.")
   }
 
   mutating func saveForUndo() {

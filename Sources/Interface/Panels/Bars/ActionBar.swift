@@ -41,8 +41,9 @@ package struct ActionBar: Pane {
       self.isSelected = isSelected
     }
 
-    /// The colon keeps a short name from being taken for a key.
-    fileprivate var heading: String { subject.isEmpty || buttons.isEmpty ? subject : subject + ":" }
+    fileprivate var heading: String {
+      subject.isEmpty || buttons.isEmpty ? subject : ActionBar.title(ofSubject: subject) + ":"
+    }
 
     /// Removes the least important button. Returns false if they're all pinned.
     fileprivate mutating func dropButton() -> Bool {
@@ -70,6 +71,9 @@ package struct ActionBar: Pane {
 
   /// Returns the columns that a button with a one-letter key takes, including the gap after it.
   static func columns(forButton label: String) -> Int { label.columns + buttonPadding }
+
+  /// Returns what to call a subject. A name of one letter would be taken for a key.
+  static func title(ofSubject name: String) -> String { name.count == 1 ? "node \(name)" : name }
 
   package let groups: [Group]
   package var theme: Theme
@@ -168,7 +172,7 @@ package struct ActionBar: Pane {
     for group in groups {
       // A subject always shares a row with its first button.
       let unbroken = group.buttons.prefix(wrapping == .anywhere ? 1 : .max)
-      let width = unbroken.reduce(group.subject.columns) { $0 + $1.width + Self.gap }
+      let width = unbroken.reduce(Self.title(ofSubject: group.subject).columns) { $0 + $1.width + Self.gap }
       if next.x > left, wrapping == .afterEachGroup || next.x + 1 + width >= rect.maxX {
         next = Point(left, next.y + 1)
       } else if next.x > left {

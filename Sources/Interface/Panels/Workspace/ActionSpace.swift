@@ -136,7 +136,7 @@ private struct ButtonWidths {
 
   /// Either a node or a message is selected, never both, so only the wider of their groups counts.
   private var forSelection: Int {
-    let nameWidth = roster.nodes.first?.columns ?? 0
+    let nameWidth = roster.nodes.first.map(ActionBar.title)?.columns ?? 0
     let headingPadding = 2
     let node = width(of: nodeButtons, headingWidth: nameWidth + headingPadding)
     // A message's heading names two nodes, and comes with a button that selects the next message.
@@ -162,7 +162,7 @@ private struct ButtonWidths {
       width += ActionBar.columns(forButton: label)
       if senders.insert(sender).inserted {
         let name = roster.names[ifPresent: sender.index] ?? ""
-        width += name.columns + namePadding
+        width += ActionBar.title(ofSubject: name).columns + namePadding
       }
     }
     if senders.isEmpty, permits(.command(.request)) { return Allowance.requests }

@@ -333,7 +333,7 @@ import Testing
     press("0 2 c", in: &play)
     press("2 c", in: &prompt)
     for direct in [play, prompt] {
-      #expect(direct.lastOutcome?.isWin == true && !direct.status.contains("rewind"))
+      #expect(direct.lastOutcome?.isWin == true && !direct.status.contains("back in time"))
     }
   }
 
@@ -345,7 +345,7 @@ import Testing
     try #require(play.controller.isGoalOutOfReach)
     press(keys, in: &play)
     if !play.controller.isSolved { press("2 c", in: &play) }
-    #expect(play.controller.isSolved && play.status.contains("rewind") == isRewound, "\(play.status)")
+    #expect(play.controller.isSolved && play.status.contains("back in time") == isRewound, "\(play.status)")
   }
 
   @Test func `a mistake in an open attempt comes with where the attempt stands`() throws {
