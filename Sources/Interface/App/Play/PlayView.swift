@@ -104,8 +104,10 @@ struct PlayView {
     case .liveSpaceTime: LiveSpaceTime(context, theme: theme).draw(on: &canvas, in: rect)
     case .latestLines: LatestLines(context, on: canvas.size, theme: theme).draw(on: &canvas, in: rect)
     case .clocks, .clockKey:
-      ClockStrip(panel == .clocks ? context.clocks ?? .off : .off, of: play.selectableNodes, in: context, theme: theme)
-        .draw(on: &canvas, in: rect)
+      ClockStrip(
+        panel == .clocks ? context.clocks ?? .off : .off, of: play.selectableNodes, in: context, theme: theme
+      )
+      .draw(on: &canvas, in: rect)
     case .actions, .tabs, .footer: break
     default: play.workspace.draw(panel, on: &canvas, in: rect, context, frame)
     }

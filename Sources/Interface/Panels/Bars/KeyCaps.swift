@@ -32,7 +32,8 @@ struct KeyCaps {
   /// Draws keys along the bottom edge of a panel.
   static func draw(_ items: [KeyHint], on canvas: inout Canvas, atBottomOf panel: Rect, theme: Theme) {
     guard panel.height > 1 else { return }
-    Self(items, width: panel.width - 3).draw(on: &canvas, at: Point(panel.x + 2, panel.maxY - 1), theme: theme)
+    Self(items, width: panel.width - 3).draw(
+      on: &canvas, at: Point(panel.x + 2, panel.maxY - 1), theme: theme)
   }
 
   /// A click on the label presses the cap's last key, unless that would pick an answer at random.

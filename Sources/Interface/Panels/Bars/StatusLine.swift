@@ -51,7 +51,7 @@ package struct StatusLine: Sendable {
 
   /// Returns whether a reply has had its moment. What to watch for in an experiment stays while it's true.
   package func hasBeenRead(after time: Duration) -> Bool {
-    topic != .runningExperiment && time > .seconds(2) && time > .milliseconds(60) * fullText.onScreen.count
+    topic != .runningExperiment && time > .seconds(3) && time > .milliseconds(60) * fullText.onScreen.count
   }
 
   /// The line as it appears right under the story's last lines.

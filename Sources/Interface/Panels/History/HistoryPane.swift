@@ -98,7 +98,9 @@ package struct HistoryPane: Pane {
       var frame = theme.frame(title, right: verdict, isFocused: isFocused)
       if hasViolation { frame.rightTitleStyle = theme.style(.bad).adding(.bold) }
       frame.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-      if isFocused, !operations.isEmpty { KeyCaps.draw([keyHint], on: &canvas, atBottomOf: rect, theme: theme) }
+      if isFocused, !operations.isEmpty {
+        KeyCaps.draw([keyHint], on: &canvas, atBottomOf: rect, theme: theme)
+      }
       let content = Self.contentRect(in: rect)
       if operations.isEmpty {
         let message = "The history is empty. \(emptyHint)".truncated(to: content.width)

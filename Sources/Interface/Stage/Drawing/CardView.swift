@@ -101,7 +101,9 @@ struct CardView {
   @discardableResult
   func drawName(on board: inout Board, at point: Point, _ alignment: Board.Alignment = .left) -> Rect {
     let area = board.write([Span(name, highlight ?? nameStyle)], at: point, alignment)
-    if let number, isSelected || faultMarker == nil, board.isFree(Rect(x: area.x - 3, y: area.y, width: 3, height: 1)) {
+    if let number, isSelected || faultMarker == nil,
+      board.isFree(Rect(x: area.x - 3, y: area.y, width: 3, height: 1))
+    {
       board.overwrite(number + separator, theme.style(.accent), at: Point(area.x - 2, area.y))
     }
     if let marker { board.overwrite(marker, theme.style(state), at: Point(area.x - 1, area.y), as: .shape) }

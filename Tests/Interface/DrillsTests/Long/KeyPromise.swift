@@ -19,7 +19,7 @@ struct KeyPromise {
     "select", "scroll", "move", "more", "view", "complete", "clear", "next tab", "other run", "Other run",
     "move the selection", "move the selection, or scroll", "Choose a setting", "Select an operation",
     "recap", "summary", "brief", "try it", "Prevent it", "zoom in", "zoom out", "Show details",
-    "Hide details", "setting",
+    "Hide details", "setting", "views",
     "show every message, or only the story's",
     "show Lamport clocks, vector clocks or neither", "scroll up", "scroll down",
     "show each node's events in turn", "show each kind of event in turn",
@@ -48,7 +48,7 @@ struct KeyPromise {
       return new.play?.shownCaption != nil && new.play?.controller.hasEarlierCaptions == false
     case "watch a replay": return new.screen is ReplayScreen
     case "pause", "pause to read": return !new.screen.isAnimating
-    case "Follow it", "Follow the first", "Follow a request", "follow a request",
+    case "Follow it", "Follow the first", "Follow a request",
       "follow a request, or the next that failed":
       return new.play?.workspace.stage == .spaceTime && new.play?.context.followedRequest != nil
     default: break
@@ -121,7 +121,7 @@ struct KeyPromise {
       return turnedPage || after.selection?.node.flatMap { after.nodeNumbers[$0] } == key.digit
     case "Messages", "Next message", "next message in flight":
       return if case .message = after.selection { true } else { false }
-    case "Experiments", "try an experiment or a challenge":
+    case "experiments", "try an experiment or a challenge":
       return after.isCoveredByDialog || after.lesson?.challenge != nil
     case "define":
       guard let prompt = after.dialog as? Prompt else { return saysWhy }

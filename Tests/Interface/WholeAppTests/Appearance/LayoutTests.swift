@@ -107,14 +107,15 @@ import Testing
   func `the status and the story share their rows, and leave the picture alone`(_ status: Int, _ line: Int) {
     var actions = ActionSpace(nil, roster: Roster(nodes: ["n1"], clients: [], groups: []))
     actions.isFreePlay = true
-    for (size, picture) in [(Size(80, 24), Size(80, 14)), (Size(200, 60), Size(120, 40))] {
+    let needs = FreePlayLayout.Needs(statusRows: { _, _ in status }, keptStoryRows: { _ in line })
+    for (size, picture) in [(Size(80, 24), Size(80, 16)), (Size(200, 60), Size(120, 40))] {
       let layout = ScreenLayout(
-        size, statusRows: status, actions: actions,
-        tabs: ViewTabs(panels: [.diagram, .story], current: .diagram),
-        story: StorySpace(statusRows: status, minRows: { line }))
+        size, freePlay: needs, views: [], actions: actions,
+        tabs: ViewTabs(panels: [.diagram, .story], current: .diagram))
       expectTiling(layout)
       let heights = layout.panels.mapValues(\.height)
-      #expect(layout[.diagram].map { Size($0.width, $0.height) } == picture)
+      #expect(layout[.diagram].map { Size($0.width, $0.height + layout.coveredDiagramRows) } == picture)
+      #expect(layout.coveredDiagramRows == (size.height == 24 ? max(0, status + line - 4) : 0))
       #expect(heights[.status, default: 0] == status)
       #expect(heights[.latestLines, default: 0] >= line)
     }
@@ -159,7 +160,7 @@ import Testing
   func `free play shows only the diagram until another panel is requested`(_ size: Size) throws {
     var play = try PlayScreen.free("heartbeat-failover", size)
     for line in ["op west write cart book", "seek 1s"] { _ = play.run(line: line) }
-    #expect(Set(play.layout.panels.keys).subtracting(PanelID.bars) == [.diagram, .timeline])
+    #expect(Set(play.layout.panels.keys).subtracting(PanelID.bars + [.timeline]) == [.diagram])
     for panel in [PanelID.inspector, .events, .history] {
       _ = play.run(line: "focus \(panel.rawValue)")
       #expect(play.layout[panel] != nil)

@@ -18,14 +18,16 @@ import Testing
   // MARK: Space-time beside the cluster
 
   @Test(arguments: [Size(120, 40), Size(160, 45), Size(200, 60), Size(240, 48), Size(300, 100)])
-  func `on a large screen, Tab opens space-time below the diagram`(_ size: Size) throws {
+  func `on a large screen, Tab opens space-time beside the diagram, or else in its place`(_ size: Size) throws
+  {
     var play = try PlayScreen.free("heartbeat-failover", size)
     _ = play.run(line: "seek 425ms")
     play.status = ""
     let layout = play.layout
     #expect(layout[.spaceTime] == nil)
     try Self.press("tab tab", &play)
-    #expect(play.workspace.focus == .spaceTime && play.layout[.spaceTime]?.y == play.layout[.diagram]?.maxY)
+    #expect(play.workspace.focus == .spaceTime && play.layout[.spaceTime]?.y == layout[.diagram]?.y)
+    #expect(play.layout[.diagram] == (size.width < 160 ? nil : layout[.diagram]))
     try Self.press("shift-tab shift-tab", &play)
     #expect(play.workspace.focus == .diagram && play.layout[.diagram] == layout[.diagram])
     try Self.press("tab tab escape", &play)
@@ -74,8 +76,8 @@ import Testing
     let status = try #require(play.layout[.status])
     let words = rows[status.y..<status.maxY].joined().split(separator: " ")
     #expect(status.height > 1 && words == play.status.split(separator: " "))
-    let timeline = try #require(play.layout[.timeline])
-    #expect(rows[timeline.y].contains("●"), "the timeline isn't covered: \(rows)")
+    #expect(play.clockRow != nil, "the clocks aren't covered: \(rows)")
+    #expect(size.height < 30 || play.layout[.timeline].map { rows[$0.y].contains("●") } == true)
   }
 
   @Test func `the timeline scales to the run's length, even below a second`() throws {

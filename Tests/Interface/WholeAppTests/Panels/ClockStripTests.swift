@@ -123,12 +123,16 @@ import Testing
   }
 
   @Test(arguments: [24, 29, 30, 60])
-  func `free play has a key to click, and starts with the clocks on from 30 rows`(_ height: Int) throws {
+  func `free play starts with the clocks on, and has a key to click even while they're off`(_ height: Int)
+    throws
+  {
     var play = try PlayScreen.free("replicated-kv", Size(80, height))
-    #expect((play.clockRow != nil) == (height >= 30))
-    let screen = play.renderScreen()
-    play.click(try #require(Rect(play.size).cells.first { screen.key(at: $0) == .character("L") }))
-    #expect(play.context.clocks == (height >= 30 ? .lamport : .wall))
+    #expect(play.clockRow != nil)
+    for kind in [ClockKind.lamport, .vector, .off, .wall] {
+      let screen = play.renderScreen()
+      play.click(try #require(Rect(play.size).cells.first { screen.key(at: $0) == .character("L") }))
+      #expect(play.context.clocks == kind)
+    }
   }
 
   @Test func `the space-time diagram keeps its own key`() throws {

@@ -340,7 +340,7 @@ import Testing
   }
 
   @Test func `the timeline shows how long crashes, freezes and partitions lasted`() throws {
-    var play = try PlayScreen.free("replicated-kv", Size(200, 24))
+    var play = try PlayScreen.free("replicated-kv", Size(200, 30))
     for line in [
       "seek 1s", "crash n3", "seek 4s", "restart n3", "seek 5s", "freeze n2 for 2s", "seek 8s",
       "partition n1 | n2 n3", "seek 12s", "crash n1", "seek 15s", "heal", "seek 20s",

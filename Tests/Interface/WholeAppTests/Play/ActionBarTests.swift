@@ -99,7 +99,7 @@ import Testing
           Set(shown).count <= 18 && shown.contains(.character("?")), play.report("\(name), up to \(keys)"))
       }
       let bar = try #require(play.layout[.actions])
-      let drawn = play.renderScreen().buttons.filter { bar.contains($0.rect.origin) }.map(\.key)
+      let drawn = play.renderScreen().buttons.filter { $0.rect.y >= bar.y }.map(\.key)
       #expect(
         bar.height == 2 && Key.list(expected).allSatisfy(drawn.contains),
         "netsplit play \(name), up to \(keys)")
@@ -214,6 +214,7 @@ import Testing
       press("tab", &play)
       #expect(play.layout.tabs.current == tab && play.layout[tab] != nil)
     }
+    play.size = Size(100, 30)
     var clicked: Set<PanelID> = []
     for cell in try #require(play.layout[.tabs]).cells.dropFirst(6) {
       _ = play.update(Mouse(.press, cell), on: nil)

@@ -49,7 +49,7 @@ import Testing
     run(["seek 50ms", "fire n1 election", "seek 500ms"] + faults + ["seek 1200ms"], &play)
     finishWork(&play)
     let screen = play.renderScreen()
-    let row = try #require(screen.rows.firstIndex { $0.contains("So far") })
+    let row = try #require(screen.rows.firstIndex { $0.contains("had no working leader") })
     #expect((screen[Point(12, row)].style == Theme().style(Stage.Role.waiting)) == isAmber)
   }
 
@@ -77,13 +77,17 @@ import Testing
   // MARK: The last lines
 
   @Test(arguments: [Size(80, 24), Size(120, 35), Size(200, 60)])
-  func `the picture holds still, and the newest line is whole under any status`(_ size: Size) throws {
+  func `the picture holds still, and the newest line is whole under a status that relies on it`(_ size: Size)
+    throws
+  {
     var play = try splitBrain(isOver: true, size)
     let newest = try #require(play.controller.visibleRun.storyLines?.newest)
     play.status = ""
     #expect(play.layout[.diagram] == (try PlayScreen.free("heartbeat-failover", size)).layout[.diagram])
     for length in [1, 20, 40, 60] {
-      play.status = String(repeating: "word ", count: length)
+      var line = StatusLine(text: StatusText(String(repeating: "word ", count: length)))
+      if size.height == 24 { line.textBesideStory = line.text }
+      play.show(.status(line))
       #expect(count(of: newest.text, in: play) == 1, play.report("with a status of \(length) words"))
     }
   }
@@ -97,9 +101,10 @@ import Testing
       run(["seek +250ms"], &play)
       finishWork(&play)
       play.status = "A status takes one of the story's rows."
-      summaries += play.renderScreen().rows.filter { $0.contains(#/^ +(So far|Now) /#) }
+      let rows = play.renderScreen().cropped(to: try #require(play.layout[.latestLines])).rows
+      summaries += rows.joined().split(separator: " ").suffix(1).map(String.init)
     }
-    #expect(!summaries.isEmpty && !summaries.joined().contains("…"), "\(summaries)")
+    #expect(!summaries.isEmpty && summaries.allSatisfy { $0.hasSuffix(".") }, "\(summaries)")
   }
 
   // MARK: Pausing

@@ -16,7 +16,7 @@ extension CommandTopic {
   ])
 }
 
-/// Opens a panel beside or below the diagram.
+/// Opens a panel, which may take the diagram's place.
 struct ShowViewCommand: NamedCommand {
   static let name = "view"
 

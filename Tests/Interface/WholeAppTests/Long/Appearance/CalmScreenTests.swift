@@ -34,13 +34,13 @@ import Testing
     }
   }
 
-  @Test(arguments: sizes) func `the timeline heads the story, and a side has one label`(_ size: Size) throws {
+  @Test(arguments: sizes) func `the clocks head the story, and a side has one label`(_ size: Size) throws {
     let play = try troubledRaft(size)
     let screen = play.renderScreen()
-    let (timeline, picture) = (try #require(play.layout[.timeline]), try #require(play.layout[.diagram]))
-    let above = play.layout[.clocks] ?? picture
-    #expect(above.maxY == picture.maxY + (size.height >= 30 ? 1 : 0))
-    #expect(timeline.y == above.maxY && screen.rows[timeline.maxY].contains("So far"), play.report("raft"))
+    let (clocks, picture) = (try #require(play.layout[.clocks]), try #require(play.layout[.diagram]))
+    #expect(clocks.y == picture.maxY && play.layout[.timeline]?.y == (size.height >= 30 ? clocks.maxY : nil))
+    let firstRow = screen.rows[(play.layout[.timeline] ?? clocks).maxY]
+    #expect(firstRow.contains("no working leader"), play.report("raft"))
     let text = screen.cropped(to: picture).rows.joined()
     #expect(text.contains("cut off: 2 of 5") && !text.contains("minority: 2 of 5"), play.report("raft"))
   }
