@@ -5,8 +5,8 @@ import TUI
 /// A list of choices, split into pages that each fit in the action bar.
 struct BarPages {
   private static let more = ActionBar.Button(.pageDown, "More")
-  /// None of these is a fault's, so a key that comes a moment too late can't crash a node.
-  private static let letters = Array("abeilmnrtvwy")
+  /// None of these is a fault's, so a key that comes a moment too late can't crash a node. Nor is it vim's.
+  private static let letters = Array("abeimnrtvwy")
 
   private let title: String
   private let buttons: [ActionBar.Button]

@@ -13,7 +13,7 @@ struct PaletteContents {
   /// The keys of the commands that follow the moves, in order.
   private static let suggestedKeys = Key.list("m v space z 0 H D J E T ! y / X . , + - backspace q")
   /// The keys that lead free play's list, in order. Any other move that the bar leaves out comes next.
-  private static let leadingKeys = Key.list("x m k s n F . , C v V M N I Z pgdn pgup T 0 + -")
+  private static let leadingKeys = Key.list("x m k s n F , . C v V M N I Z pgdn pgup T 0 + -")
   /// The keys for notes and presenting, which free play lists whenever they work.
   private static let noteKeys: [Key] = Key.list("N I Z pgdn pgup")
   /// How many entries the palette shows at 80x24.
@@ -130,6 +130,7 @@ struct PaletteContents {
         isMessages ? "Select a message to drop, hold or duplicate" : binding.label.capitalizedFirst,
         detail: line.map { ":" + $0 } ?? "", isSuggested: rank(of: binding) != nil || isForNotes(binding),
         action: .run(command))
+      if binding.key == .character(",") { entry.aliases = ["rewind"] }
       if isMessages { entry.aliases = Self.names(of: [.drop, .hold, .release, .duplicate]) }
       return entry
     }

@@ -69,7 +69,8 @@ struct ClockAccess {
       return false
     }
     let layout = play.layout
-    return layout[.diagram] != nil && layout[.clocks] == nil
+    // Free play's clocks only make way for a moment.
+    return layout[.diagram] != nil && layout[.clocks] == nil && layout.storyArea == nil
   }
 
   /// The kind that the key leads to.

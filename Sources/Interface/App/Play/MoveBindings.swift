@@ -47,7 +47,7 @@ struct MoveBindings {
       requests.append(Group(subject: "", bindings: []))
     }
     let senders = repairGroups + requests
-    var row = Keymap<RunAction>(footer: [])
+    var row: Keymap<RunAction> = Keymap(footer: [])
     row.groups = senders.isEmpty ? [Group(subject: "", bindings: [])] : senders
     row.groups[row.groups.count - 1].bindings += settings
     if row.actionBar(theme: Theme()).fits(in: Rect(Size(play.size.width, 1))) {

@@ -58,9 +58,7 @@ struct PlayView {
     if let rect = layout[.actions] {
       var bar = play.dialog?.actionBar(in: play, theme: theme) ?? keymap.actionBar(theme: theme)
       bar.offersMore = play.lesson != nil
-      if play.lesson == nil, play.dialog == nil, play.workspace.focus != .story {
-        bar.cornerKeys = RunKeys.cornerKeys
-      }
+      if play.lesson == nil, play.dialog == nil, !play.isExplaining { bar.cornerKeys = RunKeys.cornerKeys }
       bar.fillsKeys = play.lesson != nil && !play.isExplaining
       bar.draw(on: &canvas, in: rect)
       if layout.block != nil { movesBottom = bar.bottom(in: rect) ?? movesBottom }

@@ -2,12 +2,13 @@ import Engine
 import Lessons
 import Panels
 import Stage
+import Stories
 import TUI
 
 /// Builds a run's keymap from its legal moves and the bindings of its commands.
 struct RunKeys {
-  /// The keys that say more about what happened in free play.
-  static let cornerKeys: [Key] = Key.list("\(LatestLines.whyKey) !")
+  /// The keys in free play's action bar that are about the whole run.
+  static let cornerKeys: [Key] = Key.list("\(LatestLines.whyKey) !") + [Key(MoveKey.settings)]
 
   private let play: PlayScreen
   /// The commands' bindings, in order of precedence. Finding out why one is refused can wait until it's used.
@@ -62,7 +63,7 @@ struct RunKeys {
 
   /// The key that says more about free play's latest episode, if there's anything to say.
   private var explanationHint: KeyHint? {
-    let episode = play.context.episodes.last
+    let episode: Story.Episode? = play.context.episodes.last
     if episode?.breach == nil, play.controller.audience == .everyone, !play.world.programProblems.isEmpty {
       return ("!", "Read more")
     }
@@ -120,11 +121,12 @@ struct RunKeys {
       return [("up down", "select"), run, ("z", "undo"), ("X", "export"), leave]
     }
     guard let lesson = play.lesson else {
-      let items: [KeyHint?] = [
-        run, RetimeCommand.Offer(in: play)?.hint, ("z", "undo"), MainLineCommand.hint(in: play),
-        ("tab", "views"), play.course.withholdsExperiments ? nil : ("E", "experiments"), leave,
-      ]
-      return items.compactMap { $0 }
+      let extras: [KeyHint] = [RetimeCommand.Offer(in: play)?.hint, MainLineCommand.hint(in: play)]
+        .compactMap(\.self)
+      // These are ways back too, and a narrow footer has no room for both.
+      let undo: [KeyHint] = extras.isEmpty || play.size.width >= 90 ? [("z", "undo")] : []
+      let experiments: [KeyHint] = play.course.withholdsExperiments ? [] : [("E", "experiments")]
+      return [run] + extras + undo + [("tab", "views")] + experiments + [leave]
     }
     let pageItems = play.workspace.pageKeys(in: play.context)
     let define: [KeyHint] = play.course.glossary.isWithheld ? [] : [(DefineCommand.key, "define")]

@@ -83,6 +83,11 @@ package struct VisibleRun {
 
   // MARK: Diagrams
 
+  /// Whether a script sends the run's requests, instead of a workload.
+  var hasOnlyScriptedRequests: Bool {
+    !truth.scenario.hasWorkload && truth.scenario.script.contains { $0.content.kind == .request }
+  }
+
   /// Returns the system's own diagram, or nil if it doesn't declare one.
   func declaredDiagram(picture: PictureChoice?) -> Diagram? {
     guard var diagram = truth.world.declaredDiagram(picture: picture).map(restricted) else { return nil }

@@ -72,8 +72,10 @@ package struct ActionBar: Pane {
   /// Returns the columns that a button with a one-letter key takes, including the gap after it.
   static func columns(forButton label: String) -> Int { label.columns + buttonPadding }
 
-  /// Returns what to call a subject. A name of one letter would be taken for a key.
-  static func title(ofSubject name: String) -> String { name.count == 1 ? "node \(name)" : name }
+  /// Returns what to call a subject. A name of one small letter would be taken for a move's key.
+  static func title(ofSubject name: String) -> String {
+    name.count == 1 && name.first?.isLowercase == true ? "node \(name)" : name
+  }
 
   package let groups: [Group]
   package var theme: Theme
@@ -83,7 +85,7 @@ package struct ActionBar: Pane {
   package var fillsKeys = false
   /// Whether "More…" replaces the buttons that don't fit. Free play leaves that key to the footer.
   package var offersMore = true
-  /// The keys whose buttons go at the right edge, because they aren't about the selection.
+  /// The keys whose buttons go at the right edge if they end a group, since they aren't about its subject.
   package var cornerKeys: [Key] = []
 
   package init(_ groups: [Group], theme: Theme) {
@@ -184,7 +186,9 @@ package struct ActionBar: Pane {
         add([Span(group.heading.padded(to: headingWidth), style)])
       }
       for button in group.buttons {
-        if button.key.map(cornerKeys.contains) == true { next.x = max(next.x, rect.maxX - 1 - button.width) }
+        if button == group.buttons.last, button.key.map(cornerKeys.contains) == true {
+          next.x = max(next.x, rect.maxX - 1 - button.width)
+        }
         add(spans(of: button), isButton: true)
       }
     }

@@ -34,7 +34,7 @@ package struct ClockStrip: Pane {
   private let now: Instant
   /// False in a node's view, which can't know how far off its clock is.
   private let knowsErrors: Bool
-  /// Whether a rule fills the rest of the row, which then parts the picture from the text as a timeline does.
+  /// Whether the row stands in for the timeline. It's then as quiet as that is, and ends in a rule.
   private let isRuled: Bool
   private let theme: Theme
 
@@ -102,7 +102,7 @@ package struct ClockStrip: Pane {
         TitleBar.text(of: $0.clock)
       }
       guard knowsErrors else { return [times] }
-      let offsets = Notation(title: "Clock offsets", shortTitle: "Offsets", columns: 6) { node in
+      let offsets = Notation(title: "Clock offsets", shortTitle: "Clocks", columns: 6) { node in
         node.clockError.clockOffsetText
       }
       // A run starts at zero, so a slow clock has no time to show at first.
@@ -194,10 +194,9 @@ package struct ClockStrip: Pane {
   }
 
   private func spans(of node: NodeSnapshot, reading: String, columns: Int) -> [Span] {
-    let role: Role =
-      if node.condition == .down { .muted } else if kind == .wall, node.hasWrongClock { .waiting } else {
-        .text
-      }
+    let usual: Role = isRuled && kind == .wall ? .muted : .text
+    let isWrong: Bool = kind == .wall && node.hasWrongClock
+    let role: Role = if node.condition == .down { .muted } else if isWrong { .waiting } else { usual }
     let padding = String(repeating: " ", count: max(0, columns - reading.columns))
     return [Span("  \(node.name) ", theme.style(.muted)), Span(reading + padding, theme.style(role))]
   }

@@ -200,9 +200,7 @@ package struct ViewContext {
     options.partitionSides = partitionSides
     options.hasGoal = lesson?.goal != nil
     // In free play, the next request could go to any log, and unfolding one would rearrange the picture.
-    let scenario = run.session?.scenario
-    let isScripted: Bool = scenario?.script.contains { $0.content.kind == .request } == true
-    options.foldsEmptyLogs = lesson != nil || isScripted && scenario?.hasWorkload == false
+    options.foldsEmptyLogs = lesson != nil || run.hasOnlyScriptedRequests
     options.isPaused = !isPlaying
     if let lesson, partitionSides == nil { options.spotlight = run.spotlight(of: lesson) }
     if let caption { options.spotlight = Spotlight(on: caption, in: world) }

@@ -4,7 +4,7 @@ import Stage
 import Stories
 import TUI
 
-/// The two sentences under free play's picture: what the latest moves have cost, and the story's newest line.
+/// The two sentences under free play's picture: what the latest moves have cost, and the news or the reason.
 /// ```
 ///  The cluster had no working leader for 163 ms.
 ///  n5 became the leader of term 2, with 3 of 5 votes.
@@ -19,6 +19,9 @@ package struct LatestLines: Pane {
 
   /// For this long, a line keeps its place even if that leaves no room for the cost.
   private static let newsTime = Duration.seconds(2)
+
+  /// How long the news stays at the system's usual speed, before the reason for the cost comes back.
+  private static let readingTime: Duration = .seconds(5)
 
   private let context: ViewContext
   private let isDated: Bool
@@ -54,8 +57,35 @@ package struct LatestLines: Pane {
     let index = items.lastIndex { last.target == nil || $0.target?.entry?.isSame(as: newest) == true } ?? 0
     for other in items.indices { items[other].isOld = other != index }
     if isDated { return (items, index) }
+    guard let entry = items[index].target?.entry else { return ([items[index]], 0) }
     // The learner knows what they just did, and whatever came before that is out of date.
-    return items[index].target?.entry.map(isOwnMove) == true ? ([], nil) : ([items[index]], 0)
+    if isOwnMove(entry) { return ([], nil) }
+    guard var reason = isWorthKeeping(items[index], entry) ? nil : reason(among: items) else {
+      return ([items[index]], 0)
+    }
+    reason.isOld = false
+    return ([reason], 0)
+  }
+
+  /// Returns whether the newest line should stay, even if an earlier one explains the cost.
+  private func isWorthKeeping(_ item: StoryItem, _ entry: StoryEntry) -> Bool {
+    guard let world = context.run.session?.world, let episode = context.episodes.last, !episode.isOver,
+      item.state != .bad
+    else { return true }
+    switch entry.kind {
+    case .move, .response: return true
+    // A count of failed requests would only repeat the cost.
+    case .traffic: return false
+    default: return context.now - entry.timeTold <= world.playground.simulatedTime(in: Self.readingTime)
+    }
+  }
+
+  /// Returns the latest line since the last move that tells of harm, and why it came about.
+  private func reason(among items: [StoryItem]) -> StoryItem? {
+    items.reversed().prefix { !$0.isMove }.first { item in
+      guard case .problem(let index)? = item.target?.entry?.kind else { return false }
+      return context.run.concerns?[index].severity != .notable
+    }
   }
 
   private func isOwnMove(_ entry: StoryEntry) -> Bool {
@@ -71,7 +101,7 @@ package struct LatestLines: Pane {
     }
     guard let episode = context.episodes.last, !episode.isOver, episode.hasMoves else { return [] }
     let harms: [String] = episode.impact.harms
-    let full = harms.indices.prefix(isDated ? .max : 1).map { harms[...$0].joined(separator: " ") }
+    let full: [String] = harms.indices.prefix(isDated ? .max : 1).map { harms[...$0].joined(separator: " ") }
     // The color already says that it's still going on.
     return (episode.impact.briefHarms.reversed() + full).map {
       StoryItem(label: "So far", text: $0, state: episode.isStillHarmful ? .waiting : .normal)

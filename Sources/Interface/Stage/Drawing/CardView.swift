@@ -17,6 +17,9 @@ struct CardView {
   /// Whether a word beside the chip names its fault, so that the selection's marker can replace the fault's.
   var isFaultNamed = false
 
+  /// Whether the node is already on the stage, where any fault of its is marked.
+  private let isRepeat: Bool
+
   /// The width of a bar gauge, and the width that it can shrink to.
   private static let barWidths = (full: 8, minimum: 4)
 
@@ -28,6 +31,7 @@ struct CardView {
     scene = board.scene
     theme = board.theme
     options = board.options
+    isRepeat = board.map.places[card.node] != nil
   }
 
   // MARK: Sizes
@@ -130,7 +134,8 @@ struct CardView {
     board.box(rect, borderStyle, kind: isSelected ? .heavy : unselectedBorder)
     let tagText = tagText(inBoxOfWidth: rect.width)
     let hasMargins = number != nil && rect.width - (tagText.map { $0.columns + 3 } ?? 0) >= chipWidth + 4
-    let title = number.map { "\($0)\(isSelected ? "►" : separator)\(name)" } ?? title
+    let showsFault: Bool = hasMargins || isSelected || node?.condition == .down && rect.height > 2
+    let title = number.flatMap { showsFault ? "\($0)\(isSelected ? "►" : separator)\(name)" : nil } ?? title
     let margin: String = isSelected ? " " : faultMarker ?? " "
     var x = rect.x + 1
     for span in spans(of: hasMargins ? " \(title)\(margin)" : title, theme.style(state).adding(.bold)) {
@@ -263,7 +268,9 @@ struct CardView {
   /// between the two, it would read as multiplication.
   private var title: String {
     if let number {
-      guard let faultMarker, !isFaultNamed else { return "\(number)\(isSelected ? "►" : separator)\(name)" }
+      guard let faultMarker, !isFaultNamed, !isRepeat else {
+        return "\(number)\(isSelected ? "►" : separator)\(name)"
+      }
       return "\(faultMarker)\(isSelected ? "►" : " ")\(name)"
     }
     return "\(marker ?? " ")\(name)\(isSelected ? faultMarker ?? " " : " ")"

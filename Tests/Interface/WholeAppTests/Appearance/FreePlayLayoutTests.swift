@@ -75,13 +75,15 @@ import Testing
     #expect(play.layout[.clocks] == nil && play.layout[.timeline]?.y == row.y)
   }
 
-  @Test func `a crash gets its reply, and then its cost and the newest line`() throws {
+  @Test func `a crash gets its reply, and then its cost, with the news or else the reason`() throws {
     var play = try opened("raft", "pause", "seek 1s", "crash n2")
     #expect(try text(in: play) == play.status)
     _ = play.run(line: "seek 1500ms")
     let harm = try #require(play.context.episodes.last?.impact.harms.first)
     let newest = try #require(play.controller.visibleRun.storyLines?.newest)
     #expect(try text(in: play) == "\(harm) \(newest.text)")
+    _ = play.run(line: "seek 2500ms")
+    #expect(try text(in: play).contains("n2 was down"), play.report("once the news is old"))
     play.size = Size(120, 35)
     #expect(try text(in: play).contains("1.00 s ◆ You crashed n2"))
   }
@@ -103,6 +105,12 @@ import Testing
     let entries = PaletteContents(play: play).entries
     let leading = entries.filter(\.isSuggested).sorted { $0.rank < $1.rank }.prefix(10).map(\.key)
     #expect(["n", "F", ".", ","].allSatisfy(leading.contains), "\(leading)")
+  }
+
+  @Test func `the footer keeps the views and the experiments beside a presenter's way back`() throws {
+    let play = try opened("raft", "pause", "seek 500ms", "note Watch n2.", "seek 200ms", "crash n3")
+    try #require(MainLineCommand.hint(in: play) != nil)
+    #expect(play.showsKey("Tab", "views") && play.showsKey("E", "experiments"), play.report("a what-if"))
   }
 
   @Test func `no menu takes a fault's letter`() throws {

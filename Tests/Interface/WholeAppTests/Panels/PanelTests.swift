@@ -52,7 +52,7 @@ import Testing
   @Test func `the history's hint says that Enter follows the request`() throws {
     var play = try Self.staleReadRun(Size(100, 30))
     _ = play.update(.down)
-    #expect(try Self.history(play).rows.joined().contains("Enter follows the request"))
+    #expect(try Self.history(play).rows.joined().contains("Enter  follow the request"))
   }
 
   @Test func `arrow keys step through the operations, starting at the violation`() throws {

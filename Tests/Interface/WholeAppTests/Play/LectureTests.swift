@@ -12,7 +12,7 @@ import Testing
     lecture.wait(.milliseconds(900))
     lecture.show("w enter 0")
     #expect(lecture.world.operationCount == 0)
-    lecture.show("w c", for: .milliseconds(160))
+    lecture.show("w e", for: .milliseconds(160))
     #expect(lecture.show("c w enter") == .text("zoe"))
   }
 
@@ -40,7 +40,7 @@ import Testing
     var lecture = try Lecture("consistent-hashing")
     lecture.show("j enter", for: .seconds(5))
     #expect(lecture.values(of: "weight")[4] == .int(1))
-    lecture.show("l e")
+    lecture.show("l m")
     #expect(lecture.values(of: "weight")[4] == .int(0))
   }
 
@@ -61,7 +61,7 @@ import Testing
   @Test func `a branch that can't pay aborts a two-phase commit`() throws {
     var lecture = try Lecture("two-phase-commit")
     lecture.show("t enter")
-    lecture.show("t c")
+    lecture.show("t e")
     #expect(lecture.world.history.map(\.isAcknowledged) == [true, false])
     #expect(lecture.show("n b") == .int(500))
   }

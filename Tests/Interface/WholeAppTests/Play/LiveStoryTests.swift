@@ -96,15 +96,21 @@ import Testing
   func `how things stand is told in whole sentences`(_ system: String) throws {
     var play = try PlayScreen.free(system)
     run(["seek 300ms", "crash n1"], &play)
-    var summaries: [String] = []
+    var costCount = 0
     for _ in 0..<6 {
       run(["seek +250ms"], &play)
       finishWork(&play)
-      play.status = "A status takes one of the story's rows."
-      let rows = play.renderScreen().cropped(to: try #require(play.layout[.latestLines])).rows
-      summaries += rows.joined().split(separator: " ").suffix(1).map(String.init)
+      let impact = play.context.episodes.last?.impact
+      for status in ["", "A status takes one of the story's rows."] {
+        play.status = status
+        let rows = play.renderScreen().cropped(to: try #require(play.layout[.latestLines])).rows
+        let text = rows.joined().split(separator: " ").joined(separator: " ")
+        #expect(!text.contains("…") && (text.isEmpty || text.hasSuffix(".")), play.report(status))
+        let costs = (impact?.harms ?? []) + (impact?.briefHarms ?? [])
+        if costs.contains(where: text.hasPrefix) { costCount += 1 }
+      }
     }
-    #expect(!summaries.isEmpty && summaries.allSatisfy { $0.hasSuffix(".") }, "\(summaries)")
+    #expect(costCount > 0)
   }
 
   // MARK: Pausing

@@ -58,7 +58,7 @@ import Testing
 
   private static let small = Size(80, 15)
 
-  @Test(arguments: [7, 20]) func `a backlog shows its newest write, and counts the rest`(_ count: Int) throws {
+  @Test(arguments: [7, 20]) func `a backlog is counted, up to its newest write`(_ count: Int) throws {
     let writes = (1...count * 2).flatMap { ["op user add v\($0)", "seek +50ms"] }
     let still = try StageStill("primary-backup", ["set mode async", "crash n2"] + writes, size: Self.small)
     let row = try #require(still.canvas.rows.first { $0.contains("(v1)") }, still.report)
@@ -84,7 +84,7 @@ import Testing
         let (screen, map) = play.renderWithStageMap()
         #expect(map?.places[NodeID(0)] == before.places[NodeID(0)], play.report(amount))
         // Only the brokers' rows may have a payment in the logs' columns.
-        let rows = screen.rows.filter { !$0.contains(/\d.n\d /) }.map { $0.dropFirst(36).prefix(8) }
+        let rows = screen.rows.filter { !$0.contains(/\d.n\d\s/) }.map { $0.dropFirst(36).prefix(8) }
         #expect(!rows.contains { $0.contains(amount) }, play.report(amount))
       }
     }

@@ -219,7 +219,7 @@ struct ReplicaBoxesView {
       let inset: Int = outline.isBracket ? 3 : -1
       let (left, right, y) = (outline.cards.x + inset, outline.cards.maxX - 1 - inset, outline.cards.y)
       for row in outline.edgeRows.prefix(outline.isBracket ? 1 : 2) {
-        let corners = [Point(left, y), Point(left, row), Point(right, y)]
+        let corners: [Point] = [Point(left, y), Point(left, row), Point(right, y)]
         board.outline(through: corners, style: board.theme.style(outline.title.state))
       }
     }
