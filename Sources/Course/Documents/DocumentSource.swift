@@ -128,6 +128,11 @@ package struct DocumentSource {
     reportControlCharacters(in: frontMatter)
   }
 
+  /// Whether it's a challenge that has attacks in place of a goal.
+  package var isDesignChallenge: Bool {
+    isChallenge && steps.flatMap(\.parts).contains { $0.isFence(among: ["attack"]) }
+  }
+
   /// Returns a value from the front matter as it's written, without checking it or the other keys.
   package func field(_ key: String) -> String? {
     frontMatter.first { $0.text.hasKey(key) }.map { $0.text.drop { $0 != ":" }.dropFirst().trimmed }

@@ -48,6 +48,9 @@ struct AuthorCommand: ParsableCommand {
     guard case .lesson(let lesson) = draft else {
       throw ExitStatus.usage.error("--print takes a lesson or a challenge")
     }
+    guard lesson.design == nil else {
+      throw ExitStatus.usage.error("a design challenge has only one screen; leave out --print to see it")
+    }
     let sizes = try printedSizes.map { text in
       guard let size = PageProof.sizes.first(where: { $0.text == text }) else {
         let choices = alternatives(PageProof.sizes.map(\.text))

@@ -88,7 +88,8 @@ extension NewCopyCommand {
 struct NewChallenge: NewCopyCommand {
   static let kind = DocumentKind.challenge
   @OptionGroup var file: NewFileOptions
-  @Option(help: "The challenge to copy.") var from = "lose-a-write"
+  @Option(help: "The challenge to copy. For a design challenge, try the-payments-log.") var from =
+    "lose-a-write"
 }
 
 struct NewIncident: NewCopyCommand {

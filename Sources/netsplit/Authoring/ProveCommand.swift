@@ -25,11 +25,16 @@ struct ProveCommand: ParsableCommand {
     completion: .draft)
   var files: [String]
   @Option(
-    help: "The seeds for a goal's random scripts (default: 0...199), or for an incident or a brief (1...3).")
+    help:
+      "The seeds for a goal's random scripts (default: 0...199), or for a drill or a design (1...3)."
+  )
   var seeds: String?
-  @Flag(help: "Don't play each of a lesson's solutions slightly wrong, which is the slowest check.")
+  @Flag(
+    help:
+      "Skip the slowest checks: playing solutions slightly wrong, and hunting winning designs."
+  )
   var skipNearMisses = false
-  @Flag(help: "Also print the verdict on each near miss, or an incident's metrics over time.")
+  @Flag(help: "Also print the verdict on each near miss or design, or an incident's metrics over time.")
   var verbose = false
 
   func run() throws {
@@ -44,6 +49,10 @@ struct ProveCommand: ParsableCommand {
       do {
         switch try Draft(at: file, among: files, library: library, seeds: drillSeeds) {
         case .lesson(let lesson):
+          if let design = lesson.design {
+            verdicts.append(prove(design, in: file, seeds: drillSeeds))
+            break
+          }
           var findings = Proof.findings(
             for: lesson, seeds: goalSeeds, triesNearMisses: !skipNearMisses,
             calloutJudge: CalloutCheck.problem)
@@ -75,6 +84,19 @@ struct ProveCommand: ParsableCommand {
     }
     if worstCode != 0 { throw ExitCode(worstCode) }
     if verdicts.contains(false) { throw ExitCode(ExitStatus.checkFailed.rawValue) }
+  }
+
+  /// Warnings and the hunt's finds are only advice, so they don't affect the verdict.
+  private func prove(_ design: DesignChallenge, in file: String, seeds: Range<UInt64>) -> Bool {
+    let proof: DesignProof = DesignProof(design)
+    let holds: Bool = report(proof.findings(seeds: seeds, calloutJudge: CalloutCheck.problem), in: file)
+    for warning in proof.warnings {
+      printError(
+        locatedMessage(file, Diagnostic(line: warning.line, column: 1, "warning: \(warning.message)")))
+    }
+    guard holds, !skipNearMisses else { return holds }
+    for winner in proof.winners { for line in WinnerHunt(of: winner, in: design).advice { printLine(line) } }
+    return true
   }
 
   /// Returns one verdict per incident, which covers all of its seeds.

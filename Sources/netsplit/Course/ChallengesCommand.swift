@@ -13,7 +13,7 @@ struct ChallengesCommand: ParsableCommand {
     discussion:
       "A challenge is a goal with no lesson around it. Every fault, request or changed setting is a move, "
       + "and par is the fewest moves known to win. Looking around and rewinding are free, and so are moves "
-      + "that you undo.")
+      + "that you undo. In a design challenge, you choose settings instead, and it attacks them.")
 
   @Argument(help: "A challenge to open, or a system whose challenges to list.", completion: .challenge)
   var name: String?
@@ -55,7 +55,7 @@ struct ChallengesCommand: ParsableCommand {
     }
     let rows = standings.map { standing in
       let challenge = standing.challenge
-      return [challenge.id, challenge.system, "par \(challenge.par)", standing.result ?? "", challenge.title]
+      return [challenge.id, challenge.system, challenge.note, standing.result ?? "", challenge.title]
     }
     for line in TextTable(rows).lines { printLine(line) }
   }

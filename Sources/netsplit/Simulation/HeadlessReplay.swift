@@ -73,6 +73,7 @@ struct HeadlessReplay {
     let attempt = replay.attempts[index]
     if index > 0, onlyAttempt == nil { printLine("") }
     printLine("\(replay.label(ofAttempt: index)) of \(replay.attempts.count): \(attempt.summary.title)")
+    for line in replayed.requirementVerdicts { printLine("- \(line)") }
     if let verdict = replayed.verdict { printLine(verdict.text) }
     for line in replayed.narration {
       if let note = line.note { printLine("Note at \(storyTimeText(line.time)): \(note)") }
@@ -121,13 +122,14 @@ struct HeadlessReplay {
     let testFailure = rerunNotice == nil ? recording.testFailure : nil
     let author: StoryTracker.ScriptAuthor =
       recording.testFailure != nil ? .chaosTest : .init(of: run, in: recording)
-    let original = step.flatMap { try? library.lesson(at: $0) }?.scenario(resizedIn: run)
+    let lesson: Lesson? = step.flatMap { try? library.lesson(at: $0) }
+    let original = lesson?.scenario(resizedIn: run)
     RunReport(
       world: world, verdict: RunVerdict(of: world, requiresProgress: false), unreached: [],
       testFailure: testFailure,
       story: RunStory(
         run: run, world: world, scriptAuthor: author, includesDetails: includesDetails, original: original,
-        attribution: attribution)
+        attribution: attribution, includesWhatIfs: lesson?.design == nil)
     ).includingPastLoss().print()
     if let truncation = Truncation(of: run, replayedAs: world) { throw failure(.unknown, truncation.summary) }
     if let reason = world.stopReason, testFailure == nil {

@@ -15,6 +15,8 @@ struct RunStory {
   /// The lesson's scenario, if the learner changed its number of nodes.
   var original: Scenario?
   var attribution = Attribution()
+  /// False for a design's try, whose reruns could name the fix.
+  var includesWhatIfs: Bool = true
   /// The story's tracker, if `trackWholeRun` has already worked it out.
   private(set) var tracker: StoryTracker?
 
@@ -33,7 +35,7 @@ struct RunStory {
       let tracker = tracker ?? newTracker
       let explanation = Explanation(
         ofWhole: run, resizedFrom: original, endingIn: world, toldBy: tracker, guarantee: guarantee)
-      return (tracker, explanation?.completed())
+      return (tracker, includesWhatIfs ? explanation?.completed() : explanation)
     }
   }
 

@@ -14,6 +14,8 @@ package struct Challenge: Equatable, Sendable {
   package var system = ""
   /// The fewest moves that are known to win.
   package var par = 0
+  /// Whether it's won by choosing settings that hold against attacks. If so, it has no par.
+  package var isDesign: Bool = false
   /// The id of the lesson that teaches what it takes to win.
   package var lesson: String?
   /// The ids that it had before, oldest first.
@@ -28,6 +30,9 @@ package struct Challenge: Equatable, Sendable {
     return header
   }
 
+  /// What a list says about it, such as `par 3`.
+  package var note: String { isDesign ? "design" : "par \(par)" }
+
   /// Compares a number of moves with par, as in `4 moves, 1 over par`.
   package func score(moveCount: Int) -> String {
     let margin = moveCount > par ? "\(moveCount - par) over par" : "\(par - moveCount) under par"
@@ -37,14 +42,16 @@ package struct Challenge: Equatable, Sendable {
 
 extension Challenge {
   /// Returns nil if the front matter has problems. The scenario, not the front matter, names the system.
-  init?(_ frontMatter: inout FrontMatter) {
+  init?(_ frontMatter: inout FrontMatter, isDesign: Bool) {
     self.init()
-    frontMatter.require(["id", "title", "summary", "par"])
+    self.isDesign = isDesign
+    frontMatter.require(["id", "title", "summary"] + (isDesign ? [] : ["par"]))
     for (key, text, location) in frontMatter.scalars {
       switch key {
       case "id": id = frontMatter.parseIdentifier(text, location)
       case "title": title = frontMatter.parseSingleLine(text, key, limit: 28, location)
       case "summary": summary = frontMatter.parseSingleLine(text, key, limit: 240, location)
+      case "par" where isDesign: frontMatter.report(location, "a design challenge has no par")
       case "par": par = frontMatter.parseNumber(text, 1...30, key, location)
       default: lesson = frontMatter.parseIdentifier(text, location)
       }

@@ -7,11 +7,13 @@ extension LessonLibrary {
 
   package func challenges(ofSystem name: String) -> [Challenge] { challenges.filter { $0.system == name } }
 
-  /// Returns the next challenge that the learner hasn't won, wrapping around to the start.
+  /// Returns the next challenge that the learner hasn't won, wrapping around to the start. It's of the same
+  /// kind for as long as there are any.
   package func nextChallenge(after id: String, progress: CourseProgress) -> Challenge? {
     let start = challenges.firstIndex { $0.id == id }.map { $0 + 1 } ?? 0
-    return (challenges[start...] + challenges[..<start]).first {
+    let unwon: [Challenge] = (challenges[start...] + challenges[..<start]).filter {
       $0.id != id && progress.win(of: $0.id) == nil
     }
+    return unwon.first { $0.isDesign == challenge(id)?.isDesign } ?? unwon.first
   }
 }

@@ -36,7 +36,13 @@ package enum LessonFile {
     let source = DocumentSource(headerOf: lines)
     guard source.problems.isEmpty else { throw .invalidLesson(path, source.problems) }
     var frontMatter = FrontMatter(source.frontMatter, isChallenge: true)
-    guard var challenge = Challenge(&frontMatter) else { throw .invalidLesson(path, frontMatter.problems) }
+    // Only one without a par can be a design challenge, which saves reading the others to their end.
+    let isDesign: Bool =
+      source.field("par") == nil
+      && DocumentSource(lines.joined(separator: "\n"), isChallenge: true).isDesignChallenge
+    guard var challenge = Challenge(&frontMatter, isDesign: isDesign) else {
+      throw .invalidLesson(path, frontMatter.problems)
+    }
     let systemLine = lines.drop { !$0.trimmed.drop(while: "`~ ".contains).trimmed.spells("scenario") }
       .first { $0.firstKeyword == "system" }
     challenge.system = systemLine?.words.dropFirst().first?.text.lowercased() ?? ""

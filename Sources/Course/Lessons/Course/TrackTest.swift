@@ -129,6 +129,10 @@ extension LessonReader {
     -> Challenge?
   {
     let id = fence.id ?? ""
+    if library.challenge(id)?.isDesign == true {
+      report(fence.line, 1, "a test can't set a design challenge, since trying every design would pass it")
+      return nil
+    }
     if let challenge = library.challenge(id) { return challenge }
     let suggestion = didYouMean(id, among: library.challenges.map(\.id))
     report(fence.line, 1, "no challenge \(quotedForMessage(id)) in this course\(suggestion)")

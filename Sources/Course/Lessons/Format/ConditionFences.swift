@@ -173,7 +173,7 @@ extension LessonReader {
   }
 
   /// Parses the rest of a line such as `lost: any(nodes where down) -> "That took a crash."`.
-  private mutating func failure(_ text: String, at location: SourceLocation) -> Watch? {
+  mutating func failure(_ text: String, at location: SourceLocation) -> Watch? {
     guard let (condition, reason) = condition(text, at: location, endsWithArrow: true) else { return nil }
     let start = SourceLocation(location.line, location.column + text.count - reason.count)
     guard let pause = failureReason(reason, at: start), let condition else { return nil }

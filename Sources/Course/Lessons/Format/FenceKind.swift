@@ -57,6 +57,9 @@ package struct FenceKind: Sendable {
     FenceKind("hint", "hint", ["when: tries >= 2 or idle >= 90s", "1. A nudge.", "2. The idea."]),
     FenceKind("contrast", "contrast", ["replay RUN as NAME with set rule majority"]),
     FenceKind("quiz", "quiz ID", ["as predict", "variant: 4 = 6, 2 = 3", "review: no"]),
+    FenceKind(
+      "attack", "attack",
+      ["need: A requirement", "at 1s crash n1", "lost: condition -> \"what happened\"", "until 5s"]),
     FenceKind("solution", "solution ID", ["at 4s partition n1 | n2 n3", "until 12s"]),
   ]
 

@@ -14,6 +14,8 @@ package struct Lesson: Equatable, Sendable {
   package var steps: [LessonStep]
   /// Set if this is a challenge, which has a single step with one goal.
   package var challenge: Challenge?
+  /// Set if it's a design challenge, whose goal is decided by attacks.
+  package internal(set) var design: DesignChallenge?
   /// Whether it's part of an assignment that keeps the solutions from the student.
   package var withholdsSolutions = false
   /// The runs that have been split off into earlier lessons, which an old recording's fingerprint covers.

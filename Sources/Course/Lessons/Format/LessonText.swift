@@ -25,8 +25,8 @@ package enum LessonText {
     var source = DocumentSource(text, isChallenge: true)
     guard !source.steps.isEmpty else { return (nil, source.problems) }
     var frontMatter = FrontMatter(source.frontMatter, isChallenge: true)
-    var challenge = Challenge(&frontMatter)
-    var rules = ChallengeRules(problems: frontMatter.problems)
+    var challenge = Challenge(&frontMatter, isDesign: source.isDesignChallenge)
+    var rules = ChallengeRules(problems: frontMatter.problems, isDesign: source.isDesignChallenge)
     rules.prepare(&source.steps[0])
     let result = parse(source, header: challenge?.header, rules.problems, systems: systems, panels: panels)
     guard var lesson = result.lesson else { return result }
@@ -44,12 +44,16 @@ package enum LessonText {
     reader.report(earlierProblems)
     reader.readScenarios()
     reader.collectNames()
-    let steps = reader.readSteps()
+    var steps = reader.readSteps()
     reader.checkGoalsHaveSolutions(steps)
     reader.checkScenes(steps)
+    let design: DesignChallenge? =
+      source.isDesignChallenge && reader.problems.isEmpty
+      ? reader.design(in: &steps[0], from: reader.fences.map(\.fence)) : nil
     let problems = reader.sortedProblems
     guard problems.isEmpty, let header else { return (nil, problems) }
     var lesson = Lesson(header: header, scenarios: reader.parts.compactMap(\.scenario), steps: steps)
+    lesson.design = design
     do { try lesson.resolveRolesInSolutions() } catch { return (nil, [error]) }
     return (lesson, [])
   }
@@ -87,7 +91,7 @@ struct LessonReader: ProblemCollector {
     problems = source.problems
   }
 
-  private var fences: [(fence: DocumentSource.Fence, step: Int)] {
+  var fences: [(fence: DocumentSource.Fence, step: Int)] {
     source.steps.enumerated().flatMap { index, step in
       step.parts.compactMap { part in
         if case .fence(let fence) = part { return (fence, index) }
@@ -174,7 +178,7 @@ struct LessonReader: ProblemCollector {
         if let name = Self.resetName(fence)?.text { runs.append((name, step)) }
       case "contrast":
         if let name = Self.replayName(fence) { runs.append((name, step)) }
-      case "solution":
+      case "solution" where !source.isDesignChallenge:
         guard let id = validatedID(fence, location, allowingDashes: false) else { continue }
         if solvedGoalIDs.contains(id) {
           report(location, "the goal \"\(id)\" already has a solution")
@@ -273,6 +277,11 @@ struct LessonReader: ProblemCollector {
     case "watch": return watches(fence).map { (line: $0.line, content: .watch($0.watch)) }
     case "hint": return singleBlock(hints(fence).map(Block.Content.hint))
     case "contrast": return singleBlock(contrast(fence).map(Block.Content.contrast))
+    case "attack" where !source.isDesignChallenge:
+      report(fence.line, 1, "only a challenge can have an attack fence; see `netsplit help defending`")
+    // These depend on the settings in the do fence, so they're read last.
+    case "attack": break
+    case "solution" where source.isDesignChallenge: break
     case "solution":
       // Solutions are usually at the end of the file, but they belong to their goal's scenario.
       let goalStep = fences.first { $0.fence.kind == "goal" && $0.fence.id == fence.id }?.step

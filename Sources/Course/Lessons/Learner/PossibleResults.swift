@@ -9,7 +9,7 @@ extension Lesson {
   /// more than the run. It's neither if the step has no goal.
   package func possibleResults(of session: Session, at recorded: StepReference) -> Set<AttemptSummary.Result>
   {
-    guard let step = step(recorded.step), step.sourceHash == recorded.fingerprint?.text,
+    guard design == nil, let step = step(recorded.step), step.sourceHash == recorded.fingerprint?.text,
       session.scenario.system == scenarios[step.part].system
     else { return [.won, .lost] }
     let pages = Page.pages(of: step).filter { !$0.hasOwnRun || $0.startsRun(named: session.name) }

@@ -33,7 +33,7 @@ package struct Manual: Sendable {
     ),
     ("Experimenting", ["hunting", "sweeping", "scenarios", "testing", "histories"]),
     ("Writing your own nodes", ["labs", "nodes", "raft-nodes", "isolation"]),
-    ("Teaching", ["teaching", "grading-labs", "hosting", "lesson"]),
+    ("Teaching", ["teaching", "defending", "grading-labs", "hosting", "lesson"]),
     (
       "Setting up",
       [

@@ -27,6 +27,9 @@ package enum Proof {
     for lesson: Lesson, eventLimit: Int = LessonLimits.maxEvents, seeds: Range<UInt64> = Proof.defaultSeeds,
     triesNearMisses: Bool = false, calloutJudge: CalloutJudge? = nil
   ) -> [ProofFinding] {
+    if let design = lesson.design {
+      return DesignProof(design).findings(seeds: seeds.prefix(3), calloutJudge: calloutJudge)
+    }
     var prover = Prover(lesson, PlayedRuns(eventLimit: eventLimit), seeds)
     prover.triesNearMisses = triesNearMisses
     prover.calloutJudge = calloutJudge
@@ -254,7 +257,7 @@ struct Prover {
   }
 
   /// Describes the first scripted command that was refused, or returns nil if none was.
-  private static func firstRefusal(in world: any World) -> String? {
+  static func firstRefusal(in world: any World) -> String? {
     for index in 0..<world.traceCount where world.traceKind(index) == .note {
       let record = world.traceView(index)
       guard case .refusal(let error, let command) = record.content else { continue }

@@ -80,6 +80,15 @@ package struct ScenarioCaption: Equatable, Sendable {
     expression = Expression(.literal(.bool(true)), at: SourceLocation(0, 0))
   }
 
+  /// Creates the caption that says why a run was lost, at that moment.
+  package init(_ loss: Setback) {
+    timing = .at(loss.time)
+    pause = loss.pause
+    text = "caption at \(Position(loss.time).text) -> pause \(quotedText(loss.reason))"
+    basicText = text
+    expression = Expression(.literal(.bool(true)), at: SourceLocation(0, 0))
+  }
+
   private static func message(ofNote text: String) -> String { "Note: \(text.asLiteralMarkup)" }
 
   /// Returns its condition as an expectation, which can say what was found instead.

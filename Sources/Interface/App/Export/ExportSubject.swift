@@ -45,6 +45,8 @@ struct ExportSubject: Sendable {
       return { _ in ExportSubject(play, sitting: play.isPartOfDrill ? nil : loadSitting()) }
     case let drill as any Drill:
       return { try ExportSubject(drill, sitting: loadSitting(), replays: replays, progress: $0) }
+    case let design as DesignScreen:
+      return { try ExportSubject(design, sitting: loadSitting(), replays: replays, progress: $0) }
     case let player as ReplayScreen:
       return { progress in
         ExportSubject(
@@ -82,6 +84,26 @@ struct ExportSubject: Sendable {
     heading = ReplayHeading(title: footage.title, attemptTitle: play.lesson?.step.title ?? "")
     fileStem = play.lesson?.lesson.header.id ?? play.session.scenario.system.name
     self.sitting = sitting
+  }
+
+  private init(
+    _ screen: DesignScreen, sitting: LoadedRecording?, replays: ReplayLoader, progress: JobProgress
+  )
+    throws
+  {
+    let lesson: Lesson = screen.lesson
+    guard let result = screen.tries.last else { throw StoreError(message: "Attack a design first") }
+    let lines: [String] =
+      [RecordingText.header, RecordingText.sittingLine(title: lesson.header.title)]
+      + lesson.recordingLines(of: result, number: 1) + [""]
+    var recording: LoadedRecording = try LoadedRecording(
+      Array(lines.joined(separator: "\n").utf8), from: "-", files: replays.files, library: replays.library,
+      drills: replays.drills)
+    recording.fileStem = lesson.header.id
+    var replayed: any ReplayedAttempt = try recording.simulate(attempt: 0, progress: progress)
+    replayed.seek(to: replayed.end)
+    self.init(replayed, at: 0, of: recording)
+    if let sitting, sitting.attempts.count > 1 { self.sitting = sitting }
   }
 
   private init(_ drill: any Drill, sitting: LoadedRecording?, replays: ReplayLoader, progress: JobProgress)

@@ -230,7 +230,7 @@ private struct RunExcerpt {
 
   /// Reruns the run. As on the screen, a puzzle gets no reruns, since they would give its answer away.
   func explanation() -> Explanation? {
-    guard run.play.isFreePlay, let tracker,
+    guard run.play.offersWhatIfs, let tracker,
       let explanation = Explanation(
         ofWhole: run.finished.run, resizedFrom: run.play.controller.scenarioBeforeResizing,
         endingIn: run.play.world, toldBy: tracker)

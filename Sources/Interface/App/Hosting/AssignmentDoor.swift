@@ -40,7 +40,7 @@ struct AssignmentDoor {
     case .returnToPlayer, .returnToTakeover: return nil
     case .quit, .leave, .openMenu, .repaint, .suspend, .detour, .openLab, .openSystem, .openExample, .openRun,
       .record, .set, .openPalette, .writeFile, .writeNewFile, .writeNewPNG, .export, .runExport,
-      .visitScenario:
+      .visitScenario, .visitDesign:
       return nil
     }
   }

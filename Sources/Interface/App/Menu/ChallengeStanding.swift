@@ -28,13 +28,13 @@ package struct ChallengeStanding: Sendable {
     return "Challenges: \(wonCount) of \(standings.count) won, \(standings.count(where: \.isInPar)) in par"
   }
 
-  private var isInPar: Bool { best.map { $0.moveCount <= challenge.par } ?? false }
+  private var isInPar: Bool { !challenge.isDesign && best.map { $0.moveCount <= challenge.par } ?? false }
 
   /// The learner's result, such as `best 4`, or nil if they haven't won yet.
-  package var result: String? { best.map { "best \($0.moveCount)" } }
+  package var result: String? { best.map { challenge.isDesign ? "won" : "best \($0.moveCount)" } }
 
   /// The par and the learner's result, such as `par 3, best 4`.
-  var note: String { ["par \(challenge.par)", result].compactMap(\.self).joined(separator: ", ") }
+  var note: String { [challenge.note, result].compactMap(\.self).joined(separator: ", ") }
 
   var marker: MenuView.Marker { best == nil ? .notStarted : .done }
 }

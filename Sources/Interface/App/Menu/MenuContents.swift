@@ -155,12 +155,14 @@ extension Menu {
 
   private static func challenges(_ progress: CourseProgress, _ library: LessonLibrary) -> [Section] {
     let headers = library.entries.compactMap(\.header)
-    let rows = ChallengeStanding.all(in: library, progress: progress).map { standing in
+    let standings = ChallengeStanding.all(in: library, progress: progress)
+    let designs = standings.filter(\.challenge.isDesign).map { ("Now defend it", row(of: $0, library)) }
+    let rows = standings.filter { !$0.challenge.isDesign }.map { standing in
       let lesson = headers.first { $0.id == standing.challenge.lesson }
       let heading = lesson.map { library.outline.chapter($0.chapter).title }
       return (heading ?? "More challenges", row(of: standing, library))
     }
-    return grouped(rows)
+    return grouped(designs + rows)
   }
 
   /// Gathers rows under their headings, in the order in which the headings first appear.
@@ -248,7 +250,8 @@ extension Menu {
       details: details.compactMap(\.self), action: "Take on the challenge")
     return Row(
       item: .challenge(id: challenge.id), view: view,
-      keywords: [challenge.id, challenge.system, challenge.summary, view.subtitle, "challenges"])
+      keywords: [challenge.id, challenge.system, challenge.summary, view.subtitle, "challenges"]
+        + (challenge.isDesign ? ["design", "defend"] : []))
   }
 
   private static func row(of description: SystemDescription) -> Row {

@@ -32,11 +32,13 @@ struct PageNarration: Sendable {
   ///   - deeper: The same for each lesson that goes deeper.
   ///   - curve: The title of the sweep that it offers.
   init(
-    _ run: LessonRun, session: Session, next: String?, challenges: [String] = [], deeper: [String] = [],
+    _ run: LessonRun, session: Session, next: String?, challenges: [(isDesign: Bool, text: String)] = [],
+    deeper: [String] = [],
     curve: String? = nil
   ) {
     var view = LessonView(run, session: session, next: next)
-    view.challengeTitles = challenges
+    view.designTitles = challenges.filter(\.isDesign).map(\.text)
+    view.challengeTitles = challenges.filter { !$0.isDesign }.map(\.text)
     view.deeperTitles = deeper
     view.curveTitle = curve
     self.view = view
@@ -168,6 +170,7 @@ struct PageNarration: Sendable {
     if !view.restOfRecap.isEmpty { output.append("Type recap to read the rest of the recap.") }
     if let title = view.curveTitle { output.append("Type sweep to draw a curve: \(title).") }
     output += view.deeperTitles.map { "Go deeper: \($0)" }
+    output += view.designTitles.map { "Now defend it: \($0)" }
     output += view.challengeTitles.map { "Extra challenge: \($0)" }
     if let next = view.nextLessonTitle { output.append("Next in the course: \(next)") }
     return output + [closingInstructions]

@@ -104,7 +104,9 @@ package struct PlainMode {
     guard !text.hasPrefix("#") else { return [] }
     let keymap = app.screen.keys
     if text == "moves" { return keymap.lines.flatMap(format) }
-    if app.drill != nil, text.split(separator: " ").first == "export" { return export(text) }
+    if app.drill != nil || app.screen is DesignScreen, text.split(separator: " ").first == "export" {
+      return export(text)
+    }
     let request =
       text == "q" ? .leave : keymap.listed.first { $0.command == text && !text.isEmpty }?.request
     // A typed command is deliberate, but nothing else says that quitting would forfeit a test.
@@ -171,7 +173,7 @@ package struct PlainMode {
       if request != .leave { _ = app.perform([request]) }
       switch request {
       case .leave: isOver = true
-      case .openLesson, .openDrill, .openRun: output += start()
+      case .openLesson, .openDrill, .openRun, .visitDesign: output += start()
       case .export: output += formatter.lines(of: [app.screen.status])
       default: break
       }

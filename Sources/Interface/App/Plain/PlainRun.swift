@@ -53,7 +53,9 @@ package struct PlainRun {
       leavesRun = requests.contains(where: \.switchesRun)
       return requests
     }
-    guard leavesRun, !isOver, app.screens.depth == 1, let isDetour = app.play?.isDetour else { return output }
+    guard leavesRun, !isOver, app.screens.depth == 1 || app.screens.hasDesign,
+      let isDetour = app.play?.isDetour
+    else { return output }
     transcript = Transcript(commands: commands)
     recordingPath = nil
     let opening = output + start()
@@ -136,7 +138,9 @@ package struct PlainRun {
     if app.isInMenu || outcome == .quit { isOver = true }
     // Only the app knows whether a file was written, and it says so in the status line.
     if requests.contains(where: \.writesFile), let status = app.play?.status { paragraphs.append(status) }
-    if requests.contains(.leave), app.play == nil, app.review == nil, app.drill == nil, !commands.isHosted {
+    if requests.contains(.leave), app.play == nil, app.review == nil, app.drill == nil,
+      !app.screens.hasDesign, !commands.isHosted
+    {
       paragraphs.append(commands.menuAdvice)
     }
     let quotesPrograms = app.play?.world.hasPrograms == true

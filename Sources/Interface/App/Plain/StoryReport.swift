@@ -40,7 +40,7 @@ struct StoryReport {
     var explanation = Explanation(
       of: episode, in: play.session.run, resizedFrom: play.controller.scenarioBeforeResizing, at: play.world,
       toldBy: tracker)
-    if play.isFreePlay { explanation = explanation.completed() }
+    if play.offersWhatIfs { explanation = explanation.completed() }
     let impact = (explanation.impact.harms + explanation.impact.remarks).joined(separator: " ")
     var output = explanation.breach.map { ["\($0.problem.label): \($0.problem.worst.text)"] } ?? []
     if !impact.isEmpty { output.append("Impact\(episode.isOver ? "" : " so far"): \(impact)") }

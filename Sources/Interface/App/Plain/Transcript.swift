@@ -148,7 +148,7 @@ struct Transcript: Sendable {
     if play.isDetour {
       output.append("\(detourOpening), and type q to go back to the lesson.")
     } else if play.hasWayBack {
-      output.append("Type q to go back to your own run.")
+      output.append("Type q to go back to your \(play.course.returnsToDesign ? "design" : "own run").")
     }
     // The introduction includes the notes that the screen opens with.
     if play.controller.scenarioFile != nil { play.closeDialogs() }
@@ -258,8 +258,8 @@ struct Transcript: Sendable {
     guard let lesson = play.lesson else { return }
     let current = PageNarration(
       lesson, session: play.session, next: nextDescription(after: lesson, in: play),
-      challenges: play.course.challenges.map {
-        describeChallenge($0.challenge.id, title: $0.challenge.title)
+      challenges: play.course.challenges.map(\.challenge).map {
+        ($0.isDesign, describeChallenge($0.id, title: $0.title))
       },
       deeper: play.course.deeperLessons.map { "\($0.title) (\(commands.lesson($0.id)))" },
       curve: play.curveTitle)

@@ -22,7 +22,9 @@ extension PlayScreen {
   var activePreload: ScenarioPreload? { scenarioPreload.flatMap { $0.applies(to: session) ? $0 : nil } }
   var isFreePlay: Bool { lesson == nil && !isPartOfDrill }
   /// Whether it's free play with a lesson waiting for the learner to come back.
-  var isDetour: Bool { hasWayBack && !course.returnsToFreePlay }
+  var isDetour: Bool { hasWayBack && !course.returnsToFreePlay && !course.returnsToDesign }
+  /// Whether an explanation may rerun the moves with safeguards.
+  var offersWhatIfs: Bool { isFreePlay && !course.withholdsWhatIfs }
   /// The title of the curve that the lesson's last page offers, if it does.
   var curveTitle: String? {
     lesson?.isFinished == true && DrawCurveCommand.refusal(in: self) == nil
@@ -92,7 +94,9 @@ extension PlayScreen {
     context.showsRestOfRecap = showsRestOfRecap
     context.curveTitle = curveTitle
     context.canSweep = isFreePlay && abilities.changesRun && DrawCurveCommand.refusal(in: self) == nil
-    context.challengeTitles = course.challenges.map(\.challenge.title)
+    let challenges: [Challenge] = course.challenges.map(\.challenge)
+    context.designTitles = challenges.filter(\.isDesign).map(\.title)
+    context.challengeTitles = challenges.filter { !$0.isDesign }.map(\.title)
     context.authoringProblems = authoring?.problems
     return context
   }

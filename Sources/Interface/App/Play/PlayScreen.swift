@@ -107,7 +107,7 @@ extension PlayScreen {
       show(.refused(refusal, command: command.name(in: self)))
       return []
     }
-    if isPartOfDrill, command.traits.contains(.needsRecording) {
+    if isPartOfDrill || course.isUnrecorded, command.traits.contains(.needsRecording) {
       show(.invalid("This run isn't recorded. To keep or share it, \(press: .export) to export it."))
       return []
     }
@@ -892,7 +892,7 @@ extension PlayScreen {
   /// Opens an explanation, which free play goes on to complete in the background.
   mutating func open(_ explanation: Explanation, askedAt time: Instant, offering request: RequestChoice?) {
     storyController.open(explanation, askedAt: time, offering: request, covering: workspace.openPanels)
-    if isFreePlay { storyController.startReruns() }
+    if offersWhatIfs { storyController.startReruns() }
     workspace.storyCursor = explanation.breach?.problem.worst ?? explanation.steps.first?.entry
   }
 

@@ -13,6 +13,8 @@ struct RecordedRun {
   /// The lesson as it's installed now, which the run may no longer fit.
   let lesson: Lesson?
   let source: WordSource
+  /// In a design challenge that hasn't changed, the verdicts that its attacks give the run's design.
+  private(set) var designTry: DesignTry?
   private(set) var page: ReplayedPage?
   private(set) var predictions: [ReplayedPrediction] = []
 
@@ -27,6 +29,7 @@ struct RecordedRun {
     self.lesson = lesson
     let isWithheld = step.map { lesson?.withholdsSolutions ?? recording.withholds($0.lesson) } ?? false
     source = WordSource(of: attempt, at: step, in: lesson, isWithheld: isWithheld)
+    if case .lesson = source { designTry = lesson?.design?.judge(recorded: run) }
     let hasPage = source.usesLesson && attempt.page != nil && pageIndex != nil
     let play = hasPage ? screen(showing: Session(run.scenario, name: run.name)) : nil
     page =
@@ -121,6 +124,7 @@ struct RecordedRun {
     return try CheckedVerdict(of: attempt, winSentence: goal?.winSentence, claimedSentence: claimed) {
       // Free play has no goal to win or lose.
       guard let step else { return [] }
+      if let designTry { return [designTry.isWon ? .won : .lost] }
       let judged = session.judged(at: attempt.verdictMark)
       // Today's goal can vouch only for its own labels.
       let isTodaysGoal = source.words.map { $0[.goal] == goal?.parts.map(\.label) } ?? true

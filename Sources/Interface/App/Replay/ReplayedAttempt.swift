@@ -63,6 +63,9 @@ extension ReplayedAttempt {
   /// Whether the story would give away a fault that the learner has yet to find.
   package var hidesStory: Bool { (self as? ReplayedRun)?.play.hidesStory == true }
 
+  /// In a design challenge, each requirement with its verdict.
+  package var requirementVerdicts: [String] { (self as? ReplayedRun)?.requirements ?? [] }
+
   /// The cards that follow the attempt.
   var conclusions: [ReferenceCard] { predictions.map(\.closingCard) + [debrief].compactMap(\.self) }
 

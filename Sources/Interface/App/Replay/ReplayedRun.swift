@@ -28,6 +28,8 @@ struct ReplayedRun: ReplayedAttempt {
   private(set) var verdictMark: VerdictMark?
   @Boxed private(set) var page: ReplayedPage? = nil
   private(set) var goal: String?
+  /// In a design challenge, each requirement with its verdict.
+  private(set) var requirements: [String] = []
   private(set) var debrief: ReferenceCard?
   private(set) var predictions: [ReplayedPrediction] = []
   /// Nil unless the run was only watched.
@@ -201,11 +203,17 @@ struct ReplayedRun: ReplayedAttempt {
 
   private mutating func describeGoal(of recorded: RecordedRun, isWon: Bool) {
     switch recorded.source {
-    case .lesson: describeGoal(isWon: isWon, bookmarks: recorded.bookmarks)
+    case .lesson:
+      describeGoal(isWon: isWon, bookmarks: recorded.bookmarks)
+      guard let result = recorded.designTry, rerunNotice == nil else { break }
+      requirements = result.verdictLines
+      goal = requirements.joined(separator: " · ")
     case .reworded:
       // Today's debrief explains today's goal, which the run may not reach.
       describeGoal(isWon: isWon && verdict?.isConfirmed == true, bookmarks: recorded.bookmarks)
-    case .recording(let words): describeGoal(words[.goal], debrief: isWon ? words[.debrief] : [])
+    case .recording(let words):
+      describeGoal(words[.goal], debrief: isWon ? words[.debrief] : [])
+      if recorded.lesson?.design != nil { requirements = words[.goal].map { "\($0), as recorded" } }
     case .formerStep(let words):
       describeGoal(words[.goal], debrief: isWon ? words.debrief(in: judgedRun(with: recorded.bookmarks)) : [])
     case .missing: break

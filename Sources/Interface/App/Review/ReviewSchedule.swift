@@ -178,7 +178,7 @@ struct ReviewSchedule {
   /// Returns one of these lessons' challenges, or none if they have none. It's one that the learner hasn't
   /// won, if possible, and successive turns get different ones.
   private func challenge(from lessons: [String], turn: Int) -> [Review.ChallengeItem] {
-    let all = lessons.flatMap(library.challenges(ofLesson:))
+    let all = lessons.flatMap(library.challenges(ofLesson:)).filter { !$0.isDesign }
     let unwon = all.filter { progress.win(of: $0.id) == nil }
     let candidates = unwon.isEmpty ? all : unwon
     guard !candidates.isEmpty else { return [] }

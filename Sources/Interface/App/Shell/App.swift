@@ -242,6 +242,14 @@ package struct App {
 
   private mutating func show(_ launch: Launch, over origin: Launch? = nil) {
     close()
+    if var design = launcher.designScreen(for: launch, on: menu.track) {
+      // Leaving one of its runs has to lead back to it, and not to a lesson that was set aside.
+      waitingLessons = WaitingLessons()
+      design.isMotionSmooth = settings.isMotionSmooth
+      if let notice { design.status = notice }
+      autosaver.recorder.designPath = nil
+      return screens.show(design)
+    }
     if let origin { waitingLessons.push(origin) }
     // The last run's labels of lost messages would otherwise carry over.
     frameCache = FrameCache()
@@ -355,7 +363,7 @@ package struct App {
 
   /// Reloads the previewed document if its file has changed. Returns whether the file had changed.
   mutating func reloadAuthoredFile() -> Bool {
-    guard play?.isPartOfDrill != true else { return false }
+    guard play?.isPartOfDrill != true, play == nil || !screens.hasDesign else { return false }
     guard authoredFile?.pollForChange() == true, let path = authoredFile?.path else { return false }
     invalidateFrame()
     if let drill, drill.record.subject == path {
@@ -363,6 +371,11 @@ package struct App {
     } else if let start = authoredFile?.drill {
       // The author has moved on to a lesson or another incident.
       do { try open(.new(start)) } catch { report("\(error)") }
+    } else if screens.hasDesign || authoredFile?.isDesignChallenge == true {
+      do {
+        show(try launcher.preview(of: path))
+        report("The file changed, so the challenge was reloaded.")
+      } catch { report((error as? LessonFileError)?.lines.first ?? "\(error)") }
     } else if play != nil {
       _ = changeScreen(AuthoredFile.reloading(lessonAt: path, in: library))
     }
@@ -468,6 +481,7 @@ package struct App {
     case .detour(let move): if let play { visit(launcher.detour(from: play, for: move), making: move) }
     case .visitScenario(let file, let explains, let harm):
       visit(launcher.visit(to: file, explains: explains, harm: harm))
+    case .visitDesign(let visit): load(visit.loader)
     case .openRecap(let id):
       guard let recap = ReferenceCard(recapOf: try library.lesson(id)) else { break }
       screens.update(Menu.self) { [size, theme] in $0.show(recap, of: id, on: size, theme: theme) }

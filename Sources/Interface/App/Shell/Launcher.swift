@@ -24,7 +24,7 @@ extension Launch {
     if holdsPlace { name = LessonSittings.takeoverName(for: name) }
     let isOwn = play.controller.attempts.inheritedMoves.isEmpty
     let destination = autosaver.recorder.destinationOnReturn(named: name, isOwn: isOwn)
-    self.init(play: play, destination: destination, isTakeover: holdsPlace)
+    self.init(play: play, destination: play.course.isUnrecorded ? nil : destination, isTakeover: holdsPlace)
     self.play.setAside()
   }
 
@@ -142,6 +142,8 @@ struct Launcher {
   func placeInCourse(_ original: PlayScreen, on track: CourseOutline.Track) -> PlayScreen {
     var play = original
     play.course = CoursePlace(in: library, files: files)
+    play.course.withholdsWhatIfs = original.course.withholdsWhatIfs
+    play.course.isUnrecorded = original.course.isUnrecorded
     play.course.challenges = ChallengeStanding.all(for: play, in: library, progress: progress)
     play.course.examples = library.examples(ofSystem: play.session.scenario.system.name)
     if withholdsGoal(in: play.session.scenario.system) {
@@ -372,7 +374,10 @@ struct Launcher {
   /// Prepares to export what's on the screen. Returns nil if there's nothing to export there.
   func export(_ choices: ExportChoices?, of app: App, on size: Size) -> ExportJob? {
     ExportJob(
-      choices, of: app.screen, recordingPath: app.autosaver.recorder.path, replays: replays, size: size,
+      choices, of: app.screen,
+      recordingPath: app.screen is DesignScreen
+        ? app.autosaver.recorder.designPath : app.autosaver.recorder.path,
+      replays: replays, size: size,
       theme: app.theme)
   }
 

@@ -29,6 +29,8 @@ package enum Request: Equatable, Sendable {
   case detour(move: DetourMove?)
   /// Play a scenario, or explain how it ends, and return to the run on the screen when the learner leaves it.
   indirect case visitScenario(ScenarioFile, explains: Bool, harm: ClientHarm? = nil)
+  /// Open a run of the design on the screen, and return to the design when the learner leaves it.
+  indirect case visitDesign(DesignVisit)
   /// Show the recap of the lesson with this ID.
   case openRecap(String)
   /// Go to something that a search has found, and return when the learner leaves it.

@@ -48,7 +48,7 @@ struct ScreenStack {
   var terms: TermLookup {
     var terms: TermLookup = glossary
     terms.isWithheld = isInTest
-    if top is Review || top is any Drill { terms.withholdPassages() }
+    if top is Review || top is any Drill || top is DesignScreen { terms.withholdPassages() }
     return terms
   }
 
@@ -63,7 +63,11 @@ struct ScreenStack {
   /// Updates the menu, which stays open and so has its own copy of the motion setting.
   mutating func settingsDidChange(to settings: Settings) {
     update(Menu.self) { $0.isMotionSmooth = settings.isMotionSmooth }
+    update(DesignScreen.self) { $0.isMotionSmooth = settings.isMotionSmooth }
   }
+
+  /// Whether a design challenge is open, either on the screen or under a run.
+  var hasDesign: Bool { screens[ifPresent: 1] is DesignScreen }
 
   /// Replaces whatever covers the menu.
   mutating func show(_ screen: any Screen) {
@@ -71,9 +75,17 @@ struct ScreenStack {
     push(screen)
   }
 
-  /// Shows a run over the review that has set it, or else in place of whatever covers the menu.
+  /// Shows a run over the review or the design that it's from, or else in place of whatever covers the menu.
   mutating func show(run original: PlayScreen) {
     var play = original
+    // A lesson that opens straight from the design is the next challenge.
+    if hasDesign, !(top is DesignScreen && play.lesson != nil) {
+      play.course.returnsToDesign = play.course.nextLesson == nil
+      play.course.nextLesson = play.course.nextLesson ?? (.leave, "Back to your design")
+      play.course.glossary.passages = glossary.passages
+      pop(toDepth: 1)
+      return push(play)
+    }
     guard let review = top as? Review, review.challenge != nil else {
       play.course.glossary.passages = glossary.passages
       return show(play)

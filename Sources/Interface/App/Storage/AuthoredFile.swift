@@ -29,6 +29,11 @@ struct AuthoredFile: Sendable {
     }
   }
 
+  var isDesignChallenge: Bool {
+    DocumentKind(path: path) == .challenge
+      && DocumentSource((try? LessonLibrary.text(at: path)) ?? "", isChallenge: true).isDesignChallenge
+  }
+
   /// Returns whether the file has been saved since the last call. A missing file doesn't count as a change,
   /// because some editors remove it briefly while saving.
   mutating func pollForChange() -> Bool {

@@ -49,9 +49,27 @@ struct Autosaver {
     drillSlot = slot
   }
 
+  /// Saves a design challenge's hints and new tries, and reports any failure in its status line.
+  private mutating func save(_ screen: inout DesignScreen) {
+    let (lesson, results): (Lesson, [DesignTry]) = (screen.lesson, screen.unsaved)
+    screen.unsaved = []
+    submissionFile?.countedHints = screen.savedHintCount
+    screen.savedHintCount = screen.hintCount
+    var problems: [String?] = [submissionFile?.record(hintCount: screen.hintCount, in: lesson.header.id)]
+    for result in results {
+      problems.append(recorder.append(result, of: screen))
+      guard result.isWon else { continue }
+      let win: CourseProgress.Win = CourseProgress.Win(challenge: lesson.header.id, moveCount: 0)
+      if progress.isImproved(by: win) { problems.append(tracker.apply([.win(win)])) }
+      problems.append(submissionFile?.record(result, in: lesson))
+    }
+    if let problem = problems.reduce(nil, { joinedNotices($0, $1) }) { screen.status = problem }
+  }
+
   /// Saves whatever has changed on the screen.
   mutating func save(_ screens: inout ScreenStack, isPreview: Bool) {
     screens.update(PlayScreen.self) { save(&$0, isPreview: isPreview) }
+    if !isPreview, screens.top is DesignScreen { screens.update(DesignScreen.self) { save(&$0) } }
     guard !isPreview, let drill = screens.top as? any Drill else { return }
     if let problem = joinedNotices(save(drill), recorder.append(drill)) { screens.top.status = problem }
   }
@@ -87,7 +105,7 @@ struct Autosaver {
   mutating func save(_ play: inout PlayScreen, isPreview: Bool) {
     // Take the lines even in a preview, so that they don't pile up.
     let lines = play.takeLines()
-    guard !isPreview, !play.isPartOfDrill else { return }
+    guard !isPreview, !play.isPartOfDrill, !play.course.isUnrecorded else { return }
     recorder.append(lines, of: &play)
     guard let lesson = play.lesson else { return }
     play.course.lookForReplay(of: lesson)

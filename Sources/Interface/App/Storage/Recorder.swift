@@ -21,6 +21,9 @@ struct Recorder {
 
   /// Where and why a recording was cut short, and its path; nil if none was.
   private(set) var truncationNotice: String?
+  /// Where the open design challenge's tries are, once it has any.
+  var designPath: String?
+  private var designTryCount: Int = 0
   private let files: UserFiles
   /// Why nothing can be saved; nil if the files are writable.
   private let storageProblem: String?
@@ -213,6 +216,26 @@ struct Recorder {
     let lines = drillAttempts.takeLines(for: drill.attempt)
     guard !lines.isEmpty else { return nil }
     writer?.write(lines, isWorthSaving: true)
+    retryWrites()
+    return checkWrites() ?? warning
+  }
+
+  /// Appends a design's try. Returns a message if that fails, or works again.
+  mutating func append(_ result: DesignTry, of screen: DesignScreen) -> String? {
+    if writer == nil {
+      start(named: screen.lesson.header.id, title: screen.lesson.header.title)
+      // Opening a run over the design has closed the file. One that's behind may end in the middle of a line.
+      let path: String? = endedWriters.contains { $0.file?.path == designPath } ? nil : designPath
+      if path.flatMap({ writer?.continueFile(at: $0, skipping: openingLines.count) }) != true {
+        designTryCount = 0
+      }
+    }
+    if !isEnabled { hasMissedRun = true }
+    designTryCount += 1
+    let note: String = RecordingText.resumePrefix + compactJSON(DesignNote(of: screen))
+    writer?.write(
+      screen.lesson.recordingLines(of: result, number: designTryCount) + [note], isWorthSaving: true)
+    designPath = writer?.file?.path
     retryWrites()
     return checkWrites() ?? warning
   }

@@ -44,11 +44,7 @@ package struct SubmissionFile {
   /// Saves a new hint, win or finished lesson. Returns a message if it can't be saved or won't count.
   mutating func record(_ run: LessonRun, in session: Session) -> String? {
     let id = run.lesson.header.id
-    defer { countedHints = run.hintCount }
-    if run.hintCount > countedHints {
-      submission.hints[id, default: 0] += run.hintCount - countedHints
-      if let problem = save() { return problem }
-    }
+    if let problem = record(hintCount: run.hintCount, in: id) { return problem }
     if run.isReadToEnd, run.challenge == nil, !submission.readLessons.contains(id) {
       submission.markRead(id)
       return save()
@@ -66,6 +62,21 @@ package struct SubmissionFile {
     } catch {
       return bestMoveCount == nil ? announce("This won't count in the assignment: \(error.reason).") : nil
     }
+    submission.record(win)
+    return save()
+  }
+
+  /// Saves any new hints of the open lesson. Returns a message if they can't be saved.
+  mutating func record(hintCount: Int, in lesson: String) -> String? {
+    defer { countedHints = hintCount }
+    guard hintCount > countedHints else { return nil }
+    submission.hints[lesson, default: 0] += hintCount - countedHints
+    return save()
+  }
+
+  /// Saves a design that has held. Returns a message if it can't be saved.
+  mutating func record(_ result: DesignTry, in lesson: Lesson) -> String? {
+    guard let win = lesson.gradedGoals.first?.win(result) else { return nil }
     submission.record(win)
     return save()
   }

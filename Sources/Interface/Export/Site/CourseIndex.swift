@@ -49,7 +49,8 @@ struct CourseIndex {
       <header class="title">
       <h1>Challenges</h1>
       <p class="subtitle">A system, a way to win, and no instructions. Par is the fewest moves known to win,
-      where a move is a fault, a request or a changed setting.</p>
+      where a move is a fault, a request or a changed setting. In a design challenge, you choose the settings,
+      and it attacks them.</p>
       </header>
       \(sections)
       """
@@ -62,7 +63,7 @@ struct CourseIndex {
     """
     <li><a href="\(root)\(CourseSite.path(of: challenge))" data-page="\(challenge.id)">
     <span class="name">\(challenge.title)</span>
-    <span class="aside">Par \(challenge.par)</span>
+    <span class="aside">\(challenge.note.capitalizedFirst)</span>
     <span class="summary">\(HTML(markup: challenge.summary))</span>
     </a></li>
     """

@@ -236,7 +236,7 @@ package struct CourseSite: Sendable {
       <header class="title">
       <p class="label"><a href="../challenges.html">Challenge</a></p>
       <h1>\(challenge.title)</h1>
-      <p class="facts">Par \(challenge.par)\(lesson)</p>
+      <p class="facts">\(challenge.note.capitalizedFirst)\(lesson)</p>
       </header>
       """
   }

@@ -159,6 +159,9 @@ struct Walkthrough {
   /// Plays the goal's solution, if it has one, and adds it to the exercise.
   private mutating func reach(_ goal: Goal, for exercise: inout Article.Exercise) {
     followsGoal = true
+    if let design = run.lesson.design {
+      exercise.moves = [Timed(.start, design.fullText(of: design.solution))]
+    }
     guard let solution = run.lesson.solution(of: goal.id) else { return }
     exercise.moves = learner.play(solution)
     if run.hasOwnRun || !solution.script.commands.isEmpty {

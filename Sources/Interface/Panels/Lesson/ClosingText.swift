@@ -51,8 +51,14 @@ extension PageText {
     }
     if let title = view.curveTitle { offers.append((LessonView.curveKey, "Draw a curve: \(title)")) }
     offers += zip(1...9, view.deeperTitles).map { ("\($0)", "Go deeper: \($1)") }
-    if !view.challengeTitles.isEmpty {
-      let noun = inflected("challenge", for: view.challengeTitles.count)
+    let noun = inflected("challenge", for: view.challengeTitles.count)
+    if !view.designTitles.isEmpty {
+      // One key lists them all, so they share a row.
+      let extra: String =
+        view.challengeTitles.isEmpty
+        ? "" : ", or try \(view.challengeTitles.count == 1 ? "an" : "the") extra \(noun)"
+      offers.append(("E", "Now defend it: **\(view.designTitles.joined(separator: "; "))**\(extra)"))
+    } else if !view.challengeTitles.isEmpty {
       offers.append(("E", "Extra \(noun): " + view.challengeTitles.joined(separator: "; ")))
     }
     let keyWidth = KeyCap("enter").text.columns

@@ -59,6 +59,7 @@ struct LessonPanel: Panel {
     view.curveTitle = context.curveTitle
     view.deeperTitles = context.deeperTitles
     view.challengeTitles = context.challengeTitles
+    view.designTitles = context.designTitles
     var pane = LessonPane(view, sheet: sheet, theme: theme)
     pane.offersEnter = !context.isEnterTaken
     pane.showsKeys = !LessonBlock.fits(context.size)

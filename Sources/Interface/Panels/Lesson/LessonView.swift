@@ -185,6 +185,8 @@ package struct LessonView: Equatable, Sendable {
   package var nextLessonTitle: String?
   /// The titles of the challenges that the lesson offers at its end.
   package var challengeTitles: [String] = []
+  /// The titles of its design challenges, which aren't among those.
+  package var designTitles: [String] = []
   /// The title of the sweep that the last page offers.
   package var curveTitle: String?
   /// The titles of the lessons that go deeper.

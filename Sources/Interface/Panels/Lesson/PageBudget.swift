@@ -18,7 +18,7 @@ package struct PageBudget {
 
   package init(_ lesson: Lesson) {
     var predictions: [LessonView.Quiz] = []
-    for step in lesson.steps where !step.isRecap {
+    for step in lesson.steps where !step.isRecap && lesson.design == nil {
       let pages = Page.pages(of: step)
       for (index, page) in pages.enumerated() {
         var view = LessonView(previewing: page, of: lesson)

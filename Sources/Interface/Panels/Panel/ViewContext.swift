@@ -114,6 +114,8 @@ package struct ViewContext {
   package var nextLessonTitle: String?
   /// The titles of the challenges that go with the lesson.
   package var challengeTitles: [String] = []
+  /// The titles of its design challenges, which aren't among those.
+  package var designTitles: [String] = []
   /// The title of the sweep that the lesson's last page offers.
   package var curveTitle: String?
   /// Whether this is free play in which a setting may be swept.

@@ -143,7 +143,7 @@ package struct Break: Sendable {
   }
 
   /// Words the commands as the trace has them, which names everyone that a partition cut off.
-  private static func steps(for records: [TraceEntry], in world: any World) -> [Step] {
+  package static func steps(for records: [TraceEntry], in world: any World) -> [Step] {
     var operations = world.history[...]
     return records.compactMap {
       guard let command = $0.command else { return nil }

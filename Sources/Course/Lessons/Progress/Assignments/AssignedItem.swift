@@ -46,6 +46,8 @@ package struct AssignedItem: Sendable {
   /// Tells a student what earns the points.
   package var rule: String {
     switch work {
+    case .lesson(let lesson) where lesson.design != nil:
+      "Choose a design that holds against every attack. It doesn't matter how many tries that takes."
     case .lesson(let lesson) where lesson.challenge != nil: "Win it. You don't have to match par."
     case .lesson(let lesson):
       "It has \(counted(lesson.gradedGoals.count, "graded goal")). Each one that you reach yourself earns an "

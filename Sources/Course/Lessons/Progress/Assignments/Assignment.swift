@@ -246,6 +246,7 @@ package struct Assignment: Sendable {
   ///   proof, which saves seconds. Earlier candidates are still checked, so that a student can't pick
   ///   whichever one suits someone else's moves.
   package func seed(of student: String, in lesson: Lesson, claimed: UInt64? = nil) -> UInt64 {
+    if lesson.design != nil { return lesson.scenario.seed }
     let known = knownSeed(of: student, in: lesson)
     let seed = candidateSeeds(of: student, in: lesson).first { seed in
       if seed == claimed { return true }
@@ -339,6 +340,7 @@ extension Lesson {
   /// Returns the lesson with another seed for the learner's own runs. Scripted runs and scenes keep the
   /// author's seed, because the prose describes them in detail.
   package func seeded(_ seed: UInt64) -> Lesson {
+    guard design == nil else { return self }
     var lesson = self
     for (stepIndex, step) in steps.enumerated() {
       for (index, block) in step.blocks.enumerated() {

@@ -49,9 +49,20 @@ package struct GradedGoal: Sendable {
   package var modelWin: Submission.Win? { modelAttempt.map(win) }
 
   /// Whether the author's solution reaches the goal.
-  var isSolvable: Bool { modelAttempt.flatMap { try? replay($0, toward: goal) } != nil }
+  var isSolvable: Bool {
+    lesson.design.map { $0.judge($0.solution).isWon }
+      ?? (modelAttempt.flatMap { try? replay($0, toward: goal) } != nil)
+  }
+
+  /// Returns the win of a try that has held, in a design challenge.
+  package func win(_ result: DesignTry) -> Submission.Win? {
+    result.run.map { win(Attempt(run: $0, claims: [], hasUsedNodeView: false)) }
+  }
 
   private var modelAttempt: Attempt? {
+    if let design = lesson.design {
+      return design.judge(design.solution).run.map { Attempt(run: $0, claims: [], hasUsedNodeView: false) }
+    }
     guard let solution = lesson.solution(of: id) else { return nil }
     let (scenario, moves) = solution.setup(in: lesson.scenario(for: entry.page))
     let run = Run(name: "main", scenario: scenario, branches: Branches(commands: moves, end: solution.end))
@@ -78,6 +89,10 @@ package struct GradedGoal: Sendable {
   ///   and ends as it was recorded.
   package func judge(_ win: Submission.Win) throws(Rejection) -> Int {
     var attempt = try win.parse(in: lesson)
+    if let design = lesson.design {
+      try design.grade(attempt.run)
+      return 0
+    }
     if entry.page.hasOwnRun {
       try checkSetup(of: attempt.run)
       try checkMoves(of: attempt.run)
@@ -97,7 +112,7 @@ package struct GradedGoal: Sendable {
   ///
   /// - Throws: `Rejection` unless the moves are allowed and reach the goal.
   func judge(movesOf win: Submission.Win) throws(Rejection) -> Int {
-    guard entry.page.hasOwnRun else { return try judge(win) }
+    guard entry.page.hasOwnRun, lesson.design == nil else { return try judge(win) }
     var attempt = try win.parse(in: lesson)
     let scenario = expectedScenario(of: attempt.run)
     let printer = CommandText(roster: attempt.run.scenario.roster)

@@ -69,6 +69,7 @@ struct LessonGrader {
     score.partCount = sheet.version.goals.count
     let share = "\(score.solvedCount) of \(counted(score.partCount, "goal"))"
     score.text = lesson.challenge == nil ? share : "solved in \(counted(moveCount, "move"))"
+    if lesson.design != nil { score.text = "solved" }
     if hasLeftovers || sheet.hasCarriedOver {
       score.text += " with work from another version"
     } else if sheet.isUnversioned, !score.isSolved {

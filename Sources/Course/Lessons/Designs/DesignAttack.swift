@@ -1,0 +1,79 @@
+import Conditions
+import Engine
+import Sessions
+
+/// An `attack` fence: a script, and the harms that it mustn't be able to do to a design.
+package struct DesignAttack: Equatable, Sendable {
+  /// How an attack went.
+  package struct Outcome: Equatable, Sendable {
+    package let attack: DesignAttack
+    /// It ends at the loss, if there is one.
+    package let run: Run
+    /// When and why the design lost, or nil if it held.
+    package let loss: Setback?
+  }
+
+  /// Between events, a long attack checks its `lost:` lines about this many times.
+  private static let maxCheckCount: Int = 1_000
+
+  /// The requirement that it tests.
+  package let need: String
+  package let line: Int
+  /// The nodes that its commands and conditions refer to.
+  let roster: Roster
+  package let script: Script
+  let failures: [Watch]
+
+  /// Plays the attack on a fresh run of a design's scenario.
+  package func play(on design: Scenario) -> Outcome {
+    var scenario: Scenario = design
+    var end: Position = script.until ?? .start
+    var obstacle: String? = design.settingConflict
+    if obstacle != nil { end = Position(.zero) }
+    scenario.script = sortedByPosition(design.script + script.commands)
+    do { scenario = try scenario.adding(script.roleMoves) } catch {
+      // If there's no leader to crash, the design has failed, and not the file.
+      end = min(end, script.roleMoves.first { $0.line == error.line }?.position ?? end)
+      scenario = (try? scenario.adding(script.roleMoves.filter { $0.position < end })) ?? scenario
+      obstacle = obstacle ?? String(error.message.prefix { $0 != ";" }).capitalizedFirst
+    }
+    let loss: Setback? =
+      firstLoss(in: scenario, by: end)
+      ?? obstacle.map { Setback(pause: Pause(message: "\($0)."), time: end.instant) }
+    let branches: Branches = Branches(end: loss.map { Position($0.time) } ?? end)
+    let run: Run = Run(name: Challenge.runName, scenario: scenario.withCurrentVersion, branches: branches)
+    return Outcome(attack: self, run: run, loss: loss)
+  }
+
+  private func firstLoss(in scenario: Scenario, by end: Position) -> Setback? {
+    var driver: WorldDriver = WorldDriver(scenario)
+    // Until these have run, the system has its default settings.
+    driver.applyDueCommands([])
+    var observer: LossObserver = LossObserver(
+      detector: SetbackDetector(Goal(id: "", parts: [], failures: failures)))
+    observer.observe(driver.world)
+    let interval: Duration = max(Puzzle.checkInterval, (end.instant - .zero) / Self.maxCheckCount)
+    var stop: Position = .start
+    while stop != end, observer.detector.setback == nil {
+      stop = min(end, Position(driver.world.now.next(multipleOf: interval, from: .zero)))
+      driver.observer = observer
+      let isComplete: Bool = driver.run([], to: stop, maxEvents: LessonLimits.maxEvents)
+      observer = driver.observer as? LossObserver ?? observer
+      observer.observe(driver.world)
+      guard isComplete, driver.world.stopReason == nil else {
+        let pause: Pause = Pause(message: "The system was too busy to get to the end of the attack.")
+        return observer.detector.setback ?? Setback(pause: pause, time: driver.world.now)
+      }
+    }
+    return observer.detector.setback
+  }
+}
+
+private struct LossObserver: Observer {
+  var detector: SetbackDetector
+
+  mutating func observe(_ world: any World) {
+    detector.observe(world, learnerState: LearnerState())
+    detector.check([], in: world, learnerState: LearnerState())
+  }
+}
