@@ -24,6 +24,11 @@ package struct DesignAttack: Equatable, Sendable {
   package let script: Script
   let failures: [Watch]
 
+  /// When it makes its first move. Anything earlier is the scenario's.
+  package var start: Instant {
+    (script.commands.map(\.position) + script.roleMoves.map(\.position)).min()?.instant ?? .zero
+  }
+
   /// Plays the attack on a fresh run of a design's scenario.
   package func play(on design: Scenario) -> Outcome {
     var scenario: Scenario = design

@@ -23,11 +23,13 @@ struct DesignPane: Pane {
     let (area, status): (Rect, Rect) = regions(in: rect)
     let page: TextRows = page(in: area)
     let hiddenCount: Int = max(0, page.rows.count - area.height)
-    let count: String = (hiddenCount > 0 ? "PgUp, PgDn for more   " : "") + "Try \(max(1, screen.tryCount))"
+    let count: String =
+      (hiddenCount > 0 ? (area.width < 70 ? "PgUp PgDn  " : "PgUp and PgDn scroll   ") : "")
+      + "Try \(max(1, screen.tryCount))"
     let title: Span = Span("Design: \(screen.lesson.header.title)", Style(attributes: .bold))
     canvas.write(
       [Span(count, theme.style(.muted))], at: Point(area.maxX - count.columns, rect.y), width: count.columns)
-    canvas.write([title, Span(" ")], at: Point(area.x, rect.y), width: area.width)
+    canvas.write([title], at: Point(area.x, rect.y), width: max(0, area.width - count.columns - 1))
     page.draw(on: &canvas, in: area, offset: hiddenCount - min(hiddenCount, screen.scrollBack))
     StatusBar(text: screen.statusText, theme: theme).draw(on: &canvas, in: status)
   }

@@ -208,11 +208,12 @@ struct DesignScreen: BackgroundScreen {
   private mutating func showLoss(at index: Int) {
     lossIndex = index
     scrollBack = 0
-    guard let run = shownLoss?.run else { return }
+    guard let (run, start) = shownLoss.map({ ($0.run, $0.attack.start) }) else { return }
     let world: any World = WorldDriver(playing: run, maxEvents: LessonLimits.maxEvents).world
     let moves: [TraceEntry] = (0..<world.traceCount).filter { world.traceKind($0) == .command }
       .map(world.traceView).filter { $0.command != nil && !world.isRefused($0) }
     steps = Break.steps(for: moves.filter { $0.time > .zero || $0.command?.kind == .request }, in: world)
+      .filter { $0.time >= start }
   }
 
   // MARK: In the background

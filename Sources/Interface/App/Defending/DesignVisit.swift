@@ -24,10 +24,9 @@ package struct DesignVisit: Equatable, Sendable {
       return
     }
     guard let outcome = screen.shownLoss, let loss = outcome.loss else { return nil }
-    let firstMove: Instant = outcome.attack.script.commands.first?.position.instant ?? .zero
     var file: ScenarioFile = ScenarioFile(
       outcome.run.scenario, title: outcome.attack.need,
-      opening: Position(max(.zero, min(firstMove, loss.time) - .milliseconds(20))),
+      opening: Position(max(.zero, min(outcome.attack.start, loss.time) - .milliseconds(20))),
       end: Position(loss.time + .seconds(1)))
     file.picture = screen.lesson.steps[0].layout?.picture
     file.captions = [ScenarioCaption(loss)]

@@ -35,7 +35,9 @@ struct Writeup {
   func mermaid(of excerpt: Excerpt) throws -> String {
     let (replayed, heading, extent) = try excerpt.lastAttempt(progress: progress)
     let failure = (replayed as? ReplayedRun)?.testFailure.map { ". \($0.title)" } ?? ""
-    let title = heading.title + (replayed.rerunNotice == nil ? failure : ", rerun on the current model")
+    let verdicts: String = replayed.requirementVerdicts.map { ". \($0)" }.joined()
+    let title =
+      heading.title + (replayed.rerunNotice == nil ? failure + verdicts : ", rerun on the current model")
     let range = try extent.times(to: replayed.end)
     if let drill = replayed as? ReplayedDrill { return drill.diagram(titled: title, during: range).text }
     let caveat = (replayed as? ReplayedComparison)?.comparison.runs.caveat

@@ -16,7 +16,7 @@ import Testing
   /// What the command line opens.
   enum Opening: Sendable {
     case menu, recapCard, firstLesson, freePlay, example, player, review, test, onCall, interview
-    case lab, passage
+    case lab, passage, design
     /// A step of the lesson on split brain.
     case step(String)
   }
@@ -69,6 +69,7 @@ import Testing
     Place("a puzzle about settings", .step("rule")),
     Place("a recap", .step("recap"), is: .reading, .scrolls),
     Place("the rest of a recap", .step("recap"), layer: "r", is: .reading, .scrolls),
+    Place("a design", .design),
     Place("free play", .freePlay),
     Place("the story", .freePlay, "c", layer: "tab", is: .scrolls),
     Place("an explanation", .freePlay, "c", layer: "W", is: .reading, .scrolls),
@@ -211,6 +212,7 @@ import Testing
     case .passage:
       try app.press("/ paste-mosh enter")
       try #require(app.screens.hasDialog)
+    case .design: try app.open(lesson: "the-payments-log")
     case .player: try app.press("shift-tab enter")
     case .review:
       _ = app.openReview(.final)

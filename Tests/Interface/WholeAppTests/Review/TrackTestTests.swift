@@ -1,5 +1,6 @@
 import Lessons
 import TUI
+import TestSupport
 import Testing
 
 @testable import App
@@ -141,5 +142,14 @@ import Testing
       let byLength = questions.map { $0.options.sorted { $0.text.count < $1.text.count } }
       for rank in 0..<3 { #expect(byLength.count { $0[rank].isCorrect } < passMark - 2) }
     }
+  }
+
+  @Test func `a test can't set a design challenge`() throws {
+    try course.write(SampleDesign.text, to: "design.challenge.md")
+    try course.write(Self.text.replacing("challenge first", with: "challenge design-hw"), to: "short.test.md")
+    let library = course.app().library
+    let error = #expect(throws: LessonFileError.self) { try library.test(of: library.outline.defaultTrack) }
+    let message = "a test can't set a design challenge, since trying every design would pass it"
+    #expect(error?.lines.first?.hasSuffix(message) == true)
   }
 }

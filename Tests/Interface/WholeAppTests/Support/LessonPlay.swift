@@ -8,10 +8,10 @@ import Testing
 @testable import App
 
 extension Lesson {
-  /// The ids of the course's lessons and challenges.
+  /// The ids of the course's lessons and challenges, except the designs, which have a screen of their own.
   static var allIDs: [String] {
     let library = AppFlowTests.Home().app().library
-    return library.course.map(\.id) + library.challenges.map(\.id)
+    return library.course.map(\.id) + library.challenges.filter { !$0.isDesign }.map(\.id)
   }
 
   static func parse(_ text: String) throws -> Lesson {

@@ -294,7 +294,8 @@ import Testing
   private static let variedLessons = [
     "what-is-a-distributed-system", "happens-before", "linearizability", FinalReview.lastLesson,
   ]
-  private static let challengeIDs = AppFlowTests.Home().app().library.challenges.map(\.id)
+  private static let challengeIDs = AppFlowTests.Home().app().library.challenges.filter { !$0.isDesign }.map(
+    \.id)
 
   @Test(arguments: Sample.of(PlainLessonTests.lessonIDs, examples: variedLessons))
   func `a student who solves a lesson of the course gets full credit`(_ id: String) throws {

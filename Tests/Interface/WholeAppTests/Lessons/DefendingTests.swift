@@ -1,0 +1,230 @@
+import Engine
+import Lessons
+import Panels
+import Sessions
+import Stage
+import Systems
+import TUI
+import TestSupport
+import Testing
+
+@testable import App
+
+/// Plays a design challenge in the whole app.
+@Suite struct DefendingTests {
+  private let desk: Desk
+  private var folder: String { desk.home.folder + "/designs" }
+  private var isSaved: Bool { desk.home.files.progressFile.read().progress.win(of: SampleDesign.id) != nil }
+
+  init() throws {
+    desk = try Desk()
+    try start()
+  }
+
+  private func library(_ coursework: Coursework? = nil) -> LessonLibrary {
+    let places = LessonSearchPaths(folder: folder, environment: [:], workingFolder: folder)
+    return LessonLibrary(places, systems: .netsplit, panels: PanelInfo.lessonNames, coursework: coursework)
+  }
+
+  /// Starts the app again, on the challenge.
+  private func start(_ text: String = SampleDesign.text, in coursework: Coursework? = nil) throws {
+    desk.app.close()
+    try SampleChallenge.install([text, SampleChallenge.text], in: folder)
+    let files = coursework.map { UserFiles(environment: ["HOME": desk.home.folder], coursework: $0) }
+    desk.app = App(files: files ?? desk.home.files, library: library(coursework), theme: Theme())
+    desk.app.resize(to: Desk.size)
+    try desk.app.open(lesson: SampleDesign.id)
+    desk.press("")
+  }
+
+  private func attack(after keys: String = "") {
+    desk.press(keys + " space")
+    while desk.app.isAnimating || desk.app.hasPendingWork {
+      desk.wait()
+      desk.press("")
+    }
+  }
+
+  /// Loses with 3, 3 and then with 2, 3, and wins with 2, 2.
+  private func win() { for keys in ["", "left", "down left"] { attack(after: keys) } }
+
+  private func shows(_ text: String) -> Bool { desk.screen.replacing(#/ +/#, with: " ").contains(text) }
+
+  @Test func `the last three tries stay as columns, and only a win is saved`() throws {
+    attack()
+    #expect(shows("Stay available BROKEN") && shows("0.50 s Crashed n3") && shows("A request timed out."))
+    attack(after: "left left")
+    attack(after: "right down left left")
+    #expect(shows("3, 3 1, 3 2, 1") && shows("Lose no write held BROKEN BROKEN") && !isSaved)
+    attack(after: "right")
+    #expect(shows("Requirements 1, 3 2, 1 2, 2") && shows("Stay available BROKEN held held"))
+    #expect(
+      shows("It held against all 3 attacks, on your fourth try.") && shows("Majorities overlap.") && isSaved)
+    desk.press("enter")
+    #expect(desk.app.play?.lesson?.challenge?.id == SampleChallenge.id && desk.app.screens.depth == 1)
+  }
+
+  @Test func `rows settle one at a time, and a key doesn't have to wait for them`() throws {
+    desk.press("space")
+    #expect(shows("Lose no write attack 1 of 2") && !shows("held"))
+    desk.app.tick(.milliseconds(300))
+    desk.press("")
+    #expect(shows("Lose no write held") && shows("Stay available attack 1 of 1"))
+    desk.press("left")
+    #expect(shows("BROKEN") && shows("1 [2] 3"))
+    _ = desk.app.perform([.set(.motion(false))])
+    desk.press("space")
+    #expect(shows("BROKEN BROKEN"))
+  }
+
+  @Test func `watching pauses at the sentence, and leaves the tries as the only recording`() throws {
+    attack()
+    desk.press("enter")
+    for _ in 0..<5 where !shows("A request timed out.") {
+      desk.wait()
+      if !shows("A request timed out.") { desk.press("space") }
+    }
+    #expect(try desk.play.session.now == .zero + .seconds(3) && shows("A request timed out."))
+    desk.press("q")
+    attack(after: "left")
+    #expect(try desk.home.files.listRecordings().count == 1 && desk.recording.attempts.count == 2)
+  }
+
+  @Test func `a win leads to free play and the hunt, on that design`() throws {
+    win()
+    desk.press("P")
+    #expect(try desk.play.isFreePlay && desk.play.world.global("r") == .int(2))
+    desk.press("q")
+    _ = desk.app.update(.character("E"))
+    #expect((try desk.play.dialog as? HuntDialog)?.scenario.initialWorld.global("w") == .int(2))
+    desk.press("q q")
+    #expect(shows("on your third try"))
+  }
+
+  @Test func `leaving keeps the tries until there's a win`() throws {
+    attack()
+    attack(after: "left")
+    try start()
+    #expect(shows("Try 2") && shows("Requirements 3, 3 2, 3") && shows("Stay available BROKEN BROKEN"))
+    attack(after: "down left")
+    #expect(shows("on your third try"))
+    try start()
+    #expect(shows("Try 1") && !shows("held"))
+  }
+
+  @Test func `our design earns nothing until the learner attacks it`() throws {
+    desk.press("H H H")
+    desk.press("left right")
+    #expect(shows("This is our design.") && !isSaved && desk.home.files.listRecordings().isEmpty)
+    attack()
+    #expect(isSaved)
+  }
+
+  @Test func `a replay and an export have the verdicts, which are checked`() throws {
+    win()
+    let markdown = try desk.markdown
+    #expect(markdown.contains("Lose no write: held · Stay available: BROKEN"))
+    #expect(
+      markdown.contains("Goal missed. A request timed out.") && markdown.contains("Majorities overlap."))
+    #expect(
+      markdown.contains("Goal reached. It held against all 3 attacks.") && !markdown.contains("What if"))
+
+    let forged = try desk.file.replacing("BROKEN", with: "held").replacing(
+      "attempt 1 lost", with: "attempt 1 won"
+    )
+    .replacing(#/ checksum=\w+/#, with: "")
+    let recording = try LoadedRecording(
+      Array(forged.utf8), from: "-", files: desk.home.files, library: library(), drills: DrillCatalog())
+    #expect(throws: ReplayError.wrongResult(.won)) { try recording.simulate(attempt: 0) }
+    #expect(try recording.simulate(attempt: 1).requirementVerdicts.last == "Stay available: BROKEN")
+
+    try start(SampleDesign.text.replacing("Stay available", with: "Stay up"))
+    let edited = try desk.recording.simulate(attempt: 0)
+    #expect(edited.verdict?.isConfirmed == false && edited.goal?.hasSuffix("Stay available: BROKEN") == true)
+  }
+
+  @Test func `an assignment can withhold the fix, and credits the win`() throws {
+    let lines = [Assignment.header, "name week", "withhold solutions", "challenge design-hw 10"]
+    let assignment = try Assignment(parsing: lines, library: library(), knownLabs: [])
+    let path = desk.home.folder + "/ada.submission"
+    let seed = assignment.seed(of: "ada", in: assignment.lessons[0])
+    try start(in: Coursework(assignment, student: "ada", seeds: [seed], handInPath: path, command: ""))
+    desk.press("H H H")
+    attack()
+    #expect(shows("Try 1") && GradedSubmission(reading: path, for: assignment).points == 0)
+    desk.press("enter")
+    #expect(try !desk.play.offersWhatIfs && desk.play.course.withholdsExperiments)
+    desk.press("q")
+    attack(after: "left down left")
+    desk.press("E")
+    #expect(shows("It held") && !shows("Majorities") && desk.app.play == nil)
+    desk.press("P q")
+    let graded = GradedSubmission(reading: path, for: assignment)
+    #expect(graded.points == 10 && graded.rejections == [] && graded.hintCount == 1)
+  }
+
+  @Test func `plain mode takes only the values on offer`() throws {
+    var plain = PlainMode(desk.app, width: 1_000)
+    #expect(plain.start().contains("- Stay available"))
+    #expect(plain.respond(to: "set w 4") == ["Nothing was changed: w has to be 1, 2 or 3."])
+    #expect(plain.respond(to: "set n 2") == ["Type set NAME VALUE, where NAME is w or r."])
+    #expect(plain.respond(to: "attack").contains("- Stay available: BROKEN"))
+    #expect(plain.respond(to: "watch").contains("Type q to go back to your design."))
+    #expect(plain.respond(to: "q").contains("A request timed out.") && !plain.isOver)
+    for line in ["set w 2", "set r 2"] { _ = plain.respond(to: line) }
+    #expect(plain.respond(to: "attack").contains("Majorities overlap.") && isSaved)
+  }
+
+  @Test func `its lesson and the Practice tab offer it first, and no test sets it`() throws {
+    try desk.app.open(lesson: "failover", step: "recap")
+    #expect(shows("Now defend it: Design homework"))
+    desk.press("E enter")
+    #expect(shows("Design: Design homework"))
+    desk.press("q")
+    #expect(shows("Now defend it"))
+    let schedule = ReviewSchedule(progress: CourseProgress(), library: library(), today: 0)
+    let test = try #require(schedule.open(.chapterTest(lesson: "failover")).review)
+    #expect(test.challenges.map(\.challenge.id) == [SampleChallenge.id])
+  }
+
+  @Test func `the proof's hunt finds the design that a mistimed attack lets through`() throws {
+    func advice(_ text: String, for design: [Value]) throws -> [String] {
+      let lesson = LessonText.parseChallenge(text, systems: .netsplit, panels: []).lesson
+      let challenge = try #require(lesson?.design)
+      try #require(challenge.judge(design).isWon)
+      return WinnerHunt(of: challenge.judge(design), in: challenge).advice
+    }
+    let text = try LessonLibrary.text(at: "built-in:challenges/charge-it-once.challenge.md")
+      .replacing("at 1075ms", with: "at 1065ms")
+    let separate: [Value] = [.text("separate"), .time(.seconds(60))]
+    let fence = try advice(text, for: separate).dropFirst().joined(separator: "\n")
+    let mended = text.replacing("```hint", with: fence + "\n```hint")
+    let challenge = try #require(
+      LessonText.parseChallenge(mended, systems: .netsplit, panels: []).lesson?.design)
+    #expect(challenge.judge(separate).losses.map(\.attack.need) == ["REQUIREMENT"])
+    #expect(try advice(mended, for: challenge.solution)[0].hasPrefix("hunt: no lost, stale or doubled data"))
+  }
+
+  @Test(.long, arguments: AppFlowTests.Home().app().library.challenges.filter(\.isDesign).map(\.id))
+  func `each of the course's designs fits at 80x24, and replays`(_ id: String) throws {
+    desk.app = desk.home.app()
+    try desk.app.open(lesson: id)
+    let challenge = try #require((desk.app.screen as? DesignScreen)?.challenge)
+    for design in [
+      challenge.designs[0], challenge.start, challenge.designs.reversed()[0], challenge.solution,
+    ] {
+      var chosen = try #require(desk.app.screen as? DesignScreen)
+      _ = chosen.choose(design)
+      desk.app.updateScreen { $0 = chosen }
+      attack()
+      let screen = try #require(desk.app.screen as? DesignScreen)
+      #expect(DesignPane(screen: screen, theme: Theme()).hiddenRowCount(in: Rect(Size(80, 24))) == 0)
+    }
+    let recording = try desk.recording
+    for index in recording.attempts.indices {
+      let replayed = try recording.simulate(attempt: index)
+      #expect(replayed.verdict?.isConfirmed == true)
+      #expect(replayed.requirementVerdicts.count == challenge.requirements.count)
+    }
+  }
+}
