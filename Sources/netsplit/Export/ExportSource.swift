@@ -79,6 +79,13 @@ struct ExportSource: ParsableArguments {
   func sitting(_ subject: Subject, unless pictureOptions: KeyValuePairs<String, Bool>) throws
     -> LoadedRecording?
   {
+    if case .lesson(let lesson) = subject, let design = lesson.design {
+      try reject(pictureOptions, with: "a design challenge")
+      try reject(systemOptions, with: "a design challenge")
+      try reject(["--run": run != nil, "--rerun": rerun], with: "a design challenge")
+      let tries: [DesignTry] = [design.start, design.solution].map(design.judge)
+      return LoadedRecording(tries, of: lesson, library: LessonLibrary())
+    }
     // A pipe can be read only once.
     guard case .recording(let path) = subject, FilePath(path).metadata?.isRegularFile == true,
       let summary = RecordingSummary(reading: path), summary.attempts != [RecordingSummary.savedRun]

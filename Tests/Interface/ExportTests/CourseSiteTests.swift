@@ -102,7 +102,7 @@ struct CourseSiteTests {
     #expect(shownPages(.solution).map(\.goalID) == solvedGoals.map(\.goalID))
     let unreached = article.clips.filter { $0.kind == .solution && $0.goalTime == nil }
     #expect(unreached.map(\.end.lesson.page.goalID) == [])
-    #expect(article.clips.contains { $0.kind != .still })
+    #expect(article.clips.contains { $0.kind != .still } == (lesson.design == nil))
   }
 
   private func expectOrderedFrames(in film: Film) {

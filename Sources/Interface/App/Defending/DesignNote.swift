@@ -39,3 +39,16 @@ extension Launcher {
     return screen
   }
 }
+
+extension LoadedRecording {
+  /// Creates the recording that some tries would leave. Fails if there are none.
+  package init?(_ tries: [DesignTry], of lesson: Lesson, library: LessonLibrary) {
+    let lines: [String] =
+      [RecordingText.header, RecordingText.sittingLine(title: lesson.header.title)]
+      + zip(tries, 1...).flatMap(lesson.recordingLines) + [""]
+    guard let parsed = try? RecordingText.read(lines.joined(separator: "\n"), systems: library.systems)
+    else { return nil }
+    self.init(parsed.recording, title: lesson.header.title, library: library, drills: DrillCatalog())
+    fileStem = lesson.header.id
+  }
+}

@@ -91,15 +91,9 @@ struct ExportSubject: Sendable {
   )
     throws
   {
-    let lesson: Lesson = screen.lesson
-    guard let result = screen.tries.last else { throw StoreError(message: "Attack a design first") }
-    let lines: [String] =
-      [RecordingText.header, RecordingText.sittingLine(title: lesson.header.title)]
-      + lesson.recordingLines(of: result, number: 1) + [""]
-    var recording: LoadedRecording = try LoadedRecording(
-      Array(lines.joined(separator: "\n").utf8), from: "-", files: replays.files, library: replays.library,
-      drills: replays.drills)
-    recording.fileStem = lesson.header.id
+    guard var recording = LoadedRecording(screen.tries.suffix(1), of: screen.lesson, library: replays.library)
+    else { throw StoreError(message: "Attack a design first") }
+    recording.isOwn = true
     var replayed: any ReplayedAttempt = try recording.simulate(attempt: 0, progress: progress)
     replayed.seek(to: replayed.end)
     self.init(replayed, at: 0, of: recording)
