@@ -50,12 +50,12 @@ import Testing
     ),
     (
       "settings: w r", "settings: w r retry", 19,
-      "these settings make more than 64 designs (3 x 3 x 19); list fewer, or give them fewer values:"
+      "these settings make more than 64 designs (3 for w x 3 for r x 19 for retry); offer fewer with values: NAME A B C"
     ),
     ("values: r 1 2 3", "values: r 3", 19, "r needs a choice of at least two values"),
     (
       "values: w 1 2 3", "values: w 1 2", 19,
-      "the scenario is the starting design, so there w has to be 1 or 2, not 3"
+      "the scenario sets the starting design, so its w has to be 1 or 2, not 3"
     ),
     ("values: r 1 2 3", "values: r 1 3", 57, "r has to be 1 or 3, not 2"),
     ("set r 3", "set r 3\nat 1s set w 2", 20, "w is part of the design, so no timed line can set it"),
@@ -242,6 +242,18 @@ import Testing
       #expect(((try? goal.judge(movesOf: win)) != nil) == (values == design.solution))
     }
     #expect(try goal.judge(try #require(goal.modelWin)) == 0)
+  }
+
+  @Test func `a submission with the right checksum still needs the right design`() throws {
+    let lines = [Assignment.header, "name week", "challenge exam-day 10"]
+    let assignment = try Assignment(parsing: lines, library: courseLibrary, knownLabs: [])
+    let (design, goal) = (try #require(assignment.lessons[0].design), assignment.lessons[0].gradedGoals[0])
+    for (interval, points) in [(250, 10.0), (1_000, 0), (240, 0)] {
+      var work = Submission(assignment: "week", student: "ada")
+      work.record(try #require(goal.win(design.judge([.text("async"), .time(.milliseconds(interval))]))))
+      let graded = GradedSubmission(work, path: "ada", for: assignment)
+      #expect(graded.points == points && graded.rejections.map(\.kind) == (points > 0 ? [] : [.invalidRun]))
+    }
   }
 
   @Test func `a value that isn't on offer earns nothing, even though it would hold`() throws {

@@ -50,16 +50,17 @@ extension LessonReader {
     }
     let design: DesignChallenge = DesignChallenge(scenario: scenario, settings: settings)
     let counts: [Int] = settings.map(\.values.count)
+    let factors: [String] = settings.map { "\($0.values.count) for \($0.schema.name)" }
     if counts.reduce(1, { min($0 * $1, DesignChallenge.maxDesignCount + 1) }) > DesignChallenge.maxDesignCount
     {
       report(
         line, 1,
         "these settings make more than \(DesignChallenge.maxDesignCount) designs "
-          + "(\(counts.map(String.init).joined(separator: " x "))); list fewer, or give them fewer values:")
+          + "(\(factors.joined(separator: " x "))); offer fewer with values: NAME A B C")
     } else if let fixed = settings.first(where: { $0.values.count < 2 }) {
       report(line, 1, "\(fixed.schema.name) needs a choice of at least two values")
     } else if let refusal = design.refusal(of: design.start) {
-      report(line, 1, "the scenario is the starting design, so there \(refusal)")
+      report(line, 1, "the scenario sets the starting design, so its \(refusal)")
     }
     rejectChanges(to: design, in: scenario.script.filter { $0.position != .start }, line: line)
     return problems.isEmpty ? design : nil

@@ -24,6 +24,8 @@ struct DesignScreen: BackgroundScreen {
   var isMotionSmooth: Bool = false
   /// What follows a win.
   var next: (request: Request, title: String)?
+  /// What was set aside on the way here. It waits until the learner leaves the design, and not just its runs.
+  var waiting: WaitingLessons = WaitingLessons()
   /// The learner's finished tries that have yet to be saved.
   var unsaved: [DesignTry] = []
   var savedHintCount: Int = 0
@@ -42,6 +44,8 @@ struct DesignScreen: BackgroundScreen {
   private(set) var hintLevel: Int = 0
   /// How many rows of a page that's too long are hidden at its bottom.
   private(set) var scrollBack: Int = .max
+  /// Whose the try before the latest is, in case that's canceled.
+  private var earlierOrigin: Origin = .earlierSitting
   /// How long it is until the next attack.
   private var delay: Duration = .zero
 
@@ -200,7 +204,7 @@ struct DesignScreen: BackgroundScreen {
     if tries.last?.design == design { tries.removeLast() }
     tries = tries.suffix(Self.maxTries - 1) + [DesignTry(design, in: challenge)]
     if origin == .learner { tryCount += 1 }
-    self.origin = origin
+    (earlierOrigin, self.origin) = (self.origin, origin)
     delay = isMotionSmooth ? Self.rowDelay : .zero
     scrollBack = 0
   }
@@ -229,7 +233,8 @@ struct DesignScreen: BackgroundScreen {
     guard isAttacking else { return }
     if origin == .learner { tryCount -= 1 }
     tries.removeAll { !$0.isFinished }
-    (origin, delay, lossIndex, steps) = (.earlierSitting, .zero, 0, [])
+    (origin, delay) = (earlierOrigin, .zero)
+    showLoss(at: 0)
   }
 
   func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {

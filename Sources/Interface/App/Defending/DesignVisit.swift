@@ -13,12 +13,10 @@ package struct DesignVisit: Equatable, Sendable {
 
   private let purpose: Purpose
   private let file: ScenarioFile
-  private let withholdsSolutions: Bool
 
   /// Fails if there's no loss to watch.
   init?(_ purpose: Purpose, from screen: DesignScreen) {
     self.purpose = purpose
-    withholdsSolutions = screen.lesson.withholdsSolutions
     guard purpose == .watch else {
       file = ScenarioFile(screen.challenge.scenario(for: screen.design))
       return
@@ -37,7 +35,6 @@ package struct DesignVisit: Equatable, Sendable {
     { job in
       var play: PlayScreen = PlayScreen(Session(file.scenario))
       play.progress = job
-      play.course.withholdsWhatIfs = withholdsSolutions
       play.statusText = "This is your design. \(press: .play) to play, or make a move."
       if purpose == .hunt { play.perform(FindBreakCommand.start) }
       guard purpose == .watch else {

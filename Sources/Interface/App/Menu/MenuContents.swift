@@ -155,8 +155,10 @@ extension Menu {
 
   private static func challenges(_ progress: CourseProgress, _ library: LessonLibrary) -> [Section] {
     let headers = library.entries.compactMap(\.header)
-    let standings = ChallengeStanding.all(in: library, progress: progress)
-    let designs = standings.filter(\.challenge.isDesign).map { ("Now defend it", row(of: $0, library)) }
+    let standings: [ChallengeStanding] = ChallengeStanding.all(in: library, progress: progress)
+    let designs: [(heading: String, row: Row)] = standings.filter(\.challenge.isDesign).map {
+      ("Now defend it", row(of: $0, library))
+    }
     let rows = standings.filter { !$0.challenge.isDesign }.map { standing in
       let lesson = headers.first { $0.id == standing.challenge.lesson }
       let heading = lesson.map { library.outline.chapter($0.chapter).title }

@@ -242,15 +242,15 @@ package struct App {
 
   private mutating func show(_ launch: Launch, over origin: Launch? = nil) {
     close()
+    if let design = screen as? DesignScreen, launch.play.lesson != nil { waitingLessons = design.waiting }
+    if let origin { waitingLessons.push(origin) }
     if var design = launcher.designScreen(for: launch, on: menu.track) {
-      // Leaving one of its runs has to lead back to it, and not to a lesson that was set aside.
-      waitingLessons = WaitingLessons()
+      swap(&design.waiting, &waitingLessons)
       design.isMotionSmooth = settings.isMotionSmooth
       if let notice { design.status = notice }
       autosaver.recorder.designPath = nil
       return screens.show(design)
     }
-    if let origin { waitingLessons.push(origin) }
     // The last run's labels of lost messages would otherwise carry over.
     frameCache = FrameCache()
     var play = launcher.screen(for: launch, on: menu.track, notice: notice)
@@ -271,6 +271,11 @@ package struct App {
 
   /// Returns to the menu or the shell, or from a run to the lesson, the review or the drill that opened it.
   private mutating func leaveScreen() -> LoopStep {
+    if let waiting = (screen as? DesignScreen)?.waiting, !waiting.launches.isEmpty {
+      close()
+      screens.pop()
+      waitingLessons = waiting
+    }
     if let launch = waitingLessons.pop() {
       show(launch)
       return .proceed

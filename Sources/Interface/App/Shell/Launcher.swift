@@ -142,13 +142,17 @@ struct Launcher {
   func placeInCourse(_ original: PlayScreen, on track: CourseOutline.Track) -> PlayScreen {
     var play = original
     play.course = CoursePlace(in: library, files: files)
-    play.course.withholdsWhatIfs = original.course.withholdsWhatIfs
     play.course.isUnrecorded = original.course.isUnrecorded
     play.course.challenges = ChallengeStanding.all(for: play, in: library, progress: progress)
     play.course.examples = library.examples(ofSystem: play.session.scenario.system.name)
     if withholdsGoal(in: play.session.scenario.system) {
       if play.statusLine.topic == .experiments { play.status = "" }
       play.course.withholdsExperiments = true
+      let withheld: Set<String> = files.loadClasswork?().withheldItems ?? []
+      play.course.withholdsWhatIfs = library.challenges(ofSystem: play.session.scenario.system.name).contains
+      {
+        $0.isDesign && (library.withholdsSolutions || withheld.contains($0.id))
+      }
     }
     let deeperIDs = play.lesson?.lesson.header.deeperLessons ?? []
     play.course.deeperLessons = deeperIDs.compactMap { id in library.title(of: id).map { (id, $0) } }

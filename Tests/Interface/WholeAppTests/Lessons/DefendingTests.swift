@@ -187,6 +187,16 @@ import Testing
     #expect(test.challenges.map(\.challenge.id) == [SampleChallenge.id])
   }
 
+  @Test func `leaving it returns to a lesson that was set aside, but leaving its run doesn't`() throws {
+    try desk.app.open(lesson: "failover")
+    _ = desk.app.perform([.visitLesson(SampleDesign.id)])
+    attack()
+    desk.press("enter q")
+    #expect(shows("Design: Design homework"))
+    desk.press("q")
+    #expect(desk.app.play?.lesson?.lesson.header.id == "failover" && desk.app.screens.depth == 1)
+  }
+
   @Test func `the proof's hunt finds the design that a mistimed attack lets through`() throws {
     func advice(_ text: String, for design: [Value]) throws -> [String] {
       let lesson = LessonText.parseChallenge(text, systems: .netsplit, panels: []).lesson
